@@ -92,7 +92,7 @@ async function verification({ quick }: BenchOptions): Promise<readonly Figure[]>
       const startedAt = performance.now();
       const verdict = await verifyLog({ lines, checkpoints, verifier: signer });
       rates.push(count / ((performance.now() - startedAt) / 1_000));
-      if (!verdict.ok || verdict.records !== count) throw new Error(`the log did not verify: ${verdict.says}`);
+      if (!verdict.ok || verdict.records !== count) throw new Error(`the log did not verify: ${verdict.message}`);
     }
     return [{ name: "audit-log.verify", value: median(rates), unit: "records/s", bound: atLeast(50_000) }];
   });

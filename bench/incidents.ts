@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
 import { join } from "node:path";
 import { makeDispatch } from "../src/app/dispatch.ts";
-import { refOf } from "../src/core/person.ts";
+import { toPersonRef } from "../src/core/person.ts";
 import { isRefusal } from "../src/core/refusal.ts";
 import { systemClock } from "../src/core/time/system-clock.ts";
 import { openIncident } from "../src/features/incidents/model/open.ts";
@@ -83,7 +83,7 @@ export function measure({ quick }: BenchOptions): Promise<readonly Figure[]> {
 async function fill({ deps, store }: BenchDispatch): Promise<void> {
   const actor = await deps.people.person("U0BENCH00");
   assert.ok(!isRefusal(actor));
-  const occasion = { by: refOf(actor), now: Date.now(), config: deps.config.incidents };
+  const occasion = { by: toPersonRef(actor), now: Date.now(), config: deps.config.incidents };
   const happened = Array.from({ length: 100 }, (_, index) => ({ kind: "note", text: `Note ${index}` }) as const);
   for (let number = 1; number <= 60; number += 1) {
     const service = { cluster: "production", namespace: "shop", name: number === 59 ? "checkout" : `app-${number}` };

@@ -11,7 +11,7 @@ import type { JobKind, Store } from "../src/core/ports/store.ts";
 import { systemClock } from "../src/core/time/system-clock.ts";
 import { postgresQueue } from "../src/jobs/bullmq/postgres.ts";
 import { redisQueue } from "../src/jobs/bullmq/redis.ts";
-import { redisAddressIn } from "../src/jobs/bullmq/redis-address.ts";
+import { parseRedisAddress } from "../src/jobs/bullmq/redis-address.ts";
 import type { QueueSource } from "../src/jobs/queue.ts";
 import { startQueuedJobs } from "../src/jobs/queued.ts";
 import { type OpenStoreOptions, openStore } from "../src/store/open.ts";
@@ -46,7 +46,7 @@ async function onRedis(directory: string, pace: BenchOptions): Promise<readonly 
   const server = await startRedis(process.env);
   const connection = new Redis(server.url, { maxRetriesPerRequest: null });
   try {
-    const address = redisAddressIn(server.url, "REDIS_URL");
+    const address = parseRedisAddress(server.url, "REDIS_URL");
     const limit = await rateOf(pace.quick ? 5_000 : 20_000, () => connection.incr("bench"));
     const bare = bareOn(withBackend(createRedisBackend), connection);
     const queue = redisQueue({ address, prefix: "bench" });

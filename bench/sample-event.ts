@@ -1,7 +1,7 @@
 // Builds an audit event of typical size for the benchmarks.
 
 import { digestOfText } from "../src/core/json/digest.ts";
-import { humanOf } from "../src/core/person.ts";
+import { humanIdOf } from "../src/core/person.ts";
 import type { AuditEvent } from "../src/core/records/audit.ts";
 
 const account = { enterpriseId: null, teamId: "T0LOCAL01", userId: "U0BENCH01" };
@@ -11,7 +11,7 @@ export function sampleEvent(index: number): AuditEvent {
     code: "write.intended",
     outcome: "ok",
     actor: {
-      human: humanOf(account, null),
+      human: humanIdOf(account, null),
       userId: account.userId,
       name: "bench01",
       teamId: account.teamId,

@@ -1,11 +1,15 @@
 // Builds an active access grant for the benchmarks.
 
-import { humanOf } from "../src/core/person.ts";
+import { humanIdOf } from "../src/core/person.ts";
 import type { Grant } from "../src/core/records/access.ts";
 import { requestId } from "./sample-request.ts";
 import { accountOf } from "./support/dispatch.ts";
 
-const personOf = (userId: string) => ({ human: humanOf(accountOf(userId), null), userId, name: userId.toLowerCase() });
+const personOf = (userId: string) => ({
+  human: humanIdOf(accountOf(userId), null),
+  userId,
+  name: userId.toLowerCase(),
+});
 
 export function activeGrant(index: number): Grant {
   const now = Date.now();

@@ -2,7 +2,7 @@
 
 import { asClusterName, asGroupName, type Nonce, type RequestId } from "../src/core/ids.ts";
 import { digestOf } from "../src/core/json/digest.ts";
-import { humanOf } from "../src/core/person.ts";
+import { humanIdOf } from "../src/core/person.ts";
 import type { Requirement } from "../src/core/policy/policy.ts";
 import type { AuditEvent } from "../src/core/records/audit.ts";
 import type { Plan } from "../src/core/records/plan.ts";
@@ -10,7 +10,7 @@ import type { Request } from "../src/core/records/request.ts";
 import { sampleEvent } from "./sample-event.ts";
 import { accountOf } from "./support/dispatch.ts";
 
-const requester = { human: humanOf(accountOf("U0BENCH00"), null), userId: "U0BENCH00", name: "bench00" };
+const requester = { human: humanIdOf(accountOf("U0BENCH00"), null), userId: "U0BENCH00", name: "bench00" };
 
 const twoOfTheEngineers: Requirement = {
   need: { kind: "votes", count: 2, groups: [asGroupName("engineers")] },

@@ -5,7 +5,7 @@ import { dirname, join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Store, Tx } from "../src/core/ports/store.ts";
 import { defaultFeederTimes } from "../src/jobs/feeder.ts";
-import { jobPoolOf, kindsOf } from "../src/jobs/pools.ts";
+import { jobPoolOf, poolKinds } from "../src/jobs/pools.ts";
 import { reached } from "../test/postgres/fresh.ts";
 import { startServer } from "../test/postgres/server.ts";
 import type { BenchOptions } from "./benchmark.ts";
@@ -109,9 +109,9 @@ async function looks(directory: string): Promise<readonly Figure[]> {
 }
 
 async function looksOn(on: string, store: Store): Promise<readonly Figure[]> {
-  const soon = { kinds: kindsOf(jobPoolOf("schedule")), by: Date.now() + defaultFeederTimes.horizonMs, limit: 1_000 };
+  const soon = { kinds: poolKinds(jobPoolOf("schedule")), by: Date.now() + defaultFeederTimes.horizonMs, limit: 1_000 };
   const queries = {
-    feeder: async () => assert.deepEqual(await store.jobs.standing(soon), []),
+    feeder: async () => assert.deepEqual(await store.jobs.listDue(soon), []),
     health: async () => assert.equal((await store.jobs.counts(Date.now())).due, 0),
   };
   const figures: Figure[] = [];

@@ -6,7 +6,7 @@ import { readConfig, readConfigFile } from "../src/cli/settings.ts";
 import { verbs } from "../src/commands/index.ts";
 import type { Config } from "../src/core/config/config.ts";
 import type { Log } from "../src/core/ports/log.ts";
-import { entryOf } from "../src/dispatch/parse/usage.ts";
+import { toVerbEntry } from "../src/dispatch/parse/usage.ts";
 import type { LocalSlack } from "./slack/local-slack.ts";
 
 export interface Configured {
@@ -18,7 +18,7 @@ export interface Configured {
 
 export function loadConfigured(file: string): Configured {
   const completions = [...verbs.values()]
-    .map(entryOf)
+    .map(toVerbEntry)
     .map(({ name, usage, summary }) => ({ verb: name, usage, summary }));
   return { config: readConfig(file), file, completions };
 }

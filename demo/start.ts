@@ -3,7 +3,7 @@
 import { randomBytes } from "node:crypto";
 import { existsSync, mkdirSync, readdirSync, rmSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { resourceOf } from "../src/core/config/agent-oauth.ts";
+import { resourceUrl } from "../src/core/config/agent-oauth.ts";
 import type { Log } from "../src/core/ports/log.ts";
 import { minuteMs } from "../src/core/time/duration.ts";
 import { acceptOwnChange, configText } from "./accept.ts";
@@ -122,7 +122,7 @@ export async function startDemo(options: DemoOptions): Promise<Demo> {
       for (const object of onApps) sample.objects.put(object);
     }
     const { agents, identity: signsIn } = configured.config;
-    const mcpUrl = agents === null || signsIn === null ? null : resourceOf(signsIn.baseUrl);
+    const mcpUrl = agents === null || signsIn === null ? null : resourceUrl(signsIn.baseUrl);
     const further = [
       ...(signIn === null ? [] : signInGreeting),
       ...(mcpUrl === null ? [] : [agentGreeting(mcpUrl)]),

@@ -4,7 +4,7 @@ import { cpSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
-import { commitIn, isCommit } from "../src/app/commit.ts";
+import { detectCommit, isCommit } from "../src/app/commit.ts";
 import { type BuildInfo, buildInfoName } from "../src/app/version.ts";
 import { bundle, workers } from "./bundle.ts";
 import { noticesOf } from "./notices.ts";
@@ -18,7 +18,7 @@ const kit = { in: "src/operator-kit/index.ts", out: "src/operator-kit" };
 const declaring = "--declaration --emitDeclarationOnly --noCheck --module nodenext --types node --rootDir .";
 
 /** Replaces the folder whole. Rejects with the compiler's own words when the types do not fit. */
-export async function build(dist: string, commit = commitIn(repository)): Promise<void> {
+export async function build(dist: string, commit = detectCommit(repository)): Promise<void> {
   if (commit !== null && !isCommit(commit))
     throw new Error(`“${commit}” is not a whole commit id. Give what this prints: countersign version --commit`);
   const isPacked = dist === join(repository, "dist");

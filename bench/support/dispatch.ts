@@ -10,7 +10,7 @@ import { verbs } from "../../src/commands/index.ts";
 import { isConfigErrors, loadConfig } from "../../src/config/load.ts";
 import { renderConfigErrors } from "../../src/config/problem.ts";
 import type { Config } from "../../src/core/config/config.ts";
-import { humanOf, type Person, refOf } from "../../src/core/person.ts";
+import { humanIdOf, type Person, toPersonRef } from "../../src/core/person.ts";
 import type { Clusters } from "../../src/core/ports/clusters.ts";
 import { noEffects } from "../../src/core/ports/effects.ts";
 import type { Log } from "../../src/core/ports/log.ts";
@@ -46,7 +46,7 @@ function person(userId: string, config: Config): Person {
   const account = accountOf(userId);
   const groups = config.policy.groups.filter((group) => group.members.includes(userId)).map((group) => group.name);
   return {
-    human: humanOf(account, null),
+    human: humanIdOf(account, null),
     account,
     subject: null,
     assurance: "directory",
@@ -82,7 +82,7 @@ export async function openBenchDispatch(
     person: async (userId) => person(userId, config),
     members: async (name) => {
       const group = config.policy.groups.find((one) => one.name === name);
-      return (group?.members ?? []).map((userId) => refOf(person(userId, config)));
+      return (group?.members ?? []).map((userId) => toPersonRef(person(userId, config)));
     },
     channel: async () => ({ name: "payments", isDirect: false }),
   };
@@ -120,8 +120,8 @@ export async function openBenchDispatch(
     runner: "bench",
     nudge: () => undefined,
     audit: {
-      search: async () => ({ kind: "nothing", says: "not part of this measurement", hint: "" }),
-      verify: async () => ({ ok: true, says: "not part of this measurement", records: 0 }),
+      search: async () => ({ kind: "nothing", message: "not part of this measurement", hint: "" }),
+      verify: async () => ({ ok: true, message: "not part of this measurement", records: 0 }),
     },
     clusterNamesOf: () => null,
     accessTargets: { get: () => null },

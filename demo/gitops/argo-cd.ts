@@ -3,7 +3,7 @@
 
 import { canonicalJson } from "../../src/core/json/digest.ts";
 import { at, isJsonObject, type JsonObject, listAt, mapAt, numberAt, textAt } from "../../src/core/json/json.ts";
-import { revisionOf } from "../../src/kubernetes/gitops/app.ts";
+import { formatRevision } from "../../src/kubernetes/gitops/app.ts";
 import { hasSeveralSources } from "../../src/kubernetes/gitops/argo-history.ts";
 import { checkSyncWindows } from "../../src/kubernetes/gitops/sync-windows.ts";
 import { headOf, hostedOf, type Installation, isHook, manifestsOf, resourceOf } from "./argo-manifests.ts";
@@ -82,7 +82,7 @@ async function runHooks(world: World, all: readonly JsonObject[]): Promise<strin
 async function syncOnce(world: World, app: JsonObject): Promise<JsonObject | null> {
   const state = mapAt(app, "status", "operationState");
   const operation = mapAt(state, "operation");
-  const [revision, only] = [revisionOf(operation.sync), listAt(operation, "sync", "resources")];
+  const [revision, only] = [formatRevision(operation.sync), listAt(operation, "sync", "resources")];
   const synced = revisionField(app, revision.split(","));
   const chosen = manifestsOf(world.argo, app, revision.split(","))?.filter(
     (object) => only.length === 0 || only.some((one) => textAt(one, "kind") === object.kind),
@@ -153,7 +153,7 @@ async function compare(world: World, app: JsonObject): Promise<JsonObject | null
   const patch = { status: { ...seen, reconciledAt: timestamp() } };
   const automated = at(app, "spec", "syncPolicy", "automated");
   const last = mapAt(app, "status", "operationState");
-  const isAttempted = revisionOf(mapAt(last, "operation", "sync")) === head.join();
+  const isAttempted = formatRevision(mapAt(last, "operation", "sync")) === head.join();
   const maySync =
     isJsonObject(automated) &&
     automated.enabled !== false &&

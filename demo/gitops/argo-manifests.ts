@@ -1,7 +1,7 @@
 // Gives the objects that the fake Argo CD deploys for an application, with Argo CD's tracking label or annotation.
 
 import { type JsonObject, listAt, mapAt, textAt } from "../../src/core/json/json.ts";
-import { sourcesOf } from "../../src/kubernetes/gitops/argo-history.ts";
+import { argoSources } from "../../src/kubernetes/gitops/argo-history.ts";
 import { type Commit, marked } from "./context.ts";
 import { type HostedRepository, objectsIn } from "./hosted.ts";
 
@@ -27,7 +27,7 @@ export const hostedOf = ({ hosted }: Installation, app: JsonObject): HostedRepos
 
 /** The path that decides the objects, and which source's revision it is read at. */
 function contentOf(app: JsonObject): { readonly path: string; readonly index: number } {
-  const sources = sourcesOf(app.spec);
+  const sources = argoSources(app.spec);
   const [, ref, path] = /^\$(\w+)\/(.+)$/.exec(textAt(listAt(sources[0], "helm", "valueFiles")[0])) ?? [];
   if (path === undefined) return { path: textAt(sources[0], "path"), index: 0 };
   return { path, index: sources.findIndex((one) => one.ref === ref) };
@@ -38,7 +38,7 @@ export function headOf(argo: Installation, app: JsonObject): readonly string[] {
   const head =
     hostedOf(argo, app)?.resolve(textAt(app, "spec", "source", "targetRevision")) ??
     argo.repository[contentOf(app).path]?.at(-1)?.revision;
-  return head === undefined ? [] : sourcesOf(app.spec).map(() => head);
+  return head === undefined ? [] : argoSources(app.spec).map(() => head);
 }
 
 /** null: there is no such commit. */

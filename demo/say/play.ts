@@ -3,7 +3,7 @@ import { basename } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { stringify } from "yaml";
 import { counted } from "../../src/core/text/plural.ts";
-import { pressOf } from "../../src/integrations/slack/render/controls.ts";
+import { parsePress } from "../../src/integrations/slack/render/controls.ts";
 import type { ObjectAccess, Where } from "../cluster/objects.ts";
 import type { ActOutcome } from "../slack/acts/outcome.ts";
 import { elementsOf, type Pressable, pressablesOf } from "../slack/block-ids.ts";
@@ -95,7 +95,7 @@ async function vote(session: Session, step: Vote): Promise<void> {
   // Only a card has Deny. Other messages may still offer a request that has ended.
   const isCard = ({ blocks }: Message): boolean => JSON.stringify(blocks).includes("open-deny");
   const isWanted = ({ message, actionId, value }: Button): boolean =>
-    pressOf(actionId, value)?.action === `open-${step.choice}` &&
+    parsePress(actionId, value)?.action === `open-${step.choice}` &&
     isCard(message) &&
     message.text.includes(step.requestId ?? "");
   const find = (): Button | undefined => buttonsFor(session, step.user).findLast(isWanted);

@@ -1,6 +1,6 @@
 // Starts both sign-ins of the demo: its identity provider, and the OAuth client of the local Slack app.
 import { randomBytes } from "node:crypto";
-import { resourceOf } from "../../src/core/config/agent-oauth.ts";
+import { resourceUrl } from "../../src/core/config/agent-oauth.ts";
 import { type LocalIdp, startLocalIdp } from "../idp/idp.ts";
 import type { LocalSlackOptions } from "../slack/local-slack.ts";
 import { originOf, type SignInAddresses } from "./addresses.ts";
@@ -37,7 +37,7 @@ export async function startDemoSignIn({ botPort, idpPort }: SignInAddresses): Pr
     ],
     resources: [
       {
-        resource: resourceOf(back),
+        resource: resourceUrl(back),
         scopes: { read: "read what you may read", propose: "propose changes that people must approve" },
       },
     ],

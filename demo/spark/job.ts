@@ -3,8 +3,8 @@
 import { type JsonObject, listAt, mapAt, textAt } from "../../src/core/json/json.ts";
 import { appLabel, type Role } from "../../src/kubernetes/spark/application.ts";
 import { sparkMiB } from "../../src/kubernetes/spark/memory.ts";
-import { sizeOf } from "../../src/kubernetes/spark/size.ts";
-import { driverOf, executorsOf, submissionOf } from "../../src/kubernetes/spark/state.ts";
+import { runSize } from "../../src/kubernetes/spark/size.ts";
+import { driverPodName, listExecutors, submissionId } from "../../src/kubernetes/spark/state.ts";
 import { apiTime } from "../cluster/object.ts";
 import { abortFrames, shutdownLines, taskLines } from "./log-lines.ts";
 
@@ -29,9 +29,9 @@ function podOf(
   name: string,
   [phase, state]: readonly [string, JsonObject],
 ): JsonObject {
-  const { request, limit, requestedCores } = sizeOf(mapAt(app, "spec"))[role];
+  const { request, limit, requestedCores } = runSize(mapAt(app, "spec"))[role];
   const owner =
-    role === "driver" ? app : (pods.find((pod) => textAt(pod, "metadata", "name") === driverOf(app)) ?? app);
+    role === "driver" ? app : (pods.find((pod) => textAt(pod, "metadata", "name") === driverPodName(app)) ?? app);
   const { name: ownerName = "", uid = "" } = mapAt(owner, "metadata");
   const container = {
     name: `spark-kubernetes-${role}`,
@@ -78,14 +78,14 @@ export function submitted(seen: Observed, status: JsonObject): Step {
 export function started(seen: Observed): Step {
   const { app, now } = seen;
   const running = ["Running", { running: { startedAt: apiTime(now) } }] as const;
-  const count = Math.min(20, Math.max(1, sizeOf(mapAt(app, "spec")).executors.min));
-  const prefix = `${textAt(app, "metadata", "name")}-${submissionOf(app).slice(0, 8)}`;
+  const count = Math.min(20, Math.max(1, runSize(mapAt(app, "spec")).executors.min));
+  const prefix = `${textAt(app, "metadata", "name")}-${submissionId(app).slice(0, 8)}`;
   const names = Array.from({ length: count }, (_, index) => `${prefix}-exec-${index + 1}`);
   const executorState = Object.fromEntries(names.map((name) => [name, "RUNNING"]));
   return {
     status: { ...mapAt(app, "status"), executorState, applicationState: { state: "RUNNING" } },
     pods: [
-      podOf(seen, "driver", driverOf(app), running),
+      podOf(seen, "driver", driverPodName(app), running),
       ...names.map((name) => podOf(seen, "executor", name, running)),
     ],
     log: [
@@ -98,7 +98,7 @@ export function started(seen: Observed): Step {
 
 /** A kubelet keeps it when the container ends. */
 function driverStart({ app, pods }: Observed): JsonObject {
-  const driver = pods.find((pod) => textAt(pod, "metadata", "name") === driverOf(app));
+  const driver = pods.find((pod) => textAt(pod, "metadata", "name") === driverPodName(app));
   const [status] = listAt(driver, "status", "containerStatuses");
   const startedAt =
     textAt(status, "state", "running", "startedAt") || textAt(app, "status", "lastSubmissionAttemptTime");
@@ -110,7 +110,7 @@ export function ended(seen: Observed): Step | null {
   const needs = textAt(app, "spec", "sparkConf", "spark.demo.needs");
   if (needs === "for ever") return null;
   const [role, part, amount = "0"] = needs.split(" ");
-  const has = sizeOf(mapAt(app, "spec"))[role === "driver" ? "driver" : "executor"][
+  const has = runSize(mapAt(app, "spec"))[role === "driver" ? "driver" : "executor"][
     part === "heap" ? "heap" : "overhead"
   ];
   const isShort = has < (sparkMiB(amount) ?? 0);
@@ -120,7 +120,7 @@ export function ended(seen: Observed): Step | null {
     : role === "driver"
       ? lack
       : { exitCode: 1, reason: "Error" };
-  const all = executorsOf(app);
+  const all = listExecutors(app);
   const lost = isShort && role !== "driver" ? all : [];
   const errorMessage = `driver container failed with ExitCode: ${end.exitCode}, Reason: ${end.reason}`;
   return {
@@ -131,7 +131,7 @@ export function ended(seen: Observed): Step | null {
       executorState: Object.fromEntries(all.map(({ pod }) => [pod, isShort ? "FAILED" : "COMPLETED"])),
     },
     pods: [
-      podOf(seen, "driver", driverOf(app), [
+      podOf(seen, "driver", driverPodName(app), [
         isShort ? "Failed" : "Succeeded",
         { terminated: { ...end, ...driverStart(seen), finishedAt: apiTime(now) } },
       ]),

@@ -3,8 +3,8 @@
 import { canonicalJson } from "../../src/core/json/digest.ts";
 import { type JsonObject, mapAt, numberAt, textAt } from "../../src/core/json/json.ts";
 import { isSuspended } from "../../src/kubernetes/spark/application.ts";
-import { sizeOf } from "../../src/kubernetes/spark/size.ts";
-import { hasEnded, stateOf } from "../../src/kubernetes/spark/state.ts";
+import { runSize } from "../../src/kubernetes/spark/size.ts";
+import { appState, hasEnded } from "../../src/kubernetes/spark/state.ts";
 import { apiTime } from "../cluster/object.ts";
 import { ended, type Observed, type Step, started, submitted } from "./job.ts";
 
@@ -22,7 +22,7 @@ export function stepOf(seen: Observed, specs: Specs): Step | null {
   const isChanged = (specs.get(uid) ?? canonicalJson(spec)) !== canonicalJson(spec);
   specs.set(uid, canonicalJson(spec));
   if (isChanged) return moved(app, "INVALIDATING");
-  if (isSuspended(app) && !hasEnded(app) && !stateOf(app).startsWith("SUSPEND")) return moved(app, "SUSPENDING");
+  if (isSuspended(app) && !hasEnded(app) && !appState(app).startsWith("SUSPEND")) return moved(app, "SUSPENDING");
   return next(seen);
 }
 
@@ -38,7 +38,7 @@ function next(seen: Observed): Step | null {
     status: { submissionID, driverInfo: {}, applicationState: { state } },
     deletes: pods.map((pod) => textAt(pod, "metadata", "name")),
   });
-  switch (stateOf(app)) {
+  switch (appState(app)) {
     case "NEW":
     case "RESUMING":
     case "PENDING_RERUN":
@@ -72,7 +72,7 @@ function submission(seen: Observed): Step {
     driverInfo: { podName: `${textAt(app, "metadata", "name")}-driver` },
     submissionAttempts: numberAt(app, 0, "status", "submissionAttempts") + 1,
   };
-  if (sizeOf(mapAt(app, "spec")).misread.length === 0) return submitted(seen, status);
+  if (runSize(mapAt(app, "spec")).misread.length === 0) return submitted(seen, status);
   const errorMessage =
     "failed to submit spark application: java.lang.NumberFormatException: Size must be specified as bytes (b), kibibytes (k), mebibytes (m), gibibytes (g)";
   return { status: { ...status, applicationState: { state: "SUBMISSION_FAILED", errorMessage } } };

@@ -8,7 +8,7 @@ import type { Store, Tx } from "../core/ports/store.ts";
 import { appendAudit } from "../dispatch/append-audit.ts";
 import { plainEvent } from "../dispatch/audit-events.ts";
 import {
-  type Accepted,
+  type AcceptedSettings,
   acceptFile,
   acceptLine,
   readAccepted,
@@ -17,7 +17,7 @@ import {
   withAccepted,
 } from "./stored-policy.ts";
 
-export interface Starting {
+export interface StartContext {
   readonly store: Store;
   readonly now: () => number;
   readonly context: LoadContext;
@@ -29,42 +29,41 @@ export interface Starting {
   readonly onFirstStart?: (tx: Tx) => Promise<void>;
 }
 
-export async function acceptAtStart(starting: Starting): Promise<Accepted> {
-  const { store, config } = starting;
+export async function acceptAtStart(context: StartContext): Promise<AcceptedSettings> {
+  const { store, config } = context;
   const isByFile = (await readAcceptFile(config)) === acceptLine(config.policy.digest);
   const accepted = await store.transact(async (tx) => {
     const before = await readAccepted(tx);
-    if (before === null) return acceptFirst(tx, starting);
-    if (isByFile)
-      return accept(tx, starting, { config, before, by: "somebody on the bot's machine, without approval" });
-    return isIncomplete(before.source) ? complete(tx, starting, before) : adopt(tx, starting, before);
+    if (before === null) return acceptFirst(tx, context);
+    if (isByFile) return accept(tx, context, { config, before, by: "somebody on the bot's machine, without approval" });
+    return isIncomplete(before.source) ? complete(tx, context, before) : adopt(tx, context, before);
   });
   if (isByFile) await rename(acceptFile(config), `${acceptFile(config)}.done`);
   return accepted;
 }
 
-async function acceptFirst(tx: Tx, starting: Starting): Promise<Accepted> {
-  const first = await accept(tx, starting, { config: starting.config, before: null, by: "the first start" });
-  await starting.onFirstStart?.(tx);
+async function acceptFirst(tx: Tx, context: StartContext): Promise<AcceptedSettings> {
+  const first = await accept(tx, context, { config: context.config, before: null, by: "the first start" });
+  await context.onFirstStart?.(tx);
   return first;
 }
 
-function complete(tx: Tx, starting: Starting, before: Accepted): Promise<Accepted> {
-  const config = withAccepted(starting.config, before, starting.context);
+function complete(tx: Tx, context: StartContext, before: AcceptedSettings): Promise<AcceptedSettings> {
+  const config = withAccepted(context.config, before, context.context);
   const by =
     "an upgrade: clusters, identity, access and limits, which are countersigned from now on, as the file has them";
-  return accept(tx, starting, { config, before, by });
+  return accept(tx, context, { config, before, by });
 }
 
 /** Leaves the stored policy as it is, so that a waiting request to change it keeps its votes. */
-async function adopt(tx: Tx, starting: Starting, before: Accepted): Promise<Accepted> {
+async function adopt(tx: Tx, context: StartContext, before: AcceptedSettings): Promise<AcceptedSettings> {
   if (!lacksNewlyCovered(before.source) || before.adopted !== null) return before;
-  const { file } = starting.config;
+  const { file } = context.config;
   const adopted = newlyCoveredParts(file);
   const whole = wholeSource({ ...before, adopted }, file);
-  const { policy } = withAccepted(starting.config, { ...before, adopted }, starting.context);
+  const { policy } = withAccepted(context.config, { ...before, adopted }, context.context);
   const inForce = Object.keys(adopted).filter((name) => whole[name] !== before.source[name]);
-  await recordLoaded(tx, starting, {
+  await recordLoaded(tx, context, {
     policy: policy.digest,
     before: before.digest,
     rules: policy.rules.length,
@@ -77,17 +76,17 @@ async function adopt(tx: Tx, starting: Starting, before: Accepted): Promise<Acce
 
 async function accept(
   tx: Tx,
-  starting: Starting,
-  { config, before, by }: { readonly config: Config; readonly before: Accepted | null; readonly by: string },
-): Promise<Accepted> {
+  context: StartContext,
+  { config, before, by }: { readonly config: Config; readonly before: AcceptedSettings | null; readonly by: string },
+): Promise<AcceptedSettings> {
   const { digest, rules } = config.policy;
-  await recordLoaded(tx, starting, { policy: digest, before: before?.digest ?? null, rules: rules.length, by });
-  const stored = { digest, source: config.policySource, at: starting.now() };
+  await recordLoaded(tx, context, { policy: digest, before: before?.digest ?? null, rules: rules.length, by });
+  const stored = { digest, source: config.policySource, at: context.now() };
   await tx.settings.set("policy", stored);
   return { ...stored, adopted: null };
 }
 
-async function recordLoaded(tx: Tx, { auditChannel }: Starting, details: JsonObject): Promise<void> {
+async function recordLoaded(tx: Tx, { auditChannel }: StartContext, details: JsonObject): Promise<void> {
   const event = plainEvent("policy.loaded", { actor: null, details });
   await (auditChannel === null ? tx.audit.append(event) : appendAudit(tx, event, auditChannel));
 }

@@ -1,11 +1,11 @@
 // Checks agents' access tokens with the company's identity provider.
-import { type AgentOAuth, resourceOf } from "../core/config/agent-oauth.ts";
+import { type AgentOAuth, resourceUrl } from "../core/config/agent-oauth.ts";
 import type { IdentityConfig } from "../core/config/config.ts";
 import type { AccessTokens } from "../core/ports/agents.ts";
 import type { Clock } from "../core/ports/clock.ts";
-import { type ProviderClient, providerClientOf } from "../integrations/oidc/access/provider-client.ts";
+import { createProviderClient, type ProviderClient } from "../integrations/oidc/access/provider-client.ts";
 import { openAccessTokens } from "../integrations/oidc/access/tokens.ts";
-import { settingsOf } from "../integrations/oidc/settings.ts";
+import { validateSettings } from "../integrations/oidc/settings.ts";
 import type { AppContext } from "./base.ts";
 import { identitySecrets } from "./identity.ts";
 
@@ -26,7 +26,7 @@ export function openAgentTokens(
   const tokens = openAccessTokens(idp, {
     ...oauth,
     issuer: idp.settings.issuer,
-    audience: oauth.audience ?? resourceOf(identity.baseUrl),
+    audience: oauth.audience ?? resourceUrl(identity.baseUrl),
     linkIssuer: identity.provider.issuer,
   });
   let warnedAt = Number.NEGATIVE_INFINITY;
@@ -44,14 +44,17 @@ export function openAgentTokens(
   };
 }
 
-export function agentProviderClient(of: {
+export function agentProviderClient(input: {
   readonly identity: IdentityConfig;
   readonly oauth: AgentOAuth;
   /** Of the bot's own client, for introspection. */
   readonly secret: string | null;
   readonly clock: Clock;
 }): ProviderClient {
-  const { title, issuer, clientId } = of.identity.provider;
-  const given = { title, clientId, issuer: of.oauth.issuer ?? issuer, clientSecret: of.secret };
-  return providerClientOf(settingsOf({ ...given, allowsLoopbackHttp: of.identity.allowHttpLoopback }), of.clock);
+  const { title, issuer, clientId } = input.identity.provider;
+  const given = { title, clientId, issuer: input.oauth.issuer ?? issuer, clientSecret: input.secret };
+  return createProviderClient(
+    validateSettings({ ...given, allowsLoopbackHttp: input.identity.allowHttpLoopback }),
+    input.clock,
+  );
 }

@@ -2,27 +2,28 @@
 
 import { randomBytes } from "node:crypto";
 import { serviceSection } from "../core/config/approval-service.ts";
-import { sectionIn } from "../core/config/settings.ts";
+import { readSection } from "../core/config/settings.ts";
 import { listAt, mapAt } from "../core/json/json.ts";
 import type { Statements } from "../core/ports/statements.ts";
 import { pipelineSystem } from "../core/records/ci.ts";
-import { trustOf } from "../features/approval-service/callers.ts";
+import { tlsOptions } from "../features/approval-service/callers.ts";
 import { type StatementKeys, statementKeys } from "../features/approval-service/model/keys.ts";
 import { call } from "../integrations/https/get.ts";
 import { requestsKey } from "../store/keys.ts";
 import type { AppContext } from "./base.ts";
 
 /** From `requests.key`: every replica must have that one already, and the store refuses a start with another. */
-const keysOf = ({ config }: AppContext): StatementKeys => statementKeys(requestsKey(config.dataDirectory, randomBytes));
+const deriveStatementKeys = ({ config }: AppContext): StatementKeys =>
+  statementKeys(requestsKey(config.dataDirectory, randomBytes));
 
 export function openStatements(base: AppContext, { accountOf }: Pick<Statements, "accountOf">): Statements {
-  const { sign, jwks } = keysOf(base);
+  const { sign, jwks } = deriveStatementKeys(base);
   return {
     accountOf,
     callBack,
     sign,
     jwks,
-    settings: () => sectionIn(serviceSection, base.inForce().file),
+    settings: () => readSection(serviceSection, base.inForce().file),
     accountsOfGithub(login) {
       const all = listAt(base.inForce().file, pipelineSystem).flatMap((one) => Object.entries(mapAt(one, "people")));
       return [
@@ -43,7 +44,7 @@ const callBack: Statements["callBack"] = async (caller, { url, jws }, signal) =>
     maxBytes: 1_024,
     keepsEnd: true,
     privateAddresses: caller.allowPrivateNetwork,
-    ...trustOf(caller),
+    ...tlsOptions(caller),
   });
   if (got.kind !== "answer") return got.why;
   return got.status < 300 ? null : `it answered ${got.status}`;

@@ -80,8 +80,8 @@ export async function openAuditLog({
 
 /** Writes the admin's acceptance of new keys to the audit log. The acceptance works once. */
 async function recordNewKeys(store: Store, directory: string, names: readonly KeyName[]): Promise<void> {
-  const says = `Somebody on the bot's machine accepted new keys: ${names.join(", ")}.`;
-  const event = plainEvent("setting.changed", { actor: null, details: { setting: "keys", says } });
+  const message = `Somebody on the bot's machine accepted new keys: ${names.join(", ")}.`;
+  const event = plainEvent("setting.changed", { actor: null, details: { setting: "keys", says: message } });
   await store.transact((tx) => tx.audit.append(event));
   useUpAcceptance(directory);
 }
@@ -118,14 +118,14 @@ export async function startCheckpoints(
 async function postCheckpoint(
   store: Store,
   channelId: string,
-  of: { readonly note: string; readonly size: number },
+  input: { readonly note: string; readonly size: number },
 ): Promise<void> {
-  const signed = message(`Signed checkpoint of ${of.size} audit log entries`, [
-    { kind: "text", icon: "lock", text: ["Signed checkpoint of ", code(String(of.size)), " audit log entries"] },
-    { kind: "code", text: of.note },
+  const signed = message(`Signed checkpoint of ${input.size} audit log entries`, [
+    { kind: "text", icon: "lock", text: ["Signed checkpoint of ", code(String(input.size)), " audit log entries"] },
+    { kind: "code", text: input.note },
   ]);
   const put = {
-    key: `checkpoint:${of.size}`,
+    key: `checkpoint:${input.size}`,
     living: false,
     to: { channelId, thread: null },
     message: signed,
@@ -137,7 +137,7 @@ async function postCheckpoint(
 
 /** Records the bot's start with the accepted policy's digest, or the file's at the very first start. */
 export async function recordStart({ config, version }: AppContext, store: Store, channel: string): Promise<void> {
-  const clusters = config.clusters.map((one) => one.name);
+  const clusters = config.clusters.map((cluster) => cluster.name);
   await store.transact(async (tx) => {
     const policy = textAt((await tx.settings.get("policy")) ?? undefined, "digest") || config.policy.digest;
     await appendAudit(tx, plainEvent("bot.started", { actor: null, details: { version, policy, clusters } }), channel);

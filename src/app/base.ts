@@ -42,7 +42,7 @@ export interface AppContext {
   readonly runner: string;
   readonly closing: Closing;
   readonly notifier: WriteNotifier;
-  readonly knownOf: (directory: People) => People;
+  readonly wrapDirectory: (directory: People) => People;
   /** Replaces the providers that the configuration names. */
   readonly openProviders?: OpenProviders;
 }
@@ -80,7 +80,7 @@ export interface IdentitySecrets {
 }
 
 /** Opens both providers. An unreachable provider is not an error here: `begin` reports it each time. */
-export type OpenProviders = (of: {
+export type OpenProviders = (input: {
   readonly config: IdentityConfig;
   readonly secrets: IdentitySecrets;
   /** The bot's workspace, and Slack's URL if it is not the real one. */

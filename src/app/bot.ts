@@ -34,7 +34,7 @@ export interface BotOptions {
   /** Replaces the NATS servers that the configuration names, for the demo and tests. */
   readonly openBroker?: OpenBroker;
   /** Wraps Slack's directory to add other knowledge about people. */
-  readonly knownOf?: (directory: People) => People;
+  readonly wrapDirectory?: (directory: People) => People;
   /** Replaces the providers that the configuration names, for tests. */
   readonly openProviders?: OpenProviders;
   /** Replaces Slack's documented rate limits, to measure the bot without them. */

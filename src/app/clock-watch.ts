@@ -18,7 +18,7 @@ export interface ClockWatchOptions {
   readonly newestAt: number;
   readonly channelId: string;
   /** Called after a message was added to the outbox. */
-  readonly told: () => void;
+  readonly onQueued: () => void;
 }
 
 /** Leases, expiries and signatures depend on the time, and people notice seconds. */
@@ -29,12 +29,12 @@ export function watchTheClock(options: ClockWatchOptions): ClockWatch {
   const { clock, newestAt, wrongClock } = options;
   const refusal = (): Refusal | null => wrongClock() ?? behindRefusal(newestAt - clock.now());
   const stopping = new AbortController();
-  let said = "";
+  let lastMessage = "";
   const run = async (): Promise<void> => {
     while (!stopping.signal.aborted) {
       const now = refusal();
-      if ((now === null) !== (said === "")) {
-        said = now?.message ?? "";
+      if ((now === null) !== (lastMessage === "")) {
+        lastMessage = now?.message ?? "";
         await postClockNotice(options, now).catch(() => undefined);
       }
       await clock.wait(everyMs, stopping.signal);
@@ -72,7 +72,7 @@ function behindRefusal(behindMs: number): Refusal | null {
 }
 
 async function postClockNotice(
-  { store, clock, channelId, told }: ClockWatchOptions,
+  { store, clock, channelId, onQueued }: ClockWatchOptions,
   refusal: Refusal | null,
 ): Promise<void> {
   const text =
@@ -88,5 +88,5 @@ async function postClockNotice(
       lane: "story",
     }),
   );
-  told();
+  onQueued();
 }

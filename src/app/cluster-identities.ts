@@ -1,11 +1,16 @@
 // Pins each cluster's name to the cluster that was accepted under it, and records when a different one answers.
 import { rename } from "node:fs/promises";
 import type { Config } from "../core/config/config.ts";
-import { acceptClusterCommand, formatReplaced, namesOfUid, replacedBy } from "../core/policy/replaced-cluster.ts";
+import {
+  acceptClusterCommand,
+  findReplacedCluster,
+  formatReplaced,
+  namesOfUid,
+} from "../core/policy/replaced-cluster.ts";
 import type { Store, Tx } from "../core/ports/store.ts";
 import {
   type ClusterIdentities,
-  identitiesIn,
+  parseIdentities,
   type ReplacedCluster,
   withIdentity,
 } from "../core/records/cluster-identity.ts";
@@ -16,7 +21,7 @@ import { acceptCluster } from "../dispatch/execute/accept-cluster.ts";
 import type { AnsweredCluster } from "../integrations/kubernetes/identity.ts";
 import { acceptFile, readAcceptFile } from "./stored-policy.ts";
 
-interface Keeping {
+interface IdentityStoreDeps {
   readonly config: Pick<Config, "clusters" | "dataDirectory">;
   readonly store: Store;
   readonly auditChannel: string;
@@ -25,7 +30,7 @@ interface Keeping {
 const setting = "cluster-identities";
 
 export class AcceptedClusters {
-  readonly #keeping: Keeping;
+  readonly #keeping: IdentityStoreDeps;
   readonly #names: readonly string[];
   /** The names that this start was the first to see. */
   readonly #introduced = new Set<string>();
@@ -33,9 +38,9 @@ export class AcceptedClusters {
   readonly #confirmed = new Map<string, string>();
   #known: ClusterIdentities = new Map();
 
-  constructor(keeping: Keeping) {
-    this.#keeping = keeping;
-    this.#names = keeping.config.clusters.map(({ name }) => name);
+  constructor(identityStoreDeps: IdentityStoreDeps) {
+    this.#keeping = identityStoreDeps;
+    this.#names = identityStoreDeps.config.clusters.map(({ name }) => name);
   }
 
   /** Stores the address of each new name, and applies `accept-policy`. Call it before any cluster is asked. */
@@ -44,7 +49,7 @@ export class AcceptedClusters {
     const lines = [...(await readAcceptFile(config)).matchAll(/^accept cluster (\S+) (\S+)\s*$/gm)];
     await store.transact(async (tx) => {
       for (const [name, address] of addresses) {
-        const all = identitiesIn(await tx.settings.get(setting));
+        const all = parseIdentities(await tx.settings.get(setting));
         if (all.has(name)) continue;
         this.#introduced.add(name);
         await tx.settings.set(setting, withIdentity(all, name, { address }));
@@ -58,7 +63,7 @@ export class AcceptedClusters {
 
   /** Reads what is stored again, after a request or another replica changed it. */
   async refresh(): Promise<void> {
-    this.#known = identitiesIn(await this.#keeping.store.settings.get(setting));
+    this.#known = parseIdentities(await this.#keeping.store.settings.get(setting));
   }
 
   /**
@@ -82,13 +87,13 @@ export class AcceptedClusters {
     await this.refresh();
     return this.#names.flatMap((cluster) => {
       const uid = this.#known.get(cluster)?.other ?? "";
-      return uid === "" ? [] : [replacedBy(this.#known, { cluster, uid }, this.#names)];
+      return uid === "" ? [] : [findReplacedCluster(this.#known, { cluster, uid }, this.#names)];
     });
   }
 
   async #compare(tx: Tx, answered: AnsweredCluster): Promise<ReplacedCluster | null> {
     const { cluster, uid } = answered;
-    const all = identitiesIn(await tx.settings.get(setting));
+    const all = parseIdentities(await tx.settings.get(setting));
     const stored = all.get(cluster);
     if (stored?.uid === uid) {
       if (stored.other !== "") await tx.settings.set(setting, withIdentity(all, cluster, { other: "" }));
@@ -98,7 +103,7 @@ export class AcceptedClusters {
       await acceptCluster(tx, { cluster, uid, by: "its first answer" }, (event) => tx.audit.append(event));
       return null;
     }
-    const replaced = replacedBy(all, answered, this.#names);
+    const replaced = findReplacedCluster(all, answered, this.#names);
     if (stored?.other === uid) return replaced;
     await tx.settings.set(setting, withIdentity(all, cluster, { other: uid }));
     await appendAudit(tx, replacedEvent(replaced), this.#keeping.auditChannel);

@@ -15,7 +15,7 @@ export const isCommit = (text: string): boolean => commitPattern.test(text);
 export const shortCommit = (commit: string): string => commit.replace(/^([0-9a-f]{12})[0-9a-f]*/, "$1");
 
 /** Null where it is unknown. A repository further up belongs to another project, and does not count. */
-export function commitIn(root: string): string | null {
+export function detectCommit(root: string): string | null {
   const archived = join(root, archivedCommit);
   const filledIn = existsSync(archived) ? readFileSync(archived, "utf8").trim() : "";
   if (isCommit(filledIn)) return filledIn;

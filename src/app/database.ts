@@ -5,7 +5,7 @@ import type { Log } from "../core/ports/log.ts";
 import { type Refusal, refuse } from "../core/refusal.ts";
 import { localClock } from "../core/time/system-clock.ts";
 import type { PostgresQueueOptions } from "../jobs/bullmq/postgres.ts";
-import { addressIn } from "../store/postgres/address.ts";
+import { parseAddress } from "../store/postgres/address.ts";
 import type { ConnectedDatabase } from "../store/postgres/open.ts";
 import { poolConfig } from "../store/postgres/settings.ts";
 import type { PostgresOptions } from "../store/postgres/single-connection.ts";
@@ -18,7 +18,7 @@ export function databaseOptions(
 ): Pick<PostgresOptions, "settings" | "name"> | null {
   if (url === null) return null;
   const { urlEnv, caFile, connections, connectTimeoutMs, statementTimeoutMs, lockTimeoutMs } = database;
-  const address = addressIn(url, urlEnv, caFile);
+  const address = parseAddress(url, urlEnv, caFile);
   const settings = {
     address,
     connections,
@@ -36,10 +36,10 @@ export function queueDatabase({
   secrets,
 }: Pick<AppContext, "config" | "secrets">): PostgresQueueOptions | null {
   const options = databaseOptions(config, secrets.databaseUrl ?? null);
-  return options === null ? null : queueDatabaseOf(options);
+  return options === null ? null : queueOptions(options);
 }
 
-export function queueDatabaseOf(options: Pick<PostgresOptions, "settings">): PostgresQueueOptions {
+export function queueOptions(options: Pick<PostgresOptions, "settings">): PostgresQueueOptions {
   // BullMQ expects JSON and dates in pg's default form, not in the store's.
   const { types: _, ...pool } = poolConfig(options.settings, { max: 1, pipeline: false });
   return { pool, where: options.settings.address.where };

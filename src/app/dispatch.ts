@@ -33,7 +33,7 @@ import { reportQueued } from "../dispatch/execute/waits.ts";
 import { guard } from "../dispatch/guard.ts";
 import { handle } from "../dispatch/handle.ts";
 import type { CommandDeps, Watchers } from "../dispatch/handling.ts";
-import { firstOf } from "../dispatch/hooks.ts";
+import { firstResult } from "../dispatch/hooks.ts";
 import { diagnoseFor } from "../dispatch/lookups/find-cause.ts";
 import { cachingParser } from "../dispatch/parse/parse-cache.ts";
 import { handleCardButton } from "../dispatch/press.ts";
@@ -88,7 +88,7 @@ export interface DispatchOptions {
 export function makeDispatch(deps: Deps, options: DispatchOptions): Dispatch {
   const watchers: Watchers = new Map();
   const checks = makeChangeChecks(deps);
-  const handling: CommandDeps = {
+  const commandDeps: CommandDeps = {
     deps,
     watchers,
     checks,
@@ -97,19 +97,19 @@ export function makeDispatch(deps: Deps, options: DispatchOptions): Dispatch {
     commandRate: personRate("commands", deps.config.limits.commandsPerMinute),
     credentialsIn: options.credentialsIn,
   };
-  const portsFor = actionPorts(handling);
+  const portsFor = actionPorts(commandDeps);
   const stopping = new AbortController();
   let behind: Promise<unknown> = Promise.resolve();
   return {
-    handling,
-    surface: makeSurface(handling),
-    jobs: { ...jobHandlers(handling), "after-change": checks.job },
+    handling: commandDeps,
+    surface: makeSurface(commandDeps),
+    jobs: { ...jobHandlers(commandDeps), "after-change": checks.job },
     waits: (job, behind) => reportQueued(deps, job, behind),
     sent: (sent) => recordPostedCard(deps, sent),
     outbox: outboxListener(deps),
     castVote: (input, proof) =>
       guardedReply(deps, async () => {
-        const voter = await personAt(deps, input.origin, null);
+        const voter = await lookUpClicker(deps, input.origin, null);
         return isRefusal(voter)
           ? { kind: "refusal", refusal: voter }
           : replyToSignInAgain(deps, voter, await vote(deps, voter, input, proof));
@@ -125,23 +125,23 @@ export function makeDispatch(deps: Deps, options: DispatchOptions): Dispatch {
       for (const feature of deps.features) await feature.start?.(deps);
       const { signal } = stopping;
       behind = Promise.all([
-        flushReads(handling, signal),
+        flushReads(commandDeps, signal),
         checks.resume(),
         endWithoutGroups(deps, signal),
-        ...deps.features.map(({ run }) => run?.(handling, signal)),
+        ...deps.features.map(({ run }) => run?.(commandDeps, signal)),
         adoptPosted(deps, signal).then(() => sweepCards(deps, signal)),
       ]);
     },
     async stop() {
       stopping.abort();
       await Promise.all([behind, checks.stop(), handOverWatchers(watchers)]);
-      await handling.reads.flush();
+      await commandDeps.reads.flush();
     },
   };
 }
 
-function makeSurface(handling: CommandDeps): Surface {
-  const { deps } = handling;
+function makeSurface(commandDeps: CommandDeps): Surface {
+  const { deps } = commandDeps;
   const { votesPerMinute, commandsPerMinute } = deps.config.limits;
   const voteRate = personRate("votes", votesPerMinute);
   // Opening forms and pressing buttons: the vote or command behind it is counted on its own.
@@ -159,29 +159,29 @@ function makeSurface(handling: CommandDeps): Surface {
         if (isRefusal(channel) || channel.isDirect) return false;
         return channel.isOurs === true || (await guard(deps, () => hasFallbackIncident(deps, channelId))) === true;
       },
-      async heard(event) {
+      async onEvent(event) {
         for (const { onChatEvent } of deps.features)
-          if (onChatEvent !== undefined) await guard(deps, () => onChatEvent(handling, event));
+          if (onChatEvent !== undefined) await guard(deps, () => onChatEvent(commandDeps, event));
       },
     },
     ready(input) {
       const parsed = parse(input.text);
       return isRefusal(parsed) || parsed.action.ready === undefined
         ? null
-        : guarded(() => handle(handling, input, parsed));
+        : guarded(() => handle(commandDeps, input, parsed));
     },
-    forms: makeForms(handling),
+    forms: makeForms(commandDeps),
     command: (input) =>
       guarded(async () =>
-        withTokens(input.origin, await (input.values === undefined ? handle : handleForm)(handling, input)),
+        withTokens(input.origin, await (input.values === undefined ? handle : handleForm)(commandDeps, input)),
       ),
     openVote: (origin, choice, value, card) =>
       guard(deps, async () => {
         const limited = await clickRate.take(origin.account.userId);
         if (limited !== null) return limited;
-        const voter = await personAt(deps, origin, origin.channelId);
+        const voter = await lookUpClicker(deps, origin, origin.channelId);
         if (isRefusal(voter)) return voter;
-        const form = await openVote(deps, voter, choice, value, card, diagnoseFor(handling));
+        const form = await openVote(deps, voter, choice, value, card, diagnoseFor(commandDeps));
         return isRefusal(form) ? askToSignInAgain(deps, voter, form) : form;
       }),
     vote: (input) =>
@@ -190,7 +190,7 @@ function makeSurface(handling: CommandDeps): Surface {
         if (limited !== null) return { kind: "refusal", refusal: limited };
         const leak = credentialRefusal("reason", credentialKinds(input.reason ?? ""));
         if (leak !== null) return reportCredential(deps, input.origin, { command: input.choice, refusal: leak });
-        const voter = await personAt(deps, input.origin, null);
+        const voter = await lookUpClicker(deps, input.origin, null);
         return isRefusal(voter)
           ? { kind: "refusal", refusal: voter }
           : replyToSignInAgain(deps, voter, await vote(deps, voter, input));
@@ -199,15 +199,17 @@ function makeSurface(handling: CommandDeps): Surface {
       guarded(async () => {
         const limited = await clickRate.take(origin.account.userId);
         if (limited !== null) return { kind: "refusal", refusal: limited };
-        const person = await personAt(deps, origin, origin.channelId);
+        const person = await lookUpClicker(deps, origin, origin.channelId);
         if (isRefusal(person)) return { kind: "refusal", refusal: person };
-        const reply = await handleCardButton(handling, { person, origin, action, value, card });
+        const reply = await handleCardButton(commandDeps, { person, origin, action, value, card });
         return replyToSignInAgain(deps, person, await withTokens(origin, reply));
       }),
     home: (account) =>
       guard(deps, async () => {
         const person = await deps.people.person(account.userId);
-        return isRefusal(person) ? person : withButtonTokens(deps, await renderHome(handling, person), account.userId);
+        return isRefusal(person)
+          ? person
+          : withButtonTokens(deps, await renderHome(commandDeps, person), account.userId);
       }),
     async answerPosted(place, values, announces) {
       await guard(deps, () =>
@@ -221,7 +223,7 @@ function makeSurface(handling: CommandDeps): Surface {
 }
 
 /** Looks up who clicked, and checks the channel. A refused click is recorded in the audit log. */
-async function personAt(deps: Deps, origin: Origin, channelId: string | null): Promise<Person | Refusal> {
+async function lookUpClicker(deps: Deps, origin: Origin, channelId: string | null): Promise<Person | Refusal> {
   const { userId } = origin.account;
   const person = await deps.people.person(userId);
   const channel = channelId === null || channelId === "" ? null : await deps.people.channel(channelId);
@@ -243,16 +245,16 @@ async function guardedReply(deps: Deps, work: () => Promise<Reply>): Promise<Rep
   return "reply" in done ? done.reply : { kind: "refusal", refusal: done };
 }
 
-function jobHandlers(handling: CommandDeps): Dispatch["jobs"] {
-  const { deps } = handling;
+function jobHandlers(commandDeps: CommandDeps): Dispatch["jobs"] {
+  const { deps } = commandDeps;
   const outcome = (done: JobOutcome): undefined | { readonly againAt: number } =>
     done.kind === "later" ? { againAt: done.at } : undefined;
   return {
-    ...featureJobs(handling),
+    ...featureJobs(commandDeps),
     execute: async ({ request }, signal) =>
-      outcome(await execute(handling, request, mustLeaveAfterGrace(signal, deps.clock))),
+      outcome(await execute(commandDeps, request, mustLeaveAfterGrace(signal, deps.clock))),
     recover: async ({ request }, signal) =>
-      outcome(await recover(handling, request, mustLeaveAfterGrace(signal, deps.clock))),
+      outcome(await recover(commandDeps, request, mustLeaveAfterGrace(signal, deps.clock))),
     expire: async (job) => {
       await transition(deps, job.request, { kind: "tick" });
       return undefined;
@@ -265,7 +267,7 @@ function jobHandlers(handling: CommandDeps): Dispatch["jobs"] {
     recount: (job) => recount(deps, job),
     digest: (job) => updateDigests(deps, job),
     timed: (job) => advanceTemporaryChange(deps, job),
-    "auto-undo": (job) => advanceAutoUndo(handling, job),
+    "auto-undo": (job) => advanceAutoUndo(commandDeps, job),
     "stop-sync": (job) => stopSync(deps, job),
     "freeze-over": async (job) => {
       await recordFreezeEnd(deps, job);
@@ -277,17 +279,17 @@ function jobHandlers(handling: CommandDeps): Dispatch["jobs"] {
     },
     tell: (job) => notifyOthers(deps, job),
     mark: (job, signal) => markChange(deps, job, signal),
-    duplicates: (job) => endDuplicates(handling, job.request),
-    "follow-up": (job) => requestFollowUp(handling, job.request),
+    duplicates: (job) => endDuplicates(commandDeps, job.request),
+    "follow-up": (job) => requestFollowUp(commandDeps, job.request),
   };
 }
 
 /** A job of a feature that this bot lacks fails, and so stays in the store. */
-function featureJobs(handling: CommandDeps): Dispatch["jobs"] {
+function featureJobs(commandDeps: CommandDeps): Dispatch["jobs"] {
   const handlerOf = (kind: JobKind): JobHandler => {
-    const run = firstOf(handling.deps, ({ jobs }) => jobs?.[kind]);
+    const run = firstResult(commandDeps.deps, ({ jobs }) => jobs?.[kind]);
     if (run === undefined) return () => Promise.reject(new Error(`no feature handles “${kind}” jobs`));
-    return (job, signal) => run(handling, job, signal);
+    return (job, signal) => run(commandDeps, job, signal);
   };
   return Object.fromEntries(allJobKinds.map((kind) => [kind, handlerOf(kind)])) as Dispatch["jobs"];
 }
@@ -315,9 +317,9 @@ async function recordAltered(
   deps.nudge();
 }
 
-async function flushReads(handling: CommandDeps, signal: AbortSignal): Promise<void> {
+async function flushReads(commandDeps: CommandDeps, signal: AbortSignal): Promise<void> {
   while (!signal.aborted) {
-    await handling.deps.clock.wait(readFlushMs, signal);
-    await handling.reads.flush();
+    await commandDeps.deps.clock.wait(readFlushMs, signal);
+    await commandDeps.reads.flush();
   }
 }

@@ -9,17 +9,17 @@ import type { Person } from "../core/person.ts";
 import type { Policy } from "../core/policy/policy.ts";
 import { isHalt } from "../core/records/halt.ts";
 import { isRefusal, type Refusal } from "../core/refusal.ts";
-import { ownSecretsOf } from "../core/secrets/own-secrets.ts";
-import { namingExpiredGroups } from "../dispatch/decide/expired-groups.ts";
+import { createOwnSecrets } from "../core/secrets/own-secrets.ts";
+import { withExpiredGroupsHint } from "../dispatch/decide/expired-groups.ts";
 import { withDelegations } from "../dispatch/decide/with-delegations.ts";
 import { freezesInStore } from "../dispatch/emergencies/freezes.ts";
-import { firstOf } from "../dispatch/hooks.ts";
+import { firstResult } from "../dispatch/hooks.ts";
 import { messages } from "../dispatch/messages.ts";
 import { followRenames, previewClusterChanges } from "../dispatch/renames/follow.ts";
 import { delegationThings, effectThings, freezeThings, haltThings } from "../dispatch/request/temporary.ts";
 import { peopleWithOnCall } from "../identity/on-call/on-call-people.ts";
 import { type OpenClusters, openClusters } from "../integrations/kubernetes/clusters.ts";
-import { clusterIdentityOf } from "../integrations/kubernetes/impersonate.ts";
+import { mapCaller } from "../integrations/kubernetes/impersonate.ts";
 import { findCredentials } from "../integrations/secretlint/find.ts";
 import { slackIncidentChannels } from "../integrations/slack/channels/open.ts";
 import { permalink } from "../integrations/slack/workspace.ts";
@@ -36,7 +36,7 @@ import { features } from "./features.ts";
 import type { OpenedIdentity } from "./identity.ts";
 import type { LiveSystems } from "./live.ts";
 import type { Opening } from "./opened.ts";
-import { lookupOf } from "./own-secrets.ts";
+import { secretLookup } from "./own-secrets.ts";
 import { lazyRenderer } from "./renderer.ts";
 import type { ReplicaSync } from "./replica-sync.ts";
 
@@ -66,7 +66,7 @@ export async function openDispatch(
     secretTagKey,
     searchPath: process.env.PATH,
     keptChanges: changesFileStore(config.dataDirectory),
-    ownSecrets: ownSecretsOf(config, lookupOf(base.secrets)),
+    ownSecrets: createOwnSecrets(config, secretLookup(base.secrets)),
     checkIdentity: (answered) => acceptedClusters.check(answered, () => followRenames(dispatch.handling.deps)),
   });
   closing.add(() => clusters.close());
@@ -92,8 +92,8 @@ export async function openDispatch(
       policy: rules,
       verbs,
       features,
-      clusters: namingExpiredGroups({ config }, operations.tracedClusters(clusters)),
-      people: base.knownOf(people),
+      clusters: withExpiredGroupsHint({ config }, operations.tracedClusters(clusters)),
+      people: base.wrapDirectory(people),
       onCall,
       identity: identity.identity,
       channels: workspace.channels,
@@ -117,7 +117,7 @@ export async function openDispatch(
       effects: {
         get(key) {
           const { deps } = dispatch.handling;
-          return firstOf(deps, (one) => one.effectSystem?.(deps, key)) ?? systems.effects.get(key);
+          return firstResult(deps, (one) => one.effectSystem?.(deps, key)) ?? systems.effects.get(key);
         },
       },
       statements: openStatements(base, identity),
@@ -160,7 +160,7 @@ function clusterNamesIn(config: Config): (person: Person, cluster: string) => Cl
   return (person, name) => {
     const mapping = config.clusters.find((cluster) => cluster.name === name)?.impersonation;
     if (person.link === undefined || mapping === undefined) return null;
-    const who = clusterIdentityOf(name, mapping, { kind: "person", person, role: null });
+    const who = mapCaller(name, mapping, { kind: "person", person, role: null });
     return who === null || isRefusal(who) ? null : { user: who.user, groups: who.groups };
   };
 }

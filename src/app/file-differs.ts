@@ -10,13 +10,13 @@ const maxChars = 80;
 /** Lines such as `clusters[0].kubeconfig: "/old" in force, "/new" in the file`; empty if they agree. */
 export function configDifferences(accepted: JsonObject, file: JsonObject): readonly string[] {
   const lines = fieldDifferences(withoutRunbookSecrets(accepted), withoutRunbookSecrets(file)).map(
-    ({ path, before, after }) => `${path}: ${shown(before)} in force, ${shown(after)} in the file`,
+    ({ path, before, after }) => `${path}: ${displayValue(before)} in force, ${displayValue(after)} in the file`,
   );
   const more = lines.length - maxShown;
   return more > 0 ? [...lines.slice(0, maxShown), `${more} more`] : lines;
 }
 
-function shown(value: Json | undefined): string {
+function displayValue(value: Json | undefined): string {
   if (value === undefined) return "nothing";
   const text = redact(JSON.stringify(value));
   return text.length > maxChars ? `${text.slice(0, maxChars)}…` : text;

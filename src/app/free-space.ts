@@ -11,17 +11,17 @@ export async function freeSpace({ dataDirectory, audit, retention }: Config): Pr
     { directory: "checkpoints", path: audit.checkpoints },
     ...(archive === null ? [] : [{ directory: "archive", path: archive }]),
   ];
-  const seen = await Promise.all(places.map(freeSpaceIn));
+  const seen = await Promise.all(places.map(readFreeSpace));
   return seen.filter((one) => one !== null);
 }
 
-async function freeSpaceIn(of: { readonly directory: string; readonly path: string }): Promise<FreeSpace | null> {
-  const found = await statfs(of.path).catch((error: NodeJS.ErrnoException) => {
+async function readFreeSpace(input: { readonly directory: string; readonly path: string }): Promise<FreeSpace | null> {
+  const found = await statfs(input.path).catch((error: NodeJS.ErrnoException) => {
     if (error.code === "ENOENT") return null;
     throw error;
   });
   if (found === null) return null;
   const { bavail, bsize, files, ffree } = found;
   // Btrfs and many network shares count no files.
-  return { directory: of.directory, bytes: bavail * bsize, files: files === 0 ? null : ffree };
+  return { directory: input.directory, bytes: bavail * bsize, files: files === 0 ? null : ffree };
 }

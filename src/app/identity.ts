@@ -48,20 +48,20 @@ export async function openIdentity(
 ): Promise<OpenedIdentity> {
   const { config, clock, log, notifier } = base;
   const settings = config.identity;
-  const book = makeLinkCache(await store.links.all(), settings?.provider.issuer ?? null);
-  const accountOf = (subject: Subject): string | null => book.ofSubject(subject)?.account.userId ?? null;
+  const linkCache = makeLinkCache(await store.links.all(), settings?.provider.issuer ?? null);
+  const accountOf = (subject: Subject): string | null => linkCache.ofSubject(subject)?.account.userId ?? null;
   const readLinks = async (): Promise<void> => {
-    for (const link of await store.links.all()) book.keep(link);
+    for (const link of await store.links.all()) linkCache.keep(link);
   };
   const groups = () => base.inForce().policy.groups;
   const ages = settings ?? withoutSignIn;
-  const people = linkedPeople(workspace.people, { book, groups, clock, ...ages });
+  const people = linkedPeople(workspace.people, { linkCache, groups, clock, ...ages });
   const deps: LinkDeps = {
     store,
     clock,
     log,
     people,
-    book,
+    linkCache,
     groups,
     random: randomBytes,
     channels: workspace.channels,

@@ -2,7 +2,7 @@
 import type { JobHandlers, Jobs } from "../core/ports/jobs.ts";
 import type { Store } from "../core/ports/store.ts";
 import type { PostgresQueueOptions } from "../jobs/bullmq/postgres.ts";
-import { redisAddressIn } from "../jobs/bullmq/redis-address.ts";
+import { parseRedisAddress } from "../jobs/bullmq/redis-address.ts";
 import { startEmbeddedJobs } from "../jobs/embedded.ts";
 import type { QueueSource } from "../jobs/queue.ts";
 import { startQueuedJobs } from "../jobs/queued.ts";
@@ -20,7 +20,7 @@ export async function queueSource(
   const { redisUrlEnv, redisCaFile, redisPrefix: prefix } = config.jobs;
   const url = secrets.named?.(redisUrlEnv) ?? "";
   if (url !== "") {
-    const address = redisAddressIn(url, redisUrlEnv, redisCaFile);
+    const address = parseRedisAddress(url, redisUrlEnv, redisCaFile);
     const { redisQueue } = await import("../jobs/bullmq/redis.ts");
     return redisQueue({ address, prefix });
   }

@@ -7,7 +7,7 @@ export interface LeaderLease {
   /** Since when this process has held the lease without a gap; null while another may hold it. */
   heldSince(): number | null;
   /** Whether another replica held it at the last attempt. A store error leaves this unchanged. */
-  isAnothers(): boolean;
+  isHeldByOther(): boolean;
   /** Releases the lease, so that another replica need not wait. */
   stop(): Promise<void>;
 }
@@ -20,7 +20,7 @@ const marginMs = 2_000;
 /** A lease that is always held, for a process that is alone with its store. */
 export function permanentLease(clock: Pick<Clock, "now">): LeaderLease {
   const since = clock.now();
-  return { heldSince: () => since, isAnothers: () => false, stop: async () => undefined };
+  return { heldSince: () => since, isHeldByOther: () => false, stop: async () => undefined };
 }
 
 export function holdLeaderLease(
@@ -50,7 +50,7 @@ export function holdLeaderLease(
   const running = run();
   return {
     heldSince: () => current()?.since ?? null,
-    isAnothers: () => isAnothers,
+    isHeldByOther: () => isAnothers,
     async stop() {
       stopping.abort();
       await running;

@@ -2,7 +2,7 @@
 
 import type { Checkpointer } from "../audit/checkpointer.ts";
 import { exportLines } from "../audit/export.ts";
-import { vkeyOf } from "../audit/note.ts";
+import { formatVkey } from "../audit/note.ts";
 import type { HttpHandler } from "../core/http/route.ts";
 import { hasGithubWebhook } from "../core/policy/policy-sections.ts";
 import type { Health } from "../core/ports/health.ts";
@@ -42,7 +42,7 @@ export async function listenForCommandLine(
       auditLines: () => exportLines(store),
       proving: async () => {
         const signed = (await checkpointer.proving())?.signed ?? null;
-        return signed === null ? null : { ...signed, key: vkeyOf(signer) };
+        return signed === null ? null : { ...signed, key: formatVkey(signer) };
       },
       prunable: () => prunable(),
       takeAcceptances: async () => {

@@ -13,7 +13,7 @@ import { linkedShifts } from "../identity/on-call/linked-shifts.ts";
 import { systems } from "../integrations/index.ts";
 import { closeSystems, type OpenedSystems, openSystems } from "../integrations/system/open.ts";
 import type { Secrets } from "./base.ts";
-import { lookupOf } from "./own-secrets.ts";
+import { secretLookup } from "./own-secrets.ts";
 
 export interface LiveSystems {
   readonly onCall: OnCall;
@@ -44,7 +44,7 @@ export function openConfigured(
   { secrets, clock, log, accessTargets, openBroker }: Omit<LiveSystemsSettings, "inForce" | "accountOf">,
 ): Omit<LiveSystems, "follow" | "close"> {
   const known = accessTargets === undefined ? systems : systems.filter(({ members }) => members === undefined);
-  const opened = openSystems(known, config, lookupOf(secrets), openBroker);
+  const opened = openSystems(known, config, secretLookup(secrets), openBroker);
   const called = (name: string) => opened.all.filter((one) => one.name === name);
   return {
     systems: opened,

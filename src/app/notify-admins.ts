@@ -13,7 +13,7 @@ import type { HealthEvent } from "./health/transitions.ts";
 import { requiredChannelId } from "./required-channels.ts";
 import type { Workspace } from "./slack.ts";
 
-type Notify = (news: readonly HealthEvent[]) => Promise<void>;
+type Notify = (events: readonly HealthEvent[]) => Promise<void>;
 
 /** Several replicas see the same outage. Only the first to report it within this time posts a message. */
 const dedupeMs = 120_000;
@@ -23,7 +23,7 @@ export async function adminNotifier(
   base: Pick<AppContext, "config" | "clock" | "notifier" | "log">,
   { store, workspace }: { readonly store: Store; readonly workspace: Workspace },
 ): Promise<Notify> {
-  const channelId = await channelOf(base, workspace, store);
+  const channelId = await adminChannel(base, workspace, store);
   return async (news) => {
     try {
       await store.transact((tx) => put(tx, news, { channelId, now: base.clock.now() }));
@@ -35,7 +35,7 @@ export async function adminNotifier(
   };
 }
 
-async function channelOf(
+async function adminChannel(
   { config, clock, log }: Pick<AppContext, "config" | "clock" | "log">,
   { people, channels }: Workspace,
   store: Store,
@@ -49,13 +49,13 @@ async function channelOf(
 
 async function put(
   tx: Tx,
-  news: readonly HealthEvent[],
+  events: readonly HealthEvent[],
   { channelId, now }: { readonly channelId: string; readonly now: number },
 ): Promise<void> {
   const unsaid: HealthEvent[] = [];
-  for (const one of news) {
-    const key = `health:${one.kind}:${componentName(one.part)}`;
-    if (await tx.seen.mark(key, now + dedupeMs)) unsaid.push(one);
+  for (const event of events) {
+    const key = `health:${event.kind}:${componentName(event.part)}`;
+    if (await tx.seen.mark(key, now + dedupeMs)) unsaid.push(event);
   }
   if (unsaid.length === 0) return;
   await tx.outbox.put({
@@ -69,31 +69,31 @@ async function put(
 }
 
 /** Renders one message to the admins that lists the components that went down or recovered. */
-export function healthMessage(news: readonly HealthEvent[]): Message {
+export function healthMessage(events: readonly HealthEvent[]): Message {
   const named = (kind: HealthEvent["kind"]): string =>
-    news
-      .filter((one) => one.kind === kind)
-      .map((one) => one.part.title)
+    events
+      .filter((event) => event.kind === kind)
+      .map((event) => event.part.title)
       .join(", ");
   const [away, back] = [named("away"), named("back")];
   const summary = [
     ...(away === "" ? [] : [`Not working: ${away}.`]),
     ...(back === "" ? [] : [`Working again: ${back}.`]),
   ].join(" ");
-  return message(summary, news.map(partOf));
+  return message(summary, events.map(renderEvent));
 }
 
-function partOf(news: HealthEvent): Part {
-  const title = bold(news.part.title);
-  const { state, alert } = componentCatalog[news.part.kind];
-  if (news.kind === "away") {
+function renderEvent(events: HealthEvent): Part {
+  const title = bold(events.part.title);
+  const { state, alert } = componentCatalog[events.part.kind];
+  if (events.kind === "away") {
     const runbook = ` Runbook: ${alert}`;
     return {
       kind: "text",
       icon: "warn",
-      text: [title, ` ${state} since `, time(news.since), ". ", ...sentence(news.says), runbook],
+      text: [title, ` ${state} since `, time(events.since), ". ", ...sentence(events.problem), runbook],
     };
   }
-  const text = [title, ": working again. It was down from ", time(news.since), " to ", time(news.until), "."];
+  const text = [title, ": working again. It was down from ", time(events.since), " to ", time(events.until), "."];
   return { kind: "text", icon: "ok", text };
 }

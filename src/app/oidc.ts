@@ -1,6 +1,6 @@
 // Opens the two production identity providers: the company's OpenID Connect, and Sign in with Slack.
 import { openProvider } from "../integrations/oidc/provider.ts";
-import { settingsOf } from "../integrations/oidc/settings.ts";
+import { validateSettings } from "../integrations/oidc/settings.ts";
 import { slackSettings } from "../integrations/oidc/slack.ts";
 import type { OpenProviders } from "./base.ts";
 
@@ -9,7 +9,7 @@ export const openOidcProviders: OpenProviders = async ({ config, secrets, slack,
   const { title, issuer, clientId, scopes, groupsClaim, claims, signingAlgorithm, asksUserinfo } = config.provider;
   return {
     company: openProvider(
-      settingsOf({
+      validateSettings({
         title,
         issuer,
         clientId,

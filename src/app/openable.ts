@@ -5,8 +5,8 @@ import type { AccessTargets } from "../core/ports/access-targets.ts";
 import type { Clock } from "../core/ports/clock.ts";
 import type { Log } from "../core/ports/log.ts";
 import { isRefusal } from "../core/refusal.ts";
-import { ownSecretsOf } from "../core/secrets/own-secrets.ts";
-import { checkedCallers } from "../features/approval-service/callers.ts";
+import { createOwnSecrets } from "../core/secrets/own-secrets.ts";
+import { loadCheckedCallers } from "../features/approval-service/callers.ts";
 import { webhookToken } from "../features/incidents/webhook-token.ts";
 import { connect } from "../integrations/kubernetes/connect.ts";
 import { PluginNotApproved } from "../integrations/kubernetes/credentials/approved-plugin.ts";
@@ -14,7 +14,7 @@ import type { Directory } from "../integrations/slack/directory.ts";
 import type { Secrets } from "./base.ts";
 import { identitySecrets } from "./identity.ts";
 import { openConfigured } from "./live.ts";
-import { lookupOf, mustKeepOwnSecrets } from "./own-secrets.ts";
+import { mustKeepOwnSecrets, secretLookup } from "./own-secrets.ts";
 
 export interface OpenableIn {
   readonly secrets: Secrets;
@@ -36,8 +36,8 @@ export async function checkOpenable(
     if (withheld !== undefined) return withheld;
     if (!fakes.providers && config.identity !== null) identitySecrets(config.identity, secrets);
     webhookToken(config, secrets);
-    checkedCallers(config, secrets);
-    const ownSecrets = ownSecretsOf(config, lookupOf(secrets));
+    loadCheckedCallers(config, secrets);
+    const ownSecrets = createOwnSecrets(config, secretLookup(secrets));
     for (const { access, publicServer } of config.clusters)
       await (await connect(access, clock, publicServer, ownSecrets)).close();
     return null;

@@ -19,7 +19,7 @@ import type { OpenedSystems } from "../integrations/system/open.ts";
 import type { AppContext } from "./base.ts";
 import type { Dispatch } from "./dispatch.ts";
 import { freeSpace } from "./free-space.ts";
-import { type ProbeSources, probesOf } from "./health/probes.ts";
+import { buildProbes, type ProbeSources } from "./health/probes.ts";
 import { systemsProbe } from "./health/systems.ts";
 import { afterInbound, afterPost, initialTraffic, type Traffic } from "./health/traffic.ts";
 import { type HealthWatch, watchHealth } from "./health/watch.ts";
@@ -87,7 +87,7 @@ export function openOperations(base: AppContext): (accepted: Config) => Promise<
   metrics.set("countersign_build_info", 1, { version, node: process.version });
   const startedAt = clock.now();
   let isStarting = true;
-  let notServing: ReadinessState["notServing"] = { says: "The bot is starting.", since: startedAt };
+  let notServing: ReadinessState["notServing"] = { message: "The bot is starting.", since: startedAt };
   let watch: HealthWatch | null = null;
   let sources: Sources | null = null;
   const health: Health = { parts: () => watch?.parts() ?? [] };
@@ -113,16 +113,16 @@ export function openOperations(base: AppContext): (accepted: Config) => Promise<
     spans: tracing ?? noSpans,
     ...instruments(metrics, tracing, { last, clock }),
     startWaits(why) {
-      if (isStarting) notServing = { says: `The bot is starting and waits for Slack: ${why}.`, since: startedAt };
+      if (isStarting) notServing = { message: `The bot is starting and waits for Slack: ${why}.`, since: startedAt };
     },
     async serving(parts) {
-      sources = sourcesOf({ ...base, config }, parts, { health, last });
+      sources = metricSources({ ...base, config }, parts, { health, last });
       const probes = probesFor({ ...base, config }, parts, { sources, last });
-      watch = watchHealth({ probes, clock, log, tell: await adminNotifier({ ...base, config }, parts) });
+      watch = watchHealth({ probes, clock, log, notify: await adminNotifier({ ...base, config }, parts) });
       const watching = watch;
       closing.add(() => watching.stop());
       // Nothing is known about the components before the first round of checks.
-      void watching.look().then(() => {
+      void watching.checkNow().then(() => {
         if (isStarting) notServing = null;
         isStarting = false;
       });
@@ -132,11 +132,11 @@ export function openOperations(base: AppContext): (accepted: Config) => Promise<
       await watch?.checkAgain();
     },
     stopping() {
-      if (notServing === null || isStarting) notServing = { says: "The bot is stopping.", since: clock.now() };
+      if (notServing === null || isStarting) notServing = { message: "The bot is stopping.", since: clock.now() };
       isStarting = false;
     },
   });
-  return async (accepted) => operationsOf(accepted, await tracingOf({ ...base, config: accepted }));
+  return async (accepted) => operationsOf(accepted, await openConfiguredTracing({ ...base, config: accepted }));
 }
 
 type Instruments = Pick<
@@ -185,7 +185,13 @@ function instruments(
   };
 }
 
-async function tracingOf({ config, secrets, version, log, closing }: AppContext): Promise<OpenTracing | null> {
+async function openConfiguredTracing({
+  config,
+  secrets,
+  version,
+  log,
+  closing,
+}: AppContext): Promise<OpenTracing | null> {
   const { traces } = config.operations;
   if (traces === null) return null;
   const headers = traces.headersEnv === null ? null : (secrets.named?.(traces.headersEnv) ?? "");
@@ -206,7 +212,7 @@ interface Seen {
   readonly last: LastSeen;
 }
 
-function sourcesOf({ clock, config, log }: AppContext, parts: Served, { health, last }: Seen): Sources {
+function metricSources({ clock, config, log }: AppContext, parts: Served, { health, last }: Seen): Sources {
   const { store, clusters, jobs, checkpointer, connection } = parts;
   const listensSince = clock.now();
   let lostBefore = 0;
@@ -215,7 +221,7 @@ function sourcesOf({ clock, config, log }: AppContext, parts: Served, { health, 
     store,
     health,
     traffic: () => last.traffic,
-    jobs: () => jobs.standing(),
+    jobs: () => jobs.counts(),
     vouched: () => checkpointer.vouched(),
     isSealed: () => checkpointer.refusal() !== null,
     sockets: () => connection.sockets(),
@@ -244,15 +250,15 @@ function probesFor(
     refusing,
     lastCommitFailed: () => last.commitFailed,
     queue: () => jobs.queue(),
-    oldestDueJob: async () => (await jobs.standing()).oldestDueAt,
+    oldestDueJob: async () => (await jobs.counts()).oldestDueAt,
     tokenRefusal: workspace.reached.tokenRefusal,
     isConnected: () => sources.connectedSince() !== null,
     traffic: () => (isAlone ? last.traffic : null),
-    unkept: () => checkpointer.unkept(),
+    checkpointProblem: () => checkpointer.unkept(),
     systems: systemsProbe(() => systems.all, clock),
     clusters: () => new Map([...clusters.caches()].map(([name, { asOf }]) => [name, asOf])),
   };
-  return probesOf(
+  return buildProbes(
     watched,
     config.clusters.map((cluster) => cluster.name),
   );

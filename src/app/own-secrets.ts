@@ -1,11 +1,11 @@
 // Keeps the bot's own secrets from the receivers that are not outside systems: the sign-in provider and the trace collector.
 import type { Config } from "../core/config/config.ts";
 import type { Lookup, Receiver } from "../core/secrets/own-secret-places.ts";
-import { ownSecretsOf, unlessOwn } from "../core/secrets/own-secrets.ts";
+import { createOwnSecrets, unlessOwn } from "../core/secrets/own-secrets.ts";
 import type { Secrets } from "./base.ts";
 
 /** Also finds the secrets that a caller gave by value, under their usual variables. */
-export function lookupOf(secrets: Partial<Secrets>): Lookup {
+export function secretLookup(secrets: Partial<Secrets>): Lookup {
   const given = new Map([
     ["SLACK_BOT_TOKEN", secrets.botToken],
     ["SLACK_APP_TOKEN", secrets.appToken],
@@ -17,8 +17,8 @@ export function lookupOf(secrets: Partial<Secrets>): Lookup {
 
 /** Throws `OwnSecretError`, naming the variable. */
 export function mustKeepOwnSecrets(config: Config, secrets: Partial<Secrets>): void {
-  const named = lookupOf(secrets);
-  const own = ownSecretsOf(config, named);
+  const named = secretLookup(secrets);
+  const own = createOwnSecrets(config, named);
   const check = (key: string, variable: string | null | undefined, to?: Receiver): void => {
     if (typeof variable !== "string") return;
     unlessOwn(own, { variable, value: named(variable) ?? "", ...(to && { to }) }, `${variable}, of ${key},`);

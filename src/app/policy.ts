@@ -8,7 +8,7 @@ import type { Config } from "../core/config/config.ts";
 import { acceptCommand } from "../core/files/accept-command.ts";
 import type { Digest } from "../core/json/digest.ts";
 import type { JsonObject } from "../core/json/json.ts";
-import { differingSections, startupSettingsOf } from "../core/policy/policy-sections.ts";
+import { differingSections, pickStartupSettings } from "../core/policy/policy-sections.ts";
 import type { Log } from "../core/ports/log.ts";
 import type { PolicyFile, PolicyText } from "../core/ports/policy-file.ts";
 import type { Tx } from "../core/ports/store.ts";
@@ -16,7 +16,7 @@ import { type Refusal, refuse } from "../core/refusal.ts";
 import { appendAudit } from "../dispatch/append-audit.ts";
 import { plainEvent } from "../dispatch/audit-events.ts";
 import { fieldDifferences } from "../kubernetes/diff.ts";
-import { acceptAtStart, type Starting } from "./accept-at-start.ts";
+import { acceptAtStart, type StartContext } from "./accept-at-start.ts";
 import { configDifferences } from "./file-differs.ts";
 import {
   acceptLine,
@@ -42,19 +42,19 @@ export interface AcceptedPolicy {
   /** Stores the file's settings as accepted, if `accept-policy` names them and this process can open them. */
   takeAcceptance(): Promise<void>;
   /** Reads the file, and announces once for each changed policy that it is waiting for approval. Logs a file's errors. */
-  look(): Promise<void>;
+  checkFile(): Promise<void>;
 }
 
-export interface AcceptedPolicySettings extends Starting {
+export interface AcceptedPolicySettings extends StartContext {
   readonly auditChannel: string;
   /** The configuration with which Slack and tracing were opened. Another replica may have changed it since. */
   readonly started?: Config;
   /** Reads the file again. */
   readonly reread: () => Config | ConfigErrors;
   /** Returns why the bot could not start with that configuration, such as an unset variable, or null if it could. */
-  readonly unopenable: (config: Config, inForce: Config) => Promise<string | null>;
+  readonly checkOpenable: (config: Config, inForce: Config) => Promise<string | null>;
   readonly log: Pick<Log, "warn">;
-  readonly told: () => void;
+  readonly onQueued: () => void;
 }
 
 /**
@@ -66,14 +66,14 @@ export async function openPolicy(settings: AcceptedPolicySettings): Promise<Acce
   let accepted = await acceptAtStart(settings);
   let config = withAccepted(settings.config, accepted, settings.context);
   const { started = config } = settings;
-  let told: Digest | null = null;
+  let announcedDigest: Digest | null = null;
   const offered = (): Promise<Config | Refusal> => readOffered(settings, config);
-  const keeper: AcceptedPolicy = {
+  const policy: AcceptedPolicy = {
     config: () => config,
     restartRefusal: () => checkRestartNeeded(started, config),
     file: {
       inForce: () => ({
-        ...textOf(config),
+        ...toPolicyText(config),
         since: accepted.at,
         ...(lacksNewlyCovered(accepted.source) && { earlier: accepted.source }),
       }),
@@ -81,7 +81,7 @@ export async function openPolicy(settings: AcceptedPolicySettings): Promise<Acce
       offered: async () => {
         const read = await offered();
         if ("kind" in read) return read;
-        return textOf(isSamePolicy(read, config) ? config : read);
+        return toPolicyText(isSamePolicy(read, config) ? config : read);
       },
     },
     async refresh() {
@@ -94,38 +94,41 @@ export async function openPolicy(settings: AcceptedPolicySettings): Promise<Acce
       if (read === null || "kind" in read || line !== acceptLine(read.policy.digest)) return;
       await acceptAtStart({ ...settings, config: read });
     },
-    async look() {
+    async checkFile() {
       const read = await offered();
       if ("kind" in read)
         return settings.log.warn("the configuration file was refused", { why: read.message, fix: read.hint });
       const { digest } = read.policy;
-      if (isSamePolicy(read, config) || digest === told) return;
-      told = digest;
+      if (isSamePolicy(read, config) || digest === announcedDigest) return;
+      announcedDigest = digest;
       const differs = configDifferences(config.policySource, read.policySource).join("; ");
       settings.log.warn("the configuration file differs from the accepted settings", {
         differs,
         accept: acceptText(read),
       });
-      const of = { offered: digest, source: read.policySource, inForce: config };
-      await settings.store.transact((tx) => recordOffered(tx, settings, of));
-      settings.told();
+      const offer = { offered: digest, source: read.policySource, inForce: config };
+      await settings.store.transact((tx) => recordOffered(tx, settings, offer));
+      settings.onQueued();
     },
   };
-  await keeper.look();
-  return keeper;
+  await policy.checkFile();
+  return policy;
 }
 
-function textOf(config: Config): PolicyText {
+function toPolicyText(config: Config): PolicyText {
   return { digest: config.policy.digest, source: config.policySource, rules: config.policy.rules.length };
 }
 
-async function readOffered({ reread, unopenable }: AcceptedPolicySettings, inForce: Config): Promise<Config | Refusal> {
+async function readOffered(
+  { reread, checkOpenable }: AcceptedPolicySettings,
+  inForce: Config,
+): Promise<Config | Refusal> {
   const hint =
     "Fix the file; countersign policy check shows every error. Until then the current policy stays in force.";
   try {
     const read = reread();
     if (isConfigErrors(read)) return refuse("policy-unreadable", firstErrors(read), hint);
-    const why = await unopenable(read, inForce);
+    const why = await checkOpenable(read, inForce);
     if (why === null) return read;
     const fix =
       "Correct that. The bot sees a new variable only after a restart. Until then the current policy stays in force.";
@@ -147,13 +150,13 @@ function firstErrors(errors: ConfigErrors): string {
 async function recordOffered(
   tx: Tx,
   settings: AcceptedPolicySettings,
-  of: { readonly offered: Digest; readonly source: JsonObject; readonly inForce: Config },
+  input: { readonly offered: Digest; readonly source: JsonObject; readonly inForce: Config },
 ): Promise<void> {
   const details = {
-    policy: of.offered,
-    inForce: of.inForce.policy.digest,
-    sections: differingSections(of.inForce.policySource, of.source),
-    accept: `to apply it, type \`/ops policy apply because …\`; if nobody can approve it, run \`${acceptCommand(`policy ${acceptValue(of.offered)}`)}\``,
+    policy: input.offered,
+    inForce: input.inForce.policy.digest,
+    sections: differingSections(input.inForce.policySource, input.source),
+    accept: `to apply it, type \`/ops policy apply because …\`; if nobody can approve it, run \`${acceptCommand(`policy ${acceptValue(input.offered)}`)}\``,
   };
   await appendAudit(tx, plainEvent("policy.offered", { actor: null, details }), settings.auditChannel);
 }
@@ -167,7 +170,10 @@ const keysShown = 4;
 export function checkRestartNeeded(started: Config, accepted: Config): Refusal | null {
   // Fast path: this runs before every change, and usually nothing has changed.
   if (started.policy.digest === accepted.policy.digest) return null;
-  const keys = fieldDifferences(meant(started.policySource), meant(accepted.policySource)).map(({ path }) => path);
+  const keys = fieldDifferences(
+    normalizedSettings(started.policySource),
+    normalizedSettings(accepted.policySource),
+  ).map(({ path }) => path);
   if (keys.length === 0) return null;
   const more = keys.length > keysShown ? ` and ${keys.length - keysShown} more` : "";
   return refuse(
@@ -177,6 +183,6 @@ export function checkRestartNeeded(started: Config, accepted: Config): Refusal |
   );
 }
 
-function meant(source: JsonObject): JsonObject {
-  return startupSettingsOf(normalizeApprovedParts(source));
+function normalizedSettings(source: JsonObject): JsonObject {
+  return pickStartupSettings(normalizeApprovedParts(source));
 }

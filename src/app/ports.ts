@@ -7,7 +7,7 @@ import { formatOpensAt, opensAt } from "../approvals/policy/opens-at.ts";
 import { formatApprovalDemands } from "../approvals/quorum/format-demands.ts";
 import { formatInitialNeed, formatNeed } from "../approvals/quorum/format-need.ts";
 import { isJsonObject, numberAt, textAt } from "../core/json/json.ts";
-import { roleOf } from "../core/kube/role.ts";
+import { roleForVerb } from "../core/kube/role.ts";
 import type { Decision } from "../core/policy/policy.ts";
 import type { Ports } from "../core/ports/index.ts";
 import type { PolicyView, Requests } from "../core/ports/requests.ts";
@@ -18,7 +18,7 @@ import { verdictFor } from "../dispatch/after-change/readers.ts";
 import { callOffUndo } from "../dispatch/auto-undo/call-off.ts";
 import { decideAgain } from "../dispatch/decide/decide-again.ts";
 import { decideNow } from "../dispatch/decide/decide-now.ts";
-import { missingApprovalsOf, possibleApprovers } from "../dispatch/decide/eligibility.ts";
+import { findMissingApprovals, possibleApprovers } from "../dispatch/decide/eligibility.ts";
 import { limitedClusters } from "../dispatch/decide/limited-clusters.ts";
 import { readableClusters } from "../dispatch/decide/readable-clusters.ts";
 import { readableSystems } from "../dispatch/decide/readable-systems.ts";
@@ -28,7 +28,7 @@ import { breakGlassPort } from "../dispatch/emergencies/break-glass.ts";
 import { freezesPort } from "../dispatch/emergencies/freezes.ts";
 import { stopWatching } from "../dispatch/execute/verify.ts";
 import type { CommandDeps, PortsFor, Watchers } from "../dispatch/handling.ts";
-import { entryOf } from "../dispatch/parse/usage.ts";
+import { toVerbEntry } from "../dispatch/parse/usage.ts";
 import { simulateLive } from "../dispatch/plan/simulate-live.ts";
 import { plannedQuestion } from "../dispatch/planned-question.ts";
 import { remind } from "../dispatch/request/calls.ts";
@@ -37,10 +37,10 @@ import { asHalted, haltNow } from "../dispatch/request/on-hold.ts";
 import { pastChangesPort } from "../dispatch/request/past-changes.ts";
 import { transition } from "../dispatch/request/transition.ts";
 
-export function actionPorts(handling: CommandDeps): PortsFor {
-  const { deps, watchers } = handling;
+export function actionPorts(commandDeps: CommandDeps): PortsFor {
+  const { deps, watchers } = commandDeps;
   const { clock, manifests, people, onCall, audit, identity, policyFile, health, systems } = deps;
-  const catalogue = { verbs: [...deps.verbs.values()].map(entryOf) };
+  const catalogue = { verbs: [...deps.verbs.values()].map(toVerbEntry) };
   const shared = {
     clock,
     manifests,
@@ -54,16 +54,16 @@ export function actionPorts(handling: CommandDeps): PortsFor {
     policyFile,
     catalogue,
     prices: (cluster: string) => deps.config.prices.find((one) => one.cluster === cluster) ?? null,
-    policy: policyView(handling),
+    policy: policyView(commandDeps),
     requests: requestsPort(deps, watchers),
     pastChanges: pastChangesPort(deps),
     freezes: freezesPort(deps),
     breakGlass: breakGlassPort(deps),
   };
-  const ofFeatures = deps.features.flatMap((feature) => feature.ports?.(handling) ?? []);
+  const ofFeatures = deps.features.flatMap((feature) => feature.ports?.(commandDeps) ?? []);
   return (person, action) => {
     const { kind, name, shows = [] } = action;
-    const role = kind === "change" ? roleOf(name) : null;
+    const role = kind === "change" ? roleForVerb(name) : null;
     const clusters = limitedClusters(deps, deps.clusters.as({ kind: "person", person, role }), person);
     const ports: Partial<Ports> = {
       ...shared,
@@ -129,7 +129,7 @@ function becauseLines(request: Request, decision: Decision | Refusal): readonly 
 }
 
 /** An unreadable request shows why it can't be read. */
-function saying(request: Request): Request {
+function withStatusText(request: Request): Request {
   if (request.isUnreadable !== true) return request;
   const { message, hint } = unreadable(request);
   return { ...request, says: `${message} ${hint}` };
@@ -139,20 +139,22 @@ function requestsPort(deps: Deps, watchers: Watchers): Requests {
   return {
     async get(id) {
       const request = await deps.store.requests.get(id);
-      return request === null ? null : asHalted(saying(request), await haltNow(deps, request.requester));
+      return request === null ? null : asHalted(withStatusText(request), await haltNow(deps, request.requester));
     },
     pruned: (id) => deps.store.requests.pruned(id),
     async list(filter) {
       const [all, halted] = await Promise.all([deps.store.requests.list(filter), haltNow(deps)]);
       const ofAgent = all.find(({ requester }) => requester.agent !== undefined);
       const held = ofAgent === undefined ? null : await haltNow(deps, ofAgent.requester);
-      return all.map((request) => asHalted(saying(request), request.requester.agent === undefined ? halted : held));
+      return all.map((request) =>
+        asHalted(withStatusText(request), request.requester.agent === undefined ? halted : held),
+      );
     },
     verdict: (request, reader) => verdictFor(deps, request, reader),
     remind: (request, by) => remind(deps, request, by),
-    async standing(request, reader) {
+    async approvalStatus(request, reader) {
       if (request.isUnreadable === true) return unreadable(request);
-      const waiting = await missingApprovalsOf(deps.people, request, reader);
+      const waiting = await findMissingApprovals(deps.people, request, reader);
       const decision = await decideAgain(deps, request, request.plan);
       return { ...waiting, because: becauseLines(request, decision).join("\n") };
     },

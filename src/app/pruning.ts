@@ -44,7 +44,7 @@ export function openPruning(
     retention: () => inForce().retention,
     policyDigest: () => inForce().policy.digest,
     freezes: async () => new Set((await freezesNow()).freezes.map(({ name }) => name)),
-    checkChangesAllowed: async () => checkChangesAllowed() ?? (await haltOf(store)),
+    checkChangesAllowed: async () => checkChangesAllowed() ?? (await checkHalted(store)),
   });
   return {
     previewPruning: () => pruner.previewPruning(),
@@ -70,7 +70,7 @@ export function openPruning(
 }
 
 /** Nothing is pruned during a halt, because somebody may be investigating. */
-async function haltOf(store: Pick<Store, "settings">): Promise<Refusal | null> {
+async function checkHalted(store: Pick<Store, "settings">): Promise<Refusal | null> {
   const halted = await store.settings.get("halted");
   if (halted === null) return null;
   return refuse(

@@ -4,14 +4,14 @@ import type { Log } from "../core/ports/log.ts";
 import type { Store } from "../core/ports/store.ts";
 import { isRefusal, type Refusal } from "../core/refusal.ts";
 
-interface Finding {
+interface LookupContext {
   readonly store: Store;
   readonly log: Log;
   readonly lookUp: (nameOrId: string) => Promise<string | Refusal>;
 }
 
 /** The new name needs approval, and only a running bot can ask for it. Throws if the channel is gone. */
-export async function requiredChannelId({ store, log, lookUp }: Finding, name: string): Promise<string> {
+export async function requiredChannelId({ store, log, lookUp }: LookupContext, name: string): Promise<string> {
   const known = textAt(await store.settings.get("channel-ids"), name);
   const found = await lookUp(name);
   if (!isRefusal(found)) {

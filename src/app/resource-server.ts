@@ -1,20 +1,20 @@
 // Authenticates agents: the bot as an OAuth 2.1 resource server of the company's identity provider.
-import { type AgentOAuth, resourceOf } from "../core/config/agent-oauth.ts";
+import { type AgentOAuth, resourceUrl } from "../core/config/agent-oauth.ts";
 import type { IdentityConfig } from "../core/config/config.ts";
-import { plain, type WebResponse } from "../core/http/route.ts";
+import { plainResponse, type WebResponse } from "../core/http/route.ts";
 import type { AccessTokens } from "../core/ports/agents.ts";
 import type { ResourceServer } from "../core/ports/resource-server.ts";
 import {
   authenticateBearer,
   insufficientScope,
-  metadataOf,
   metadataPaths,
+  metadataResponse,
   type ProtectedResource,
 } from "../features/agents/protected-resource.ts";
 import type { TokenMeans } from "./agent-tokens.ts";
 import type { AppContext } from "./base.ts";
 
-const off = plain(404, "Agents are not enabled: the bot's configuration has no section “agents”.\n");
+const off = plainResponse(404, "Agents are not enabled: the bot's configuration has no section “agents”.\n");
 
 /** Calls nothing yet. While no `agents` are in force, every answer is 404. */
 export function openResourceServer(base: TokenMeans & Pick<AppContext, "inForce">): ResourceServer {
@@ -24,24 +24,24 @@ export function openResourceServer(base: TokenMeans & Pick<AppContext, "inForce"
     if (agents === null || identity === null) return null;
     // The caches of keys and answers last as long as the settings stay the same.
     const settings = JSON.stringify([agents.oauth, identity]);
-    if (opened?.settings !== settings) opened = { settings, tokens: tokensOf(base, identity, agents.oauth) };
+    if (opened?.settings !== settings) opened = { settings, tokens: openTokens(base, identity, agents.oauth) };
     const issuer = agents.oauth.issuer ?? identity.provider.issuer;
-    return { resource: resourceOf(identity.baseUrl), issuer, agents, tokens: opened.tokens };
+    return { resource: resourceUrl(identity.baseUrl), issuer, agents, tokens: opened.tokens };
   };
   const whereOn = <T>(answer: (at: ProtectedResource) => T): T | WebResponse => {
     const at = inForce();
     return at === null ? off : answer(at);
   };
   return {
-    routes: metadataPaths.map((path) => ({ method: "GET", path, answer: () => whereOn(metadataOf) })),
-    bearerOf: async (headers, query = new URLSearchParams()) =>
+    routes: metadataPaths.map((path) => ({ method: "GET", path, answer: () => whereOn(metadataResponse) })),
+    authenticate: async (headers, query = new URLSearchParams()) =>
       whereOn((at) => authenticateBearer(at, { headers, query })),
     lacksScope: (scope) => whereOn((at) => insufficientScope(at, scope)),
   };
 }
 
 /** The libraries that check tokens are loaded with the first token. */
-function tokensOf(base: TokenMeans, identity: IdentityConfig, oauth: AgentOAuth): AccessTokens {
+function openTokens(base: TokenMeans, identity: IdentityConfig, oauth: AgentOAuth): AccessTokens {
   let opening: Promise<AccessTokens> | undefined;
   return {
     async check(token) {

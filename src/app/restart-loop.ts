@@ -5,7 +5,7 @@ import type { Bot } from "./bot.ts";
 /** One run of the bot, from start to stop. */
 export interface BotRun extends Bot {
   /** Resolves when the bot should restart. */
-  readonly anew: Promise<void>;
+  readonly restartNeeded: Promise<void>;
 }
 
 /** If a restart fails, `ended` resolves with the reason, so that a supervisor can try again. */
@@ -16,7 +16,7 @@ export async function runWithRestarts(open: () => Promise<BotRun>, log: Log): Pr
   const ended = Promise.withResolvers<string>();
   const watchRun = (run: BotRun): void => {
     void run.ended.then(ended.resolve);
-    void run.anew.then(() => {
+    void run.restartNeeded.then(() => {
       restarting = restart(run);
     });
   };

@@ -10,7 +10,7 @@ import {
   formatLost,
   formatRestore,
   type LogLoss,
-  restoreIn,
+  parseRestore,
   type StoreRestore,
 } from "../core/records/store-restore.ts";
 import type { Refusal } from "../core/refusal.ts";
@@ -57,7 +57,7 @@ export class Restores implements AcceptableRestores {
   /** Reads what is stored, and takes the steps that need no person. */
   async refresh(): Promise<void> {
     const { store } = this.#options;
-    const read = async () => restoreIn(await store.settings.get("restored"));
+    const read = async () => parseRestore(await store.settings.get("restored"));
     this.#known = await read();
     if (this.#known !== null && this.#known.isRecorded !== true) await store.transact((tx) => this.#record(tx));
     if (this.#reset === null || !this.needsReset()) return;
@@ -70,7 +70,7 @@ export class Restores implements AcceptableRestores {
     const { store, clock } = this.#options;
     const head = await store.audit.head();
     await store.transact(async (tx) => {
-      const stored = restoreIn(await tx.settings.get("restored"));
+      const stored = parseRestore(await tx.settings.get("restored"));
       if (stored?.loss?.key === loss.key) return;
       const isWaiting = stored !== null && stored.acceptedAt === undefined;
       // A snapshot may have been taken after the reset, and hold the vote forms that were used since.
@@ -85,7 +85,7 @@ export class Restores implements AcceptableRestores {
   async accept(id: string, { halts }: { readonly halts: boolean }): Promise<void> {
     const { store, clock } = this.#options;
     await store.transact(async (tx) => {
-      const stored = restoreIn(await tx.settings.get("restored"));
+      const stored = parseRestore(await tx.settings.get("restored"));
       if (stored?.id !== id || stored.acceptedAt !== undefined) return;
       await this.#append(tx, "restore.accepted", { restore: id, by: byAdmin, says: formatLost(stored) });
       await tx.settings.set("restored", { ...stored, acceptedAt: clock.now() });
@@ -98,7 +98,7 @@ export class Restores implements AcceptableRestores {
   }
 
   async #record(tx: Tx): Promise<void> {
-    const stored = restoreIn(await tx.settings.get("restored"));
+    const stored = parseRestore(await tx.settings.get("restored"));
     if (stored === null || stored.isRecorded === true) return;
     const { id: restore, takenAt, entries, head } = stored;
     await this.#append(tx, "store.restored", { restore, takenAt, entries, head, says: formatRestore(stored) });

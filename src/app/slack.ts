@@ -27,7 +27,7 @@ export async function openWorkspace(base: AppContext, waits: WaitListener, store
   const retrying = { clock, log, waits };
   const pictures = openPictures(clock);
   base.closing.add(() => pictures.close());
-  const reached = await openSlackSession(settingsOf(base, pictures), retrying);
+  const reached = await openSlackSession(slackSettings(base, pictures), retrying);
   const people = makeDirectory({
     api: reached.clients.lookup,
     home: reached.home,
@@ -62,7 +62,7 @@ export function keepGroupsFresh({ closing }: Pick<AppContext, "closing">, { peop
   void people.keepGroupsFresh(closed.signal);
 }
 
-function settingsOf({ config, secrets }: AppContext, pictures: Pictures): SlackSettings {
+function slackSettings({ config, secrets }: AppContext, pictures: Pictures): SlackSettings {
   return {
     botToken: secrets.botToken,
     ...(secrets.appToken === null ? {} : { appToken: secrets.appToken }),

@@ -54,7 +54,7 @@ function holdSlot(name: LeaseName, { store, clock, log }: SocketSlotOptions): So
   const watch = async (): Promise<void> => {
     while (!stopping.signal.aborted) {
       await clock.wait(pollMs, stopping.signal);
-      if (lease.isAnothers()) return lost.resolve("another replica took over this one's Socket Mode slot");
+      if (lease.isHeldByOther()) return lost.resolve("another replica took over this one's Socket Mode slot");
     }
   };
   const watching = watch();

@@ -59,18 +59,18 @@ export async function startBot(options: BotOptions): Promise<Bot> {
   const open = async (): Promise<BotRun> => {
     const opened = await openRun({ ...options, config, reread });
     // A restart reads the file again for the parts that need no approval. A file with errors is ignored.
-    const anew = opened.anew.then(() => {
+    const restartNeeded = opened.restartNeeded.then(() => {
       const read = reread();
       config = isConfigErrors(read) ? config : read;
     });
-    return { ...opened, anew };
+    return { ...opened, restartNeeded };
   };
   return runWithRestarts(open, options.log);
 }
 
 async function openRun(options: RunOptions): Promise<BotRun> {
   const { config, secrets, log, openProviders } = options;
-  const { knownOf = (directory: People) => directory, over = (accepted: Config) => accepted } = options;
+  const { wrapDirectory = (directory: People) => directory, over = (accepted: Config) => accepted } = options;
   const closing = makeClosing(log);
   let acceptedPolicy: AcceptedPolicy | null = null;
   const database = await connectConfiguredDatabase(config, secrets, log);
@@ -89,7 +89,7 @@ async function openRun(options: RunOptions): Promise<BotRun> {
     wrongClock,
     database,
     closing,
-    knownOf,
+    wrapDirectory,
     inForce: () => {
       if (acceptedPolicy === null) throw new Error("nothing is decided before it is known what was accepted");
       return over(acceptedPolicy.config());
@@ -113,8 +113,8 @@ async function openRun(options: RunOptions): Promise<BotRun> {
     const { audit } = workspace.channels;
     const checkpointer = await startCheckpoints(base, record, audit);
     const commandLine = await listenForCommandLine(starting, record, { checkpointer, health: operations.health });
-    const told = (): void => base.notifier.ring({ audit: 0 });
-    const clockWatch = watchTheClock({ ...base, ...record, channelId: audit, told });
+    const onQueued = (): void => base.notifier.ring({ audit: 0 });
+    const clockWatch = watchTheClock({ ...base, ...record, channelId: audit, onQueued });
     closing.add(() => clockWatch.stop());
     acceptedPolicy = await openPolicy({
       ...acceptedPolicySettings(base, options, { store: record.store, workspace }),
@@ -151,8 +151,8 @@ function acceptedPolicySettings(
     log,
     now: () => clock.now(),
     context: loadContext,
-    told: () => notifier.ring({ audit: 0 }),
-    unopenable: async (offered, inForce) => {
+    onQueued: () => notifier.ring({ audit: 0 }),
+    checkOpenable: async (offered, inForce) => {
       const fakes = { targets: accessTargets, providers: openProviders !== undefined };
       const why = await checkOpenable(offered, { secrets, clock, log, fakes });
       return why ?? checkNewChannels(offered, inForce, workspace.people);
@@ -251,7 +251,7 @@ async function openBot(base: AppContext, opening: Opening): Promise<BotRun> {
   const routes = [...identity.routes, ...admissionRoutes(handling.deps), ...served.flatMap((one) => one.routes)];
   const routed = makeRouter(routes, base.log);
   const answer: HttpHandler = (request, response) =>
-    endpoints.some((one) => one.answer(request, response)) || routed(request, response);
+    endpoints.some((endpoint) => endpoint.answer(request, response)) || routed(request, response);
   const surface = operations.measuredSurface(dispatch.surface);
   const isOneOfSome = base.database !== null && workspace.reached.mode === "socket";
   const slot = isOneOfSome ? await takeSocketSlot({ ...base, store: record.store }) : null;
@@ -291,10 +291,10 @@ async function openBot(base: AppContext, opening: Opening): Promise<BotRun> {
     port,
     operationsPort,
     ended: slot === null ? connection.ended : Promise.race([connection.ended, slot.lost]),
-    anew: start.anew,
+    restartNeeded: start.restartNeeded,
     handOverKubeconfig,
     queue: () => jobs.queue(),
-    reload: () => policy.look(),
+    reload: () => policy.checkFile(),
     stop,
     leave,
   };

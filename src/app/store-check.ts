@@ -14,7 +14,7 @@ export interface Stores {
   readonly log: Log;
 }
 
-interface Looked extends Pick<Stores, "config"> {
+interface CheckedStore extends Pick<Stores, "config"> {
   readonly database: Pick<ConnectedDatabase, "where" | "head"> | null;
 }
 
@@ -35,7 +35,7 @@ export async function headOfRightStore(stores: Stores): Promise<AuditHead | null
 }
 
 /** Says where the history is and what to do; null if this is the right store. */
-export async function checkRightStore({ config, database }: Looked): Promise<string | null> {
+export async function checkRightStore({ config, database }: CheckedStore): Promise<string | null> {
   const { dataDirectory: directory } = config;
   const moved = movedTo(directory);
   if (database === null) return moved === null ? null : movedText(config, moved);

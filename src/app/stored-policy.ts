@@ -15,7 +15,7 @@ import { differingSections } from "../core/policy/policy-sections.ts";
 import type { Store } from "../core/ports/store.ts";
 import { loadContext } from "./load-context.ts";
 
-export interface Accepted {
+export interface AcceptedSettings {
   readonly digest: Digest;
   /** As it is stored. */
   readonly source: JsonObject;
@@ -25,7 +25,7 @@ export interface Accepted {
 }
 
 /** Takes the settings `policy` and `adopted-settings`. Returns null before the first start. */
-export function acceptedOf(policy: Json, adopted: Json): Accepted | null {
+export function toAccepted(policy: Json, adopted: Json): AcceptedSettings | null {
   if (!isJsonObject(policy)) return null;
   const at = numberAt(policy, Number.NaN, "at");
   return {
@@ -39,17 +39,20 @@ export function acceptedOf(policy: Json, adopted: Json): Accepted | null {
 export async function readAccepted({ settings }: { readonly settings: Pick<Store["settings"], "get"> }) {
   const policy = await settings.get("policy");
   const isEarlier = isJsonObject(policy) && lacksNewlyCovered(mapAt(policy, "source"));
-  return acceptedOf(policy, isEarlier ? await settings.get("adopted-settings") : null);
+  return toAccepted(policy, isEarlier ? await settings.get("adopted-settings") : null);
 }
 
 /** All accepted parts. Before an upgrade's first start, the newly covered ones are those that it will take. */
-export function wholeSource({ source, adopted }: Pick<Accepted, "source" | "adopted">, file: JsonObject): JsonObject {
+export function wholeSource(
+  { source, adopted }: Pick<AcceptedSettings, "source" | "adopted">,
+  file: JsonObject,
+): JsonObject {
   if (isIncomplete(source)) return completeApprovedParts(source, file);
   return lacksNewlyCovered(source) ? mergeParts(adopted ?? newlyCoveredParts(file), source) : source;
 }
 
 /** Combines the file's free keys with the accepted settings. Throws if they don't fit. */
-export function withAccepted(file: Config, accepted: Accepted, context: LoadContext): Config {
+export function withAccepted(file: Config, accepted: AcceptedSettings, context: LoadContext): Config {
   const config = withPolicy(file, wholeSource(accepted, file.file), context);
   if (isConfigErrors(config))
     throw new Error(

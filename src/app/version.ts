@@ -2,7 +2,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { commitIn, shortCommit } from "./commit.ts";
+import { detectCommit, shortCommit } from "./commit.ts";
 
 /** Where a release was pushed to. */
 export interface Release {
@@ -47,7 +47,7 @@ function readBuildInfo(): BuildInfo | null {
 /** A built program keeps the commit that it was built from, also in a checkout that has moved on. */
 export function readCommit(): string | null {
   const built = readBuildInfo();
-  return built === null ? commitIn(packageFile("")) : built.commit;
+  return built === null ? detectCommit(packageFile("")) : built.commit;
 }
 
 /** For an image that somebody builds. It differs for each commit, so that `helm upgrade` rolls out. */

@@ -26,7 +26,7 @@ function welcome({ identity, policy }: Config): Message {
   const title = "Countersign is running. Three things to try";
   return message(title, [
     { kind: "heading", text: title },
-    ...tries.map(([command, says]) => ({ kind: "text", text: [code(`/ops ${command}`), ` ${says}`] }) as const),
+    ...tries.map(([command, message]) => ({ kind: "text", text: [code(`/ops ${command}`), ` ${message}`] }) as const),
     {
       kind: "buttons",
       buttons: [

@@ -19,7 +19,7 @@ async function whenIdle(store: Pick<Store, "requests">, clock: Clock, stopped: A
 
 export interface PendingRestart {
   /** Resolves when the bot should restart. */
-  readonly anew: Promise<void>;
+  readonly restartNeeded: Promise<void>;
   /** Requests the restart. Further calls have no effect. */
   whenIdle(): void;
 }
@@ -33,7 +33,7 @@ export function makePendingRestart(
   const { promise, resolve } = Promise.withResolvers<void>();
   let isAsked = false;
   return {
-    anew: promise,
+    restartNeeded: promise,
     whenIdle() {
       if (isAsked) return;
       isAsked = true;

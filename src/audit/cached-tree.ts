@@ -12,7 +12,7 @@ export interface CachedTree {
   readonly previous: string | null;
 }
 
-export const sizeOf = ({ blocks }: Pick<CachedTree, "blocks">): number => blocks.length * blockRecords;
+export const treeSize = ({ blocks }: Pick<CachedTree, "blocks">): number => blocks.length * blockRecords;
 
 /** Returns null if the cache is missing, malformed or for another key. Then the whole log is read. */
 export function parseCachedTree(cached: Json | null, { name, id }: Verifier): CachedTree | null {

@@ -21,7 +21,7 @@ export interface HashedRecord {
 }
 
 /** Turns the event into the log's next record. Pure: the same arguments give the same record. */
-export function recordOf(event: AuditEvent, previous: ChainHead, at: number): AuditRecord {
+export function buildRecord(event: AuditEvent, previous: ChainHead, at: number): AuditRecord {
   return hashRecord(event, previous, at).record;
 }
 
@@ -40,7 +40,7 @@ export function hashRecord(event: AuditEvent, previous: ChainHead, at: number): 
     at,
     previous: previous.size === 0 ? chainStart : (previous.hash as Digest),
   };
-  const text = textOf(unhashed);
+  const text = toText(unhashed);
   const hash = digestOfText(text);
   return { record: { ...unhashed, hash }, line: withHash(text, hash) };
 }
@@ -48,12 +48,12 @@ export function hashRecord(event: AuditEvent, previous: ChainHead, at: number): 
 /** Recomputes a record's hash and its canonical line. Throws on values that are not JSON. */
 export function rehashRecord(record: AuditRecord): { readonly hash: Digest; readonly line: string } {
   const { hash: _, ...unhashed } = record;
-  const text = textOf(unhashed);
+  const text = toText(unhashed);
   const hash = digestOfText(text);
   return { hash, line: withHash(text, hash) };
 }
 
-function textOf(value: object): string {
+function toText(value: object): string {
   return canonicalJson(value as Parameters<typeof canonicalJson>[0]);
 }
 

@@ -13,8 +13,8 @@ function checkpointText({ origin, size, root }: Checkpoint): string {
   return `${origin}\n${size}\n${root.toString("base64")}\n`;
 }
 
-export function signCheckpoint(of: { readonly size: number; readonly root: Buffer }, signer: Signer): string {
-  return signNote(checkpointText({ origin: signer.name, ...of }), signer);
+export function signCheckpoint(input: { readonly size: number; readonly root: Buffer }, signer: Signer): string {
+  return signNote(checkpointText({ origin: signer.name, ...input }), signer);
 }
 
 export type OpenedCheckpoint =

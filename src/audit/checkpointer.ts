@@ -324,7 +324,7 @@ export class Checkpointer {
     if (loss !== undefined) await acceptance.noticeLoss(loss);
     if (already) return;
     log.error("audit log locked: all changes are refused", { why, hint: this.logRefusal()?.hint });
-    await store.transact((tx) => tx.audit.append(eventOf({ code: "checkpoint.refused", details: { says: why } })));
+    await store.transact((tx) => tx.audit.append(buildEvent({ code: "checkpoint.refused", details: { says: why } })));
   }
 
   /** A person can accept only a forked log, never an altered one or another installation's. */
@@ -335,7 +335,7 @@ export class Checkpointer {
     log.warn("audit log accepted as it is by a person", { why, aside });
     const details = { setting: "audit-log", why, abandoned: aside };
     await store.transact(async (tx) => {
-      await tx.audit.append(eventOf({ code: "setting.changed", details }));
+      await tx.audit.append(buildEvent({ code: "setting.changed", details }));
       await tx.settings.set("signing-key-id", null);
     });
     this.#signed = null;
@@ -358,10 +358,10 @@ function unavailable(message: string, hint: string): Refusal {
   return refuse("audit-unavailable", `All changes are refused: ${message}.`, hint);
 }
 
-function eventOf(of: {
+function buildEvent(input: {
   readonly code: "checkpoint.refused" | "setting.changed";
   readonly details: AuditEvent["details"];
 }): AuditEvent {
-  const outcome = of.code === "checkpoint.refused" ? "failed" : "ok";
-  return { ...of, outcome, actor: null, request: null, version: null, digest: null, channel: null };
+  const outcome = input.code === "checkpoint.refused" ? "failed" : "ok";
+  return { ...input, outcome, actor: null, request: null, version: null, digest: null, channel: null };
 }

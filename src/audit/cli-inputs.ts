@@ -1,6 +1,6 @@
 // Resolves the input files of `countersign audit`, with their defaults.
 import { readFile } from "node:fs/promises";
-import { checkpointsIn, linesOf, verifierFrom } from "./files.ts";
+import { readCheckpoints, readLines, verifierFrom } from "./files.ts";
 import type { Verifier } from "./note.ts";
 import { withRestoredRecords } from "./pruning/restored.ts";
 import type { Lines } from "./verify.ts";
@@ -51,7 +51,7 @@ export class Inputs {
   }
 
   #logLines(): Lines {
-    if (this.#flags.log !== undefined) return linesOf(this.#flags.log);
+    if (this.#flags.log !== undefined) return readLines(this.#flags.log);
     if (this.#defaults.lines === null)
       throw new AuditUsageError(
         "countersign.yaml not found here. Use --config FILE, or name an exported log with --log FILE",
@@ -60,7 +60,7 @@ export class Inputs {
   }
 
   async checkpoints(): Promise<readonly string[]> {
-    if (this.#flags.checkpoints !== undefined) return checkpointsIn(this.#flags.checkpoints);
+    if (this.#flags.checkpoints !== undefined) return readCheckpoints(this.#flags.checkpoints);
     const exported = await this.#exported();
     const directory = this.#defaults.checkpoints;
     if (directory === null) {
@@ -68,7 +68,7 @@ export class Inputs {
       throw new AuditUsageError("no checkpoints: name their directory with --checkpoints DIR");
     }
     // The configured directory is made with the first checkpoint.
-    const kept = await checkpointsIn(directory).catch(noneYet);
+    const kept = await readCheckpoints(directory).catch(noneYet);
     return [...kept, ...exported];
   }
 

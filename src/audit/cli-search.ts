@@ -17,9 +17,11 @@ export async function searchLines(inputs: Inputs, words: string, flags: Flags): 
   const question = { words, ...limits(flags, Date.now()) };
   const [checkpoints, verifier] = [await inputs.checkpoints(), await inputs.verifier()];
   const records = new ReadRecords();
-  const verdict = await verifyLog({ lines: keeping(inputs.lines(), records), checkpoints, verifier });
-  const told = text(await searchRecords(async (filter) => records.list(filter), question, Number.POSITIVE_INFINITY));
-  return { output: `${told}\n${verdict.says}\n`, exitCode: verdict.ok ? 0 : 1 };
+  const verdict = await verifyLog({ lines: collectLines(inputs.lines(), records), checkpoints, verifier });
+  const answer = formatAnswer(
+    await searchRecords(async (filter) => records.list(filter), question, Number.POSITIVE_INFINITY),
+  );
+  return { output: `${answer}\n${verdict.message}\n`, exitCode: verdict.ok ? 0 : 1 };
 }
 
 function limits({ since, until, limit = "200" }: Flags, now: number): Omit<AuditQuestion, "words"> {
@@ -37,7 +39,7 @@ function ago(name: "since" | "until", text: string | undefined, now: number): Pa
 }
 
 /** Passes the lines on and keeps only their searchable parts. The rest of the policy questions is most of a log. */
-async function* keeping(lines: Lines, records: ReadRecords): AsyncGenerator<string> {
+async function* collectLines(lines: Lines, records: ReadRecords): AsyncGenerator<string> {
   for await (const line of lines) {
     const record = recordIn(line);
     if (record !== null) records.add(record);
@@ -95,8 +97,8 @@ class ReadRecords {
   }
 }
 
-function text(answer: AuditAnswer): string {
-  if (answer.kind === "nothing") return `${answer.says} ${answer.hint}\n`;
+function formatAnswer(answer: AuditAnswer): string {
+  if (answer.kind === "nothing") return `${answer.message} ${answer.hint}\n`;
   const rows = answer.rows.map(
     ({ at, request, text: said }) =>
       `${plainTime(at)}  ${plainText(said)}${request === null || answer.kind === "story" ? "" : ` ${request}`}\n`,

@@ -56,7 +56,7 @@ async function verify(inputs: Inputs): Promise<CliResult> {
   const [checkpoints, verifier] = [await inputs.checkpoints(), await inputs.verifier()];
   const verdict = await verifyLog({ lines, checkpoints, verifier });
   const bad = verdict.firstBad === null ? "" : `First bad entry: ${verdict.firstBad}\n`;
-  return { output: `${verdict.says}\n${bad}`, exitCode: verdict.ok ? 0 : 1 };
+  return { output: `${verdict.message}\n${bad}`, exitCode: verdict.ok ? 0 : 1 };
 }
 
 async function exportLog(inputs: Inputs, { out }: Flags): Promise<CliResult> {
@@ -68,7 +68,7 @@ async function exportLog(inputs: Inputs, { out }: Flags): Promise<CliResult> {
   let count = 0;
   const lines = inputs.lines();
   // Read before the lines: a checkpoint saved during the export could cover records that the export lacks.
-  const note = newestOf(await inputs.checkpoints().catch(noneNamed));
+  const note = newestCheckpoint(await inputs.checkpoints().catch(noneNamed));
   await writeFile(
     out,
     (async function* () {
@@ -94,7 +94,7 @@ function noneNamed(error: unknown): readonly string[] {
 }
 
 /** By the size in its second line: each was signed for more records than the ones before. */
-function newestOf(notes: readonly string[]): string | null {
+function newestCheckpoint(notes: readonly string[]): string | null {
   const sizeOf = (note: string) => Number(note.split("\n")[1]);
   return notes.toSorted((one, other) => sizeOf(other) - sizeOf(one))[0] ?? null;
 }
@@ -110,16 +110,16 @@ async function prove(
   const proved = await proveRequest({ request, lines: inputs.lines(), checkpoints, verifier });
   if (proved.kind === "refused") return { output: `${proved.why}\n`, exitCode: 1 };
   await mkdir(out, { recursive: true });
-  const says: string[] = [];
+  const sentences: string[] = [];
   for (const record of proved.records) {
     const name = `${request}-${record.seq}`;
     await writeFile(join(out, `${name}.json`), record.line, { mode: 0o600 });
     await writeFile(join(out, `${name}.tlog-proof`), record.proof);
-    says.push(`${name}  ${record.code}`);
+    sentences.push(`${name}  ${record.code}`);
   }
   if (proved.uncovered > 0)
-    says.push(`${proved.uncovered} newer entries have no checkpoint yet: try again in a minute`);
-  return { output: `${says.join("\n")}\n`, exitCode: 0 };
+    sentences.push(`${proved.uncovered} newer entries have no checkpoint yet: try again in a minute`);
+  return { output: `${sentences.join("\n")}\n`, exitCode: 0 };
 }
 
 async function checkProof(inputs: Inputs, [proof, record]: readonly string[]): Promise<CliResult> {

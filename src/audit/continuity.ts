@@ -60,15 +60,15 @@ export async function findCheckpoint({
   if (why === null) return opened.checkpoint;
   if (why instanceof Altered) return { kind: "altered", why: why.message };
   if ((keyId === null && isRestoring !== true) || tree.size === 0) return { kind: "another", why };
-  return { kind: "forked", why, loss: lossOf(why, note, opened.checkpoint.size) };
+  return { kind: "forked", why, loss: toLoss(why, note, opened.checkpoint.size) };
 }
 
-const lossOf = (why: string, note: string, signed: number): LogLoss => ({ why, signed, key: hash("sha256", note) });
+const toLoss = (why: string, note: string, signed: number): LogLoss => ({ why, signed, key: hash("sha256", note) });
 
 /** The bot's key can't verify the checkpoint, so its size is believed only to refuse more. */
 function forkedByKey(why: string, note: string | null, entries: number): LogMismatch {
   const size = Number(note?.split("\n")[1]);
-  return { kind: "forked", why, ...(note !== null && size > entries && { loss: lossOf(why, note, size) }) };
+  return { kind: "forked", why, ...(note !== null && size > entries && { loss: toLoss(why, note, size) }) };
 }
 
 export function isLogMismatch(found: Checkpoint | null | LogMismatch): found is LogMismatch {

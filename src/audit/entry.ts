@@ -43,7 +43,7 @@ export function prunedLeaf(line: string): Buffer | null {
 const prunedForm = /^\{"leaf":"sha256:([0-9a-f]{64})","seq":(0|[1-9][0-9]{0,15})\}$/;
 
 /** Parses the line at that position. Checks its hash, its link to the previous record and its canonical form. */
-export function entryOf(line: string, place: LogPosition): Entry {
+export function parseEntry(line: string, place: LogPosition): Entry {
   const pruned = prunedForm.exec(line);
   if (pruned !== null) {
     const [, leaf = "", seq] = pruned;
@@ -52,10 +52,10 @@ export function entryOf(line: string, place: LogPosition): Entry {
   }
   const record = parse(line);
   if (record === null) return badAt(place, "is not an audit log entry");
-  return wrongOf(record, line, place) ?? { kind: "whole", record, leaf: leafHash(line) };
+  return checkRecord(record, line, place) ?? { kind: "whole", record, leaf: leafHash(line) };
 }
 
-function wrongOf(record: AuditRecord, line: string, place: LogPosition): Entry | null {
+function checkRecord(record: AuditRecord, line: string, place: LogPosition): Entry | null {
   const bad = misplaced(record.seq, place);
   if (bad !== null) return bad;
   const follows = place.previous === null || record.previous === place.previous;
@@ -70,8 +70,8 @@ function misplaced(seq: unknown, place: LogPosition): Entry | null {
   return badAt(place, `is in the place of number ${place.seq}, but has number ${String(seq)}`);
 }
 
-function badAt({ seq }: LogPosition, says: string): Entry {
-  return { kind: "bad", why: `Entry ${seq} ${says}` };
+function badAt({ seq }: LogPosition, message: string): Entry {
+  return { kind: "bad", why: `Entry ${seq} ${message}` };
 }
 
 function parse(line: string): AuditRecord | null {

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { parseVkey, type Verifier } from "./note.ts";
 
 /** The lines of an export. Throws when the file cannot be read. */
-export async function* linesOf(file: string): AsyncGenerator<string> {
+export async function* readLines(file: string): AsyncGenerator<string> {
   // Opened first: a stream reports a missing file to nobody until it is read.
   await (await open(file, "r")).close();
   yield* linesIn(createReadStream(file));
@@ -19,26 +19,26 @@ export async function* linesIn(chunks: AsyncIterable<Uint8Array>): AsyncGenerato
   for await (const chunk of chunks) {
     let from = 0;
     for (let at = chunk.indexOf(newline); at !== -1; at = chunk.indexOf(newline, from)) {
-      yield textOf([...open, chunk.subarray(from, at)]);
+      yield joinText([...open, chunk.subarray(from, at)]);
       open = [];
       from = at + 1;
     }
     if (from < chunk.length) open.push(Buffer.from(chunk.subarray(from)));
   }
-  if (open.length > 0) yield textOf(open);
+  if (open.length > 0) yield joinText(open);
 }
 
 /** A copy may have gained CRLF line ends. No record ends in a carriage return. */
-function textOf(parts: readonly Uint8Array[]): string {
+function joinText(parts: readonly Uint8Array[]): string {
   return Buffer.concat(parts).toString("utf8").replace(/\r$/, "");
 }
 
 /** Every `*.checkpoint` in a directory and its folders; those set aside (`abandoned-…`) only when that folder itself is named. */
-export async function checkpointsIn(directory: string): Promise<readonly string[]> {
+export async function readCheckpoints(directory: string): Promise<readonly string[]> {
   const notes: string[] = [];
   for (const entry of (await readdir(directory, { withFileTypes: true })).sort(byName)) {
     const path = join(directory, entry.name);
-    if (entry.isDirectory() && !entry.name.startsWith("abandoned-")) notes.push(...(await checkpointsIn(path)));
+    if (entry.isDirectory() && !entry.name.startsWith("abandoned-")) notes.push(...(await readCheckpoints(path)));
     else if (entry.isFile() && entry.name.endsWith(".checkpoint")) notes.push(await readFile(path, "utf8"));
   }
   return notes;

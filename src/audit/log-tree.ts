@@ -3,9 +3,9 @@
 import type { Store, StoredLine } from "../core/ports/store.ts";
 import type { AuditRecord } from "../core/records/audit.ts";
 import { Altered, BlockTree, blockRecords, type ReadLeaves } from "./block-tree.ts";
-import { type CachedTree, sizeOf } from "./cached-tree.ts";
+import { type CachedTree, treeSize } from "./cached-tree.ts";
 import { chainStart } from "./chain.ts";
-import { entryOf, firstPosition, type LogPosition, positionAfter, prunedLeaf } from "./entry.ts";
+import { firstPosition, type LogPosition, parseEntry, positionAfter, prunedLeaf } from "./entry.ts";
 import type { Verifier } from "./note.ts";
 import { Coverage } from "./pruning/coverage.ts";
 import { leafHash } from "./tree.ts";
@@ -107,7 +107,7 @@ export class LogTree {
   }
 
   #begin(cached: CachedTree): void {
-    this.#unread = sizeOf(cached);
+    this.#unread = treeSize(cached);
     this.#tree = new BlockTree(this.#readLeaves, cached.blocks);
     this.#place = { seq: this.#unread, previous: cached.previous };
     this.#coverage = this.#newCoverage();
@@ -131,7 +131,7 @@ export class LogTree {
   /** Synchronous, except for the few records that are about other records. */
   #take(line: string): string | null | Promise<string | null> {
     const { seq } = this.#place;
-    const entry = entryOf(line, this.#place);
+    const entry = parseEntry(line, this.#place);
     if (entry.kind === "bad") return `entry ${seq} of the audit log is missing or was altered`;
     this.#tree.append(entry.leaf);
     this.#place = positionAfter(this.#place, entry);

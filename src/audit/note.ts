@@ -26,13 +26,13 @@ export function isKeyName(name: string): boolean {
   return name !== "" && !/[\s\p{White_Space}+\p{Cc}]/u.test(name);
 }
 
-export function verifierOf(name: string, publicKey: KeyObject): Verifier {
-  return { name, id: keyIdOf(name, rawOf(publicKey)).toString("hex"), publicKey };
+export function createVerifier(name: string, publicKey: KeyObject): Verifier {
+  return { name, id: computeKeyId(name, rawPublicKey(publicKey)).toString("hex"), publicKey };
 }
 
 /** The line that verifiers are configured with, as Go's `note` package and others write it. */
-export function vkeyOf(verifier: Verifier): string {
-  const key = Buffer.concat([Buffer.of(ed25519), rawOf(verifier.publicKey)]);
+export function formatVkey(verifier: Verifier): string {
+  const key = Buffer.concat([Buffer.of(ed25519), rawPublicKey(verifier.publicKey)]);
   return `${verifier.name}+${verifier.id}+${key.toString("base64")}`;
 }
 
@@ -43,7 +43,7 @@ export function parseVkey(text: string): Verifier | null {
   if (name === undefined || id === undefined || key === null || !isKeyName(name)) return null;
   if (key.length !== 1 + keyBytes || key[0] !== ed25519) return null;
   const raw = key.subarray(1);
-  if (keyIdOf(name, raw).toString("hex") !== id) return null;
+  if (computeKeyId(name, raw).toString("hex") !== id) return null;
   const publicKey = createPublicKey({ key: Buffer.concat([spkiPrefix, raw]), format: "der", type: "spki" });
   return { name, id, publicKey };
 }
@@ -70,7 +70,7 @@ export function openNote(note: string, verifier: Verifier): OpenedNote {
   if (lines.length > maxSignatures) return { kind: "malformed" };
   let signed = false;
   for (const line of lines) {
-    const signature = signatureOf(line);
+    const signature = parseSignature(line);
     if (signature === null) return { kind: "malformed" };
     if (signature.name !== verifier.name || signature.id !== verifier.id) continue;
     const genuine =
@@ -81,7 +81,7 @@ export function openNote(note: string, verifier: Verifier): OpenedNote {
   return signed ? { kind: "signed", text } : { kind: "unsigned" };
 }
 
-function signatureOf(line: string): { readonly name: string; readonly id: string; readonly bytes: Buffer } | null {
+function parseSignature(line: string): { readonly name: string; readonly id: string; readonly bytes: Buffer } | null {
   const [dash, name, base64, ...rest] = line.split(" ");
   if (dash !== "—" || name === undefined || !isKeyName(name) || base64 === undefined || rest.length > 0) return null;
   const bytes = decode(base64);
@@ -89,11 +89,11 @@ function signatureOf(line: string): { readonly name: string; readonly id: string
   return { name, id: bytes.subarray(0, 4).toString("hex"), bytes: bytes.subarray(4) };
 }
 
-function keyIdOf(name: string, raw: Uint8Array): Buffer {
+function computeKeyId(name: string, raw: Uint8Array): Buffer {
   return hash("sha256", Buffer.concat([Buffer.from(`${name}\n`), Buffer.of(ed25519), raw]), "buffer").subarray(0, 4);
 }
 
-function rawOf(publicKey: KeyObject): Buffer {
+function rawPublicKey(publicKey: KeyObject): Buffer {
   return publicKey.export({ format: "der", type: "spki" }).subarray(spkiPrefix.length);
 }
 

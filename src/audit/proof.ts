@@ -10,10 +10,10 @@ const header = "c2sp.org/tlog-proof@v1";
 /** `note` is the signed checkpoint, verbatim, and `size` what it says. */
 export function tlogProof(
   tree: MerkleTree,
-  of: { readonly index: number; readonly size: number; readonly note: string },
+  input: { readonly index: number; readonly size: number; readonly note: string },
 ): string {
-  const hashes = tree.inclusionProof(of.index, of.size).map((hash) => `${hash.toString("base64")}\n`);
-  return `${header}\nindex ${of.index}\n${hashes.join("")}\n${of.note}`;
+  const hashes = tree.inclusionProof(input.index, input.size).map((hash) => `${hash.toString("base64")}\n`);
+  return `${header}\nindex ${input.index}\n${hashes.join("")}\n${input.note}`;
 }
 
 export type CheckedProof =

@@ -28,21 +28,21 @@ export type Proved =
   | { readonly kind: "refused"; readonly why: string };
 
 /** Reads the log once. Refuses when no checkpoint counts, or when the log does not have the root that it names. */
-export async function proveRequest(of: {
+export async function proveRequest(input: {
   readonly request: RequestId;
   readonly lines: Lines;
   readonly checkpoints: readonly string[];
   readonly verifier: Verifier;
 }): Promise<Proved> {
-  const anchor = largest(of.checkpoints, of.verifier);
+  const anchor = largest(input.checkpoints, input.verifier);
   if (anchor === null) return { kind: "refused", why: "no checkpoint of this log is signed with this key" };
   const tree = new MerkleTree();
   const found: { readonly record: AuditRecord; readonly line: string }[] = [];
   let pruned = 0;
-  for await (const line of of.lines) {
+  for await (const line of input.lines) {
     const entry = read(line);
     if (entry.record === null) pruned += 1;
-    else if (entry.record.request === of.request) found.push({ record: entry.record, line });
+    else if (entry.record.request === input.request) found.push({ record: entry.record, line });
     if (tree.size < anchor.checkpoint.size) tree.append(entry.leaf);
   }
   const { size, root } = anchor.checkpoint;
@@ -53,7 +53,7 @@ export async function proveRequest(of: {
     };
   }
   if (found.length === 0)
-    return { kind: "refused", why: `the log has no entry about ${of.request}${formatPrunedHint(pruned)}` };
+    return { kind: "refused", why: `the log has no entry about ${input.request}${formatPrunedHint(pruned)}` };
   const covered = found.filter(({ record }) => record.seq < size);
   const records = covered.map(({ record, line }) => ({
     seq: record.seq,

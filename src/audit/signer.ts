@@ -4,7 +4,7 @@ import { existsSync, renameSync } from "node:fs";
 import { join } from "node:path";
 import { readOrCreateFile } from "../core/files/read-or-create.ts";
 import type { RandomBytes } from "../core/ids.ts";
-import { isKeyName, parseVkey, type Signer, verifierOf, vkeyOf } from "./note.ts";
+import { createVerifier, formatVkey, isKeyName, parseVkey, type Signer } from "./note.ts";
 
 export interface SignerFiles {
   /** The data directory's `keys/`. */
@@ -57,7 +57,7 @@ function newKey(): string {
 function vkeyFor(privateKey: KeyObject, { random, signedBy }: Omit<Required<SignerFiles>, "folder">): string {
   const publicKey = createPublicKey(privateKey);
   const [name = "", id] = signedBy?.split("+") ?? [];
-  const former = isKeyName(name) ? verifierOf(name, publicKey) : null;
-  if (former !== null && former.id === id) return `${vkeyOf(former)}\n`;
-  return `${vkeyOf(verifierOf(`countersign.dev/log/${Buffer.from(random(8)).toString("hex")}`, publicKey))}\n`;
+  const former = isKeyName(name) ? createVerifier(name, publicKey) : null;
+  if (former !== null && former.id === id) return `${formatVkey(former)}\n`;
+  return `${formatVkey(createVerifier(`countersign.dev/log/${Buffer.from(random(8)).toString("hex")}`, publicKey))}\n`;
 }

@@ -86,16 +86,16 @@ export class MerkleTree {
 
   #path(index: number, start: number, end: number): readonly Buffer[] {
     if (end - start === 1) return [];
-    const middle = start + splitOf(end - start);
+    const middle = start + splitPoint(end - start);
     return index < middle
       ? [...this.#path(index, start, middle), this.#subtree(middle, end)]
       : [...this.#path(index, middle, end), this.#subtree(start, middle)];
   }
 
-  #subproof(from: number, of: { readonly start: number; readonly end: number; readonly whole: boolean }): Buffer[] {
-    const { start, end, whole } = of;
+  #subproof(from: number, input: { readonly start: number; readonly end: number; readonly whole: boolean }): Buffer[] {
+    const { start, end, whole } = input;
     if (from === end) return whole ? [] : [this.#subtree(start, end)];
-    const middle = start + splitOf(end - start);
+    const middle = start + splitPoint(end - start);
     return from <= middle
       ? [...this.#subproof(from, { start, end: middle, whole }), this.#subtree(middle, end)]
       : [...this.#subproof(from, { start: middle, end, whole: false }), this.#subtree(start, middle)];
@@ -104,7 +104,7 @@ export class MerkleTree {
   #subtree(start: number, end: number): Buffer {
     const width = end - start;
     if (isPowerOfTwo(width)) return this.#level(Math.log2(width)).at(start / width);
-    const middle = start + splitOf(width);
+    const middle = start + splitPoint(width);
     return nodeHash(this.#subtree(start, middle), this.#subtree(middle, end));
   }
 
@@ -122,7 +122,7 @@ export class MerkleTree {
 }
 
 /** The largest power of two smaller than n, for n of at least 2. */
-function splitOf(n: number): number {
+function splitPoint(n: number): number {
   return 2 ** Math.floor(Math.log2(n - 1));
 }
 

@@ -2,7 +2,7 @@
 import type { AuditRecord } from "../core/records/audit.ts";
 import { counted } from "../core/text/plural.ts";
 import { type Checkpoint, openCheckpoint } from "./checkpoint.ts";
-import { entryOf, firstPosition, positionAfter } from "./entry.ts";
+import { firstPosition, parseEntry, positionAfter } from "./entry.ts";
 import type { Verifier } from "./note.ts";
 import { Coverage, type Uncovered } from "./pruning/coverage.ts";
 import { Row } from "./tree.ts";
@@ -29,10 +29,10 @@ export interface Verdict {
   readonly vouched: number;
   /**
    * The first altered record. If somebody truncated the log or recomputed the chain, no single record looks wrong. Then
-   * it is the first record that no matching checkpoint covers, and `says` names the range.
+   * it is the first record that no matching checkpoint covers, and `message` names the range.
    */
   readonly firstBad: number | null;
-  readonly says: string;
+  readonly message: string;
 }
 
 /** Stops at the first thing wrong. A log without any checkpoint is refused: its end could be cut off unseen. */
@@ -41,7 +41,7 @@ export async function verifyLog({ lines, checkpoints, verifier }: LogToVerify): 
   for (const [index, note] of checkpoints.entries()) {
     const opened = openCheckpoint(note, verifier);
     if (opened.kind === "bad") {
-      return verdict({ says: `Checkpoint ${index + 1} of ${checkpoints.length} is invalid: ${opened.why}.` });
+      return verdict({ message: `Checkpoint ${index + 1} of ${checkpoints.length} is invalid: ${opened.why}.` });
     }
     anchors.push(opened.checkpoint);
   }
@@ -86,7 +86,7 @@ export class Walk {
     const atStart = this.#frontier.size === 0 ? this.#meetAnchors() : null;
     if (atStart !== null) return atStart;
     const { seq } = this.#place;
-    const entry = entryOf(line, this.#place);
+    const entry = parseEntry(line, this.#place);
     if (entry.kind === "bad") return this.#bad(seq, `${entry.why}.`);
     this.#place = positionAfter(this.#place, entry);
     this.#frontier.append(entry.leaf);
@@ -145,12 +145,13 @@ export class Walk {
     const tail = size - this.#vouched;
     const { length } = this.#anchors;
     const vouch = counted(length, "signed checkpoint covers them", "signed checkpoints cover them");
-    const says = pruned === 0 ? `${size} entries are intact, and ${vouch}.` : this.#formatPruned(size, pruned, vouch);
+    const message =
+      pruned === 0 ? `${size} entries are intact, and ${vouch}.` : this.#formatPruned(size, pruned, vouch);
     const open =
       tail === 0
         ? ""
         : ` The last ${tail === 1 ? "is" : `${tail} are`} newer than every checkpoint: only the hash chain covers ${tail === 1 ? "it" : "them"}.`;
-    return { ...this.#bad(null, `${says}${open}`), ok: true, pruned };
+    return { ...this.#bad(null, `${message}${open}`), ok: true, pruned };
   }
 
   #formatPruned(size: number, pruned: number, vouch: string): string {
@@ -180,12 +181,12 @@ export class Walk {
     }
   }
 
-  #bad(firstBad: number | null, says: string): Verdict {
+  #bad(firstBad: number | null, message: string): Verdict {
     const { size } = this.#frontier;
-    return verdict({ records: size, checkpoints: this.#anchors.length, vouched: this.#vouched, firstBad, says });
+    return verdict({ records: size, checkpoints: this.#anchors.length, vouched: this.#vouched, firstBad, message });
   }
 }
 
-function verdict(over: Partial<Verdict> & { readonly says: string }): Verdict {
+function verdict(over: Partial<Verdict> & { readonly message: string }): Verdict {
   return { ok: false, records: 0, pruned: 0, checkpoints: 0, vouched: 0, firstBad: null, ...over };
 }

@@ -9,14 +9,14 @@ import type { Verifier } from "./note.ts";
 import { type ListRecords, searchRecords } from "./sentences/search.ts";
 import { verifyLog } from "./verify.ts";
 
-export function auditView(of: {
+export function auditView(input: {
   readonly store: Pick<Store, "audit">;
   readonly checkpointStore: CheckpointStore;
   readonly verifier: Verifier;
 }): AuditView {
   return {
     async search(question) {
-      const list: ListRecords = (filter) => of.store.audit.list(filter);
+      const list: ListRecords = (filter) => input.store.audit.list(filter);
       const found = await searchRecords(list, question);
       const isCut = found.kind !== "nothing" && (found.kind === "story" || found.isMore);
       const kept = isCut ? null : await keptSince(list, "records", question.since);
@@ -25,8 +25,8 @@ export function auditView(of: {
     async verify() {
       // Checkpoints first: one that is saved while the log is read could cover records that the read missed.
       const checkpoints: string[] = [];
-      for await (const note of of.checkpointStore.all()) checkpoints.push(note);
-      return verifyLog({ lines: exportLines(of.store), checkpoints, verifier: of.verifier });
+      for await (const note of input.checkpointStore.all()) checkpoints.push(note);
+      return verifyLog({ lines: exportLines(input.store), checkpoints, verifier: input.verifier });
     },
   };
 }

@@ -10,17 +10,17 @@ export interface AtomicFile {
 }
 
 /** Writes a draft next to the file and renames it. Both are flushed to disk before it returns. */
-export async function writeFileAtomic(folder: string, of: AtomicFile): Promise<void> {
-  const { draft, handle } = await openDraft(folder, of);
+export async function writeFileAtomic(folder: string, file: AtomicFile): Promise<void> {
+  const { draft, handle } = await openDraft(folder, file);
   try {
-    await flushed(handle, of.text);
-    await rename(draft, join(folder, of.name));
+    await flushHandle(handle, file.text);
+    await rename(draft, join(folder, file.name));
   } catch (error) {
     // A write to a full disk is retried every few seconds, so failed drafts must not pile up.
     await rm(draft, { force: true }).catch(() => undefined);
     throw error;
   }
-  await removeStaleDrafts(folder, of.name).catch(() => undefined);
+  await removeStaleDrafts(folder, file.name).catch(() => undefined);
   // Windows cannot flush a directory.
   if (process.platform === "win32") return;
   const parent = await open(folder, "r");
@@ -31,7 +31,7 @@ export async function writeFileAtomic(folder: string, of: AtomicFile): Promise<v
   }
 }
 
-async function flushed(handle: FileHandle, text: string): Promise<void> {
+async function flushHandle(handle: FileHandle, text: string): Promise<void> {
   try {
     await handle.writeFile(text);
     await handle.sync();

@@ -11,12 +11,14 @@ type Seen = Pick<ObjectChange, "before">;
 
 const valueAt = ({ before }: Seen, field: string) => at(before, ...field.split("."));
 
-const valuesOf = (change: Seen, fields: readonly string[]): JsonObject =>
+const boundValues = (change: Seen, fields: readonly string[]): JsonObject =>
   Object.fromEntries(fields.map((field) => [field, valueAt(change, field) ?? null]));
 
 /** Returns the bound fields' part of the digest. It is empty for a change without bound fields. */
 export function boundContent({ bound, before }: ObjectChange): JsonObject {
-  return bound === undefined ? {} : { bound: { fields: valuesOf({ before }, bound.fields), facts: bound.facts ?? {} } };
+  return bound === undefined
+    ? {}
+    : { bound: { fields: boundValues({ before }, bound.fields), facts: bound.facts ?? {} } };
 }
 
 /**
@@ -28,7 +30,7 @@ export function asApproved(change: Change, approved: readonly Change[] = []): Ch
   const { bound, ...unbound } = change;
   const stored = objectChanges(approved).find(({ object }) => fullName(object) === fullName(change.object));
   if (stored === undefined || stored.bound !== undefined) return change;
-  return digestOf(valuesOf(stored, bound.fields)) === digestOf(valuesOf(change, bound.fields)) ? unbound : change;
+  return digestOf(boundValues(stored, bound.fields)) === digestOf(boundValues(change, bound.fields)) ? unbound : change;
 }
 
 /** Any other field may hold a password, as Helm values and addresses do. */

@@ -18,7 +18,7 @@ export interface ChangeView {
   /** One `FIELD: …` line for each changed field. */
   readonly lines: () => readonly string[];
   /** The call that is sent, if it can differ while the lines stay the same. Otherwise null. */
-  readonly call: () => { readonly content: Json; readonly says: string } | null;
+  readonly call: () => { readonly content: Json; readonly summary: string } | null;
   readonly places: (where: ChangePlaceContext) => readonly Place[];
   /** The approved content, which goes into the plan digest. */
   readonly content: (under: DigestContext) => Json;

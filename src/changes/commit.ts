@@ -6,7 +6,7 @@ import { counted } from "../core/text/plural.ts";
 import { visible } from "../core/text/visible.ts";
 import type { ChangeCardContent, ChangeView, DigestContext } from "./change-view.ts";
 import { objectView } from "./object.ts";
-import { identityOf } from "./object-content.ts";
+import { identityFields } from "./object-content.ts";
 import { objectLines, onlyShown } from "./release.ts";
 
 /** What is committed where, apart from the objects that it changes. */
@@ -30,10 +30,10 @@ export function commitView(change: CommitChange): ChangeView {
   const lines = () => [...files.flatMap(fileLines), ...objects.flatMap(objectLines), ...waitingLines(change)];
   const content = (under: DigestContext): Json => ({
     ...meaning,
-    apps: apps.map((one) => ({ ...one, app: identityOf(one.app, under.identities) })),
-    objects: objects.map((one) => objectView(one).content(under)),
+    apps: apps.map((app) => ({ ...app, app: identityFields(app.app, under.identities) })),
+    objects: objects.map((object) => objectView(object).content(under)),
     // The fingerprints bind their content.
-    waiting: waiting.objects.map(({ object }) => identityOf(object, under.identities)),
+    waiting: waiting.objects.map(({ object }) => identityFields(object, under.identities)),
   });
   return {
     name,
@@ -46,7 +46,7 @@ export function commitView(change: CommitChange): ChangeView {
     // A change in what the apps render does not show in any line of the files.
     call: () => ({
       content: [meaning, apps.map(({ fingerprint }) => fingerprint)],
-      says: "the files, or what the apps render from them, changed",
+      summary: "the files, or what the apps render from them, changed",
     }),
     places: (where) => all.flatMap((one) => objectView(one).places(where)),
     content,

@@ -3,11 +3,11 @@
 import { canonicalJson } from "../core/json/digest.ts";
 import { isJsonObject, type Json, textAt } from "../core/json/json.ts";
 import type { HeldMembership } from "../core/records/access.ts";
-import { type MembershipTransition, membershipIn, namedGoal } from "../core/records/membership.ts";
+import { findMembership, type MembershipTransition, namedGoal } from "../core/records/membership.ts";
 import type { EffectChange, Goal, PlannedChange } from "../core/records/plan.ts";
 import { isStatement } from "../core/records/statement.ts";
 import { visible } from "../core/text/visible.ts";
-import { tagOf } from "../kubernetes/redact.ts";
+import { secretTag } from "../kubernetes/redact.ts";
 import { redactSide } from "../kubernetes/redact-diff.ts";
 import type { EffectView } from "./change-view.ts";
 import { briefValue, type valueText } from "./format.ts";
@@ -23,7 +23,7 @@ export function redactedSides(change: EffectChange) {
 }
 
 export function effectView(change: EffectChange): EffectView {
-  const membership = membershipIn(change);
+  const membership = findMembership(change);
   if (membership !== null) return membershipView(membership);
   const { unshown, ...shown } = change;
   const { system, effect, on, input, before, turn, counts } = shown;
@@ -41,7 +41,7 @@ export function effectView(change: EffectChange): EffectView {
     reached: `${name} is as it was approved`,
     lines: () => effectLines(change, briefValue),
     // The lines truncate long values, so the call is compared too.
-    call: () => ({ content: { input, before }, says: name }),
+    call: () => ({ content: { input, before }, summary: name }),
     // One place for each cluster that the server covers, or one place with an unknown cluster.
     places: ({ environmentOf, clustersOf }) => {
       const place = {
@@ -61,7 +61,7 @@ export function effectView(change: EffectChange): EffectView {
       const identity = identities.get(systemKey(system));
       if (identity === undefined) throw new Error(`the system ${system} of a plan has no identity`);
       if (unshown === undefined) return { ...shown, identity };
-      return { ...shown, identity, unshown: tagOf(Buffer.from(key), name, Buffer.from(canonicalJson(unshown))) };
+      return { ...shown, identity, unshown: secretTag(Buffer.from(key), name, Buffer.from(canonicalJson(unshown))) };
     },
     risks: () => [],
   };
@@ -95,7 +95,7 @@ function membershipView(change: HeldMembership & MembershipTransition): EffectVi
   const name = `membership of ${role} on ${target} for ${member.id}`;
   const named = { kind: "membership", ...change, member: { ...member } } as const;
   const becomes = before === after ? "stays" : after ? "becomes" : "is no longer";
-  const says = `${member.name} ${becomes} a member of ${role} on ${target}.`;
+  const message = `${member.name} ${becomes} a member of ${role} on ${target}.`;
   return {
     name,
     exactName: name,
@@ -109,6 +109,6 @@ function membershipView(change: HeldMembership & MembershipTransition): EffectVi
     call: () => null,
     places: () => [{ cluster: target, environment: "", namespace: null, kind: "membership", name: role, labels: {} }],
     content: () => ({ ...named, member: member.id }),
-    risks: () => [{ kind: "membership-change", level: "medium", says, object: "" }],
+    risks: () => [{ kind: "membership-change", level: "medium", says: message, object: "" }],
   };
 }

@@ -10,7 +10,7 @@ import { formatOperation } from "../kubernetes/gitops/operation.ts";
 const signs = { create: "+ create", update: "~ change", delete: "- delete" } as const;
 
 /** Returns the prefix of an object's line, such as `+ create`. */
-export function operationLabelOf({ operation, call }: Pick<ObjectChange, "operation" | "call">): string {
+export function operationLabel({ operation, call }: Pick<ObjectChange, "operation" | "call">): string {
   return isEviction(call) ? "- evict" : signs[operation];
 }
 

@@ -2,13 +2,13 @@
 // An eviction is `delete` and a new image is `set image`, whichever verb made the plan.
 import { at, type Json } from "../core/json/json.ts";
 import { exactName, fullName } from "../core/kube/kube.ts";
-import type { Implied, Place } from "../core/policy/policy.ts";
-import { commitIn } from "../core/records/git.ts";
+import type { ImpliedQuestion, Place } from "../core/policy/policy.ts";
+import { findCommit } from "../core/records/git.ts";
 import type { PreviewedChange } from "../core/records/object-change.ts";
 import { allObjectChanges, type Invocation, type Plan, type TypedObject } from "../core/records/plan.ts";
 import type { VerbTraits } from "../core/verbs/verb-traits.ts";
-import { imagesIn } from "../kubernetes/images-in.ts";
-import { placeOf, placesOfChange } from "./object-places.ts";
+import { findImages } from "../kubernetes/find-images.ts";
+import { objectPlace, placesOfChange } from "./object-places.ts";
 
 /** The verb that the policy is asked about, and the intent of the verb that made the plan. */
 export interface InvocationWithIntent extends Invocation {
@@ -33,13 +33,13 @@ export function impliedByPlan(
   { changes, typedObjects = [] }: Pick<Plan, "changes" | "typedObjects">,
   asked: InvocationWithIntent,
   environmentOf: (cluster: string) => string,
-): readonly Implied[] {
+): readonly ImpliedQuestion[] {
   // Waiting commits are not part of what the verb does. They have their own questions.
-  const waiting = commitIn(changes)?.waiting.objects ?? [];
+  const waiting = findCommit(changes)?.waiting.objects ?? [];
   const objects = allObjectChanges(changes).filter((change) => !waiting.includes(change));
   const typed = typedObjects.filter(({ runBy }) => runBy === undefined);
   const placeOfTyped = ({ object, labels }: TypedObject): Place => ({
-    ...placeOf(object),
+    ...objectPlace(object),
     environment: environmentOf(object.cluster),
     ...(labels === null ? { labels: {}, labelsKnown: false } : { labels }),
   });
@@ -83,10 +83,10 @@ export function isAskedFor({ verb, args }: Invocation, asked: Invocation): boole
  * An implied `delete` is not: the drain of a cordoned node deletes no node.
  */
 export function withTypedPlaces(
-  implied: readonly Implied[],
+  implied: readonly ImpliedQuestion[],
   { verb, args }: Invocation,
   places: readonly Place[],
-): readonly Implied[] {
+): readonly ImpliedQuestion[] {
   if (places.length === 0) return implied;
   const all = [{ verb, args }, ...implied.filter((one) => one.verb !== "delete")];
   const distinct = new Map(all.map((one) => [JSON.stringify([one.verb, one.args]), one]));
@@ -129,6 +129,6 @@ const restartedAt = "kubectl.kubernetes.io/restartedAt";
 /** A new object changes an image only where it is made from another one. */
 function newImages({ before, after }: PreviewedChange, typedObjects: readonly TypedObject[]): readonly string[] {
   if (after === null || (before === null && typedObjects.length === 0)) return [];
-  const known = before === null ? typedObjects.flatMap(({ images }) => images) : imagesIn(before);
-  return imagesIn(after).filter((one) => !known.includes(one));
+  const known = before === null ? typedObjects.flatMap(({ images }) => images) : findImages(before);
+  return findImages(after).filter((one) => !known.includes(one));
 }

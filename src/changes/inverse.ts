@@ -44,7 +44,7 @@ function invertCommit(change: CommitChange, { before, after, hooks }: RenderedPa
     ({ operation, object }) => operation !== "update" || object.kind.kind === "Secret",
   );
   if (lasting !== undefined) return `It also writes ${fullName(lasting.object)}, which the bot can't restore exactly.`;
-  const objects = change.objects.map((one) => ({ ...one, before: one.after, after: one.before }));
+  const objects = change.objects.map((object) => ({ ...object, before: object.after, after: object.before }));
   const synced = change.apps.filter(({ isSyncedByBot }) => isSyncedByBot).map(({ app }) => app.name);
   const summary = commitSummary(change);
   return {
@@ -73,10 +73,10 @@ function boundParts(change: PlannedChange): readonly (readonly [string, Json])[]
   ];
 }
 
-const objectPart = (one: PreviewedChange) => ({
-  name: fullName(one.object),
-  uid: one.object.uid,
-  fields: approvedFields(one),
+const objectPart = (change: PreviewedChange) => ({
+  name: fullName(change.object),
+  uid: change.object.uid,
+  fields: approvedFields(change),
 });
 
 /** Not all that the apps render: an app that syncs by itself deploys other people's commits with or without the undo. */

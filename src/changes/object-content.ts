@@ -12,7 +12,7 @@ export function objectContent(change: PreviewedChange, under: DigestContext): Js
   const { call } = change;
   return {
     kind: "object",
-    object: identityOf(change.object, under.identities),
+    object: identityFields(change.object, under.identities),
     operation: change.operation,
     ...(change.statusFields === undefined ? {} : { status: mapAt(change.before, "status") }),
     ...boundContent(change),
@@ -44,7 +44,7 @@ function withEmptyAnnotation(object: JsonObject | null, key: string): JsonObject
   return { ...object, metadata: { ...metadata, annotations: { ...mapAt(metadata, "annotations"), [key]: "" } } };
 }
 
-export function identityOf(object: ObjectRef, identities: Identities): JsonObject {
+export function identityFields(object: ObjectRef, identities: Identities): JsonObject {
   const clusterUid = identities.get(object.cluster);
   if (clusterUid === undefined) throw new Error(`cluster ${object.cluster} of a plan has no identity`);
   const { group, version, kind } = object.kind;

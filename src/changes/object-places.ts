@@ -10,7 +10,7 @@ type Seen = Pick<PreviewedChange, "object" | "operation" | "before" | "after" | 
 
 export function placesOfChange(change: Seen, environment: string): readonly Place[] {
   const { object, operation } = change;
-  const known = { ...placeOf(object), environment, operation, ...replicasOf(change) };
+  const known = { ...objectPlace(object), environment, operation, ...replicaCounts(change) };
   const deployed = (change.deploys ?? []).map(
     ({ isRemote, ...one }): Place => ({
       ...(isRemote ? { cluster: "", environment: "" } : { cluster: object.cluster, environment }),
@@ -23,7 +23,7 @@ export function placesOfChange(change: Seen, environment: string): readonly Plac
   return [...labelSets(change).map((labels) => ({ ...known, labels })), ...deployed];
 }
 
-export function placeOf(object: ObjectRef): Omit<Place, "labels" | "environment"> {
+export function objectPlace(object: ObjectRef): Omit<Place, "labels" | "environment"> {
   const kind = object.kind.group === "" ? object.kind.singular : `${object.kind.singular}.${object.kind.group}`;
   return { cluster: object.cluster, namespace: object.namespace, kind, name: object.name };
 }
@@ -32,14 +32,14 @@ export function placeOf(object: ObjectRef): Omit<Place, "labels" | "environment"
  * Counts the requested pods: a workload's replicas, an autoscaler's maximum, a job's parallelism or Spark's executors.
  * A deleted object requests none.
  */
-function replicasOf({ object, before, after }: Seen): Pick<Place, "replicas"> {
-  const count = (state: KubeObject | null) => executorsAskedBy(object.kind, state) ?? podsOf(state);
+function replicaCounts({ object, before, after }: Seen): Pick<Place, "replicas"> {
+  const count = (state: KubeObject | null) => executorsAskedBy(object.kind, state) ?? requestedPodCount(state);
   const [first, then] = [count(before), count(after)];
   if (first === null && then === null) return {};
   return { replicas: { before: first ?? 0, after: then ?? 0 } };
 }
 
-function podsOf(object: KubeObject | null): number | null {
+function requestedPodCount(object: KubeObject | null): number | null {
   const counts = ["replicas", "maxReplicas", "parallelism"].map((field) => at(object ?? undefined, "spec", field));
   const found = counts.filter((count) => typeof count === "number" && Number.isFinite(count));
   return found.length === 0 ? null : Math.max(...found.map(Number));

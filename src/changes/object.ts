@@ -2,7 +2,7 @@
 import { fullName } from "../core/kube/kube.ts";
 import type { PreviewedChange } from "../core/records/object-change.ts";
 import { fieldDifferences } from "../kubernetes/diff.ts";
-import { sidesOf } from "../kubernetes/omitted-zeros.ts";
+import { changeSides } from "../kubernetes/omitted-zeros.ts";
 import type { ChangeView } from "./change-view.ts";
 import { briefValue, operationLine, valueText } from "./format.ts";
 import { holdsSecrets, objectContent } from "./object-content.ts";
@@ -20,7 +20,7 @@ export function objectView(change: PreviewedChange): ChangeView {
     typed: object.name,
     lines: () =>
       changedFields(change).map((one) => `${one.path}: ${briefValue(one.before)} → ${briefValue(one.after)}`),
-    call: () => ({ content: { ...call, query: { ...call.query } }, says: `${call.method} ${call.path}` }),
+    call: () => ({ content: { ...call, query: { ...call.query } }, summary: `${call.method} ${call.path}` }),
     places: ({ environmentOf, namespace = object.namespace }) =>
       placesOfChange({ ...change, object: { ...object, namespace } }, environmentOf(object.cluster)),
     content: (under) => objectContent(change, under),
@@ -30,7 +30,7 @@ export function objectView(change: PreviewedChange): ChangeView {
 }
 
 export function changedFields(change: PreviewedChange): ReturnType<typeof fieldDifferences> {
-  const { before, after } = sidesOf(change);
+  const { before, after } = changeSides(change);
   return fieldDifferences(before, after);
 }
 

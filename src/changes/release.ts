@@ -3,10 +3,10 @@
 import { fullName } from "../core/kube/kube.ts";
 import type { ReleaseChange } from "../core/records/helm.ts";
 import type { PreviewedChange } from "../core/records/object-change.ts";
-import { shownOf } from "../core/records/plan.ts";
+import { displayedChange } from "../core/records/plan.ts";
 import { visible } from "../core/text/visible.ts";
 import type { ChangeView } from "./change-view.ts";
-import { operationLabelOf } from "./format.ts";
+import { operationLabel } from "./format.ts";
 import { fieldLines, objectView } from "./object.ts";
 
 /** What is done to the release, apart from its objects. */
@@ -37,20 +37,20 @@ export function releaseView(change: ReleaseChange): ChangeView {
     typed: change.name,
     holdsSecrets: false,
     lines,
-    call: () => ({ content: meaning, says: `helm ${action} at revision ${from.revision}` }),
+    call: () => ({ content: meaning, summary: `helm ${action} at revision ${from.revision}` }),
     places: ({ environmentOf }) => change.places.map((place) => ({ ...place, environment: environmentOf(cluster) })),
-    content: (under) => ({ ...meaning, objects: objects.map((one) => objectView(one).content(under)) }),
+    content: (under) => ({ ...meaning, objects: objects.map((object) => objectView(object).content(under)) }),
     risks: () => [],
   };
 }
 
 export function objectLines(change: PreviewedChange): readonly string[] {
-  return [`${operationLabelOf(change)} ${fullName(change.object)}`, ...fieldLines(change).map((line) => `  ${line}`)];
+  return [`${operationLabel(change)} ${fullName(change.object)}`, ...fieldLines(change).map((line) => `  ${line}`)];
 }
 
 export function onlyShown(change: PreviewedChange): PreviewedChange {
   const { kind, object, operation, call } = change;
-  const { before, after } = shownOf(change);
+  const { before, after } = displayedChange(change);
   return { kind, object, operation, call, before, after };
 }
 

@@ -26,9 +26,9 @@ export function runbookChangeView(change: RunbookChange): ChangeView {
       ...headLines(withoutSecrets(change)),
       ...steps.map((step) => `${stepTitle(step)}: ${[step.says, ...step.reach, ...step.risks].join(", ")}`),
     ],
-    call: () => ({ content: approvedOf(change), says: name }),
+    call: () => ({ content: approvedContent(change), summary: name }),
     places: () => placesOfSteps(steps),
-    content: () => approvedOf(change),
+    content: () => approvedContent(change),
     risks: () => [],
   };
 }
@@ -49,7 +49,7 @@ export function withoutSecrets(change: RunbookChange): RunbookChange {
 }
 
 /** Leaves out what changes by itself: what the steps would do today, and whether a disruption budget blocks them. */
-export function approvedOf({ steps, ...change }: RunbookChange): JsonObject {
+export function approvedContent({ steps, ...change }: RunbookChange): JsonObject {
   const lasting = steps.map(({ today: _, asks: __, alsoAsks: ___, risks, ...step }) => ({
     ...step,
     risks: risks.filter((risk) => risk !== "pdb-blocks"),

@@ -1,6 +1,6 @@
 // `countersign audit export --to`: sends new audit log entries to an external store and saves its position.
 import { existsSync, readFileSync, renameSync, writeFileSync } from "node:fs";
-import { linesOf } from "../audit/files.ts";
+import { readLines } from "../audit/files.ts";
 import { type RefusedRecords, type Shipment, ship } from "../audit/shipping.ts";
 import type { Lines } from "../audit/verify.ts";
 import { parseOptions } from "../core/text/cli-options.ts";
@@ -29,9 +29,9 @@ export async function exportTo(argv: readonly string[], lines: () => Lines, env:
       if (not !== null) refused.push({ first, last, ...not });
       writeState(state, { to, last, refused: [...before, ...refused].slice(-maxRejectedBatches) });
     };
-    const sent = await ship({ lines: log === undefined ? lines() : linesOf(log), after, sink, arrived });
-    const says = sent === 0 ? `No new entries since ${after}.\n` : `${sent} entries sent to ${sink.title}.\n`;
-    return says + refused.map(formatRejectedBatch).join("");
+    const sent = await ship({ lines: log === undefined ? lines() : readLines(log), after, sink, arrived });
+    const message = sent === 0 ? `No new entries since ${after}.\n` : `${sent} entries sent to ${sink.title}.\n`;
+    return message + refused.map(formatRejectedBatch).join("");
   } finally {
     await sink.close();
   }

@@ -1,7 +1,7 @@
 // Opens the destination of `audit export --to` (S3, syslog or OTLP) from its URL and the environment.
 
 import { hostname } from "node:os";
-import { headersIn } from "../app/tracing/open.ts";
+import { parseHeaders } from "../app/tracing/open.ts";
 import type { LogSink } from "../audit/shipping.ts";
 import { readLimited } from "../core/files/read-limited.ts";
 import { systemClock } from "../core/time/system-clock.ts";
@@ -9,7 +9,7 @@ import { awsSigner } from "../integrations/cloud/index.ts";
 import { exportLogs } from "../integrations/otlp-logs/export.ts";
 import { putObject } from "../integrations/s3/bucket.ts";
 import { connectSyslog } from "../integrations/syslog/connection.ts";
-import { framed, prunedMessage, syslogMessage } from "../integrations/syslog/message.ts";
+import { frameMessage, prunedMessage, syslogMessage } from "../integrations/syslog/message.ts";
 import { UsageError } from "./args.ts";
 
 const forms = "s3://BUCKET/PREFIX, syslog+tls://HOST:PORT, syslog+tcp://HOST:PORT, or otlp+https://HOST/v1/logs";
@@ -20,7 +20,7 @@ export async function openSink(to: string, caFile: string | undefined, env: Node
   const url = URL.canParse(to) ? new URL(to) : null;
   switch (url?.protocol) {
     case "s3:":
-      return s3Sink({ bucket: url.hostname, prefix: prefixOf(to) }, ca, env);
+      return s3Sink({ bucket: url.hostname, prefix: sinkPrefix(to) }, ca, env);
     case "syslog+tls:":
     case "syslog+tcp:":
       return syslogSink(url, ca);
@@ -32,7 +32,7 @@ export async function openSink(to: string, caFile: string | undefined, env: Node
 }
 
 /** Takes the prefix as typed, like the AWS CLI. A `URL` would escape it, and end it at `?` or `#`. */
-function prefixOf(to: string): string {
+function sinkPrefix(to: string): string {
   const parts = to.replace(/^[^/]*\/\/[^/]*\/*|\/+$/g, "");
   // HTTP clients resolve these, so the object would get another key.
   if (parts.split("/").some((part) => part === "." || part === ".."))
@@ -77,7 +77,7 @@ async function syslogSink(url: URL, ca: string | null): Promise<LogSink> {
     title: `syslog at ${url.host}`,
     send: async ({ records }) => {
       const messages = records.map(({ seq, record, line }) =>
-        framed(record === null ? prunedMessage(seq, line, from) : syslogMessage(record, line, from)),
+        frameMessage(record === null ? prunedMessage(seq, line, from) : syslogMessage(record, line, from)),
       );
       await connection.write(messages.join(""));
       return null;
@@ -89,7 +89,7 @@ async function syslogSink(url: URL, ca: string | null): Promise<LogSink> {
 function otlpSink(url: URL, ca: string | null, env: NodeJS.ProcessEnv): LogSink {
   const settings = {
     url: new URL(url.href.replace(/^otlp\+/, "")),
-    headers: headersIn(env.OTEL_EXPORTER_OTLP_HEADERS ?? null),
+    headers: parseHeaders(env.OTEL_EXPORTER_OTLP_HEADERS ?? null),
     ca,
   };
   return {

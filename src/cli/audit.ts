@@ -25,7 +25,7 @@ export const audit: CliRun = async (argv, env) => {
   const written = configFor(rest, configFile(named, env), named !== undefined || env.COUNTERSIGN_CONFIG !== undefined);
   const config = written && withPins(written, env);
   if (rest[0] === "export" && rest.some((word) => word === "--to" || word.startsWith("--to="))) {
-    const lines = config === null ? null : (await defaultsOf(config, rest, env)).lines;
+    const lines = config === null ? null : (await cliDefaults(config, rest, env)).lines;
     process.stdout.write(
       await exportTo(
         rest.slice(1),
@@ -44,7 +44,7 @@ export const audit: CliRun = async (argv, env) => {
   if (rest[0] === "prune") return printPrunable(rest.slice(1), config);
   const { output, exitCode } = await auditCommand(
     rest,
-    config === null ? noDefaults : await defaultsOf(config, rest, env),
+    config === null ? noDefaults : await cliDefaults(config, rest, env),
   );
   (exitCode === 2 ? process.stderr : process.stdout).write(output);
   if (exitCode === 1 && rest.join(" ") === "verify")
@@ -66,11 +66,11 @@ async function printPrunable(argv: readonly string[], config: Config | null): Pr
       `No bot is running on ${config.dataDirectory}, and only a running bot can tell what it would prune. Start it, then try again.`,
     );
   const found = await bot.prunable();
-  const says =
+  const message =
     found.kind === "kept"
       ? found.why
       : `The next pruning would delete the documents of ${found.requests} requests, the content of ${found.records} audit log entries and ${found.others} other expired rows. Nothing was changed.`;
-  process.stdout.write(`${says}\n`);
+  process.stdout.write(`${message}\n`);
   return 0;
 }
 
@@ -90,7 +90,7 @@ function configFor(argv: readonly string[], file: string, isNamed: boolean): Con
   return readConfig(file);
 }
 
-async function defaultsOf(config: Config, argv: readonly string[], env: NodeJS.ProcessEnv): Promise<AuditCliDefaults> {
+async function cliDefaults(config: Config, argv: readonly string[], env: NodeJS.ProcessEnv): Promise<AuditCliDefaults> {
   const directory = config.dataDirectory;
   const bot = await botOn(directory);
   // Entries after the last checkpoint can be proved only once the bot has signed them.
@@ -117,7 +117,7 @@ export function readStoredAuditLines(
   env: NodeJS.ProcessEnv,
 ): Iterable<string> | AsyncIterable<string> {
   const database = namedDatabase(config, env);
-  if (database !== null) return linesOf(database, config);
+  if (database !== null) return readLines(database, config);
   const directory = config.dataDirectory;
   const moved = movedTo(directory);
   if (moved !== null) throw new Error(movedText(config, moved));
@@ -130,14 +130,14 @@ export function readStoredAuditLines(
   return storedLines(directory);
 }
 
-async function* linesOf(
+async function* readLines(
   database: NamedDatabase,
   config: Pick<Config, "dataDirectory" | "database">,
 ): AsyncGenerator<string> {
   if (!(await hasLog(database))) {
     const { where } = database.settings.address;
     const none = `No store found in ${where}: check the database's address, or start the bot first.`;
-    throw new Error((await wrongStoreOf(config, database)) ?? none);
+    throw new Error((await checkStore(config, database)) ?? none);
   }
   yield* storedLinesOn(database);
 }
@@ -146,7 +146,7 @@ async function* linesOf(
  * If the history is in another store, says where and what to do. Returns null if this is the right store or there is
  * none.
  */
-export function wrongStoreOf(
+export function checkStore(
   config: Pick<Config, "dataDirectory" | "database">,
   database: NamedDatabase | null,
 ): Promise<string | null> {

@@ -5,7 +5,7 @@ import { BackupRefused } from "../store/backup/format.ts";
 import { readBackup } from "../store/backup/read.ts";
 import { UsageError } from "./args.ts";
 import { checkBackup } from "./backup/check.ts";
-import { bytesOf } from "./backup/input.ts";
+import { openBytes } from "./backup/input.ts";
 import { keysAsSecret, keysSecretName } from "./backup/keys.ts";
 import { keepNewest, requireRedirection, toDirectory, toFile, toStandardOutput } from "./backup/output.ts";
 import { contentsText, keysLeftOutText, printRefused } from "./backup/render.ts";
@@ -29,36 +29,37 @@ export const backup: CliRun = async (argv, env) => {
   if (verify !== undefined) return verifyFile(verify).catch(printRefused);
   const config = withPins(readConfig(configFile(values.config, env)), withPinFlags(env, values));
   if (keys !== undefined) return exportKeys(config.dataDirectory, keys).catch(printRefused);
-  const of = { config, database: namedDatabase(config, env) };
-  if (directory !== undefined) return intoDirectory(of, directory, Number(values.keep ?? Infinity)).catch(printRefused);
-  return (target === "-" ? intoStandardOutput(of) : intoFile(of, target)).catch(printRefused);
+  const source = { config, database: namedDatabase(config, env) };
+  if (directory !== undefined)
+    return intoDirectory(source, directory, Number(values.keep ?? Infinity)).catch(printRefused);
+  return (target === "-" ? intoStandardOutput(source) : intoFile(source, target)).catch(printRefused);
 };
 
-const taking = (of: Installation) => (write: WriteBytes) => takeBackup(of, write);
+const taking = (installation: Installation) => (write: WriteBytes) => takeBackup(installation, write);
 
-async function intoFile(of: Installation, file: string): Promise<number> {
-  const { checked } = await toFile(file, taking(of));
+async function intoFile(installation: Installation, file: string): Promise<number> {
+  const { checked } = await toFile(file, taking(installation));
   process.stdout.write(`Wrote ${file}\n${contentsText(checked)}${keysLeftOutText}`);
   return 0;
 }
 
-async function intoDirectory(of: Installation, directory: string, keep: number): Promise<number> {
-  const written = await toDirectory(directory, taking(of));
+async function intoDirectory(installation: Installation, directory: string, keep: number): Promise<number> {
+  const written = await toDirectory(directory, taking(installation));
   process.stdout.write(`Wrote ${written.file}\n${contentsText(written.checked)}${keysLeftOutText}`);
   for (const file of await keepNewest(written, keep)) process.stdout.write(`Deleted ${file}\n`);
   return 0;
 }
 
-async function intoStandardOutput(of: Installation): Promise<number> {
+async function intoStandardOutput(installation: Installation): Promise<number> {
   requireRedirection();
-  const checked = await takeBackup(of, toStandardOutput);
+  const checked = await takeBackup(installation, toStandardOutput);
   const advice = "To check that it arrived whole: countersign backup --verify FILE";
   process.stderr.write(`Wrote the backup. ${advice}\n${contentsText(checked)}${keysLeftOutText}`);
   return 0;
 }
 
 async function verifyFile(file: string): Promise<number> {
-  const checked = await checkBackup(await readBackup(bytesOf(file)));
+  const checked = await checkBackup(await readBackup(openBytes(file)));
   process.stdout.write(`The backup is whole.\n${contentsText(checked)}${keysLeftOutText}`);
   return 0;
 }

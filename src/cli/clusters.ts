@@ -5,7 +5,7 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { readVersion } from "../app/version.ts";
 import type { Config } from "../core/config/config.ts";
-import { ownSecretsOf } from "../core/secrets/own-secrets.ts";
+import { createOwnSecrets } from "../core/secrets/own-secrets.ts";
 import { systemClock } from "../core/time/system-clock.ts";
 import { type OpenClusters, openClusters } from "../integrations/kubernetes/clusters.ts";
 import { loadOrCreateKey } from "../store/keys.ts";
@@ -28,7 +28,7 @@ export async function withClusters<T>(config: Config, work: (opened: OpenedClust
     random: randomBytes,
     log: openLog("error"),
     version: readVersion(),
-    ownSecrets: ownSecretsOf(config, (name) => process.env[name]),
+    ownSecrets: createOwnSecrets(config, (name) => process.env[name]),
     secretTagKey: key ?? randomBytes(32),
   });
   try {

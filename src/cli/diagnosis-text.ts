@@ -3,10 +3,10 @@
 import type { DiagnosisResult } from "../commands/cluster/diagnose.ts";
 import { risksToShow } from "../commands/diagnose/diagnose.ts";
 import type { Next } from "../commands/diagnose/finding.ts";
-import { commandOf } from "../commands/diagnose/gather/command.ts";
-import { checksOf, checksTitle } from "../commands/diagnose/gather/tell-apart.ts";
-import { keyOf } from "../commands/diagnose/named.ts";
-import type { Ranked } from "../commands/diagnose/rank.ts";
+import { formatCommand } from "../commands/diagnose/gather/command.ts";
+import { checksTitle, followUpChecks } from "../commands/diagnose/gather/follow-up-checks.ts";
+import { objectKey } from "../commands/diagnose/named.ts";
+import type { RankedFinding } from "../commands/diagnose/rank.ts";
 import type { JsonObject } from "../core/json/json.ts";
 import { visible } from "../core/text/visible.ts";
 
@@ -29,54 +29,65 @@ export function diagnosisJson({ cluster, diagnosis }: DiagnosisResult): JsonObje
   };
 }
 
-function causeJson({ cause, object, on, since, says, weight, evidence, explains, next }: Ranked, cluster: string) {
+function causeJson(
+  { cause, object, on, since, message, weight, evidence, explains, next }: RankedFinding,
+  cluster: string,
+) {
   return {
     cause,
     object: { ...object },
     on: { ...on },
     since: moment(since),
-    says,
+    says: message,
     weight,
-    evidence: evidence.map((one) => ({ says: one.says, weight: one.weight })),
-    explains: explains.map((one) => ({ cause: one.cause, object: { ...one.object }, says: one.says })),
+    evidence: evidence.map((one) => ({ says: one.message, weight: one.weight })),
+    explains: explains.map((one) => ({ cause: one.cause, object: { ...one.object }, says: one.message })),
     next: next.map((one) => nextJson(one, cluster)),
   };
 }
 
 const nextJson = (next: Next, cluster: string): JsonObject =>
   next.kind === "run"
-    ? { kind: next.kind, label: next.label, command: commandOf(next, cluster) }
-    : { kind: next.kind, says: next.says, ...(next.paste === undefined ? {} : { paste: next.paste }) };
+    ? { kind: next.kind, label: next.label, command: formatCommand(next, cluster) }
+    : { kind: next.kind, says: next.message, ...(next.paste === undefined ? {} : { paste: next.paste }) };
 
 const moment = (ms: number | null): string | null => (ms === null ? null : new Date(ms).toISOString());
 
 export function diagnosisLines({ cluster, diagnosis }: DiagnosisResult, isWhole: boolean): string {
   const { target, state, since, causes, unaffected, unread } = diagnosis;
   const risks = risksToShow(diagnosis, isWhole);
-  const what = `${cluster}${target === null ? "" : `: ${keyOf(target)}`}`;
-  const says = {
+  const what = `${cluster}${target === null ? "" : `: ${objectKey(target)}`}`;
+  const message = {
     failing: "failing",
     unsure: "perhaps failing",
     incomplete: "not fully checked: nothing is wrong in what was read",
     well: "well",
   }[state];
-  const checks = checksOf(diagnosis, cluster).map((one) => `   For ${one.number}: ${one.question} /ops ${one.command}`);
+  const checks = followUpChecks(diagnosis, cluster).map(
+    (one) => `   For ${one.number}: ${one.question} /ops ${one.command}`,
+  );
   const lines = [
     diagnosis.isRecovering
       ? `${what} has recovered for now${since === null ? "" : `. The problem began ${moment(since)}`}`
-      : `${what} is ${says}${since === null ? "" : ` since ${moment(since)}`}`,
-    ...causes.flatMap((cause, index) => ["", `${index + 1}. ${keyOf(cause.on)}: ${cause.says}`, ...below(cause)]),
+      : `${what} is ${message}${since === null ? "" : ` since ${moment(since)}`}`,
+    ...causes.flatMap((cause, index) => [
+      "",
+      `${index + 1}. ${objectKey(cause.on)}: ${cause.message}`,
+      ...below(cause),
+    ]),
     ...(checks.length > 0 ? ["", checksTitle(diagnosis), ...checks] : []),
     ...(unaffected.length > 0 ? ["", `Not affected: ${unaffected.join(", ")}`] : []),
-    ...(risks.length > 0 ? ["", "Worth a look:", ...risks.map((one) => `   ${keyOf(one.on)}: ${one.says}`)] : []),
+    ...(risks.length > 0
+      ? ["", "Worth a look:", ...risks.map((risk) => `   ${objectKey(risk.on)}: ${risk.message}`)]
+      : []),
     ...(unread.length > 0 ? ["", ...unread] : []),
   ];
   return `${lines.map(visible).join("\n")}\n`;
 
-  function below({ evidence, explains, next }: Ranked): readonly string[] {
+  function below({ evidence, explains, next }: RankedFinding): readonly string[] {
     return [
-      ...evidence.map((one) => `   ${isWhole ? `${String(one.weight).padStart(3)}  ` : ""}${one.says}`),
-      ...(isWhole ? explains.map((one) => `   explains: ${one.says}`) : []),
+      ...evidence.map((one) => `   ${isWhole ? `${String(one.weight).padStart(3)}  ` : ""}${one.message}`),
+      ...(isWhole ? explains.map((one) => `   explains: ${one.message}`) : []),
       ...next.flatMap((one) => stepLines(one, cluster)),
     ];
   }
@@ -85,5 +96,5 @@ export function diagnosisLines({ cluster, diagnosis }: DiagnosisResult, isWhole:
 /** The command to paste comes below its sentence, which may be a warning. */
 const stepLines = (next: Next, cluster: string): readonly string[] =>
   next.kind === "run"
-    ? [`   → /ops ${commandOf(next, cluster)}`]
-    : [`   → ${next.says}`, ...(next.paste?.split("\n") ?? []).map((line) => `     ${line}`)];
+    ? [`   → /ops ${formatCommand(next, cluster)}`]
+    : [`   → ${next.message}`, ...(next.paste?.split("\n") ?? []).map((line) => `     ${line}`)];

@@ -7,7 +7,7 @@ import { readVersion } from "../app/version.ts";
 import { isConfigErrors } from "../config/load.ts";
 import { renderConfigErrors } from "../config/problem.ts";
 import type { Config } from "../core/config/config.ts";
-import { ownSecretsOf } from "../core/secrets/own-secrets.ts";
+import { createOwnSecrets } from "../core/secrets/own-secrets.ts";
 import { redact } from "../core/secrets/secrets.ts";
 import { parseOptions } from "../core/text/cli-options.ts";
 import { errorMessage } from "../core/text/error-message.ts";
@@ -100,10 +100,10 @@ export async function runDoctor({
   skip: skipped = [],
   uses = "accepted",
 }: DoctorOptions): Promise<DoctorCounts> {
-  const told: Finding[] = [];
+  const reported: Finding[] = [];
   const report = (findings: readonly Finding[]): void => {
-    told.push(...findings);
-    if (findings.length > 0) write(findings.map((finding) => withoutSecrets(lineOf(finding), env)).join(""));
+    reported.push(...findings);
+    if (findings.length > 0) write(findings.map((finding) => withoutSecrets(formatFinding(finding), env)).join(""));
   };
   const written = checkConfigFile(file, report);
   const config = written && withPins(written, env);
@@ -128,7 +128,7 @@ export async function runDoctor({
   if (written !== null && !skip.includes("store")) report(checkPins(written, env));
   if (config !== null) await runChecks(config, { auth, env, skip, uses, tell: report });
   if (skip.length > 0) write(`skip  ${skip.join(", ")}: To check these, run countersign doctor where the bot runs.\n`);
-  const count = (level: Finding["level"]) => told.filter((finding) => finding.level === level).length;
+  const count = (level: Finding["level"]) => reported.filter((finding) => finding.level === level).length;
   const counts = { ok: count("ok"), warnings: count("warn"), failed: count("fail") };
   write(`\n${counts.ok} ok, ${counted(counts.warnings, "warning")}, ${counts.failed} failed\n`);
   return counts;
@@ -150,8 +150,8 @@ function checkConfigFile(file: string, report: Report): Config | null {
       ok(what, `${file} is valid: ${counted(config.policy.rules.length, "rule")}, policy ${config.policy.digest}.`),
     ]);
     report(
-      (config.warnings ?? []).map((says) =>
-        warn("policy", says, "The bot starts, but check that this is what you mean."),
+      (config.warnings ?? []).map((message) =>
+        warn("policy", message, "The bot starts, but check that this is what you mean."),
       ),
     );
     return config;
@@ -248,10 +248,14 @@ async function runChecks(file: Config, by: Running): Promise<void> {
   const maySend = trusted !== null && inForce === null;
   const skip = maySend ? by.skip : [...by.skip, "clusters", "systems"];
   if (!maySend) by.tell([warn("clusters and outside systems", "They were not asked.", "Fix the problem above first.")]);
-  const inspecting = { clock: systemClock, version: readVersion(), ownSecrets: ownSecretsOf(config, secrets.named) };
+  const inspecting = {
+    clock: systemClock,
+    version: readVersion(),
+    ownSecrets: createOwnSecrets(config, secrets.named),
+  };
   const inspected = skip.includes("clusters") ? [] : config.clusters;
   const clusters = await Promise.all(inspected.map((cluster) => inspectCluster(cluster, inspecting)));
-  const slack = by.auth === null ? null : await slackOf(config, by.auth, by.env);
+  const slack = by.auth === null ? null : await connectSlack(config, by.auth, by.env);
   const bot = hasStore ? await findBot(config.dataDirectory).catch(() => null) : null;
   const context: CheckContext = { config, slack, clusters, bot, database, env: by.env, secrets };
   try {
@@ -314,7 +318,7 @@ function databaseFor(
 /** Slack allows about twenty calls a minute about channels and groups. */
 const slackWithinMs = 60_000;
 
-async function slackOf(config: Config, auth: SlackProbeResult, env: NodeJS.ProcessEnv): Promise<Slack> {
+async function connectSlack(config: Config, auth: SlackProbeResult, env: NodeJS.ProcessEnv): Promise<Slack> {
   if (!auth.ok) return { auth, open: null };
   const log = openLog("silent");
   const apiUrl = given(env.SLACK_API_URL);
@@ -338,7 +342,7 @@ async function slackOf(config: Config, auth: SlackProbeResult, env: NodeJS.Proce
 
 const marks = { ok: "ok  ", warn: "warn", fail: "FAIL" } as const;
 
-function lineOf({ level, what, saw, fix }: Finding): string {
+function formatFinding({ level, what, saw, fix }: Finding): string {
   const first = `${marks[level]}  ${what}: ${saw}\n`;
   return fix === "" ? first : `${first}      → ${fix}\n`;
 }

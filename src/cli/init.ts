@@ -15,9 +15,9 @@ import type { CliRun } from "./commands.ts";
 import { podParts, runDoctor } from "./doctor.ts";
 import { envFileBeside, envFileName, withVariables } from "./env-file.ts";
 import { addAlerts, tokenFileName } from "./init/alerts.ts";
-import { homeOf } from "./init/cluster-setup.ts";
+import { homeCluster } from "./init/cluster-setup.ts";
 import { addCluster } from "./init/clusters.ts";
-import { beside, casesFileOf, type Draft, readText, secretName, YamlFile } from "./init/draft.ts";
+import { beside, casesFileName, type Draft, readText, secretName, YamlFile } from "./init/draft.ts";
 import { type OutputFile, writeFiles } from "./init/files.ts";
 import { type Build, chooseImage, readBuild } from "./init/image.ts";
 import { recallCluster } from "./init/known-clusters.ts";
@@ -25,7 +25,7 @@ import { askApprovers, confirmApprovable } from "./init/lockout.ts";
 import { shellWithoutSecrets } from "./init/login.ts";
 import { askInstallation } from "./init/other-bots.ts";
 import { podKubeconfigName } from "./init/pod-access.ts";
-import { addBaseRules, askPolicy, startingPolicyOf } from "./init/policies.ts";
+import { addBaseRules, askPolicy, startingPolicy } from "./init/policies.ts";
 import { Cancelled, Questions } from "./init/questions.ts";
 import { rbacFiles } from "./init/rbac-files.ts";
 import { takeRotatedSecrets } from "./init/rotate.ts";
@@ -87,7 +87,7 @@ export async function runInit(argv: readonly string[], env: NodeJS.ProcessEnv, b
     questions.refuseUnusedFlags();
     const config = load(draft);
     if (!draft.isRotation) await confirmApprovable(questions, config, workspace, allowLockout);
-    const changed = await writeFiles(questions, filesOf(draft, config), overwrite === true);
+    const changed = await writeFiles(questions, outputFiles(draft, config), overwrite === true);
     // A release's version is in no file, so its Helm command is always due.
     const hasSteps =
       draft.manualSteps.length > 0 || draft.isRotation || (draft.values !== null && build.release !== null);
@@ -126,8 +126,8 @@ async function openDraft(questions: Questions, file: string): Promise<Draft> {
       `The bot runs in a cluster, so init also edits the chart's values. Put them into ${values.file}.`,
     );
   const cases = new YamlFile(
-    casesFileOf(file),
-    `# To run these cases: countersign policy test ${basename(casesFileOf(file))}\n\npolicy: ${JSON.stringify(basename(file))}\n`,
+    casesFileName(file),
+    `# To run these cases: countersign policy test ${basename(casesFileName(file))}\n\npolicy: ${JSON.stringify(basename(file))}\n`,
     config.isNew,
   );
   return {
@@ -196,10 +196,10 @@ async function add(run: WholeRun): Promise<undefined> {
   );
   draft.isRotation = what === "tokens";
   for (const cluster of listAt(draft.config.json, "clusters"))
-    if (!draft.isRotation || textAt(cluster, "name") === homeOf(draft)) await recallCluster(run, cluster);
+    if (!draft.isRotation || textAt(cluster, "name") === homeCluster(draft)) await recallCluster(run, cluster);
   await takeRotatedSecrets(run, env);
   if (!draft.isRotation) await chooseImage(questions, draft, build);
-  if (what === "cluster") await addCluster(run, startingPolicyOf(draft));
+  if (what === "cluster") await addCluster(run, startingPolicy(draft));
   else if (what === "alerts") await addAlerts(questions, draft, workspace);
   else if (what === "sign-in") await addSignIn(questions, draft, env);
 }
@@ -212,7 +212,7 @@ function load({ config: { text, file } }: Draft): Config {
   );
 }
 
-function filesOf(draft: Draft, config: Config): readonly OutputFile[] {
+function outputFiles(draft: Draft, config: Config): readonly OutputFile[] {
   const { cases, values, podKubeconfig, secrets } = draft;
   const envFile = envFileBeside(draft.config.file);
   const gitignore = beside(draft, ".gitignore");

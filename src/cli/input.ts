@@ -8,5 +8,5 @@ export async function readInput(file: string): Promise<string | Refusal> {
   const isStandard = file === "-";
   const text = decodeText(isStandard ? await buffer(process.stdin) : await readFile(file));
   if (typeof text === "string") return text;
-  return refuse("unreadable-file", `${isStandard ? "The standard input" : file} ${text.says}.`, text.hint);
+  return refuse("unreadable-file", `${isStandard ? "The standard input" : file} ${text.message}.`, text.hint);
 }

@@ -43,9 +43,9 @@ export function boundedLines({ put, recovered, maxWaitingBytes = defaultMaxWaiti
     if (bytes > 0) isTorn = lines[bytes - 1] !== newline;
     if (error !== null) lose(countLines(lines.subarray(bytes)));
     if (error !== null || unreported === 0) return;
-    const told = unreported;
+    const count = unreported;
     unreported = 0;
-    recovered(told);
+    recovered(count);
   };
   const next = (): void => {
     if (isWriting) return;

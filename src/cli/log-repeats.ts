@@ -39,8 +39,8 @@ export function withoutRepeats(log: Log, later: Later): Log {
   };
   return {
     ...log,
-    warn: (message, fields = {}) => write(faultOf("warn", message, fields)),
-    error: (message, fields = {}) => write(faultOf("error", message, fields)),
+    warn: (message, fields = {}) => write(toFault("warn", message, fields)),
+    error: (message, fields = {}) => write(toFault("error", message, fields)),
   };
 }
 
@@ -55,25 +55,25 @@ interface Fault {
 /** The fields that say what a fault is about. Finer ids and paths belong to single occurrences. */
 const subjectFields = ["cluster", "part", "name", "queue", "schedule", "group", "channel", "setting"] as const;
 
-function faultOf(level: Fault["level"], message: string, fields: LogFields): Fault {
+function toFault(level: Fault["level"], message: string, fields: LogFields): Fault {
   const error = fields.error instanceof Error ? fields.error : null;
   // All failures that an unavailable store causes are one fault, wherever they are noticed.
   if (error?.name === "StoreUnavailable")
     return {
-      key: withoutNumbers(causeOf(error)),
+      key: withoutNumbers(errorCause(error)),
       level: "error",
       message: "the database does not answer",
       fields: { why: error.message, noticed: message },
     };
-  const cause = error === null ? String(fields.why ?? fields.says ?? fields.error ?? "") : causeOf(error);
+  const cause = error === null ? String(fields.why ?? fields.says ?? fields.error ?? "") : errorCause(error);
   // A fault with an id is always written: people were given the id, and it is looked up in the log.
   const isOne = cause === "" || fields.fault !== undefined;
   const at = subjectFields.map((place) => fields[place] ?? "");
   return { key: isOne ? null : JSON.stringify([message, withoutNumbers(cause), at]), level, message, fields };
 }
 
-function causeOf(error: Error): string {
-  return error.cause instanceof Error ? causeOf(error.cause) : error.message;
+function errorCause(error: Error): string {
+  return error.cause instanceof Error ? errorCause(error.cause) : error.message;
 }
 
 /** Durations, process ids and ports do not make a different fault. */

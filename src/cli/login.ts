@@ -1,12 +1,18 @@
 // `countersign login`: gets a token for `countersign mcp` from the identity provider. Needs no bot configuration.
 
-import { type AgentScope, agentScopes, resourceOf } from "../core/config/agent-oauth.ts";
+import { type AgentScope, agentScopes, resourceUrl } from "../core/config/agent-oauth.ts";
 import { parseOptions } from "../core/text/cli-options.ts";
 import { type NativeClient, openNativeClient, type Tokens } from "../integrations/oidc/native-client.ts";
-import { ActionableError, fetchSignInSettings, originOf, printable, type SignInSettings } from "./agent/bot-client.ts";
+import {
+  ActionableError,
+  fetchSignInSettings,
+  parseOrigin,
+  printable,
+  type SignInSettings,
+} from "./agent/bot-client.ts";
 import { post } from "./agent/exchange.ts";
 import { errorFromResponse } from "./agent/http-errors.ts";
-import { clientOf, loginFile, loginsFolder, storedTokensOf, withLoginLock, writeLogin } from "./agent/logins.ts";
+import { clientSettings, loginFile, loginsFolder, toStoredTokens, withLoginLock, writeLogin } from "./agent/logins.ts";
 import { withPlainErrors } from "./agent/plain-errors.ts";
 import { openRedirectListener } from "./agent/redirect-listener.ts";
 import { UsageError } from "./args.ts";
@@ -25,9 +31,9 @@ export const login: CliRun = withPlainErrors(async (argv, env) => {
     );
   // Entra ID finds the API by the scopes' prefix, and refuses a `resource` that is not that prefix (AADSTS9010010).
   const isPrefixed = offer.scopePrefix !== "";
-  const resource = isPrefixed && offer.scopePrefix !== `${resourceOf(origin)}/` ? null : resourceOf(origin);
+  const resource = isPrefixed && offer.scopePrefix !== `${resourceUrl(origin)}/` ? null : resourceUrl(origin);
   const about = { origin, issuer: offer.issuer, clientId, resource };
-  const client = await openNativeClient(clientOf(about));
+  const client = await openNativeClient(clientSettings(about));
   if (loginArgs.isDevice && !client.hasDeviceFlow)
     throw new ActionableError(
       `The identity provider ${offer.issuer} does not offer the device flow. On a machine with a browser, type: ${command.replace(" --device", "")}`,
@@ -37,7 +43,7 @@ export const login: CliRun = withPlainErrors(async (argv, env) => {
   // OpenID Connect Core 1.0, section 11, wants the prompt for a refresh token; at Entra ID it would ask for an admin.
   const asked = { scope, ...(offline.length > 0 && !isPrefixed && { prompt: "consent" }) };
   const tokens = loginArgs.isDevice ? await byDevice(client, scope) : await byBrowser(client, asked, offer.port);
-  const kept = { ...about, command, refreshWith: isPrefixed ? { scope } : {}, ...storedTokensOf(tokens, Date.now()) };
+  const kept = { ...about, command, refreshWith: isPrefixed ? { scope } : {}, ...toStoredTokens(tokens, Date.now()) };
   const may = grantedScopes(tokens, offer, loginArgs.scopes);
   await tryOut(origin, tokens.accessToken);
   const folder = loginsFolder(env);
@@ -56,7 +62,7 @@ function parseLoginArgs(argv: readonly string[], env: NodeJS.ProcessEnv) {
   const { device: isDevice = false, scope = "propose", "client-id": clientId } = values;
   if (scope !== "read" && scope !== "propose")
     throw new UsageError(`--scope is read or propose, not “${scope}”. With propose an agent may also read.`);
-  const origin = originOf(address);
+  const origin = parseOrigin(address);
   const flags = [isDevice && "--device", scope === "read" && "--scope read", clientId && `--client-id ${clientId}`];
   const command = ["countersign login", origin, ...flags].filter(Boolean).join(" ");
   return { origin, isDevice, clientId, command, scopes: scope === "read" ? (["read"] as const) : agentScopes };
@@ -101,7 +107,7 @@ export function grantedScopes(
 
 /** Tries the token at once, so that the person learns right away if the bot refuses it. */
 async function tryOut(origin: string, token: string): Promise<void> {
-  const credential = { origin, token, anew: "The token was not kept. Send this message to the bot's admin." };
+  const credential = { origin, token, renewalHint: "The token was not kept. Send this message to the bot's admin." };
   const message = { jsonrpc: "2.0", id: 1, method: "ping" };
   const ping = { message, handshake: {}, signal: AbortSignal.timeout(15_000), heard: () => undefined };
   const answer = await post(credential, ping).catch(() => null);

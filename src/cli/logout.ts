@@ -2,9 +2,9 @@
 import { parseArgs } from "node:util";
 import { openNativeClient } from "../integrations/oidc/native-client.ts";
 import { ProviderFailure } from "../integrations/oidc/native-errors.ts";
-import { ActionableError, originOf } from "./agent/bot-client.ts";
+import { ActionableError, parseOrigin } from "./agent/bot-client.ts";
 import {
-  clientOf,
+  clientSettings,
   type Login,
   loginsFolder,
   onlyOrigin,
@@ -23,11 +23,11 @@ export const logout: CliRun = withPlainErrors(async (argv, env) => {
   if (positionals.length > 1) throw new UsageError("Name one bot at most.");
   const address = positionals[0] ?? env.COUNTERSIGN_URL;
   const folder = loginsFolder(env);
-  const origin = address ? originOf(address) : await onlyOrigin(folder, "logout");
-  const says =
+  const origin = address ? parseOrigin(address) : await onlyOrigin(folder, "logout");
+  const message =
     origin === null ? "You are not signed in." : await withLoginLock(folder, origin, () => signOut(folder, origin));
   const still = env.COUNTERSIGN_TOKEN ? "COUNTERSIGN_TOKEN is set, and countersign mcp still uses it.\n" : "";
-  process.stdout.write(`${says}\n${still}`);
+  process.stdout.write(`${message}\n${still}`);
   return 0;
 });
 
@@ -50,7 +50,7 @@ async function signOut(folder: string, origin: string): Promise<string> {
 }
 
 async function revokeTokens(login: Login): Promise<boolean> {
-  const client = await openNativeClient(clientOf(login));
+  const client = await openNativeClient(clientSettings(login));
   if (login.refreshToken === null) return client.revoke(login.accessToken, "access_token");
   const isRevoked = await client.revoke(login.refreshToken, "refresh_token");
   // RFC 7009, section 2: a provider need not be able to revoke access tokens.

@@ -1,7 +1,7 @@
 // `countersign mcp`: serves MCP on the standard input and output, for clients that start a program.
 import { parseArgs } from "node:util";
 import { StdioServerTransport } from "@modelcontextprotocol/server/stdio";
-import { credentialsOf } from "./agent/credentials.ts";
+import { loadCredentials } from "./agent/credentials.ts";
 import { relay } from "./agent/relay.ts";
 import { UsageError } from "./args.ts";
 import type { CliRun } from "./commands.ts";
@@ -10,7 +10,7 @@ import { waitForStopSignal } from "./stop-signal.ts";
 export const mcp: CliRun = async (argv, env) => {
   const { positionals } = parseArgs({ args: [...argv], allowPositionals: true, strict: true });
   if (positionals.length > 1) throw new UsageError("Name one bot at most.");
-  const credentials = credentialsOf(positionals[0], env);
+  const credentials = loadCredentials(positionals[0], env);
   const tell = (line: string): void => void process.stderr.write(`${line}\n`);
   if (process.stdin.isTTY)
     tell("This speaks MCP: let your agent start it (docs/integrations/agents.md). Ctrl-C ends it.");

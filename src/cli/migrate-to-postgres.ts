@@ -3,7 +3,7 @@
 import { randomBytes } from "node:crypto";
 import { dirname, join } from "node:path";
 import { hashRecord } from "../audit/chain.ts";
-import { checkpointsIn, verifierFrom } from "../audit/files.ts";
+import { readCheckpoints, verifierFrom } from "../audit/files.ts";
 import { type Lines, type Verdict, verifyLog } from "../audit/verify.ts";
 import type { Config } from "../core/config/config.ts";
 import { mustHaveKeys } from "../core/files/lost-keys.ts";
@@ -33,9 +33,9 @@ export const migrateToPostgres: CliRun = async (argv, env) => {
   const { refusal } = await inspectDatabase(database);
   if (refusal !== null) throw new Error(refusal);
   mustHaveKeys({ directory: config.dataDirectory, isShared: false }, ["requests.key"]);
-  const before = await verdictOf(config, storedLines(config.dataDirectory));
-  if (!before.ok) return no(`The audit log of ${config.dataDirectory} can't be migrated: ${before.says}`);
-  process.stdout.write(`Audit log: ${before.says}\n`);
+  const before = await checkMigration(config, storedLines(config.dataDirectory));
+  if (!before.ok) return no(`The audit log of ${config.dataDirectory} can't be migrated: ${before.message}`);
+  process.stdout.write(`Audit log: ${before.message}\n`);
   return values["dry-run"] === true ? showOnly(config, database) : moveAll(config, database);
 };
 
@@ -52,12 +52,12 @@ function requireIdleStore(directory: string): void {
     throw new Error(`A bot is running on ${directory}: stop it first, and start none until this is done.`);
 }
 
-async function verdictOf(config: Config, lines: Lines): Promise<Verdict> {
+async function checkMigration(config: Config, lines: Lines): Promise<Verdict> {
   const key = join(config.dataDirectory, "keys", "audit.vkey");
   const verifier = await verifierFrom(key);
   if (verifier === null)
     throw new Error(`${key} is missing or is not a public key: restore keys/ from the saved keys.`);
-  return verifyLog({ lines, checkpoints: await checkpointsIn(config.audit.checkpoints), verifier });
+  return verifyLog({ lines, checkpoints: await readCheckpoints(config.audit.checkpoints), verifier });
 }
 
 function showOnly({ dataDirectory }: Config, { settings }: NamedDatabase): number {
@@ -89,8 +89,8 @@ async function moveAll(config: Config, database: NamedDatabase): Promise<number>
       tables: source.tables,
       now: systemClock.now(),
       check: async (lines) => {
-        const verdict = await verdictOf(config, lines);
-        return verdict.ok ? null : `The copied audit log does not verify: ${verdict.says}`;
+        const verdict = await checkMigration(config, lines);
+        return verdict.ok ? null : `The copied audit log does not verify: ${verdict.message}`;
       },
     });
     if (moved.kind !== "refused") process.stdout.write(tableText(source.tables));
@@ -120,7 +120,7 @@ function tableText(tables: readonly StoredTable[]): string {
   return counted.map(({ name, rows }) => `  ${name.padEnd(width)}  ${rows}\n`).join("");
 }
 
-function no(says: string): number {
-  process.stderr.write(problem(says, "Nothing was changed."));
+function no(message: string): number {
+  process.stderr.write(problem(message, "Nothing was changed."));
   return 1;
 }

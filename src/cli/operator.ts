@@ -30,7 +30,7 @@ export const operator: CliRun = async ([word = "", wanted, ...others], env) => {
 };
 
 async function run({ name, open }: Adapter, env: NodeJS.ProcessEnv): Promise<number> {
-  const nats = natsOf(env);
+  const nats = natsOptions(env);
   const operators = [open((variable) => env[variable])];
   const log = openLog(env.COUNTERSIGN_LOG_LEVEL ?? "info");
   const served = await serveOperator({ name, operators, nats, log }).catch((error: unknown) => {
@@ -43,7 +43,7 @@ async function run({ name, open }: Adapter, env: NodeJS.ProcessEnv): Promise<num
   return 0;
 }
 
-function natsOf({
+function natsOptions({
   NATS_URL: url,
   NATS_USER: user,
   NATS_TOKEN: token,

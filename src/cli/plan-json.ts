@@ -5,7 +5,7 @@ import { formatNeed } from "../approvals/quorum/format-need.ts";
 import { changeDisplay } from "../changes/display/index.ts";
 import type { JsonObject } from "../core/json/json.ts";
 import type { Decision } from "../core/policy/policy.ts";
-import { type Plan, remarksOf } from "../core/records/plan.ts";
+import { type Plan, planRemarks } from "../core/records/plan.ts";
 import type { MadePlan } from "./plan-make.ts";
 
 export function asPlanJson({ plan, decision, caveats }: MadePlan): JsonObject {
@@ -18,7 +18,7 @@ export function asPlanJson({ plan, decision, caveats }: MadePlan): JsonObject {
     risks: plan.risks.map(({ kind, level, says, object }) => ({ kind, level, says, object })),
     changes: plan.changes.map((change) => changeDisplay(change).json()),
     undo: undoText(plan),
-    notes: [...remarksOf(plan), ...caveats],
+    notes: [...planRemarks(plan), ...caveats],
   };
 }
 

@@ -4,7 +4,7 @@ import { decidePolicy } from "../approvals/policy/policy.ts";
 import { changeView } from "../changes/view.ts";
 import { verbs } from "../commands/index.ts";
 import type { Config } from "../core/config/config.ts";
-import { humanOf, type Person } from "../core/person.ts";
+import { humanIdOf, type Person } from "../core/person.ts";
 import { groupsAbove } from "../core/policy/groups.ts";
 import type { Decision } from "../core/policy/policy.ts";
 import type { Clusters } from "../core/ports/clusters.ts";
@@ -20,7 +20,7 @@ import type { AnyAction } from "../core/verbs/action.ts";
 import { invoke } from "../dispatch/parse/invoke.ts";
 import type { Parsed } from "../dispatch/parse/parsed.ts";
 import { preparePlan } from "../dispatch/plan/prepare.ts";
-import { questionAbout } from "../dispatch/plan/question.ts";
+import { buildQuestion } from "../dispatch/plan/question.ts";
 import { helmRepositories } from "../integrations/helm-repositories/index.ts";
 import { openSystems } from "../integrations/system/open.ts";
 import { manifestLimits } from "../integrations/yaml/limits.ts";
@@ -53,7 +53,7 @@ export interface MadePlan {
  * Throws `UsageError` for groups that the configuration does not have. Also throws when a kubeconfig cannot be used.
  */
 export async function makePlan(config: Config, asked: PlanInput): Promise<MadePlan | Refusal> {
-  const person = requesterOf(config, asked);
+  const person = buildRequester(config, asked);
   const parsed = withManifest(asked);
   if (isRefusal(parsed)) return parsed;
   const manifests = openManifests(manifestLimits(config));
@@ -66,7 +66,7 @@ export async function makePlan(config: Config, asked: PlanInput): Promise<MadePl
       const made = await planned(config, ports, { parsed, person });
       if (isRefusal(made)) return made;
       const isOwnDigest = !hasTagKey && made.plan.changes.some((change) => changeView(change).holdsSecrets);
-      return { ...made, caveats: caveatsOf(config, asked, isOwnDigest) };
+      return { ...made, caveats: listCaveats(config, asked, isOwnDigest) };
     });
   } finally {
     await manifests.close();
@@ -89,7 +89,7 @@ async function planned(
     digestKey: "plan",
   });
   if (isRefusal(plan)) return plan;
-  const question = await questionAbout({ clusters, people: nobody, effects: noEffects }, invoked, plan, {
+  const question = await buildQuestion({ clusters, people: nobody, effects: noEffects }, invoked, plan, {
     person,
     now,
     dryRun: false,
@@ -141,7 +141,7 @@ function withManifest({ parsed, manifest }: PlanInput): Parsed | Refusal {
 }
 
 /** The groups that the configuration itself lists; Slack's user groups are known to the running bot only. */
-function requesterOf(config: Config, { userId, groups, agent }: PlanInput): Person {
+function buildRequester(config: Config, { userId, groups, agent }: PlanInput): Person {
   const account = { enterpriseId: null, teamId: "", userId: userId ?? "" };
   const known = config.policy.groups.map((group) => group.name);
   const strange = groups?.find((name) => !known.some((one) => one === name));
@@ -151,7 +151,7 @@ function requesterOf(config: Config, { userId, groups, agent }: PlanInput): Pers
     groups === null ? group.members.includes(account.userId) : groups.includes(group.name),
   );
   return {
-    human: humanOf(account, null),
+    human: humanIdOf(account, null),
     account,
     subject: null,
     assurance: "none",
@@ -165,7 +165,7 @@ function requesterOf(config: Config, { userId, groups, agent }: PlanInput): Pers
   };
 }
 
-function caveatsOf(config: Config, { userId, groups }: PlanInput, isOwnDigest: boolean): readonly string[] {
+function listCaveats(config: Config, { userId, groups }: PlanInput, isOwnDigest: boolean): readonly string[] {
   const inSlack = config.policy.groups.filter((group) => group.slackUserGroup !== null).map((group) => group.name);
   const inIdp = config.policy.groups.filter(({ idpGroups }) => (idpGroups ?? []).length > 0).map(({ name }) => name);
   const caveats: string[] = [];

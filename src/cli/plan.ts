@@ -3,7 +3,7 @@
 import { explain } from "../approvals/policy/explain.ts";
 import { changeDisplay } from "../changes/display/index.ts";
 import { verbs } from "../commands/index.ts";
-import { remarksOf } from "../core/records/plan.ts";
+import { planRemarks } from "../core/records/plan.ts";
 import { isRefusal } from "../core/refusal.ts";
 import { redact, redactJson } from "../core/secrets/secrets.ts";
 import { visible } from "../core/text/visible.ts";
@@ -52,7 +52,7 @@ function planLines({ plan, decision, caveats }: MadePlan): string {
     `digest   ${plan.digest}`,
     `policy   ${decision.policy}`,
     `undo     ${visible(undoText(plan))}`,
-    ...[...remarksOf(plan), ...caveats].map((note) => `note     ${visible(note)}`),
+    ...[...planRemarks(plan), ...caveats].map((note) => `note     ${visible(note)}`),
     "",
     ...explain(decision, { rules: "deciding" }).map(visible),
     "",

@@ -48,20 +48,20 @@ export function casesContext(config: Config): CasesContext {
     verbs: verbNames.verbs,
     channels: config.channels.defaults,
     readCommand,
-    targetsOf,
+    targetsOf: verbTargets,
     check: (given) => simulationProblems(given, facts),
   };
 }
 
-function targetsOf(verb: string): ReturnType<GivenContext["targetsOf"]> {
+function verbTargets(verb: string): ReturnType<GivenContext["targetsOf"]> {
   return Object.entries(verbs.get(verb)?.params ?? {}).flatMap(([name, { target }]) =>
     target === undefined ? [] : [{ name, spec: target }],
   );
 }
 
-export function readCommand(text: string): ReadCommand | { readonly says: string } {
+export function readCommand(text: string): ReadCommand | { readonly message: string } {
   const parsed = parse(text.replace(/^(!|@[\w.-]+ +)/, ""), verbs);
-  if (isRefusal(parsed)) return { says: `${parsed.message} ${parsed.hint}` };
+  if (isRefusal(parsed)) return { message: `${parsed.message} ${parsed.hint}` };
   const { action, typed, typedWord, reason, dryRun, cluster, namespace } = parsed;
   // Some verbs have these two flags as parameters of their own.
   const flags = { cluster: cluster ?? typed.cluster ?? null, namespace: namespace ?? typed.namespace ?? null };

@@ -3,7 +3,7 @@
 import { findBot } from "../app/server/control-client.ts";
 import { PolicyReplayer, type Replay, type Replayed } from "../approvals/simulate/replay.ts";
 import { prunedSeq } from "../audit/entry.ts";
-import { linesIn, linesOf } from "../audit/files.ts";
+import { linesIn, readLines } from "../audit/files.ts";
 import type { Config } from "../core/config/config.ts";
 import type { AuditRecord } from "../core/records/audit.ts";
 import { isRefusal } from "../core/refusal.ts";
@@ -47,7 +47,7 @@ async function linesFrom(
   config: Config,
   env: NodeJS.ProcessEnv,
 ): Promise<AsyncIterable<string> | Iterable<string>> {
-  if (log !== undefined) return linesOf(log);
+  if (log !== undefined) return readLines(log);
   const bot = await findBot(config.dataDirectory);
   return bot === null ? readStoredAuditLines(config, env) : linesIn(bot.auditLog());
 }
@@ -65,10 +65,10 @@ function replayText(file: string, since: string, { asked, unknown, differing, pr
       ? ""
       : `${unknown} entries were skipped: they don't contain the request (old entries, and commands that were refused early).\n`;
   const gone = pruned === 0 ? "" : `${pruned} pruned entries may be from that time. They can't be replayed.\n`;
-  return `${head}${old}${gone}${differing.map(lineOf).join("")}`;
+  return `${head}${old}${gone}${differing.map(formatReplayed).join("")}`;
 }
 
-function lineOf({ record, command, by, was, now, because, isWeaker }: Replayed): string {
+function formatReplayed({ record, command, by, was, now, because, isWeaker }: Replayed): string {
   const when = new Date(record.at).toISOString().slice(0, 16).replace("T", " ");
   const which = record.request ?? `record ${record.seq}`;
   return `${isWeaker ? "weaker  " : "differs "} ${when} ${which} ${command} (${by})\n           ${was} → ${now}. ${because}\n`;

@@ -23,7 +23,7 @@ export async function testPolicy(argv: readonly string[], env: NodeJS.ProcessEnv
   let failed = 0;
   let all = 0;
   for (const file of positionals) {
-    const cases = casesIn(file, (named) => configOf(file, named, { given: values.config, env }));
+    const cases = readCases(file, (named) => loadConfigFile(file, named, { given: values.config, env }));
     if ("kind" in cases) {
       process.stderr.write(`${renderConfigErrors(cases)}\n`);
       return 1;
@@ -49,7 +49,7 @@ interface Cases extends ReadCases {
   readonly config: Config;
 }
 
-function casesIn(file: string, configFor: (named: string | null) => Config): Cases | ConfigErrors {
+function readCases(file: string, configFor: (named: string | null) => Config): Cases | ConfigErrors {
   const loaded = loadCases(readLimited(file), file);
   if ("kind" in loaded) return loaded;
   const config = configFor(loaded.policy);
@@ -58,7 +58,7 @@ function casesIn(file: string, configFor: (named: string | null) => Config): Cas
 }
 
 /** --config overrides the policy that the file names, so that the same cases can test another policy. */
-function configOf(
+function loadConfigFile(
   file: string,
   named: string | null,
   { given, env }: { readonly given: string | undefined; readonly env: NodeJS.ProcessEnv },

@@ -73,8 +73,8 @@ function caseFromFlags(config: Config, text: string, given: Given): SimulatedReq
   const read = readGiven(rawGiven(text, given, context.verbs), [], context);
   const [problem] = [...read.problems, ...context.check(read.given).map((one) => withSuggestion(one))];
   if (problem !== undefined) throw wrong(problem);
-  for (const { says } of read.warnings) process.stderr.write(`warning: ${says}\n`);
-  return { ...read.given, now: momentOf(given.at) };
+  for (const { message } of read.warnings) process.stderr.write(`warning: ${message}\n`);
+  return { ...read.given, now: parseMoment(given.at) };
 }
 
 function rawGiven(text: string, given: Given, verbs: readonly string[]): Written {
@@ -83,37 +83,37 @@ function rawGiven(text: string, given: Given, verbs: readonly string[]): Written
     throw new UsageError(
       `Unknown verb “${text}”; ${suggestion(text, verbs)} Example: countersign policy why restart --on production:shop/deployment/checkout`,
     );
-  const more = { ...labelsOf(given.label), ...replicasOf(given.replicas) };
+  const more = { ...parseLabels(given.label), ...parseReplicas(given.replicas) };
   return {
     ...(isVerb ? { verb: text } : { command: text }),
-    who: personOf(given, ""),
+    who: parsePerson(given, ""),
     ...(given.agent === undefined ? {} : { agent: given.agent }),
-    ...beneficiaryOf(given),
-    ...incidentOf(given),
-    ...resultsOf(given, "ci"),
-    ...resultsOf(given, "quality"),
-    ...healthOf(given),
+    ...parseBeneficiary(given),
+    ...parseIncident(given),
+    ...parseResults(given, "ci"),
+    ...parseResults(given, "quality"),
+    ...parseHealth(given),
     ...(given.waiting === undefined ? {} : { waiting: given.waiting }),
-    args: pairsOf("--arg", given.arg),
+    args: parsePairs("--arg", given.arg),
     ...(given.on === undefined ? {} : { places: given.on.map((on) => ({ on, ...more })) }),
     risks: (given.risk ?? []) as readonly RiskKind[],
     ...(given.reason === undefined ? {} : { reason: given.reason }),
   };
 }
 
-function incidentOf(given: Given): Pick<Written, "incident"> {
+function parseIncident(given: Given): Pick<Written, "incident"> {
   const { "set-by": userId, "set-by-groups": groups, "set-by-alert": alert } = given;
   if ((given.severity ?? userId ?? groups ?? alert) === undefined) return {};
   const severity = severities.find((one) => one === given.severity);
   if (severity === undefined)
     throw new UsageError(`An incident needs --severity with one of ${severities.join(", ")}.`);
-  const setBy = { ...(userId && { userId }), ...(groups && { groups: listOf(groups) }) };
+  const setBy = { ...(userId && { userId }), ...(groups && { groups: parseList(groups) }) };
   return { incident: { severity, ...((userId || groups) && { setBy }), ...(alert && { alert }) } };
 }
 
 /** A workflow and a gate have the same two results. */
-function resultsOf(given: Given, flag: "ci" | "quality"): Pick<Written, "ci" | "quality"> {
-  const results = Object.entries(pairsOf(`--${flag}`, given[flag])).map(([name, typed]) => {
+function parseResults(given: Given, flag: "ci" | "quality"): Pick<Written, "ci" | "quality"> {
+  const results = Object.entries(parsePairs(`--${flag}`, given[flag])).map(([name, typed]) => {
     const result = ciResults.find((one) => one === typed);
     if (result === undefined)
       throw new UsageError(`--${flag} ${name} must be ${ciResults.join(" or ")}, not “${typed}”.`);
@@ -122,8 +122,8 @@ function resultsOf(given: Given, flag: "ci" | "quality"): Pick<Written, "ci" | "
   return results.length === 0 ? {} : { [flag]: Object.fromEntries(results) };
 }
 
-function healthOf(given: Given): Pick<Written, "healthy"> {
-  const times = Object.entries(pairsOf("--healthy", given.healthy)).map(([environment, typed]) => {
+function parseHealth(given: Given): Pick<Written, "healthy"> {
+  const times = Object.entries(parsePairs("--healthy", given.healthy)).map(([environment, typed]) => {
     const ms = parseDuration(typed);
     if (ms === null) throw new UsageError(`--healthy ${environment} must be a duration such as 45m, not “${typed}”.`);
     return [environment, ms] as const;
@@ -131,12 +131,12 @@ function healthOf(given: Given): Pick<Written, "healthy"> {
   return times.length === 0 ? {} : { healthy: Object.fromEntries(times) };
 }
 
-function beneficiaryOf(given: Given): Pick<Written, "beneficiary"> {
-  const beneficiary = personOf(given, "beneficiary-");
+function parseBeneficiary(given: Given): Pick<Written, "beneficiary"> {
+  const beneficiary = parsePerson(given, "beneficiary-");
   return Object.keys(beneficiary).length === 0 ? {} : { beneficiary };
 }
 
-function personOf(given: Given, prefix: "" | "beneficiary-"): GivenPerson {
+function parsePerson(given: Given, prefix: "" | "beneficiary-"): GivenPerson {
   const userId = prefix === "" ? given.as : given.beneficiary;
   const [groups, subject, named] = [given[`${prefix}groups`], given[`${prefix}subject`], given[`${prefix}assurance`]];
   const onCall = given[`${prefix}on-call`];
@@ -145,25 +145,25 @@ function personOf(given: Given, prefix: "" | "beneficiary-"): GivenPerson {
     throw new UsageError(`--${prefix}assurance ${named} is not one of ${assurances.join(", ")}.`);
   return {
     ...(userId === undefined ? {} : { userId }),
-    ...(groups === undefined ? {} : { groups: listOf(groups) }),
+    ...(groups === undefined ? {} : { groups: parseList(groups) }),
     ...(subject === undefined ? {} : { subject }),
     ...(assurance === undefined ? {} : { assurance }),
     ...(given[`${prefix}not-signed-in`] === true ? { signedIn: false } : {}),
-    ...(onCall === undefined ? {} : { onCall: listOf(onCall) }),
+    ...(onCall === undefined ? {} : { onCall: parseList(onCall) }),
   };
 }
 
-function wrong({ path, says }: Problem): UsageError {
+function wrong({ path, message }: Problem): UsageError {
   const flag = { places: "--on: ", args: "--arg: " }[String(path[0])] ?? "";
-  return new UsageError(`${flag}${says}`);
+  return new UsageError(`${flag}${message}`);
 }
 
-function labelsOf(labels: readonly string[] | undefined) {
-  return labels === undefined ? {} : { labels: pairsOf("--label", labels) };
+function parseLabels(labels: readonly string[] | undefined) {
+  return labels === undefined ? {} : { labels: parsePairs("--label", labels) };
 }
 
 /** `5` or `3:5`, before and after. */
-function replicasOf(text: string | undefined) {
+function parseReplicas(text: string | undefined) {
   if (text === undefined) return {};
   const [, before, after] = /^(?:(\d{1,7}):)?(\d{1,7})$/.exec(text) ?? [];
   if (after === undefined)
@@ -171,14 +171,14 @@ function replicasOf(text: string | undefined) {
   return { replicas: { before: Number(before ?? 0), after: Number(after) } };
 }
 
-function momentOf(text: string | undefined): number {
+function parseMoment(text: string | undefined): number {
   if (text === undefined) return systemClock.now();
   const at = Date.parse(text);
   if (Number.isNaN(at)) throw new UsageError(`--at “${text}” is not a time. Example: --at 2026-12-24T18:00:00+01:00`);
   return at;
 }
 
-function pairsOf(flag: string, pairs: readonly string[] = []): Record<string, string> {
+function parsePairs(flag: string, pairs: readonly string[] = []): Record<string, string> {
   const values = new Map<string, string>();
   for (const pair of pairs) {
     const equals = pair.indexOf("=");
@@ -190,6 +190,6 @@ function pairsOf(flag: string, pairs: readonly string[] = []): Record<string, st
   return Object.fromEntries(values);
 }
 
-function listOf(text: string): readonly string[] {
+function parseList(text: string): readonly string[] {
   return text.split(",").filter((name) => name !== "");
 }

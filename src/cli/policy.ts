@@ -25,8 +25,8 @@ export const policy: CliRun = async (argv, env) => {
   const run = Object.hasOwn(subcommands, word) ? subcommands[word] : undefined;
   if (run !== undefined) return run(rest, env);
   const known = Object.keys(subcommands).join(", ");
-  const says = word === "" ? "policy needs a subcommand." : `policy ${word} is not a command.`;
-  process.stderr.write(problem(says, `Use countersign policy with one of ${known}.`));
+  const message = word === "" ? "policy needs a subcommand." : `policy ${word} is not a command.`;
+  process.stderr.write(problem(message, `Use countersign policy with one of ${known}.`));
   return 2;
 };
 

@@ -3,7 +3,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { readVersion } from "../app/version.ts";
 import type { ClusterConfig, Config } from "../core/config/config.ts";
-import { botNamespaceOf } from "../core/kube/installation.ts";
+import { botNamespaceName } from "../core/kube/installation.ts";
 import { parseOptions } from "../core/text/cli-options.ts";
 import { systemClock } from "../core/time/system-clock.ts";
 import { inspectCluster } from "../integrations/kubernetes/inspect.ts";
@@ -17,9 +17,9 @@ import type { CliRun } from "./commands.ts";
 import { readText } from "./init/draft.ts";
 import { writeFiles } from "./init/files.ts";
 import { Questions } from "./init/questions.ts";
-import { enforcementHeading, enforcementOf, enforceOptions } from "./rbac/enforce.ts";
+import { buildEnforcement, enforcementHeading, enforceOptions } from "./rbac/enforce.ts";
 import { installCommand, isForChart } from "./rbac/install.ts";
-import { checkGroupsListed, kindOf, rbacManifest } from "./rbac/manifest.ts";
+import { checkGroupsListed, parseKind, rbacManifest } from "./rbac/manifest.ts";
 import type { RbacOptions } from "./rbac/options.ts";
 import { reaperManifest } from "./rbac/reaper.ts";
 import { formatSavedRbac, rbacFileBeside, readSavedRbac } from "./rbac/saved.ts";
@@ -47,20 +47,23 @@ const options = {
   reaper: { type: "string" },
 } as const;
 
-type Values = ReturnType<typeof valuesOf>;
+type Values = ReturnType<typeof parseValues>;
 
 export const rbac: CliRun = async (argv, env) => {
-  const values = valuesOf(argv);
+  const values = parseValues(argv);
   const path = configFile(values.config, env);
   const config = readConfig(path);
-  const cluster = clusterOf(config, values.cluster);
+  const cluster = chooseCluster(config, values.cluster);
   const { enforce } = values;
   if (enforce.length > 0) {
     if (cluster.impersonation === undefined)
       throw new UsageError(
         `Cluster ${cluster.name} has no “impersonation” in the configuration, so it would refuse the bot's own changes too. Set clusters[].impersonation first.`,
       );
-    const enforcement = enforcementOf(config, cluster, { ...values, listed: listOf(values.kinds).map(kindOf) });
+    const enforcement = buildEnforcement(config, cluster, {
+      ...values,
+      listed: parseList(values.kinds).map(parseKind),
+    });
     process.stdout.write(
       enforcementHeading(enforcement) + enforcementObjects(enforcement).map(exactYaml).join("---\n"),
     );
@@ -86,12 +89,12 @@ export const rbac: CliRun = async (argv, env) => {
     );
   const bot: BotAccount = {
     kind: "ServiceAccount",
-    namespace: botNamespaceOf(config.installation),
+    namespace: botNamespaceName(config.installation),
     name: "countersign",
   };
   const wanted = { bot, ...saved, ...givenOptions(values), isOfInit: setup !== null };
   // Mistakes in the flags are reported without waiting for the cluster.
-  for (const kind of wanted.kinds ?? []) kindOf(kind);
+  for (const kind of wanted.kinds ?? []) parseKind(kind);
   checkGroupsListed(cluster, wanted.groups);
   const all = { ...wanted, constrained: wanted.constrained ?? (await isConstrained(config, cluster)) };
   if (config.installation === undefined && !isDeepStrictEqual(all.bot, saved.bot ?? bot))
@@ -114,9 +117,9 @@ export const rbac: CliRun = async (argv, env) => {
 };
 
 function givenOptions(values: Values): Partial<RbacOptions> {
-  const list = (text: string | undefined) => (text === undefined ? undefined : listOf(text));
+  const list = (text: string | undefined) => (text === undefined ? undefined : parseList(text));
   const all = {
-    bot: botOf(values),
+    bot: botAccount(values),
     constrained: values.constrained ?? (values["no-constrained"] === true ? false : undefined),
     namespaces: list(values.namespaces),
     kinds: list(values.kinds),
@@ -140,7 +143,7 @@ function warnOfUnusedFlags({ name, impersonation }: ClusterConfig, values: Value
   );
 }
 
-function valuesOf(argv: readonly string[]) {
+function parseValues(argv: readonly string[]) {
   const enforces = argv.some((word) => /^--enforce(=|$)/.test(word));
   const { values, positionals } = parseOptions({ args: [...argv], options, strict: true, allowPositionals: enforces });
   const stray = Object.keys(values).find(
@@ -153,17 +156,18 @@ function valuesOf(argv: readonly string[]) {
   return { ...values, enforce: [...(values.enforce ?? []), ...positionals] };
 }
 
-function clusterOf(config: Config, name: string | undefined): ClusterConfig {
+function chooseCluster(config: Config, name: string | undefined): ClusterConfig {
   const names = config.clusters.map((cluster) => cluster.name);
   const [only, ...others] = config.clusters;
-  const found = name === undefined && others.length === 0 ? only : config.clusters.find((one) => one.name === name);
+  const found =
+    name === undefined && others.length === 0 ? only : config.clusters.find((cluster) => cluster.name === name);
   if (found !== undefined) return found;
   if (name === undefined)
     throw new UsageError(`Which cluster? Add --cluster NAME. The clusters are ${names.join(", ")}.`);
   throw new UsageError(`There is no cluster “${name}”. The clusters are ${names.join(", ")}.`);
 }
 
-function botOf(values: Values): BotAccount | undefined {
+function botAccount(values: Values): BotAccount | undefined {
   const user = values["bot-user"];
   if (user !== undefined) return { kind: "User", name: user };
   if (values.bot === undefined) return undefined;
@@ -175,7 +179,7 @@ function botOf(values: Values): BotAccount | undefined {
   return { kind: "ServiceAccount", namespace, name };
 }
 
-const listOf = (text: string | undefined): readonly string[] =>
+const parseList = (text: string | undefined): readonly string[] =>
   text === undefined ? [] : [...new Set(text.split(",").filter((word) => word !== ""))];
 
 /** Never guesses: the older form lets the bot do all that the impersonated may. */

@@ -18,7 +18,7 @@ export interface ExecFlags {
   readonly "exec-env"?: readonly string[];
 }
 
-export function execOf(flags: ExecFlags): ExecConfig | null {
+export function parseExec(flags: ExecFlags): ExecConfig | null {
   const { "exec-command": command, "exec-arg": args = [], "exec-env": variables = [] } = flags;
   if (command === undefined && args.length + variables.length === 0) return null;
   if (command === undefined || !isAbsolute(command))

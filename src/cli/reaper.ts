@@ -4,8 +4,8 @@ import { existsSync } from "node:fs";
 import { serveWeb } from "../app/server/serve.ts";
 import { readVersion } from "../app/version.ts";
 import type { ClusterConfig } from "../core/config/config.ts";
-import { makeRouter, plain } from "../core/http/route.ts";
-import { checkInstallation, grantsNamespaceOf, type Installation } from "../core/kube/installation.ts";
+import { makeRouter, plainResponse } from "../core/http/route.ts";
+import { checkInstallation, grantsNamespaceName, type Installation } from "../core/kube/installation.ts";
 import type { Log } from "../core/ports/log.ts";
 import { type GrantResource, grantResources } from "../core/records/access.ts";
 import { isRefusal } from "../core/refusal.ts";
@@ -18,7 +18,7 @@ import { GrantObjects } from "../integrations/kubernetes/grant-objects.ts";
 import { UsageError } from "./args.ts";
 import type { CliRun } from "./commands.ts";
 import { openLog } from "./log.ts";
-import { type ExecFlags, execOf, execOptions, withReaperFlags } from "./reaper-exec.ts";
+import { type ExecFlags, execOptions, parseExec, withReaperFlags } from "./reaper-exec.ts";
 import { waitForStopSignal } from "./stop-signal.ts";
 
 const options = {
@@ -41,10 +41,10 @@ const staleMs = 45_000;
 export const reaper: CliRun = async (argv, env) => {
   const { values } = parseOptions({ args: [...argv], options, strict: true });
   const log = openLog(env.COUNTERSIGN_LOG_LEVEL ?? "info");
-  const installation = installationOf(values.installation);
-  const namespace = namespaceOf(values.namespace ?? grantsNamespaceOf(installation));
-  const resources = resourcesOf(values.resources);
-  const connection = await connect(accessOf(values), systemClock).catch(withReaperFlags);
+  const installation = parseInstallation(values.installation);
+  const namespace = parseNamespace(values.namespace ?? grantsNamespaceName(installation));
+  const resources = parseResources(values.resources);
+  const connection = await connect(parseAccess(values), systemClock).catch(withReaperFlags);
   const version = `${readVersion()} reaper`;
   const cluster = new GrantObjects({
     connection,
@@ -62,7 +62,7 @@ export const reaper: CliRun = async (argv, env) => {
       throw new UsageError(`--every ${values.every} is too long: access would last after it expired.`);
     return await reapUntilSignal(startReaper({ ...settings, everyMs }), {
       ...values,
-      port: portOf(values.port),
+      port: parsePort(values.port),
       log,
     });
   } finally {
@@ -78,7 +78,9 @@ async function reapUntilSignal(
   const startedAt = systemClock.now();
   const answer = () => {
     const ageMs = systemClock.now() - (running.lastWholePass() ?? startedAt);
-    return ageMs <= staleMs ? plain(200, "ok\n") : plain(503, `no complete pass for ${Math.round(ageMs / 1_000)} s\n`);
+    return ageMs <= staleMs
+      ? plainResponse(200, "ok\n")
+      : plainResponse(503, `no complete pass for ${Math.round(ageMs / 1_000)} s\n`);
   };
   const health = await serveWeb({ ...at, answer: makeRouter([{ method: "GET", path: "/healthz", answer }], at.log) });
   await signal;
@@ -87,29 +89,29 @@ async function reapUntilSignal(
   return 0;
 }
 
-function accessOf(
+function parseAccess(
   values: ExecFlags & { readonly kubeconfig?: string; readonly context?: string },
 ): ClusterConfig["access"] {
-  const exec = execOf(values);
+  const exec = parseExec(values);
   if (exec !== null && values.kubeconfig === undefined) throw new UsageError("--exec-command needs --kubeconfig.");
   if (values.kubeconfig === undefined) return { kind: "in-cluster" };
   if (!existsSync(values.kubeconfig)) throw new UsageError(`--kubeconfig ${values.kubeconfig}: file not found.`);
   return { kind: "kubeconfig", file: values.kubeconfig, context: values.context ?? null, ...(exec && { exec }) };
 }
 
-function installationOf(text: Installation): Installation {
+function parseInstallation(text: Installation): Installation {
   if (text === undefined || checkInstallation(text) === null) return text;
   throw new UsageError(`--installation “${text}” is not a valid name. Use installation of the configuration.`);
 }
 
-function resourcesOf(text: string): readonly GrantResource[] {
+function parseResources(text: string): readonly GrantResource[] {
   const words = text.split(",");
-  const known = grantResources.filter((one) => words.includes(one));
+  const known = grantResources.filter((resource) => words.includes(resource));
   if (known.length === new Set(words).size) return known;
   throw new UsageError(`--resources “${text}” must list one or more of ${grantResources.join(",")}.`);
 }
 
-function namespaceOf(text: string): string {
+function parseNamespace(text: string): string {
   if (/^[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?$/.test(text)) return text;
   throw new UsageError(
     `--namespace “${text}” is not a valid namespace name. Use access.namespace of the configuration.`,
@@ -122,7 +124,7 @@ function ms(flag: string, text: string): number {
   return read;
 }
 
-function portOf(text: string): number {
+function parsePort(text: string): number {
   const port = /^\d{1,5}$/.test(text) ? Number(text) : Number.NaN;
   if (port <= 65_535) return port;
   throw new UsageError(`--port “${text}” is not a port. Use a number from 0 to 65535.`);

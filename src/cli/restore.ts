@@ -25,7 +25,7 @@ import { openRereadable, type Rereadable } from "./backup/input.ts";
 import { keyProblems } from "./backup/keys.ts";
 import { contentsText, keyProblemsText, printRefused } from "./backup/render.ts";
 import { restoreKeys } from "./backup/restore-keys.ts";
-import { type Installation, placeOf } from "./backup/take.ts";
+import { describeStore, type Installation } from "./backup/take.ts";
 import type { CliRun } from "./commands.ts";
 import { namedDatabase } from "./database.ts";
 import { problem } from "./output.ts";
@@ -99,13 +99,13 @@ async function restoreFrom(into: Installation, input: Rereadable): Promise<numbe
   const aside = await (into.database === null
     ? replaceStore(dataDirectory, replacement)
     : replaceStoreOn(into.database, replacement));
-  process.stdout.write(`Restored the store in ${placeOf(into)}\n${contentsText(compared.checked)}`);
+  process.stdout.write(`Restored the store in ${describeStore(into)}\n${contentsText(compared.checked)}`);
   if (aside !== null) process.stdout.write(`The replaced store is kept as ${aside}\n`);
   try {
     process.stdout.write(await restoreCheckpoints(audit.checkpoints, compared, input));
   } catch (error) {
-    const says = `The store is restored, but its checkpoints could not be added: ${errorMessage(error)}`;
-    process.stderr.write(problem(says, "Fix that, then restore again."));
+    const message = `The store is restored, but its checkpoints could not be added: ${errorMessage(error)}`;
+    process.stderr.write(problem(message, "Fix that, then restore again."));
     return 1;
   }
   const next = `The bot refuses all changes until you accept this. See what is lost: ${acceptCommand("")}`;

@@ -62,7 +62,7 @@ function withoutCluster({ kind, level, says, object }: RiskFact): RiskFact {
 /** Treats the manifest as created unchanged. A real cluster's defaults and admission may add to it. */
 function asCreation(document: ManifestDocument): PreviewedChange {
   const content: JsonObject = document.content;
-  const kind = kindOf(content);
+  const kind = manifestKind(content);
   const namespace = textAt(content, "metadata", "namespace");
   const name = textAt(content, "metadata", "name");
   return {
@@ -82,7 +82,7 @@ function asCreation(document: ManifestDocument): PreviewedChange {
   };
 }
 
-function kindOf(content: JsonObject): Kind {
+function manifestKind(content: JsonObject): Kind {
   const [first = "", second] = textAt(content, "apiVersion").split("/");
   const kind = textAt(content, "kind");
   const [group, version] = second === undefined ? ["", first] : [first, second];

@@ -34,8 +34,9 @@ export const start: CliRun = async (argv, given) => {
   };
   const secrets = { ...readSecrets(env), databaseUrl: readDatabaseUrl(env, config.database) };
   const log = openLog(env.COUNTERSIGN_LOG_LEVEL ?? "info");
-  for (const says of config.warnings ?? []) log.warn("policy warning", { says });
-  for (const says of overriddenKeys(written, env)) log.warn("a pin overrides the configuration file", { says });
+  for (const message of config.warnings ?? []) log.warn("policy warning", { says: message });
+  for (const message of overriddenKeys(written, env))
+    log.warn("a pin overrides the configuration file", { says: message });
   const fault = waitForUncaughtError(process, log, () => randomBytes(5).toString("hex"));
   const signal = waitForStopSignal();
   const bot = await Promise.race([fault, signal, startBot({ config, reread, secrets, log, postsWelcome: true })]);

@@ -15,7 +15,7 @@ export const pinOptions = {
 
 type Flag = keyof typeof pinOptions;
 
-const variableOf = (flag: Flag): string => `COUNTERSIGN_${flag.toUpperCase().replaceAll("-", "_")}`;
+const variableName = (flag: Flag): string => `COUNTERSIGN_${flag.toUpperCase().replaceAll("-", "_")}`;
 
 /** A flag wins over its variable. */
 export function withPinFlags(env: NodeJS.ProcessEnv, flags: Partial<Record<Flag, string>>): NodeJS.ProcessEnv {
@@ -24,10 +24,10 @@ export function withPinFlags(env: NodeJS.ProcessEnv, flags: Partial<Record<Flag,
   if (empty !== undefined) throw new UsageError(`--${empty} needs a value.`);
   return given.length === 0
     ? env
-    : { ...env, ...Object.fromEntries(given.map((flag) => [variableOf(flag), flags[flag]])) };
+    : { ...env, ...Object.fromEntries(given.map((flag) => [variableName(flag), flags[flag]])) };
 }
 
-const pinIn = (env: NodeJS.ProcessEnv, flag: Flag): string | null => env[variableOf(flag)] || null;
+const pinIn = (env: NodeJS.ProcessEnv, flag: Flag): string | null => env[variableName(flag)] || null;
 
 /** The keys that the file still chooses, each with the variable that would pin it. */
 export function unpinnedKeys(env: NodeJS.ProcessEnv): readonly { readonly key: string; readonly variable: string }[] {
@@ -38,7 +38,7 @@ export function unpinnedKeys(env: NodeJS.ProcessEnv): readonly { readonly key: s
   ] as const;
   return keys
     .filter(([, flag]) => pinIn(env, flag) === null)
-    .map(([key, flag]) => ({ key, variable: variableOf(flag) }));
+    .map(([key, flag]) => ({ key, variable: variableName(flag) }));
 }
 
 /** Changes `file` too, because the accepted settings are loaded within it. */

@@ -5,7 +5,7 @@ import { problem } from "./output.ts";
 
 export function printVersion(args: readonly string[]): number {
   const flag = args.join(" ");
-  if (flag === "") return print(described());
+  if (flag === "") return print(describeVersion());
   if (flag !== "--commit" && flag !== "--image-tag") {
     process.stderr.write(problem(`“${flag}” is not known.`, "Usage: countersign version [--commit | --image-tag]"));
     return 2;
@@ -16,7 +16,7 @@ export function printVersion(args: readonly string[]): number {
   return 1;
 }
 
-function described(): string {
+function describeVersion(): string {
   const [commit, release] = [readCommit(), readRelease()];
   const line = `countersign ${readVersion()} (commit ${commit === null ? "unknown" : shortCommit(commit)})`;
   return release === null ? line : `${line}\nimage: ${release.image}\nchart: ${release.chart}`;

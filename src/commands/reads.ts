@@ -154,10 +154,10 @@ export const isHelmVerb = ({ name }: AnyAction): boolean => name.startsWith("hel
 export const readsListed = ({ name, access = [] }: AnyAction): boolean =>
   ["get", "describe", "diff", "events", "diagnose"].includes(name) || access.some((rule) => "listed" in rule);
 
-const kindsOf = (target: TargetSpec): readonly Resource[] =>
+const targetResources = (target: TargetSpec): readonly Resource[] =>
   target.scope !== "place" && takesRollouts(target) ? [...target.kinds, rolloutResource] : target.kinds;
 
-export function readsOf(verb: AnyAction): readonly Resource[] {
+export function verbReads(verb: AnyAction): readonly Resource[] {
   const { name, params, showsKinds = [], access = [] } = verb;
   if (!verb.needs.includes("clusters")) return [];
   const isGrant = access.some((rule) => "granted" in rule);
@@ -167,7 +167,7 @@ export function readsOf(verb: AnyAction): readonly Resource[] {
     return [`${rule.resource}${rule.group && `.${rule.group}`}${rule.subresource ? `/${rule.subresource}` : ""}`];
   });
   return [
-    ...Object.values(params).flatMap(({ target }) => (target === undefined ? [] : kindsOf(target))),
+    ...Object.values(params).flatMap(({ target }) => (target === undefined ? [] : targetResources(target))),
     ...showsKinds,
     ...written,
     ...(access.length === 0 || isGrant ? [] : [...owners, "rollouts.argoproj.io"]),

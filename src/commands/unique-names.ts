@@ -16,7 +16,9 @@ export interface VerbGroup {
 export function withUniqueVerbNames(groups: readonly VerbGroup[]): readonly VerbGroup[] {
   const taken = new Set<string>();
   return groups.map((group) => {
-    const verbs = group.verbs.map((verb) => (group.name === undefined ? verb : ofSystem(group.name, verb, taken)));
+    const verbs = group.verbs.map((verb) =>
+      group.name === undefined ? verb : withSystemPrefix(group.name, verb, taken),
+    );
     for (const { name } of verbs) {
       if (taken.has(name)) throw new Error(`two verbs are called ${name}`);
       taken.add(name);
@@ -25,7 +27,7 @@ export function withUniqueVerbNames(groups: readonly VerbGroup[]): readonly Verb
   });
 }
 
-function ofSystem(system: string, verb: AnyAction, taken: ReadonlySet<string>): AnyAction {
+function withSystemPrefix(system: string, verb: AnyAction, taken: ReadonlySet<string>): AnyAction {
   if (!taken.has(verb.name)) return { ...verb, system };
   const examples = verb.examples.map((example) => `${system} ${example}`);
   return { ...verb, system, name: `${system} ${verb.name}`, examples };

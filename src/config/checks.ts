@@ -10,16 +10,16 @@ function isMoment(text: string): boolean {
   return !Number.isNaN(Date.parse(text)) && !Number.isNaN(parsed.getTime()) && parsed.toISOString().startsWith(day);
 }
 
-/** Builds a check that reports `says` unless the value satisfies `holds`. */
-export function unless(holds: (written: Json) => boolean, says: string): Check {
-  return (written) => (holds(written) ? [] : [{ path: [], says }]);
+/** Builds a check that reports `message` unless the value satisfies `holds`. */
+export function unless(holds: (written: Json) => boolean, message: string): Check {
+  return (written) => (holds(written) ? [] : [{ path: [], message }]);
 }
 
 /** Like `unless`, for a string. The message begins with the string. */
-export function unlessText(holds: (written: string) => boolean, says: string): Check {
+export function unlessText(holds: (written: string) => boolean, message: string): Check {
   return (written) => {
-    const came = String(written);
-    return holds(came) ? [] : [{ path: [], says: `“${came}” ${says}`, came }];
+    const actual = String(written);
+    return holds(actual) ? [] : [{ path: [], message: `“${actual}” ${message}`, actual }];
   };
 }
 
@@ -35,16 +35,16 @@ export const endsLater = unless(
 /** Checks that exactly one of the keys is set. The message names `what` and the object's name, if it has one. */
 export function exactlyOne(what: string, keys: readonly string[]): Check {
   return (written) => {
-    const given = keysIn(written, keys);
+    const given = listKeys(written, keys);
     if (given.length === 1) return [];
-    const came = given.length === 0 ? "none" : given.join(" and ");
+    const actual = given.length === 0 ? "none" : given.join(" and ");
     const name = textAt(written, "name");
     const called = name === "" ? what : `${what} “${name}”`;
-    return [{ path: [], says: `${called} needs exactly one of ${keys.join(", ")}; it has ${came}.`, came }];
+    return [{ path: [], message: `${called} needs exactly one of ${keys.join(", ")}; it has ${actual}.`, actual }];
   };
 }
 
-export function keysIn<Key extends string>(written: Json, keys: readonly Key[]): readonly Key[] {
+export function listKeys<Key extends string>(written: Json, keys: readonly Key[]): readonly Key[] {
   return isJsonObject(written) ? keys.filter((key) => Object.hasOwn(written, key)) : [];
 }
 
@@ -54,8 +54,8 @@ export function uniqueNames(what: string): Check {
     const names = (written as readonly Json[]).map((one) => textAt(one, "name"));
     return names.flatMap((name, index) => {
       if (names.indexOf(name) === index) return [];
-      const says = `There are two ${what}s named “${name}”; rename one.`;
-      return [{ path: [index, "name"], says, came: name }];
+      const message = `There are two ${what}s named “${name}”; rename one.`;
+      return [{ path: [index, "name"], message, actual: name }];
     });
   };
 }
@@ -67,5 +67,5 @@ export function namesAt(written: Json, key: string): readonly string[] {
 }
 
 export function prefixProblemPaths(path: Problem["path"], problems: readonly Problem[]): readonly Problem[] {
-  return problems.map((one) => ({ ...one, path: [...path, ...one.path] }));
+  return problems.map((problem) => ({ ...problem, path: [...path, ...problem.path] }));
 }

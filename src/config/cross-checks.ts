@@ -31,16 +31,16 @@ export function crossSectionProblems(config: Config): readonly Problem[] {
 /** People would miss a break-glass alert in the audit channel, which receives every event. */
 function breakGlassProblems({ policy, channels }: Config): readonly Problem[] {
   if (policy.breakGlass?.tell.every((name) => name === channels.audit) !== true) return [];
-  const says = "Add a channel besides the audit channel, where people notice that break-glass was used.";
-  return [{ path: ["breakglass", "notifyChannels"], says }];
+  const message = "Add a channel besides the audit channel, where people notice that break-glass was used.";
+  return [{ path: ["breakglass", "notifyChannels"], message }];
 }
 
 /** With sign-in, every cluster needs impersonation. Otherwise everybody would act as the bot there. */
 function impersonationProblems({ clusters, identity }: Config): readonly Problem[] {
   if (identity === null) return [];
   return clusters.flatMap(({ name, impersonation }, index) => {
-    const says = `Cluster “${name}” has no “impersonation”. With identity, the bot makes every call as the person who asks: write their names in this cluster.`;
-    return impersonation === undefined ? [{ path: ["clusters", index], says }] : [];
+    const message = `Cluster “${name}” has no “impersonation”. With identity, the bot makes every call as the person who asks: write their names in this cluster.`;
+    return impersonation === undefined ? [{ path: ["clusters", index], message }] : [];
   });
 }
 
@@ -54,7 +54,7 @@ function groupProblems({ identity, file }: Config): readonly Problem[] {
     const schedule = textAt(group, "onCall");
     const isUnread = namesAt(group, "idpGroups").length > 0 && (identity?.provider.groupsClaim ?? null) === null;
     return [
-      ...(isUnread ? [{ path: ["groups", index, "idpGroups"], says: missing }] : []),
+      ...(isUnread ? [{ path: ["groups", index, "idpGroups"], message: missing }] : []),
       ...(schedule === "" ? [] : unlessKnown(["groups", index, "onCall"], "schedule", schedule, schedules)),
     ];
   });

@@ -35,15 +35,15 @@ function mapSubschemas({ description: _, ...schema }: Schema, change: (part: Sch
   const { properties, items, additionalProperties, if: condition, else: otherwise, $defs } = schema;
   return {
     ...schema,
-    ...(properties === undefined ? {} : { properties: each(properties, change) }),
+    ...(properties === undefined ? {} : { properties: mapEntries(properties, change) }),
     ...(items === undefined ? {} : { items: change(items) }),
     ...(typeof additionalProperties === "object" ? { additionalProperties: change(additionalProperties) } : {}),
     ...(condition === undefined ? {} : { if: change(condition) }),
     ...(otherwise === undefined ? {} : { else: change(otherwise) }),
-    ...($defs === undefined ? {} : { $defs: each($defs, change) }),
+    ...($defs === undefined ? {} : { $defs: mapEntries($defs, change) }),
   };
 }
 
-function each(parts: Readonly<Record<string, Schema>>, change: (part: Schema) => Schema): Record<string, Schema> {
+function mapEntries(parts: Readonly<Record<string, Schema>>, change: (part: Schema) => Schema): Record<string, Schema> {
   return Object.fromEntries(Object.entries(parts).map(([name, part]) => [name, change(part)]));
 }

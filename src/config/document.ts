@@ -1,7 +1,7 @@
 // Parses the configuration's YAML strictly and tracks the line of every path.
 import { isMap, isPair, isScalar, isSeq, LineCounter, type Node, parseDocument } from "yaml";
 import type { Json } from "../core/json/json.ts";
-import { withoutSecretsOf } from "../core/secrets/secrets.ts";
+import { withoutFileSecrets } from "../core/secrets/secrets.ts";
 import { decodeText, type TextDecodeProblem } from "../core/text/decode-text.ts";
 import { causeNear, type YamlMistake } from "../core/text/yaml-causes.ts";
 import type { Path, Problem } from "./problem.ts";
@@ -18,15 +18,20 @@ export interface ConfigDocument {
 /** YAML warnings count as problems, so an ambiguous file is not loaded. */
 export function parseConfigText(written: string | Uint8Array): ConfigDocument {
   const text = typeof written === "string" ? written : decodeText(written);
-  return typeof text === "string" ? parsed(text) : unreadable(text);
+  return typeof text === "string" ? parseDocumentText(text) : unreadable(text);
 }
 
-function unreadable({ line, says, hint }: TextDecodeProblem): ConfigDocument {
+function unreadable({ line, message, hint }: TextDecodeProblem): ConfigDocument {
   const source = { text: "", root: null, lineAt: () => line };
-  return { value: null, source, lineOf: () => line, problems: [{ path: [], line, says: `The file ${says}. ${hint}` }] };
+  return {
+    value: null,
+    source,
+    lineOf: () => line,
+    problems: [{ path: [], line, message: `The file ${message}. ${hint}` }],
+  };
 }
 
-function parsed(text: string): ConfigDocument {
+function parseDocumentText(text: string): ConfigDocument {
   const lines = new LineCounter();
   // At its default log level, the library prints its own warning for an unquoted `{{name}}`.
   const document = parseDocument(text, {
@@ -44,32 +49,43 @@ function parsed(text: string): ConfigDocument {
       error.code === "MULTIPLE_DOCS"
         ? "a second document begins here, and a file holds one"
         : (error.message.split("\n")[0] ?? "").replace(/ at line .*$/, "");
-    const says = cause === null ? `${why}.` : `${cause.says}. ${cause.hint}`;
+    const message = cause === null ? `${why}.` : `${cause.message}. ${cause.hint}`;
     return {
       path: [],
       line: cause === null ? line : cause.line + 1,
-      says: `This is not YAML that can be read in one way: ${withoutSecretsOf(text, says)}`,
+      message: `This is not YAML that can be read in one way: ${withoutFileSecrets(text, message)}`,
     };
   });
   const root = document.contents;
   const source = { text, root, lineAt };
-  return { value: jsonOf(document, text, problems), source, lineOf: (path) => lineAt(offsetOf(root, path)), problems };
+  return {
+    value: toJson(document, text, problems),
+    source,
+    lineOf: (path) => lineAt(findOffset(root, path)),
+    problems,
+  };
 }
 
 function barePlaceholder(text: string): YamlMistake | null {
   const [placeholder] = /\{\{ *[\w-]+ *\}\}/.exec(text.replace(/"[^"]*"|'[^']*'/g, "")) ?? [];
   if (placeholder === undefined || !/(^\s*-|:) +[[{]/.test(text)) return null;
-  return { says: `${placeholder} stands without quotes`, hint: "Put the whole text that holds it in double quotes." };
+  return {
+    message: `${placeholder} stands without quotes`,
+    hint: "Put the whole text that holds it in double quotes.",
+  };
 }
 
 function bareChannel(text: string): YamlMistake | null {
   const unquoted = text.replace(/"[^"]*"|'[^']*'/g, '""');
   const [, channel] = /^[^#]*[[{][^#]*(#[a-z0-9][\w-]*)[^#]*[\]}]/.exec(unquoted) ?? [];
   if (channel === undefined) return null;
-  return { says: `${channel} begins a comment`, hint: "Put the channel, or the text that holds it, in double quotes." };
+  return {
+    message: `${channel} begins a comment`,
+    hint: "Put the channel, or the text that holds it, in double quotes.",
+  };
 }
 
-function jsonOf(
+function toJson(
   document: ReturnType<typeof parseDocument>,
   text: string,
   problems: (Problem & { readonly line: number })[],
@@ -81,13 +97,13 @@ function jsonOf(
     problems.push({
       path: [],
       line: 1,
-      says: `Its aliases cannot be resolved: ${withoutSecretsOf(text, String(error))}.`,
+      message: `Its aliases cannot be resolved: ${withoutFileSecrets(text, String(error))}.`,
     });
     return null;
   }
 }
 
-function offsetOf(root: Node | null, path: Path): number {
+function findOffset(root: Node | null, path: Path): number {
   let here: unknown = root;
   let offset = root?.range?.[0] ?? 0;
   for (const step of path) {

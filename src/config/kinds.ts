@@ -15,13 +15,13 @@ const namePattern = { pattern: "^[A-Za-z0-9][A-Za-z0-9._-]{0,62}$", examples: ["
 export const name = s.kind<string>({ type: "string", ...namePattern });
 export const clusterName = s.kind({ type: "string", ...namePattern }, (written) => asClusterName(String(written)));
 export const group = s.kind({ type: "string", ...namePattern }, (written) => asGroupName(String(written)));
-export const groups = s.namesOf<GroupName>();
+export const groups = s.oneOrMany<GroupName>();
 export const assurance = s.choice(assurances);
 
 const channelPattern = "^(#[^ #,A-Z]{1,80}|[CGD][A-Z0-9]{2,})$";
 const channelSchema = { type: "string", pattern: channelPattern, examples: ["#ops"] };
 export const channel = s.kind<string>(channelSchema);
-export const channels = s.namesOf<string>({ items: channelSchema });
+export const channels = s.oneOrMany<string>({ items: channelSchema });
 
 /** Only Slack ids are accepted, because names and e-mail addresses can pass to somebody else. */
 export const memberSchema = { type: "string", pattern: "^[UW][A-Z0-9]{2,}$", examples: ["U024BE7LH"] };

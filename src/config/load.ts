@@ -17,11 +17,11 @@ import { reportProblems } from "./sections/reports.ts";
 import { runbookProblems, type StepCommand } from "./sections/runbooks/checks.ts";
 import { yamlPitfallProblems } from "./sections/runbooks/value-checks.ts";
 import { watchProblems } from "./sections/watches.ts";
-import { slipsIn, withCauses } from "./slips.ts";
+import { findSlips, withCauses } from "./slips.ts";
 import { withSuggestion } from "./suggestion.ts";
-import { configOf } from "./typed.ts";
+import { toConfig } from "./typed.ts";
 import { checkShape } from "./validate.ts";
-import { pathIn, problemsIn, withNewNames } from "./walk-schema.ts";
+import { findProblems, pathIn, withNewNames } from "./walk-schema.ts";
 
 /** The names that rules can refer to. A list that is absent is not checked. */
 type KnownNames = Pick<PolicyFacts, "verbs" | "changing" | "params" | "systems">;
@@ -52,8 +52,8 @@ export function loadConfig(text: string | Uint8Array, fileName: string, context:
   const schema = configSchemaWith(context.sections);
   // Problems use the current key names, but an older file may use the former ones.
   const errors: Errors = (all) => errorsAt((path) => lineOf(pathIn(schema, value, path)), fileName, all);
-  const whole = withRunbookFiles({ value, errors, slips: slipsIn(source, schema) }, context.runbookFiles);
-  return "kind" in whole ? whole : configIn(whole, context);
+  const whole = withRunbookFiles({ value, errors, slips: findSlips(source, schema) }, context.runbookFiles);
+  return "kind" in whole ? whole : buildConfig(whole, context);
 }
 
 /**
@@ -63,12 +63,15 @@ export function loadConfig(text: string | Uint8Array, fileName: string, context:
 export function withPolicy(config: Config, source: JsonObject, context: LoadContext): Config | ConfigErrors {
   const accepted = withNewNames(configSchemaWith(context.sections), completeApprovedParts(source, config.file));
   const file = withApprovedParts(config.file, mapAt(accepted));
-  return configIn({ value: file, slips: [], errors: (all) => errorsAt(() => 0, "the accepted policy", all) }, context);
+  return buildConfig(
+    { value: file, slips: [], errors: (all) => errorsAt(() => 0, "the accepted policy", all) },
+    context,
+  );
 }
 
 type Errors = (problems: readonly Problem[]) => ConfigErrors;
 
-function configIn({ value, slips, errors: located }: RawConfig, context: LoadContext): Config | ConfigErrors {
+function buildConfig({ value, slips, errors: located }: RawConfig, context: LoadContext): Config | ConfigErrors {
   const errors: Errors = (all) => located(withCauses(all, slips));
   const odd = yamlPitfallProblems(at(value, "runbooks"), ["runbooks"]);
   if (odd.length > 0) return errors(odd);
@@ -107,13 +110,13 @@ function analyzeConfig(
     ...knownNames
   }: LoadContext,
 ): Analysis {
-  const read = configOf(file, sections);
+  const read = toConfig(file, sections);
   const config = { ...read, policy: { ...read.policy, verbs: traits } };
   const ofPolicy = check(policyFacts(config, knownNames));
   const ofMeaning = (isWarning: boolean) =>
     ofPolicy.filter((one) => (one.isWarning === true) === isWarning).map((one) => withSuggestion(one));
   // Files of the first release may have break-glass hours that end when they begin, which means a whole day.
-  const ofFile = problemsIn(configSchemaWith(sections), file).filter(
+  const ofFile = findProblems(configSchemaWith(sections), file).filter(
     ({ path: [first, second] }) => first !== "breakglass" || second !== "when",
   );
   const ambiguous = (command: string) =>

@@ -16,9 +16,9 @@ export interface ConfigError {
   /** e.g. `policy.rules[3].when.verbs[0]`; "" for the file as a whole. */
   readonly path: string;
   /** The value that was found, as shortened JSON. "" if something is missing. */
-  readonly came: string;
+  readonly actual: string;
   /** One sentence: what is wrong and what would be right. */
-  readonly says: string;
+  readonly message: string;
 }
 
 export interface ConfigErrors {
@@ -36,24 +36,24 @@ export function errorsAt(
   file: string,
   problems: readonly (Problem & { readonly line?: number })[],
 ): ConfigErrors {
-  const errors = problems.map(withoutSecret).map(({ path, says, came, line }) => ({
+  const errors = problems.map(withoutSecret).map(({ path, message, actual, line }) => ({
     file,
     line: line ?? lineOf(path),
     path: pathText(path),
-    came: came ?? "",
-    says,
+    actual: actual ?? "",
+    message,
   }));
   return { kind: "config-errors", errors: errors.sort((a, b) => a.line - b.line) };
 }
 
 /** People paste a token where the name of its variable belongs, and write passwords into URLs. */
 function withoutSecret<P extends Problem>(problem: P): P {
-  const { path, says, came = "" } = problem;
+  const { path, message, actual = "" } = problem;
   const key = String(path.at(-1) ?? "").replace(/(?:Env|File)$/, "");
-  const value = came.replace(/^"|["…]$/g, "");
+  const value = actual.replace(/^"|["…]$/g, "");
   const isSecret = isSecretName(key) && !isPlainName(value) && !isHarmless(value);
-  if (isSecret) return { ...problem, says: redact(says.replaceAll(value, "***")), came: "***" };
-  return { ...problem, says: redact(says), came: redact(came) };
+  if (isSecret) return { ...problem, message: redact(message.replaceAll(value, "***")), actual: "***" };
+  return { ...problem, message: redact(message), actual: redact(actual) };
 }
 
 /** One line per error, as compilers print them, so that editors and terminals can jump to it. */
@@ -61,8 +61,8 @@ export function renderConfigErrors({ errors }: ConfigErrors): string {
   return errors.map(errorText).join("\n");
 }
 
-export function errorText({ file, line, path, says }: ConfigError): string {
-  return `${file}:${line}: ${path === "" ? "" : `${path}: `}${says}`;
+export function errorText({ file, line, path, message }: ConfigError): string {
+  return `${file}:${line}: ${path === "" ? "" : `${path}: `}${message}`;
 }
 
 /** The value as JSON, at most 80 characters of it. */

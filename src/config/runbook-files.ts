@@ -3,7 +3,7 @@ import { at, isJsonObject, type Json, mapAt, textAt } from "../core/json/json.ts
 import { type ConfigDocument, parseConfigText } from "./document.ts";
 import { type ConfigErrors, errorsAt, type Problem } from "./problem.ts";
 import { configSchema } from "./schema.ts";
-import { type Slip, slipsIn } from "./slips.ts";
+import { findSlips, type Slip } from "./slips.ts";
 
 export interface RunbookFile {
   readonly name: string;
@@ -26,10 +26,12 @@ export function withRunbookFiles(main: RawConfig, read: RunbookFiles | undefined
   const own = at(main.value, "runbooks") ?? [];
   if (directory === "" || !Array.isArray(own)) return main;
   const files = read?.(directory) ?? "Only a configuration that is read from a file can name a directory.";
-  if (typeof files === "string") return main.errors([{ path: ["runbooksFrom"], says: files, came: directory }]);
+  if (typeof files === "string") return main.errors([{ path: ["runbooksFrom"], message: files, actual: directory }]);
   if (files.length === 0) return main;
   const documents = files.map(({ name, bytes }) => ({ name, ...parseConfigText(bytes) }));
-  const unreadable = joined(documents.map((one) => errorsAt(one.lineOf, one.name, documentProblems(one))));
+  const unreadable = joinErrors(
+    documents.map((document) => errorsAt(document.lineOf, document.name, documentProblems(document))),
+  );
   if (unreadable.errors.length > 0) return unreadable;
   const documentOf = ({ path: [section, index] }: Problem) =>
     section === "runbooks" && typeof index === "number" ? documents[index - own.length] : undefined;
@@ -38,22 +40,24 @@ export function withRunbookFiles(main: RawConfig, read: RunbookFiles | undefined
     value: { ...mapAt(main.value), runbooks: [...own, ...documents.map(({ value }) => value)] },
     slips: [
       ...main.slips,
-      ...documents.flatMap(({ source }, index) => slipsIn(source, configSchema, ["runbooks", own.length + index])),
+      ...documents.flatMap(({ source }, index) => findSlips(source, configSchema, ["runbooks", own.length + index])),
     ],
     errors: (problems) => {
-      const of = Map.groupBy(problems, documentOf);
-      const ofFiles = documents.map((one) => errorsAt(one.lineOf, one.name, (of.get(one) ?? []).map(inFile)));
-      return joined([main.errors(of.get(undefined) ?? []), ...ofFiles]);
+      const byDocument = Map.groupBy(problems, documentOf);
+      const ofFiles = documents.map((document) =>
+        errorsAt(document.lineOf, document.name, (byDocument.get(document) ?? []).map(inFile)),
+      );
+      return joinErrors([main.errors(byDocument.get(undefined) ?? []), ...ofFiles]);
     },
   };
 }
 
 function documentProblems({ value, problems }: ConfigDocument): readonly Problem[] {
   if (problems.length > 0 || (isJsonObject(value) && value.apiVersion === undefined)) return problems;
-  const says = "Each YAML file here must hold one runbook: a map with name, title, version, account and steps.";
-  return [{ path: [], says }];
+  const message = "Each YAML file here must hold one runbook: a map with name, title, version, account and steps.";
+  return [{ path: [], message }];
 }
 
-function joined(all: readonly ConfigErrors[]): ConfigErrors {
+function joinErrors(all: readonly ConfigErrors[]): ConfigErrors {
   return { kind: "config-errors", errors: all.flatMap(({ errors }) => errors) };
 }

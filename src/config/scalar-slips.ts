@@ -16,7 +16,7 @@ export interface WrittenScalar {
 }
 
 /** Returns null for a value that means what it seems to. */
-export function checkScalar(written: WrittenScalar): Pick<Problem, "says" | "came"> | null {
+export function checkScalar(written: WrittenScalar): Pick<Problem, "message" | "actual"> | null {
   const { node, key } = written;
   const channel = channelInComment(written);
   if (channel !== null) {
@@ -24,12 +24,12 @@ export function checkScalar(written: WrittenScalar): Pick<Problem, "says" | "cam
       node.value === null
         ? `Write "${channel}".`
         : "Put the whole text in double quotes, or a space after the # of a comment.";
-    return { says: `YAML takes ${channel} and the rest of the line for a comment. ${fix}`, came: channel };
+    return { message: `YAML takes ${channel} and the rest of the line for a comment. ${fix}`, actual: channel };
   }
-  if (node.tag === "!") return { says: "YAML drops a ! at the start of a value. Put the whole value in quotes." };
+  if (node.tag === "!") return { message: "YAML drops a ! at the start of a value. Put the whole value in quotes." };
   const ofZone = key === "timeZone" && typeof node.value === "string" ? checkZone(written) : null;
-  const says = ofZone ?? (node.type === "PLAIN" && node.tag === undefined ? checkPlain(written) : null);
-  return says === null ? null : { says, came: node.source ?? "" };
+  const message = ofZone ?? (node.type === "PLAIN" && node.tag === undefined ? checkPlain(written) : null);
+  return message === null ? null : { message, actual: node.source ?? "" };
 }
 
 /** Only the policy's own zone has a default. It may be unknown while no rule needs it; any other unknown zone is an error. */

@@ -2,7 +2,7 @@
 // To add a section, define it in `sections/` with the kinds of core/settings.ts, list it in `configuration`, and pass
 // it to the bot in `configOf`.
 // A section from outside this folder, such as an outside system's, is a `Section`. The composition root passes it in
-// `LoadContext.sections` and reads it with `sectionIn`.
+// `LoadContext.sections` and reads it with `readSection`.
 
 import * as s from "../core/config/settings.ts";
 import { access } from "./sections/access.ts";

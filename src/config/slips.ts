@@ -18,7 +18,7 @@ export interface YamlSource {
 }
 
 /** `path` is where the document belongs in `schema`, for a runbook that has its own file. */
-export function slipsIn({ text, root, lineAt }: YamlSource, schema: Schema, path: Path = []): readonly Slip[] {
+export function findSlips({ text, root, lineAt }: YamlSource, schema: Schema, path: Path = []): readonly Slip[] {
   const slips: Slip[] = [];
   const inner = (outer: Schema | undefined, step: string | number): Schema | undefined => {
     const part = typeof step === "number" ? outer?.items : schemaOfKey(outer, step);
@@ -41,9 +41,9 @@ export function slipsIn({ text, root, lineAt }: YamlSource, schema: Schema, path
       if (!isScalar(pair.key)) continue;
       const key = currentName(expected, String(pair.key.value));
       const previous = node.items[index - 1];
-      const says = node.flow === true && previous !== undefined ? checkComma(previous, pair) : null;
+      const message = node.flow === true && previous !== undefined ? checkComma(previous, pair) : null;
       const [cut, line] = [[...at, currentName(expected, String(previous?.key))], lineAt(pair.key.range?.[0] ?? 0)];
-      if (says !== null) slips.push({ path: cut, explains: [...at, key], says, line });
+      if (message !== null) slips.push({ path: cut, explains: [...at, key], message, line });
       else visit(pair.value, inner(expected, key), [...at, key]);
     }
   };

@@ -12,7 +12,7 @@ export function suggestion(given: string, names: readonly string[]): string {
 }
 
 export function unknownNameProblem(path: Path, what: string, given: string, known: readonly string[]): Problem {
-  return { path, says: `There is no ${what} “${given}”; ${suggestion(given, known)}`, came: given };
+  return { path, message: `There is no ${what} “${given}”; ${suggestion(given, known)}`, actual: given };
 }
 
 /** Reports a problem unless the name is known. */
@@ -21,7 +21,7 @@ export function unlessKnown(path: Path, what: string, given: string, known: read
 }
 
 /** Turns a policy problem into a configuration problem with a suggestion. */
-export function withSuggestion({ path, says, known, came }: PolicyProblem, within: Path = []): Problem {
-  const right = known === undefined ? "" : `; ${suggestion(came ?? "", known)}`;
-  return { path: [...within, ...path], says: `${says}${right}`, came: came ?? "" };
+export function withSuggestion({ path, message, known, actual }: PolicyProblem, within: Path = []): Problem {
+  const right = known === undefined ? "" : `; ${suggestion(actual ?? "", known)}`;
+  return { path: [...within, ...path], message: `${message}${right}`, actual: actual ?? "" };
 }

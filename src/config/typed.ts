@@ -5,7 +5,7 @@ import { readSetting, type Section } from "../core/config/settings.ts";
 import { type Digest, digestOf } from "../core/json/digest.ts";
 import { type Json, type JsonObject, listAt, textAt } from "../core/json/json.ts";
 import { mappedClaims } from "../core/kube/impersonation-claims.ts";
-import { grantsNamespaceOf } from "../core/kube/installation.ts";
+import { grantsNamespaceName } from "../core/kube/installation.ts";
 import { noPromotion } from "../core/records/promotion.ts";
 import { isZone } from "../core/time/zone.ts";
 import { partsNeedingApproval } from "./approved-sections.ts";
@@ -18,26 +18,26 @@ import { identityConfig } from "./sections/identity.ts";
 import { jobsConfig } from "./sections/jobs.ts";
 import { onCallConfig } from "./sections/on-call.ts";
 import { operationsConfig } from "./sections/operations.ts";
-import { policyOf } from "./sections/policy.ts";
+import { toPolicy } from "./sections/policy.ts";
 import { pricesConfig } from "./sections/prices.ts";
 import { reportConfigs } from "./sections/reports.ts";
 import { retentionConfig } from "./sections/retention.ts";
-import { runbookOf } from "./sections/runbooks/runbooks.ts";
+import { toRunbook } from "./sections/runbooks/runbooks.ts";
 import { defaultWatchLimit } from "./sections/watches.ts";
 import { withOldNames } from "./walk-schema.ts";
 
 /** Expects a file that passed the schema. The other checks may still find problems in it. */
-export function configOf(file: JsonObject, more: readonly Section[] = []): Config {
+export function toConfig(file: JsonObject, more: readonly Section[] = []): Config {
   const read = readSetting(configuration, file);
   const { command, dataDirectory, channels, audit, http, limits, identity, breakglass: breakGlass } = read;
   const { installation } = read;
   const clusters = read.clusters.map((cluster) => clusterConfig(cluster, read.clusters.length === 1, installation));
-  const namespace = textAt(file, "access", "namespace") || grantsNamespaceOf(installation);
+  const namespace = textAt(file, "access", "namespace") || grantsNamespaceName(installation);
   const access = accessConfig({ ...read.access, namespace }, installation);
   const policySource = partsNeedingApproval(file);
   const assurance = identity === undefined ? "none" : "linked";
   const policyContext = { groups: groupConfigs(read.groups), assurance, breakGlass, agents: read.agents } as const;
-  const policy = policyOf(read.policy, policyContext);
+  const policy = toPolicy(read.policy, policyContext);
   // An unknown zone is only a warning here. UTC is not looked up, because the first lookup slows the start.
   const timeZone = read.policy.timeZone !== "UTC" && isZone(read.policy.timeZone) ? read.policy.timeZone : "UTC";
   const named = mappedClaims(
@@ -71,7 +71,7 @@ export function configOf(file: JsonObject, more: readonly Section[] = []): Confi
     ),
     promotion: read.promotion ?? noPromotion,
     helm: read.helm ?? { upgradeByDefault: false },
-    runbooks: read.runbooks.map(runbookOf),
+    runbooks: read.runbooks.map(toRunbook),
     schedules: read.schedules ?? null,
     database: databaseConfig(read.database),
     retention: retentionConfig(read.retention),

@@ -28,48 +28,48 @@ export function checkShape(value: Json, sections = noSections): ValidatedConfig 
 
 export function shapeProblems(validate: ValidateFunction, value: Json): readonly Problem[] {
   validate(value);
-  return (validate.errors ?? []).filter((error) => error.keyword !== "if").map(problemOf);
+  return (validate.errors ?? []).filter((error) => error.keyword !== "if").map(toProblem);
 }
 
-function problemOf(error: ErrorObject): Problem {
-  const path = pathOf(error.instancePath);
-  const came = formatConfigValue(error.data);
+function toProblem(error: ErrorObject): Problem {
+  const path = pointerToPath(error.instancePath);
+  const actual = formatConfigValue(error.data);
   const params = error.params as Readonly<Record<string, unknown>>;
   switch (error.keyword) {
     case "required":
-      return { path, says: `“${String(params.missingProperty)}” is missing.`, came: "" };
+      return { path, message: `“${String(params.missingProperty)}” is missing.`, actual: "" };
     case "additionalProperties": {
       const key = String(params.additionalProperty);
       const known = Object.keys((error.parentSchema?.properties as object | undefined) ?? {});
-      return { path: [...path, key], says: `“${key}” is not known here; ${suggestion(key, known)}`, came: key };
+      return { path: [...path, key], message: `“${key}” is not known here; ${suggestion(key, known)}`, actual: key };
     }
     case "enum": {
       const known = (params.allowedValues as readonly unknown[]).map(String);
-      const given = typeof error.data === "string" ? error.data : came;
-      return { path, says: `${came} is not possible here; ${suggestion(given, known)}`, came };
+      const given = typeof error.data === "string" ? error.data : actual;
+      return { path, message: `${actual} is not possible here; ${suggestion(given, known)}`, actual };
     }
     case "type":
       return {
         path,
-        says: `${came} is ${formatValueKind(error.data)}, but ${formatTypes(params.type)} is needed.`,
-        came,
+        message: `${actual} is ${formatValueKind(error.data)}, but ${formatTypes(params.type)} is needed.`,
+        actual,
       };
     case "pattern":
-      return { path, says: `${came} does not have the right form; ${formatExpectedForm(error)}`, came };
+      return { path, message: `${actual} does not have the right form; ${formatExpectedForm(error)}`, actual };
     case "minItems":
-      return { path, says: `The list is empty; at least ${String(params.limit)} is needed.`, came };
+      return { path, message: `The list is empty; at least ${String(params.limit)} is needed.`, actual };
     case "maxItems":
-      return { path, says: `The list is too long; it can have ${String(params.limit)} items.`, came };
+      return { path, message: `The list is too long; it can have ${String(params.limit)} items.`, actual };
     case "minProperties":
-      return { path, says: "The map is empty; write what is asked for, or leave it out.", came };
+      return { path, message: "The map is empty; write what is asked for, or leave it out.", actual };
     case "minLength":
-      return { path, says: "The text is empty.", came };
+      return { path, message: "The text is empty.", actual };
     default:
-      return { path, says: `${came} ${error.message ?? "is not right"}.`, came };
+      return { path, message: `${actual} ${error.message ?? "is not right"}.`, actual };
   }
 }
 
-function pathOf(pointer: string): Path {
+function pointerToPath(pointer: string): Path {
   const steps = pointer
     .split("/")
     .slice(1)

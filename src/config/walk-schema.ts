@@ -3,7 +3,7 @@
 import { check, oldName, type Problem, type Schema } from "../core/config/settings.ts";
 import { canonicalJson } from "../core/json/digest.ts";
 import { at, isJsonObject, type Json } from "../core/json/json.ts";
-import { keysIn, prefixProblemPaths } from "./checks.ts";
+import { listKeys, prefixProblemPaths } from "./checks.ts";
 import type { Path } from "./problem.ts";
 
 /**
@@ -17,7 +17,7 @@ function mapChildren(
 ): Json {
   const { properties = {}, items, additionalProperties } = schema;
   if (Array.isArray(written) && items !== undefined)
-    return written.map((one: Json, index) => change(items, one, index));
+    return written.map((value: Json, index) => change(items, value, index));
   if (!isJsonObject(written)) return written;
   const free = typeof additionalProperties === "object" ? additionalProperties : undefined;
   const entries = Object.entries(written).map(([key, part]) => {
@@ -39,7 +39,7 @@ function collectProblems(schema: Schema, written: Json, inspect: Inspector): rea
 }
 
 /** Runs the custom checks on a value that passed the schema. */
-export function problemsIn(schema: Schema, written: Json, path: Path = []): readonly Problem[] {
+export function findProblems(schema: Schema, written: Json, path: Path = []): readonly Problem[] {
   return prefixProblemPaths(
     path,
     collectProblems(schema, written, (part, value) => part[check]?.(value) ?? []),
@@ -49,12 +49,12 @@ export function problemsIn(schema: Schema, written: Json, path: Path = []): read
 export function duplicateKeyProblems(schema: Schema, written: Json): readonly Problem[] {
   return collectProblems(schema, written, ({ properties = {} }, value) =>
     Object.entries(properties).flatMap(([key, { [oldName]: old }]) => {
-      if (old === undefined || !isJsonObject(value) || keysIn(value, [key, old]).length < 2) return [];
+      if (old === undefined || !isJsonObject(value) || listKeys(value, [key, old]).length < 2) return [];
       return [
         {
           path: [old],
-          says: `“${old}” is the old name of “${key}”, and both are written; remove “${old}”.`,
-          came: old,
+          message: `“${old}” is the old name of “${key}”, and both are written; remove “${old}”.`,
+          actual: old,
         },
       ];
     }),
@@ -62,7 +62,7 @@ export function duplicateKeyProblems(schema: Schema, written: Json): readonly Pr
 }
 
 export function withNewNames(schema: Schema, written: Json): Json {
-  return renamed(schema, written, (key, old) => [old, key]);
+  return renameKeys(schema, written, (key, old) => [old, key]);
 }
 
 /**
@@ -70,14 +70,14 @@ export function withNewNames(schema: Schema, written: Json): Json {
  * it.
  */
 export function withOldNames(schema: Schema, written: Json): Json {
-  return renamed(schema, written, (key, old) => [key, old]);
+  return renameKeys(schema, written, (key, old) => [key, old]);
 }
 
 type RenameDirection = (key: string, old: string) => readonly [from: string, to: string];
 
-function renamed(schema: Schema, written: Json, direction: RenameDirection): Json {
+function renameKeys(schema: Schema, written: Json, direction: RenameDirection): Json {
   // Renames the children first, because their schemas are looked up by the keys as they are.
-  const inner = mapChildren(schema, written, (part, value) => renamed(part, value, direction));
+  const inner = mapChildren(schema, written, (part, value) => renameKeys(part, value, direction));
   const names = new Map(
     Object.entries(schema.properties ?? {}).flatMap(([key, { [oldName]: old }]) =>
       old === undefined ? [] : [direction(key, old)],
@@ -102,12 +102,12 @@ export function normalizeSettings(schema: Schema, written: Json): Json {
   if (typeof written === "string" && type?.includes("array") === true) return [written];
   const inner = mapChildren(schema, written, normalizeSettings);
   if (!isJsonObject(inner)) return inner;
-  const said = Object.entries(inner).filter(([key, part]) => {
+  const explicit = Object.entries(inner).filter(([key, part]) => {
     const defaultValue = properties[key]?.default;
     return (
       defaultValue === undefined ||
       canonicalJson(part) !== canonicalJson(normalizeSettings(properties[key] ?? {}, defaultValue))
     );
   });
-  return Object.fromEntries(said);
+  return Object.fromEntries(explicit);
 }

@@ -10,21 +10,27 @@ export interface ComponentInfo {
   /** Completes the title while the component is unhealthy, such as "is down". */
   readonly state: string;
   /** Whether changes are refused while it is unhealthy. */
-  readonly stops: boolean;
+  readonly blocksChanges: boolean;
   /** The alert, and the runbook of the same name in docs/operate/alerts.md. */
   readonly alert: string;
   /** Whether `/readyz` answers 503 for it. */
   readonly unready: boolean;
   /** Whether short outages, such as a reconnect, are normal and not reported. */
-  readonly blinks: boolean;
+  readonly toleratesShortOutage: boolean;
   /** Whether an event or a separate message already reports it in the audit channel. */
   readonly isReportedInAuditChannel: boolean;
 }
 
-const downDefaults = { state: "is down", stops: true, unready: true, blinks: false, isReportedInAuditChannel: false };
+const downDefaults = {
+  state: "is down",
+  blocksChanges: true,
+  unready: true,
+  toleratesShortOutage: false,
+  isReportedInAuditChannel: false,
+};
 
 export const componentCatalog: Readonly<Record<ComponentKind, ComponentInfo>> = {
-  store: { ...downDefaults, title: "The store", blinks: true, alert: "CountersignStoreAway" },
+  store: { ...downDefaults, title: "The store", toleratesShortOutage: true, alert: "CountersignStoreAway" },
   restore: { ...downDefaults, title: "The restore", state: "waits to be accepted", alert: "CountersignRestored" },
   record: { ...downDefaults, title: "The audit log", state: "is locked", alert: "CountersignRecordSealed" },
   checkpoints: { ...downDefaults, title: "Checkpoints", state: "are not kept", alert: "CountersignCheckpointOld" },
@@ -54,12 +60,17 @@ export const componentCatalog: Readonly<Record<ComponentKind, ComponentInfo>> = 
     ...downDefaults,
     title: "Agents",
     state: "are halted",
-    stops: false,
+    blocksChanges: false,
     unready: false,
     isReportedInAuditChannel: true,
     alert: "CountersignHalted",
   },
-  slack: { ...downDefaults, title: "The connection to Slack", blinks: true, alert: "CountersignSlackAway" },
+  slack: {
+    ...downDefaults,
+    title: "The connection to Slack",
+    toleratesShortOutage: true,
+    alert: "CountersignSlackAway",
+  },
   token: { ...downDefaults, title: "The bot's token for Slack", state: "is refused", alert: "CountersignSlackAway" },
   inbound: {
     // A replica that gets no requests because it is not ready could never become ready again.
@@ -72,15 +83,15 @@ export const componentCatalog: Readonly<Record<ComponentKind, ComponentInfo>> = 
     ...downDefaults,
     title: "Cluster",
     state: "is unreachable",
-    blinks: true,
+    toleratesShortOutage: true,
     alert: "CountersignClusterAway",
   },
-  jobs: { ...downDefaults, title: "Jobs", state: "are late", stops: false, alert: "CountersignJobsLate" },
+  jobs: { ...downDefaults, title: "Jobs", state: "are late", blocksChanges: false, alert: "CountersignJobsLate" },
   messages: {
     ...downDefaults,
     title: "Sending to Slack",
     state: "is late",
-    stops: false,
+    blocksChanges: false,
     alert: "CountersignMessagesLate",
   },
   systems: {
@@ -88,7 +99,7 @@ export const componentCatalog: Readonly<Record<ComponentKind, ComponentInfo>> = 
     ...downDefaults,
     title: "Outside systems",
     state: "do not all answer",
-    stops: false,
+    blocksChanges: false,
     unready: false,
     alert: "CountersignSystemAway",
   },
@@ -96,7 +107,7 @@ export const componentCatalog: Readonly<Record<ComponentKind, ComponentInfo>> = 
     // Without the queue, jobs run from the store, so no replica may be taken out of service.
     ...downDefaults,
     title: "The queue between replicas",
-    stops: false,
+    blocksChanges: false,
     unready: false,
     alert: "CountersignJobsLate",
   },

@@ -18,7 +18,7 @@ export interface Subject {
 }
 
 /** Parses `https://id.example.com#1a2b`, the configuration's name for a sign-in. Returns null for anything else. */
-export function subjectIn(text: string): Subject | null {
+export function parseSubject(text: string): Subject | null {
   const [issuer = "", ...rest] = text.split("#");
   const subject = rest.join("#");
   return issuer.startsWith("https://") && subject !== "" ? { issuer, subject } : null;
@@ -55,10 +55,7 @@ export interface Person {
   /** IANA zone of the person's Slack profile; "UTC" when unknown. */
   readonly zone: string;
   readonly groups: readonly GroupName[];
-  /**
-   * The `groups` that come only from Slack user groups, which Slack's admins can edit. They don't count for rules that
-   * require sign-in.
-   */
+  /** The `groups` known only from Slack user groups, which Slack's admins can edit. Rules that need sign-in ignore them. */
   readonly weakGroups?: readonly GroupName[];
   /**
    * Groups that only an outdated sign-in confirms. They are not in `groups` and give no rights, but still allow a
@@ -77,7 +74,7 @@ export interface Person {
   /** Schedules for which that is unknown, because their providers do not answer. */
   readonly unknownSchedules?: readonly string[];
   /** Groups that others have delegated to them, for approving only. Absent if there are none. */
-  readonly lent?: readonly Loan[];
+  readonly lent?: readonly DelegatedRights[];
   /** Absent while the person has not signed in. */
   readonly link?: Link;
   /** The groups of `link`, and any claims that stand for groups, are too old to count. */
@@ -110,7 +107,7 @@ export interface PersonRef {
 }
 
 /** Returns one id for each human: the linked subject, or else the Slack account. */
-export function humanOf(account: SlackAccount, subject: Subject | null): HumanId {
+export function humanIdOf(account: SlackAccount, subject: Subject | null): HumanId {
   if (subject !== null) return asHumanId(`oidc:${subject.issuer}#${subject.subject}`);
   return asHumanId(`slack:${account.enterpriseId ?? account.teamId}/${account.userId}`);
 }
@@ -120,17 +117,17 @@ export function isHuman(person: Pick<Person, "human" | "alsoKnownAs">, human: Hu
   return person.human === human || person.alsoKnownAs?.includes(human) === true;
 }
 
-export function refOf(person: Person): PersonRef {
-  return { human: person.human, userId: person.account.userId, name: person.name, ...agentIn(person) };
+export function toPersonRef(person: Person): PersonRef {
+  return { human: person.human, userId: person.account.userId, name: person.name, ...agentField(person) };
 }
 
 /** Returns the `agent` field, to spread into another object that stands for the same requester. */
-export function agentIn({ agent }: { readonly agent?: Agent }): { readonly agent?: Agent } {
+export function agentField({ agent }: { readonly agent?: Agent }): { readonly agent?: Agent } {
   return agent === undefined ? {} : { agent };
 }
 
 /** The rights that one delegation gives its delegate. They always follow the delegator's current rights. */
-export interface Loan {
+export interface DelegatedRights {
   readonly delegation: DelegationId;
   /** The delegator. The delegate can't use the loan to approve anything that the delegator requested or wrote. */
   readonly by: PersonRef;

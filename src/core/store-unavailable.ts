@@ -5,13 +5,13 @@ import { type Refusal, refuse } from "./refusal.ts";
 export function storeUnavailableRefusal(error: unknown): Refusal {
   return refuse(
     "audit-unavailable",
-    `Nothing was changed: the bot can't use its database (${causeOf(error)}).`,
+    `Nothing was changed: the bot can't use its database (${describeCause(error)}).`,
     "Tell the bot's admin (disk full or database down?). The runbook is CountersignStoreAway.",
   );
 }
 
 /** Returns the root cause. The other errors only followed from it. */
-function causeOf(error: unknown): string {
+function describeCause(error: unknown): string {
   if (!(error instanceof Error)) return "it does not say why";
-  return error.cause instanceof StoreUnavailable ? causeOf(error.cause) : error.message;
+  return error.cause instanceof StoreUnavailable ? describeCause(error.cause) : error.message;
 }

@@ -19,7 +19,7 @@ import { normalizeForChange } from "../kubernetes/normalise.ts";
 import { splitPatch } from "../kubernetes/routes.ts";
 import { clusterConfig } from "./cluster-config.ts";
 import type { Deps } from "./deps.ts";
-import { startedSyncOf, stopPrefix } from "./syncs/started.ts";
+import { findStartedSync, stopPrefix } from "./syncs/started.ts";
 
 export interface Admission {
   readonly cluster: string;
@@ -37,7 +37,7 @@ export interface Admission {
 
 export async function isAdmitted(deps: Pick<Deps, "store" | "config">, write: Admission): Promise<boolean> {
   // The bot moves an object's version, or its field managers, around a write. That changes nothing.
-  if (write.operation === "UPDATE" && write.subresource === "" && fieldsOf(write).length === 0) return true;
+  if (write.operation === "UPDATE" && write.subresource === "" && comparedFields(write).length === 0) return true;
   if (write.claim.startsWith("undo-"))
     return isUndo(await deps.store.temporaryChanges.get(write.claim.slice("undo-".length)), write);
   if (write.claim.startsWith(stopPrefix)) return isWithdrawal(deps.store, write);
@@ -50,7 +50,7 @@ export async function isAdmitted(deps: Pick<Deps, "store" | "config">, write: Ad
   if (request.plan.changes.some((change) => change.kind === "release" && isOfRelease(change, write))) return true;
   const unstable = clusterConfig(deps, write.cluster)?.unstablePaths ?? [];
   return objectChanges(request.plan.changes).some((change) => {
-    if (!isOf(change.object, write)) return false;
+    if (!isForObject(change.object, write)) return false;
     const given = [change.call.body, change.before];
     const planned = { ...change, after: withoutAllocated(change.after, given) };
     return isPlanned(planned, { ...write, after: withoutAllocated(write.after, given) }, unstable);
@@ -63,14 +63,14 @@ async function isApprovedDigest({ audit }: Store, { id, plan }: Request): Promis
   return records.some(({ digest, outcome }) => outcome === "ok" && digest === plan.digest);
 }
 
-function fieldsOf(
+function comparedFields(
   { before, after }: Pick<Admission, "before" | "after">,
   change: Pick<PreviewedChange, "statusFields"> = {},
 ) {
   return fieldDifferences(before && normalizeForChange(change, before), after && normalizeForChange(change, after));
 }
 
-function isOf({ cluster, kind, namespace, name, uid }: ObjectRef, write: Admission): boolean {
+function isForObject({ cluster, kind, namespace, name, uid }: ObjectRef, write: Admission): boolean {
   const isSame = write.before === null || textAt(write.before, "metadata", "uid") === uid;
   // For a Namespace object, the API server reports its own name as the namespace.
   return (
@@ -95,7 +95,7 @@ function isOfRelease(
   )
     return true;
   const named = [...unchanged, ...[...objects, ...hooks].map(({ object }) => object)];
-  return named.some((one) => isOf({ ...one, uid: "" }, { ...write, before: null }));
+  return named.some((one) => isForObject({ ...one, uid: "" }, { ...write, before: null }));
 }
 
 function isPlanned(change: PreviewedChange, write: Admission, unstable: readonly string[]): boolean {
@@ -106,11 +106,12 @@ function isPlanned(change: PreviewedChange, write: Admission, unstable: readonly
   // A plan holds no values of a Secret.
   const counts = ({ path }: { readonly path: string }) =>
     !unstable.includes(path) && !(write.resource === "secrets" && /^\.?data\b/.test(path));
-  if (change.operation === "create") return !fieldsOf({ before: change.after, after: asStored(write) }).some(counts);
+  if (change.operation === "create")
+    return !comparedFields({ before: change.after, after: asStored(write) }).some(counts);
   // A plan names only some fields of a status, and the others must stay as they are.
   const statusFields = [write.before, write.after].flatMap((one) => Object.keys(mapAt(one, "status")));
-  const written = fieldsOf(write, write.subresource === "status" ? { statusFields } : change);
-  return isDeepStrictEqual(written.filter(counts), fieldsOf(change, change).filter(counts));
+  const written = comparedFields(write, write.subresource === "status" ? { statusFields } : change);
+  return isDeepStrictEqual(written.filter(counts), comparedFields(change, change).filter(counts));
 }
 
 /** A Job without labels gets those of its pods, but only after admission. */
@@ -126,9 +127,10 @@ function asStored({ resource, after }: Admission): JsonObject | null {
 function isSyncOfCommit({ execution }: Request, write: Admission): boolean {
   const { before, after } = write;
   const sync = execution?.commit?.syncs?.at(-1);
-  if (sync === undefined || before === null || write.subresource !== "" || !isOf(sync.app, write)) return false;
+  if (sync === undefined || before === null || write.subresource !== "" || !isForObject(sync.app, write)) return false;
   return (
-    before.operation === undefined && fieldsOf({ before: { ...before, operation: sync.operation }, after }).length === 0
+    before.operation === undefined &&
+    comparedFields({ before: { ...before, operation: sync.operation }, after }).length === 0
   );
 }
 
@@ -140,28 +142,31 @@ function isNextStep(temporary: TemporaryChange | null, write: Admission): boolea
 
 function setsWeights({ object, canary }: TemporaryChange, split: Json, write: Admission): boolean {
   const { before, after } = write;
-  if (canary === undefined || before === null || write.subresource !== "" || !isOf(object, write)) return false;
+  if (canary === undefined || before === null || write.subresource !== "" || !isForObject(object, write)) return false;
   const spec = { ...mapAt(before, "spec"), ...mapAt(splitPatch(before, canary.to, split), "spec") };
-  return after !== null && fieldsOf({ before: { ...before, spec }, after }).length === 0;
+  return after !== null && comparedFields({ before: { ...before, spec }, after }).length === 0;
 }
 
 /** Only the request's own operation is removed, and only after the audit log says so. */
 async function isWithdrawal({ requests, audit }: Store, write: Admission): Promise<boolean> {
   const id = parseRequestId(write.claim.slice(stopPrefix.length));
   const request = id === null ? null : await requests.get(id);
-  const sync = request && startedSyncOf(request);
-  if (request === null || sync === null || write.operation !== "UPDATE" || !isOf(sync.object, write)) return false;
+  const sync = request && findStartedSync(request);
+  if (request === null || sync === null || write.operation !== "UPDATE" || !isForObject(sync.object, write))
+    return false;
   const { operation, ...rest } = write.before ?? {};
-  if (!carriesToken(operation, sync.token) || fieldsOf({ before: rest, after: write.after }).length > 0) return false;
+  if (!carriesToken(operation, sync.token) || comparedFields({ before: rest, after: write.after }).length > 0)
+    return false;
   return (await audit.list({ request: request.id, code: "termination.intended", limit: 1 })).length > 0;
 }
 
 function isUndo(temporary: TemporaryChange | null, write: Admission): boolean {
-  if (temporary?.isUndoing !== true || write.operation !== "UPDATE" || !isOf(temporary.object, write)) return false;
+  if (temporary?.isUndoing !== true || write.operation !== "UPDATE" || !isForObject(temporary.object, write))
+    return false;
   if (temporary.canary !== undefined) return setsWeights(temporary, temporary.before, write);
   const rest = (object: Json | undefined, [key, ...deeper]: readonly string[]): Json =>
     key === undefined ? null : { ...mapAt(object), [key]: rest(at(object, key), deeper) };
-  const others = fieldsOf({
+  const others = comparedFields({
     before: mapAt(rest(write.before, temporary.field)),
     after: mapAt(rest(write.after, temporary.field)),
   });

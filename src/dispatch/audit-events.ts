@@ -1,11 +1,11 @@
 // Builds the audit events that dispatch writes.
 
 import type { JsonObject } from "../core/json/json.ts";
-import { agentIn, type Person } from "../core/person.ts";
+import { agentField, type Person } from "../core/person.ts";
 import type { AuditActor, AuditCode, AuditEvent } from "../core/records/audit.ts";
 import type { Request } from "../core/records/request.ts";
 
-function actorOf(person: Person): AuditActor {
+function toAuditActor(person: Person): AuditActor {
   return {
     human: person.human,
     userId: person.account.userId,
@@ -13,7 +13,7 @@ function actorOf(person: Person): AuditActor {
     teamId: person.account.teamId,
     subject: person.subject === null ? null : `${person.subject.issuer}#${person.subject.subject}`,
     assurance: person.assurance,
-    ...agentIn(person),
+    ...agentField(person),
   };
 }
 
@@ -29,7 +29,7 @@ export function requestEvent(code: AuditCode, request: Request, recorded: Record
   return {
     code,
     outcome: recorded.outcome ?? "ok",
-    actor: recorded.actor === null ? null : actorOf(recorded.actor),
+    actor: recorded.actor === null ? null : toAuditActor(recorded.actor),
     request: request.id,
     version: request.version,
     digest: request.plan.digest,
@@ -43,7 +43,7 @@ export function plainEvent(code: AuditCode, recorded: Recorded): AuditEvent {
   return {
     code,
     outcome: recorded.outcome ?? "ok",
-    actor: recorded.actor === null ? null : actorOf(recorded.actor),
+    actor: recorded.actor === null ? null : toAuditActor(recorded.actor),
     request: null,
     version: null,
     digest: null,

@@ -12,7 +12,7 @@ import type { Parsed } from "./parse/parsed.ts";
 import { type IncidentLookup, incidentForCommand, isAnsweredToAll } from "./privacy/channel-incident.ts";
 import { privateRefusal } from "./privacy/messages.ts";
 
-export async function commandContextOf(
+export async function buildCommandContext(
   deps: Deps,
   { origin, message }: CommandInput,
   { parsed, person, channel }: { readonly parsed: Parsed; readonly person: Person; readonly channel: Channel },

@@ -8,8 +8,8 @@ import { redact } from "../core/secrets/secrets.ts";
 import { escapedText } from "../core/verbs/command-text.ts";
 import { appendAudit } from "./append-audit.ts";
 import { plainEvent } from "./audit-events.ts";
+import { isFirst } from "./dedupe.ts";
 import type { Deps } from "./deps.ts";
-import { isFirst } from "./once.ts";
 import type { Parsed } from "./parse/parsed.ts";
 import { plainText } from "./parse/tokens.ts";
 

@@ -38,7 +38,7 @@ import type {
   Failed,
   PortsFor,
   ResolvedCommand,
-  Stepped,
+  StepDone,
 } from "./handling.ts";
 import type { Parsed } from "./parse/parsed.ts";
 
@@ -56,7 +56,7 @@ export interface Feature {
    * Called once, at the start. Its result is called for each verb, and must read there whatever an accepted configuration
    * can change. A feature adds its port to `Ports` by declaration merging.
    */
-  readonly ports?: (handling: CommandDeps) => (...forVerb: Parameters<PortsFor>) => Partial<Ports>;
+  readonly ports?: (commandDeps: CommandDeps) => (...forVerb: Parameters<PortsFor>) => Partial<Ports>;
   /** Wraps those of its ports that return requests, so that a read leaves out the private ones. */
   readonly privatePorts?: { readonly [K in keyof Ports]?: (port: Ports[K], filter: PrivacyFilter) => Ports[K] };
   /** Verbs that stored requests can have, but that nobody can type. */
@@ -73,7 +73,7 @@ export interface Feature {
    */
   readonly onRestore?: (deps: Deps, tx: Tx) => Done;
   /** Runs in the background on every replica, from the start until the signal aborts. It must not reject. */
-  readonly run?: (handling: CommandDeps, signal: AbortSignal) => Done;
+  readonly run?: (commandDeps: CommandDeps, signal: AbortSignal) => Done;
   /** Called at the start, and after each accepted change of the configuration. */
   readonly onConfig?: (deps: Pick<Deps, "store" | "clock" | "systems" | "inForce">) => Done;
 
@@ -91,15 +91,15 @@ export interface Feature {
   readonly onSetting?: (deps: Deps, tx: Tx, request: Request, change: ChangedSetting) => Done;
 
   /** Runs before each change of a plan. Any result but null ends the execution. */
-  readonly beforeChange?: (acting: ExecutionContext, request: Request, next: NextChange) => Promise<CutShort | null>;
+  readonly beforeChange?: (execution: ExecutionContext, request: Request, next: NextChange) => Promise<CutShort | null>;
   /** Executes a kind of change that the kernel can't. A change without an executor fails. */
   readonly changes?: {
     readonly procedure?: (
-      acting: ExecutionContext,
+      execution: ExecutionContext,
       request: Request,
       one: ChangeStep<RunbookChange>,
-    ) => Promise<Stepped | CutShort>;
-    readonly commit?: (acting: ExecutionContext, request: Request, one: CommitStep) => Promise<CommitOutcome>;
+    ) => Promise<StepDone | CutShort>;
+    readonly commit?: (execution: ExecutionContext, request: Request, step: CommitStep) => Promise<CommitOutcome>;
   };
   /** Returns the effect that makes this change in an outside system, or null where the change is not this feature's. */
   readonly effect?: (deps: Deps, id: RequestId, change: EffectChange) => Effect | Refusal | null;
@@ -123,7 +123,7 @@ export interface Feature {
   /** Can replace the answer of a read. */
   readonly afterRead?: (deps: Deps, read: ResolvedCommand, answer: Message | Refusal) => Promise<Message | Refusal>;
   /** Somebody joined, left, pinned, edited or deleted in a channel that the bot created. */
-  readonly onChatEvent?: (handling: CommandDeps, event: ChatEvent) => Done;
+  readonly onChatEvent?: (commandDeps: CommandDeps, event: ChatEvent) => Done;
   /** Called when Slack has permanently refused a message to this channel. Can throw `TryLater`. */
   readonly onUndelivered?: (deps: Deps, channelId: string, reason: string) => Done;
   /** Returns parts of App Home: what is broken, for its top, and buttons, for its end. `mayRead` asks the policy about a verb. */
@@ -132,7 +132,7 @@ export interface Feature {
   readonly temporary?: (deps: Deps) => Promise<readonly TemporaryThing[]>;
 }
 
-type FeatureJob = (handling: CommandDeps, ...job: Parameters<JobHandler>) => ReturnType<JobHandler>;
+type FeatureJob = (commandDeps: CommandDeps, ...job: Parameters<JobHandler>) => ReturnType<JobHandler>;
 
 /** Leaves out what belongs to a private incident that the reader is not in. `idOf` gives the id of the item's request. */
 interface PrivacyFilter {
@@ -143,7 +143,7 @@ interface PrivacyFilter {
 /** A command that one of these hooks finds takes the way of a typed one, with all its checks. */
 interface GuessingHooks {
   /** Returns null where the line means nothing else. */
-  readonly reread: (handling: CommandDeps, failed: Failed) => Promise<Reply | null>;
+  readonly reread: (commandDeps: CommandDeps, failed: Failed) => Promise<Reply | null>;
   /** Whether to read a valid line again, because it would not do what it says. */
   readonly wouldBeMisread: (parsed: Parsed, input: CommandInput) => boolean;
   /** Words the refusal of a command whose reason is a time. `parsed` is the command without that time. */
@@ -156,11 +156,11 @@ type Incomplete = Pick<ResolvedCommand, "input" | "person" | "parsed" | "context
 
 interface FormHooks {
   /** Returns null where the refusal stands. */
-  readonly askForMissing: (handling: CommandDeps, command: Incomplete, refusal: Refusal) => Promise<Reply | null>;
+  readonly askForMissing: (commandDeps: CommandDeps, command: Incomplete, refusal: Refusal) => Promise<Reply | null>;
   /** For verbs that find out themselves what is missing. `run` handles the command. */
-  readonly orForm: (handling: CommandDeps, command: Incomplete, run: () => Promise<Reply>) => Promise<Reply>;
+  readonly orForm: (commandDeps: CommandDeps, command: Incomplete, run: () => Promise<Reply>) => Promise<Reply>;
   /** Shows a command's form even if the command is complete. */
-  readonly open: (handling: CommandDeps, person: Person, input: CommandInput) => Promise<Reply>;
+  readonly open: (commandDeps: CommandDeps, person: Person, input: CommandInput) => Promise<Reply>;
 }
 
 export interface ServeContext {
@@ -212,7 +212,7 @@ export interface FeatureGoals {
 }
 
 export type GoalWatcher<G> = (
-  acting: ExecutionContext,
+  execution: ExecutionContext,
   goal: G,
   watch: { readonly request: Request; readonly signal: AbortSignal },
 ) => Promise<GoalOutcome>;
@@ -238,7 +238,7 @@ export interface ClusterRecord {
    * What happens to the record when its cluster is renamed. `clean-up`: it follows, and the bot must still remove or
    * undo something there.
    */
-  readonly fate: "follows" | "clean-up" | "ends";
+  readonly onRename: "follows" | "clean-up" | "ends";
 }
 
 export interface ClusterRecordHooks {

@@ -19,7 +19,7 @@ import { appendAudit } from "./append-audit.ts";
 import { plainEvent } from "./audit-events.ts";
 import { policyWithFreezes } from "./decide/decide-now.ts";
 import { lacksUndo, undoDemanded, unmetUndoRule } from "./decide/demanded-undo.ts";
-import { missingApprovalsOf } from "./decide/eligibility.ts";
+import { findMissingApprovals } from "./decide/eligibility.ts";
 import { withPolicyCause } from "./decide/missing-setup.ts";
 import { typedIn, withIncidents } from "./decide/with-incidents.ts";
 import { deniedCommand } from "./handle-read.ts";
@@ -29,25 +29,25 @@ import { commandText } from "./parse/command-text.ts";
 import { conflictForm } from "./parse/forms.ts";
 import type { Invoked } from "./parse/invoke.ts";
 import { lockedChanges } from "./plan/lock-keys.ts";
-import { questionAbout } from "./plan/question.ts";
-import { privacyOf } from "./privacy/commands.ts";
+import { buildQuestion } from "./plan/question.ts";
+import { privacyDetails } from "./privacy/commands.ts";
 import { reasonOutside } from "./privacy/messages.ts";
 import { recordedRefusal, refusal } from "./refused.ts";
 import { askedMessage } from "./render/card.ts";
 import { dryRunMessage } from "./render/plan.ts";
 import { askedBeforeMessage, duplicateMessage, sharedRepeatMessage } from "./render/repeated.ts";
-import { authorsOf } from "./request/authors.ts";
+import { findAuthors } from "./request/authors.ts";
 import { createRequest } from "./request/create.ts";
 import { haltNow } from "./request/on-hold.ts";
 import { planTyped } from "./rollback-via-owner.ts";
 
 /** `demandedBy`: the rule for which `--undo-if-worse` was added to the command. */
 export async function handleChange(
-  handling: CommandDeps,
+  commandDeps: CommandDeps,
   understood: ResolvedCommand,
   demandedBy?: string,
 ): Promise<Reply> {
-  const { deps } = handling;
+  const { deps } = commandDeps;
   const { parsed, person, ports, input } = understood;
   const locked = deps.checkChangesAllowed();
   if (locked !== null) return refusal(locked);
@@ -55,11 +55,11 @@ export async function handleChange(
   const reason = reasonOutside(understood.commandContext.incident, parsed.reason);
   const commandContext = { ...understood.commandContext, requestId: newRequestId(deps.random), reason };
   const digestKey = Buffer.from(deps.random(32)).toString("base64url");
-  const { invoked, plan: made } = await planTyped(handling, understood.invoked, { commandContext, digestKey });
+  const { invoked, plan: made } = await planTyped(commandDeps, understood.invoked, { commandContext, digestKey });
   const plan = isRefusal(made) ? made : withTypedAs(parsed, made);
   const where = { userId: person.account.userId, person, input };
   if (isRefusal(plan) && demandedBy !== undefined)
-    return recordedRefusal(handling, parsed, where, { ...plan, ...undoDemanded(demandedBy, plan.message) });
+    return recordedRefusal(commandDeps, parsed, where, { ...plan, ...undoDemanded(demandedBy, plan.message) });
   if (isRefusal(plan)) {
     const meant = await understood.otherReading?.(plan.code);
     if (meant) return meant;
@@ -73,41 +73,47 @@ export async function handleChange(
         kind: "form",
         form: { ...form, verb: invoked.action.name, text: form.text + (parsed.dryRun ? " --dry-run" : "") },
       };
-    const refused = await recordedRefusal(handling, parsed, where, withPolicyCause(deps, invoked, plan));
+    const refused = await recordedRefusal(commandDeps, parsed, where, withPolicyCause(deps, invoked, plan));
     const { conflicts = [] } = plan;
     const asks = input.origin.surface === "form" && plan.code === "field-conflict" && conflicts.length > 0;
     return asks ? { kind: "form", form: conflictForm(parsed, conflicts) } : refused;
   }
   if (person.agent !== undefined && settingChanges(plan.changes).length > 0)
-    return recordedRefusal(handling, parsed, where, notForAgents(invoked.action.name));
-  const about = await questionAbout(deps, invoked, plan, {
+    return recordedRefusal(commandDeps, parsed, where, notForAgents(invoked.action.name));
+  const about = await buildQuestion(deps, invoked, plan, {
     person,
     now: commandContext.requestedAt,
     dryRun: parsed.dryRun,
     reason: parsed.reason,
   });
-  const authors = await authorsOf(deps, input.document, person, plan);
+  const authors = await findAuthors(deps, input.document, person, plan);
   const question = await withIncidents(
     deps,
     about,
     isRefusal(authors) ? undefined : typedIn(commandContext, invoked.action.name, authors),
   );
-  if (isRefusal(question)) return recordedRefusal(handling, parsed, where, question);
+  if (isRefusal(question)) return recordedRefusal(commandDeps, parsed, where, question);
   const policy = await policyWithFreezes(deps, question);
-  if (isRefusal(policy)) return recordedRefusal(handling, parsed, where, policy);
+  if (isRefusal(policy)) return recordedRefusal(commandDeps, parsed, where, policy);
   const decision = decidePolicy(policy, question);
   const demanding = decision.kind === "deny" ? null : unmetUndoRule(policy, question, plan);
   if (demanding !== null && (demandedBy !== undefined || !(undoIfWorseParam in invoked.action.params)))
-    return recordedRefusal(handling, parsed, where, lacksUndo(demanding, plan, noUndoOfVerb(invoked.action).message));
-  if (demanding !== null) return handleChange(handling, { ...understood, invoked: withUndoFlag(invoked) }, demanding);
+    return recordedRefusal(
+      commandDeps,
+      parsed,
+      where,
+      lacksUndo(demanding, plan, noUndoOfVerb(invoked.action).message),
+    );
+  if (demanding !== null)
+    return handleChange(commandDeps, { ...understood, invoked: withUndoFlag(invoked) }, demanding);
   const frozen = parsed.dryRun ? frozenBy(policy, question) : null;
   if (parsed.dryRun && (decision.kind !== "deny" || mayDiff(policy, question)))
-    return dryRun(handling, understood, { plan, decision, frozen });
+    return dryRun(commandDeps, understood, { plan, decision, frozen });
   if (parsed.dryRun && decision.kind === "deny")
-    return recordedRefusal(handling, parsed, where, deniedCommand(handling, understood, decision), question);
+    return recordedRefusal(commandDeps, parsed, where, deniedCommand(commandDeps, understood, decision), question);
   if (decision.kind === "deny") {
-    const said = deniedCommand(handling, understood, decision, plan.title);
-    return recordedRefusal(handling, parsed, where, said, question);
+    const denial = deniedCommand(commandDeps, understood, decision, plan.title);
+    return recordedRefusal(commandDeps, parsed, where, denial, question);
   }
   // Anybody with the bot's token can forge a button's value, so a change that needs no approval must be typed.
   if (decision.kind === "allow" && input.origin.surface === "button") {
@@ -117,9 +123,9 @@ export async function handleChange(
       "A button can't start a change that needs no approval.",
       `Type \`/ops ${typed}\``,
     );
-    return recordedRefusal(handling, parsed, where, pressed);
+    return recordedRefusal(commandDeps, parsed, where, pressed);
   }
-  if (isRefusal(authors)) return recordedRefusal(handling, parsed, where, authors);
+  if (isRefusal(authors)) return recordedRefusal(commandDeps, parsed, where, authors);
   const request = await createRequest(deps, {
     invoked,
     plan,
@@ -133,21 +139,22 @@ export async function handleChange(
     deliveryKey: input.origin.deliveryKey,
     proposal: input.proposal,
     isTyped: true,
-    findCause: () => findCause(handling, understood),
+    findCause: () => findCause(commandDeps, understood),
   });
-  if (isRefusal(request)) return recordedRefusal(handling, parsed, where, request);
+  if (isRefusal(request)) return recordedRefusal(commandDeps, parsed, where, request);
   if ("waiting" in request)
     return { kind: "nothing", ...(request.waiting === null ? {} : { waiting: request.waiting }) };
   const isPublic = input.origin.threadTs !== null || commandContext.incident !== undefined;
   if ("first" in request) {
     const { first } = request;
     const isOwn = first.requester.userId === where.userId && first.requester.agent?.client === person.agent?.client;
-    if (!isOwn && person.agent !== undefined) return recordedRefusal(handling, parsed, where, notProposedTwice(first));
+    if (!isOwn && person.agent !== undefined)
+      return recordedRefusal(commandDeps, parsed, where, notProposedTwice(first));
     if (isPublic && person.agent === undefined) {
       const message = sharedRepeatMessage(first, { isOwn, link: deps.linkTo(first.card) });
       return { kind: "message", message, audience: "channel", request: first.id };
     }
-    const waiting = await missingApprovalsOf(deps.people, first);
+    const waiting = await findMissingApprovals(deps.people, first);
     const render = isOwn ? askedBeforeMessage : duplicateMessage;
     const said = render(first, { missing: waiting.missing, link: deps.linkTo(first.card) });
     const mayVote = waiting.eligible.some(({ userId }) => userId === where.userId);
@@ -159,12 +166,12 @@ export async function handleChange(
       request: first.id,
     };
   }
-  const waiting = await missingApprovalsOf(deps.people, request);
+  const waiting = await findMissingApprovals(deps.people, request);
   return {
     kind: "message",
     message: askedMessage({
       request,
-      standing: { ...waiting, because: "" },
+      approvalStatus: { ...waiting, because: "" },
       approvalsChannel: request.card.channelId,
       halted: changesOnlySettings(request.plan) ? null : await haltNow(deps),
       isShared: isPublic && person.agent === undefined,
@@ -207,11 +214,11 @@ function mayDiff(policy: Policy, question: Question): boolean {
 }
 
 async function dryRun(
-  handling: CommandDeps,
+  commandDeps: CommandDeps,
   understood: ResolvedCommand,
   made: { readonly plan: Plan; readonly decision: Decision; readonly frozen: Freeze | null },
 ): Promise<Reply> {
-  const { deps } = handling;
+  const { deps } = commandDeps;
   const { plan, decision, frozen } = made;
   const { person, commandContext, invoked } = understood;
   const details = {
@@ -220,7 +227,7 @@ async function dryRun(
     objects: lockedChanges(plan),
     risks: [...new Set(plan.risks.map((risk) => risk.kind))],
     decision: decision.kind,
-    ...(await privacyOf(deps, understood.parsed, commandContext.channelId)),
+    ...(await privacyDetails(deps, understood.parsed, commandContext.channelId)),
   };
   const event = {
     ...plainEvent("request.dry-run", { actor: person, channel: commandContext.channelId, details }),

@@ -4,32 +4,32 @@ import { decidePolicy } from "../approvals/policy/policy.ts";
 import type { Reply } from "../core/ports/surface.ts";
 import { isRefusal, type Refusal, refuse } from "../core/refusal.ts";
 import type { OwnForm } from "../core/verbs/action.ts";
+import { isFirst } from "./dedupe.ts";
 import { deniedCommand } from "./handle-read.ts";
 import type { CommandDeps, ResolvedCommand } from "./handling.ts";
-import { isFirst } from "./once.ts";
 import { commandText } from "./parse/command-text.ts";
 import { pickPorts } from "./plan/prepare.ts";
 import { questionOfImmediate } from "./plan/read-question.ts";
 import { recordedRefusal } from "./refused.ts";
 
-export async function runImmediate(handling: CommandDeps, understood: ResolvedCommand): Promise<Reply> {
-  const { deps } = handling;
+export async function runImmediate(commandDeps: CommandDeps, understood: ResolvedCommand): Promise<Reply> {
+  const { deps } = commandDeps;
   const { invoked, commandContext, person, ports, parsed, input } = understood;
   const { action } = invoked;
   const where = { userId: person.account.userId, person, input };
   const question = await questionOfImmediate(deps, invoked, { person, now: commandContext.requestedAt, dryRun: false });
-  if (isRefusal(question)) return recordedRefusal(handling, parsed, where, question);
+  if (isRefusal(question)) return recordedRefusal(commandDeps, parsed, where, question);
   const decision = decidePolicy(deps.policy(), question);
   if (decision.kind === "deny")
-    return recordedRefusal(handling, parsed, where, deniedCommand(handling, understood, decision));
+    return recordedRefusal(commandDeps, parsed, where, deniedCommand(commandDeps, understood, decision));
   if (action.typedOnly === true && input.origin.surface === "button") {
     const typed = commandText(action, invoked.invocation.args);
     const pressed = refuse("forged-vote", "A button can't give anybody access.", `Type \`/ops ${typed}\``);
-    return recordedRefusal(handling, parsed, where, pressed);
+    return recordedRefusal(commandDeps, parsed, where, pressed);
   }
-  const asks = await formOf(understood);
+  const asks = await openOwnForm(understood);
   if (isRefusal(asks))
-    return (await understood.otherReading?.(asks.code)) ?? recordedRefusal(handling, parsed, where, asks);
+    return (await understood.otherReading?.(asks.code)) ?? recordedRefusal(commandDeps, parsed, where, asks);
   if (asks !== null) return { kind: "form", form: { verb: action.name, ...asks } };
   const { deliveryKey } = input.origin;
   // Marked outside the effect, which has its own transactions. After a crash in between, nothing was done or reported.
@@ -45,12 +45,17 @@ export async function runImmediate(handling: CommandDeps, understood: ResolvedCo
   if (!isRefusal(done) && done.repeats === commandContext.channelId && seesChannel)
     return { kind: "nothing", isAnnounced: true };
   return isRefusal(done)
-    ? ((await understood.otherReading?.(done.code)) ?? recordedRefusal(handling, parsed, where, done))
+    ? ((await understood.otherReading?.(done.code)) ?? recordedRefusal(commandDeps, parsed, where, done))
     : { kind: "message", message: done, audience: "asker" };
 }
 
 /** Returns the form that a verb asks for first, or null if it has none or this command came from it. */
-async function formOf({ ports, invoked, commandContext, input }: ResolvedCommand): Promise<OwnForm | Refusal | null> {
+async function openOwnForm({
+  ports,
+  invoked,
+  commandContext,
+  input,
+}: ResolvedCommand): Promise<OwnForm | Refusal | null> {
   const { action, args, invocation } = invoked;
   if (action.form === undefined) return null;
   const typed = Object.keys(invocation.args).filter((key) => action.params[key]?.place === "field");

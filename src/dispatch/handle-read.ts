@@ -8,7 +8,7 @@ import { isRefusal } from "../core/refusal.ts";
 import type { SystemPlace } from "../core/verbs/context.ts";
 import type { Target } from "../core/verbs/params.ts";
 import type { Denial } from "./decide/denied.ts";
-import { denied } from "./decide/denied.ts";
+import { refuseDenied } from "./decide/denied.ts";
 import { withExpiredGroupsNote } from "./decide/expired-groups.ts";
 import type { CommandDeps, ResolvedCommand } from "./handling.ts";
 import { rememberDiagnosis } from "./lookups/diagnoses.ts";
@@ -17,30 +17,30 @@ import { questionOfRead } from "./plan/read-question.ts";
 import { readPorts, returnsRequests, withLeftOut } from "./privacy/read-ports.ts";
 import { Visibility } from "./privacy/visibility.ts";
 
-type Reading = Pick<ResolvedCommand, "person" | "ports" | "invoked" | "commandContext">;
+type ReadContext = Pick<ResolvedCommand, "person" | "ports" | "invoked" | "commandContext">;
 
-export async function readAs(handling: CommandDeps, understood: Reading): Promise<Message | Refusal> {
-  const answer = await answerAs(handling, understood);
-  noteRead(handling, understood, answer);
+export async function readAs(commandDeps: CommandDeps, understood: ReadContext): Promise<Message | Refusal> {
+  const answer = await answerAs(commandDeps, understood);
+  noteRead(commandDeps, understood, answer);
   return answer;
 }
 
 /** The caller must note the read if it gives this answer. */
-export async function answerAs(handling: CommandDeps, understood: Reading): Promise<Message | Refusal> {
-  const { deps } = handling;
+export async function answerAs(commandDeps: CommandDeps, understood: ReadContext): Promise<Message | Refusal> {
+  const { deps } = commandDeps;
   const { invoked, person, commandContext } = understood;
-  const looked = await lookedAt(understood);
+  const looked = await readTargets(understood);
   if (isRefusal(looked)) return looked;
   const asked = { person, now: commandContext.requestedAt, dryRun: false };
   const decision = decidePolicy(deps.policy(), questionOfRead(deps.clusters, invoked, asked, looked));
   return decision.kind === "deny"
-    ? deniedCommand(handling, understood, decision)
-    : withExpiredGroupsNote(deps, await answerFor(handling, understood), { person, action: invoked.action });
+    ? deniedCommand(commandDeps, understood, decision)
+    : withExpiredGroupsNote(deps, await answerFor(commandDeps, understood), { person, action: invoked.action });
 }
 
 export function noteRead(
   { deps, reads }: CommandDeps,
-  { invoked, person, commandContext }: Reading,
+  { invoked, person, commandContext }: ReadContext,
   answer: Message | Refusal,
 ): void {
   const { name } = invoked.action;
@@ -49,23 +49,26 @@ export function noteRead(
 }
 
 /** Returns what the verb reads, or null if its targets and flags already say that. */
-async function lookedAt({ ports, invoked }: Reading): Promise<readonly (Target | SystemPlace)[] | null | Refusal> {
+async function readTargets({
+  ports,
+  invoked,
+}: ReadContext): Promise<readonly (Target | SystemPlace)[] | null | Refusal> {
   const { action, args } = invoked;
   return (await action.looksAt?.(pickPorts(ports, action.needs), args)) ?? null;
 }
 
 /** Without what is private to others. */
-async function answerFor({ deps }: CommandDeps, reading: Reading): Promise<Message | Refusal> {
-  if (!reading.invoked.action.needs.some((port) => returnsRequests(deps, port))) return answerOf(reading);
+async function answerFor({ deps }: CommandDeps, context: ReadContext): Promise<Message | Refusal> {
+  if (!context.invoked.action.needs.some((port) => returnsRequests(deps, port))) return buildAnswer(context);
   const left = new Set<string>();
-  const answer = await answerOf({
-    ...reading,
-    ports: readPorts(deps, reading.ports, { sight: new Visibility(deps, reading.commandContext), left }),
+  const answer = await buildAnswer({
+    ...context,
+    ports: readPorts(deps, context.ports, { visibility: new Visibility(deps, context.commandContext), left }),
   });
   return isRefusal(answer) ? answer : withLeftOut(answer, left);
 }
 
-async function answerOf({ ports, invoked, commandContext }: Reading) {
+async function buildAnswer({ ports, invoked, commandContext }: ReadContext) {
   const { action, args } = invoked;
   const needed = pickPorts(ports, action.needs);
   const ready = action.ready?.(needed, args, commandContext) ?? null;
@@ -78,7 +81,7 @@ async function answerOf({ ports, invoked, commandContext }: Reading) {
 
 export function deniedCommand(
   { deps }: CommandDeps,
-  { invoked, person }: Reading,
+  { invoked, person }: ReadContext,
   decision: Denial,
   about?: string,
 ): Refusal {
@@ -90,5 +93,5 @@ export function deniedCommand(
   const endsText = isWide && Object.values(params).some(({ target: spec }) => spec?.endsText);
   const takesPlace = params.namespace?.isTypedOnly === true && invoked.invocation.args.namespace === undefined;
   const narrower = endsText ? examples[0] : takesPlace ? examples.find((one) => one.includes(" -n ")) : undefined;
-  return denied(decision, { verb: name, isUnlinked, on, about, narrower, agent: person.agent?.client });
+  return refuseDenied(decision, { verb: name, isUnlinked, on, about, narrower, agent: person.agent?.client });
 }

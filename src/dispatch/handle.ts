@@ -5,7 +5,7 @@ import type { CommandInput, Reply } from "../core/ports/surface.ts";
 import { isRefusal, type Refusal } from "../core/refusal.ts";
 import { credentialRefusal } from "../core/secrets/credentials.ts";
 import type { CommandContext } from "../core/verbs/context.ts";
-import { commandContextOf } from "./command-context.ts";
+import { buildCommandContext } from "./command-context.ts";
 import { credentialInCommand, despiteCredential, reportCredential } from "./credentials.ts";
 import { withAwaitedApproval } from "./decide/awaits-approval.ts";
 import { checkEverAllowed } from "./decide/ever-allowed.ts";
@@ -17,55 +17,55 @@ import { handleChange } from "./handle-change.ts";
 import { runImmediate } from "./handle-own.ts";
 import { answerAs, noteRead } from "./handle-read.ts";
 import type { CommandDeps, Failed, ResolvedCommand } from "./handling.ts";
-import { firstOf } from "./hooks.ts";
+import { firstResult } from "./hooks.ts";
 import { withCommandShown, withoutGuessedChange } from "./inexact-text.ts";
-import { defaultScopeOf, withThreadRequest } from "./parse/default-scope.ts";
+import { findDefaultScope, withThreadRequest } from "./parse/default-scope.ts";
 import { manifestForm } from "./parse/forms.ts";
 import { invoke } from "./parse/invoke.ts";
 import { withNextCommand } from "./parse/next-command.ts";
 import { parse } from "./parse/parse.ts";
 import type { Parsed } from "./parse/parsed.ts";
-import { respelled } from "./parse/respell.ts";
+import { respell } from "./parse/respell.ts";
 import type { DefaultScope } from "./parse/target-query.ts";
 import { invokeCanI } from "./planned-question.ts";
-import { hiddenIn, withoutDetails } from "./privacy/commands.ts";
+import { findHidden, withoutDetails } from "./privacy/commands.ts";
 import { privateRefusal } from "./privacy/messages.ts";
 import { recordedRefusal, refusal } from "./refused.ts";
 import { checkReason } from "./timed-reason.ts";
 
 /** Pass `parsed` if the caller has already parsed the text. */
 export async function handle(
-  handling: CommandDeps,
+  commandDeps: CommandDeps,
   input: CommandInput,
-  parsed: Parsed | Refusal = parse(input.text, handling.deps.verbs),
+  parsed: Parsed | Refusal = parse(input.text, commandDeps.deps.verbs),
 ): Promise<Reply> {
   const answered = withCommandShown(
-    await replyTo(handling, { ...input, isFromPerson: true }, parsed),
+    await replyTo(commandDeps, { ...input, isFromPerson: true }, parsed),
     input.text,
     parsed,
   );
-  const reply = await signInFirst(handling.deps, input.origin.account.userId, answered);
+  const reply = await signInFirst(commandDeps.deps, input.origin.account.userId, answered);
   if (reply.kind !== "refusal" || isRefusal(parsed)) return reply;
-  return refusal(withSetupHint(handling.deps.config, parsed.action, reply.refusal));
+  return refusal(withSetupHint(commandDeps.deps.config, parsed.action, reply.refusal));
 }
 
-async function replyTo(handling: CommandDeps, typed: CommandInput, asTyped: Parsed | Refusal): Promise<Reply> {
-  const { deps } = handling;
+async function replyTo(commandDeps: CommandDeps, typed: CommandInput, asTyped: Parsed | Refusal): Promise<Reply> {
+  const { deps } = commandDeps;
   const { origin } = typed;
   // The rate limit comes first and uses Slack's user id: a guest's refusals write audit records too.
-  const limited = await handling.commandRate.take(origin.account.userId);
+  const limited = await commandDeps.commandRate.take(origin.account.userId);
   if (limited !== null) return refusal(limited);
-  const { input, parsed } = await respelled(deps, typed, asTyped);
+  const { input, parsed } = await respell(deps, typed, asTyped);
   const leak = credentialInCommand(input, parsed);
   if (leak !== null) {
     const command = isRefusal(parsed) ? "a command" : parsed.action.name;
     const refused = await reportCredential(deps, origin, { command, refusal: leak });
     const clean = despiteCredential(command, input);
-    return clean === null ? refused : replyTo(handling, clean, parse(clean.text, deps.verbs));
+    return clean === null ? refused : replyTo(commandDeps, clean, parse(clean.text, deps.verbs));
   }
   // From here on the text holds no credential and may be repeated. A form keeps its input and is corrected there.
-  const reply = await replyToParsed(handling, input, parsed);
-  return reply.kind === "refusal" ? withHints(handling, { input, parsed }, reply) : reply;
+  const reply = await replyToParsed(commandDeps, input, parsed);
+  return reply.kind === "refusal" ? withHints(commandDeps, { input, parsed }, reply) : reply;
 }
 
 type Typed = { readonly input: CommandInput; readonly parsed: Parsed | Refusal };
@@ -81,80 +81,82 @@ async function withHints({ deps }: CommandDeps, { input, parsed }: Typed, reply:
 }
 
 async function otherReply(
-  handling: CommandDeps,
+  commandDeps: CommandDeps,
   typed: Typed,
   code: Failed["code"],
   refused: Refuse,
 ): Promise<Reply | null> {
   const run = async (input: CommandInput, parsed: Parsed): Promise<Reply> =>
-    withHints(handling, { input, parsed }, await replyToParsed(handling, { ...input, isReread: true }, parsed));
-  return (await guessingIn(handling)?.reread(handling, { ...typed, code, run, refused })) ?? null;
+    withHints(commandDeps, { input, parsed }, await replyToParsed(commandDeps, { ...input, isReread: true }, parsed));
+  return (await guessingIn(commandDeps)?.reread(commandDeps, { ...typed, code, run, refused })) ?? null;
 }
 
-const guessingIn = ({ deps }: CommandDeps) => firstOf(deps, ({ guessing }) => guessing);
+const guessingIn = ({ deps }: CommandDeps) => firstResult(deps, ({ guessing }) => guessing);
 
-type Refuse = (said: Refusal) => Promise<Reply>;
+type Refuse = (refusal: Refusal) => Promise<Reply>;
 
-async function replyToParsed(handling: CommandDeps, input: CommandInput, parsed: Parsed | Refusal): Promise<Reply> {
-  const { deps } = handling;
+async function replyToParsed(commandDeps: CommandDeps, input: CommandInput, parsed: Parsed | Refusal): Promise<Reply> {
+  const { deps } = commandDeps;
   const { origin } = input;
   if (isRefusal(parsed))
     return (
-      (await otherReply(handling, { input, parsed }, parsed.code, async (said) => refusal(said))) ?? refusal(parsed)
+      (await otherReply(commandDeps, { input, parsed }, parsed.code, async (said) => refusal(said))) ?? refusal(parsed)
     );
   const person = await deps.people.person(origin.account.userId);
   if (isRefusal(person))
-    return recordedRefusal(handling, parsed, { userId: origin.account.userId, person: null, input }, person);
+    return recordedRefusal(commandDeps, parsed, { userId: origin.account.userId, person: null, input }, person);
   const meant = origin.threadTs === null ? parsed : await withThreadRequest(deps, origin, parsed);
-  return replyAs(handling, input, { parsed: meant, person });
+  return replyAs(commandDeps, input, { parsed: meant, person });
 }
 
 /** Replies as a known person. Also used for accounts and agents, which have no Slack user. */
-export async function replyAs(handling: CommandDeps, input: CommandInput, asked: Asked): Promise<Reply> {
-  return replyToSignInAgain(handling.deps, asked.person, await replyToPerson(handling, input, asked));
+export async function replyAs(commandDeps: CommandDeps, input: CommandInput, asked: Asked): Promise<Reply> {
+  return replyToSignInAgain(commandDeps.deps, asked.person, await replyToPerson(commandDeps, input, asked));
 }
 
 type Asked = Pick<ResolvedCommand, "parsed" | "person">;
 
-async function replyToPerson(handling: CommandDeps, input: CommandInput, { parsed, person }: Asked): Promise<Reply> {
-  const { deps } = handling;
+async function replyToPerson(commandDeps: CommandDeps, input: CommandInput, { parsed, person }: Asked): Promise<Reply> {
+  const { deps } = commandDeps;
   const { origin } = input;
   const where = { userId: origin.account.userId, person, input };
   const channel = await deps.people.channel(origin.channelId);
-  if (isRefusal(channel)) return recordedRefusal(handling, parsed, where, channel);
-  const refused: Refuse = (said) => recordedRefusal(handling, parsed, where, said);
-  const otherReading = (code: Failed["code"]) => otherReply(handling, { input, parsed }, code, refused);
+  if (isRefusal(channel)) return recordedRefusal(commandDeps, parsed, where, channel);
+  const refused: Refuse = (said) => recordedRefusal(commandDeps, parsed, where, said);
+  const otherReading = (code: Failed["code"]) => otherReply(commandDeps, { input, parsed }, code, refused);
   const never = checkEverAllowed(deps, parsed.action, person);
   if (never !== null) return (await otherReading(never.code)) ?? refused(never);
   const untimely = await checkReason(deps, parsed, { input, person });
   if (untimely !== null) return refusal(untimely);
-  const meant = guessingIn(handling)?.wouldBeMisread(parsed, input) ? await otherReading(null) : null;
+  const meant = guessingIn(commandDeps)?.wouldBeMisread(parsed, input) ? await otherReading(null) : null;
   if (meant !== null) return meant;
-  const commandContext = await commandContextOf(deps, input, { parsed, person, channel });
-  if (isRefusal(commandContext)) return recordedRefusal(handling, parsed, where, commandContext);
-  const hidden = await hiddenIn(deps, parsed, commandContext);
+  const commandContext = await buildCommandContext(deps, input, { parsed, person, channel });
+  if (isRefusal(commandContext)) return recordedRefusal(commandDeps, parsed, where, commandContext);
+  const hidden = await findHidden(deps, parsed, commandContext);
   // Privacy takes from nobody the right to stop something. A change would name it on a card.
   if (hidden !== null && !(parsed.action.kind === "own" && parsed.action.stops))
-    return recordedRefusal(handling, parsed, where, privateRefusal(hidden));
-  const scope = await defaultScopeOf(deps, origin, {
+    return recordedRefusal(commandDeps, parsed, where, privateRefusal(hidden));
+  const scope = await findDefaultScope(deps, origin, {
     channelName: channel.name,
     service: commandContext.incident?.service ?? null,
   });
   const context: DefaultScope = { ...scope, mayShow: (target) => mayShow(deps, person, target) };
-  const withDocument = await documentOf(handling, parsed, { input, context, person });
+  const withDocument = await readDocument(commandDeps, parsed, { input, context, person });
   if (withDocument.kind !== "parsed") return withDocument;
-  const ports = handling.portsFor(person, parsed.action);
+  const ports = commandDeps.portsFor(person, parsed.action);
   const settled = settleArguments(withDocument.parsed, commandContext);
   if (isRefusal(settled)) return (await otherReading(settled.code)) ?? refused(settled);
   const invoked = await (settled.action.name === "can-i"
     ? invokeCanI(deps.verbs, ports.clusters, { parsed: settled, context })
     : invoke(ports.clusters, settled, context));
   const asking = { input, person, parsed, context };
-  const forms = firstOf(deps, (feature) => feature.forms);
-  const orForm = (run: () => Promise<Reply>) => forms?.orForm(handling, asking, run) ?? run();
+  const forms = firstResult(deps, (feature) => feature.forms);
+  const orForm = (run: () => Promise<Reply>) => forms?.orForm(commandDeps, asking, run) ?? run();
   if (isRefusal(invoked))
     return (
-      (await otherReading(invoked.code)) ?? (await forms?.askForMissing(handling, asking, invoked)) ?? refused(invoked)
+      (await otherReading(invoked.code)) ??
+      (await forms?.askForMissing(commandDeps, asking, invoked)) ??
+      refused(invoked)
     );
   const understood = {
     input,
@@ -168,13 +170,13 @@ async function replyToPerson(handling: CommandDeps, input: CommandInput, { parse
   };
   switch (parsed.action.kind) {
     case "read":
-      return read(handling, understood);
+      return read(commandDeps, understood);
     case "change":
-      return orForm(() => handleChange(handling, understood));
+      return orForm(() => handleChange(commandDeps, understood));
     case "own":
       return hidden === null
-        ? orForm(() => runImmediate(handling, understood))
-        : withoutDetails(await runImmediate(handling, understood), parsed.action.name, hidden);
+        ? orForm(() => runImmediate(commandDeps, understood))
+        : withoutDetails(await runImmediate(commandDeps, understood), parsed.action.name, hidden);
   }
 }
 
@@ -188,8 +190,8 @@ export function settleArguments(parsed: Parsed, { person, requestedAt }: Command
 type WithDocument = { readonly kind: "parsed"; readonly parsed: Parsed } | Exclude<Reply, { kind: "nothing" }>;
 
 /** A verb that takes a manifest gets the attached one. Otherwise the surface opens a form for it. */
-async function documentOf(
-  handling: CommandDeps,
+async function readDocument(
+  commandDeps: CommandDeps,
   parsed: Parsed,
   said: { readonly input: CommandInput; readonly context: DefaultScope; readonly person: Person },
 ): Promise<WithDocument> {
@@ -198,21 +200,21 @@ async function documentOf(
   const { document, text } = said.input;
   const { documentForm, name: verb } = parsed.action;
   if (document === null && documentForm !== undefined) return { kind: "form", form: { ...documentForm, verb, text } };
-  if (document === null) return { kind: "form", form: manifestForm(handling.deps, parsed, said.context, text) };
-  const found = await handling.credentialsIn(document.text);
+  if (document === null) return { kind: "form", form: manifestForm(commandDeps.deps, parsed, said.context, text) };
+  const found = await commandDeps.credentialsIn(document.text);
   const leak = credentialRefusal(documentForm === undefined ? "manifest" : key, found);
   if (leak !== null)
-    return reportCredential(handling.deps, said.input.origin, { command: verb, refusal: leak, by: said.person });
+    return reportCredential(commandDeps.deps, said.input.origin, { command: verb, refusal: leak, by: said.person });
   return { kind: "parsed", parsed: { ...parsed, typed: { ...parsed.typed, [key]: document.text } } };
 }
 
-async function read(handling: CommandDeps, understood: ResolvedCommand): Promise<Reply> {
-  const { deps } = handling;
-  let answer = await answerAs(handling, understood);
+async function read(commandDeps: CommandDeps, understood: ResolvedCommand): Promise<Reply> {
+  const { deps } = commandDeps;
+  let answer = await answerAs(commandDeps, understood);
   const code = isRefusal(answer) ? answer.code : answer.isEmpty && "no-metrics";
   const meant = code ? await understood.otherReading?.(code) : null;
   if (meant) return meant;
-  noteRead(handling, understood, answer);
+  noteRead(commandDeps, understood, answer);
   for (const { afterRead } of deps.features)
     if (afterRead !== undefined) answer = await afterRead(deps, understood, answer);
   if (isRefusal(answer)) return refusal(answer);

@@ -54,11 +54,11 @@ export type ApplyOutcome =
   /** `request` is already being verified if that was recorded with its last write. */
   | { readonly kind: "all-written"; readonly request: Request }
   /** Stopped at a change. All earlier changes are written. */
-  | { readonly kind: "stopped"; readonly outcome: "failed" | "unknown"; readonly says: string }
+  | { readonly kind: "stopped"; readonly outcome: "failed" | "unknown"; readonly message: string }
   /** The runner is shutting down. Another one must do the remaining changes. */
   | { readonly kind: "left" }
   /** Another runner holds the request: nothing more is done or recorded here. */
-  | { readonly kind: "lost"; readonly says: string };
+  | { readonly kind: "lost"; readonly message: string };
 
 /** An outcome that ends an execution before everything is written. */
 export type CutShort = Extract<ApplyOutcome, { readonly kind: "stopped" | "lost" }>;
@@ -77,7 +77,7 @@ export interface CommitStep extends ChangeStep<CommitChange> {
   readonly mustLeave: () => boolean;
 }
 
-export type CommitOutcome = Stepped | Exclude<ApplyOutcome, { readonly kind: "all-written" }>;
+export type CommitOutcome = StepDone | Exclude<ApplyOutcome, { readonly kind: "all-written" }>;
 
 export interface CommandDeps extends ExecutionDeps {
   readonly reads: ReadLog;
@@ -115,7 +115,7 @@ export interface ReadLog {
 }
 
 /** One change of the plan is made and recorded. */
-export interface Stepped {
+export interface StepDone {
   readonly kind: "stepped";
   readonly request: Request;
 }
@@ -129,5 +129,5 @@ export interface Failed {
   /** Handles a command without reading it again. */
   readonly run: (input: CommandInput, parsed: Parsed) => Promise<Reply>;
   /** Gives and records a refusal in place of the first one. */
-  readonly refused: (said: Refusal) => Promise<Reply>;
+  readonly refused: (refusal: Refusal) => Promise<Reply>;
 }

@@ -10,13 +10,13 @@ import { refuse } from "../core/refusal.ts";
 import type { AnyAction } from "../core/verbs/action.ts";
 import type { Deps } from "./deps.ts";
 import type { Feature, FeatureGoals, GoalWatcher, InTransition, NextChange } from "./feature.ts";
-import type { ChangeStep, CommitOutcome, CommitStep, CutShort, ExecutionContext, Stepped } from "./handling.ts";
+import type { ChangeStep, CommitOutcome, CommitStep, CutShort, ExecutionContext, StepDone } from "./handling.ts";
 
 type WithFeatures = Pick<Deps, "features">;
 
 /** Finds the verb of a stored request. */
-export function verbOf({ verbs, features }: Pick<Deps, "verbs" | "features">, name: string): AnyAction | undefined {
-  return verbs.get(name) ?? features.flatMap((one) => one.internalVerbs ?? []).find((one) => one.name === name);
+export function findVerb({ verbs, features }: Pick<Deps, "verbs" | "features">, name: string): AnyAction | undefined {
+  return verbs.get(name) ?? features.flatMap((feature) => feature.internalVerbs ?? []).find((one) => one.name === name);
 }
 
 export async function withFacts(deps: Deps, question: Question): Promise<Question> {
@@ -28,7 +28,7 @@ export async function withFacts(deps: Deps, question: Question): Promise<Questio
 /** Returns the first feature's refusal, or null. */
 export async function checkStart(deps: Deps, request: Request): Promise<Refusal | null> {
   // Only the feature that runs runbooks knows what else a step waits for.
-  if (request.under !== undefined && firstOf(deps, ({ changes }) => changes?.procedure) === undefined)
+  if (request.under !== undefined && firstResult(deps, ({ changes }) => changes?.procedure) === undefined)
     return refuse(
       "no-such-verb",
       "This is a step of a runbook, and this bot runs no runbooks.",
@@ -46,41 +46,41 @@ export async function onTransition(deps: Deps, tx: Tx, request: Request): Promis
 }
 
 export async function beforeChange(
-  acting: ExecutionContext,
+  execution: ExecutionContext,
   request: Request,
   next: NextChange,
 ): Promise<CutShort | null> {
-  for (const feature of acting.deps.features) {
-    const cutShort = (await feature.beforeChange?.(acting, request, next)) ?? null;
+  for (const feature of execution.deps.features) {
+    const cutShort = (await feature.beforeChange?.(execution, request, next)) ?? null;
     if (cutShort !== null) return cutShort;
   }
   return null;
 }
 
 export async function executeInFeature(
-  acting: ExecutionContext,
+  execution: ExecutionContext,
   request: Request,
   one: ChangeStep<RunbookChange>,
-): Promise<Stepped | CutShort> {
+): Promise<StepDone | CutShort> {
   const { kind } = one.change;
-  const executor = firstOf(acting.deps, ({ changes }) => changes?.[kind]);
-  if (executor !== undefined) return executor(acting, request, one);
-  return { kind: "stopped", outcome: "failed", says: `This bot has no feature that executes a “${kind}” change.` };
+  const executor = firstResult(execution.deps, ({ changes }) => changes?.[kind]);
+  if (executor !== undefined) return executor(execution, request, one);
+  return { kind: "stopped", outcome: "failed", message: `This bot has no feature that executes a “${kind}” change.` };
 }
 
 export async function commitInFeature(
-  acting: ExecutionContext,
+  execution: ExecutionContext,
   request: Request,
-  one: CommitStep,
+  step: CommitStep,
 ): Promise<CommitOutcome> {
-  const executor = firstOf(acting.deps, ({ changes }) => changes?.commit);
-  if (executor !== undefined) return executor(acting, request, one);
-  return { kind: "stopped", outcome: "failed", says: "This bot has no feature that makes a commit." };
+  const executor = firstResult(execution.deps, ({ changes }) => changes?.commit);
+  if (executor !== undefined) return executor(execution, request, step);
+  return { kind: "stopped", outcome: "failed", message: "This bot has no feature that makes a commit." };
 }
 
 export function goalWatcher<K extends keyof FeatureGoals>(deps: WithFeatures, kind: K): GoalWatcher<FeatureGoals[K]> {
-  const says = `This bot has no feature that checks a “${kind}” result.`;
-  return firstOf(deps, ({ goals }) => goals?.[kind]) ?? (async () => ({ kind: "aborted", says }));
+  const message = `This bot has no feature that checks a “${kind}” result.`;
+  return firstResult(deps, ({ goals }) => goals?.[kind]) ?? (async () => ({ kind: "aborted", message }));
 }
 
 /** Returns the first feature's refusal, or all that must be stored together with "done". */
@@ -105,7 +105,10 @@ export async function onTemporaryChange({ features }: WithFeatures, tx: Tx, temp
 }
 
 /** Asks the features in order, until one has an answer. */
-export function firstOf<T>({ features }: WithFeatures, ask: (one: Feature) => T | null | undefined): T | undefined {
+export function firstResult<T>(
+  { features }: WithFeatures,
+  ask: (feature: Feature) => T | null | undefined,
+): T | undefined {
   for (const feature of features) {
     const answer = ask(feature);
     if (answer !== null && answer !== undefined) return answer;

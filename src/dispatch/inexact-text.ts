@@ -3,7 +3,7 @@
 import { code, type Message } from "../core/messages/message.ts";
 import type { CommandInput, Reply } from "../core/ports/surface.ts";
 import { isRefusal, type Refusal } from "../core/refusal.ts";
-import { commandsIn, orCommands } from "../core/verbs/command-text.ts";
+import { findCommands, orCommands } from "../core/verbs/command-text.ts";
 import { commandText } from "./parse/command-text.ts";
 import type { Parsed } from "./parse/parsed.ts";
 
@@ -32,7 +32,7 @@ export function withoutGuessedChange(parsed: Parsed | Refusal, refusal: Refusal)
   if (!isBySpelling || isRefusal(parsed) || parsed.action.kind === "read") return refusal;
   const { choices = [], ...rest } = refusal;
   const commands = choices.slice(0, 2).map(({ command }) => command);
-  return commands.length === 0 || commandsIn(rest.hint).length > 0
+  return commands.length === 0 || findCommands(rest.hint).length > 0
     ? rest
     : { ...rest, hint: `Did you mean ${orCommands(commands)}?` };
 }

@@ -4,11 +4,11 @@ import type { PlannedChange } from "../core/records/plan.ts";
 import type { Request } from "../core/records/request.ts";
 import type { AnyAction } from "../core/verbs/action.ts";
 import type { Deps } from "./deps.ts";
-import { verbOf } from "./hooks.ts";
+import { findVerb } from "./hooks.ts";
 
 /** Returns why the request must wait for another version, or null if this one can run it. */
 export function versionMismatch(deps: Pick<Deps, "verbs" | "features">, { invocation, plan }: Request): string | null {
-  const action = verbOf(deps, invocation.verb);
+  const action = findVerb(deps, invocation.verb);
   if (action !== undefined && plan.schema <= planSchema(action, plan.changes)) return null;
   return `waiting for a replica of another version: this one does not know this “${invocation.verb}”`;
 }

@@ -5,16 +5,16 @@ import { autoUndoNotice } from "./auto-undo/notice.ts";
 import type { Messages } from "./deps.ts";
 import { auditLine } from "./render/audit-line.ts";
 import { closeAnnouncement } from "./request/announcement.ts";
-import { cardOf, messagesOf, replacedCardOf } from "./request/messages.ts";
+import { buildCard, buildReplacedCard, requestMessages } from "./request/messages.ts";
 import { refreshCard } from "./request/refresh-card.ts";
 
 export const messages: Messages = {
   auditLine,
   autoUndoNotice,
-  cardOf,
+  cardOf: buildCard,
   closeAnnouncement,
-  messagesOf,
+  messagesOf: requestMessages,
   refreshCard,
-  replacedCardOf,
+  replacedCardOf: buildReplacedCard,
   troubleNotice,
 };

@@ -12,9 +12,9 @@ import { typedIn, withIncidents } from "./decide/with-incidents.ts";
 import type { Deps } from "./deps.ts";
 import type { Invoked } from "./parse/invoke.ts";
 import { type PlanInput, preparePlan } from "./plan/prepare.ts";
-import { questionAbout } from "./plan/question.ts";
+import { buildQuestion } from "./plan/question.ts";
 
-interface Planning extends Pick<PlanInput, "commandContext" | "digestKey"> {
+interface PlanContext extends Pick<PlanInput, "commandContext" | "digestKey"> {
   readonly invoked: Invoked;
   /** Nobody may be available to approve more, so a step of a run also skips a fetch that would need that. */
   readonly isStep?: true;
@@ -22,9 +22,9 @@ interface Planning extends Pick<PlanInput, "commandContext" | "digestKey"> {
 }
 
 /** For any verb: a plan without a fetch is returned as it is. */
-export async function planWithOptionalFetch(deps: Deps, ports: Ports, planning: Planning): Promise<Plan | Refusal> {
-  const { invoked, digestKey, isStep } = planning;
-  const commandContext = { ...planning.commandContext, ...(isStep && { isStep }) };
+export async function planWithOptionalFetch(deps: Deps, ports: Ports, context: PlanContext): Promise<Plan | Refusal> {
+  const { invoked, digestKey, isStep } = context;
+  const commandContext = { ...context.commandContext, ...(isStep && { isStep }) };
   const input = {
     action: invoked.action,
     args: invoked.args,
@@ -37,7 +37,7 @@ export async function planWithOptionalFetch(deps: Deps, ports: Ports, planning: 
     return plan;
   const without = (withoutFetch: string) =>
     preparePlan(deps, ports, { ...input, commandContext: { ...commandContext, withoutFetch } });
-  const decision = await decide(deps, plan, planning);
+  const decision = await decide(deps, plan, context);
   if (isRefusal(decision)) return decision;
   const [fetch] = objectChanges(plan.changes);
   const reach = fetch?.deploys?.some(({ isRemote }) => isRemote)
@@ -46,7 +46,7 @@ export async function planWithOptionalFetch(deps: Deps, ports: Ports, planning: 
   if (decision.kind === "deny") return without(`${reach}, and that is not allowed: ${decision.reason}`);
   if (isStep !== true || decision.kind === "allow") return plan;
   const plain = await without(`${reach}, and that needs more approvals.`);
-  const needed = isRefusal(plain) ? plain : await decide(deps, plain, planning);
+  const needed = isRefusal(plain) ? plain : await decide(deps, plain, context);
   if (isRefusal(needed)) return needed;
   return needed.kind === "approvals" && isEnough(needed.requirement, decision) ? plan : plain;
 }
@@ -54,10 +54,10 @@ export async function planWithOptionalFetch(deps: Deps, ports: Ports, planning: 
 async function decide(
   deps: Deps,
   plan: Plan,
-  { invoked, commandContext, runbook }: Planning,
+  { invoked, commandContext, runbook }: PlanContext,
 ): Promise<Decision | Refusal> {
   const { person, requestedAt: now, reason = null } = commandContext;
-  const about = await questionAbout(deps, invoked, plan, { person, now, dryRun: false, reason, runbook });
+  const about = await buildQuestion(deps, invoked, plan, { person, now, dryRun: false, reason, runbook });
   const question = await withIncidents(deps, about, typedIn(commandContext, invoked.action.name));
   return isRefusal(question) ? question : decideNow(deps, question);
 }

@@ -15,7 +15,7 @@ import { meansNamespace } from "./parse/kind-names.ts";
 import { parse } from "./parse/parse.ts";
 import type { Parsed, Verbs } from "./parse/parsed.ts";
 import type { DefaultScope } from "./parse/target-query.ts";
-import { questionAbout } from "./plan/question.ts";
+import { buildQuestion } from "./plan/question.ts";
 import { planTyped } from "./rollback-via-owner.ts";
 
 /** null where verb and target alone make no plan, such as `scale` without a number. */
@@ -36,9 +36,12 @@ export async function plannedQuestion(
   const context = { objects: [], cluster: null, namespace: null };
   const typed = await invoke(portsFor(person, parsed.action).clusters, parsed, context);
   if (isRefusal(typed)) return null;
-  const occasion = { commandContext: { ...commandContext, requestId: newRequestId(deps.random) }, digestKey: "can-i" };
-  const { invoked, plan } = await planTyped(planner, typed, occasion);
-  return isRefusal(plan) ? null : questionAbout(deps, invoked, plan, { person, now, dryRun: false });
+  const actionContext = {
+    commandContext: { ...commandContext, requestId: newRequestId(deps.random) },
+    digestKey: "can-i",
+  };
+  const { invoked, plan } = await planTyped(planner, typed, actionContext);
+  return isRefusal(plan) ? null : buildQuestion(deps, invoked, plan, { person, now, dryRun: false });
 }
 
 interface Asked {

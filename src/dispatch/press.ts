@@ -6,13 +6,13 @@ import type { CardOrigin, CommandInput, Origin, Reply } from "../core/ports/surf
 import { isRefusal, refuse } from "../core/refusal.ts";
 import { handle } from "./handle.ts";
 import type { CommandDeps } from "./handling.ts";
-import { firstOf } from "./hooks.ts";
+import { firstResult } from "./hooks.ts";
 import { handleLookingButton } from "./request/looking.ts";
 import { isOwnCard, readCardValue } from "./vote/own-buttons.ts";
 import { withdraw, withdrawnMessage } from "./vote/vote.ts";
 
 export async function handleCardButton(
-  handling: CommandDeps,
+  commandDeps: CommandDeps,
   pressed: {
     readonly person: Person;
     readonly origin: Origin;
@@ -28,29 +28,29 @@ export async function handleCardButton(
     case "undo":
     case "ask-anyway":
     case "next-page":
-      return handle(handling, asCommand(origin, value));
+      return handle(commandDeps, asCommand(origin, value));
     case "open-form": {
-      const forms = firstOf(handling.deps, (feature) => feature.forms);
+      const forms = firstResult(commandDeps.deps, (feature) => feature.forms);
       if (forms === undefined) break;
-      return forms.open(handling, person, { origin, text: value, document: null });
+      return forms.open(commandDeps, person, { origin, text: value, document: null });
     }
     case "show-request":
-      return handle(handling, asCommand(origin, `request ${card?.id ?? value}`));
+      return handle(commandDeps, asCommand(origin, `request ${card?.id ?? value}`));
     case "cancel-request":
-      if (card === null || !(await isFromUs(handling, card.id, pressed.card))) break;
-      return handle(handling, asCommand(origin, `cancel ${card?.id ?? value}`));
+      if (card === null || !(await isFromUs(commandDeps, card.id, pressed.card))) break;
+      return handle(commandDeps, asCommand(origin, `cancel ${card?.id ?? value}`));
     case "start-looking":
     case "stop-looking":
-      if (card === null || !(await isFromUs(handling, card.id, pressed.card))) break;
-      return handleLookingButton(handling.deps, {
+      if (card === null || !(await isFromUs(commandDeps, card.id, pressed.card))) break;
+      return handleLookingButton(commandDeps.deps, {
         person,
         origin,
         id: card.id,
         kind: action === "start-looking" ? "look" : "look-away",
       });
     case "withdraw-vote": {
-      if (card === null || !(await isFromUs(handling, card.id, pressed.card))) break;
-      const withdrawn = await withdraw(handling.deps, person, { ...origin, id: card.id });
+      if (card === null || !(await isFromUs(commandDeps, card.id, pressed.card))) break;
+      const withdrawn = await withdraw(commandDeps.deps, person, { ...origin, id: card.id });
       return isRefusal(withdrawn)
         ? { kind: "refusal", refusal: withdrawn }
         : { kind: "message", message: withdrawnMessage(withdrawn, origin), audience: "asker" };

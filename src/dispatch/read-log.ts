@@ -14,7 +14,7 @@ export function makeReadLog(deps: Pick<Deps, "store" | "clock" | "log" | "channe
   const write = async (batch: readonly ReadNote[]): Promise<void> => {
     try {
       await deps.store.transact((tx) =>
-        appendAudit(tx, plainEvent("read.batch", { actor: null, details: summaryOf(batch) }), deps.channels.audit),
+        appendAudit(tx, plainEvent("read.batch", { actor: null, details: summarizeBatch(batch) }), deps.channels.audit),
       );
       deps.nudge();
     } catch (error) {
@@ -47,7 +47,7 @@ export function makeReadLog(deps: Pick<Deps, "store" | "clock" | "log" | "channe
   };
 }
 
-function summaryOf(batch: readonly ReadNote[]): {
+function summarizeBatch(batch: readonly ReadNote[]): {
   count: number;
   from: number;
   until: number;

@@ -23,20 +23,20 @@ export interface UnattendedRead {
 }
 
 export async function readUnattended(
-  handling: CommandDeps,
+  commandDeps: CommandDeps,
   { person, channelId, cluster, isRoutine }: UnattendedRead,
   command: string,
 ): Promise<Message | Refusal> {
-  const { deps } = handling;
+  const { deps } = commandDeps;
   const parsed = parse(escapedText(command), deps.verbs);
   if (isRefusal(parsed)) return parsed;
   const never = checkEverAllowed(deps, parsed.action, person);
   if (never !== null) return never;
-  const ports = handling.portsFor(person, parsed.action);
+  const ports = commandDeps.portsFor(person, parsed.action);
   const commandContext: CommandContext = { person, requestedAt: deps.clock.now(), channelId, isShared: true };
   const settled = settleArguments(parsed, commandContext);
   const context = { objects: [], cluster, namespace: null };
   const invoked = isRefusal(settled) ? settled : await invoke(ports.clusters, settled, context);
   if (isRefusal(invoked)) return invoked;
-  return (isRoutine ? answerAs : readAs)(handling, { person, ports, invoked, commandContext });
+  return (isRoutine ? answerAs : readAs)(commandDeps, { person, ports, invoked, commandContext });
 }

@@ -6,11 +6,11 @@ import type { CommandInput, Reply } from "../core/ports/surface.ts";
 import type { Refusal } from "../core/refusal.ts";
 import { appendAudit } from "./append-audit.ts";
 import { plainEvent } from "./audit-events.ts";
+import { isFirst } from "./dedupe.ts";
 import type { CommandDeps } from "./handling.ts";
-import { isFirst } from "./once.ts";
 import { commandText } from "./parse/command-text.ts";
 import type { Parsed } from "./parse/parsed.ts";
-import { privacyOf } from "./privacy/commands.ts";
+import { privacyDetails } from "./privacy/commands.ts";
 
 export function refusal(said: Refusal): Reply {
   return { kind: "refusal", refusal: said };
@@ -24,20 +24,20 @@ interface Refused {
 
 /** Each refusal gets its own audit record, except a person's refused read, which is batched with the other reads. */
 export async function recordedRefusal(
-  handling: CommandDeps,
+  commandDeps: CommandDeps,
   parsed: Parsed,
   refused: Refused,
   said: Refusal,
   question?: Question,
 ): Promise<Reply> {
-  const { deps, reads } = handling;
+  const { deps, reads } = commandDeps;
   if (parsed.action.kind === "read" && refused.person !== null) {
     reads.note(refused.person, parsed.action.name, refused.input.origin.channelId, "refused");
     return refusal(said);
   }
   const command = recordedCommand(parsed, said, question !== undefined);
   const asked = question === undefined ? {} : { question: recordedQuestion(question) };
-  const privacy = await privacyOf(deps, parsed, refused.input.origin.channelId);
+  const privacy = await privacyDetails(deps, parsed, refused.input.origin.channelId);
   const details = { command, refusal: said.code, says: said.message, userId: refused.userId, ...asked, ...privacy };
   const event = plainEvent(parsed.action.name === "breakglass" ? "breakglass.refused" : "request.refused", {
     actor: refused.person,

@@ -4,12 +4,12 @@
 import { placesOfChange } from "../changes/object-places.ts";
 import type { ObjectRef } from "../core/kube/kube.ts";
 import type { Clusters } from "../core/ports/clusters.ts";
-import { commitIn } from "../core/records/git.ts";
+import { findCommit } from "../core/records/git.ts";
 import { releaseIn } from "../core/records/helm.ts";
 import type { Plan } from "../core/records/plan.ts";
 import { isRefusal, type Refusal } from "../core/refusal.ts";
 import { fieldDifferences } from "../kubernetes/diff.ts";
-import { claimsOf } from "../kubernetes/gitops/claimed-owners.ts";
+import { ownerClaims } from "../kubernetes/gitops/claimed-owners.ts";
 import {
   appRollbackRoute,
   helmRollbackRoute,
@@ -20,19 +20,19 @@ import { readLive } from "../kubernetes/live/live.ts";
 import { provenOwner } from "../kubernetes/live/owners.ts";
 import { listRevisions } from "../kubernetes/live/revisions.ts";
 import { undoTarget } from "../kubernetes/revisions/undo-target.ts";
-import { isHarder, prospectOf } from "./decide/prospect.ts";
+import { assessPlan, isHarder } from "./decide/prospect.ts";
 import type { ExecutionDeps } from "./handling.ts";
 import { planWithOptionalFetch } from "./optional-fetch.ts";
 import { type Invoked, invoke } from "./parse/invoke.ts";
 import { parse } from "./parse/parse.ts";
 import type { PlanInput } from "./plan/prepare.ts";
-import { aboutPlan, whereOf } from "./plan/question.ts";
+import { aboutPlan, placeContext } from "./plan/question.ts";
 import { restoringAs } from "./plan/restoration.ts";
 
 const verb = "rollback";
 
 type Planner = Pick<ExecutionDeps, "deps" | "portsFor">;
-type Occasion = Pick<PlanInput, "commandContext" | "digestKey">;
+type RollbackContext = Pick<PlanInput, "commandContext" | "digestKey">;
 
 interface Planned {
   readonly invoked: Invoked;
@@ -40,28 +40,28 @@ interface Planned {
 }
 
 /** The plan of any typed change, and the command that it is the plan of. */
-export async function planTyped(planner: Planner, invoked: Invoked, occasion: Occasion): Promise<Planned> {
+export async function planTyped(planner: Planner, invoked: Invoked, context: RollbackContext): Promise<Planned> {
   const { target: meant } = invoked.targets;
   const ref = invoked.action.name === verb && meant?.kind === "object" ? meant.object : null;
-  if (ref?.kind.kind === "Rollout") return ofRollout({ planner, invoked, occasion, ref });
-  if (ref !== null) return ofWorkload({ planner, invoked, occasion, ref });
-  return { invoked, plan: await planOf(planner, invoked, occasion) };
+  if (ref?.kind.kind === "Rollout") return planForRollout({ planner, invoked, context, ref });
+  if (ref !== null) return planForWorkload({ planner, invoked, context, ref });
+  return { invoked, plan: await planOf(planner, invoked, context) };
 }
 
 /**
  * By a commit if there can be one that the policy does not deny, and whose side effects don't make it the harder way.
  * Otherwise as if no repository were configured.
  */
-async function ofWorkload(rollback: Rollback): Promise<Planned> {
-  const { planner, invoked, occasion } = rollback;
-  const plan = await planOf(planner, invoked, withOwner(occasion, "git"));
-  const isCommit = isRefusal(plan) ? plan.isOfCommit === true : commitIn(plan.changes) !== undefined;
+async function planForWorkload(rollback: Rollback): Promise<Planned> {
+  const { planner, invoked, context } = rollback;
+  const plan = await planOf(planner, invoked, withOwner(context, "git"));
+  const isCommit = isRefusal(plan) ? plan.isOfCommit === true : findCommit(plan.changes) !== undefined;
   if (!isCommit) return withoutCommit(rollback, plan);
   const committed = await toLastHealthy(rollback, plan);
   const prospect = await prospectIn(rollback, committed);
   if (!isRefusal(prospect) && prospect.burden === null) return committed;
-  const direct = withOwner(occasion, "cluster");
-  const other = await withoutCommit({ ...rollback, occasion: direct }, await planOf(planner, invoked, direct));
+  const direct = withOwner(context, "cluster");
+  const other = await withoutCommit({ ...rollback, context: direct }, await planOf(planner, invoked, direct));
   if (!isRefusal(prospect)) {
     const otherwise = await prospectIn(rollback, other);
     if (isRefusal(otherwise) || !isHarder(prospect, otherwise)) return committed;
@@ -75,51 +75,54 @@ async function ofWorkload(rollback: Rollback): Promise<Planned> {
   };
 }
 
-async function toLastHealthy({ planner, invoked: typed, occasion }: Rollback, plan: Plan | Refusal): Promise<Planned> {
+async function toLastHealthy({ planner, invoked: typed, context }: Rollback, plan: Plan | Refusal): Promise<Planned> {
   const to = isRefusal(plan) ? undefined : plan.lastHealthy;
   if (to === undefined) return { invoked: typed, plan };
   const invocation = { ...typed.invocation, args: { ...typed.invocation.args, to: String(to) } };
   const invoked = { ...typed, args: { ...(typed.args as object), to }, invocation };
-  return { invoked, plan: await planOf(planner, invoked, withOwner(occasion, "git")) };
+  return { invoked, plan: await planOf(planner, invoked, withOwner(context, "git")) };
 }
 
-const withOwner = (occasion: Occasion, owner: "git" | "cluster"): Occasion => ({
-  ...occasion,
-  commandContext: { ...occasion.commandContext, owner },
+const withOwner = (context: RollbackContext, owner: "git" | "cluster"): RollbackContext => ({
+  ...context,
+  commandContext: { ...context.commandContext, owner },
 });
 
 async function withoutCommit(rollback: Rollback, plan: Plan | Refusal): Promise<Planned> {
   const isOwned = isRefusal(plan)
     ? plan.code === "owner-reverts"
     : plan.risks.some(({ kind }) => kind === "gitops-owns" || kind === "helm-owns");
-  return isOwned ? ofOwned(rollback, plan) : { invoked: rollback.invoked, plan };
+  return isOwned ? planForOwned(rollback, plan) : { invoked: rollback.invoked, plan };
 }
 
-const planOf = ({ deps, portsFor }: Planner, invoked: Invoked, occasion: Occasion) =>
-  planWithOptionalFetch(deps, portsFor(occasion.commandContext.person, invoked.action), { invoked, ...occasion });
+const planOf = ({ deps, portsFor }: Planner, invoked: Invoked, context: RollbackContext) =>
+  planWithOptionalFetch(deps, portsFor(context.commandContext.person, invoked.action), { invoked, ...context });
 
 interface Rollback {
   readonly planner: Planner;
   readonly invoked: Invoked;
-  readonly occasion: Occasion;
+  readonly context: RollbackContext;
   readonly ref: ObjectRef;
 }
 
-const clustersOf = ({ planner, occasion, invoked }: Omit<Rollback, "ref">): Clusters =>
-  planner.portsFor(occasion.commandContext.person, invoked.action).clusters;
+const clustersOf = ({ planner, context, invoked }: Omit<Rollback, "ref">): Clusters =>
+  planner.portsFor(context.commandContext.person, invoked.action).clusters;
 
-async function ofRollout(rollback: Rollback): Promise<Planned> {
+async function planForRollout(rollback: Rollback): Promise<Planned> {
   const { planner, invoked, ref } = rollback;
   const live = await readLive(clustersOf(rollback), ref);
   if (isRefusal(live)) return { invoked, plan: live };
   const change = { object: ref, operation: "update", before: live.object, after: live.object } as const;
-  const places = placesOfChange(change, whereOf(planner.deps).environmentOf(ref.cluster));
-  return through(rollback, rolloutRollbackRoute(live.object, ref, invoked.invocation.args.to), { places, risks: [] });
+  const places = placesOfChange(change, placeContext(planner.deps).environmentOf(ref.cluster));
+  return planThrough(rollback, rolloutRollbackRoute(live.object, ref, invoked.invocation.args.to), {
+    places,
+    risks: [],
+  });
 }
 
-async function ofOwned(rollback: Rollback, plain: Plan | Refusal): Promise<Planned> {
-  const { planner, invoked, occasion, ref } = rollback;
-  const way = await wayOf(clustersOf(rollback), ref);
+async function planForOwned(rollback: Rollback, plain: Plan | Refusal): Promise<Planned> {
+  const { planner, invoked, context, ref } = rollback;
+  const way = await chooseRoute(clustersOf(rollback), ref);
   const { to } = invoked.invocation.args;
   // --to counts the workload's own revisions. Of those an owner knows only the previous one, which a diagnosis offers.
   const isPlain = to !== undefined && !(way?.isOnlyWay === true && (await isPrevious(rollback, Number(to))));
@@ -133,11 +136,11 @@ async function ofOwned(rollback: Rollback, plain: Plan | Refusal): Promise<Plann
   if (way.command === null) return fallBack(way.because);
   // The policy hears what the plain rollback would do, also where the owner would revert that.
   const simulated = isRefusal(plain)
-    ? await planOf(planner, invoked, { ...occasion, commandContext: { ...occasion.commandContext, isAhead: true } })
+    ? await planOf(planner, invoked, { ...context, commandContext: { ...context.commandContext, isAhead: true } })
     : plain;
   if (isRefusal(simulated)) return { invoked, plan: simulated };
-  const about = aboutPlan(simulated, whereOf(planner.deps));
-  const other = await through({ ...rollback, occasion: restoringAs(simulated, occasion) }, way, about);
+  const about = aboutPlan(simulated, placeContext(planner.deps));
+  const other = await planThrough({ ...rollback, context: restoringAs(simulated, context) }, way, about);
   // A step that opens the owner's way is better than a rollback that the owner reverts.
   const step = way.isOnlyWay === true && isRefusal(other.plan) ? other.plan.choices?.[0] : undefined;
   if (step !== undefined && (await isAccepted(rollback, step.command))) return { invoked, plan: other.plan };
@@ -152,11 +155,11 @@ async function isPrevious(rollback: Rollback, revision: number): Promise<boolean
   return !isRefusal(previous) && previous.revision === revision;
 }
 
-async function wayOf(clusters: Clusters, ref: ObjectRef): Promise<RollbackRoute | null> {
+async function chooseRoute(clusters: Clusters, ref: ObjectRef): Promise<RollbackRoute | null> {
   const cluster = clusters.get(ref.cluster);
   const live = await readLive(clusters, ref);
   if (cluster === null || isRefusal(live)) return null;
-  const [claim] = claimsOf(live.object, ref);
+  const [claim] = ownerClaims(live.object, ref);
   if (claim === undefined) return helmRollbackRoute(live.object, ref);
   const app = await provenOwner(cluster, claim, ref);
   // A label is only a guess: Argo CD may have handed the workload over to Helm.
@@ -168,19 +171,19 @@ async function wayOf(clusters: Clusters, ref: ObjectRef): Promise<RollbackRoute 
 }
 
 async function planCommand(rollback: Omit<Rollback, "ref">, command: string): Promise<Planned> {
-  const { planner, invoked: typed, occasion } = rollback;
+  const { planner, invoked: typed, context } = rollback;
   const parsed = parse(command, planner.deps.verbs);
   const invoked = isRefusal(parsed)
     ? parsed
     : await invoke(clustersOf(rollback), parsed, { objects: [], cluster: null, namespace: null });
   if (isRefusal(invoked)) return { invoked: typed, plan: invoked };
-  return { invoked, plan: await planOf(planner, invoked, occasion) };
+  return { invoked, plan: await planOf(planner, invoked, context) };
 }
 
 const isAccepted = async (rollback: Rollback, command: string): Promise<boolean> =>
   (await refusalReason(rollback, await planCommand(rollback, command))) === null;
 
-async function through(
+async function planThrough(
   rollback: Rollback,
   { command, because }: RollbackRoute,
   about: ReturnType<typeof aboutPlan>,
@@ -209,8 +212,8 @@ function checkCoversWorkload(ref: ObjectRef, { plan }: Planned): string | null {
     : `Revision ${release.base} has the same pod template for ${ref.name}.`;
 }
 
-const prospectIn = ({ planner, occasion }: Rollback, planned: Planned) =>
-  prospectOf(planner.deps, planned, occasion.commandContext);
+const prospectIn = ({ planner, context }: Rollback, planned: Planned) =>
+  assessPlan(planner.deps, planned, context.commandContext);
 
 /** A policy that only knows `rollback` keeps the plain way. */
 async function refusalReason(rollback: Rollback, planned: Planned): Promise<string | null> {

@@ -3,9 +3,9 @@
 import type { Person } from "../core/person.ts";
 import type { CommandInput } from "../core/ports/surface.ts";
 import { type Refusal, refuse } from "../core/refusal.ts";
-import { reasonIn } from "../core/verbs/reason.ts";
+import { parseReason } from "../core/verbs/reason.ts";
 import type { Deps } from "./deps.ts";
-import { firstOf } from "./hooks.ts";
+import { firstResult } from "./hooks.ts";
 import type { Parsed } from "./parse/parsed.ts";
 import { timeInReason } from "./parse/reason-time.ts";
 import { findTimes } from "./parse/times.ts";
@@ -20,7 +20,7 @@ const isReason = ({ name, params }: Parsed["action"], key: string): boolean =>
   params[key]?.usage.endsWith("REASON") || (key === "text" && /^incident (?:resolve|mitigate|reopen)$/.test(name));
 
 /** The reason, wherever the verb keeps it, and the command with another in its place. */
-function reasonOf(parsed: Parsed): readonly [reason: string | null, (cause: string | null) => Parsed] {
+function splitReason(parsed: Parsed): readonly [reason: string | null, (cause: string | null) => Parsed] {
   const key = Object.keys(parsed.typed).find((name) => isReason(parsed.action, name));
   if (key === undefined) return [parsed.reason, (reason) => ({ ...parsed, reason })];
   const { [key]: text = "", ...others } = parsed.typed;
@@ -31,7 +31,7 @@ function reasonOf(parsed: Parsed): readonly [reason: string | null, (cause: stri
     const kept = hasTerms ? `${terms}because ${cause ?? "REASON"}` : cause;
     return { ...parsed, typed: kept === null ? others : { ...others, [key]: kept } };
   };
-  return [reasonIn(text.slice(terms.length)), withCause];
+  return [parseReason(text.slice(terms.length)), withCause];
 }
 
 /** A stop must not be held up by words that don't put it off: “not today” is about the request that is cancelled. */
@@ -51,11 +51,11 @@ export async function checkReason(
   const { action, typed } = parsed;
   const saysWhen = "when" in action.params || (action.params.from?.usage === "TIME" && "from" in typed);
   if (input.isFromPerson !== true || action.kind === "read" || parsed.dryRun || saysWhen) return null;
-  const [reason, withCause] = reasonOf(parsed);
+  const [reason, withCause] = splitReason(parsed);
   const timed = reason === null ? null : timeInReason(reason);
   if (timed === null || isStopForNow(action, timed.when)) return null;
   const note = `“${timed.when.replaceAll("`", "'").replaceAll(/ +/g, " ")}” says when, not why. To do it now, give only the cause as the reason.`;
   const later = { parsed: withCause(timed.cause), when: timed.when, note, now: deps.clock.now(), zone: person.zone };
-  const offer = await firstOf(deps, ({ guessing }) => guessing)?.offerForLater(later);
+  const offer = await firstResult(deps, ({ guessing }) => guessing)?.offerForLater(later);
   return offer ?? refuse("bad-argument", "Nothing was requested.", note);
 }

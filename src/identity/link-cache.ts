@@ -1,7 +1,7 @@
 // An in-memory copy of all account links, current and ended.
 // An account's identity must be known at once, even while the disk is unavailable.
 import type { HumanId } from "../core/ids.ts";
-import { humanOf, type SlackAccount, type Subject } from "../core/person.ts";
+import { humanIdOf, type SlackAccount, type Subject } from "../core/person.ts";
 import type { AccountLink } from "../core/records/sign-in.ts";
 
 /**
@@ -10,7 +10,7 @@ import type { AccountLink } from "../core/records/sign-in.ts";
  */
 export interface LinkCache {
   /** Returns the account's active link to the configured provider, or null. */
-  ofAccount(account: SlackAccount): AccountLink | null;
+  forAccount(account: SlackAccount): AccountLink | null;
   ofSubject(subject: Subject): AccountLink | null;
   /** The account's link to another provider that has not ended. */
   outdated(account: SlackAccount): AccountLink | null;
@@ -19,7 +19,7 @@ export interface LinkCache {
   /** The links that have a refresh token, of any provider. */
   renewing(): readonly AccountLink[];
   /** Returns the ids of all accounts and subjects that were ever linked to this account, directly or not, including its own. */
-  idsOf(account: SlackAccount): readonly HumanId[];
+  linkedIds(account: SlackAccount): readonly HumanId[];
   /** Stores a committed link, unless a later revision of it is already known. */
   keep(link: AccountLink): void;
 }
@@ -31,7 +31,7 @@ export function makeLinkCache(links: readonly AccountLink[], issuer: string | nu
   /** Ids that were linked to one another. */
   const joined = new Map<HumanId, Set<HumanId>>();
   const enter = (link: AccountLink): void => {
-    const ids = [humanOf(link.account, null), humanOf(link.account, link.link)] as const;
+    const ids = [humanIdOf(link.account, null), humanIdOf(link.account, link.link)] as const;
     join(joined, ids[0], ids[1]);
     join(joined, ids[1], ids[0]);
     for (const [map, key] of [
@@ -44,20 +44,22 @@ export function makeLinkCache(links: readonly AccountLink[], issuer: string | nu
   };
   for (const link of byId.values()) enter(link);
   return {
-    ofAccount: (account) => active.accounts.get(humanOf(account, null)) ?? null,
+    forAccount: (account) => active.accounts.get(humanIdOf(account, null)) ?? null,
     ofSubject: (subject) => active.subjects.get(`oidc:${subject.issuer}#${subject.subject}`) ?? null,
     outdated: (account) =>
       [...byId.values()].find(
         (one) =>
-          one.endedAt === null && one.link.issuer !== issuer && humanOf(one.account, null) === humanOf(account, null),
+          one.endedAt === null &&
+          one.link.issuer !== issuer &&
+          humanIdOf(one.account, null) === humanIdOf(account, null),
       ) ?? null,
     inGroups: (names) =>
       [...active.accounts.values()]
         .filter(({ link }) => names.some((name) => link.groups.includes(name)))
         .map(({ account }) => account),
     renewing: () => [...byId.values()].filter(({ endedAt, link }) => endedAt === null && link.renewal === "on"),
-    idsOf: (account) => {
-      const found = new Set([humanOf(account, null)]);
+    linkedIds: (account) => {
+      const found = new Set([humanIdOf(account, null)]);
       // The loop also visits the entries that it adds.
       for (const id of found) for (const other of joined.get(id) ?? []) found.add(other);
       return [...found];

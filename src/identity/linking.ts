@@ -20,7 +20,7 @@ export interface LinkFacts {
   readonly now: number;
 }
 
-export interface Linking {
+export interface LinkInput {
   /**
    * `refresh`: the same account and subject again, claims and groups are as of now. `relink`: the subject's person has another
    * Slack account now, and the old one is not active any more.
@@ -32,22 +32,22 @@ export interface Linking {
 }
 
 /** Allows one active Slack account per subject, and one subject per account. Fails closed while Slack does not answer. */
-export function decideLink(facts: LinkFacts): Linking | Refusal {
+export function decideLink(facts: LinkFacts): LinkInput | Refusal {
   const { account, proven, ofAccount, ofSubject, outdated, now } = facts;
   if (ofAccount !== null) {
     const { link } = ofAccount;
     if (link.issuer === proven.issuer && link.subject === proven.subject)
-      return { kind: "refresh", made: refreshed(ofAccount, linkOf(proven, now)), ends: [] };
+      return { kind: "refresh", made: refreshLink(ofAccount, buildLink(proven, now)), ends: [] };
     return refuse(
       "linked-elsewhere",
       `You signed in as ${proven.name} (${proven.subject}), but your Slack account is linked to ${link.subject}.`,
       "Sign in with the linked account. To link the other one instead, type in Slack `/ops logout`, then `/ops login`",
     );
   }
-  const made = { id: facts.id, account, link: linkOf(proven, now), endedAt: null, revision: 1 };
-  const ends = outdated === null ? [] : [ended(outdated, now)];
+  const made = { id: facts.id, account, link: buildLink(proven, now), endedAt: null, revision: 1 };
+  const ends = outdated === null ? [] : [endLink(outdated, now)];
   if (ofSubject === null) return { kind: "link", made, ends };
-  if (facts.otherAccount === "gone") return { kind: "relink", made, ends: [...ends, ended(ofSubject, now)] };
+  if (facts.otherAccount === "gone") return { kind: "relink", made, ends: [...ends, endLink(ofSubject, now)] };
   if (facts.otherAccount === "unknown")
     return refuse(
       "identity-unknown",
@@ -61,17 +61,17 @@ export function decideLink(facts: LinkFacts): Linking | Refusal {
   );
 }
 
-export function ended(link: AccountLink, now: number): AccountLink {
+export function endLink(link: AccountLink, now: number): AccountLink {
   return { ...link, endedAt: now, revision: link.revision + 1 };
 }
 
 /** Updates a link after a later sign-in of the same subject. It keeps `linkedAt` and the last step-up. */
-function refreshed(before: AccountLink, now: Link): AccountLink {
+function refreshLink(before: AccountLink, now: Link): AccountLink {
   const { linkedAt, steppedUpAt } = before.link;
   return { ...before, link: { ...now, linkedAt, steppedUpAt }, revision: before.revision + 1 };
 }
 
-function linkOf({ issuer, subject, claims, groups, refreshToken }: Authentication, now: number): Link {
+function buildLink({ issuer, subject, claims, groups, refreshToken }: Authentication, now: number): Link {
   const link = { issuer, subject, claims, groups, linkedAt: now, seenAt: now, steppedUpAt: null };
   return refreshToken === undefined ? link : { ...link, renewal: "on" };
 }

@@ -32,7 +32,7 @@ export function membership(
 ): readonly { readonly group: GroupName; readonly is: MembershipStrength }[] {
   const { groups, userId, direct, link } = facts;
   const names = (among: (group: GroupConfig) => boolean) => groups.filter(among).map(({ name }) => name);
-  const fromProvider = names((group) => idpGroupsOf(group, link).length > 0);
+  const fromProvider = names((group) => idpGroupNames(group, link).length > 0);
   const fresh = isStale(facts) ? [] : fromProvider;
   const listed = names((group) => group.members.includes(userId));
   const sure = new Set(groupsAbove(groups, [...listed, ...fresh]));
@@ -74,7 +74,7 @@ export function describeMembership(facts: MembershipFacts, provider: string): re
       group: name,
       from: [
         ...(isListed ? ["by the configuration"] : []),
-        ...idpGroupsOf(group, facts.link).map((one) => `by “${one}” of ${provider}`),
+        ...idpGroupNames(group, facts.link).map((one) => `by “${one}” of ${provider}`),
         ...(bySlack ? [`by Slack's user group ${group.slackUserGroup}`] : []),
         ...(group.groups ?? []).filter(isMine).map((inner) => `through ${inner}`),
       ],
@@ -83,7 +83,7 @@ export function describeMembership(facts: MembershipFacts, provider: string): re
   });
 }
 
-function idpGroupsOf({ idpGroups }: GroupConfig, link: Link | null): readonly string[] {
+function idpGroupNames({ idpGroups }: GroupConfig, link: Link | null): readonly string[] {
   return link === null ? [] : (idpGroups ?? []).filter((one) => link.groups.includes(one));
 }
 
@@ -120,7 +120,7 @@ function formatWhyExpired(link: Link, facts: AgeFacts): string {
   return `they are ${formatMinutesToDays(now - readAt(link, facts))} old, and the limit is ${formatMinutesToDays(groupMaxAgeMs)}`;
 }
 
-export function assuranceOf(link: Link | null, now: number, stepUpFreshForMs: number): Assurance {
+export function linkAssurance(link: Link | null, now: number, stepUpFreshForMs: number): Assurance {
   if (link === null) return "directory";
   const { steppedUpAt } = link;
   const isFresh = steppedUpAt !== null && steppedUpAt <= now && now - steppedUpAt < stepUpFreshForMs;

@@ -1,7 +1,7 @@
 // Combines Slack's directory with sign-in links to get a person's identity, assurance level and groups.
 
 import type { GroupName } from "../core/ids.ts";
-import { humanOf, type Person, refOf } from "../core/person.ts";
+import { humanIdOf, type Person, toPersonRef } from "../core/person.ts";
 import { groupsBelow } from "../core/policy/groups.ts";
 import type { GroupConfig } from "../core/policy/policy.ts";
 import type { Clock } from "../core/ports/clock.ts";
@@ -9,9 +9,9 @@ import type { Member, People } from "../core/ports/people.ts";
 import { isRefusal, type Refusal } from "../core/refusal.ts";
 import type { LinkCache } from "./link-cache.ts";
 import {
-  assuranceOf,
   groupsOfProvider,
   isStale,
+  linkAssurance,
   type MembershipStrength,
   membership,
   unknownGroups,
@@ -25,7 +25,7 @@ export interface CachingPeople extends People {
 }
 
 export interface Overlay {
-  readonly book: LinkCache;
+  readonly linkCache: LinkCache;
   /** The groups of the policy in force. */
   readonly groups: () => readonly GroupConfig[];
   readonly clock: Clock;
@@ -46,8 +46,8 @@ function withLink(
     readonly groups: readonly GroupConfig[];
   },
 ): Person {
-  const { book, groupMaxAgeMs, renewGroupsForMs, stepUpFreshForMs } = overlay;
-  const link = book.ofAccount(person.account)?.link ?? null;
+  const { linkCache, groupMaxAgeMs, renewGroupsForMs, stepUpFreshForMs } = overlay;
+  const link = linkCache.forAccount(person.account)?.link ?? null;
   const facts = {
     groups: now.groups,
     userId: person.account.userId,
@@ -60,15 +60,15 @@ function withLink(
   const mine = membership(facts);
   const among = (...strengths: readonly MembershipStrength[]) =>
     mine.flatMap(({ group, is }) => (strengths.includes(is) ? [group] : []));
-  const human = humanOf(person.account, link);
-  const others = book.idsOf(person.account).filter((id) => id !== human);
+  const human = humanIdOf(person.account, link);
+  const others = linkCache.linkedIds(person.account).filter((id) => id !== human);
   const [weak, lapsed, unknown] = [among("weak"), among("lapsed"), unknownGroups(facts)];
   const unconfirmed = isStale(facts) ? groupsOfProvider(now.groups).filter((group) => weak.includes(group)) : [];
   return {
     ...person,
     human,
     subject: link === null ? null : { issuer: link.issuer, subject: link.subject },
-    assurance: assuranceOf(link, now.ms, stepUpFreshForMs),
+    assurance: linkAssurance(link, now.ms, stepUpFreshForMs),
     groups: among("sure", "weak"),
     ...(weak.length === 0 ? {} : { weakGroups: weak }),
     ...(lapsed.length === 0 ? {} : { lapsedGroups: lapsed }),
@@ -96,7 +96,7 @@ export function linkedPeople<D extends CachingPeople>(directory: D, overlay: Ove
       return cached === null ? null : addLink(cached);
     },
     members: async (group) => {
-      const userIds = await membersOf(directory, overlay, group);
+      const userIds = await groupMemberIds(directory, overlay, group);
       if (isRefusal(userIds)) return userIds;
       const found = await several([...userIds]);
       const unknown = found.find((one) => isRefusal(one) && one.code === "identity-unknown");
@@ -104,7 +104,7 @@ export function linkedPeople<D extends CachingPeople>(directory: D, overlay: Ove
       return found.flatMap((one): Member[] => {
         if (isRefusal(one)) return [];
         const { alsoKnownAs } = one;
-        const member = { ...refOf(one), ...(alsoKnownAs === undefined ? {} : { alsoKnownAs }) };
+        const member = { ...toPersonRef(one), ...(alsoKnownAs === undefined ? {} : { alsoKnownAs }) };
         if (one.groups.includes(group)) return [member];
         return one.lapsedGroups?.includes(group) === true ? [{ ...member, isLapsed: true }] : [];
       });
@@ -112,7 +112,11 @@ export function linkedPeople<D extends CachingPeople>(directory: D, overlay: Ove
   };
 }
 
-async function membersOf(directory: People, overlay: Overlay, name: GroupName): Promise<ReadonlySet<string> | Refusal> {
+async function groupMemberIds(
+  directory: People,
+  overlay: Overlay,
+  name: GroupName,
+): Promise<ReadonlySet<string> | Refusal> {
   const groups = overlay.groups();
   const userIds = new Set<string>();
   for (const each of groupsBelow(groups, name)) {
@@ -120,7 +124,7 @@ async function membersOf(directory: People, overlay: Overlay, name: GroupName): 
     if (isRefusal(listed)) return listed;
     for (const { userId } of listed) userIds.add(userId);
     const idpGroups = groups.find((group) => group.name === each)?.idpGroups ?? [];
-    for (const { userId } of overlay.book.inGroups(idpGroups)) userIds.add(userId);
+    for (const { userId } of overlay.linkCache.inGroups(idpGroups)) userIds.add(userId);
   }
   return userIds;
 }

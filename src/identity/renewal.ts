@@ -22,7 +22,7 @@ export function isDue({ seenAt, renewedAt = seenAt }: Link, { groupMaxAgeMs }: R
 }
 
 /** The time of the sign-in and of its last step-up stay: nobody proved anything. */
-export function renewed(
+export function renewedLink(
   before: AccountLink,
   { claims, groups }: Pick<Link, "claims" | "groups">,
   now: number,

@@ -21,7 +21,7 @@ export type SignInEvent =
   /** A proof was wrong: the sign-in is over. */
   | { readonly kind: "failed" };
 
-export function beginSignIn(of: {
+export function beginSignIn(input: {
   readonly id: string;
   readonly purpose: SignInPurpose;
   readonly account: SlackAccount;
@@ -29,7 +29,7 @@ export function beginSignIn(of: {
   readonly linkHash: string;
   readonly now: number;
 }): SignIn {
-  const { now, ...rest } = of;
+  const { now, ...rest } = input;
   const untouched = { state: "begun", browserHash: null, half: null } as const;
   return { ...rest, ...untouched, createdAt: now, expiresAt: now + signInTimeoutMs, revision: 1 };
 }

@@ -24,7 +24,7 @@ import { prometheus } from "./prometheus/index.ts";
 import { queryEngine } from "./query-engine/index.ts";
 import { scim } from "./scim/index.ts";
 import type { ListedSystem } from "./system/over-nats.ts";
-import { sectionOf } from "./system/section.ts";
+import { buildSection } from "./system/section.ts";
 import { tempo } from "./tempo/index.ts";
 import { victorialogs } from "./victorialogs/index.ts";
 import { zipkin } from "./zipkin/index.ts";
@@ -60,7 +60,7 @@ export const systems: readonly ListedSystem[] = [
 
 /** The configuration sections of systems that are not configured elsewhere, and of the systems that call the bot. */
 export const sections = [
-  ...systems.filter(({ configured }) => configured === undefined).map(sectionOf),
+  ...systems.filter(({ configured }) => configured === undefined).map(buildSection),
   helmRepositoriesSection,
   serviceSection,
 ];

@@ -22,7 +22,7 @@ export function startEmbeddedJobs(options: JobsOptions): Jobs {
       const hit = new Set(put.map(({ kind }) => jobPoolOf(kind)));
       for (const pool of jobPools) if (hit.has(pool) || pollers[pool].isLate()) pollers[pool].nudge();
     },
-    standing: () => work.counted(),
+    counts: () => work.counted(),
     queue: () => ({ kind: "none" }),
     async stop() {
       const stopped = work.stop();
@@ -98,14 +98,14 @@ class PoolPoller {
     const room = work.room(this.#lane);
     const now = this.#options.clock.now();
     if (room <= 0) return now + sweepMs;
-    const standing = await work.standing(this.#lane, now + sweepMs, enoughRows);
-    const free = standing.filter(({ id, claim }) => !work.has(id) && (claim === null || claim.until <= now));
+    const queued = await work.startable(this.#lane, now + sweepMs, enoughRows);
+    const free = queued.filter(({ id, claim }) => !work.has(id) && (claim === null || claim.until <= now));
     const due = free.filter(({ dueAt }) => dueAt <= now).slice(0, room);
     await work.begin(
       this.#lane,
       due.map(({ id }) => id),
     );
-    const held = standing.flatMap(({ id, claim }) => (claim === null || work.has(id) ? [] : [claim.until]));
+    const held = queued.flatMap(({ id, claim }) => (claim === null || work.has(id) ? [] : [claim.until]));
     const next = Math.min(...free.map(({ dueAt }) => dueAt).filter((dueAt) => dueAt > now), ...held);
     return Math.min(now + sweepMs, next);
   }

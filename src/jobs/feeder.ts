@@ -29,7 +29,7 @@ export interface FeederParts {
   readonly options: JobsOptions;
   readonly work: JobRunner;
   readonly hintConsumer: HintConsumer;
-  readonly keeper: QueueConnection;
+  readonly connection: QueueConnection;
   readonly times: FeederTimes;
 }
 
@@ -63,10 +63,10 @@ export class Feeder {
 
   /** A job of this pool ended, so jobs that waited for its target or its slot may start. */
   ended(): void {
-    const { hintConsumer, keeper, options } = this.#parts;
+    const { hintConsumer, connection, options } = this.#parts;
     this.#lastEndAt = options.clock.now();
     const isMissed = hintConsumer.hasMissed(this.#lane);
-    if (this.#lane !== "executions" && !isMissed && !this.#hasWaitingJobs && keeper.state.kind !== "away") return;
+    if (this.#lane !== "executions" && !isMissed && !this.#hasWaitingJobs && connection.state.kind !== "away") return;
     this.#hasFreedSlot = true;
     this.look();
   }
@@ -127,12 +127,12 @@ export class Feeder {
   }
 
   async #round(): Promise<number> {
-    const { options, work, keeper, times } = this.#parts;
+    const { options, work, connection, times } = this.#parts;
     const now = options.clock.now();
-    const startsAll = this.#hasFreedSlot || keeper.state.kind === "away";
+    const startsAll = this.#hasFreedSlot || connection.state.kind === "away";
     this.#hasFreedSlot = false;
-    const standing = await work.standing(this.#lane, now + times.horizonMs, rowsAtOnce);
-    const free = standing.filter(({ id, claim }) => !work.has(id) && (claim === null || claim.until <= now));
+    const queued = await work.startable(this.#lane, now + times.horizonMs, rowsAtOnce);
+    const free = queued.filter(({ id, claim }) => !work.has(id) && (claim === null || claim.until <= now));
     const isKept = this.#keepsDueJobs();
     const due = free.filter(({ dueAt }) => dueAt <= now);
     const mine = due.filter(({ dueAt }) => startsAll || isKept || now - dueAt >= times.waitLimitMs);
@@ -142,28 +142,28 @@ export class Feeder {
       mine.slice(0, Math.max(0, work.room(this.#lane))).map(({ id }) => id),
     );
     const rest = free.filter(({ id, dueAt }) => !begun.has(id) && !(isKept && dueAt <= now));
-    this.#forget(standing, now);
+    this.#forget(queued, now);
     await this.#give(rest.filter((job) => this.#isNew(job, now)));
-    const wakesAt = this.#wakes(standing, now);
+    const wakesAt = this.#wakes(queued, now);
     return isKept && this.#hasWaitingJobs ? Math.min(wakesAt, now + turnoverMs) : wakesAt;
   }
 
   /** The time of the next poll. While the queue is down, that is when the next job is due. */
-  #wakes(standing: readonly QueuedJob[], now: number): number {
-    const { keeper, times } = this.#parts;
-    if (keeper.state.kind !== "away") return now + times.sweepMs;
-    const next = Math.min(...standing.map(({ dueAt }) => dueAt).filter((dueAt) => dueAt > now));
+  #wakes(queued: readonly QueuedJob[], now: number): number {
+    const { connection, times } = this.#parts;
+    if (connection.state.kind !== "away") return now + times.sweepMs;
+    const next = Math.min(...queued.map(({ dueAt }) => dueAt).filter((dueAt) => dueAt > now));
     return Math.min(now + times.sweepMs, next);
   }
 
   async #give(jobs: readonly Hint[]): Promise<void> {
     if (jobs.length === 0) return;
-    const { options, keeper } = this.#parts;
+    const { options, connection } = this.#parts;
     const now = options.clock.now();
-    for (const job of jobs) this.#given.set(keyOf(job), now);
+    for (const job of jobs) this.#given.set(hintKey(job), now);
     const hints = jobs.map(({ id, dueAt }) => ({ id, dueAt }));
-    if (await keeper.add(this.#lane, hints)) return;
-    for (const job of jobs) this.#given.delete(keyOf(job));
+    if (await connection.add(this.#lane, hints)) return;
+    for (const job of jobs) this.#given.delete(hintKey(job));
     if (jobs.some(({ dueAt }) => dueAt <= now)) this.#lookOnceAway();
   }
 
@@ -174,20 +174,20 @@ export class Feeder {
 
   /** True if it was never added, or may be lost: due, added long ago, and not taken although slots are free. */
   #isNew(job: Hint, now: number): boolean {
-    const given = this.#given.get(keyOf(job));
+    const given = this.#given.get(hintKey(job));
     if (given === undefined) return true;
     const { times, work } = this.#parts;
     return work.room(this.#lane) > 0 && job.dueAt <= now && now - Math.max(given, job.dueAt) >= times.sweepMs;
   }
 
   /** Forgets the hints of finished jobs. */
-  #forget(standing: readonly Hint[], now: number): void {
-    const there = new Set(standing.map(keyOf));
+  #forget(queued: readonly Hint[], now: number): void {
+    const there = new Set(queued.map(hintKey));
     for (const [key, at] of this.#given)
       if (!there.has(key) && now - at > this.#parts.times.sweepMs) this.#given.delete(key);
   }
 }
 
-function keyOf({ id, dueAt }: Hint): string {
+function hintKey({ id, dueAt }: Hint): string {
   return `${id}@${dueAt}`;
 }

@@ -44,10 +44,10 @@ export function jobPoolOf(kind: JobKind): JobPool {
   return poolOfKind[kind];
 }
 
-export function kindsOf(pool: JobPool): readonly JobKind[] {
+export function poolKinds(pool: JobPool): readonly JobKind[] {
   return (Object.keys(poolOfKind) as JobKind[]).filter((kind) => poolOfKind[kind] === pool);
 }
 
-export function concurrencyOf(pool: JobPool, limits: JobLimits): number {
+export function poolConcurrency(pool: JobPool, limits: JobLimits): number {
   return limits[pool];
 }

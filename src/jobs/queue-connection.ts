@@ -73,12 +73,12 @@ export class QueueConnection {
 
   /** Logs each problem once, not at every try. */
   #away(error: unknown): void {
-    const says = errorMessage(error);
-    const isNews = this.#state.kind !== "away" || this.#state.says !== says;
+    const message = errorMessage(error);
+    const isNews = this.#state.kind !== "away" || this.#state.says !== message;
     const since = this.#state.kind === "away" ? this.#state.since : this.#options.clock.now();
-    this.#state = { kind: "away", what: this.#source.what, since, says };
+    this.#state = { kind: "away", what: this.#source.what, since, says: message };
     if (!isNews) return;
-    const fields = { queue: this.#source.what, says };
+    const fields = { queue: this.#source.what, says: message };
     this.#options.log.error("job queue is down: jobs are read from the database until it is back", fields);
     this.#changed();
   }

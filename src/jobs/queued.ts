@@ -25,20 +25,20 @@ export function startQueuedJobs(options: QueuedJobsOptions): Jobs {
     limits,
     log,
   };
-  const keeper: QueueConnection = new QueueConnection(queue, needs, { clock, log, changed: pollAll });
-  const parts = { options, work, hintConsumer, keeper, times };
+  const connection: QueueConnection = new QueueConnection(queue, needs, { clock, log, changed: pollAll });
+  const parts = { options, work, hintConsumer, connection, times };
   const feeders = Object.fromEntries(jobPools.map((pool) => [pool, new Feeder(parts, pool)])) as Record<
     JobPool,
     Feeder
   >;
   const closing = new AbortController();
-  const running = begin(options, work, { keeper, feeders: Object.values(feeders), closing: closing.signal });
+  const running = begin(options, work, { connection, feeders: Object.values(feeders), closing: closing.signal });
   return {
     nudge(put) {
       for (const pool of jobPools) feeders[pool].put(put.filter(({ kind }) => jobPoolOf(kind) === pool));
     },
-    standing: () => work.counted(),
-    queue: () => keeper.state,
+    counts: () => work.counted(),
+    queue: () => connection.state,
     async stop() {
       const stopped = work.stop();
       pollAll();
@@ -50,12 +50,12 @@ export function startQueuedJobs(options: QueuedJobsOptions): Jobs {
 }
 
 interface Running {
-  readonly keeper: QueueConnection;
+  readonly connection: QueueConnection;
   readonly feeders: readonly Feeder[];
   readonly closing: AbortSignal;
 }
 
-async function begin(options: JobsOptions, work: JobRunner, { keeper, feeders, closing }: Running): Promise<void> {
+async function begin(options: JobsOptions, work: JobRunner, { connection, feeders, closing }: Running): Promise<void> {
   if (options.isAlone) await releaseAll(options, work.signal);
-  await Promise.all([keeper.run(closing), ...feeders.map((feeder) => feeder.loop())]);
+  await Promise.all([connection.run(closing), ...feeders.map((feeder) => feeder.loop())]);
 }

@@ -2,7 +2,7 @@
 import type { JobsOptions, JobsStatus } from "../core/ports/jobs.ts";
 import type { JobReads, QueuedJob, Tx } from "../core/ports/store.ts";
 import { FinishedJobs } from "./finished-jobs.ts";
-import { concurrencyOf, type JobPool, jobPools, kindsOf } from "./pools.ts";
+import { type JobPool, jobPools, poolConcurrency, poolKinds } from "./pools.ts";
 import { runJob } from "./run-job.ts";
 import { orderByTarget, type TargetOrder } from "./target-order.ts";
 import { WaitNotifier } from "./wait-notifier.ts";
@@ -48,7 +48,7 @@ export class JobRunner {
   /** How many more may be begun now. */
   room(pool: JobPool): number {
     const used = [...this.#hands.values(), ...[...this.#asked.values()].map((asked) => ({ lane: asked }))];
-    return concurrencyOf(pool, this.#options.limits) - used.filter((one) => one.lane === pool).length;
+    return poolConcurrency(pool, this.#options.limits) - used.filter((one) => one.lane === pool).length;
   }
 
   has(id: string): boolean {
@@ -59,10 +59,10 @@ export class JobRunner {
    * The pool's jobs that are due by `by`. Executions that must wait for another are left out, and their wait is
    * reported.
    */
-  async standing(pool: JobPool, by: number, limit: number): Promise<readonly QueuedJob[]> {
+  async startable(pool: JobPool, by: number, limit: number): Promise<readonly QueuedJob[]> {
     const { store, clock } = this.#options;
-    if (pool !== "executions") return this.#seen(await store.jobs.standing({ kinds: kindsOf(pool), by, limit }));
-    const jobs = this.#seen(await store.jobs.standing({ kinds: kindsOf(pool), by, limit: maxInLine }));
+    if (pool !== "executions") return this.#seen(await store.jobs.listDue({ kinds: poolKinds(pool), by, limit }));
+    const jobs = this.#seen(await store.jobs.listDue({ kinds: poolKinds(pool), by, limit: maxInLine }));
     const { blocked } = this.#turns(jobs);
     this.#queueing.tell(blocked);
     const waiting = new Set(blocked.map(({ job }) => job.id));
@@ -75,10 +75,10 @@ export class JobRunner {
     const now = clock.now();
     const { all, due } = await store.jobs.counts(now);
     const executions = this.#seen(
-      await store.jobs.standing({ kinds: kindsOf("executions"), by: now, limit: maxInLine }),
+      await store.jobs.listDue({ kinds: poolKinds("executions"), by: now, limit: maxInLine }),
     );
-    const kinds = jobPools.filter((pool) => pool !== "executions").flatMap(kindsOf);
-    const others = this.#seen(await store.jobs.standing({ kinds, by: now, limit: this.#hands.size + 100 }));
+    const kinds = jobPools.filter((pool) => pool !== "executions").flatMap(poolKinds);
+    const others = this.#seen(await store.jobs.listDue({ kinds, by: now, limit: this.#hands.size + 100 }));
     const free = others.filter(({ id, claim }) => !this.has(id) && (claim === null || claim.until <= now));
     const waiting = [...free, ...this.#turns(executions).go].map(({ dueAt }) => dueAt);
     return { all, due, running: this.#hands.size, oldestDueAt: waiting.length === 0 ? null : Math.min(...waiting) };
@@ -125,9 +125,9 @@ export class JobRunner {
    */
   async #inTurn(reads: JobReads, ids: readonly string[]): Promise<readonly string[]> {
     const by = this.#options.clock.now();
-    const standing = await reads.standing({ kinds: kindsOf("executions"), by, limit: maxInLine });
+    const queued = await reads.listDue({ kinds: poolKinds("executions"), by, limit: maxInLine });
     const wanted = new Set(ids);
-    const { go, blocked } = this.#turns(this.#seen(standing, wanted));
+    const { go, blocked } = this.#turns(this.#seen(queued, wanted));
     this.#queueing.tell(blocked);
     return go.map(({ id }) => id).filter((id) => wanted.has(id));
   }
@@ -142,9 +142,9 @@ export class JobRunner {
     return jobs.map((job) => (job.claim?.by === runner && !isInHand(job.id) ? { ...job, claim: null } : job));
   }
 
-  #turns(standing: readonly QueuedJob[]): TargetOrder {
+  #turns(queued: readonly QueuedJob[]): TargetOrder {
     const { clock, limits } = this.#options;
-    return orderByTarget(standing, { now: clock.now(), perCluster: limits.executionsPerCluster });
+    return orderByTarget(queued, { now: clock.now(), perCluster: limits.executionsPerCluster });
   }
 
   #start(pool: JobPool, job: QueuedJob): Promise<void> {

@@ -13,25 +13,25 @@ export interface TargetOrder {
  * blocked by something else (such as a freeze that the later job may pass).
  */
 export function orderByTarget(
-  standing: readonly QueuedJob[],
+  queued: readonly QueuedJob[],
   { now, perCluster }: { readonly now: number; readonly perCluster: number },
 ): TargetOrder {
   const isUnderWay = ({ claim }: QueuedJob): boolean => claim !== null && claim.until > now;
   const taken = new TakenTargets();
   const busy = new Map<string, number>();
   const count = (job: QueuedJob): void => {
-    for (const cluster of clustersOf(job)) busy.set(cluster, (busy.get(cluster) ?? 0) + 1);
+    for (const cluster of jobClusters(job)) busy.set(cluster, (busy.get(cluster) ?? 0) + 1);
   };
-  for (const job of standing.filter(isUnderWay)) {
+  for (const job of queued.filter(isUnderWay)) {
     taken.add(job, true);
     count(job);
   }
   const go: QueuedJob[] = [];
   const blocked: { job: QueuedJob; behind: JobWaitReason }[] = [];
-  const waiting = standing.filter((job) => !isUnderWay(job) && job.dueAt <= now).toSorted(byQueuePosition);
+  const waiting = queued.filter((job) => !isUnderWay(job) && job.dueAt <= now).toSorted(byQueuePosition);
   for (const job of waiting) {
     const before = taken.before(job);
-    const full = [...clustersOf(job)].find((cluster) => (busy.get(cluster) ?? 0) >= perCluster);
+    const full = [...jobClusters(job)].find((cluster) => (busy.get(cluster) ?? 0) >= perCluster);
     if (before !== null) blocked.push({ job, behind: { kind: "job", ...before } });
     else if (full !== undefined)
       blocked.push({ job, behind: { kind: "cluster", cluster: full, underWay: busy.get(full) ?? 0 } });
@@ -49,7 +49,7 @@ function byQueuePosition(one: QueuedJob, other: QueuedJob): number {
 }
 
 /** A key `cluster:namespace/…` names a cluster; settings and memberships name none. */
-function clustersOf({ targets = [] }: QueuedJob): ReadonlySet<string> {
+function jobClusters({ targets = [] }: QueuedJob): ReadonlySet<string> {
   return new Set(targets.flatMap((key) => /^([^\s:/]+):/.exec(key)?.[1] ?? []));
 }
 

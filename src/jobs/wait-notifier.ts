@@ -23,7 +23,7 @@ export class WaitNotifier {
     const { waits, log } = this.#options;
     if (waits === undefined) return;
     for (const [index, { job, behind }] of blocked.entries()) {
-      const what = textOf(behind);
+      const what = formatWait(behind);
       const before = this.#told.get(job.id);
       if (before === what || (before !== undefined && index >= firstInLine)) continue;
       this.#told.set(job.id, what);
@@ -43,6 +43,6 @@ export class WaitNotifier {
   }
 }
 
-function textOf(behind: JobWaitReason): string {
+function formatWait(behind: JobWaitReason): string {
   return behind.kind === "job" ? `${behind.before.id} ${behind.isUnderWay}` : `${behind.cluster} ${behind.underWay}`;
 }

@@ -33,14 +33,14 @@ export const isAutoscalerManager = (manager: string | null): boolean =>
 /** Kubernetes keeps whole seconds, and an autoscaler reports after it has written. */
 const slackMs = 2_000;
 
-export function scalerOf(scaling: Scaling, all: Autoscalers): Scaler {
+export function findScaler(scaling: Scaling, all: Autoscalers): Scaler {
   if (isAutoscalerManager(scaling.by)) return "autoscaler";
   const isOfIt = ({ spec }: JsonObject): boolean =>
     (textAt(spec, "scaleTargetRef", "kind") || "Deployment") === scaling.kind &&
     textAt(spec, "scaleTargetRef", "name") === scaling.name;
   const [horizontal, scaledObjects] = [all.horizontal.filter(isOfIt), all.scaledObjects.filter(isOfIt)];
   if (scaling.by !== null)
-    return [...horizontal, ...scaledObjects].flatMap(controllersOf).includes(scaling.by) ? "autoscaler" : "somebody";
+    return [...horizontal, ...scaledObjects].flatMap(controllerNames).includes(scaling.by) ? "autoscaler" : "somebody";
   const ofKeda = scaledObjects.length > 0 ? scaledObjects : horizontal.flatMap(scaledObjectBehind);
   if (ofKeda.some((one) => isByKeda(scaling, one))) return "autoscaler";
   const found = horizontal.map((one) => scalerBy(scaling, one, all.rescales));
@@ -48,7 +48,7 @@ export function scalerOf(scaling: Scaling, all: Autoscalers): Scaler {
 }
 
 /** A controller scales under the name with which it writes its status. */
-const controllersOf = (autoscaler: JsonObject): readonly string[] =>
+const controllerNames = (autoscaler: JsonObject): readonly string[] =>
   listAt(autoscaler, "metadata", "managedFields")
     .filter((one) => textAt(one, "subresource") === "status")
     .map((one) => textAt(one, "manager"));
@@ -76,10 +76,10 @@ function isByKeda({ from, to }: Scaling, { metadata, spec, status }: JsonObject)
 function scalerBy(scaling: Scaling, horizontal: JsonObject, events: readonly JsonObject[]): Scaler {
   const { to, notBefore, notAfter } = scaling;
   const rescales = events
-    .filter((one) => textAt(one, "involvedObject", "name") === textAt(horizontal, "metadata", "name"))
-    .map((one) => ({
-      size: Number(/New size: (\d+)/.exec(textAt(one, "message"))?.[1]),
-      atMs: Date.parse(textAt(one, "lastTimestamp")),
+    .filter((event) => textAt(event, "involvedObject", "name") === textAt(horizontal, "metadata", "name"))
+    .map((event) => ({
+      size: Number(/New size: (\d+)/.exec(textAt(event, "message"))?.[1]),
+      atMs: Date.parse(textAt(event, "lastTimestamp")),
     }));
   const scaledAt = Date.parse(textAt(horizontal, "status", "lastScaleTime")) || 0;
   const isInTime = (ms: number): boolean => ms >= notBefore - slackMs && ms <= notAfter + slackMs;

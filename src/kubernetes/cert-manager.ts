@@ -9,14 +9,14 @@ const soonMs = 14 * dayMs;
 /** A renewal that began on time gets this long. */
 const issuingMs = hourMs;
 
-export const conditionOf = (object: Json, type: string): Json | undefined =>
+export const findCondition = (object: Json, type: string): Json | undefined =>
   listAt(object, "status", "conditions").find((one) => textAt(one, "type") === type);
 
-export const isTrue = (object: Json, type: string): boolean => textAt(conditionOf(object, type), "status") === "True";
+export const isTrue = (object: Json, type: string): boolean => textAt(findCondition(object, type), "status") === "True";
 
 /** Without a full stop. */
 export function formatCondition(object: Json, type: string): string {
-  const condition = conditionOf(object, type);
+  const condition = findCondition(object, type);
   const words = textAt(condition, "message") || textAt(condition, "reason") || "its controller has not reported yet";
   return words.replace(/\.$/, "");
 }
@@ -26,7 +26,7 @@ export const statusTime = (object: Json, field: string): number | null =>
 
 /** For how long cert-manager has been issuing it, if that is longer than a renewal takes. Otherwise null. */
 export function stuckForMs(certificate: Json, now: number): number | null {
-  const ms = now - Date.parse(textAt(conditionOf(certificate, "Issuing"), "lastTransitionTime"));
+  const ms = now - Date.parse(textAt(findCondition(certificate, "Issuing"), "lastTransitionTime"));
   return isTrue(certificate, "Issuing") && ms > issuingMs ? ms : null;
 }
 

@@ -23,7 +23,7 @@ export function hasEnd({ group, kind }: Kind): boolean {
 }
 
 /** Throws for a kind that has no end. */
-export function completionOf({ group, kind }: Pick<Kind, "group" | "kind">, object: JsonObject): JobStatus {
+export function completionStatus({ group, kind }: Pick<Kind, "group" | "kind">, object: JsonObject): JobStatus {
   const judge = judges.get(`${group}/${kind}`);
   if (judge === undefined) throw new Error(`${kind} of ${group} has no end to follow`);
   return judge(object);
@@ -34,10 +34,11 @@ function byPhase(word: string, good: string, failures: readonly string[]): Judge
   return (object) => {
     const it = `${word} ${textAt(object, "metadata", "name")}`;
     const phase = textAt(object, "status", "phase");
-    if (phase === good) return { kind: "succeeded", done: 1, total: 1, says: `${it} completed.` };
-    if (failures.includes(phase)) return { kind: "failed", done: 0, total: 1, says: `${it} failed (phase ${phase}).` };
-    const says = phase === "" ? `${it} has not started yet` : `${it} is in phase ${phase}`;
-    return { kind: "running", done: 0, total: 1, says };
+    if (phase === good) return { kind: "succeeded", done: 1, total: 1, message: `${it} completed.` };
+    if (failures.includes(phase))
+      return { kind: "failed", done: 0, total: 1, message: `${it} failed (phase ${phase}).` };
+    const message = phase === "" ? `${it} has not started yet` : `${it} is in phase ${phase}`;
+    return { kind: "running", done: 0, total: 1, message };
   };
 }
 
@@ -47,14 +48,14 @@ function databaseStatus(object: JsonObject): JobStatus {
   const total = numberAt(object, 1, "spec", "instances");
   const done = Math.min(numberAt(object, 0, "status", "readyInstances"), total);
   // Versions of CloudNativePG word this phase differently.
-  if (phase.includes("unrecoverable")) return { kind: "failed", done, total, says: `${it} is unrecoverable.` };
+  if (phase.includes("unrecoverable")) return { kind: "failed", done, total, message: `${it} is unrecoverable.` };
   const ready = listAt(object, "status", "conditions").find((one) => textAt(one, "type") === "Ready");
   if (textAt(ready, "status") === "True" && done === total)
-    return { kind: "succeeded", done, total, says: `${it} is ready.` };
+    return { kind: "succeeded", done, total, message: `${it} is ready.` };
   return {
     kind: "running",
     done,
     total,
-    says: `${it} has ${done} of ${total} instances ready${phase === "" ? "" : `: ${phase}`}`,
+    message: `${it} has ${done} of ${total} instances ready${phase === "" ? "" : `: ${phase}`}`,
   };
 }

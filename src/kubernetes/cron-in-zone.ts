@@ -1,6 +1,6 @@
 // Computes the next start of a controller's schedule in its time zone. Source: robfig/cron v3, parser.go and spec.go.
 import { dayMs, hourMs, minuteMs } from "../core/time/duration.ts";
-import { isZone, reachedAt, shownAt } from "../core/time/zone.ts";
+import { firstMomentAt, isZone, wallTimeAt } from "../core/time/zone.ts";
 import { maxDays, nextStart } from "./cron.ts";
 
 const descriptors: ReadonlyMap<string, string> = new Map([
@@ -27,10 +27,10 @@ export function nextStartIn(cron: string, zone: string, afterMs: number): number
   if (cron.startsWith("@every ")) return intervalAfter(cron.slice("@every ".length), afterMs);
   if (!isZone(zone)) return null;
   const next = (wall: number) => nextStart(descriptors.get(cron) ?? cron, wall);
-  const from = shownAt(afterMs, zone);
+  const from = wallTimeAt(afterMs, zone);
   for (let wall = next(from); wall !== null && wall - from <= maxDays * dayMs; wall = next(wall)) {
-    const moment = reachedAt(wall, zone);
-    if (moment > afterMs && shownAt(moment, zone) === wall) return moment;
+    const moment = firstMomentAt(wall, zone);
+    if (moment > afterMs && wallTimeAt(moment, zone) === wall) return moment;
   }
   return null;
 }

@@ -53,7 +53,7 @@ function compare(before: Json | undefined, after: Json | undefined, place: Place
   if (isJsonObject(before) && isJsonObject(after)) compareMaps(before, after, place.path, found);
   else if (Array.isArray(before) && Array.isArray(after)) {
     compareLists(listAt(before), listAt(after), place, found);
-  } else if (!same(before, after)) found.push({ path: place.path, before, after });
+  } else if (!isSame(before, after)) found.push({ path: place.path, before, after });
 }
 
 interface Place {
@@ -64,7 +64,7 @@ interface Place {
 function compareMaps(before: JsonObject, after: JsonObject, path: string, found: FieldDifference[]): void {
   const fields = [...new Set([...Object.keys(before), ...Object.keys(after)])].sort();
   for (const field of fields) {
-    const inside = { path: joined(path, field), field };
+    const inside = { path: joinPath(path, field), field };
     compare(own(before, field), own(after, field), inside, found);
   }
 }
@@ -84,7 +84,7 @@ function compareLists(before: readonly Json[], after: readonly Json[], place: Pl
     [...keys].filter((key) => others.has(key));
   const orderBefore = common(keyed.before.keys(), keyed.after);
   const orderAfter = common(keyed.after.keys(), keyed.before);
-  if (!same(orderBefore, orderAfter)) {
+  if (!isSame(orderBefore, orderAfter)) {
     found.push({ path: `${place.path} (order)`, before: orderBefore, after: orderAfter });
   }
 }
@@ -107,7 +107,7 @@ function keyedBoth(
 function keyedList(list: readonly Json[], keys: readonly string[]): Keyed | null {
   const map = new Map<string, Json>();
   for (const item of list) {
-    const [first, ...others] = keys.map((key) => keyOf(item, key));
+    const [first, ...others] = keys.map((key) => itemKey(item, key));
     if (first === undefined || first === "") return null;
     // The default protocol is omitted: ports[8080], ports[53/UDP].
     const key = [first, ...others.filter((part) => part !== "" && part !== "TCP")].join("/");
@@ -117,7 +117,7 @@ function keyedList(list: readonly Json[], keys: readonly string[]): Keyed | null
   return map;
 }
 
-function keyOf(item: Json, key: string): string {
+function itemKey(item: Json, key: string): string {
   let here: Json | undefined = item;
   for (const step of key.split(".")) here = isJsonObject(here) ? own(here, step) : undefined;
   return typeof here === "string" || typeof here === "number" ? String(here) : "";
@@ -125,10 +125,10 @@ function keyOf(item: Json, key: string): string {
 
 const own = (map: JsonObject, key: string): Json | undefined => (Object.hasOwn(map, key) ? map[key] : undefined);
 
-const same = (a: Json | undefined, b: Json | undefined): boolean =>
+const isSame = (a: Json | undefined, b: Json | undefined): boolean =>
   a === undefined || b === undefined ? a === b : canonicalJson(a) === canonicalJson(b);
 
-const joined = (path: string, field: string): string => {
+const joinPath = (path: string, field: string): string => {
   if (!/^[A-Za-z_][A-Za-z0-9_-]*$/.test(field)) return `${path}["${visible(field).replaceAll('"', '\\"')}"]`;
   return path === "" ? field : `${path}.${field}`;
 };

@@ -17,9 +17,9 @@ export interface Drained {
 export type DrainOutcome = Drained | { readonly kind: "leaving" | "daemon" | "static" };
 
 /** `hasSet`: whether the DaemonSet that a pod names is there still; without it the pod counts as unmanaged. */
-export function drainOutcomeOf(pod: JsonObject, hasSet: (namespace: string, name: string) => boolean): DrainOutcome {
+export function classifyForDrain(pod: JsonObject, hasSet: (namespace: string, name: string) => boolean): DrainOutcome {
   if (textAt(pod, "metadata", "deletionTimestamp") !== "") return { kind: "leaving" };
-  const controller = controllerOf(pod);
+  const controller = controllerReference(pod);
   const hasEnded = isFinished(pod);
   const isDaemon = textAt(controller, "kind") === "DaemonSet";
   const hasOwner = !isDaemon || hasSet(textAt(pod, "metadata", "namespace"), textAt(controller, "name"));
@@ -36,7 +36,7 @@ export function isFinished(pod: JsonObject): boolean {
   return /^(Succeeded|Failed)$/.test(textAt(pod, "status", "phase"));
 }
 
-export function controllerOf(object: JsonObject): JsonObject | undefined {
+export function controllerReference(object: JsonObject): JsonObject | undefined {
   const owners = listAt(object, "metadata", "ownerReferences");
   return owners.find((owner): owner is JsonObject => at(owner, "controller") === true);
 }

@@ -1,7 +1,7 @@
 // Finds the fields in which a live object has drifted from its manifest.
 // Only declared fields count, because servers and controllers add others.
 import { at, isJsonObject, type Json, type JsonObject, listAt, textAt } from "../core/json/json.ts";
-import { quantity } from "./quantity.ts";
+import { parseQuantity } from "./quantity.ts";
 
 /** Paths such as `spec.template.spec.containers[app].image`. They name only what the live object has: a lost field shows as its parent. */
 export function driftedFields(declared: JsonObject, live: JsonObject): readonly string[] {
@@ -56,6 +56,6 @@ function isSame(declared: Json, live: Json, path: string): boolean {
   if (declared === "" || (declared === 0 && /(Port|Threshold|\.timeoutSeconds|\.periodSeconds)$/.test(path)))
     return true;
   if (!/\.resources\.|\.(sizeLimit|divisor)$/.test(path)) return false;
-  const [wanted, found] = [quantity(String(declared)), quantity(String(live))];
+  const [wanted, found] = [parseQuantity(String(declared)), parseQuantity(String(live))];
   return wanted !== null && found !== null && Math.abs(wanted - found) <= wanted * 1e-9;
 }

@@ -3,8 +3,8 @@
 import { canonicalJson } from "../core/json/digest.ts";
 import { at, isJsonObject, type Json, type JsonObject, listAt, mapAt, textAt } from "../core/json/json.ts";
 import type { Edit, FieldPath, FieldStep } from "../core/records/edit.ts";
-import { quantity } from "./quantity.ts";
-import { namesOf } from "./three-way-merge.ts";
+import { parseQuantity } from "./quantity.ts";
+import { itemNames } from "./three-way-merge.ts";
 
 /** -1 where the list has no item of that name. */
 export const indexIn = (list: Json | undefined, step: Exclude<FieldStep, string>): number =>
@@ -20,8 +20,8 @@ export function valueAt(object: Json | undefined, path: FieldPath): Json | undef
 /** The cluster writes `0.5` CPUs as `500m`. */
 export function isSameValue(path: FieldPath, a: Json | undefined, b: Json | undefined): boolean {
   if (canonicalJson(a ?? null) === canonicalJson(b ?? null)) return true;
-  const amount = path.includes("resources") && isScalar(a) && isScalar(b) ? quantity(String(a)) : null;
-  return amount !== null && amount === quantity(String(b));
+  const amount = path.includes("resources") && isScalar(a) && isScalar(b) ? parseQuantity(String(a)) : null;
+  return amount !== null && amount === parseQuantity(String(b));
 }
 
 export const isScalar = (value: Json | undefined): value is string | number | boolean =>
@@ -63,7 +63,7 @@ function stepsInto(before: Json | undefined, after: Json | undefined): readonly 
   if (isJsonObject(before) && isJsonObject(after)) return [...new Set([...Object.keys(before), ...Object.keys(after)])];
   if (![before, after].every((one) => one === undefined || Array.isArray(one))) return null;
   const [old, next] = [listAt(before), listAt(after)];
-  const [oldNames, nextNames] = [namesOf(old), namesOf(next)];
+  const [oldNames, nextNames] = [itemNames(old), itemNames(next)];
   if (oldNames !== null && nextNames !== null)
     return [...new Set([...oldNames, ...nextNames])].map((name) => ({ name }));
   return old.length === next.length ? old.map((_, index) => index) : null;

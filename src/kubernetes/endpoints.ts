@@ -10,7 +10,7 @@ export interface Endpoint {
 }
 
 /** An endpoint without a ready condition counts as ready (discovery.k8s.io/v1, EndpointConditions). */
-export function endpointsIn(slice: KubeObject): readonly Endpoint[] {
+export function listEndpoints(slice: KubeObject): readonly Endpoint[] {
   return listAt(slice, "endpoints").map((one) => ({
     address: textAt(one, "addresses", 0),
     isReady: at(one, "conditions", "ready") !== false,

@@ -1,8 +1,8 @@
 // Generates the admission policy and webhook with which a cluster refuses changes that bypass the bot.
 
 import type { JsonObject } from "../core/json/json.ts";
-import { approvedPrefixOf } from "../core/kube/approved-group.ts";
-import { grantLabelOf, type Installation, objectNameOf } from "../core/kube/installation.ts";
+import { approvedGroupPrefix } from "../core/kube/approved-group.ts";
+import { botObjectName, grantLabelKey, type Installation } from "../core/kube/installation.ts";
 import { requestAnnotation } from "../core/kube/kube.ts";
 import type { ListedKind } from "./rbac.ts";
 
@@ -23,7 +23,7 @@ export interface Enforcement {
 }
 
 const apiVersion = "admissionregistration.k8s.io/v1";
-const scaled = (...resources: readonly string[]) => resources.flatMap((one) => [one, `${one}/scale`]);
+const scaled = (...resources: readonly string[]) => resources.flatMap((resource) => [resource, `${resource}/scale`]);
 
 const guarded: Readonly<Record<string, readonly string[]>> = {
   "": [
@@ -73,11 +73,11 @@ const quoted = JSON.stringify;
 
 export function enforcementObjects(input: Enforcement): readonly JsonObject[] {
   const { namespaces, accounts, onlyWarns, webhook } = input;
-  const name = objectNameOf(input.installation);
+  const name = botObjectName(input.installation);
   const namespaceSelector = {
     matchExpressions: [{ key: "kubernetes.io/metadata.name", operator: "In", values: namespaces }],
   };
-  const [rules, matchConditions] = [rulesOf(input), conditionsOf(input)];
+  const [rules, matchConditions] = [enforcementRules(input), enforcementConditions(input)];
   const policy = {
     failurePolicy: "Fail",
     matchConstraints: { resourceRules: rules },
@@ -85,7 +85,7 @@ export function enforcementObjects(input: Enforcement): readonly JsonObject[] {
     // An empty field is absent, and reading it without has() refuses everybody.
     variables: Object.entries({
       hasRequest: `has(request.userInfo.extra) && ${quoted(requestAnnotation)} in request.userInfo.extra`,
-      isApproved: `has(request.userInfo.groups) && request.userInfo.groups.exists(g, g.startsWith(${quoted(approvedPrefixOf(input.installation))}))`,
+      isApproved: `has(request.userInfo.groups) && request.userInfo.groups.exists(g, g.startsWith(${quoted(approvedGroupPrefix(input.installation))}))`,
       part: 'has(request.subResource) ? request.subResource : ""',
       name: 'oldObject != null ? oldObject.metadata.name : has(request.name) ? request.name : "NAME"',
       target: `${quoted(`${input.cluster}:`)} + (request.resource.resource == "namespaces" ? "" : request.namespace + "/") + request.resource.resource + "/" + variables.name`,
@@ -130,7 +130,7 @@ export function enforcementObjects(input: Enforcement): readonly JsonObject[] {
   return [...objects, { apiVersion, kind: "ValidatingWebhookConfiguration", metadata: { name }, webhooks: [hook] }];
 }
 
-function rulesOf({ listed }: Enforcement): readonly JsonObject[] {
+function enforcementRules({ listed }: Enforcement): readonly JsonObject[] {
   const all = [...Object.entries(guarded), ...listed.map(({ group, resource }) => [group, scaled(resource)] as const)];
   return [
     // A namespace selector skips nothing that is in no namespace, hence the scope.
@@ -146,8 +146,8 @@ function rulesOf({ listed }: Enforcement): readonly JsonObject[] {
   ];
 }
 
-function conditionsOf({ exempt }: Enforcement): readonly JsonObject[] {
-  const grantLabel = grantLabelOf(undefined);
+function enforcementConditions({ exempt }: Enforcement): readonly JsonObject[] {
+  const grantLabel = grantLabelKey(undefined);
   const names = quoted([...controllers, ...exempt]);
   return Object.entries({
     "no-controller": `!${names}.exists(n, n == request.userInfo.username || (has(request.userInfo.groups) && n in request.userInfo.groups))`,

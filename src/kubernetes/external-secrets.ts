@@ -1,24 +1,23 @@
 // Reads the sync status and policies of an ExternalSecret.
 // Source: External Secrets, pkg/controllers/externalsecret/externalsecret_controller.go.
 import { at, type JsonObject, textAt } from "../core/json/json.ts";
-import { conditionOf, formatCondition, isTrue } from "./cert-manager.ts";
+import { findCondition, formatCondition, isTrue } from "./cert-manager.ts";
 
 export const externalSecretKind = "externalsecrets.external-secrets.io";
 
-export const secretNameOf = (external: JsonObject): string =>
+export const targetSecretName = (external: JsonObject): string =>
   textAt(external, "spec", "target", "name") || textAt(external, "metadata", "name");
 
 /** With `target.manifest` it fills an object of another kind, such as a ConfigMap. */
-const targetKindOf = (external: JsonObject): string =>
-  textAt(external, "spec", "target", "manifest", "kind") || "Secret";
+const targetKind = (external: JsonObject): string => textAt(external, "spec", "target", "manifest", "kind") || "Secret";
 
-export const fillsSecret = (external: JsonObject): boolean => targetKindOf(external) === "Secret";
+export const fillsSecret = (external: JsonObject): boolean => targetKind(external) === "Secret";
 
-export const formatTarget = (external: JsonObject): string => `${targetKindOf(external)} ${secretNameOf(external)}`;
+export const formatTarget = (external: JsonObject): string => `${targetKind(external)} ${targetSecretName(external)}`;
 
 /** It is also Ready when the store returned nothing: only the reason, or for a retained Secret the message, tells. */
 export function isSynced(external: JsonObject): boolean {
-  const ready = conditionOf(external, "Ready");
+  const ready = findCondition(external, "Ready");
   return (
     isTrue(external, "Ready") &&
     ["SecretSynced", "ResourceSynced"].includes(textAt(ready, "reason")) &&

@@ -17,7 +17,7 @@ export const applyManager = "kubectl";
 const annotationPath = ["f:metadata", "f:annotations", `f:${lastAppliedAnnotation}`];
 const annotationField: Fields = { "f:metadata": { "f:annotations": { [`f:${lastAppliedAnnotation}`]: {} } } };
 
-const fieldsOf = (entry: Json): Fields => mapAt(entry, "fieldsV1");
+const ownedFields = (entry: Json): Fields => mapAt(entry, "fieldsV1");
 const isMain = (entry: Json): boolean => textAt(entry, "subresource") === "";
 const isApply = (entry: Json): boolean => textAt(entry, "operation") === "Apply";
 const isOurs = (entry: Json): boolean => isMain(entry) && isApply(entry) && textAt(entry, "manager") === applyManager;
@@ -36,7 +36,7 @@ function earlierAppliers(object: JsonObject): Earlier {
   const all = listAt(object, "metadata", "managedFields");
   const clientSide = new Set(
     all
-      .filter((entry) => !isApply(entry) && owns(fieldsOf(entry), annotationPath))
+      .filter((entry) => !isApply(entry) && owns(ownedFields(entry), annotationPath))
       .map((entry) => textAt(entry, "manager")),
   );
   const isEarlier = (entry: Json): boolean =>
@@ -57,15 +57,15 @@ export function managedFieldsAfterTakeover(object: JsonObject, apiVersion: strin
   const version = own === undefined ? apiVersion : textAt(own, "apiVersion");
   const fields = entries
     .filter((entry) => textAt(entry, "apiVersion") === version)
-    .map(fieldsOf)
-    .reduce(union, own === undefined ? {} : fieldsOf(own));
+    .map(ownedFields)
+    .reduce(union, own === undefined ? {} : ownedFields(own));
   const { subresource: _none, ...words } = latest;
   const joined: JsonObject = {
     ...(isJsonObject(own) ? own : { ...words, manager: applyManager, operation: "Apply", apiVersion: version }),
     fieldsV1: fields,
   };
   const rest = others.filter((entry) => entry !== own);
-  const isKept = rest.some((entry) => isApply(entry) && owns(fieldsOf(entry), annotationPath));
+  const isKept = rest.some((entry) => isApply(entry) && owns(ownedFields(entry), annotationPath));
   const holdsAnnotation = textAt(object, "metadata", "annotations", lastAppliedAnnotation) !== "" && !isKept;
   const holder: JsonObject = {
     ...joined,
@@ -84,9 +84,9 @@ export function withoutEarlier(applied: JsonObject): JsonObject {
   const version = textAt(others.find(isOurs), "apiVersion");
   const givenUp = entries
     .filter((entry) => textAt(entry, "apiVersion") === version)
-    .map(fieldsOf)
+    .map(ownedFields)
     .reduce(union, {});
-  return withoutGivenUp(applied, givenUp, others.map(fieldsOf).map(asStored).reduce(union, annotationField));
+  return withoutGivenUp(applied, givenUp, others.map(ownedFields).map(asStored).reduce(union, annotationField));
 }
 
 /** A Secret keeps what is written as `stringData` in `data`. */

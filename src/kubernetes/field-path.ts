@@ -21,7 +21,7 @@ export function withoutFields(object: JsonObject, fields: readonly string[]): Js
 }
 
 /** Returns the keys and indexes that lead to the field, or null if the object has no such field. */
-export function stepsOf(object: JsonObject, field: string): Steps | null {
+export function parseSteps(object: JsonObject, field: string): Steps | null {
   return stepsIn(object, /^[.[]/.test(field) ? field : `.${field}`);
 }
 

@@ -39,7 +39,7 @@ export function deploymentRevisions(
     if (!/^-?\d{1,15}$/.test(text)) continue;
     const template = withoutHash(mapAt(set, "spec", "template"));
     const readyPods = numberAt(set, 0, "status", "readyReplicas");
-    revisions.push({ ...revisionOf(set, Number(text), template, null), readyPods });
+    revisions.push({ ...toRevision(set, Number(text), template, null), readyPods });
   }
   return revisions.sort((a, b) => a.revision - b.revision);
 }
@@ -52,13 +52,13 @@ export function controllerRevisions(workload: JsonObject, kept: readonly JsonObj
     if (typeof number !== "number" || !isControlledBy(one, workload)) continue;
     const data = mapAt(one, "data");
     const template = Object.entries(mapAt(data, "spec", "template")).filter(([key]) => key !== "$patch");
-    revisions.push({ ...revisionOf(one, number, Object.fromEntries(template), data), ...readyPodsOf(workload, one) });
+    revisions.push({ ...toRevision(one, number, Object.fromEntries(template), data), ...readyPodCount(workload, one) });
   }
   return revisions.sort((a, b) => a.revision - b.revision);
 }
 
 /** A StatefulSet's status names the fully rolled-out revision and the one in progress. A DaemonSet's names none. */
-function readyPodsOf({ status }: JsonObject, kept: JsonObject): Pick<Revision, "readyPods"> {
+function readyPodCount({ status }: JsonObject, kept: JsonObject): Pick<Revision, "readyPods"> {
   const [name, whole] = [textAt(kept, "metadata", "name"), textAt(status, "currentRevision")];
   if (whole === "") return {};
   const ready = numberAt(status, 0, "readyReplicas");
@@ -97,19 +97,19 @@ export function isControlledBy(object: JsonObject, owner: JsonObject): boolean {
 }
 
 /** The images of a pod template's containers, init containers first. */
-export function imagesOf(template: Json | undefined): readonly string[] {
+export function templateImages(template: Json | undefined): readonly string[] {
   const containers = listContainers(at(template, "spec"), "init-first");
   return containers.map((container) => textAt(container, "image"));
 }
 
-function revisionOf(source: JsonObject, revision: number, template: JsonObject, data: JsonObject | null): Revision {
+function toRevision(source: JsonObject, revision: number, template: JsonObject, data: JsonObject | null): Revision {
   const createdAt = Date.parse(textAt(source, "metadata", "creationTimestamp"));
   return {
     revision,
     name: textAt(source, "metadata", "name"),
     changeCause: textAt(source, "metadata", "annotations", "kubernetes.io/change-cause"),
     template,
-    images: imagesOf(template),
+    images: templateImages(template),
     createdAt: Number.isNaN(createdAt) ? 0 : createdAt,
     annotations: mapAt(source, "metadata", "annotations"),
     data,

@@ -7,7 +7,7 @@ export interface JobStatus {
   /** Pods that have succeeded, of `total`. */
   readonly done: number;
   readonly total: number;
-  readonly says: string;
+  readonly message: string;
 }
 
 export function jobStatus(job: JsonObject): JobStatus {
@@ -16,13 +16,13 @@ export function jobStatus(job: JsonObject): JobStatus {
   const total = numberAt(job, 1, "spec", "completions");
   const condition = (type: string) =>
     listAt(job, "status", "conditions").find((one) => textAt(one, "type") === type && textAt(one, "status") === "True");
-  if (condition("Complete") !== undefined) return { kind: "succeeded", done, total, says: `Job ${name} succeeded.` };
+  if (condition("Complete") !== undefined) return { kind: "succeeded", done, total, message: `Job ${name} succeeded.` };
   const failed = condition("Failed");
   if (failed !== undefined) {
     const why = textAt(failed, "message") || textAt(failed, "reason");
-    return { kind: "failed", done, total, says: `Job ${name} failed: ${why.replace(/\.$/, "")}.` };
+    return { kind: "failed", done, total, message: `Job ${name} failed: ${why.replace(/\.$/, "")}.` };
   }
   const failures = numberAt(job, 0, "status", "failed");
   const so = failures === 0 ? "" : `, ${counted(failures, "pod has", "pods have")} failed`;
-  return { kind: "running", done, total, says: `Job ${name} is running: ${done} of ${total} done${so}` };
+  return { kind: "running", done, total, message: `Job ${name} is running: ${done} of ${total} done${so}` };
 }

@@ -4,13 +4,13 @@ import { canonicalJson } from "../core/json/digest.ts";
 import { at, isJsonObject, type Json, type JsonObject } from "../core/json/json.ts";
 
 /** Lists are replaced whole, as the format has it. */
-export function mergePatchOf(before: JsonObject, after: JsonObject): JsonObject {
+export function buildMergePatch(before: JsonObject, after: JsonObject): JsonObject {
   const patch: Record<string, Json> = {};
   for (const name of Object.keys(before)) if (!Object.hasOwn(after, name)) patch[name] = null;
   for (const [name, value] of Object.entries(after)) {
     const old = Object.hasOwn(before, name) ? before[name] : undefined;
     if (isJsonObject(old) && isJsonObject(value)) {
-      const inside = mergePatchOf(old, value);
+      const inside = buildMergePatch(old, value);
       if (Object.keys(inside).length > 0) patch[name] = inside;
     } else if (old === undefined || canonicalJson(old) !== canonicalJson(value)) patch[name] = value;
   }

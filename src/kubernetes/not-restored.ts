@@ -33,10 +33,10 @@ const maxNamed = 25;
 export function notRestoredLines(from: string, differences: readonly FieldDifference[]): readonly string[] {
   if (differences.length === 0) return [];
   const more = differences.length > maxNamed ? [`and ${differences.length - maxNamed} more fields differ`] : [];
-  return [`Not restored from ${from}: ${[...differences.slice(0, maxNamed).map(phraseOf), ...more].join("; ")}.`];
+  return [`Not restored from ${from}: ${[...differences.slice(0, maxNamed).map(describeField), ...more].join("; ")}.`];
 }
 
-function phraseOf({ path, before, after }: FieldDifference): string {
+function describeField({ path, before, after }: FieldDifference): string {
   const [, map, plain, quoted] = /^metadata\.(label|annotation)s(?:\.(.+)|\["(.+)"\])$/.exec(path) ?? [];
   const field = map === undefined ? path.replace(/^spec\./, "") : `pod ${map} ${plain ?? quoted}`;
   if (isEmpty(after)) return `${field} stays`;

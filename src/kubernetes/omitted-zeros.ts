@@ -4,7 +4,7 @@ import { at, isJsonObject, type Json, type JsonObject, listAt, textAt } from "..
 import { fullName } from "../core/kube/kube.ts";
 import { isBuiltInGroup } from "../core/policy/built-in-groups.ts";
 import type { PreviewedChange, Shown } from "../core/records/object-change.ts";
-import { shownOf } from "../core/records/plan.ts";
+import { displayedChange } from "../core/records/plan.ts";
 import { redactSide } from "./redact-diff.ts";
 
 /** Numbers and booleans of Kubernetes' own kinds that are `omitempty` and no pointers in Go: left out they are 0 or false. */
@@ -26,8 +26,8 @@ const leftOutWhenZero: ReadonlySet<string> = new Set([
 ]);
 
 /** Returns the before and after that people and agents see. Secrets become tags, whenever the plan was stored. */
-export function sidesOf(change: PreviewedChange): Shown {
-  const { before, after } = withZeros(shownOf(change));
+export function changeSides(change: PreviewedChange): Shown {
+  const { before, after } = withZeros(displayedChange(change));
   const name = fullName(change.object);
   return { before: redactSide(name, before), after: redactSide(name, after) };
 }
@@ -43,10 +43,10 @@ function isBuiltIn(object: JsonObject): boolean {
   return isBuiltInGroup(version === undefined ? "" : group);
 }
 
-function filled(one: Json, other: Json | undefined): Json {
-  if (isJsonObject(one) && isJsonObject(other)) return filledMap(one, other);
-  if (Array.isArray(one) && Array.isArray(other)) return filledList(listAt(one), listAt(other));
-  return one;
+function filled(value: Json, other: Json | undefined): Json {
+  if (isJsonObject(value) && isJsonObject(other)) return filledMap(value, other);
+  if (Array.isArray(value) && Array.isArray(other)) return filledList(listAt(value), listAt(other));
+  return value;
 }
 
 function filledMap(one: JsonObject, other: JsonObject): JsonObject {
@@ -65,14 +65,14 @@ function zeroLike(value: Json): Json | undefined {
 
 function filledList(one: readonly Json[], others: readonly Json[]): readonly Json[] {
   return one.map((item) => {
-    const other = others.find((candidate) => keyOf(candidate) !== "" && keyOf(candidate) === keyOf(item));
+    const other = others.find((candidate) => itemKey(candidate) !== "" && itemKey(candidate) === itemKey(item));
     if (!isJsonObject(item) || !isJsonObject(other)) return item;
     return withEmptyValue(filledMap(item, other), other);
   });
 }
 
 /** Volume mounts may share a name; containers, variables and volumes have one each. */
-const keyOf = (item: Json): string => textAt(item, "mountPath") || textAt(item, "name");
+const itemKey = (item: Json): string => textAt(item, "mountPath") || textAt(item, "name");
 
 /** An environment variable that is set to nothing is there all the same. */
 function withEmptyValue(item: JsonObject, other: JsonObject): JsonObject {

@@ -19,8 +19,8 @@ export function ownershipFacts(object: JsonObject, name: string, neighbours: Nei
     ...gitOpsFacts(object, name),
     ...helmFacts(object, name),
     ...kubectlFacts(object, name),
-    ...neighbours.autoscalers.flatMap((one) => autoscalerFacts(object, name, one)),
-    ...neighbours.disruptionBudgets.flatMap((one) => budgetFacts(object, name, one)),
+    ...neighbours.autoscalers.flatMap((autoscaler) => autoscalerFacts(object, name, autoscaler)),
+    ...neighbours.disruptionBudgets.flatMap((budget) => budgetFacts(object, name, budget)),
   ];
 }
 
@@ -50,19 +50,19 @@ function helmFacts(object: JsonObject, name: string): readonly RiskFact[] {
   const release = annotation(object, "meta.helm.sh/release-name");
   if (release === "" && label(object, "app.kubernetes.io/managed-by") !== "Helm") return [];
   const owner = release === "" ? "Helm" : `Helm's release ${release}`;
-  const says =
+  const message =
     release === "" && isAppliedByArgo(object)
       ? "Argo CD renders it from a Helm chart; the next sync undoes the change."
       : `${owner} owns it; the next upgrade undoes the change.`;
-  return [{ kind: "helm-owns", level: "medium", says, object: name }];
+  return [{ kind: "helm-owns", level: "medium", says: message, object: name }];
 }
 
 function kubectlFacts(object: JsonObject, name: string): readonly RiskFact[] {
   if (annotation(object, lastAppliedAnnotation) === "") return [];
-  const says = isAppliedByArgo(object)
+  const message = isAppliedByArgo(object)
     ? "Argo CD applies it as kubectl does; the next sync undoes the change."
     : "It was applied with kubectl; the next kubectl apply undoes the change.";
-  return [{ kind: "kubectl-owns", level: "low", says, object: name }];
+  return [{ kind: "kubectl-owns", level: "low", says: message, object: name }];
 }
 
 /** Whether the next kubectl apply sets the field: it puts back only what its last manifest had. */
@@ -76,13 +76,13 @@ function autoscalerFacts(object: JsonObject, name: string, autoscaler: JsonObjec
   const isTarget =
     textAt(target, "kind") === textAt(object, "kind") &&
     textAt(target, "name") === textAt(object, "metadata", "name") &&
-    groupOf(textAt(target, "apiVersion")) === groupOf(textAt(object, "apiVersion")) &&
+    apiGroup(textAt(target, "apiVersion")) === apiGroup(textAt(object, "apiVersion")) &&
     sameNamespace(object, autoscaler);
   if (!isTarget) return [];
   const min = numberAt(autoscaler, 1, "spec", "minReplicas");
   const max = numberAt(autoscaler, 1, "spec", "maxReplicas");
-  const says = `HorizontalPodAutoscaler ${textAt(autoscaler, "metadata", "name")} keeps the replicas from ${min} to ${max} and will override.`;
-  return [{ kind: "autoscaler-owns", level: "medium", says, object: name }];
+  const message = `HorizontalPodAutoscaler ${textAt(autoscaler, "metadata", "name")} keeps the replicas from ${min} to ${max} and will override.`;
+  return [{ kind: "autoscaler-owns", level: "medium", says: message, object: name }];
 }
 
 function budgetFacts(object: JsonObject, name: string, budget: JsonObject): readonly RiskFact[] {
@@ -92,11 +92,11 @@ function budgetFacts(object: JsonObject, name: string, budget: JsonObject): read
   if (at(budget, "status", "disruptionsAllowed") !== 0) return [];
   // Without pods nothing can be disrupted, although the server still reports zero allowed disruptions.
   if (at(budget, "status", "expectedPods") === 0) return [];
-  const says = `PodDisruptionBudget ${textAt(budget, "metadata", "name")} allows no disruption now.`;
-  return [{ kind: "pdb-blocks", level: "medium", says, object: name }];
+  const message = `PodDisruptionBudget ${textAt(budget, "metadata", "name")} allows no disruption now.`;
+  return [{ kind: "pdb-blocks", level: "medium", says: message, object: name }];
 }
 
-const groupOf = (apiVersion: string): string => (apiVersion.includes("/") ? (apiVersion.split("/")[0] ?? "") : "");
+const apiGroup = (apiVersion: string): string => (apiVersion.includes("/") ? (apiVersion.split("/")[0] ?? "") : "");
 
 const sameNamespace = (a: JsonObject, b: JsonObject): boolean =>
   textAt(a, "metadata", "namespace") === textAt(b, "metadata", "namespace");

@@ -12,7 +12,9 @@ const latelyMs = 15 * minuteMs;
 /** When a container last ended before a restart, in seconds since the epoch; 0 if none did. */
 export function restartedSeconds(pod: JsonObject): number {
   const containers = containerStatuses(pod, "init-first");
-  const ends = containers.map((one) => Date.parse(textAt(one, "lastState", "terminated", "finishedAt")) || 0);
+  const ends = containers.map(
+    (container) => Date.parse(textAt(container, "lastState", "terminated", "finishedAt")) || 0,
+  );
   return Math.trunc(Math.max(0, ...ends) / 1_000);
 }
 

@@ -20,7 +20,13 @@ const between: Readonly<Record<string, readonly [pattern: string, longest: numbe
  * Returns a pattern for whole pod names, which RE2 and Lucene read alike. `checkout` does not match the pods of
  * `checkout-api`.
  */
-export function podsOf({ kind, name }: { readonly kind: { readonly kind: string }; readonly name: string }): string {
+export function podNamePattern({
+  kind,
+  name,
+}: {
+  readonly kind: { readonly kind: string };
+  readonly name: string;
+}): string {
   const exact = (text: string): string => text.replaceAll(".", "\\.");
   if (kind.kind === "StatefulSet") return `${exact(name)}-[0-9]+`;
   const middle = between[kind.kind];

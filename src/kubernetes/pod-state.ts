@@ -40,14 +40,14 @@ export const startFailures: ReadonlySet<string> = new Set([
 
 /** From the pod's phase, conditions and container statuses, init containers first (kubectl's printers.go, printPod). */
 export function podState(pod: JsonObject): PodState {
-  const phase = phaseOf(textAt(pod, "status", "phase"));
+  const phase = parsePhase(textAt(pod, "status", "phase"));
   const containers = containerStatuses(pod, "init-first");
   const restarts = containers.reduce<number>((sum, one) => sum + numberAt(one, 0, "restartCount"), 0);
   const ready = isTrue(condition(pod, "Ready"));
-  return { phase, ready: ready && phase === "Running", restarts, trouble: problemOf(pod, phase, ready, containers) };
+  return { phase, ready: ready && phase === "Running", restarts, trouble: podProblem(pod, phase, ready, containers) };
 }
 
-function problemOf(
+function podProblem(
   pod: JsonObject,
   phase: PodState["phase"],
   ready: boolean,
@@ -86,10 +86,12 @@ function problemOf(
     };
   }
   if (phase === "Pending") {
-    const waiting = containers.map((one) => textAt(one, "state", "waiting", "reason")).find((one) => one !== "");
+    const waiting = containers
+      .map((container) => textAt(container, "state", "waiting", "reason"))
+      .find((one) => one !== "");
     return { reason: waiting ?? "Pending", since: created, rank: 3, graceMs: startingGraceMs };
   }
-  const crashed = lastReason(containers.filter((one) => at(one, "ready") !== true));
+  const crashed = lastReason(containers.filter((container) => at(container, "ready") !== true));
   if (crashed !== "") return { reason: crashed, since: lastChange(pod, created), rank: 1, graceMs: 0 };
   return { reason: "NotReady", since: lastChange(pod, created), rank: 3, graceMs: startingGraceMs };
 }
@@ -121,7 +123,7 @@ const time = (text: string): number => {
   return Number.isNaN(ms) ? 0 : ms;
 };
 
-function phaseOf(text: string): PodState["phase"] {
+function parsePhase(text: string): PodState["phase"] {
   switch (text) {
     case "Pending":
     case "Running":

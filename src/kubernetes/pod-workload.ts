@@ -6,7 +6,7 @@ import { rolloutHash } from "./argo-rollout.ts";
  * Returns `Deployment/checkout`, or "" without a controller. A ReplicaSet of a Deployment or Rollout is named after it
  * and the template's hash, which the pod has as a label.
  */
-export function workloadOf(pod: JsonObject): string {
+export function podWorkloadKey(pod: JsonObject): string {
   const owner = listAt(pod, "metadata", "ownerReferences").find((one) => at(one, "controller") === true);
   if (owner === undefined) return "";
   const kind = textAt(owner, "kind");

@@ -23,7 +23,7 @@ const factors: Readonly<Record<string, number>> = {
 };
 
 /** The amount as a number, or null when it is not a quantity. For showing and comparing, not for sums of money. */
-export function quantity(text: string): number | null {
+export function parseQuantity(text: string): number | null {
   const match = pattern.exec(text);
   const digits = match?.[1];
   if (digits === undefined) return null;
@@ -36,15 +36,15 @@ export function quantity(text: string): number | null {
 /** CPU in thousandths of a core, rounded up as kubectl top does; 0 when it is not a quantity. */
 export function cpuMillicores(text: string): number {
   // Rounded first to nanocores, the finest unit there is, so that 0.1 cores are not 100.00000001 thousandths.
-  return Math.ceil(Math.round((quantity(text) ?? 0) * 1e9) / 1e6);
+  return Math.ceil(Math.round((parseQuantity(text) ?? 0) * 1e9) / 1e6);
 }
 
 /** Memory in bytes, rounded up; 0 when it is not a quantity. */
-export function bytesOf(text: string): number {
-  return Math.ceil(quantity(text) ?? 0);
+export function parseBytes(text: string): number {
+  return Math.ceil(parseQuantity(text) ?? 0);
 }
 
 /** Memory as kubectl top prints it, in whole Mi. */
-export function mebibytes(bytes: number): string {
+export function formatMebibytes(bytes: number): string {
   return `${Math.floor(bytes / 2 ** 20)}Mi`;
 }

@@ -2,8 +2,8 @@
 
 import type { AccountConfig, Config } from "../core/config/config.ts";
 import type { JsonObject } from "../core/json/json.ts";
-import { objectNameOf } from "../core/kube/installation.ts";
-import { impersonating, type RbacInput, reviewRule, subjectOf } from "./rbac.ts";
+import { botObjectName } from "../core/kube/installation.ts";
+import { botSubject, impersonating, type RbacInput, reviewRule } from "./rbac.ts";
 import { clusterRole, clusterRoleBinding } from "./rbac-objects.ts";
 
 const requestRule = {
@@ -16,7 +16,7 @@ type Accounts = Pick<Config, "accounts" | "runbooks" | "schedules">;
 
 /** Returns the accounts that change something. Their writes name the request in an extra field. */
 export function writingAccounts({ accounts, runbooks, schedules }: Accounts): readonly AccountConfig[] {
-  return accounts.filter((one) => [schedules, ...runbooks].some((work) => work?.account === one.name));
+  return accounts.filter((account) => [schedules, ...runbooks].some((work) => work?.account === account.name));
 }
 
 /** Empty if there are no accounts. The cluster's admin binds the accounts' own rights. */
@@ -25,19 +25,19 @@ export function accountObjects(
   { bot, constrained, installation }: Pick<RbacInput, "bot" | "constrained" | "installation">,
 ): readonly JsonObject[] {
   if (config.accounts.length === 0) return [];
-  const name = objectNameOf(installation, "accounts");
+  const name = botObjectName(installation, "accounts");
   const writing = writingAccounts(config);
-  const reading = config.accounts.filter((one) => !writing.includes(one));
+  const reading = config.accounts.filter((account) => !writing.includes(account));
   const rules = [
-    ...(reading.length === 0 ? [] : impersonating({ ...namesOf(reading), constrained })),
+    ...(reading.length === 0 ? [] : impersonating({ ...accountNames(reading), constrained })),
     // A constrained right to write would apply to every person whom the bot may act as. The plain one applies only to
     // these names.
-    ...(writing.length === 0 ? [] : [...impersonating({ ...namesOf(writing), constrained: false }), requestRule]),
+    ...(writing.length === 0 ? [] : [...impersonating({ ...accountNames(writing), constrained: false }), requestRule]),
     reviewRule,
   ];
-  return [clusterRole(name, rules), clusterRoleBinding(name, name, subjectOf(bot))];
+  return [clusterRole(name, rules), clusterRoleBinding(name, name, botSubject(bot))];
 }
 
-export function namesOf(accounts: readonly AccountConfig[]): Record<"users" | "groups", readonly string[]> {
+export function accountNames(accounts: readonly AccountConfig[]): Record<"users" | "groups", readonly string[]> {
   return { users: accounts.map(({ user }) => user), groups: [...new Set(accounts.flatMap(({ groups }) => groups))] };
 }

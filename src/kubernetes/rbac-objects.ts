@@ -45,7 +45,7 @@ export function scopedRbacObjects(
     const metadata = { name: `${name}:accounts`, namespace: places.accounts };
     objects.push(
       { ...api, kind: "Role", metadata, rules: plain(rules.accounts) },
-      { ...api, kind: "RoleBinding", metadata, ...bound("Role", metadata.name, subject) },
+      { ...api, kind: "RoleBinding", metadata, ...bindingObject("Role", metadata.name, subject) },
     );
   }
   const wide = `${name}:cluster`;
@@ -58,7 +58,7 @@ export function clusterRole(name: string, rules: readonly Rule[]): JsonObject {
 }
 
 export function clusterRoleBinding(name: string, role: string, subject: JsonObject): JsonObject {
-  return { ...api, kind: "ClusterRoleBinding", metadata: { name }, ...bound("ClusterRole", role, subject) };
+  return { ...api, kind: "ClusterRoleBinding", metadata: { name }, ...bindingObject("ClusterRole", role, subject) };
 }
 
 export function namespaceObject(name: string): JsonObject {
@@ -75,11 +75,11 @@ export function bindings(
     ...api,
     kind: "RoleBinding",
     metadata: { name, namespace },
-    ...bound("ClusterRole", role, subject),
+    ...bindingObject("ClusterRole", role, subject),
   }));
 }
 
-function bound(kind: "ClusterRole" | "Role", name: string, subject: JsonObject): JsonObject {
+function bindingObject(kind: "ClusterRole" | "Role", name: string, subject: JsonObject): JsonObject {
   return { roleRef: { apiGroup: rbac, kind, name }, subjects: [subject] };
 }
 

@@ -1,16 +1,16 @@
 // Generates the RBAC objects of a bot that impersonates no people, and so reads and writes with its own account.
 
 import type { JsonObject } from "../core/json/json.ts";
-import { objectNameOf } from "../core/kube/installation.ts";
+import { botObjectName } from "../core/kube/installation.ts";
 import {
   approvedRoles,
+  botSubject,
   cacheRules,
   catalogueRules,
   endRules,
-  merged,
+  mergeRules,
   type RbacInput,
   reviewRule,
-  subjectOf,
   type WriteInput,
 } from "./rbac.ts";
 import {
@@ -37,9 +37,9 @@ function ownRules(input: WriteInput & Pick<OwnRbacInput, "reads">): ScopedRules 
   const catalogue = catalogueRules(input);
   const reads = (isWide: boolean) => input.reads.filter(({ isClusterScoped }) => isClusterScoped === isWide);
   return {
-    namespaces: merged([...reads(false), ...writes.flatMap(({ namespaces }) => namespaces)]),
-    accounts: merged(writes.flatMap(({ accounts }) => accounts)),
-    cluster: merged([
+    namespaces: mergeRules([...reads(false), ...writes.flatMap(({ namespaces }) => namespaces)]),
+    accounts: mergeRules(writes.flatMap(({ accounts }) => accounts)),
+    cluster: mergeRules([
       ...reads(true),
       ...writes.flatMap(({ cluster }) => cluster),
       // The bot asks the cluster whether a grant works, and whether it has ended.
@@ -51,16 +51,16 @@ function ownRules(input: WriteInput & Pick<OwnRbacInput, "reads">): ScopedRules 
 /** The ClusterRole has the name that it has with impersonation, so that a later `kubectl apply` takes these rights away. */
 export function ownRbacObjects(input: OwnRbacInput): readonly JsonObject[] {
   const rules = ownRules(input);
-  const name = objectNameOf(input.installation);
-  const subject = subjectOf(input.bot);
+  const name = botObjectName(input.installation);
+  const subject = botSubject(input.bot);
   const { accounts } = input.granted;
   const [wide, narrow] = input.namespaces === null ? [rules.namespaces, []] : [[], rules.namespaces];
   return [
     ...(accounts === null ? [] : [namespaceObject(accounts)]),
-    clusterRole(name, merged([...cacheRules(input), ...rules.cluster, ...wide])),
+    clusterRole(name, mergeRules([...cacheRules(input), ...rules.cluster, ...wide])),
     clusterRoleBinding(name, name, subject),
     ...scopedRbacObjects(
-      objectNameOf(input.installation, "own"),
+      botObjectName(input.installation, "own"),
       { namespaces: narrow, accounts: rules.accounts, cluster: [] },
       { places: { namespaces: input.namespaces, accounts }, subject },
     ),

@@ -1,24 +1,27 @@
 // Generates the RBAC objects of watches: of the account that `init` sets up, and for the changes that the bot must see.
 
 import type { JsonObject } from "../core/json/json.ts";
-import { type Installation, objectNameOf, watchesUserOf } from "../core/kube/installation.ts";
-import { type BotAccount, merged, subjectOf } from "./rbac.ts";
+import { botObjectName, type Installation, watchesUserName } from "../core/kube/installation.ts";
+import { type BotAccount, botSubject, mergeRules } from "./rbac.ts";
 import { clusterRole, clusterRoleBinding, type Rule, scopedRbacObjects } from "./rbac-objects.ts";
 import type { ReadRule } from "./rbac-own.ts";
 
 /** That of the bot without `installation`. */
-export const watchesUser = watchesUserOf(undefined);
+export const watchesUser = watchesUserName(undefined);
 
 export function watchAccountObjects(
   reads: readonly ReadRule[],
   namespaces: readonly string[] | null,
   installation?: Installation,
 ): readonly JsonObject[] {
-  const of = (isWide: boolean) => merged(reads.filter(({ isClusterScoped }) => isClusterScoped === isWide));
+  const rulesFor = (isWide: boolean) => mergeRules(reads.filter(({ isClusterScoped }) => isClusterScoped === isWide));
   return scopedRbacObjects(
-    objectNameOf(installation, "watches"),
-    { namespaces: of(false), accounts: [], cluster: of(true) },
-    { places: { namespaces, accounts: null }, subject: subjectOf({ kind: "User", name: watchesUserOf(installation) }) },
+    botObjectName(installation, "watches"),
+    { namespaces: rulesFor(false), accounts: [], cluster: rulesFor(true) },
+    {
+      places: { namespaces, accounts: null },
+      subject: botSubject({ kind: "User", name: watchesUserName(installation) }),
+    },
   );
 }
 
@@ -48,7 +51,7 @@ export function watchTriggerObjects(
   followsAnnotations: boolean,
   installation?: Installation,
 ): readonly JsonObject[] {
-  const name = objectNameOf(installation, "watch-triggers");
-  const rules = merged([...jobRules, ...(followsAnnotations ? annotationRules : [])]);
-  return [clusterRole(name, rules), clusterRoleBinding(name, name, subjectOf(bot))];
+  const name = botObjectName(installation, "watch-triggers");
+  const rules = mergeRules([...jobRules, ...(followsAnnotations ? annotationRules : [])]);
+  return [clusterRole(name, rules), clusterRoleBinding(name, name, botSubject(bot))];
 }

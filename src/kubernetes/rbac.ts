@@ -3,7 +3,7 @@
 import type { JsonObject } from "../core/json/json.ts";
 import { approvedGroup } from "../core/kube/approved-group.ts";
 import { appKinds, gitRepositories } from "../core/kube/gitops-app.ts";
-import { type Installation, objectNameOf } from "../core/kube/installation.ts";
+import { botObjectName, type Installation } from "../core/kube/installation.ts";
 import type { AccessRule } from "../core/verbs/action.ts";
 import {
   clusterRole,
@@ -76,9 +76,9 @@ export function rbacObjects(input: RbacInput): readonly JsonObject[] {
   const roles = approvedRoles(input);
   const places: RbacScopes = { namespaces: input.namespaces, accounts: input.granted.accounts };
   const names = roles.map(({ name }) => name);
-  const bot = subjectOf(input.bot);
+  const bot = botSubject(input.bot);
   const toBot = { places, subject: bot };
-  const named = (part?: string): string => objectNameOf(input.installation, part);
+  const named = (part?: string): string => botObjectName(input.installation, part);
   const shown = catalogueRules(input);
   return [
     ...(places.accounts === null ? [] : [namespaceObject(places.accounts)]),
@@ -194,11 +194,11 @@ export function endRules({ granted }: Pick<RbacInput, "granted">): ScopedRules {
 
 /** Binding a role is a right and no call; reads are in the bot's own role. */
 function actRules(roles: readonly { readonly rules: ScopedRules }[]): ScopedRules {
-  const acts = (of: (rules: ScopedRules) => readonly Rule[]): readonly Rule[] => {
-    const called = roles.flatMap(({ rules }) => of(rules)).filter(({ verbs }) => !verbs.includes("bind"));
+  const acts = (pick: (rules: ScopedRules) => readonly Rule[]): readonly Rule[] => {
+    const called = roles.flatMap(({ rules }) => pick(rules)).filter(({ verbs }) => !verbs.includes("bind"));
     const writes = called.map((rule) => ({ ...rule, verbs: rule.verbs.filter((verb) => !reads.includes(verb)) }));
     // The API server rejects a rule without a verb.
-    return merged(writes.filter(({ verbs }) => verbs.length > 0)).map((rule) => ({
+    return mergeRules(writes.filter(({ verbs }) => verbs.length > 0)).map((rule) => ({
       ...rule,
       verbs: rule.verbs.map((verb) => onBehalf + verb),
     }));
@@ -216,24 +216,24 @@ export function writeRules(access: readonly AccessRule[], { listed, granted, clu
   const bound = access.flatMap((rule) => ("granted" in rule ? rule.verbs : []));
   const isEmpty = granted.clusterRoles.length + granted.roles.length + granted.wide.length === 0;
   if (bound.length > 0 && isEmpty) return { namespaces: [], accounts: [], cluster: [] };
-  const ofListed = access.flatMap((rule) => ("listed" in rule ? listed.map((kind) => ruleOf(kind, rule.verbs)) : []));
+  const ofListed = access.flatMap((rule) => ("listed" in rule ? listed.map((kind) => kindRule(kind, rule.verbs)) : []));
   const at = (place: PlainRule["in"]): readonly Rule[] =>
     access.flatMap((rule) => ("listed" in rule || "granted" in rule || rule.in !== place ? [] : [plainRule(rule)]));
   return {
-    namespaces: [...merged([...at(undefined), ...ofListed]), ...bindRules(granted, bound)],
-    accounts: granted.accounts === null ? [] : merged(at("accounts")),
+    namespaces: [...mergeRules([...at(undefined), ...ofListed]), ...bindRules(granted, bound)],
+    accounts: granted.accounts === null ? [] : mergeRules(at("accounts")),
     cluster: [
-      ...merged([...(clusterScoped ? at("cluster") : []), ...(granted.wide.length === 0 ? [] : at("grants"))]),
+      ...mergeRules([...(clusterScoped ? at("cluster") : []), ...(granted.wide.length === 0 ? [] : at("grants"))]),
       ...bindRules({ clusterRoles: granted.wide, roles: [] }, bound),
     ],
   };
 }
 
 function plainRule({ group, resource, subresource, verbs }: PlainRule): Rule {
-  return ruleOf({ group, resource: subresource === undefined ? resource : `${resource}/${subresource}` }, verbs);
+  return kindRule({ group, resource: subresource === undefined ? resource : `${resource}/${subresource}` }, verbs);
 }
 
-function ruleOf({ group, resource }: ListedKind, verbs: readonly string[]): Rule {
+function kindRule({ group, resource }: ListedKind, verbs: readonly string[]): Rule {
   return { apiGroups: [group], resources: [resource], verbs };
 }
 
@@ -250,7 +250,7 @@ function bindRules(
 }
 
 /** One rule for each group and set of verbs. Rules for certain names stay as they are. */
-export function merged(rules: readonly Rule[]): readonly Rule[] {
+export function mergeRules(rules: readonly Rule[]): readonly Rule[] {
   const verbsOf = new Map<string, Set<string>>();
   const named = new Map(rules.flatMap((rule) => (rule.resourceNames ? [[JSON.stringify(rule), rule] as const] : [])));
   for (const { apiGroups, resources, verbs } of rules.filter(({ resourceNames }) => resourceNames === undefined))
@@ -271,7 +271,7 @@ export function merged(rules: readonly Rule[]): readonly Rule[] {
   return [...general, ...named.values()];
 }
 
-export function subjectOf(bot: BotAccount): JsonObject {
+export function botSubject(bot: BotAccount): JsonObject {
   return bot.kind === "User"
     ? { apiGroup: rbac, kind: "User", name: bot.name }
     : { kind: "ServiceAccount", namespace: bot.namespace, name: bot.name };

@@ -20,7 +20,7 @@ const patchOfValues = new RegExp(`${key("path")}\\s*\\\\*["']?/(?:data|stringDat
 const packed = /(?:[A-Za-z0-9+/_-]{60,}(?:\s|\\+[nr])+)+[A-Za-z0-9+/_-]*={0,2}|[A-Za-z0-9+/_-]{24,}={0,2}/g;
 
 /** Returns the text and every text packed in it as base64, compressed or not. null if that exceeds the limits. */
-export function layersOf(text: string): readonly string[] | null {
+export function decodeLayers(text: string): readonly string[] | null {
   if (text.length < minPackedLength) return [];
   const layers: string[] = [];
   let bytes = 0;
@@ -67,7 +67,7 @@ function unpack(run: string): { readonly text: string } | "too large" | null {
   const text = bytes.toString("utf8");
   if (!/[^\P{C}\s]|\uFFFD/u.test(text)) return { text };
   try {
-    const inner = decompressed(bytes);
+    const inner = decompress(bytes);
     // Hashes, ids and long words are base64 too: they hold no text.
     return inner === null ? null : { text: inner.toString("utf8") };
   } catch (error) {
@@ -76,7 +76,7 @@ function unpack(run: string): { readonly text: string } | "too large" | null {
 }
 
 /** gzip as Helm and Rancher keep it, zlib and zstd as libraries write it, zip as some operators do; null of anything else. */
-function decompressed(bytes: Buffer): Buffer | null {
+function decompress(bytes: Buffer): Buffer | null {
   if (bytes.length < 4) return null;
   // Truncated data is read as far as it goes.
   const options = { maxOutputLength: maxBytes, finishFlush: constants.Z_SYNC_FLUSH };

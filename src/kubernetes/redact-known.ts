@@ -1,9 +1,9 @@
 // Learns the values of Secrets, and hides them and copies of manifests in everything shown with them.
 import { isJsonObject, type Json, type JsonObject, listAt, textAt } from "../core/json/json.ts";
-import { isTag, tagOf } from "./redact.ts";
-import { isManifestText, isSecretText, layersOf } from "./redact-copies.ts";
+import { isTag, secretTag } from "./redact.ts";
+import { decodeLayers, isManifestText, isSecretText } from "./redact-copies.ts";
 import { type Found, SecretSearch } from "./redact-search.ts";
-import { isSecretObject, secretValuesIn } from "./redact-values.ts";
+import { collectSecretValues, isSecretObject } from "./redact-values.ts";
 
 export interface KnownSecrets {
   /** Remembers what the Secrets in it hold, at any depth and in copies too. */
@@ -41,7 +41,7 @@ export function knownSecrets(key: Uint8Array, readable: readonly string[] = []):
   const learn = (value: Json): void => {
     for (const object of Array.isArray(value) ? listAt(value) : [value])
       for (const field of ["name", "namespace"]) names.add(textAt(object, "metadata", field));
-    for (const one of secretValuesIn(value)) search.add(one);
+    for (const one of collectSecretValues(value)) search.add(one);
   };
 
   const found = (text: string): readonly Found[] =>
@@ -51,25 +51,25 @@ export function knownSecrets(key: Uint8Array, readable: readonly string[] = []):
     if (isTag(text) || names.has(text)) return text;
     let [shown, from] = ["", 0];
     for (const { start, end, value } of found(text)) {
-      shown += text.slice(from, start) + tagOf(key, "", value);
+      shown += text.slice(from, start) + secretTag(key, "", value);
       from = end;
     }
     return from === 0 ? text : shown + text.slice(from);
   };
 
-  const whole = (text: string): string => (isTag(text) ? text : tagOf(key, "", Buffer.from(text, "utf8")));
+  const whole = (text: string): string => (isTag(text) ? text : secretTag(key, "", Buffer.from(text, "utf8")));
 
   /** Hides a whole text if it is a copy, or if it holds a known value in an encoding that can't be masked in place. */
   const hideLayers = (text: string, isCopy: (layer: string) => boolean): string => {
-    const layers = layersOf(text);
+    const layers = decodeLayers(text);
     if (layers === null || layers.some(isCopy)) return whole(text);
     const shown = hideText(text);
-    const others = shown === text ? layers : (layersOf(shown) ?? []);
+    const others = shown === text ? layers : (decodeLayers(shown) ?? []);
     return others.slice(1).some((layer) => found(layer).length > 0) ? whole(text) : shown;
   };
 
   /** Of a text that may name what a Secret holds, and may be no copy of one. */
-  const hideCopy = (text: string): string => (layersOf(text)?.some(isSecretText) === false ? text : whole(text));
+  const hideCopy = (text: string): string => (decodeLayers(text)?.some(isSecretText) === false ? text : whole(text));
 
   const hideIn = (value: Json, place: Place): Json => {
     if (typeof value === "string") return hideLayers(value, place === "annotations" ? isManifestText : isSecretText);

@@ -35,7 +35,7 @@ export class SecretSearch {
     if (value.length < minSecretLength || this.#known.has(id)) return;
     this.#known.add(id);
     if (this.#begins === noMarks) this.#begins = new Uint8Array(1 << 16);
-    for (const needle of needlesOf(value)) {
+    for (const needle of buildNeedles(value)) {
       const begins = needle.text.slice(0, head);
       this.#begins[mark(begins, 0)] = 1;
       const others = this.#needles.get(begins);
@@ -53,7 +53,7 @@ export class SecretSearch {
       const needles = this.#needles.get(text.slice(at, at + head));
       if (needles === undefined) continue;
       const [best] = needles
-        .map((needle) => ({ start: at, end: endOf(text, at, needle), value: needle.value }))
+        .map((needle) => ({ start: at, end: matchEnd(text, at, needle), value: needle.value }))
         .sort((a, b) => b.end - a.end);
       if (best === undefined || best.end === at) continue;
       found.push(best);
@@ -67,7 +67,7 @@ const mark = (text: string, at: number): number =>
   (text.charCodeAt(at) ^ (text.charCodeAt(at + 1) << 5) ^ (text.charCodeAt(at + 2) << 10)) & 0xffff;
 
 /** Returns where the value that begins at `at` ends, or `at` if it does not match. */
-function endOf(text: string, at: number, { text: needle, isPacked }: Needle): number {
+function matchEnd(text: string, at: number, { text: needle, isPacked }: Needle): number {
   let length = head;
   while (length < needle.length && text[at + length] === needle[length]) length += 1;
   const end = at + length;
@@ -76,7 +76,7 @@ function endOf(text: string, at: number, { text: needle, isPacked }: Needle): nu
   return isPacked ? end + (/^[A-Za-z0-9+/_-]?={0,2}/.exec(text.slice(end, end + 3))?.[0].length ?? 0) : end;
 }
 
-function needlesOf(value: Buffer): readonly Needle[] {
+function buildNeedles(value: Buffer): readonly Needle[] {
   const text = value.toString("utf8");
   const plain = Buffer.from(text, "utf8").equals(value) ? textEncodings(text) : [];
   const unique = (texts: readonly string[]) => [...new Set(texts)].filter((one) => one.length >= head);

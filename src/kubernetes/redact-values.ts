@@ -4,24 +4,24 @@ import { isJsonObject, type Json, type JsonObject, listAt } from "../core/json/j
 import { tryJson } from "../core/json/read-json.ts";
 import { isSecretName } from "../core/secrets/secret-names.ts";
 import { isTag } from "./redact.ts";
-import { isSecretText, layersOf } from "./redact-copies.ts";
+import { decodeLayers, isSecretText } from "./redact-copies.ts";
 
 export function isSecretObject(value: JsonObject): boolean {
   return value.kind === "Secret" && (isJsonObject(value.data) || isJsonObject(value.stringData));
 }
 
 /** Returns the values of every Secret in it, at any depth, even one that is embedded as text. */
-export function secretValuesIn(value: Json): readonly Buffer[] {
+export function collectSecretValues(value: Json): readonly Buffer[] {
   if (typeof value === "string") return valuesInText(value);
-  if (Array.isArray(value)) return listAt(value).flatMap(secretValuesIn);
+  if (Array.isArray(value)) return listAt(value).flatMap(collectSecretValues);
   if (!isJsonObject(value)) return [];
-  if (!isSecretObject(value)) return Object.values(value).flatMap(secretValuesIn);
+  if (!isSecretObject(value)) return Object.values(value).flatMap(collectSecretValues);
   const { data = {}, stringData = {}, ...others } = value;
-  return [...leaves(data, "base64"), ...leaves(stringData, "utf8"), ...secretValuesIn(others)];
+  return [...leaves(data, "base64"), ...leaves(stringData, "utf8"), ...collectSecretValues(others)];
 }
 
 function leaves(value: Json, encoding: "base64" | "utf8"): readonly Buffer[] {
-  if (typeof value === "string") return isTag(value) ? [] : partsOf(Buffer.from(value, encoding));
+  if (typeof value === "string") return isTag(value) ? [] : valueParts(Buffer.from(value, encoding));
   if (isJsonObject(value)) return Object.values(value).flatMap((item) => leaves(item, encoding));
   return value === null || typeof value === "object" ? [] : [Buffer.from(String(value))];
 }
@@ -33,7 +33,7 @@ const credentials = /:\/\/[^\s/:@]*:([^\s/@]+)@/g;
 const maxTextLength = 100_000;
 
 /** The value, without the line end that `echo` leaves, and the secrets within it. */
-function partsOf(value: Buffer): readonly Buffer[] {
+function valueParts(value: Buffer): readonly Buffer[] {
   const text = value.toString("utf8");
   const named = [...text.matchAll(assigned)].flatMap(([, name = "", part = ""]) => (isSecretName(name) ? [part] : []));
   // Collect each line of keys and certificates, because they are indented elsewhere.
@@ -43,9 +43,9 @@ function partsOf(value: Buffer): readonly Buffer[] {
 }
 
 function valuesInText(text: string): readonly Buffer[] {
-  return (layersOf(text) ?? []).filter(isSecretText).flatMap((layer) => {
+  return (decodeLayers(text) ?? []).filter(isSecretText).flatMap((layer) => {
     const read = tryJson(layer) ?? null;
-    return read === null ? [...yamlValues(layer), ...flowValues(layer)] : secretValuesIn(read);
+    return read === null ? [...yamlValues(layer), ...flowValues(layer)] : collectSecretValues(read);
   });
 }
 
@@ -56,7 +56,7 @@ function flowValues(layer: string): readonly Buffer[] {
     .matchAll(/\b(data|stringData)["']?\s*:\s*\{([^{}]*)\}/g);
   return [...maps].flatMap(([, field, pairs = ""]) =>
     [...pairs.matchAll(/:\s*(?:"([^"]*)"|'([^']*)'|([^\s"',][^,]*))/g)].flatMap(([, ...found]) =>
-      valuesOf(field, found.find((one) => one !== undefined) ?? ""),
+      fieldValues(field, found.find((one) => one !== undefined) ?? ""),
     ),
   );
 }
@@ -69,7 +69,7 @@ function yamlValues(layer: string): readonly Buffer[] {
   let field = "";
   let lines: string[] = [];
   const end = () => {
-    if (lines.length > 0) found.push(...valuesOf(field, lines.join("\n")));
+    if (lines.length > 0) found.push(...fieldValues(field, lines.join("\n")));
     [valueAt, lines] = [-1, []];
   };
   for (const line of layer.split(/\r?\n/)) {
@@ -90,5 +90,5 @@ function yamlValues(layer: string): readonly Buffer[] {
   return found;
 }
 
-const valuesOf = (field: string | undefined, text: string): readonly Buffer[] =>
+const fieldValues = (field: string | undefined, text: string): readonly Buffer[] =>
   leaves(text, field === "data" ? "base64" : "utf8");

@@ -8,7 +8,7 @@ import { lastAppliedAnnotation } from "./normalise.ts";
  * Returns a tag such as `*** (4f1c09ab27de)`. The same value, field and key give the same tag, which reveals nothing
  * else.
  */
-export function tagOf(key: Uint8Array, field: string, value: Uint8Array): string {
+export function secretTag(key: Uint8Array, field: string, value: Uint8Array): string {
   const mac = createHmac("sha256", key).update(field, "utf8").update("\0").update(value).digest("hex");
   return `*** (${mac.slice(0, 12)})`;
 }
@@ -41,14 +41,14 @@ export function redactObject(object: JsonObject, key: Uint8Array): JsonObject {
 
 /** Tags in place of secrets. Tags of different scopes can't be compared, so nobody can test a guess on an object of their own. */
 export function tagFields<T extends Json>(value: T, key: Uint8Array, scope: string): T {
-  return maskFields(value, (secret) => tagOf(key, scope, Buffer.from(secret, "utf8")));
+  return maskFields(value, (secret) => secretTag(key, scope, Buffer.from(secret, "utf8")));
 }
 
 function tagValues(values: JsonObject, key: Uint8Array, encoding: "base64" | "utf8"): JsonObject {
   const tagged: Record<string, Json> = {};
   for (const [field, value] of Object.entries(values)) {
     const text = typeof value === "string" ? value : JSON.stringify(value);
-    tagged[field] = tagOf(key, field, Buffer.from(text, encoding));
+    tagged[field] = secretTag(key, field, Buffer.from(text, encoding));
   }
   return tagged;
 }

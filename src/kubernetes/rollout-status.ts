@@ -6,7 +6,7 @@ export interface RolloutStatus {
   /** Pods that are as they shall be, of `total`. */
   readonly done: number;
   readonly total: number;
-  readonly says: string;
+  readonly message: string;
 }
 
 /**
@@ -22,8 +22,8 @@ export function rolloutStatus(object: JsonObject): RolloutStatus {
     case "StatefulSet":
       return statefulSetStatus(object);
     default: {
-      const says = `no status viewer has been implemented for ${textAt(object, "kind")}`;
-      return { kind: "unsupported", done: 0, total: 0, says };
+      const message = `no status viewer has been implemented for ${textAt(object, "kind")}`;
+      return { kind: "unsupported", done: 0, total: 0, message };
     }
   }
 }
@@ -36,25 +36,25 @@ function deploymentStatus(object: JsonObject): RolloutStatus {
   const replicas = status(object, "replicas");
   const counts = { done: Math.min(available, updated), total: wanted };
   if (generation(object) > status(object, "observedGeneration")) {
-    return { kind: "progressing", ...counts, says: "Waiting for deployment spec update to be observed..." };
+    return { kind: "progressing", ...counts, message: "Waiting for deployment spec update to be observed..." };
   }
   if (hasTimedOut(object)) {
-    return { kind: "failed", ...counts, says: `deployment ${name} exceeded its progress deadline` };
+    return { kind: "failed", ...counts, message: `deployment ${name} exceeded its progress deadline` };
   }
   const waits = `Waiting for deployment ${name} rollout to finish:`;
   if (updated < wanted) {
-    const says = `${waits} ${updated} out of ${wanted} new replicas have been updated...`;
-    return { kind: "progressing", ...counts, says };
+    const message = `${waits} ${updated} out of ${wanted} new replicas have been updated...`;
+    return { kind: "progressing", ...counts, message };
   }
   if (replicas > updated) {
-    const says = `${waits} ${replicas - updated} old replicas are pending termination...`;
-    return { kind: "progressing", ...counts, says };
+    const message = `${waits} ${replicas - updated} old replicas are pending termination...`;
+    return { kind: "progressing", ...counts, message };
   }
   if (available < updated) {
-    const says = `${waits} ${available} of ${updated} updated replicas are available...`;
-    return { kind: "progressing", ...counts, says };
+    const message = `${waits} ${available} of ${updated} updated replicas are available...`;
+    return { kind: "progressing", ...counts, message };
   }
-  return { kind: "done", ...counts, says: `deployment ${name} successfully rolled out` };
+  return { kind: "done", ...counts, message: `deployment ${name} successfully rolled out` };
 }
 
 function hasTimedOut(object: JsonObject): boolean {
@@ -72,20 +72,24 @@ function daemonSetStatus(object: JsonObject): RolloutStatus {
   const counts = { done: Math.min(available, updated), total: wanted };
   if (textAt(object, "spec", "updateStrategy", "type") !== "RollingUpdate") return onlyRolling(counts);
   if (generation(object) > status(object, "observedGeneration")) {
-    return { kind: "progressing", ...counts, says: "Waiting for daemon set spec update to be observed..." };
+    return { kind: "progressing", ...counts, message: "Waiting for daemon set spec update to be observed..." };
   }
   const waits = `Waiting for daemon set ${name} rollout to finish:`;
   if (updated < wanted) {
     return {
       kind: "progressing",
       ...counts,
-      says: `${waits} ${updated} out of ${wanted} new pods have been updated...`,
+      message: `${waits} ${updated} out of ${wanted} new pods have been updated...`,
     };
   }
   if (available < wanted) {
-    return { kind: "progressing", ...counts, says: `${waits} ${available} of ${wanted} updated pods are available...` };
+    return {
+      kind: "progressing",
+      ...counts,
+      message: `${waits} ${available} of ${wanted} updated pods are available...`,
+    };
   }
-  return { kind: "done", ...counts, says: `daemon set ${name} successfully rolled out` };
+  return { kind: "done", ...counts, message: `daemon set ${name} successfully rolled out` };
 }
 
 function statefulSetStatus(object: JsonObject): RolloutStatus {
@@ -96,23 +100,23 @@ function statefulSetStatus(object: JsonObject): RolloutStatus {
   if (textAt(object, "spec", "updateStrategy", "type") !== "RollingUpdate") return onlyRolling(counts);
   const observed = status(object, "observedGeneration");
   if (observed === 0 || generation(object) > observed) {
-    return { kind: "progressing", ...counts, says: "Waiting for statefulset spec update to be observed..." };
+    return { kind: "progressing", ...counts, message: "Waiting for statefulset spec update to be observed..." };
   }
   if (ready < wanted) {
-    return { kind: "progressing", ...counts, says: `Waiting for ${wanted - ready} pods to be ready...` };
+    return { kind: "progressing", ...counts, message: `Waiting for ${wanted - ready} pods to be ready...` };
   }
   if (at(object, "spec", "updateStrategy", "rollingUpdate") !== undefined) return partitioned(object, wanted, updated);
   const newest = textAt(object, "status", "updateRevision");
   const current = textAt(object, "status", "currentRevision");
   if (newest !== current) {
-    const says = `waiting for statefulset rolling update to complete ${updated} pods at revision ${newest}...`;
-    return { kind: "progressing", done: updated, total: wanted, says };
+    const message = `waiting for statefulset rolling update to complete ${updated} pods at revision ${newest}...`;
+    return { kind: "progressing", done: updated, total: wanted, message };
   }
   const atRevision = status(object, "currentReplicas");
   return {
     kind: "done",
     ...counts,
-    says: `statefulset rolling update complete ${atRevision} pods at revision ${current}...`,
+    message: `statefulset rolling update complete ${atRevision} pods at revision ${current}...`,
   };
 }
 
@@ -121,14 +125,22 @@ function partitioned(object: JsonObject, wanted: number, updated: number): Rollo
   const total = typeof partition === "number" ? wanted - partition : wanted;
   const counts = { done: updated, total };
   if (typeof partition === "number" && updated < total) {
-    const says = `Waiting for partitioned roll out to finish: ${updated} out of ${total} new pods have been updated...`;
-    return { kind: "progressing", ...counts, says };
+    const message = `Waiting for partitioned roll out to finish: ${updated} out of ${total} new pods have been updated...`;
+    return { kind: "progressing", ...counts, message };
   }
-  return { kind: "done", ...counts, says: `partitioned roll out complete: ${updated} new pods have been updated...` };
+  return {
+    kind: "done",
+    ...counts,
+    message: `partitioned roll out complete: ${updated} new pods have been updated...`,
+  };
 }
 
 function onlyRolling(counts: { readonly done: number; readonly total: number }): RolloutStatus {
-  return { kind: "unsupported", ...counts, says: "rollout status is only available for RollingUpdate strategy type" };
+  return {
+    kind: "unsupported",
+    ...counts,
+    message: "rollout status is only available for RollingUpdate strategy type",
+  };
 }
 
 const generation = (object: JsonObject): number => numberAt(object, 0, "metadata", "generation");

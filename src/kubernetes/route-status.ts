@@ -3,44 +3,46 @@
 import { type Json, type JsonObject, listAt, mapAt, numberAt, textAt } from "../core/json/json.ts";
 
 interface Trouble {
-  readonly says: string;
+  readonly message: string;
   /** Its controller reports, and only has not got to the latest change. */
   readonly isBehind?: true;
 }
 
 /** Why the route as it is now may not be in effect. */
-export const checkRouteAccepted = (route: JsonObject): string | null => troublesOf(route)[0]?.says ?? null;
+export const checkRouteAccepted = (route: JsonObject): string | null => routeTroubles(route)[0]?.message ?? null;
 
 /** Why no confirmation of new weights is to be expected. */
 export const checkRouteConfirms = (route: JsonObject): string | null =>
-  troublesOf(route).find(({ isBehind }) => isBehind !== true)?.says ?? null;
+  routeTroubles(route).find(({ isBehind }) => isBehind !== true)?.message ?? null;
 
-function troublesOf(route: JsonObject): readonly Trouble[] {
+function routeTroubles(route: JsonObject): readonly Trouble[] {
   if (textAt(route, "kind") === "VirtualService") return [];
   const parents = listAt(route, "spec", "parentRefs");
-  if (parents.length === 0) return [{ says: "The route names no gateway." }];
-  return parents.flatMap((parent) => troubleOf(route, parent) ?? []);
+  if (parents.length === 0) return [{ message: "The route names no gateway." }];
+  return parents.flatMap((parent) => findTrouble(route, parent) ?? []);
 }
 
-function troubleOf(route: JsonObject, parent: Json): Trouble | null {
+function findTrouble(route: JsonObject, parent: Json): Trouble | null {
   const name = `${textAt(parent, "kind") || "Gateway"} ${textAt(parent, "name")}`;
   const reports = reportsOn(route, parent)
     .map((one) => listAt(one, "conditions").filter((it) => ["Accepted", "ResolvedRefs"].includes(textAt(it, "type"))))
-    .filter((conditions) => conditions.some((one) => textAt(one, "type") === "Accepted"));
-  if (reports.length === 0) return { says: `${name} has not accepted the route.` };
+    .filter((conditions) => conditions.some((condition) => textAt(condition, "type") === "Accepted"));
+  if (reports.length === 0) return { message: `${name} has not accepted the route.` };
   const generationOf = (conditions: readonly Json[]): number =>
-    Math.min(...conditions.map((one) => numberAt(one, 0, "observedGeneration")));
+    Math.min(...conditions.map((condition) => numberAt(condition, 0, "observedGeneration")));
   // A controller that was replaced leaves its report behind.
   const latest = Math.max(...reports.map(generationOf));
   const isCurrent = latest >= numberAt(route, 0, "metadata", "generation");
-  if (latest > 0 && !isCurrent) return { says: `${name} has not confirmed the current weights.`, isBehind: true };
+  if (latest > 0 && !isCurrent) return { message: `${name} has not confirmed the current weights.`, isBehind: true };
   const refusing = reports
     .filter((conditions) => generationOf(conditions) === latest)
     .flat()
     .find((one) => textAt(one, "status") !== "True");
-  if (refusing !== undefined) return { says: `${name} rejects the route (${textAt(refusing, "reason")}).` };
+  if (refusing !== undefined) return { message: `${name} rejects the route (${textAt(refusing, "reason")}).` };
   if (isCurrent) return null;
-  return { says: `${name} has accepted the route, but can't confirm its weights: it reports no observedGeneration.` };
+  return {
+    message: `${name} has accepted the route, but can't confirm its weights: it reports no observedGeneration.`,
+  };
 }
 
 /** Controllers leave reports on former parents behind, and some leave out the section or the port. */

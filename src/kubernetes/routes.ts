@@ -21,9 +21,9 @@ export interface Backend {
 const isIstio = (route: JsonObject): boolean => textAt(route, "kind") === "VirtualService";
 const backendsKey = (route: JsonObject): string => (isIstio(route) ? "route" : "backendRefs");
 export const rulesPath = (route: JsonObject): readonly string[] => ["spec", isIstio(route) ? "http" : "rules"];
-export const rulesIn = (route: JsonObject): readonly Json[] => listAt(route, ...rulesPath(route));
+export const routeRules = (route: JsonObject): readonly Json[] => listAt(route, ...rulesPath(route));
 
-export function backendsIn(route: JsonObject, rule: Json): readonly Backend[] {
+export function ruleBackends(route: JsonObject, rule: Json): readonly Backend[] {
   return listAt(rule, backendsKey(route)).map((one, _index, all) => {
     if (!isIstio(route)) {
       const kind = textAt(one, "kind") || "Service";
@@ -38,7 +38,7 @@ export function backendsIn(route: JsonObject, rule: Json): readonly Backend[] {
   });
 }
 
-export function percentOf({ weight }: Backend, all: readonly Backend[]): number {
+export function weightPercent({ weight }: Backend, all: readonly Backend[]): number {
   return weight === 0 ? 0 : (100 * weight) / all.reduce((sum, one) => sum + one.weight, 0);
 }
 
@@ -46,16 +46,16 @@ export function percentOf({ weight }: Backend, all: readonly Backend[]): number 
 export const splitsWith = (backends: readonly Backend[], to: string): boolean =>
   backends.length > 1 && backends.some(({ id }) => id === to);
 
-export function splitOf(route: JsonObject, to: string): Split {
-  return rulesIn(route)
-    .map((rule) => backendsIn(route, rule))
+export function routeSplit(route: JsonObject, to: string): Split {
+  return routeRules(route)
+    .map((rule) => ruleBackends(route, rule))
     .filter((backends) => splitsWith(backends, to))
     .map((backends) => Object.fromEntries(backends.map(({ id, weight }) => [id, weight])));
 }
 
 /** Each rule must have two backends. */
 export function splitAt(route: JsonObject, to: string, percent: number): Split {
-  return splitOf(route, to).map((rule) =>
+  return routeSplit(route, to).map((rule) =>
     Object.fromEntries(Object.keys(rule).map((id) => [id, id === to ? percent : 100 - percent])),
   );
 }
@@ -64,8 +64,8 @@ export function splitAt(route: JsonObject, to: string, percent: number): Split {
 export function splitPatch(route: JsonObject, to: string, split: Json): Json {
   const left = [...listAt(split)];
   const key = backendsKey(route);
-  const rules = rulesIn(route).map((rule) => {
-    const backends = backendsIn(route, rule);
+  const rules = routeRules(route).map((rule) => {
+    const backends = ruleBackends(route, rule);
     if (!splitsWith(backends, to)) return rule;
     const weights = left.shift();
     const weighted = backends.map(({ id, weight }, index) => ({

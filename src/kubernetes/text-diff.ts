@@ -23,10 +23,12 @@ export function exactDiff(name: string, before: JsonObject | null, after: JsonOb
   const isWhole = old === "" || now === "";
   const options = { context, timeout: timeoutMs, maxEditLength };
   const patch = isWhole ? undefined : createTwoFilesPatch(...names, old, now, undefined, undefined, options);
-  return patch?.replace(/^=+\n/, "") ?? `--- ${names[0]}\n+++ ${names[1]}\n${oneHunk(linesOf(old), linesOf(now))}`;
+  return (
+    patch?.replace(/^=+\n/, "") ?? `--- ${names[0]}\n+++ ${names[1]}\n${oneHunk(splitLines(old), splitLines(now))}`
+  );
 }
 
-const linesOf = (text: string): readonly string[] => (text === "" ? [] : text.replace(/\n$/, "").split("\n"));
+const splitLines = (text: string): readonly string[] => (text === "" ? [] : text.replace(/\n$/, "").split("\n"));
 
 function oneHunk(old: readonly string[], now: readonly string[]): string {
   const shorter = Math.min(old.length, now.length);

@@ -3,28 +3,28 @@ import { canonicalJson } from "../core/json/digest.ts";
 import { at, isJsonObject, type Json, listAt, textAt } from "../core/json/json.ts";
 
 /** The names of a list's items, if each has one of its own. */
-export function namesOf(list: readonly Json[]): readonly string[] | null {
+export function itemNames(list: readonly Json[]): readonly string[] | null {
   const names = list.map((one) => textAt(one, "name"));
   return names.includes("") || new Set(names).size < names.length ? null : names;
 }
 
 /** Makes in the live value the changes from `old` to `next`, and keeps what the server and others have added. */
-export function merged(live: Json | undefined, old: Json | undefined, next: Json | undefined): Json | undefined {
+export function mergeValue(live: Json | undefined, old: Json | undefined, next: Json | undefined): Json | undefined {
   if (old !== undefined && next !== undefined && canonicalJson(old) === canonicalJson(next)) return live;
   if (old === undefined && next === undefined) return live;
   if (isJsonObject(live) && isJsonObject(next))
     return Object.fromEntries(
       [...new Set([...Object.keys(live), ...Object.keys(next)])].flatMap((key) => {
-        const value = merged(at(live, key), at(old, key), at(next, key));
+        const value = mergeValue(at(live, key), at(old, key), at(next, key));
         return value === undefined ? [] : [[key, value]];
       }),
     );
   if (!Array.isArray(live) || !Array.isArray(next)) return next;
-  const [ofLive, ofNext] = [namesOf(listAt(live)), namesOf(listAt(next))];
+  const [ofLive, ofNext] = [itemNames(listAt(live)), itemNames(listAt(next))];
   if (ofLive === null || ofNext === null) return next;
   const named = (list: Json | undefined, name: string) => listAt(list).find((one) => textAt(one, "name") === name);
   return [...new Set([...ofLive, ...ofNext])].flatMap((name) => {
-    const item = merged(named(live, name), named(old, name), named(next, name));
+    const item = mergeValue(named(live, name), named(old, name), named(next, name));
     return item === undefined ? [] : [item];
   });
 }

@@ -5,7 +5,7 @@ import { listContainers } from "../core/kube/containers.ts";
 import type { KubeObject } from "../core/kube/kube.ts";
 import { parseImage, shortImage } from "./images.ts";
 
-export type Running = {
+export type RunningVersion = {
   readonly cluster: string;
   /** `control plane`, `nodes`, or `shop/deployment/checkout app`. */
   readonly what: string;
@@ -18,14 +18,14 @@ export type Running = {
 /** `gaps` says what could not be read. */
 export type VersionsRead = {
   readonly at: number;
-  readonly running: readonly Running[];
+  readonly running: readonly RunningVersion[];
   readonly gaps: readonly string[];
 };
 
 export const controlPlane = "control plane";
 export const allNodes = "nodes";
 
-export function runningIn(cluster: string, name: string, workload: KubeObject): readonly Running[] {
+export function runningVersions(cluster: string, name: string, workload: KubeObject): readonly RunningVersion[] {
   const pod = {
     ...mapAt(workload, "spec", "template", "spec"),
     ...mapAt(workload, "spec", "jobTemplate", "spec", "template", "spec"),
@@ -44,11 +44,11 @@ export function runningIn(cluster: string, name: string, workload: KubeObject): 
 }
 
 /** "v1.31.2 (3), v1.32.0 (1)" for nodes. */
-function versionText(some: readonly Running[], shown = shortImage): string {
-  const each = [...Map.groupBy(some, ({ version }) => shown(version))].map(([version, all]) =>
+function versionText(versions: readonly RunningVersion[], shown = shortImage): string {
+  const each = [...Map.groupBy(versions, ({ version }) => shown(version))].map(([version, all]) =>
     all[0]?.what === allNodes ? `${version} (${all.length})` : version,
   );
-  return `${each.sort().join(", ")}${some.some(({ isRolling }) => isRolling) ? " (rollout not finished)" : ""}`;
+  return `${each.sort().join(", ")}${versions.some(({ isRolling }) => isRolling) ? " (rollout not finished)" : ""}`;
 }
 
 export interface ComparedVersions {
@@ -65,10 +65,10 @@ export function isOneVersion(images: readonly string[]): boolean {
 }
 
 /** Differences first, and Kubernetes before workloads. Registries don't count: clusters often pull from their own mirror. */
-export function compareVersions(running: readonly Running[]): readonly ComparedVersions[] {
+export function compareVersions(running: readonly RunningVersion[]): readonly ComparedVersions[] {
   const minor = (version: string): string => version.split(".", 2).join(".");
   const planes = new Map(running.filter(({ what }) => what === controlPlane).map((one) => [one.cluster, one.version]));
-  const lags = ({ what, cluster, version }: Running): boolean =>
+  const lags = ({ what, cluster, version }: RunningVersion): boolean =>
     what === allNodes && minor(planes.get(cluster) ?? version) !== minor(version);
   const rank = ({ differs, what }: ComparedVersions): number => (differs ? 0 : 2) + (what.includes("/") ? 1 : 0);
   return [...Map.groupBy(running, ({ what }) => what)]

@@ -19,14 +19,14 @@ export interface Holder {
 /** Roles that were read, by `namespace/name`; of ClusterRoles `/name`. */
 export type Roles = ReadonlyMap<string, JsonObject>;
 
-export interface Held {
+export interface Holders {
   readonly holders: readonly Holder[];
   /** Roles that bindings name and that are not among those that were read. */
   readonly unknownRoles: readonly string[];
 }
 
 /** A RoleBinding counts only in its namespace. A rule with `resourceNames` does not cover an access without a name. */
-export function holdersOf(access: Access, bindings: readonly JsonObject[], roles: Roles): Held {
+export function findHolders(access: Access, bindings: readonly JsonObject[], roles: Roles): Holders {
   const unknown = new Set<string>();
   const holders = bindings.flatMap((binding) => {
     const namespace = textAt(binding, "metadata", "namespace");

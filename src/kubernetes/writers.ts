@@ -8,17 +8,18 @@ export const secondsAt = (value: Json, ...path: readonly string[]): number =>
   Math.trunc((Date.parse(textAt(value, ...path)) || 0) / 1_000);
 
 /** Leaves out status updates, which are not changes, and the second manager that holds the last-applied annotation. */
-export const writesOf = (object: JsonObject): readonly Json[] =>
+export const managedWrites = (object: JsonObject): readonly Json[] =>
   listAt(object, "metadata", "managedFields").filter(
     (one) => textAt(one, "subresource") !== "status" && textAt(one, "manager") !== annotationManager,
   );
 
 /** Returns the manager of a spec field, for writes without a time such as `scale`. null if it has none or several. */
-export const ownerOf = (object: JsonObject, field: string): string | null => ownerAt(object, ["f:spec", `f:${field}`]);
+export const findManager = (object: JsonObject, field: string): string | null =>
+  ownerAt(object, ["f:spec", `f:${field}`]);
 
 /** The same for any path, written as managedFields do. */
 export function ownerAt(object: JsonObject, path: readonly string[]): string | null {
-  const owners = writesOf(object).filter((one) => at(one, "fieldsV1", ...path) !== undefined);
-  const [first, ...others] = new Set(owners.map((one) => textAt(one, "manager")));
+  const owners = managedWrites(object).filter((one) => at(one, "fieldsV1", ...path) !== undefined);
+  const [first, ...others] = new Set(owners.map((owner) => textAt(owner, "manager")));
   return others.length > 0 ? null : first || null;
 }

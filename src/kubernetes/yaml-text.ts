@@ -14,11 +14,11 @@ export function yamlText(value: Json): string {
 
 /** Hides nothing. YAML with sorted keys, unseen characters as escapes, and strings of several lines as blocks; ends in a line end. */
 export function exactYaml(value: Json): string {
-  const lines = linesOf(value, "");
+  const lines = yamlLines(value, "");
   return `${lines.join("\n")}\n`;
 }
 
-function linesOf(value: Json, indent: string): readonly string[] {
+function yamlLines(value: Json, indent: string): readonly string[] {
   if (Array.isArray(value)) return listLines(listAt(value), indent);
   if (isJsonObject(value)) return mapLines(value, indent);
   return [`${indent}${scalar(value)}`];
@@ -32,8 +32,8 @@ function mapLines(map: JsonObject, indent: string): readonly string[] {
 
 function entryLines(start: string, value: Json, indent: string): readonly string[] {
   if (isEmpty(value)) return [`${start} ${Array.isArray(value) ? "[]" : "{}"}`];
-  if (Array.isArray(value)) return [start, ...linesOf(value, indent)];
-  if (isJsonObject(value)) return [start, ...linesOf(value, `${indent}  `)];
+  if (Array.isArray(value)) return [start, ...yamlLines(value, indent)];
+  if (isJsonObject(value)) return [start, ...yamlLines(value, `${indent}  `)];
   if (typeof value === "string" && isBlock(value))
     return [`${start} ${blockMark(value)}`, ...blockLines(value, `${indent}  `)];
   return [`${start} ${scalar(value)}`];
@@ -45,7 +45,7 @@ function listLines(list: readonly Json[], indent: string): readonly string[] {
     if (typeof item === "string" && isBlock(item)) {
       return [`${indent}- ${blockMark(item)}`, ...blockLines(item, `${indent}  `)];
     }
-    const [first = "", ...others] = linesOf(item, `${indent}  `);
+    const [first = "", ...others] = yamlLines(item, `${indent}  `);
     return [`${indent}- ${first.trimStart()}`, ...others];
   });
 }

@@ -12,7 +12,7 @@ export function afterCommand(stored: StoredResource, command: Command, now: numb
   if (stored.generation === key || stored.commands.some((one) => one.key === key)) return null;
   const refused = checkCommand(stored, command, now);
   const commands = [...stored.commands, { key, refused }].slice(-maxCommands);
-  return refused === null ? { ...carriedOut(stored, command), generation: key, commands } : { ...stored, commands };
+  return refused === null ? { ...applyCommand(stored, command), generation: key, commands } : { ...stored, commands };
 }
 
 function checkCommand(
@@ -30,9 +30,10 @@ function checkCommand(
   return isRunning && start.handle === null && force !== true ? "its run is still starting" : null;
 }
 
-function carriedOut(stored: StoredResource, { action, key, resource, force }: Command): StoredResource {
+function applyCommand(stored: StoredResource, { action, key, resource, force }: Command): StoredResource {
   if (action === "stop") return { ...stored, status: "stopping" };
-  if (action === "delete") return force === true ? forgotten(stored) : settled({ ...stored, status: "deleting" });
+  if (action === "delete")
+    return force === true ? markForgotten(stored) : markSettled({ ...stored, status: "deleting" });
   return {
     ...stored,
     status: "active",
@@ -44,13 +45,13 @@ function carriedOut(stored: StoredResource, { action, key, resource, force }: Co
 }
 
 /** A stop or a delete ends when the run has ended. */
-export function settled(stored: StoredResource): StoredResource {
+export function markSettled(stored: StoredResource): StoredResource {
   if (stored.run !== null && isUnderWay(stored.run.runtime)) return stored;
-  if (stored.status === "deleting") return forgotten(stored);
+  if (stored.status === "deleting") return markForgotten(stored);
   return stored.status === "stopping" ? { ...stored, status: "active" } : stored;
 }
 
-const forgotten = (stored: StoredResource): StoredResource => ({
+const markForgotten = (stored: StoredResource): StoredResource => ({
   ...stored,
   status: "deleted",
   resource: null,

@@ -3,12 +3,12 @@
 import type { Clock } from "../core/ports/clock.ts";
 import { errorMessage } from "../core/text/error-message.ts";
 import { oneLine } from "../core/text/one-line.ts";
-import { settled } from "./accept.ts";
+import { markSettled } from "./accept.ts";
 import type { Call, Handle, Observed, Operator, Resource, Unknown } from "./operator.ts";
 import { isUnderWay, type Run } from "./protocol.ts";
 import type { ResourceStore, StoredResource } from "./resource-store.ts";
 
-export interface Serving {
+export interface ServeContext {
   readonly operator: Operator;
   readonly shelf: ResourceStore;
   readonly clock: Clock;
@@ -22,18 +22,18 @@ export const maxAttempts = 5;
 export const needsWork = ({ status, run }: StoredResource): boolean =>
   status !== "deleted" && run !== null && isUnderWay(run.runtime);
 
-export async function advance(serving: Serving, stored: StoredResource): Promise<void> {
+export async function advance(context: ServeContext, stored: StoredResource): Promise<void> {
   if (!needsWork(stored)) return;
   const { handle } = stored.start;
-  if (handle === null) return start(serving, stored);
+  if (handle === null) return start(context, stored);
   // Polls first: a platform may refuse to cancel a run that has ended.
-  const now = await observe(serving, stored, handle);
-  if (now !== null && needsWork(now) && now.status !== "active") await end(serving, now, handle);
+  const now = await observe(context, stored, handle);
+  if (now !== null && needsWork(now) && now.status !== "active") await end(context, now, handle);
 }
 
-async function start(serving: Serving, seen: StoredResource): Promise<void> {
-  const now = serving.clock.now();
-  const held = await changeRun(serving, seen, (stored) => {
+async function start(context: ServeContext, seen: StoredResource): Promise<void> {
+  const now = context.clock.now();
+  const held = await changeRun(context, seen, (stored) => {
     const { handle, heldUntil, attempts, startedAt } = stored.start;
     if (handle !== null || heldUntil > now) return null;
     if (attempts >= maxAttempts) return gaveUp(stored);
@@ -45,47 +45,49 @@ async function start(serving: Serving, seen: StoredResource): Promise<void> {
   if (held === null || !needsWork(held)) return;
   const isRepeat = held.start.attempts > 1;
   // A process that stalled here may have lost the run to another one.
-  if (serving.clock.now() + callMs > held.start.heldUntil) return;
-  const got = await callOperator(serving, held, (resource, call) =>
-    serving.operator.apply(resource, { ...call, isRepeat }),
+  if (context.clock.now() + callMs > held.start.heldUntil) return;
+  const got = await callOperator(context, held, (resource, call) =>
+    context.operator.apply(resource, { ...call, isRepeat }),
   );
-  const after = await changeRun(serving, held, (stored) => {
+  const after = await changeRun(context, held, (stored) => {
     if (got.kind === "started") return { ...stored, doubt: "", start: { ...stored.start, handle: got.handle } };
     // A refused retry does not show whether the attempt before it started.
     if (got.kind !== "refused" || isRepeat) return { ...stored, doubt: shortText(got.says) };
     return withRun(stored, { runtime: "failed", says: `It did not start: ${shortText(got.says)}` });
   });
-  if (after !== null && got.kind === "started") await observe(serving, after, got.handle);
+  if (after !== null && got.kind === "started") await observe(context, after, got.handle);
 }
 
-async function observe(serving: Serving, seen: StoredResource, handle: Handle): Promise<StoredResource | null> {
-  const got = await callOperator(serving, seen, (resource, call) => serving.operator.query(resource, handle, call));
+async function observe(context: ServeContext, seen: StoredResource, handle: Handle): Promise<StoredResource | null> {
+  const got = await callOperator(context, seen, (resource, call) => context.operator.query(resource, handle, call));
   const step = (stored: StoredResource) =>
-    got.kind === "observed" ? withRun(stored, runOf(got)) : { ...stored, doubt: shortText(got.says) };
-  return (await changeRun(serving, seen, step)) ?? changedNothing(serving, seen);
+    got.kind === "observed" ? withRun(stored, toRunUpdate(got)) : { ...stored, doubt: shortText(got.says) };
+  return (await changeRun(context, seen, step)) ?? changedNothing(context, seen);
 }
 
-async function changedNothing({ shelf }: Serving, seen: StoredResource): Promise<StoredResource | null> {
+async function changedNothing({ shelf }: ServeContext, seen: StoredResource): Promise<StoredResource | null> {
   const now = await shelf.read(seen);
   return now.run?.key === seen.run?.key ? now : null;
 }
 
-async function end(serving: Serving, seen: StoredResource, handle: Handle): Promise<void> {
-  const got = await callOperator(serving, seen, (resource, call) => serving.operator.remove(resource, handle, call));
-  if (got.kind === "unknown") await changeRun(serving, seen, (stored) => ({ ...stored, doubt: shortText(got.says) }));
-  else await observe(serving, seen, handle);
+async function end(context: ServeContext, seen: StoredResource, handle: Handle): Promise<void> {
+  const got = await callOperator(context, seen, (resource, call) => context.operator.remove(resource, handle, call));
+  if (got.kind === "unknown") await changeRun(context, seen, (stored) => ({ ...stored, doubt: shortText(got.says) }));
+  else await observe(context, seen, handle);
   if (got.kind !== "refused") return;
-  await changeRun(serving, seen, (stored) => {
+  await changeRun(context, seen, (stored) => {
     if (stored.generation !== seen.generation) return null;
     const refused = `the platform did not stop the run: ${shortText(got.says)}`;
-    const commands = stored.commands.map((one) => (one.key === stored.generation ? { ...one, refused } : one));
+    const commands = stored.commands.map((command) =>
+      command.key === stored.generation ? { ...command, refused } : command,
+    );
     return { ...stored, status: "active", commands };
   });
 }
 
 /** Changes the run only while it is the same one and still in progress, so a late answer changes nothing. */
 function changeRun(
-  { shelf }: Serving,
+  { shelf }: ServeContext,
   seen: StoredResource,
   step: (stored: StoredResource) => StoredResource | null,
 ): Promise<StoredResource | null> {
@@ -97,7 +99,7 @@ function changeRun(
 
 /** A function that throws, or ignores its deadline, counts as `unknown`. */
 async function callOperator<T>(
-  { clock }: Serving,
+  { clock }: ServeContext,
   { workspace, name, resource, run, start: { startedAt } }: StoredResource,
   call: (resource: Resource, call: Call) => Promise<T>,
 ): Promise<T | Unknown> {
@@ -117,15 +119,15 @@ async function callOperator<T>(
 
 const shortText = (text: string): string => oneLine(text, 500);
 
-function runOf({ runtime, says = "", metadata = {} }: Observed): Partial<Run> {
+function toRunUpdate({ runtime, says = "", metadata = {} }: Observed): Partial<Run> {
   const shown = Object.entries(metadata).slice(0, 20);
   return { runtime, says: shortText(says), metadata: Object.fromEntries(shown.map((pair) => pair.map(shortText))) };
 }
 
 const withRun = (stored: StoredResource, run: Partial<Run>): StoredResource =>
-  settled({ ...stored, doubt: "", run: stored.run === null ? null : { ...stored.run, ...run } });
+  markSettled({ ...stored, doubt: "", run: stored.run === null ? null : { ...stored.run, ...run } });
 
 function gaveUp(stored: StoredResource): StoredResource {
-  const says = `${maxAttempts} attempts to start it had no clear outcome (${stored.doubt || "the operator was interrupted"})`;
-  return withRun(stored, { runtime: "unknown", says });
+  const message = `${maxAttempts} attempts to start it had no clear outcome (${stored.doubt || "the operator was interrupted"})`;
+  return withRun(stored, { runtime: "unknown", says: message });
 }

@@ -1,28 +1,28 @@
 // Answers the bot's `get` and `list` queries for an operator.
 import type { JsonObject } from "../core/json/json.ts";
-import { needsWork, type Serving } from "./advance.ts";
+import { needsWork, type ServeContext } from "./advance.ts";
 import { isName, type Place, type Row, type State } from "./protocol.ts";
 import type { StoredResource } from "./resource-store.ts";
 
 /** Well within the bot's deadline. */
 const freshWithinMs = 4_000;
 
-export interface Answering extends Serving {
+export interface AnswerContext extends ServeContext {
   /** Advances the resource's run, or joins the step that is in progress for it. Never rejects. */
   readonly move: (kept: StoredResource) => Promise<void>;
 }
 
-export async function answerTo(query: JsonObject, answering: Answering): Promise<JsonObject> {
+export async function answerTo(query: JsonObject, context: AnswerContext): Promise<JsonObject> {
   const { workspace, name } = query;
   if (query.query === "get" && isName(workspace) && isName(name))
-    return { state: await stateOf({ workspace, name }, answering) };
+    return { state: await readState({ workspace, name }, context) };
   if (query.query === "list" && (workspace === null || isName(workspace)))
-    return { resources: (await answering.shelf.all(workspace)).flatMap(rowOf) };
+    return { resources: (await context.shelf.all(workspace)).flatMap(toRows) };
   return { error: "the query is not understood" };
 }
 
 /** For a run in progress, polls the platform first. */
-async function stateOf(place: Place, { shelf, move, clock }: Answering): Promise<State> {
+async function readState(place: Place, { shelf, move, clock }: AnswerContext): Promise<State> {
   const seen = await shelf.read(place);
   if (!needsWork(seen)) return publicState(seen);
   const over = new AbortController();
@@ -35,7 +35,7 @@ async function stateOf(place: Place, { shelf, move, clock }: Answering): Promise
 /** The handle stays with the operator. */
 const publicState = ({ start: _start, ...state }: StoredResource): State => state;
 
-function rowOf({ workspace, name, status, resource, run, doubt }: StoredResource): readonly Row[] {
+function toRows({ workspace, name, status, resource, run, doubt }: StoredResource): readonly Row[] {
   if (resource === null || run === null) return [];
   const runtime = doubt === "" ? run.runtime : "unknown";
   return [{ workspace, name, version: resource.version, owner: resource.owner, status, runtime }];

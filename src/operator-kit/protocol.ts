@@ -89,7 +89,7 @@ export const oneOf = <T extends string>(all: readonly T[], value: unknown): valu
 export const isKey = (text: unknown): text is string => typeof text === "string" && /^[A-Za-z0-9-]{1,64}$/.test(text);
 
 /** null for anything but a message of this version. */
-export function messageIn(text: string): JsonObject | null {
+export function parseMessage(text: string): JsonObject | null {
   const read = tryJson(text);
   return isJsonObject(read) && read.protocol === protocol ? read : null;
 }
@@ -104,8 +104,8 @@ export function isDeclared(value: Json | undefined): value is Declared {
   );
 }
 
-export function commandIn(text: string): Command | null {
-  const read = messageIn(text);
+export function parseCommand(text: string): Command | null {
+  const read = parseMessage(text);
   if (read === null) return null;
   const isWhole =
     ["operator", "type", "workspace", "name"].every((key) => isName(textAt(read, key))) &&

@@ -31,8 +31,8 @@ export function sampleOperator(now: () => number): Operator {
       const metadata = { runId: textAt(handle, "runId") };
       if (stopped.has(metadata.runId)) return { kind: "observed", runtime: "stopped", metadata };
       if (now() < numberAt(handle, 0, "endsAt")) return { kind: "observed", runtime: "running", metadata };
-      const says = at(spec, "failWith");
-      if (typeof says === "string") return { kind: "observed", runtime: "failed", says, metadata };
+      const message = at(spec, "failWith");
+      if (typeof message === "string") return { kind: "observed", runtime: "failed", says: message, metadata };
       const file = `${textAt(spec, "table")}.${textAt(spec, "format") || "parquet"}`;
       return { kind: "observed", runtime: "succeeded", metadata: { ...metadata, file } };
     },

@@ -7,11 +7,11 @@ import type { Log } from "../core/ports/log.ts";
 import { errorMessage } from "../core/text/error-message.ts";
 import { oneLine } from "../core/text/one-line.ts";
 import { afterCommand } from "./accept.ts";
-import { advance, needsWork, type Serving } from "./advance.ts";
-import { type Answering, answerTo } from "./answer.ts";
+import { advance, needsWork, type ServeContext } from "./advance.ts";
+import { type AnswerContext, answerTo } from "./answer.ts";
 import { bucketOf, checkNames, natsApiOf } from "./manifest.ts";
 import type { Operator } from "./operator.ts";
-import { commandIn, messageIn, protocol } from "./protocol.ts";
+import { parseCommand, parseMessage, protocol } from "./protocol.ts";
 import { openResourceStore } from "./resource-store.ts";
 
 export interface Served {
@@ -50,7 +50,7 @@ export async function serveOn(on: ServedOn): Promise<Served> {
   );
 
   async function take(text: string): Promise<void> {
-    const read = commandIn(text);
+    const read = parseCommand(text);
     const type = read?.operator === name ? types.get(read.type) : undefined;
     if (read === null || type === undefined) return log.warn("a command was not understood", { operator: name });
     // Record it before acknowledging, so that it is redelivered if the process dies here.
@@ -59,7 +59,7 @@ export async function serveOn(on: ServedOn): Promise<Served> {
   }
 
   async function answer(text: string): Promise<string> {
-    const read = messageIn(text);
+    const read = parseMessage(text);
     const type = read?.operator === name ? types.get(String(read.type)) : undefined;
     const body =
       read === null || type === undefined
@@ -103,18 +103,18 @@ interface Steps {
   readonly failed: (error: unknown) => void;
 }
 
-function moving(serving: Serving, { steps, signal, failed }: Steps): Answering {
-  const move: Answering["move"] = async (kept) => {
+function moving(context: ServeContext, { steps, signal, failed }: Steps): AnswerContext {
+  const move: AnswerContext["move"] = async (kept) => {
     if (signal.aborted) return;
-    const key = `${serving.operator.type}.${kept.workspace}.${kept.name}.${kept.generation}`;
+    const key = `${context.operator.type}.${kept.workspace}.${kept.name}.${kept.generation}`;
     const step = () =>
-      advance(serving, kept)
+      advance(context, kept)
         .catch(failed)
         .finally(() => steps.delete(key));
     if (!steps.has(key)) steps.set(key, step());
     await steps.get(key);
   };
-  return { ...serving, move };
+  return { ...context, move };
 }
 
 const formatError = (error: unknown): string => oneLine(errorMessage(error), 300);

@@ -24,14 +24,14 @@ export async function append(
 ): Promise<AuditRecord> {
   const head = await transaction.readHead();
   const { record, line } = by.seal(event, head, by.now);
-  transaction.later(inserting(record, line));
+  transaction.later(insertStatement(record, line));
   transaction.moveHead({ size: record.seq + 1, hash: record.hash });
   transaction.wrote.audit += 1;
   return record;
 }
 
 /** Plain SQL, since every event passes here and compiling a query costs more than running it. */
-function inserting(record: AuditRecord, line: string): Statement {
+function insertStatement(record: AuditRecord, line: string): Statement {
   return {
     sql: "INSERT INTO audit (seq, at, code, request, user_id, line) VALUES (?, ?, ?, ?, ?, ?)",
     params: [record.seq, record.at, record.code, record.request, record.actor?.userId ?? null, line],
@@ -41,7 +41,7 @@ function inserting(record: AuditRecord, line: string): Statement {
 }
 
 /** The compare-and-set for all that one commit appended. None if it appended nothing. */
-export function movingHead(from: AuditHead | null, to: AuditHead | null): readonly Statement[] {
+export function moveHeadStatements(from: AuditHead | null, to: AuditHead | null): readonly Statement[] {
   if (from === null || to === null || from.size === to.size) return [];
   const sql = "UPDATE audit_head SET size = ?, hash = ? WHERE id = 1 AND size = ? AND hash = ?";
   return [{ sql, params: [to.size, to.hash, from.size, from.hash], mustChange: 1, writes: "audit_head" }];

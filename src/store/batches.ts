@@ -31,14 +31,14 @@ export class Batches {
   }
 
   /** Resolves when the statements are durable. All members of a batch fail together, with those that came after. */
-  add(of: { readonly statements: readonly Statement[]; readonly generation: number }): Promise<void> {
+  add(input: { readonly statements: readonly Statement[]; readonly generation: number }): Promise<void> {
     // A transaction without writes may have read cached rows of the batch, so it waits for that too.
-    if (of.statements.length === 0 && this.#running === null) return Promise.resolve();
-    if (of.generation !== this.#generation) {
+    if (input.statements.length === 0 && this.#running === null) return Promise.resolve();
+    if (input.generation !== this.#generation) {
       return Promise.reject(new StoreUnavailable("what this was built on could not be written"));
     }
     return new Promise((resolve, reject) => {
-      this.#members.push({ statements: of.statements, resolve, reject });
+      this.#members.push({ statements: input.statements, resolve, reject });
       this.#running ??= this.#run();
     });
   }

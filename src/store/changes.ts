@@ -3,8 +3,8 @@ import type { ChangeCounters } from "../core/ports/store.ts";
 import type { Transaction } from "./backend.ts";
 import type { Database } from "./dialect.ts";
 
-export function countChange(transaction: Transaction, of: keyof ChangeCounters): void {
-  transaction.later({ sql: "UPDATE counters SET value = value + 1 WHERE name = ?", params: [of], mustChange: 1 });
+export function countChange(transaction: Transaction, counter: keyof ChangeCounters): void {
+  transaction.later({ sql: "UPDATE counters SET value = value + 1 WHERE name = ?", params: [counter], mustChange: 1 });
 }
 
 export async function readChanges(database: Database): Promise<ChangeCounters> {

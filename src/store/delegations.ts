@@ -4,7 +4,7 @@ import type { DelegationId } from "../core/ids.ts";
 import type { DelegationReads } from "../core/ports/store.ts";
 import type { Delegation } from "../core/records/delegation.ts";
 import type { Transaction } from "./backend.ts";
-import { type Database, statementOf } from "./dialect.ts";
+import { type Database, toStatement } from "./dialect.ts";
 import type { Tables } from "./tables.ts";
 
 export function insertDelegation(transaction: Transaction, delegation: Delegation): void {
@@ -17,7 +17,7 @@ export function insertDelegation(transaction: Transaction, delegation: Delegatio
     ended_at: endedAt,
     body: JSON.stringify(body),
   });
-  transaction.later(statementOf(insert.compile(), 1));
+  transaction.later(toStatement(insert.compile(), 1));
   transaction.wrote.delegations += 1;
 }
 
@@ -75,9 +75,9 @@ async function notOver(database: Database, now: number): Promise<readonly Delega
     .orderBy("until")
     .orderBy("id")
     .execute();
-  return rows.map(delegationOf);
+  return rows.map(toDelegation);
 }
 
-function delegationOf(row: Tables["delegations"]): Delegation {
+function toDelegation(row: Tables["delegations"]): Delegation {
   return { ...(JSON.parse(row.body) as Omit<Delegation, "endedAt">), endedAt: row.ended_at };
 }

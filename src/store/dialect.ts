@@ -32,7 +32,7 @@ export function databaseOn(run: RunStatement, dialectParts: DialectParts = sqlit
   return new Kysely<Tables>({ dialect: { ...dialectParts, createDriver: () => driverOn(run) } });
 }
 
-export function statementOf(query: CompiledQuery, mustChange?: number): Statement {
+export function toStatement(query: CompiledQuery, mustChange?: number): Statement {
   const statement = { sql: query.sql, params: query.parameters as readonly SqlValue[] };
   return mustChange === undefined ? statement : { ...statement, mustChange };
 }
@@ -47,7 +47,7 @@ export function padded<T>(values: readonly T[]): readonly T[] {
 function driverOn(run: RunStatement): Driver {
   const connection: DatabaseConnection = {
     async executeQuery<R>(query: CompiledQuery): Promise<QueryResult<R>> {
-      const { rows, changes } = await run(statementOf(query));
+      const { rows, changes } = await run(toStatement(query));
       return { rows: rows as unknown as R[], numAffectedRows: BigInt(changes) };
     },
     streamQuery: () => {

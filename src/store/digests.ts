@@ -19,7 +19,7 @@ export async function readDigestsIn(
     const found = new Map(answer.rows.map((row) => [row.user_id, row]));
     for (const userId of unknown) rows.read("digests", userId, found.get(userId) ?? null);
   }
-  return userIds.flatMap((userId) => (rows.get("digests", userId) as DigestRow | null) ?? []).map(digestedOf);
+  return userIds.flatMap((userId) => (rows.get("digests", userId) as DigestRow | null) ?? []).map(toSentDigest);
 }
 
 /** Returns false if the row's revision is not the one that was read (0 for a person without a row). */
@@ -42,16 +42,16 @@ export function digestReads(database: Database, byKey: ReadByKey): DigestReads {
   return {
     get: byKey(async (userIds: readonly string[]) => {
       const rows = await database.selectFrom("digests").selectAll().where("user_id", "in", padded(userIds)).execute();
-      return new Map(rows.map((row) => [row.user_id, digestedOf(row)]));
+      return new Map(rows.map((row) => [row.user_id, toSentDigest(row)]));
     }),
     async loud() {
       const rows = await database.selectFrom("digests").selectAll().where("quiet", "=", 0).execute();
-      return rows.map(digestedOf);
+      return rows.map(toSentDigest);
     },
   };
 }
 
-export function digestedOf(row: Tables["digests"]): SentDigest {
+export function toSentDigest(row: Tables["digests"]): SentDigest {
   const body = JSON.parse(row.body) as Omit<SentDigest, "userId" | "revision">;
   return { ...body, userId: row.user_id, revision: row.revision };
 }

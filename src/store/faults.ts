@@ -15,7 +15,7 @@ const unavailableCodes: ReadonlySet<number> = new Set([
   26, // NOTADB
 ]);
 
-export function failureKindOf(error: unknown): Extract<WorkerReply, { kind: "failed" }>["why"] {
+export function classifyFailure(error: unknown): Extract<WorkerReply, { kind: "failed" }>["why"] {
   if (typeof error !== "object" || error === null) return "sql";
   const { errcode, code } = error as { errcode?: unknown; code?: unknown };
   if (typeof errcode === "number") return unavailableCodes.has(errcode & 0xff) ? "unavailable" : "sql";

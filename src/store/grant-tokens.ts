@@ -3,7 +3,7 @@ import type { RequestId } from "../core/ids.ts";
 import type { IssuedToken } from "../core/ports/clusters.ts";
 import type { GrantTokenReads, GrantTokenWrites } from "../core/ports/store.ts";
 import type { Transaction } from "./backend.ts";
-import { type Database, statementOf } from "./dialect.ts";
+import { type Database, toStatement } from "./dialect.ts";
 import { decryptHex, type Encryptor, encryptHex } from "./encryption.ts";
 
 export function grantTokenReads(database: Database): GrantTokenReads {
@@ -27,11 +27,11 @@ export function grantTokensIn(transaction: Transaction, sealer: Encryptor): Gran
       const row = {
         request,
         expires_at: issued.expiresAt,
-        sealed: encryptHex(tokenOf(request), JSON.stringify(issued), sealer),
+        sealed: encryptHex(tokenContext(request), JSON.stringify(issued), sealer),
       };
       transaction.later(
-        statementOf(database.deleteFrom("grant_tokens").where("request", "=", request).compile()),
-        statementOf(database.insertInto("grant_tokens").values(row).compile()),
+        toStatement(database.deleteFrom("grant_tokens").where("request", "=", request).compile()),
+        toStatement(database.insertInto("grant_tokens").values(row).compile()),
       );
     },
     async take(request) {
@@ -41,7 +41,7 @@ export function grantTokensIn(transaction: Transaction, sealer: Encryptor): Gran
         .where("request", "=", request)
         .executeTakeFirst();
       if (found === undefined) return null;
-      const issued = decryptHex(tokenOf(request), found.sealed, sealer.key);
+      const issued = decryptHex(tokenContext(request), found.sealed, sealer.key);
       if (issued === null) return null;
       erase(transaction, request);
       return JSON.parse(issued) as IssuedToken;
@@ -52,9 +52,9 @@ export function grantTokensIn(transaction: Transaction, sealer: Encryptor): Gran
 
 function erase(transaction: Transaction, request: RequestId): void {
   transaction.later(
-    statementOf(transaction.database.deleteFrom("grant_tokens").where("request", "=", request).compile()),
+    toStatement(transaction.database.deleteFrom("grant_tokens").where("request", "=", request).compile()),
   );
 }
 
 /** The ciphertext's associated data, so that it can't be decrypted as anything else under the same key. */
-export const tokenOf = (request: string): string => `token of ${request}`;
+export const tokenContext = (request: string): string => `token of ${request}`;

@@ -3,14 +3,14 @@
 import type { GrantReads } from "../core/ports/store.ts";
 import type { Grant } from "../core/records/access.ts";
 import type { Transaction } from "./backend.ts";
-import { type Database, statementOf } from "./dialect.ts";
+import { type Database, toStatement } from "./dialect.ts";
 import type { Tables } from "./tables.ts";
 
 export function grantReads(database: Database): GrantReads {
   return {
     async get(id) {
       const row = await database.selectFrom("grants").select("body").where("id", "=", id).executeTakeFirst();
-      return row === undefined ? null : grantOf(row);
+      return row === undefined ? null : toGrant(row);
     },
     async list({ states, beneficiaryUserId, limit }) {
       let query = database.selectFrom("grants").select("body");
@@ -19,24 +19,24 @@ export function grantReads(database: Database): GrantReads {
         query = states.length === 0 ? query.where("id", "is", null) : query.where("state", "in", [...states]);
       if (beneficiaryUserId !== undefined) query = query.where("beneficiary", "=", beneficiaryUserId);
       const rows = await query.orderBy("planned_at", "desc").orderBy("id", "desc").limit(limit).execute();
-      return rows.map(grantOf);
+      return rows.map(toGrant);
     },
   };
 }
 
 export function insertGrant(transaction: Transaction, grant: Grant): void {
-  transaction.later(statementOf(transaction.database.insertInto("grants").values(rowOf(grant)).compile()));
+  transaction.later(toStatement(transaction.database.insertInto("grants").values(toRow(grant)).compile()));
 }
 
 /** True, or false when the stored revision is another one. */
 export async function replaceGrant(
   transaction: Transaction,
-  of: { readonly next: Grant; readonly expectedRevision: number },
+  input: { readonly next: Grant; readonly expectedRevision: number },
 ): Promise<boolean> {
-  const { next, expectedRevision } = of;
+  const { next, expectedRevision } = input;
   if (next.revision !== expectedRevision + 1)
     throw new Error(`revision ${next.revision} of grant ${next.id} cannot follow ${expectedRevision}`);
-  const { id, ...columns } = rowOf(next);
+  const { id, ...columns } = toRow(next);
   const changed = await transaction.database
     .updateTable("grants")
     .set(columns)
@@ -46,7 +46,7 @@ export async function replaceGrant(
   return changed.numUpdatedRows === 1n;
 }
 
-function rowOf(grant: Grant): Tables["grants"] {
+function toRow(grant: Grant): Tables["grants"] {
   return {
     id: grant.id,
     state: grant.state,
@@ -57,7 +57,7 @@ function rowOf(grant: Grant): Tables["grants"] {
   };
 }
 
-function grantOf({ body }: Pick<Tables["grants"], "body">): Grant {
+function toGrant({ body }: Pick<Tables["grants"], "body">): Grant {
   // Older grants have no `tokenOf`, and no waiting token.
   return { tokenOf: null, ...(JSON.parse(body) as Omit<Grant, "tokenOf">) } as Grant;
 }

@@ -12,10 +12,11 @@ import type { Database } from "./dialect.ts";
 import type { Tables } from "./tables.ts";
 
 /** The database is asked for at each read, because a transaction begins only when it needs one. */
-export function incidentReads(of: { readonly database: Database }): IncidentReads {
-  const incidents = () => of.database.selectFrom("incidents").select("body");
-  const entries = () => of.database.selectFrom("incident_entries").select("body");
-  const reports = (id: string) => of.database.selectFrom("incident_reports").select("body").where("incident", "=", id);
+export function incidentReads(input: { readonly database: Database }): IncidentReads {
+  const incidents = () => input.database.selectFrom("incidents").select("body");
+  const entries = () => input.database.selectFrom("incident_entries").select("body");
+  const reports = (id: string) =>
+    input.database.selectFrom("incident_reports").select("body").where("incident", "=", id);
   return {
     get: async (id) => bodies<Incident>(await incidents().where("id", "=", id).execute())[0] ?? null,
     async inChannel(channelId) {
@@ -36,15 +37,15 @@ export function incidentReads(of: { readonly database: Database }): IncidentRead
       ).reverse();
     },
     async withOpenFollowUps(owner, limit) {
-      const all = of.database.selectFrom("incident_owners").select("incident");
+      const all = input.database.selectFrom("incident_owners").select("incident");
       const ids = owner === null ? all : all.where("owner", "=", owner);
       return bodies(await incidents().where("id", "in", ids).orderBy("number", "desc").limit(limit).execute());
     },
     entries: async (key) => bodies(await entries().where("key", "=", key).execute()),
-    async ofPrivate(requests) {
+    async privateIncidentsFor(requests) {
       const found = new Map<RequestId, string>();
       for (const some of chunks(requests)) {
-        const rows = await of.database
+        const rows = await input.database
           .selectFrom("private_requests")
           .selectAll()
           .where("request", "in", some)
@@ -54,7 +55,7 @@ export function incidentReads(of: { readonly database: Database }): IncidentRead
       return found;
     },
     wasPrivate: async (key) =>
-      (await of.database.selectFrom("pruned_private").select("key").where("key", "=", key).execute()).length > 0,
+      (await input.database.selectFrom("pruned_private").select("key").where("key", "=", key).execute()).length > 0,
     reports: async (id) => bodies(await reports(id).orderBy("version").execute()),
     async report(id, version) {
       const row = await reports(id).select("content").where("version", "=", version).executeTakeFirst();
@@ -63,34 +64,36 @@ export function incidentReads(of: { readonly database: Database }): IncidentRead
     async firing(fingerprints) {
       const known: KnownAlert[] = [];
       for (const some of chunks(fingerprints)) {
-        const all = of.database.selectFrom("incident_alerts").selectAll().where("fingerprint", "in", some);
-        known.push(...(await all.where("firing", "=", 1).execute()).map(alertOf));
+        const all = input.database.selectFrom("incident_alerts").selectAll().where("fingerprint", "in", some);
+        known.push(...(await all.where("firing", "=", 1).execute()).map(toAlert));
       }
       return known;
     },
     async inOngoing(fingerprints) {
-      const ongoing = of.database.selectFrom("incidents").select("id").where("state", "in", ongoingStates);
+      const ongoing = input.database.selectFrom("incidents").select("id").where("state", "in", ongoingStates);
       const known: KnownAlert[] = [];
       for (const some of chunks(fingerprints)) {
-        const all = of.database.selectFrom("incident_alerts").selectAll().where("fingerprint", "in", some);
-        for (const row of await all.where("incident", "in", ongoing).execute()) known.push(alertOf(row));
+        const all = input.database.selectFrom("incident_alerts").selectAll().where("fingerprint", "in", some);
+        for (const row of await all.where("incident", "in", ongoing).execute()) known.push(toAlert(row));
       }
       return known;
     },
     async alerts(keys) {
       const known: KnownAlert[] = [];
       for (const some of chunks(keys)) {
-        const rows = await of.database.selectFrom("incident_alerts").selectAll().where("key", "in", some).execute();
-        known.push(...rows.map(alertOf));
+        const rows = await input.database.selectFrom("incident_alerts").selectAll().where("key", "in", some).execute();
+        known.push(...rows.map(toAlert));
       }
       return known;
     },
     alertsOf: async (id) =>
-      (await of.database.selectFrom("incident_alerts").selectAll().where("incident", "=", id).execute()).map(alertOf),
+      (await input.database.selectFrom("incident_alerts").selectAll().where("incident", "=", id).execute()).map(
+        toAlert,
+      ),
   };
 }
 
-function alertOf({ key, incident, firing, name, heard_at, listed_by }: Tables["incident_alerts"]): KnownAlert {
+function toAlert({ key, incident, firing, name, heard_at, listed_by }: Tables["incident_alerts"]): KnownAlert {
   return { key, incident, isFiring: Number(firing) === 1, name, heardAt: Number(heard_at), listedBy: listed_by };
 }
 

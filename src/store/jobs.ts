@@ -2,7 +2,7 @@
 import type { RequestId } from "../core/ids.ts";
 import type { Claim, Job, JobKind, JobReads, JobRetry, QueuedJob } from "../core/ports/store.ts";
 import type { Transaction } from "./backend.ts";
-import { type Database, paddedList, statementOf } from "./dialect.ts";
+import { type Database, paddedList, toStatement } from "./dialect.ts";
 import type { JobTableRow } from "./tables.ts";
 
 // The three statements that every job needs are plain SQL: building them each time took a fifth of a job's time.
@@ -44,7 +44,7 @@ export async function renewJobs(
     .set({ claimed_until: claim.until })
     .where("id", "in", ids)
     .where("claimed_by", "=", claim.by);
-  transaction.later(statementOf(change.compile()));
+  transaction.later(toStatement(change.compile()));
   const mine = database.selectFrom("jobs").select("id").where("id", "in", ids).where("claimed_by", "=", claim.by);
   return (await mine.execute()).map(({ id }) => id);
 }
@@ -76,7 +76,7 @@ export function postponeJob(
     .where("id", "=", id)
     .where("claimed_by", "=", by);
   transaction.wrote.jobs += 1;
-  transaction.later(statementOf(change.compile()));
+  transaction.later(toStatement(change.compile()));
 }
 
 export function releaseJobs(transaction: Transaction): void {
@@ -84,7 +84,7 @@ export function releaseJobs(transaction: Transaction): void {
     .updateTable("jobs")
     .set({ claimed_by: null, claimed_until: 0 })
     .where("claimed_by", "is not", null);
-  transaction.later(statementOf(change.compile()));
+  transaction.later(toStatement(change.compile()));
 }
 
 export function jobReads(database: Database): JobReads {
@@ -98,9 +98,9 @@ export function jobReads(database: Database): JobReads {
         .orderBy("id")
         .limit(limit)
         .execute();
-      return rows.map(jobOf);
+      return rows.map(toJob);
     },
-    async standing({ kinds, by, limit }) {
+    async listDue({ kinds, by, limit }) {
       const rows = await database
         .selectFrom("jobs")
         .selectAll()
@@ -110,12 +110,12 @@ export function jobReads(database: Database): JobReads {
         .orderBy("id")
         .limit(limit)
         .execute();
-      return rows.map(standingOf);
+      return rows.map(toQueuedJob);
     },
     async claimed(ids, { by, until }) {
       if (ids.length === 0) return [];
       const mine = database.selectFrom("jobs").selectAll().where("id", "in", ids).where("claimed_by", "=", by);
-      return (await mine.where("claimed_until", "=", until).execute()).map(standingOf);
+      return (await mine.where("claimed_until", "=", until).execute()).map(toQueuedJob);
     },
     async next() {
       const row = await database
@@ -138,12 +138,12 @@ export function jobReads(database: Database): JobReads {
   };
 }
 
-function jobOf(row: JobTableRow): Job {
+function toJob(row: JobTableRow): Job {
   const targets = row.targets === null ? {} : { targets: JSON.parse(row.targets) as readonly string[] };
   return { id: row.id, kind: row.kind as JobKind, request: row.request as RequestId, dueAt: row.due_at, ...targets };
 }
 
-function standingOf(row: JobTableRow): QueuedJob {
+function toQueuedJob(row: JobTableRow): QueuedJob {
   const claim = row.claimed_by === null ? null : { by: row.claimed_by, until: row.claimed_until };
-  return { ...jobOf(row), since: row.since, failures: row.failures, claim };
+  return { ...toJob(row), since: row.since, failures: row.failures, claim };
 }

@@ -11,7 +11,7 @@ import {
 import type { RandomBytes } from "../core/ids.ts";
 import type { Log } from "../core/ports/log.ts";
 import { decrypt, decryptHex } from "./encryption.ts";
-import { tokenOf } from "./grant-tokens.ts";
+import { tokenContext } from "./grant-tokens.ts";
 import { requestsKey } from "./keys.ts";
 import type { Statement, StatementResult } from "./worker-messages.ts";
 
@@ -31,7 +31,7 @@ const page = 100;
  */
 export async function keyOfStore(send: Send, place: KeyContext): Promise<Uint8Array> {
   const { directory, random, log } = place;
-  const known = await fingerprintIn(send);
+  const known = await readFingerprint(send);
   if (known !== null) mustHaveKeys(place, ["requests.key"]);
   const key = requestsKey(directory, random);
   const mine = fingerprintOf(key);
@@ -47,14 +47,14 @@ export async function keyOfStore(send: Send, place: KeyContext): Promise<Uint8Ar
   const otherwise = isAccepted ? "DO UPDATE SET value = excluded.value" : "DO NOTHING";
   const sql = `INSERT INTO settings (name, value) VALUES ('requests-key', ?) ON CONFLICT (name) ${otherwise}`;
   await send([{ sql, params: [mine] }]);
-  if ((await fingerprintIn(send)) === mine) return key;
+  if ((await readFingerprint(send)) === mine) return key;
   const isOfTwo = (await tryDecrypting(send, key)).has(true);
   throw new Error(`${anotherKeyText(place)} ${isOfTwo ? twoKeysText(place) : putBackText(place, ["requests.key"])}`);
 }
 
-function twoKeysText(of: KeyLocation): string {
+function twoKeysText(location: KeyLocation): string {
   const accept = `run ${acceptKeysCommand(["requests.key"])}, and start the bot again`;
-  return `The store has values of two keys. To keep this key, ${accept}; values encrypted with the other key are then lost. To keep the other key, restore its file.${formatAcceptanceMismatch(of, ["requests.key"])}`;
+  return `The store has values of two keys. To keep this key, ${accept}; values encrypted with the other key are then lost. To keep the other key, restore its file.${formatAcceptanceMismatch(location, ["requests.key"])}`;
 }
 
 export function anotherKeyText({ directory }: Pick<KeyLocation, "directory">): string {
@@ -66,7 +66,7 @@ export function fingerprintOf(key: Uint8Array): string {
   return JSON.stringify(createHash("sha256").update("countersign requests.key\n").update(key).digest("hex"));
 }
 
-async function fingerprintIn(send: Send): Promise<string | null> {
+async function readFingerprint(send: Send): Promise<string | null> {
   const [read] = await send([{ sql: "SELECT value FROM settings WHERE name = 'requests-key'", params: [] }]);
   const value = read?.rows[0]?.value;
   return typeof value === "string" ? value : null;
@@ -92,6 +92,6 @@ const encryptedRows = [
   },
   {
     sql: "SELECT request AS id, sealed FROM grant_tokens WHERE request > ? ORDER BY request LIMIT ?",
-    opens: (id: string, sealed: string, key: Uint8Array) => decryptHex(tokenOf(id), sealed, key) !== null,
+    opens: (id: string, sealed: string, key: Uint8Array) => decryptHex(tokenContext(id), sealed, key) !== null,
   },
 ];

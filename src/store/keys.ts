@@ -13,7 +13,7 @@ export function requestsKey(directory: string, random: RandomBytes): Uint8Array 
 
 /** Reads `keys/NAME`, or makes it with mode 0600. Throws when the file does not hold a key. */
 export function loadOrCreateKey(directory: string, name: string, random: RandomBytes): Uint8Array {
-  const file = fileOf(directory, name);
+  const file = keyFile(directory, name);
   const make = (): string => `${Buffer.from(random(keyBytes)).toString("base64")}\n`;
   const key = parse(readOrCreateFile(file, { mode: 0o600, make }));
   if (key !== null) return key;
@@ -21,12 +21,12 @@ export function loadOrCreateKey(directory: string, name: string, random: RandomB
 }
 
 /** Makes nothing: null where the file is not there, or does not hold a key. */
-export function keyIn(directory: string, name: string): Uint8Array | null {
-  const file = fileOf(directory, name);
+export function readKey(directory: string, name: string): Uint8Array | null {
+  const file = keyFile(directory, name);
   return existsSync(file) ? parse(readFileSync(file, "utf8")) : null;
 }
 
-function fileOf(directory: string, name: string): string {
+function keyFile(directory: string, name: string): string {
   return join(directory, "keys", name);
 }
 

@@ -2,7 +2,7 @@
 // An advisory lock would not do: a closed session does not prove that its process is dead, and poolers close sessions.
 
 import type { Transaction } from "./backend.ts";
-import { statementOf } from "./dialect.ts";
+import { toStatement } from "./dialect.ts";
 
 export interface LeaseQuestion {
   readonly name: string;
@@ -12,8 +12,8 @@ export interface LeaseQuestion {
 }
 
 /** True if the holder has the lease until `until`: it was free, had expired, or was already theirs. */
-export async function takeLease(transaction: Transaction, of: LeaseQuestion): Promise<boolean> {
-  const { name, holder, until, now } = of;
+export async function takeLease(transaction: Transaction, lease: LeaseQuestion): Promise<boolean> {
+  const { name, holder, until, now } = lease;
   const taken = await transaction.database
     .insertInto("leases")
     .values({ name, holder, until })
@@ -29,5 +29,5 @@ export async function takeLease(transaction: Transaction, of: LeaseQuestion): Pr
 
 export function freeLease(transaction: Transaction, name: string, holder: string): void {
   const gone = transaction.database.deleteFrom("leases").where("name", "=", name).where("holder", "=", holder);
-  transaction.later(statementOf(gone.compile()));
+  transaction.later(toStatement(gone.compile()));
 }

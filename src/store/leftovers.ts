@@ -5,8 +5,8 @@ import type { LeftoverReads, Leftovers } from "../core/ports/pruning.ts";
 import type { AccountLink } from "../core/records/sign-in.ts";
 import type { Transaction } from "./backend.ts";
 import { countChange } from "./changes.ts";
-import { type Database, statementOf } from "./dialect.ts";
-import { digestedOf } from "./digests.ts";
+import { type Database, toStatement } from "./dialect.ts";
+import { toSentDigest } from "./digests.ts";
 import { oldIncidentCopies, oldIncidents, pruneIncidents } from "./pruned-incidents.ts";
 
 const endedLinks = (before: number) => sql`ended_at IS NOT NULL AND ended_at < ${before} AND pruned = 0`;
@@ -73,7 +73,7 @@ async function emptyLinks(transaction: Transaction, before: number, limit: numbe
     const left = { ...link, link: { ...link.link, claims: {}, groups: [] }, revision } satisfies AccountLink;
     const columns = { body: JSON.stringify(left), revision, pruned: 1 };
     const change = database.updateTable("links").set(columns).where("id", "=", link.id);
-    transaction.later(statementOf(change.where("revision", "=", link.revision).compile(), 1));
+    transaction.later(toStatement(change.where("revision", "=", link.revision).compile(), 1));
   }
   if (rows.length > 0) countChange(transaction, "links");
   return rows.length;
@@ -91,7 +91,7 @@ async function oldDigests(database: Database, before: number, limit: number): Pr
   const old: string[] = [];
   for (let after = ""; old.length < limit; ) {
     const quiet = database.selectFrom("digests").selectAll().where("quiet", "=", 1).where("user_id", ">", after);
-    const rows = (await quiet.orderBy("user_id").limit(page).execute()).map(digestedOf);
+    const rows = (await quiet.orderBy("user_id").limit(page).execute()).map(toSentDigest);
     const found = rows.filter(({ openedAt, pingedAt }) => Math.max(openedAt, pingedAt) < before);
     old.push(...found.slice(0, limit - old.length).map(({ userId }) => userId));
     after = rows.at(-1)?.userId ?? after;

@@ -25,7 +25,7 @@ export async function readLink(database: Database, id: string): Promise<AccountL
 export async function insertLink(transaction: Transaction, link: AccountLink): Promise<boolean> {
   const inserted = await transaction.database
     .insertInto("links")
-    .values(rowOf(link))
+    .values(toRow(link))
     .onConflict((conflict) => conflict.doNothing())
     .executeTakeFirst();
   countChange(transaction, "links");
@@ -41,7 +41,7 @@ export async function replaceLink(
   if (next.revision !== expectedRevision + 1) {
     throw new Error(`revision ${next.revision} of link ${next.id} cannot follow ${expectedRevision}`);
   }
-  const { body, revision, ended_at } = rowOf(next);
+  const { body, revision, ended_at } = toRow(next);
   const changed = await transaction.database
     .updateTable("links")
     .set({ body, revision, ended_at })
@@ -60,7 +60,7 @@ export async function replaceLink(
   return true;
 }
 
-function rowOf(link: AccountLink): LinkRow {
+function toRow(link: AccountLink): LinkRow {
   return {
     id: link.id,
     team_id: link.account.teamId,

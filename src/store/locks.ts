@@ -1,7 +1,7 @@
 // Stores locks on targets. All keys are taken or none, and a key also covers everything below it.
 import type { RequestId } from "../core/ids.ts";
 import type { Transaction } from "./backend.ts";
-import { statementOf } from "./dialect.ts";
+import { toStatement } from "./dialect.ts";
 
 interface HeldLock {
   readonly key: string;
@@ -14,7 +14,7 @@ function conflicts(one: string, other: string): boolean {
 }
 
 /** The other owner that blocks the first conflicting key, in the order given; or null. */
-function holderOf(keys: readonly string[], owner: string, held: readonly HeldLock[]): string | null {
+function findHolder(keys: readonly string[], owner: string, held: readonly HeldLock[]): string | null {
   for (const key of keys) {
     const lock = held.find((candidate) => candidate.owner !== owner && conflicts(key, candidate.key));
     if (lock !== undefined) return lock.owner;
@@ -32,13 +32,13 @@ export async function takeLocks(
   owner: RequestId,
 ): Promise<RequestId | null> {
   const held = await transaction.database.selectFrom("locks").selectAll().execute();
-  const holder = holderOf(keys, owner, held);
+  const holder = findHolder(keys, owner, held);
   if (holder !== null) return holder as RequestId;
   const mine = new Set(held.map(({ key }) => key));
   const wanted = [...new Set(keys)].filter((key) => !mine.has(key)).sort();
   if (wanted.length === 0) return null;
   const taking = transaction.database.insertInto("locks").values(wanted.map((key) => ({ key, owner })));
-  transaction.later(statementOf(taking.compile()));
+  transaction.later(toStatement(taking.compile()));
   return null;
 }
 

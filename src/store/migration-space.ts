@@ -5,8 +5,8 @@ import { join } from "node:path";
 const mib = 1024 * 1024;
 
 /** Throws if less space is free than the store takes now. */
-export function requireFreeSpace(directory: string, freeBytes = freeIn(directory)): void {
-  const needed = ["store.db", "store.db-wal"].reduce((sum, file) => sum + sizeOf(join(directory, file)), 0);
+export function requireFreeSpace(directory: string, freeBytes = readFreeBytes(directory)): void {
+  const needed = ["store.db", "store.db-wal"].reduce((sum, file) => sum + fileSize(join(directory, file)), 0);
   if (freeBytes >= needed) return;
   const inMib = (bytes: number): string => `${Math.ceil(bytes / mib)} MiB`;
   throw new Error(
@@ -14,11 +14,11 @@ export function requireFreeSpace(directory: string, freeBytes = freeIn(directory
   );
 }
 
-function freeIn(directory: string): number {
+function readFreeBytes(directory: string): number {
   const { bavail, bsize } = statfsSync(directory);
   return bavail * bsize;
 }
 
-function sizeOf(file: string): number {
+function fileSize(file: string): number {
   return statSync(file, { throwIfNoEntry: false })?.size ?? 0;
 }

@@ -20,7 +20,7 @@ export function movedTo(directory: string): string | null {
 
 /** The name that the SQLite file got at its latest move; null if it was never moved. */
 export function movedFile(directory: string): string | null {
-  return lastOf(directory, "store.db.moved")?.name ?? null;
+  return findLastMoved(directory, "store.db.moved")?.name ?? null;
 }
 
 /**
@@ -45,7 +45,7 @@ export function markMoved(directory: string, where: string): string | null {
 function setAside(directory: string): string {
   const file = join(directory, "store.db");
   const name = storedHead(directory) === null ? "store.db.empty" : "store.db.moved";
-  const last = lastOf(directory, name);
+  const last = findLastMoved(directory, name);
   const aside = last === null ? name : `${name}-${last.number + 1}`;
   if (existsSync(`${file}-wal`)) checkpointWal(file);
   renameSync(file, join(directory, aside));
@@ -63,7 +63,7 @@ function checkpointWal(file: string): void {
 }
 
 /** Returns the last of the files NAME, NAME-2, NAME-3 and so on. */
-function lastOf(directory: string, name: string): { readonly name: string; readonly number: number } | null {
+function findLastMoved(directory: string, name: string): { readonly name: string; readonly number: number } | null {
   const found = (existsSync(directory) ? readdirSync(directory) : []).flatMap((one) => {
     const [start, number = "1", ...more] = one.split("-");
     return start === name && /^[0-9]+$/.test(number) && more.length === 0

@@ -136,20 +136,20 @@ export function storedTables(directory: string): {
   readonly close: () => void;
 } {
   const database = openOffline(directory);
-  return { tables: tablesOf(database), close: () => database.close() };
+  return { tables: readTables(database), close: () => database.close() };
 }
 
-export function tablesOf(database: DatabaseSync): readonly StoredTable[] {
+export function readTables(database: DatabaseSync): readonly StoredTable[] {
   const named = database.prepare(
     "SELECT name FROM sqlite_schema WHERE type = 'table' AND name NOT LIKE 'sqlite_%' AND name <> 'migrations' ORDER BY name",
   );
   const names = named.all().map(({ name }) => String(name));
   const refers = (name: string): boolean => database.prepare(`PRAGMA foreign_key_list(${name})`).all().length > 0;
   const ordered = [...names.filter((name) => !refers(name)), ...names.filter(refers)];
-  return ordered.map((name) => tableOf(database, name));
+  return ordered.map((name) => readTable(database, name));
 }
 
-function tableOf(database: DatabaseSync, name: string): StoredTable {
+function readTable(database: DatabaseSync, name: string): StoredTable {
   const info = database.prepare(`PRAGMA table_info(${name})`).all();
   const columns = info.map((column) => String(column.name));
   const keys = info

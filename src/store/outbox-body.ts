@@ -2,7 +2,7 @@
 // During an upgrade an older replica may send the row. It would drop a message with details or steps, and leave out a
 // menu's entries. So `message` has only what every release draws, and the real parts are stored beside it.
 import type { Part, Piece } from "../core/messages/message.ts";
-import { allButtons, unfolded } from "../core/messages/pieces.ts";
+import { allButtons, unfoldPieces } from "../core/messages/pieces.ts";
 import type { OutboxMessage } from "../core/records/outbox.ts";
 
 export function outboxBody(row: OutboxMessage): string {
@@ -25,7 +25,7 @@ function isNewer(part: Part): boolean {
 }
 
 function olderPieces(pieces: readonly Piece[]): readonly Piece[] {
-  return unfolded(pieces).flatMap((leaf): readonly Piece[] => {
+  return unfoldPieces(pieces).flatMap((leaf): readonly Piece[] => {
     if (leaf.kind === "buttons") return [{ kind: "buttons", buttons: allButtons(leaf) }];
     if (leaf.kind !== "steps") return [leaf];
     const fields = leaf.steps.map(({ label, status, detail = [] }) => ({ label, value: [`${status}. `, ...detail] }));

@@ -3,7 +3,7 @@
 import { sql } from "kysely";
 import type { OutboxClaim, OutboxReads } from "../core/ports/store.ts";
 import type { Transaction, Writes } from "./backend.ts";
-import { padded, statementOf } from "./dialect.ts";
+import { padded, toStatement } from "./dialect.ts";
 import type { OutboxOptions } from "./outbox-marks.ts";
 
 interface Wanted {
@@ -67,6 +67,6 @@ async function claimRows(
     .updateTable("outbox")
     .set({ claimed_by: holder, claimed_until: until })
     .where("id", "in", padded(ids));
-  transaction.later(statementOf(take.compile(), ids.length));
+  transaction.later(toStatement(take.compile(), ids.length));
   return free.some((row) => row.claimed_until > 0 && row.claimed_by !== holder) ? "taken-over" : "claimed";
 }

@@ -3,7 +3,7 @@
 import type { OutboxReads } from "../core/ports/store.ts";
 import type { SentMessage } from "../core/records/outbox.ts";
 import type { Transaction, Writes } from "./backend.ts";
-import { type Database, padded, statementOf } from "./dialect.ts";
+import { type Database, padded, toStatement } from "./dialect.ts";
 import type { ReadByKey } from "./gather-reads.ts";
 import type { Statement } from "./worker-messages.ts";
 
@@ -29,7 +29,7 @@ export function outboxMarks(database: Database, writer: Writes, options: OutboxO
           .where("living", "=", 1)
           .where("id", ">", again.row);
         const kept = database.updateTable("outbox").set(once).where("id", "=", again.row);
-        transaction.later(statementOf(kept.compile()), statementOf(doubted.compile()));
+        transaction.later(toStatement(kept.compile()), toStatement(doubted.compile()));
       }),
     markLater: ({ id, key, living }, { dueAt, doubtUntil }) =>
       marked((transaction) => {
@@ -43,22 +43,22 @@ export function outboxMarks(database: Database, writer: Writes, options: OutboxO
               : eb("id", "=", id),
           )
           .where("dropped", "is", null);
-        transaction.later(statementOf(change.compile()));
+        transaction.later(toStatement(change.compile()));
       }),
     markDropped: (id, reason) =>
       marked((transaction) => {
         const change = database.updateTable("outbox").set({ dropped: reason }).where("id", "=", id);
-        transaction.later(statementOf(change.compile()));
+        transaction.later(toStatement(change.compile()));
       }),
   };
 }
 
-const listOf = (ids: readonly number[]): string => padded(ids.map(() => "?")).join(", ");
+const formatIds = (ids: readonly number[]): string => padded(ids.map(() => "?")).join(", ");
 
 /** Batched lines share one Slack message, each under its own key, so that any of them can start a thread. */
 function rememberSent(ids: readonly number[], { key, channelId, ts, sentAt }: SentMessage): Statement {
   const others = ids.length > 1 ? ids : [];
-  const ofOthers = others.length === 0 ? "" : `UNION SELECT key FROM outbox WHERE id IN (${listOf(others)})`;
+  const ofOthers = others.length === 0 ? "" : `UNION SELECT key FROM outbox WHERE id IN (${formatIds(others)})`;
   return {
     // Without a WHERE, SQLite would take ON for the start of a join's condition.
     sql: `INSERT INTO sent (key, channel, ts, sent_at)
@@ -71,7 +71,7 @@ function rememberSent(ids: readonly number[], { key, channelId, ts, sentAt }: Se
 }
 
 function deleteSent(ids: readonly number[]): Statement {
-  return { sql: `DELETE FROM outbox WHERE id IN (${listOf(ids)})`, params: padded(ids), writes: "outbox/sent" };
+  return { sql: `DELETE FROM outbox WHERE id IN (${formatIds(ids)})`, params: padded(ids), writes: "outbox/sent" };
 }
 
 /** A newer form has taken over the claim on the row that it replaced. */

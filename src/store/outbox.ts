@@ -81,7 +81,7 @@ export function outboxOn(database: Database, writer: Writes, options: OutboxOpti
   return {
     async due(now, perChannel, leftOut = []) {
       const { rows } = await firstOfEachChannel(now, perChannel, leftOut).execute(database);
-      return rows.map(outboxRowOf);
+      return rows.map(toOutboxRow);
     },
     async after(id, limit) {
       // The limit is inside the join, so that no body beyond it is read.
@@ -90,7 +90,7 @@ export function outboxOn(database: Database, writer: Writes, options: OutboxOpti
         LEFT JOIN (SELECT * FROM outbox WHERE id > ${id} AND dropped IS NULL ORDER BY id LIMIT ${limit}) waiting ON 1 = 1
         WHERE counters.name = 'outbox' ORDER BY waiting.id`.execute(database);
       return {
-        rows: rows.flatMap((row) => (row.id === null ? [] : [outboxRowOf(row)])),
+        rows: rows.flatMap((row) => (row.id === null ? [] : [toOutboxRow(row)])),
         lastId: rows[0]?.last_id ?? 0,
       };
     },
@@ -145,7 +145,7 @@ function firstOfEachChannel(now: number, perChannel: number, leftOut: readonly s
     ORDER BY outbox.position`;
 }
 
-function outboxRowOf(row: OutboxTableRow): OutboxRow {
+function toOutboxRow(row: OutboxTableRow): OutboxRow {
   const message = readOutboxBody(row.body);
   return {
     ...message,

@@ -6,7 +6,7 @@ import type { Incident } from "../core/records/incident.ts";
 import type { Report } from "../core/records/incident-report.ts";
 import type { Transaction } from "./backend.ts";
 import { bodies } from "./bodies.ts";
-import { type Database, statementOf } from "./dialect.ts";
+import { type Database, toStatement } from "./dialect.ts";
 import { incidentReads, prunedCounter } from "./incidents.ts";
 
 /**
@@ -32,8 +32,8 @@ export async function pruneIncidents(transaction: Transaction, before: number, l
       params: [id, id],
     });
   for (const table of ["incident_entries", "incident_reports", "incident_alerts", "incident_channels"] as const)
-    transaction.later(statementOf(database.deleteFrom(table).where("incident", "in", ids).compile()));
-  transaction.later(statementOf(database.deleteFrom("incidents").where("id", "in", ids).compile()), {
+    transaction.later(toStatement(database.deleteFrom(table).where("incident", "in", ids).compile()));
+  transaction.later(toStatement(database.deleteFrom("incidents").where("id", "in", ids).compile()), {
     sql: `INSERT INTO counters (name, value) VALUES (?, ?)
       ON CONFLICT (name) DO UPDATE SET value = excluded.value WHERE counters.value < excluded.value`,
     params: [prunedCounter, Number(rows.at(-1)?.number)],

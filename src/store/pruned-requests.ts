@@ -3,7 +3,7 @@ import type { RequestId } from "../core/ids.ts";
 import type { OldRequest, PrunedRequest, PrunedRequestReads } from "../core/ports/pruning.ts";
 import { endStates } from "../core/records/request.ts";
 import type { Transaction } from "./backend.ts";
-import { type Database, statementOf } from "./dialect.ts";
+import { type Database, toStatement } from "./dialect.ts";
 
 /** Not a state that any request has. */
 const prunedState = "pruned";
@@ -14,7 +14,7 @@ export function prunedRequestReads(database: Database): PrunedRequestReads {
       const row = await database.selectFrom("requests").select("pruned").where("id", "=", id).executeTakeFirst();
       return row === undefined || row.pruned === null ? null : (JSON.parse(row.pruned) as PrunedRequest);
     },
-    async standing(ids) {
+    async unpruned(ids) {
       if (ids.length === 0) return new Set();
       const rows = await database
         .selectFrom("requests")
@@ -75,12 +75,12 @@ export function pruneRequest(transaction: Transaction, left: PrunedRequest): voi
     .where("pruned", "is", null);
   transaction.rows.set("requests", left.id, null);
   transaction.later(
-    statementOf(change.compile()),
-    statementOf(database.deleteFrom("request_objects").where("request_id", "=", left.id).compile()),
-    statementOf(database.deleteFrom("runs").where("request", "=", left.id).compile()),
-    statementOf(database.deleteFrom("run_steps").where("request", "=", left.id).compile()),
-    statementOf(database.deleteFrom("schedules").where("id", "=", left.id).compile()),
-    statementOf(database.deleteFrom("grants").where("id", "=", left.id).where("state", "=", "ended").compile()),
-    statementOf(database.deleteFrom("reviews").where("request", "=", left.id).where("state", "<>", "open").compile()),
+    toStatement(change.compile()),
+    toStatement(database.deleteFrom("request_objects").where("request_id", "=", left.id).compile()),
+    toStatement(database.deleteFrom("runs").where("request", "=", left.id).compile()),
+    toStatement(database.deleteFrom("run_steps").where("request", "=", left.id).compile()),
+    toStatement(database.deleteFrom("schedules").where("id", "=", left.id).compile()),
+    toStatement(database.deleteFrom("grants").where("id", "=", left.id).where("state", "=", "ended").compile()),
+    toStatement(database.deleteFrom("reviews").where("request", "=", left.id).where("state", "<>", "open").compile()),
   );
 }

@@ -2,7 +2,7 @@
 import type { RefreshTokens } from "../core/ports/store.ts";
 import type { AccountLink } from "../core/records/sign-in.ts";
 import type { Transaction } from "./backend.ts";
-import { statementOf } from "./dialect.ts";
+import { toStatement } from "./dialect.ts";
 import { decryptHex, type Encryptor, encryptHex } from "./encryption.ts";
 
 export function refreshTokensIn(transaction: Transaction, sealer: Encryptor): RefreshTokens {
@@ -10,22 +10,22 @@ export function refreshTokensIn(transaction: Transaction, sealer: Encryptor): Re
     async get(link) {
       const found = transaction.database.selectFrom("refresh_tokens").selectAll().where("link", "=", link.id);
       const row = await found.executeTakeFirst();
-      const token = row === undefined ? null : decryptHex(ownerOf(link), row.sealed, sealer.key);
+      const token = row === undefined ? null : decryptHex(tokenOwner(link), row.sealed, sealer.key);
       return row === undefined || token === null ? null : { token, claimedUntil: row.claimed_until };
     },
     async put(link, { token, claimedUntil }) {
-      const row = { link: link.id, sealed: encryptHex(ownerOf(link), token, sealer), claimed_until: claimedUntil };
+      const row = { link: link.id, sealed: encryptHex(tokenOwner(link), token, sealer), claimed_until: claimedUntil };
       eraseRefreshToken(transaction, link.id);
-      transaction.later(statementOf(transaction.database.insertInto("refresh_tokens").values(row).compile()));
+      transaction.later(toStatement(transaction.database.insertInto("refresh_tokens").values(row).compile()));
     },
   };
 }
 
 export function eraseRefreshToken(transaction: Transaction, link: string): void {
-  transaction.later(statementOf(transaction.database.deleteFrom("refresh_tokens").where("link", "=", link).compile()));
+  transaction.later(toStatement(transaction.database.deleteFrom("refresh_tokens").where("link", "=", link).compile()));
 }
 
 /** The ciphertext's associated data: it opens for no other person, issuer or sign-in. */
-function ownerOf({ id, account, link }: AccountLink): string {
+function tokenOwner({ id, account, link }: AccountLink): string {
   return JSON.stringify(["refresh token", id, account.teamId, account.userId, link.issuer, link.subject, link.seenAt]);
 }

@@ -25,7 +25,7 @@ export async function readRequestRow(transaction: Transaction, id: string): Prom
     const { places, params } = paddedList([...new Set([id, ...ahead])].slice(0, maxReadAhead + 1));
     const sql = selectRequestRows(places, withHalt);
     const found = new Map((await transaction.ask({ sql, params })).rows.map((row) => [row.id, row]));
-    for (const one of params) rows.read("requests", one, found.get(one) ?? null);
+    for (const param of params) rows.read("requests", param, found.get(param) ?? null);
     for (const { halted = null } of found.values())
       rows.read("settings", "halted", halted === null ? null : { value: halted });
   }

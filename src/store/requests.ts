@@ -3,14 +3,14 @@
 import { CompiledQuery } from "kysely";
 import { fullName } from "../core/kube/kube.ts";
 import type { RequestFilter, RequestReads } from "../core/ports/store.ts";
-import { proposalsOf } from "../core/records/agent.ts";
+import { proposalsKey } from "../core/records/agent.ts";
 import type { StoredPlan } from "../core/records/membership.ts";
 import { fromStoredPlan, toStoredPlan } from "../core/records/membership.ts";
 import { changedObjects, effectChanges } from "../core/records/plan.ts";
 import { openStates, type Request, type RequestState } from "../core/records/request.ts";
-import { statementIn } from "../core/records/statement.ts";
+import { findStatementChange } from "../core/records/statement.ts";
 import type { Transaction } from "./backend.ts";
-import { type Database, paddedList, statementOf } from "./dialect.ts";
+import { type Database, paddedList, toStatement } from "./dialect.ts";
 import { decryptRequest, type Encryptor, encryptRequest } from "./encryption.ts";
 import type { ReadByKey } from "./gather-reads.ts";
 import { prunedRequestReads } from "./pruned-requests.ts";
@@ -34,7 +34,7 @@ export function requestReader(database: Database, key: Uint8Array, byKey: ReadBy
   return async (id) => {
     // An id can come from an annotation. PostgreSQL refuses a NUL, which would fail the other reads of that query.
     const row = id.includes("\0") ? null : await read(id);
-    return row === null ? null : requestOf(row, key);
+    return row === null ? null : toRequest(row, key);
   };
 }
 
@@ -48,7 +48,7 @@ export function requestSearches(database: Database, key: Uint8Array): Omit<Reque
         .orderBy("id", "desc")
         .limit(filter.limit)
         .execute();
-      return rows.map((row) => requestOf(row, key));
+      return rows.map((row) => toRequest(row, key));
     },
     async count(filter) {
       const row = await matching(database, filter)
@@ -58,7 +58,7 @@ export function requestSearches(database: Database, key: Uint8Array): Omit<Reque
     },
     async unplaced({ after, limit }) {
       const rows = await unplaced(database, after).select(["body", "secret"]).limit(limit).execute();
-      return rows.map((row) => requestOf(row, key));
+      return rows.map((row) => toRequest(row, key));
     },
   };
 }
@@ -91,18 +91,18 @@ function unplaced(database: Database, after: Pick<Request, "createdAt" | "id"> |
 
 export async function readRequestIn(transaction: Transaction, id: string, key: Uint8Array): Promise<Request | null> {
   const row = await readRequestRow(transaction, id);
-  return row === null ? null : requestOf(row, key);
+  return row === null ? null : toRequest(row, key);
 }
 
 export async function insertRequest(transaction: Transaction, request: Request, sealer: Encryptor): Promise<void> {
-  await insertRequestRow(transaction, rowOf(request, sealer));
+  await insertRequestRow(transaction, toRow(request, sealer));
   nameObjects(transaction, request);
 }
 
 /** True, or false when the stored revision is another one. */
 export async function replaceRequest(
   transaction: Transaction,
-  of: {
+  input: {
     readonly next: Request;
     /** The request as this transaction read it, if it did. */
     readonly before: Request | undefined;
@@ -110,14 +110,14 @@ export async function replaceRequest(
     readonly sealer: Encryptor;
   },
 ): Promise<boolean> {
-  const { next, before, expectedRevision, sealer } = of;
+  const { next, before, expectedRevision, sealer } = input;
   if (next.revision !== expectedRevision + 1) {
     throw new Error(`revision ${next.revision} of ${next.id} cannot follow ${expectedRevision}`);
   }
   const stored = await readRequestRow(transaction, next.id);
   if (stored?.revision !== expectedRevision) return false;
-  updateRequestRow(transaction, stored, rowOf(next, sealer));
-  const isNamed = before?.revision === expectedRevision && objectsOf(before).join() === objectsOf(next).join();
+  updateRequestRow(transaction, stored, toRow(next, sealer));
+  const isNamed = before?.revision === expectedRevision && objectNames(before).join() === objectNames(next).join();
   if (isNamed) return true;
   transaction.later({ sql: "DELETE FROM request_objects WHERE request_id = ?", params: [next.id] });
   nameObjects(transaction, next);
@@ -126,22 +126,22 @@ export async function replaceRequest(
 
 /** Indexes the names that the `object` filter finds it by. */
 function nameObjects(transaction: Transaction, request: Request): void {
-  const rows = objectsOf(request).map((object) => ({ request_id: request.id as string, object }));
+  const rows = objectNames(request).map((object) => ({ request_id: request.id as string, object }));
   if (rows.length > 0)
-    transaction.later(statementOf(transaction.database.insertInto("request_objects").values(rows).compile()));
+    transaction.later(toStatement(transaction.database.insertInto("request_objects").values(rows).compile()));
 }
 
-function objectsOf(request: Request): string[] {
+function objectNames(request: Request): string[] {
   const names = changedObjects(request.plan.changes).map(fullName);
   const outside = effectChanges(request.plan.changes).flatMap(({ foundBy }) => foundBy ?? []);
   const { proposed, requester } = request;
   const ofAgent =
-    proposed === undefined ? [] : [proposalsOf(requester.userId), ...proposed.keys.map(({ name }) => name)];
-  const ofCaller = statementIn(request.plan)?.system ?? [];
+    proposed === undefined ? [] : [proposalsKey(requester.userId), ...proposed.keys.map(({ name }) => name)];
+  const ofCaller = findStatementChange(request.plan)?.system ?? [];
   return [...new Set([names, outside, ofAgent, ofCaller].flat())];
 }
 
-function rowOf(request: Request, sealer: Encryptor): NextRequestRow {
+function toRow(request: Request, sealer: Encryptor): NextRequestRow {
   const { body, secret } = encryptRequest(request, sealer);
   return {
     id: request.id,
@@ -160,7 +160,7 @@ function rowOf(request: Request, sealer: Encryptor): NextRequestRow {
 
 type StoredRequest = Omit<Request, "plan"> & { readonly plan: StoredPlan };
 
-function requestOf(row: Pick<RequestRow, "body" | "secret">, key: Uint8Array): Request {
+function toRequest(row: Pick<RequestRow, "body" | "secret">, key: Uint8Array): Request {
   const stored = JSON.parse(row.body) as StoredRequest;
   return decryptRequest({ ...stored, plan: fromStoredPlan(stored.plan) }, row.secret, key);
 }

@@ -3,7 +3,7 @@
 import type { ReviewFilter, ReviewReads } from "../core/ports/store.ts";
 import type { Review } from "../core/records/break-glass.ts";
 import type { Transaction } from "./backend.ts";
-import { type Database, statementOf } from "./dialect.ts";
+import { type Database, toStatement } from "./dialect.ts";
 
 export function reviewReads(database: Database): ReviewReads {
   return {
@@ -21,7 +21,7 @@ export function reviewReads(database: Database): ReviewReads {
 export function insertReview(transaction: Transaction, review: Review): void {
   const { id, request, by, state, at, revision } = review;
   const row = { id, request, human: by.human as string, state, opened_at: at, revision, body: JSON.stringify(review) };
-  transaction.later(statementOf(transaction.database.insertInto("reviews").values(row).compile()));
+  transaction.later(toStatement(transaction.database.insertInto("reviews").values(row).compile()));
 }
 
 /** True, or false when the stored revision is another one. */

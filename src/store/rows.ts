@@ -6,8 +6,8 @@ import type { Database } from "./dialect.ts";
 
 type Table = "timed_changes" | "watches" | "watch_notices" | "watch_states";
 
-export function rowReads<T>(of: { readonly database: Database }, table: Table): RowReads<T> {
-  const rows = () => of.database.selectFrom(table).select("body");
+export function rowReads<T>(input: { readonly database: Database }, table: Table): RowReads<T> {
+  const rows = () => input.database.selectFrom(table).select("body");
   const read = ({ body }: { body: string }) => JSON.parse(body) as T;
   return {
     get: async (id) => (await rows().where("id", "=", id).execute()).map(read)[0] ?? null,

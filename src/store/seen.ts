@@ -5,12 +5,12 @@ import type { Transaction } from "./backend.ts";
 /** True the first time, and again once the mark has run out; the mark then holds until `until`. */
 export async function markSeen(
   transaction: Transaction,
-  of: { readonly key: string; readonly until: number; readonly now: number },
+  input: { readonly key: string; readonly until: number; readonly now: number },
 ): Promise<boolean> {
   const sql = `INSERT INTO seen (key, until) VALUES (?, ?)
     ON CONFLICT (key) DO UPDATE SET until = excluded.until WHERE seen.until <= ?`;
-  const { changes } = await transaction.ask({ sql, params: [of.key, of.until, of.now] });
+  const { changes } = await transaction.ask({ sql, params: [input.key, input.until, input.now] });
   // The table stays as small as what is still needed.
-  transaction.later({ sql: "DELETE FROM seen WHERE until <= ?", params: [of.now], writes: "seen" });
+  transaction.later({ sql: "DELETE FROM seen WHERE until <= ?", params: [input.now], writes: "seen" });
   return changes === 1;
 }

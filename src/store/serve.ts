@@ -5,7 +5,7 @@ import { DatabaseSync, type StatementSync } from "node:sqlite";
 import type { MessagePort } from "node:worker_threads";
 import { BoundedMap } from "../core/bounded-map.ts";
 import { errorMessage } from "../core/text/error-message.ts";
-import { checkFreeSpace, failureKindOf } from "./faults.ts";
+import { checkFreeSpace, classifyFailure } from "./faults.ts";
 import type {
   NumberedMessage,
   Row,
@@ -100,10 +100,10 @@ function rollBack(connection: Connection): void {
   if (connection.db.isTransaction) connection.db.exec("ROLLBACK");
 }
 
-function failureKindHere(error: unknown): ReturnType<typeof failureKindOf> {
+function failureKindHere(error: unknown): ReturnType<typeof classifyFailure> {
   if (error instanceof Conflict) return "conflict";
   if (error instanceof NoSpace) return "unavailable";
-  return error instanceof Stale ? "stale" : failureKindOf(error);
+  return error instanceof Stale ? "stale" : classifyFailure(error);
 }
 
 function open(port: Port, settings: WorkerSettings): void {

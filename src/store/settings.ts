@@ -3,7 +3,7 @@ import type { Json } from "../core/json/json.ts";
 import type { SettingName } from "../core/ports/store.ts";
 import type { Transaction } from "./backend.ts";
 import { countChange } from "./changes.ts";
-import { type Database, padded, statementOf } from "./dialect.ts";
+import { type Database, padded, toStatement } from "./dialect.ts";
 import type { ReadByKey } from "./gather-reads.ts";
 
 export function settingReader(database: Database, byKey: ReadByKey): (name: SettingName) => Promise<Json | null> {
@@ -29,7 +29,7 @@ export function writeSetting(transaction: Transaction, name: SettingName, value:
     .insertInto("settings")
     .values({ name, value: text })
     .onConflict((conflict) => conflict.column("name").doUpdateSet({ value: text }));
-  transaction.later(statementOf(write.compile()));
+  transaction.later(toStatement(write.compile()));
   transaction.rows.set("settings", name, { value: text });
   countChange(transaction, "settings");
 }

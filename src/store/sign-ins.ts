@@ -6,7 +6,7 @@ import type { SignInReads } from "../core/ports/store.ts";
 import type { SignIn, SignInProgress } from "../core/records/sign-in.ts";
 import { hourMs } from "../core/time/duration.ts";
 import type { Transaction } from "./backend.ts";
-import { type Database, statementOf } from "./dialect.ts";
+import { type Database, toStatement } from "./dialect.ts";
 import { decryptHex, type Encryptor, encryptHex } from "./encryption.ts";
 
 /** For this long, a page can still say that a link is used or expired. */
@@ -16,7 +16,7 @@ export function signInReads(database: Database, key: Uint8Array): SignInReads {
   const find = async (column: "link_hash" | "browser_hash", hash: string): Promise<SignIn | null> => {
     const found = database.selectFrom("sign_ins").select(["body", "secret"]).where(column, "=", hash);
     const row = await found.executeTakeFirst();
-    return row === undefined ? null : signInOf(row, key);
+    return row === undefined ? null : toSignIn(row, key);
   };
   return {
     byLink: (hash) => find("link_hash", hash),
@@ -32,13 +32,13 @@ export function insertSignIn(
   const { id, linkHash, browserHash, expiresAt, revision } = signIn;
   eraseExpiredSecrets(transaction, now);
   transaction.later(
-    statementOf(
+    toStatement(
       db
         .deleteFrom("sign_ins")
         .where("expires_at", "<=", now - keptAfterEndMs)
         .compile(),
     ),
-    statementOf(
+    toStatement(
       db
         .insertInto("sign_ins")
         .values({
@@ -47,7 +47,7 @@ export function insertSignIn(
           browser_hash: browserHash,
           expires_at: expiresAt,
           revision,
-          ...columnsOf(signIn, sealer),
+          ...toColumns(signIn, sealer),
         })
         .compile(),
     ),
@@ -56,11 +56,11 @@ export function insertSignIn(
 
 export function eraseExpiredSecrets(transaction: Transaction, now: number): void {
   const erasing = transaction.database.updateTable("sign_ins").set({ secret: null });
-  transaction.later(statementOf(erasing.where("expires_at", "<=", now).where("secret", "is not", null).compile()));
+  transaction.later(toStatement(erasing.where("expires_at", "<=", now).where("secret", "is not", null).compile()));
 }
 
 export function removeSignIns(transaction: Transaction): void {
-  transaction.later(statementOf(transaction.database.deleteFrom("sign_ins").compile()));
+  transaction.later(toStatement(transaction.database.deleteFrom("sign_ins").compile()));
 }
 
 /** True, or false when the stored revision is another one. */
@@ -73,7 +73,7 @@ export async function replaceSignIn(
   }
   const changed = await transaction.database
     .updateTable("sign_ins")
-    .set({ browser_hash: next.browserHash, revision: next.revision, ...columnsOf(next, sealer) })
+    .set({ browser_hash: next.browserHash, revision: next.revision, ...toColumns(next, sealer) })
     .where("id", "=", next.id)
     .where("revision", "=", expected)
     .executeTakeFirst();
@@ -85,16 +85,19 @@ interface Columns {
   readonly secret: string | null;
 }
 
-function columnsOf({ half, ...clear }: SignIn, sealer: Encryptor): Columns {
+function toColumns({ half, ...clear }: SignIn, sealer: Encryptor): Columns {
   const body = JSON.stringify(clear);
-  return { body, secret: half === null ? null : encryptHex(purposeOf(clear.id, body), JSON.stringify(half), sealer) };
+  return {
+    body,
+    secret: half === null ? null : encryptHex(encryptionPurpose(clear.id, body), JSON.stringify(half), sealer),
+  };
 }
 
 /** Returns null if its secrets can't be decrypted, so the person starts again. */
-function signInOf({ body, secret }: Columns, key: Uint8Array): SignIn | null {
+function toSignIn({ body, secret }: Columns, key: Uint8Array): SignIn | null {
   const clear = JSON.parse(body) as Omit<SignIn, "half">;
   if (secret === null) return { ...clear, half: null };
-  const half = decryptHex(purposeOf(clear.id, body), secret, key);
+  const half = decryptHex(encryptionPurpose(clear.id, body), secret, key);
   return half === null ? null : { ...clear, half: JSON.parse(half) as SignInProgress };
 }
 
@@ -102,6 +105,6 @@ function signInOf({ body, secret }: Columns, key: Uint8Array): SignIn | null {
  * Binds the secret to exactly this body, so somebody who can write rows cannot move one browser's proof to another's
  * cookie.
  */
-function purposeOf(id: string, body: string): string {
+function encryptionPurpose(id: string, body: string): string {
   return `sign-in ${id} ${createHash("sha256").update(body).digest("hex")}`;
 }

@@ -175,7 +175,7 @@ function txOn(transaction: Transaction, { clock, seal }: StoreOptions, sealer: T
     },
     jobs: {
       due: (now, limit) => jobReads(transaction.database).due(now, limit),
-      standing: (filter) => jobReads(transaction.database).standing(filter),
+      listDue: (filter) => jobReads(transaction.database).listDue(filter),
       next: () => jobReads(transaction.database).next(),
       counts: (now) => jobReads(transaction.database).counts(now),
       claimed: (ids, claim) => jobReads(transaction.database).claimed(ids, claim),
@@ -272,7 +272,7 @@ function lazyReads(transaction: Transaction, key: Uint8Array): ReturnType<typeof
     count: (filter) => reads().count(filter),
     unplaced: (of) => reads().unplaced(of),
     pruned: (id) => reads().pruned(id),
-    standing: (ids) => reads().standing(ids),
+    unpruned: (ids) => reads().unpruned(ids),
     over: (filter) => reads().over(filter),
   };
 }

@@ -1,6 +1,6 @@
 // One SQLite transaction. Writes that need no result are buffered and sent with the next query that does.
 import { StoreUnavailable } from "../core/ports/store.ts";
-import { headQuery, movingHead } from "./audit.ts";
+import { headQuery, moveHeadStatements } from "./audit.ts";
 import type { AuditHead } from "./backend.ts";
 import type { Batches } from "./batches.ts";
 import { type Database, databaseOn } from "./dialect.ts";
@@ -112,7 +112,7 @@ export class Transaction {
   }
 
   #lastWrites(): readonly Statement[] {
-    return [...this.#kept, ...movingHead(this.#firstHead, this.#head)];
+    return [...this.#kept, ...moveHeadStatements(this.#firstHead, this.#head)];
   }
 
   #mustBeUnderWay(): void {

@@ -19,7 +19,7 @@ test("a jump and its end are told once each, apart from the lines of events", as
     store,
     newestAt: 0,
     channelId: "C0AUDITCH",
-    told: () => undefined,
+    onQueued: () => undefined,
     wrongClock: () => jumpRefusal(skewMs),
   });
   const look = async (): Promise<void> => {

@@ -5,7 +5,7 @@ import { cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type TestContext, test } from "node:test";
-import { commitIn, shortCommit } from "../../src/app/commit.ts";
+import { detectCommit, shortCommit } from "../../src/app/commit.ts";
 
 function checkout(t: TestContext) {
   const root = mkdtempSync(join(tmpdir(), "countersign-commit-"));
@@ -21,10 +21,10 @@ function checkout(t: TestContext) {
 test("a checkout has its commit whatever is untracked, and each change gives another tag", (t) => {
   const { root, head } = checkout(t);
   writeFileSync(join(root, "countersign.yaml"), "");
-  assert.equal(commitIn(root), head);
+  assert.equal(detectCommit(root), head);
   const changed = ["a", "b"].map((text) => {
     writeFileSync(join(root, "package.json"), text);
-    return shortCommit(commitIn(root) ?? "");
+    return shortCommit(detectCommit(root) ?? "");
   });
   for (const tag of changed) assert.match(tag, new RegExp(`^${head.slice(0, 12)}-dirty-[0-9a-f]{7}$`));
   assert.notEqual(changed[0], changed[1]);
@@ -35,7 +35,7 @@ test("an archive knows its commit, and a copy inside another repository does not
   const [archived, copied] = [join(root, "archived"), join(root, "copied")];
   mkdirSync(archived);
   execFileSync("tar", ["-x", "-C", archived], { input: git("archive", "HEAD") });
-  assert.equal(commitIn(archived), head);
+  assert.equal(detectCommit(archived), head);
   cpSync(join(root, "deploy"), join(copied, "deploy"), { recursive: true });
-  assert.equal(commitIn(copied), null);
+  assert.equal(detectCommit(copied), null);
 });

@@ -8,7 +8,7 @@ import { features } from "../../src/app/features.ts";
 import { verbs } from "../../src/commands/index.ts";
 import { allJobKinds } from "../../src/core/ports/stored-jobs.ts";
 import { refuse } from "../../src/core/refusal.ts";
-import { checkStart, confirmResult, executeInFeature, goalWatcher, verbOf } from "../../src/dispatch/hooks.ts";
+import { checkStart, confirmResult, executeInFeature, findVerb, goalWatcher } from "../../src/dispatch/hooks.ts";
 import { temporaryDirectory } from "../store/samples.ts";
 
 async function dispatchWith(t: TestContext, chosen = features) {
@@ -73,8 +73,8 @@ test("Guarantee (execution): A change or result whose feature is missing fails, 
   for (const kind of ["procedure", "canary", "access", "validation"])
     assert.equal((await goalWatcher(deps, kind)({ deps }, {}, { signal })).kind, "aborted");
   assert.equal((await checkStart(deps, { under: { run: "r-0000000" } }))?.code, "no-such-verb");
-  assert.equal(verbOf(deps, "runbook create"), undefined);
-  assert.equal(verbOf({ features, verbs }, "runbook create")?.name, "runbook create");
+  assert.equal(findVerb(deps, "runbook create"), undefined);
+  assert.equal(findVerb({ features, verbs }, "runbook create")?.name, "runbook create");
 });
 
 test("one feature's refusal stands, whatever the others say", async () => {

@@ -9,7 +9,7 @@ import { checkBreakGlass } from "../../src/approvals/policy/break-glass.ts";
 import { ciNeeded } from "../../src/approvals/policy/match-ci.ts";
 import { mayEverUse } from "../../src/approvals/policy/may-ever.ts";
 import { decidePolicy } from "../../src/approvals/policy/policy.ts";
-import { withVotesOf } from "../../src/approvals/policy/steps.ts";
+import { withParentVotes } from "../../src/approvals/policy/steps.ts";
 import { waitingFor } from "../../src/approvals/quorum/eligible.ts";
 import { formatNeed } from "../../src/approvals/quorum/format-need.ts";
 import { eligibilityOf } from "../../src/approvals/quorum/voting-rights.ts";
@@ -19,7 +19,7 @@ import { verbNames } from "../../src/commands/index.ts";
 import { isConfigErrors, loadConfig } from "../../src/config/load.ts";
 import { renderConfigErrors } from "../../src/config/problem.ts";
 import type { Config } from "../../src/core/config/config.ts";
-import { refOf } from "../../src/core/person.ts";
+import { toPersonRef } from "../../src/core/person.ts";
 import type { Decision, Policy, Question } from "../../src/core/policy/policy.ts";
 import type { AuditRecord } from "../../src/core/records/audit.ts";
 import type { ParentRun } from "../../src/core/records/request.ts";
@@ -107,7 +107,7 @@ test("the built-in rule has the policy's defaults, and a rule that replaces its 
     asked("cursor"),
   );
   assert.match(short(replaced), /1 of leads.*2 of platform/);
-  assert.match(replaced.because.find(({ rule }) => rule === "two")?.says ?? "", /^counts for the person/);
+  assert.match(replaced.because.find(({ rule }) => rule === "two")?.message ?? "", /^counts for the person/);
 });
 
 test("each step needs what it would need alone, and a run that was approved does not ask again for the built-in rule", () => {
@@ -121,8 +121,8 @@ test("each step needs what it would need alone, and a run that was approved does
   assert.match(short(run("rollback", "restart")), /2 of platform.*1 of leads/);
   assert.match(JSON.stringify(run("restart", "freeze")), /Step “freeze”: An agent can't use “freeze”/);
   const under = (count: number) => ({ met: makeRequirement(votes(count, "platform")) }) as ParentRun;
-  assert.equal(withVotesOf(under(1), decidePolicy(policy, asked("cursor", { verb: "restart" }))).kind, "allow");
-  assert.equal(withVotesOf(under(1), decidePolicy(policy, asked("cursor"))).kind, "approvals");
+  assert.equal(withParentVotes(under(1), decidePolicy(policy, asked("cursor", { verb: "restart" }))).kind, "allow");
+  assert.equal(withParentVotes(under(1), decidePolicy(policy, asked("cursor"))).kind, "approvals");
 });
 
 test("a denial of logs to agents is told although their person only lacks a rule, since diagnose goes by that", () => {
@@ -204,7 +204,7 @@ test("a second account of the agent's person is that person, and can't approve",
   const second = { ...makePerson("second", ["leads"]), alsoKnownAs: [requester.human] };
   const ben = makePerson("ben", ["leads"]);
   const { request } = ok(openRequest(makeOpening(makeRequirement(votes(1, "leads")), [second, ben], { requester })));
-  const candidates = [second, ben].map((one) => ({ person: refOf(one), ...eligibilityOf(one) }));
+  const candidates = [second, ben].map((one) => ({ person: toPersonRef(one), ...eligibilityOf(one) }));
   assert.deepEqual(
     waitingFor(request, candidates).eligible.map(({ name }) => name),
     ["ben"],

@@ -9,7 +9,7 @@ import { waitingFor } from "../../src/approvals/quorum/eligible.ts";
 import { formatApprovalDemands } from "../../src/approvals/quorum/format-demands.ts";
 import { eligibilityOf } from "../../src/approvals/quorum/voting-rights.ts";
 import { asGroupName } from "../../src/core/ids.ts";
-import { type Person, refOf } from "../../src/core/person.ts";
+import { type Person, toPersonRef } from "../../src/core/person.ts";
 import type { Requirement, StepUp } from "../../src/core/policy/policy.ts";
 import { activeVotes, type Request } from "../../src/core/records/request.ts";
 import { isRefusal } from "../../src/core/refusal.ts";
@@ -97,10 +97,10 @@ describe("what Slack alone says does not suffice for the top tiers", () => {
   test("who only has to sign in anew is counted apart, and is asked like everybody who can", () => {
     const old = { groups: [], lapsedGroups: [asGroupName("platform")] };
     const waiting = waitingFor(pending(makeRequirement(votes(1, "platform"))), [
-      { ...eligibilityOf(ann), ...old, person: refOf(ann) },
-      { ...eligibilityOf(stranger), ...old, lapsedGroups: [asGroupName("sales")], person: refOf(stranger) },
+      { ...eligibilityOf(ann), ...old, person: toPersonRef(ann) },
+      { ...eligibilityOf(stranger), ...old, lapsedGroups: [asGroupName("sales")], person: toPersonRef(stranger) },
     ]);
-    assert.equal(waiting.says, "1 approval from platform (0 people can approve, 1 more once they sign in)");
+    assert.equal(waiting.message, "1 approval from platform (0 people can approve, 1 more once they sign in)");
     assert.deepEqual([waiting.eligible, waiting.lapsed.map(({ name }) => name)], [[], ["ann"]]);
   });
 
@@ -130,11 +130,11 @@ describe("what Slack alone says does not suffice for the top tiers", () => {
 
   test("who would have to sign in first is counted apart", () => {
     const people = [
-      { ...eligibilityOf(ann), person: refOf(ann) },
-      { ...eligibilityOf(cleo), person: refOf(cleo), assurance: "linked" as const },
+      { ...eligibilityOf(ann), person: toPersonRef(ann) },
+      { ...eligibilityOf(cleo), person: toPersonRef(cleo), assurance: "linked" as const },
     ];
     const waiting = waitingFor(pending(linked), people);
-    assert.equal(waiting.says, "1 approval from platform (1 person can approve, 1 more once they sign in)");
+    assert.equal(waiting.message, "1 approval from platform (1 person can approve, 1 more once they sign in)");
     assert.deepEqual(
       waiting.eligible.map(({ name }) => name),
       ["cleo"],

@@ -4,7 +4,7 @@ import { describe, test } from "node:test";
 import fc from "fast-check";
 import { explain } from "../../src/approvals/policy/explain.ts";
 import { decidePolicy } from "../../src/approvals/policy/policy.ts";
-import { questionOf } from "../../src/approvals/policy/question.ts";
+import { toQuestion } from "../../src/approvals/policy/question.ts";
 import { restrictingGroups } from "../../src/approvals/policy/restricting-groups.ts";
 import { asGroupName } from "../../src/core/ids.ts";
 import type { Match } from "../../src/core/policy/match.ts";
@@ -149,12 +149,12 @@ describe("conditions on the beneficiary", () => {
 
 test("whoever is the asker by any of their ids is no other person who gains", () => {
   const asked = { ...makeQuestion({ who: staff }), beneficiary: { ...staff, groups: [] } };
-  assert.equal(questionOf(asked).beneficiary, undefined);
+  assert.equal(toQuestion(asked).beneficiary, undefined);
   assert.equal(
-    questionOf({ ...asked, beneficiary: { ...contractor, subject: staff.subject ?? null } }).beneficiary,
+    toQuestion({ ...asked, beneficiary: { ...contractor, subject: staff.subject ?? null } }).beneficiary,
     undefined,
   );
-  assert.equal(questionOf({ ...asked, beneficiary: contractor }).beneficiary, contractor);
+  assert.equal(toQuestion({ ...asked, beneficiary: contractor }).beneficiary, contractor);
 });
 
 test("law: nothing that is refused for an asker is let by naming somebody who gains", () => {

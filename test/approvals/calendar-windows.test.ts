@@ -2,9 +2,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";
-import { windowsOf } from "../../src/approvals/freezes/calendar-windows.ts";
+import { calendarWindows } from "../../src/approvals/freezes/calendar-windows.ts";
 import { isOnCalendar } from "../../src/approvals/freezes/freeze.ts";
-import { freezeTimesOf, upcomingWindows, zoneOf } from "../../src/approvals/freezes/freeze-times.ts";
+import { freezeTimesOf, upcomingWindows, windowZone } from "../../src/approvals/freezes/freeze-times.ts";
 
 const day = 86_400_000;
 const first = Date.parse("2026-10-20T00:00:00Z");
@@ -27,7 +27,7 @@ test("a moment is in one of the windows exactly when it is a day of one of the c
       fc.integer({ min: 0, max: 25 * 48 }),
       (calendars, half) => {
         const moment = first - day + half * 1_800_000;
-        const windows = windowsOf(calendars, first - 3 * day);
+        const windows = calendarWindows(calendars, first - 3 * day);
         const inside = windows.some(({ from, until }) => from <= moment && moment < until);
         assert.equal(
           inside,
@@ -49,6 +49,6 @@ test("people are told the window in force or next, those after it, and the zone 
   assert.deepEqual(upcomingWindows(window, until), [
     { from: Date.parse("2026-12-24"), until: Date.parse("2026-12-25") },
   ]);
-  assert.deepEqual([zoneOf(window), zoneOf({ ...window, calendars: [berlin] })], [null, "Europe/Berlin"]);
+  assert.deepEqual([windowZone(window), windowZone({ ...window, calendars: [berlin] })], [null, "Europe/Berlin"]);
   assert.deepEqual(freezeTimesOf(window, Date.parse("2026-12-25")), { inForce: false, begins: null, ends: null });
 });

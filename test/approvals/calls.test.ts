@@ -7,7 +7,7 @@ import { step } from "../../src/approvals/lifecycle/lifecycle.ts";
 import { eligibilityOf } from "../../src/approvals/quorum/voting-rights.ts";
 import { calledText, remindButtons } from "../../src/changes/render/review.ts";
 import { asGroupName, type DelegationId } from "../../src/core/ids.ts";
-import { type Person, refOf } from "../../src/core/person.ts";
+import { type Person, toPersonRef } from "../../src/core/person.ts";
 import type { Need, Requirement } from "../../src/core/policy/policy.ts";
 import { dayMs } from "../../src/core/time/duration.ts";
 import { ann, asker, ben, context, pending } from "./fixtures.ts";
@@ -22,7 +22,7 @@ function called(
   facts: Partial<CallFacts> = {},
   more: Partial<Requirement> = {},
 ): readonly string[] {
-  const candidates = people.map((one) => ({ person: refOf(one), ...eligibilityOf(one) }));
+  const candidates = people.map((one) => ({ person: toPersonRef(one), ...eligibilityOf(one) }));
   const request = { ...pending(), requirement: makeRequirement(need, more) };
   const usual = { shifts: new Map(), notified: new Set<string>(), involved: [], isUrgent: false, now: start };
   return approversToCall(request, { candidates, ...usual, ...facts }).map(({ userId }) => userId);
@@ -57,13 +57,17 @@ test("people who are not on call are called only in a P0 or P1, those of the inc
 
 test("a stand-in is called in place of the person who is away", () => {
   const dora = makePerson("dora", ["leads"]);
-  const loan = { delegation: "d-4k7m2qx" as DelegationId, by: refOf(dora), assurance: dora.assurance };
+  const loan = { delegation: "d-4k7m2qx" as DelegationId, by: toPersonRef(dora), assurance: dora.assurance };
   const emil = { ...makePerson("emil"), lent: [{ ...loan, groups: dora.groups, weakGroups: [], until: start + 1 }] };
   assert.deepEqual(called(votes(1, "leads"), [dora, emil], { isUrgent: true }), ["emil"]);
   assert.deepEqual(called(votes(2, "leads"), [dora, emil, ...many("leads", 1)]).toSorted(), ["emil", "leads-0"]);
 });
 
-const call = { kind: "call", version: 1, people: [refOf(ann), refOf(ben)] } as const satisfies LifecycleEvent;
+const call = {
+  kind: "call",
+  version: 1,
+  people: [toPersonRef(ann), toPersonRef(ben)],
+} as const satisfies LifecycleEvent;
 
 test("Guarantee (approvals): A call that is repeated after a crash, or by a second replica, reaches nobody twice", () => {
   const first = ok(step(pending(), call, context())).request;

@@ -16,9 +16,9 @@ import { makeMatch, makePlace, makePolicy, makeQuestion, makeRule } from "./make
 
 function problem(text: string): string {
   const read = readExpression(text);
-  if (read.kind === "bad") return read.says;
+  if (read.kind === "bad") return read.message;
   return typeCheck(read.expression.root)
-    .problems.map((one) => one.says)
+    .problems.map((one) => one.message)
     .join("; ");
 }
 
@@ -41,7 +41,7 @@ const question = makeQuestion({
 function evaluate(expression: string, asked: Question = question, zone = "Europe/Berlin"): boolean | string {
   const [condition] = ifConditions(makeMatch({ if: { expression, zone } }), asked)(0);
   assert.ok(condition !== undefined);
-  return condition.holds === "open" ? condition.says : condition.holds === "yes";
+  return condition.holds === "open" ? condition.description : condition.holds === "yes";
 }
 
 describe("what an expression may say", () => {
@@ -107,7 +107,7 @@ describe("what is refused when a policy is loaded", () => {
   test("what gives the same whatever is asked is seen", () => {
     const gives = (text: string) => {
       const read = readExpression(text);
-      return read.kind === "bad" ? assert.fail(read.says) : constantResult(read.expression.root);
+      return read.kind === "bad" ? assert.fail(read.message) : constantResult(read.expression.root);
     };
     assert.equal(gives("1 > 2"), false);
     assert.equal(gives("verb == 'scale' && 1 > 2"), false);

@@ -97,7 +97,7 @@ test("a policy without rules is refused, and every problem of one is told at onc
     { verbs: ["got"] },
     { kind: "approvals", requirement: makeRequirement(votes(0, "b"), { denyThreshold: 0 }) },
   );
-  const says = checkPolicy({ ...facts, policy: makePolicy([none, none]) }).map((problem) => problem.says);
+  const says = checkPolicy({ ...facts, policy: makePolicy([none, none]) }).map((problem) => problem.message);
   assert.equal(says.length, 9);
   assert.ok(says.includes("0 approvals are asked for; ask for at least 1, or write “allow: true”"));
 });
@@ -137,7 +137,9 @@ test("a denial by an expression about who asks is warned of, where access is giv
   const found = (more: Partial<Match>, expression: string, effect: Rule["effect"] = { kind: "deny", reason: "no" }) => {
     const rule = makeRule("x", { ...more, if: { expression, zone: "UTC" } }, effect);
     const known = { groups: [asGroupName("b")], clusters: [], verbs: ["grant", "restart"] };
-    return checkPolicy({ ...known, policy: makePolicy([rule]) }).filter(({ says }) => says.includes("“beneficiary”"));
+    return checkPolicy({ ...known, policy: makePolicy([rule]) }).filter(({ message }) =>
+      message.includes("“beneficiary”"),
+    );
   };
   const contractors = '"b" in who.groups';
   assert.deepEqual(

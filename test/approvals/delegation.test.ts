@@ -9,8 +9,8 @@ import { waitingFor } from "../../src/approvals/quorum/eligible.ts";
 import { solve, type Voter } from "../../src/approvals/quorum/quorum.ts";
 import { eligibilityOf } from "../../src/approvals/quorum/voting-rights.ts";
 import { asGroupName, asHumanId, type DelegationId } from "../../src/core/ids.ts";
-import type { Loan } from "../../src/core/person.ts";
-import { type Person, refOf } from "../../src/core/person.ts";
+import type { DelegatedRights } from "../../src/core/person.ts";
+import { type Person, toPersonRef } from "../../src/core/person.ts";
 import type { Need, Requirement } from "../../src/core/policy/policy.ts";
 import { activeVotes, type Request } from "../../src/core/records/request.ts";
 import { codeOf, makeOpening, makePerson, makeRequirement, nonceOf, ok, start, votes } from "./make.ts";
@@ -21,10 +21,10 @@ const emil = makePerson("emil", []);
 const fay = makePerson("fay", ["security"]);
 
 /** What `by` lends, as it is counted out at a look. */
-function lending(by: Person, groups: readonly string[], more: Partial<Loan> = {}): Loan {
+function lending(by: Person, groups: readonly string[], more: Partial<DelegatedRights> = {}): DelegatedRights {
   return {
     delegation: "d-4k7m2qx" as DelegationId,
-    by: refOf(by),
+    by: toPersonRef(by),
     ...(by.alsoKnownAs === undefined ? {} : { alsoKnownAs: by.alsoKnownAs }),
     assurance: by.assurance,
     groups: groups.map(asGroupName),
@@ -34,7 +34,7 @@ function lending(by: Person, groups: readonly string[], more: Partial<Loan> = {}
   };
 }
 
-const standsIn = (person: Person, ...lent: readonly Loan[]): Person => ({ ...person, lent });
+const standsIn = (person: Person, ...lent: readonly DelegatedRights[]): Person => ({ ...person, lent });
 
 function context(people: readonly Person[]): LifecycleContext {
   return { now: start, eligibilities: new Map(people.map((one) => [one.human, eligibilityOf(one)])), halted: false };
@@ -65,16 +65,16 @@ describe("a lent right", () => {
   test("never counts for what its owner asked for or wrote, and the delegate never gets their own request", () => {
     const delegate = standsIn(emil, lending(dora, ["leads"]));
     assert.equal(codeOf(cast(pending(leads, { requester: dora }), delegate, [])), "not-eligible");
-    assert.equal(codeOf(cast(pending(leads, { authors: [refOf(dora)] }), delegate, [])), "not-eligible");
+    assert.equal(codeOf(cast(pending(leads, { authors: [toPersonRef(dora)] }), delegate, [])), "not-eligible");
     assert.equal(codeOf(cast(pending(leads, { requester: emil }), delegate, [])), "own-request");
-    assert.equal(codeOf(cast(pending(leads, { authors: [refOf(emil)] }), delegate, [])), "own-request");
+    assert.equal(codeOf(cast(pending(leads, { authors: [toPersonRef(emil)] }), delegate, [])), "own-request");
   });
 
   test("nor for what they asked for before they signed in, or from another account of theirs", () => {
     const signedIn: Person = { ...dora, human: asHumanId("oidc:https://idp#dora"), alsoKnownAs: [dora.human] };
     const delegate = standsIn(emil, lending(signedIn, ["leads"]));
     assert.equal(codeOf(cast(pending(leads, { requester: dora }), delegate, [])), "not-eligible");
-    assert.equal(codeOf(cast(pending(leads, { authors: [refOf(dora)] }), delegate, [])), "not-eligible");
+    assert.equal(codeOf(cast(pending(leads, { authors: [toPersonRef(dora)] }), delegate, [])), "not-eligible");
   });
 
   test("is one right, too, where its owner voted before they signed in", () => {
@@ -152,7 +152,7 @@ describe("a lent right", () => {
 
   test("is shown on the card while it could help, and not once its owner has voted", () => {
     const delegate = standsIn(emil, lending(dora, ["leads"]));
-    const candidates = [dora, delegate].map((one) => ({ person: refOf(one), ...eligibilityOf(one) }));
+    const candidates = [dora, delegate].map((one) => ({ person: toPersonRef(one), ...eligibilityOf(one) }));
     const names = (request: Request) => waitingFor(request, candidates).eligible.map(({ name }) => name);
     assert.deepEqual(names(pending(two)), ["dora", "emil"]);
     assert.deepEqual(names(ok(cast(pending(two), dora, [])).request), []);
@@ -166,14 +166,18 @@ const voter = (index: number): fc.Arbitrary<Voter> =>
   fc
     .record({
       groups: someGroups,
-      lent: fc.array(
+      delegated: fc.array(
         fc.record({ by: fc.nat({ max: 4 }).map(human), groups: fc.subarray(groupNames, { minLength: 1 }) }),
         {
           maxLength: 2,
         },
       ),
     })
-    .map(({ groups, lent }) => ({ human: human(index), groups, lent: lent.filter(({ by }) => by !== human(index)) }));
+    .map(({ groups, delegated }) => ({
+      human: human(index),
+      groups,
+      delegated: delegated.filter(({ by }) => by !== human(index)),
+    }));
 const leaf = fc.record({ count: fc.integer({ min: 1, max: 2 }), groups: fc.subarray(groupNames, { minLength: 1 }) });
 
 /** By trying everything: each slot gets a voter and the human whose right it is; nobody and no right is used twice. */
@@ -181,7 +185,7 @@ function canBeMet(slots: readonly (readonly string[])[], voters: readonly Voter[
   const [slot, ...others] = slots;
   if (slot === undefined) return true;
   return voters.some((one) =>
-    [{ by: one.human, groups: one.groups }, ...(one.lent ?? [])].some(({ by, groups }) => {
+    [{ by: one.human, groups: one.groups }, ...(one.delegated ?? [])].some(({ by, groups }) => {
       const [who, right] = [`who ${one.human}`, `right ${by}`];
       if (used.has(who) || used.has(right) || !groups.some((group) => slot.includes(group))) return false;
       return canBeMet(others, voters, new Set([...used, who, right]));

@@ -10,10 +10,10 @@ import { escalationTimes, parseEscalationJob } from "../../src/approvals/lifecyc
 import { mergeNotifications } from "../../src/approvals/policy/merge-notifications.ts";
 import { formatWhoCanApprove } from "../../src/approvals/quorum/format-approvers.ts";
 import { asGroupName } from "../../src/core/ids.ts";
-import { refOf } from "../../src/core/person.ts";
+import { toPersonRef } from "../../src/core/person.ts";
 import { makePerson, makeRequirement, minute, start, votes } from "./make.ts";
 
-const [ann, ben, eve] = ["ann", "ben", "eve"].map((name) => refOf(makePerson(name)));
+const [ann, ben, eve] = ["ann", "ben", "eve"].map((name) => toPersonRef(makePerson(name)));
 const able = [
   { person: ann, groups: [asGroupName("leads")] },
   { person: ben, groups: [asGroupName("platform")] },
@@ -48,7 +48,9 @@ for (const [rule, ring, facts, people, why] of table) {
 }
 
 test("the card names who can in plain words, those on shift first", () => {
-  const people = ["Ana", "Ben", "Chloe", "Dev", "Eve", "Finn", "Gus", "Hugo"].map((name) => refOf(makePerson(name)));
+  const people = ["Ana", "Ben", "Chloe", "Dev", "Eve", "Finn", "Gus", "Hugo"].map((name) =>
+    toPersonRef(makePerson(name)),
+  );
   const on = (...names: readonly string[]) => new Set(names);
   assert.equal(formatWhoCanApprove([], on()), "nobody can approve now");
   assert.equal(formatWhoCanApprove(people.slice(0, 1), on()), "Ana");

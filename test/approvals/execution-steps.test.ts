@@ -40,7 +40,7 @@ describe("a claim", () => {
 
   test("the right to use break-glass replaces no approval unless somebody has used it", () => {
     const eligibilities = new Map([...context().eligibilities, [ann.human, { ...eligibilityOf(ann), groups: [] }]]);
-    const { request } = ok(step(approved(), claim(approved(), { glass: null }), context({ eligibilities })));
+    const { request } = ok(step(approved(), claim(approved(), { breakGlass: null }), context({ eligibilities })));
     assert.deepEqual([request.state, request.execution], ["pending", null]);
   });
 
@@ -63,11 +63,11 @@ describe("a claim", () => {
 });
 
 describe("a request that does not start", () => {
-  const waits = { kind: "waits", says: "waiting for the freeze to end" } as const;
+  const waits = { kind: "waits", message: "waiting for the freeze to end" } as const;
 
   test("the same reason for waiting is stored once", () => {
     const { request } = ok(step(approved(), waits, context()));
-    assert.deepEqual([request.says, request.onHold], [waits.says, true]);
+    assert.deepEqual([request.says, request.onHold], [waits.message, true]);
     assert.equal(codeOf(step(request, waits, context())), "already-so");
   });
 
@@ -76,7 +76,7 @@ describe("a request that does not start", () => {
   });
 
   test("only an approved request is abandoned", () => {
-    const abandoned = { kind: "abandoned", says: "the object is gone" } as const;
+    const abandoned = { kind: "abandoned", message: "the object is gone" } as const;
     assert.equal(ok(step(approved(), abandoned, context())).request.state, "failed");
     for (const request of [pending(), executing()])
       assert.equal(codeOf(step(request, abandoned, context())), "not-eligible");
@@ -150,7 +150,9 @@ describe("the record of a write", () => {
   ] as const)
     test(`the record of the end counts “${state}” as ${count} written`, () => {
       const { request } = ok(record(executing(), state));
-      const { effects } = ok(step(request, { kind: "ended", ...held, outcome: "failed", says: "stopped" }, context()));
+      const { effects } = ok(
+        step(request, { kind: "ended", ...held, outcome: "failed", message: "stopped" }, context()),
+      );
       assert.deepEqual(
         effects.flatMap((effect) => (effect.kind === "audit" ? [effect.event.details.written] : [])),
         [count],
@@ -159,7 +161,7 @@ describe("the record of a write", () => {
 });
 
 test("a request ends as unconfirmed only after all its changes are written", () => {
-  const ended = { kind: "ended", ...held, outcome: "unconfirmed", says: "not ready in time" } as const;
+  const ended = { kind: "ended", ...held, outcome: "unconfirmed", message: "not ready in time" } as const;
   assert.equal(codeOf(step(executing(), ended, context())), "bad-argument");
   assert.equal(ok(step(verifying(), ended, context())).request.state, "unconfirmed");
 });

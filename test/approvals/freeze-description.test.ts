@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import fc from "fast-check";
-import { freezeScheduleOf } from "../../src/approvals/freezes/freeze-schedule.ts";
+import { freezeSchedule } from "../../src/approvals/freezes/freeze-schedule.ts";
 import { decidePolicy } from "../../src/approvals/policy/policy.ts";
 import type { Match } from "../../src/core/policy/match.ts";
 import type { Freeze } from "../../src/core/policy/policy.ts";
@@ -17,7 +17,7 @@ function freeze(match: Partial<Match>, window: Freeze["window"] = everyDay): Fre
 }
 
 function course(one: Freeze, now: string): string {
-  const { inForce, begins, ends } = freezeScheduleOf(one, Date.parse(now));
+  const { inForce, begins, ends } = freezeSchedule(one, Date.parse(now));
   const moment = (ms: number | null) => (ms === null ? "-" : new Date(ms).toISOString().slice(0, 16));
   return `${inForce ? "now" : moment(begins)} until ${moment(ends)}`;
 }
@@ -80,7 +80,7 @@ test("law: while a freeze is told to be in force, it stops a change, and at no o
     fc.property(one, moment, (frozen, now) => {
       const isStopped = (at: number) =>
         decidePolicy(makePolicy(rules, [frozen]), makeQuestion({ places, now: at })).kind === "deny";
-      const { inForce, begins, ends } = freezeScheduleOf(frozen, now);
+      const { inForce, begins, ends } = freezeSchedule(frozen, now);
       assert.equal(inForce, isStopped(now));
       if (begins !== null) assert.deepEqual([isStopped(begins - 1), isStopped(begins)], [false, true]);
       assert.ok(ends !== null);

@@ -4,7 +4,7 @@ import { test } from "node:test";
 import { checkBreakGlass } from "../../src/approvals/policy/break-glass.ts";
 import { decidePolicy } from "../../src/approvals/policy/policy.ts";
 import { impliedByPlan } from "../../src/changes/implied-verbs.ts";
-import { imagesIn } from "../../src/kubernetes/images-in.ts";
+import { findImages } from "../../src/kubernetes/find-images.ts";
 import {
   makeMatch,
   makePerson,
@@ -112,7 +112,7 @@ test("the drain of a cordoned node counts as `delete` of its pods, and not of th
 });
 
 test("images are found wherever a resource names them", () => {
-  const found = (spec) => imagesIn({ spec });
+  const found = (spec) => findImages({ spec });
   assert.deepEqual(
     found({ jobTemplate: { spec: { template: { spec: { initContainers: [{ name: "a", image: "x:1" }] } } } } }),
     ["a=x:1"],

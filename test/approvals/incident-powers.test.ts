@@ -8,9 +8,9 @@ import { mayEverUse } from "../../src/approvals/policy/may-ever.ts";
 import { decidePolicy } from "../../src/approvals/policy/policy.ts";
 import { formatRemainingNeed } from "../../src/approvals/quorum/format-need.ts";
 import { PolicyReplayer } from "../../src/approvals/simulate/replay.ts";
-import { type Person, refOf } from "../../src/core/person.ts";
+import { type Person, toPersonRef } from "../../src/core/person.ts";
 import type { Question, Rule } from "../../src/core/policy/policy.ts";
-import { policyRequesterOf } from "../../src/core/policy/question.ts";
+import { toPolicyRequester } from "../../src/core/policy/question.ts";
 import type { Incident } from "../../src/core/records/incident.ts";
 import { severities } from "../../src/core/records/incident-status.ts";
 import { isRefusal, refuse } from "../../src/core/refusal.ts";
@@ -38,7 +38,7 @@ const p0 = makeRule("p0", { incident: ["P0"] }, needs(1), "usual");
 const calm = makeRule("calm", { incident: severities }, { kind: "deny", reason: "Not now." });
 const [ana, ben, dev] = [makePerson("ana", ["ops"]), makePerson("ben", ["ops"]), makePerson("dev")];
 const twin = { ...makePerson("twin", ["ops"]), alsoKnownAs: [ana.human] };
-const by = (person: Person) => ({ severityBy: { kind: "person", person: refOf(person) } }) as const;
+const by = (person: Person) => ({ severityBy: { kind: "person", person: toPersonRef(person) } }) as const;
 
 interface Scene {
   readonly incident?: Partial<Incident>;
@@ -73,7 +73,7 @@ function depsOf({ incident: more, rules = [usual, p0] }: Scene): Deps {
 
 async function decided(scene: Scene) {
   const deps = depsOf(scene);
-  const origin = { incident: "inc-1", verb: "rollback", requester: refOf(ana), authors: [], ...scene.origin };
+  const origin = { incident: "inc-1", verb: "rollback", requester: toPersonRef(ana), authors: [], ...scene.origin };
   const question = await withIncidents(deps, makeQuestion(scene.question), origin);
   assert.ok(!isRefusal(question));
   const decision = decidePolicy(deps.policy(), question);
@@ -103,8 +103,8 @@ test("Guarantee (incidents): An incident relaxes a rule only if a trusted alert,
     [{ incident: { severityBy: { kind: "proposed" } } }, /^usual \| .*no approver has confirmed/],
     [{ incident: by(ana) }, /^usual \| .*requested this/],
     [{ incident: by(twin) }, /^usual \| .*requested this/],
-    [{ origin: { authors: [refOf(ben)] } }, /^usual \| .*wrote it/],
-    [{ question: { beneficiary: policyRequesterOf(ben) } }, /^usual \| .*gets the access/],
+    [{ origin: { authors: [toPersonRef(ben)] } }, /^usual \| .*wrote it/],
+    [{ question: { beneficiary: toPolicyRequester(ben) } }, /^usual \| .*gets the access/],
     [{ incident: by(dev) }, /^usual \| .*can't approve/],
     [{ incident: by(makePerson("left", ["ops"])) }, /^usual \| .*can't approve/],
     [{ rules: [usual, linked] }, /^usual \| .*can't approve/],

@@ -180,7 +180,7 @@ test("of a holder that is known to be gone the lease ends at once; of oneself, o
 
 describe("the end", () => {
   test("Guarantee (execution): A change is reported as done only after the bot has read its result back from the cluster", () => {
-    const done = { kind: "ended", ...held, outcome: "done", says: "3 of 3 ready" } as const;
+    const done = { kind: "ended", ...held, outcome: "done", message: "3 of 3 ready" } as const;
     assert.equal(codeOf(step(executing(), done, context())), "bad-argument");
     assert.equal(codeOf(step(executing(), { kind: "written-all", ...held }, context())), "bad-argument");
     const { request, effects } = ok(step(verifying(), done, context()));

@@ -8,7 +8,7 @@ import { waitingFor } from "../../src/approvals/quorum/eligible.ts";
 import { eligibilityOf } from "../../src/approvals/quorum/voting-rights.ts";
 import { asGroupName, asHumanId } from "../../src/core/ids.ts";
 import { digestOf } from "../../src/core/json/digest.ts";
-import { refOf } from "../../src/core/person.ts";
+import { toPersonRef } from "../../src/core/person.ts";
 import type { Need } from "../../src/core/policy/policy.ts";
 import { activeVotes, type Request } from "../../src/core/records/request.ts";
 import { threadCpuMs } from "../support/cpu-time.ts";
@@ -83,7 +83,7 @@ describe("who does not count", () => {
   });
 
   test("Guarantee (approvals): Nobody can approve a manifest that they wrote", () => {
-    const request = { ...pending(), authors: [refOf(ann)] };
+    const request = { ...pending(), authors: [toPersonRef(ann)] };
     assert.equal(codeOf(step(request, ballot(request, ann), context())), "own-request");
   });
 
@@ -203,10 +203,10 @@ describe("drift", () => {
     assert.deepEqual(codes(effects), ["request.replanned", "vote.voided"]);
     const told = effects.find((effect) => effect.kind === "tell");
     assert.deepEqual(
-      told?.whom.map((person) => person.name),
+      told?.recipients.map((person) => person.name),
       ["ann", "ben"],
     );
-    assert.match(told?.says ?? "", /- a\n\+ b/);
+    assert.match(told?.message ?? "", /- a\n\+ b/);
     assert.equal(codeOf(step(request, ballot(request, ann), context())), "request-not-posted");
   });
 
@@ -249,7 +249,7 @@ describe("time", () => {
       [named(2), 40 * minute],
       [named(3), 80 * minute],
     ]);
-    const ring = { kind: "ring", version: 1, ring: 2, mentioned: [refOf(ann)], named: [], why: "can" } as const;
+    const ring = { kind: "ring", version: 1, ring: 2, mentioned: [toPersonRef(ann)], named: [], why: "can" } as const;
     const asked = ok(step(request, ring, context()));
     assert.deepEqual(codes(asked.effects), ["approvers.asked"]);
     assert.deepEqual(asked.request.asked, { rung: 2, userIds: ["ann"] });
@@ -268,16 +268,16 @@ describe("time", () => {
 });
 
 describe("who can countersign", () => {
-  const candidates = everyone.map((person) => ({ person: refOf(person), ...eligibilityOf(person) }));
+  const candidates = everyone.map((person) => ({ person: toPersonRef(person), ...eligibilityOf(person) }));
 
   test("what is missing and how many can give it, without the asker and those who did", () => {
     assert.equal(
-      waitingFor(pending(), candidates).says,
+      waitingFor(pending(), candidates).message,
       "1 approval from platform and 1 approval from leads (3 people can approve)",
     );
     const request = ok(step(pending(), ballot(pending(), ben), context())).request;
     const waiting = waitingFor(request, candidates);
-    assert.equal(waiting.says, "1 approval from platform (2 people can approve)");
+    assert.equal(waiting.message, "1 approval from platform (2 people can approve)");
     assert.deepEqual(
       waiting.eligible.map((person) => person.name),
       ["ann", "cleo"],
@@ -286,10 +286,10 @@ describe("who can countersign", () => {
 
   test("of several ways the easiest is named, with its own people; the others are counted", () => {
     const dora = make.makePerson("dora", ["security"]);
-    const all = [...candidates, { person: refOf(dora), ...eligibilityOf(dora) }];
+    const all = [...candidates, { person: toPersonRef(dora), ...eligibilityOf(dora) }];
     const choice = (...of: Need[]) => pending(makeRequirement({ kind: "any", of }));
     const says = (request: Request) => {
-      const { says: words, easiest, eligible } = waitingFor(request, all);
+      const { message: words, easiest, eligible } = waitingFor(request, all);
       return [words, easiest.map(({ name }) => name), eligible.length];
     };
     assert.deepEqual(says(choice(votes(2, "platform"), votes(1, "security"))), [
@@ -307,7 +307,7 @@ describe("who can countersign", () => {
     const begun = choice(votes(2, "leads"), votes(2, "platform"));
     const request = ok(step(begun, ballot(begun, ann), context())).request;
     assert.match(
-      waitingFor(request, all).says,
+      waitingFor(request, all).message,
       /^1 approval from platform \(1 person can approve, 1 more could instead/,
     );
   });
@@ -322,16 +322,16 @@ describe("who can countersign", () => {
 
   test("where anybody can, nobody is counted; the asker still can't", () => {
     const request = pending(makeRequirement(votes(2)));
-    assert.equal(waitingFor(request, []).says, "2 approvals from anybody (everybody but the requester can approve)");
+    assert.equal(waitingFor(request, []).message, "2 approvals from anybody (everybody but the requester can approve)");
     assert.equal(codeOf(step(request, ballot(request, asker), context())), "own-request");
     const once = ok(step(request, ballot(request, stranger), context())).request;
     const voted = candidates.filter(({ person }) => person.human === stranger.human);
-    assert.equal(waitingFor(once, voted).says, "1 approval from anybody (everybody but the requester can approve)");
+    assert.equal(waitingFor(once, voted).message, "1 approval from anybody (everybody but the requester can approve)");
     assert.equal(ok(step(once, ballot(once, ann), context())).request.state, "approved");
   });
 
   test("two accounts of one human are one person", () => {
-    const twin = { ...eligibilityOf(ann), person: { ...refOf(ann), userId: "ann2" } };
+    const twin = { ...eligibilityOf(ann), person: { ...toPersonRef(ann), userId: "ann2" } };
     const other = { ...eligibilityOf(ann), person: { human: asHumanId("x"), userId: "x", name: "x" }, active: false };
     assert.equal(waitingFor(pending(), [...candidates, twin, other]).eligible.length, 3);
   });

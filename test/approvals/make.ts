@@ -1,6 +1,6 @@
 // Builds requests, people and policies for the approval tests.
 
-import type { Eligibility, Stepped } from "../../src/approvals/lifecycle/events.ts";
+import type { Applied, Eligibility } from "../../src/approvals/lifecycle/events.ts";
 import { type OpenRequestInput, openRequest } from "../../src/approvals/lifecycle/open-request.ts";
 import { eligibilityOf } from "../../src/approvals/quorum/voting-rights.ts";
 import { verbTraits } from "../../src/commands/index.ts";
@@ -126,7 +126,7 @@ export function makeOpening(
   };
 }
 
-export function ok(result: Stepped | Refusal): Stepped {
+export function ok(result: Applied | Refusal): Applied {
   if (isRefusal(result)) throw new Error(`refused: ${result.code}: ${result.message}`);
   return result;
 }

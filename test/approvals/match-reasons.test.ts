@@ -7,7 +7,7 @@ import type { Place } from "../../src/core/policy/policy.ts";
 import { makeMatch, makePlace, makeQuestion } from "./make.ts";
 
 const reasons = (match: Partial<Match>, ...places: readonly Place[]): readonly string[] =>
-  matchQuestion("rule", makeMatch(match), "denies", makeQuestion({ places })).because.map(({ says }) => says);
+  matchQuestion("rule", makeMatch(match), "denies", makeQuestion({ places })).because.map(({ message }) => message);
 const [checkout, cart] = [makePlace(), makePlace({ name: "cart" })];
 
 test("places are not listed for a rule that asks nothing about them", () => {

@@ -1,7 +1,7 @@
 // Tests when a change that is blocked by hours, a calendar or a freeze becomes allowed, in local time.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { momentOf } from "../../src/approvals/freezes/local-time.ts";
+import { toTimestamp } from "../../src/approvals/freezes/local-time.ts";
 import { formatOpensAt, opensAt } from "../../src/approvals/policy/opens-at.ts";
 import type { Freeze, Rule } from "../../src/core/policy/policy.ts";
 import { makeMatch, makePolicy, makeQuestion, makeRequirement, makeRule, votes } from "./make.ts";
@@ -64,8 +64,8 @@ test("a time on the wall is found across changes of the clocks, in every zone", 
     ["2026-11-18", 24 * 60, "Pacific/Auckland", "2026-11-18T11:00:00.000Z"],
   ] as const;
   for (const [date, minute, zone, expected] of cases)
-    assert.equal(new Date(momentOf(date, minute, zone)).toISOString(), expected, zone);
+    assert.equal(new Date(toTimestamp(date, minute, zone)).toISOString(), expected, zone);
   // Half past two does not exist then: somewhere within an hour of the jump.
-  const skipped = momentOf("2026-03-29", 150, "Europe/Berlin");
+  const skipped = toTimestamp("2026-03-29", 150, "Europe/Berlin");
   assert.ok(Math.abs(skipped - Date.parse("2026-03-29T01:00:00Z")) <= 3_600_000);
 });

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import fc from "fast-check";
 import type { Eligibility, LifecycleContext, LifecycleEvent } from "../../src/approvals/lifecycle/events.ts";
 import { step } from "../../src/approvals/lifecycle/lifecycle.ts";
-import { quorumOf } from "../../src/approvals/quorum/counting-votes.ts";
+import { solveQuorum } from "../../src/approvals/quorum/counting-votes.ts";
 import type { RequestId } from "../../src/core/ids.ts";
 import { digestOf } from "../../src/core/json/digest.ts";
 import type { Person } from "../../src/core/person.ts";
@@ -124,7 +124,7 @@ function eventOf(c: Command, request: Request, model: Model): LifecycleEvent | n
           : { kind: "allow", ...base };
       const digest = c.title === "same" ? request.plan.digest : digestOf("other");
       const no = refuse("breakglass-forbidden", "not any more", "");
-      const glass = activeBreakGlassUse(request) === null ? {} : { glass: c.may ? null : no };
+      const glass = activeBreakGlassUse(request) === null ? {} : { breakGlass: c.may ? null : no };
       return { kind: "claim", runner: c.runner, leaseMs: 5 * minute, digest, decision, drift: [], ...glass };
     }
     case "break": {
@@ -154,7 +154,7 @@ function eventOf(c: Command, request: Request, model: Model): LifecycleEvent | n
         runner: c.runner,
         fence: c.fence,
         outcome: c.do === "end-done" ? "done" : "failed",
-        says: "",
+        message: "",
       };
     case "supersede":
       return { kind: "supersede", verb: "rollback", request: "r-0000000" as RequestId };
@@ -219,7 +219,7 @@ function holdsAlways(
   assert.ok((after.execution?.fence ?? 0) >= (before.execution?.fence ?? 0), where);
   assert.equal(isOver(after), after.endedAt !== null, where);
   if (after.state === "executing" && before.state === "approved") {
-    const { met } = quorumOf(after, context.eligibilities);
+    const { met } = solveQuorum(after, context.eligibilities);
     assert.ok(met || activeBreakGlassUse(after) !== null, `${where}: it runs with its votes or with break-glass`);
     assert.equal(after.plan.digest, before.plan.digest, `${where}: what runs is what was approved`);
   }

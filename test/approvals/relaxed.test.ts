@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import fc from "fast-check";
 import { step } from "../../src/approvals/lifecycle/lifecycle.ts";
-import { meetingEach, stricter } from "../../src/approvals/policy/strictest.ts";
+import { requireEach, stricter } from "../../src/approvals/policy/strictest.ts";
 import { eligibilityOf } from "../../src/approvals/quorum/voting-rights.ts";
 import type { Requirement } from "../../src/core/policy/policy.ts";
 import type { Request } from "../../src/core/records/request.ts";
@@ -77,7 +77,7 @@ describe("a policy that changes while an approval is complete", () => {
       fc.property(mode, several, several, world, (how, ours, theirs, { voters }) => {
         const [before, now] = [ours, theirs].map((all) => together(all.map((one) => ({ ...one, ...how }))));
         assert.ok(before !== undefined && now !== undefined);
-        assert.equal(isMet(meetingEach(before, now), voters), isMet(before, voters) && isMet(now, voters));
+        assert.equal(isMet(requireEach(before, now), voters), isMet(before, voters) && isMet(now, voters));
       }),
       seeded,
     );

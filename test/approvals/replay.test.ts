@@ -1,7 +1,7 @@
 // Tests replaying the audit log under another policy: which decisions differ, and which are weaker.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { demandsOf } from "../../src/approvals/quorum/demands.ts";
+import { describeDemands } from "../../src/approvals/quorum/demands.ts";
 import { recordedQuestion } from "../../src/approvals/simulate/recorded-question.ts";
 import { PolicyReplayer } from "../../src/approvals/simulate/replay.ts";
 import { asGroupName } from "../../src/core/ids.ts";
@@ -58,7 +58,7 @@ test("a fresh sign-in, a ticket or a veto that is not asked for any more is weak
   const stepUp = { maxAgeMs: 300_000, acr: ["phr"], amr: [] };
   const strict = makeRequirement(votes(1, "platform"), { stepUp, vetoGroups: [asGroupName("security")] });
   const details = { command: "x", needs: "1 of platform", question: recordedQuestion(makeQuestion()) };
-  const was = record("request.created", { ...details, demands: [...demandsOf(strict)] });
+  const was = record("request.created", { ...details, demands: [...describeDemands(strict)] });
   const under = (requirement: Requirement) =>
     replay(makePolicy([makeRule("r", {}, { kind: "approvals", requirement })]), [was]).differing;
   assert.deepEqual(under(strict), []);

@@ -4,7 +4,7 @@ import { checkReason } from "../../src/approvals/policy/reason.ts";
 import { isAtLeast, meetsStepUp, minAssurance } from "../../src/approvals/quorum/assurance.ts";
 import { isOpenAt } from "../../src/approvals/quorum/hours.ts";
 import { solve, type Voter } from "../../src/approvals/quorum/quorum.ts";
-import { voteModesOf } from "../../src/approvals/quorum/vote-conditions.ts";
+import { listVoteModes } from "../../src/approvals/quorum/vote-conditions.ts";
 import { asGroupName, asHumanId } from "../../src/core/ids.ts";
 import { assurances } from "../../src/core/person.ts";
 import type { ReasonRule } from "../../src/core/policy/match.ts";
@@ -110,7 +110,7 @@ export function isMet(asked: Requirement, voters: readonly CastVote[]): boolean 
     isAtLeast(assurance, minAssurance(one)) &&
     (one.stepUp === undefined || meetsStepUp(one.stepUp, proof, start)) &&
     isOpenAt(one.hours ?? [], at);
-  const ways = voteModesOf(asked);
+  const ways = listVoteModes(asked);
   const counting = voters.flatMap((one) => {
     const its = ways.filter((way) => isCast(way.asked, one));
     return its.length === 0 ? [] : [{ human: one.human, groups: its.flatMap((way) => way.as(one.groups)) }];

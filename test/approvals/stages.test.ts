@@ -16,7 +16,7 @@ import {
 } from "../../src/approvals/quorum/quorum.ts";
 import { eligibilityOf } from "../../src/approvals/quorum/voting-rights.ts";
 import { asGroupName, asHumanId } from "../../src/core/ids.ts";
-import { refOf } from "../../src/core/person.ts";
+import { toPersonRef } from "../../src/core/person.ts";
 import type { Need } from "../../src/core/policy/policy.ts";
 import { activeVotes } from "../../src/core/records/request.ts";
 import { isRefusal } from "../../src/core/refusal.ts";
@@ -27,7 +27,7 @@ import { meets } from "./model.ts";
 
 const platformFirst: Need = { kind: "stages", of: [votes(1, "platform"), votes(1, "leads")] };
 const staged = makeRequirement(platformFirst);
-const candidates = everyone.map((person) => ({ ...eligibilityOf(person), person: refOf(person) }));
+const candidates = everyone.map((person) => ({ ...eligibilityOf(person), person: toPersonRef(person) }));
 const jobs = (effects: readonly Effect[]) =>
   effects.flatMap((effect) => (effect.kind === "schedule" && effect.job === "remind" ? [effect.dueAt] : []));
 
@@ -51,8 +51,8 @@ describe("stages", () => {
   test("once it is met the next one's people are told at once, and can", () => {
     const { request, effects } = ok(step(pending(staged), ballot(pending(staged), ann), context()));
     assert.deepEqual([request.state, request.says, jobs(effects)], ["pending", "1 approval from leads", [start]]);
-    const { eligible, says } = waitingFor(request, candidates);
-    assert.equal(says, "1 approval from leads (2 people can approve)");
+    const { eligible, message } = waitingFor(request, candidates);
+    assert.equal(message, "1 approval from leads (2 people can approve)");
     const turn = { kind: "ring", version: 1, ring: "turn", mentioned: eligible, named: [], why: "can" } as const;
     const told = ok(step(request, turn, context())).effects;
     assert.deepEqual(

@@ -4,10 +4,10 @@ import { describe, test } from "node:test";
 import type { Eligibility } from "../../src/approvals/lifecycle/events.ts";
 import { step } from "../../src/approvals/lifecycle/lifecycle.ts";
 import { stepThrough } from "../../src/approvals/lifecycle/step-through.ts";
-import { countingVotes, invalidVoteReason, quorumOf } from "../../src/approvals/quorum/counting-votes.ts";
+import { countingVotes, invalidVoteReason, solveQuorum } from "../../src/approvals/quorum/counting-votes.ts";
 import { eligibilityOf } from "../../src/approvals/quorum/voting-rights.ts";
 import type { DelegationId } from "../../src/core/ids.ts";
-import { type Person, refOf } from "../../src/core/person.ts";
+import { type Person, toPersonRef } from "../../src/core/person.ts";
 import type { Request } from "../../src/core/records/request.ts";
 import { isRefusal } from "../../src/core/refusal.ts";
 import { ann, approved, asker, ballot, ben, both, claim, cleo, context, pending, stranger } from "./fixtures.ts";
@@ -45,8 +45,8 @@ describe("casting a vote", () => {
 
   test("a delegate is told when it is the delegator who has not signed in", () => {
     const request = pending(makeRequirement(votes(1, "platform"), { assurance: "linked" }));
-    const loan = { delegation: "d-1" as DelegationId, by: refOf(ann), groups: ann.groups, weakGroups: [] };
-    const standing = { assurance: "linked", lent: [{ ...loan, assurance: "directory" }] } as const;
+    const loan = { delegation: "d-1" as DelegationId, by: toPersonRef(ann), groups: ann.groups, weakGroups: [] };
+    const standing = { assurance: "linked", delegated: [{ ...loan, assurance: "directory" }] } as const;
     const refusal = step(request, ballot(request, stranger), contextWith(stranger, standing));
     assert.ok(isRefusal(refusal));
     assert.match(refusal.message, /the person whom you stand in for is not signed in/);
@@ -102,7 +102,7 @@ describe("a vote that was cast", () => {
 
   test("it fills only the slots whose conditions the voter meets", () => {
     const request: Request = { ...afterVote(afterVote(pending(), ben), cleo), requirement: mixed };
-    assert.deepEqual(quorumOf(request, context().eligibilities), {
+    assert.deepEqual(solveQuorum(request, context().eligibilities), {
       met: false,
       missing: [{ count: 1, groups: ["platform"] }],
     });

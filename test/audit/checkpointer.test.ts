@@ -6,12 +6,12 @@ import { join } from "node:path";
 import { DatabaseSync } from "node:sqlite";
 import { type TestContext, test } from "node:test";
 import { acceptanceValueFor, fileAcceptance } from "../../src/audit/acceptance.ts";
-import { recordOf } from "../../src/audit/chain.ts";
+import { buildRecord } from "../../src/audit/chain.ts";
 import { openCheckpoint } from "../../src/audit/checkpoint.ts";
 import { directoryCheckpointStore } from "../../src/audit/checkpoint-store.ts";
 import { Checkpointer } from "../../src/audit/checkpointer.ts";
 import { exportLines } from "../../src/audit/export.ts";
-import { checkpointsIn } from "../../src/audit/files.ts";
+import { readCheckpoints } from "../../src/audit/files.ts";
 import type { Signer } from "../../src/audit/note.ts";
 import { openSigner } from "../../src/audit/signer.ts";
 import { verifyLog } from "../../src/audit/verify.ts";
@@ -72,7 +72,7 @@ async function append(store: Store, count: number): Promise<void> {
 }
 
 const sizesIn = async (at: Place, signer: Signer) =>
-  (await checkpointsIn(at.outside)).map((note) => {
+  (await readCheckpoints(at.outside)).map((note) => {
     const opened = openCheckpoint(note, signer);
     return opened.kind === "genuine" ? opened.checkpoint.size : opened.why;
   });
@@ -91,7 +91,7 @@ test("Guarantee (audit): The bot signs the audit log as soon as it has 100 new e
   assert.ok(sizes.length >= 2 && sizes.every((size, index) => index === 0 || size > (sizes[index - 1] ?? 0)));
   assert.ok(Number(sizes[0]) <= 200, "the first was made on the way");
   const verdict = await auditView({ store, checkpointStore, verifier: signer }).verify();
-  assert.ok(verdict.ok, verdict.says);
+  assert.ok(verdict.ok, verdict.message);
   await checkpointer.close();
 });
 
@@ -101,7 +101,7 @@ test("Guarantee (audit): The bot signs new audit log entries every minute", asyn
   assert.deepEqual(await sizesIn(at, signer).catch(() => []), []);
   await append(store, 3);
   clock.set(clock.now() + 60_000);
-  while ((await checkpointsIn(at.outside).catch(() => [])).length === 0) await pause();
+  while ((await readCheckpoints(at.outside).catch(() => [])).length === 0) await pause();
   await checkpointer.check();
   clock.set(clock.now() + 60_000);
   await checkpointer.check();
@@ -254,7 +254,7 @@ test("a log rewritten with its chain computed anew is refused at the next start"
   await first.stop();
   let head = { size: 0, hash: "" };
   for (const record of records) {
-    const forged = recordOf({ ...record, channel: "C666" }, head, record.at);
+    const forged = buildRecord({ ...record, channel: "C666" }, head, record.at);
     meddle(at, `UPDATE audit SET line = ? WHERE seq = ${record.seq}`, canonicalJson(forged as unknown as Json));
     head = { size: head.size + 1, hash: forged.hash };
   }
@@ -332,13 +332,13 @@ test("a person's acceptance names the very fork; then the old checkpoints stand 
   assert.deepEqual((await codes(second.store)).slice(-2), ["checkpoint.refused", "setting.changed"]);
   assert.deepEqual(await sizesIn(at, second.signer), [8]);
   const aside = readdirSync(at.outside).find((name) => name.startsWith("abandoned-")) ?? "";
-  assert.equal((await checkpointsIn(join(at.outside, aside))).length, 1, "the evidence is kept");
+  assert.equal((await readCheckpoints(join(at.outside, aside))).length, 1, "the evidence is kept");
   const verdict = await verifyLog({
     lines: exportLines(second.store),
-    checkpoints: await checkpointsIn(at.outside),
+    checkpoints: await readCheckpoints(at.outside),
     verifier: second.signer,
   });
-  assert.ok(verdict.ok, verdict.says);
+  assert.ok(verdict.ok, verdict.message);
   await second.stop();
   const third = await start(t, at);
   assert.equal(third.checkpointer.refusal(), null, "the file was used up, and all is well");
@@ -441,9 +441,9 @@ for (const [grownBy, says] of [
     assert.deepEqual(await sizesIn(at, signer), [5, 8], "nothing more was signed");
     await accept();
     assert.equal(checkpointer.refusal(), null);
-    const checkpoints = await checkpointsIn(at.outside);
+    const checkpoints = await readCheckpoints(at.outside);
     const verdict = await verifyLog({ lines: exportLines(store), checkpoints, verifier: signer });
-    assert.ok(verdict.ok, verdict.says);
+    assert.ok(verdict.ok, verdict.message);
   });
 }
 

@@ -4,7 +4,7 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 
 import { join } from "node:path";
 import { test } from "node:test";
 import { auditCommand } from "../../src/audit/cli.ts";
-import { vkeyOf } from "../../src/audit/note.ts";
+import { formatVkey } from "../../src/audit/note.ts";
 import { checkTlogProof } from "../../src/audit/proof.ts";
 import { temporaryDirectory } from "../store/samples.ts";
 import { checkpointAt, eventNumber, linesOf, newSigner } from "./logs.ts";
@@ -22,7 +22,7 @@ function files(t: Parameters<typeof temporaryDirectory>[0], shown: readonly stri
   for (const size of [5, 11]) {
     writeFileSync(join(checkpoints, "000000000000", `${size}.checkpoint`), checkpointAt(lines, size, signer));
   }
-  writeFileSync(key, `${vkeyOf(signer)}\n`);
+  writeFileSync(key, `${formatVkey(signer)}\n`);
   return { directory, flags: ["--log", log, "--checkpoints", checkpoints, "--key", key] };
 }
 
@@ -45,9 +45,9 @@ test("verify names the first bad record, and exits 1", async (t) => {
 test("the key may be given as text, and what is ready without being named is used", async (t) => {
   const { flags } = files(t);
   const [, , , checkpoints = null] = flags;
-  const ready = { lines: () => lines, checkpoints, key: vkeyOf(signer) };
+  const ready = { lines: () => lines, checkpoints, key: formatVkey(signer) };
   assert.equal((await auditCommand(["verify"], ready)).exitCode, 0);
-  assert.equal((await auditCommand(["verify", "--key", vkeyOf(newSigner("other"))], ready)).exitCode, 1);
+  assert.equal((await auditCommand(["verify", "--key", formatVkey(newSigner("other"))], ready)).exitCode, 1);
 });
 
 test("export writes the very lines, and never over a file that is there", async (t) => {
@@ -109,7 +109,7 @@ test("Guarantee (audit): Every audit log entry of a request can be exported with
 
   const check = (record: string) =>
     auditCommand(
-      ["check-proof", join(out, "r-0000001-6.tlog-proof"), join(out, record), "--key", vkeyOf(signer)],
+      ["check-proof", join(out, "r-0000001-6.tlog-proof"), join(out, record), "--key", formatVkey(signer)],
       nothing,
     );
   assert.deepEqual(await check("r-0000001-6.json"), {

@@ -13,7 +13,7 @@ const verify = (...checkpoints: readonly string[]) => verifyLog({ lines, checkpo
 test("a checkpoint of the empty log must have the empty log's root", async () => {
   const whole = checkpointAt(lines, 3, signer);
   assert.ok((await verify(checkpointAt(lines, 0, signer), whole)).ok);
-  const { ok, records, says } = await verify(signCheckpoint({ size: 0, root: leafHash("other") }, signer), whole);
+  const { ok, records, message } = await verify(signCheckpoint({ size: 0, root: leafHash("other") }, signer), whole);
   assert.deepEqual({ ok, records }, { ok: false, records: 0 });
-  assert.match(says, /^The log does not match its checkpoint of 0 entries/);
+  assert.match(message, /^The log does not match its checkpoint of 0 entries/);
 });

@@ -3,9 +3,15 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { byPerson } from "../../src/audit/events/event-kind.ts";
 import { checkBundle } from "../../src/audit/evidence/check.ts";
-import { type BundleTerms, bundleManifest, csvOf, derivedFiles, excerptOf } from "../../src/audit/evidence/contents.ts";
+import {
+  type BundleTerms,
+  buildExcerpt,
+  bundleManifest,
+  derivedFiles,
+  toCsv,
+} from "../../src/audit/evidence/contents.ts";
 import { makeBundle } from "../../src/audit/evidence/make.ts";
-import { unzipped, zipOf } from "../../src/audit/evidence/zip.ts";
+import { buildZip, unzip } from "../../src/audit/evidence/zip.ts";
 import { signNote } from "../../src/audit/note.ts";
 import { leafHash } from "../../src/audit/tree.ts";
 import type { RequestId } from "../../src/core/ids.ts";
@@ -45,7 +51,7 @@ const make = (lines = log, whole = lines) =>
   });
 const zip = await make();
 assert.ok(typeof zip !== "string");
-const files = (await unzipped(zip)) ?? assert.fail("no ZIP file");
+const files = (await unzip(zip)) ?? assert.fail("no ZIP file");
 const text = (name: string): string => String(files.get(name));
 const columns = (name: string, ...which: number[]) =>
   text(name)
@@ -73,13 +79,13 @@ test("the tables have the period's changes, with approvals and reviews from outs
 });
 
 test("Guarantee (delivery): An evidence bundle fails verification if a file is altered, added or omitted", async () => {
-  const passes = async (some: [string, Buffer][]) => (await checkBundle(await zipOf(new Map(some)), signer)).ok;
+  const passes = async (some: [string, Buffer][]) => (await checkBundle(await buildZip(new Map(some)), signer)).ok;
   for (const [name, data] of files) {
     assert.equal(await passes([...files, [name, data.subarray(1)]]), false, name);
     assert.equal(await passes([...files].filter(([other]) => other !== name)), false, name);
   }
   assert.equal(await passes([...files, ["more.csv", Buffer.from("x")]]), false);
-  assert.equal((await checkBundle(Buffer.concat([zip, await zipOf(new Map())]), signer)).ok, false);
+  assert.equal((await checkBundle(Buffer.concat([zip, await buildZip(new Map())]), signer)).ok, false);
   assert.equal((await checkBundle(zip, newSigner(signer.name))).ok, false);
 });
 
@@ -88,13 +94,13 @@ test("Guarantee (delivery): Re-signing an evidence bundle does not hide an alter
   const resigned = async (lines: string[], over: Partial<BundleTerms> = {}, table?: string): Promise<string> => {
     const terms = { ...stated, ...over };
     const shown = new Set(lines.map((line) => JSON.parse(line).seq));
-    const next = new Map([...files, ...derivedFiles(excerptOf(lines), terms)]);
+    const next = new Map([...files, ...derivedFiles(buildExcerpt(lines), terms)]);
     next.set("records.jsonl", Buffer.from(`${lines.join("\n")}\n`));
     next.set("other-leaves.bin", Buffer.concat(log.filter((_, seq) => !shown.has(seq)).map((line) => leafHash(line))));
     if (table !== undefined) next.set("exceptions.csv", Buffer.from(table));
     next.delete("manifest.txt");
     next.set("manifest.txt", Buffer.from(signNote(bundleManifest(terms, next), signer)));
-    return (await checkBundle(await zipOf(next), signer)).says;
+    return (await checkBundle(await buildZip(next), signer)).message;
   };
   assert.match(await resigned(log), /is intact/);
   assert.match(await resigned(log.map((line) => line.replace("UEVE", "UBEN"))), /do not match the signed checkpoint/);
@@ -113,22 +119,22 @@ test("pruned records are named, and a damaged log gives no bundle", async () => 
   const whole = linesOf([...events, pruned(detailsFor(log, [[9, 10]], signer))]);
   const made = await make(whole.with(9, prunedLineAt(log, 9)).with(10, prunedLineAt(log, 10)), whole);
   assert.ok(typeof made !== "string");
-  assert.match((await checkBundle(made, signer)).says, /is intact.*Pruned, and so in no table: records 9-10/s);
+  assert.match((await checkBundle(made, signer)).message, /is intact.*Pruned, and so in no table: records 9-10/s);
   assert.match(String(await make(log.with(2, "{"), log)), /Entry 2 is not an audit log entry/);
 });
 
 test("Guarantee (delivery): Text in an evidence bundle's tables never becomes a spreadsheet formula", () => {
   assert.equal(
-    String(csvOf([["=1+1", "\t@A", "-2", 'a;"+b', "a\n=b", "r-1"]])),
+    String(toCsv([["=1+1", "\t@A", "-2", 'a;"+b', "a\n=b", "r-1"]])),
     `\ufeff"'=1+1","' @A","'-2","a;'""+b","a =b","r-1"\r\n`,
   );
 });
 
 test("a bundle passes after its folder was packed again, but not with two files of one name", async () => {
   const inFolder = [...files].toReversed().map(([name, data]) => [`q1/${name}`, data] as const);
-  const repacked = (name: string) => zipOf(new Map([[name, Buffer.from("x")], ...inFolder]));
+  const repacked = (name: string) => buildZip(new Map([[name, Buffer.from("x")], ...inFolder]));
   assert.equal((await checkBundle(await repacked("__MACOSX/q1/._changes.csv"), signer)).ok, true);
   assert.equal((await checkBundle(await repacked("changes.csv"), signer)).ok, false);
   const twice = (await repacked("q1/changes.tsv")).toString("latin1").replaceAll("changes.tsv", "changes.csv");
-  assert.match((await checkBundle(Buffer.from(twice, "latin1"), signer)).says, /ambiguous/);
+  assert.match((await checkBundle(Buffer.from(twice, "latin1"), signer)).message, /ambiguous/);
 });

@@ -2,7 +2,7 @@
 import { generateKeyPairSync } from "node:crypto";
 import { type ChainHead, emptyChain, hashRecord } from "../../src/audit/chain.ts";
 import { signCheckpoint } from "../../src/audit/checkpoint.ts";
-import { type Signer, verifierOf } from "../../src/audit/note.ts";
+import { createVerifier, type Signer } from "../../src/audit/note.ts";
 import { leafHash } from "../../src/audit/tree.ts";
 import { Frontier } from "../../src/audit/tree-verify.ts";
 import type { RequestId } from "../../src/core/ids.ts";
@@ -10,7 +10,7 @@ import type { AuditEvent } from "../../src/core/records/audit.ts";
 
 export function newSigner(name: string): Signer {
   const { publicKey, privateKey } = generateKeyPairSync("ed25519");
-  return { ...verifierOf(name, publicKey), privateKey };
+  return { ...createVerifier(name, publicKey), privateKey };
 }
 
 export function eventNumber(index: number, more: object = {}): AuditEvent {

@@ -3,7 +3,15 @@ import assert from "node:assert/strict";
 import { createPrivateKey, createPublicKey } from "node:crypto";
 import { test } from "node:test";
 import { openCheckpoint, signCheckpoint } from "../../src/audit/checkpoint.ts";
-import { isKeyName, openNote, parseVkey, type Signer, signNote, verifierOf, vkeyOf } from "../../src/audit/note.ts";
+import {
+  createVerifier,
+  formatVkey,
+  isKeyName,
+  openNote,
+  parseVkey,
+  type Signer,
+  signNote,
+} from "../../src/audit/note.ts";
 import { leafHash } from "../../src/audit/tree.ts";
 import { newSigner } from "./logs.ts";
 
@@ -18,7 +26,7 @@ function peter(): Signer {
   const seed = Buffer.from(skey, "base64").subarray(1);
   const der = Buffer.concat([Buffer.from("302e020100300506032b657004220420", "hex"), seed]);
   const privateKey = createPrivateKey({ key: der, format: "der", type: "pkcs8" });
-  return { ...verifierOf("PeterNeumann", createPublicKey(privateKey)), privateKey };
+  return { ...createVerifier("PeterNeumann", createPublicKey(privateKey)), privateKey };
 }
 
 function mustParse(line: string) {
@@ -28,7 +36,7 @@ function mustParse(line: string) {
 }
 
 test("the public vector's key, id and signature come out byte for byte", () => {
-  assert.equal(vkeyOf(peter()), vkey);
+  assert.equal(formatVkey(peter()), vkey);
   assert.equal(signNote(text, peter()), `${text}\n${signature}`);
   assert.deepEqual(openNote(`${text}\n${signature}`, mustParse(vkey)), { kind: "signed", text });
 });

@@ -5,7 +5,7 @@ import fc from "fast-check";
 import { openCheckpoint } from "../../src/audit/checkpoint.ts";
 import { checkTlogProof, tlogProof } from "../../src/audit/proof.ts";
 import { proveRequest } from "../../src/audit/prove.ts";
-import { numbersIn, parseSpans, type Span, spansOf, spanText, without } from "../../src/audit/pruning/spans.ts";
+import { numbersIn, parseSpans, type Span, spanText, toSpans, without } from "../../src/audit/pruning/spans.ts";
 import { leafHash, MerkleTree } from "../../src/audit/tree.ts";
 import { verifyConsistency } from "../../src/audit/tree-verify.ts";
 import { verifyAgainst, verifyLog } from "../../src/audit/verify.ts";
@@ -41,7 +41,7 @@ function storyOf(chapters: readonly { readonly events: number; readonly take: re
     const taken = [...new Set(take.map((index) => free[index % free.length] ?? 0))].sort((one, other) => one - other);
     if (taken.length === 0) continue;
     prunings.add(lines.length);
-    lines.push(...linesOf([pruned(detailsFor(lines, spansOf(taken), signer))], headOf(lines)));
+    lines.push(...linesOf([pruned(detailsFor(lines, toSpans(taken), signer))], headOf(lines)));
     for (const seq of taken) gone.add(seq);
   }
   return { whole: lines, gone, left: lines.map((line, seq) => (gone.has(seq) ? prunedLineAt(lines, seq) : line)) };
@@ -60,7 +60,7 @@ test("Guarantee (audit): Old entries can be pruned, and every earlier signature 
       const size = 1 + (at % whole.length);
       const checkpoints = [checkpointAt(whole, size, signer), checkpointAt(whole, whole.length, signer)];
       const verdict = await verifyLog({ lines: left, checkpoints, verifier: signer });
-      assert.ok(verdict.ok, verdict.says);
+      assert.ok(verdict.ok, verdict.message);
       assert.deepEqual([verdict.pruned, verdict.vouched], [gone.size, whole.length]);
       const [before, after] = [treeOf(whole), treeOf(left)];
       const proof = after.consistencyProof(size);
@@ -112,7 +112,7 @@ test("every change of a single byte of what is left is seen", async () => {
       const other = line[at] === "0" ? "1" : "0";
       const changed = left.with(seq, `${line.slice(0, at)}${other}${line.slice(at + 1)}`);
       const verdict = await verifyAgainst(changed, anchored);
-      assert.ok(!verdict.ok && verdict.firstBad !== null, `record ${seq}, byte ${at}: ${verdict.says}`);
+      assert.ok(!verdict.ok && verdict.firstBad !== null, `record ${seq}, byte ${at}: ${verdict.message}`);
       tried += 1;
     }
   }
@@ -129,7 +129,7 @@ test("words taken away on top of any prunings are found, and the first of them i
       const verdict = await verifyLog({ lines: shown, checkpoints, verifier: signer });
       assert.equal(verdict.ok, false);
       // Of a pruning that lost its words, what it covered is not covered any more: the first of that is named.
-      assert.ok(verdict.firstBad !== null && (verdict.firstBad === seq || gone.has(verdict.firstBad)), verdict.says);
+      assert.ok(verdict.firstBad !== null && (verdict.firstBad === seq || gone.has(verdict.firstBad)), verdict.message);
     }),
     { numRuns: 100 },
   );
@@ -139,10 +139,10 @@ test("a pruned record that no checkpoint vouches for is a finding, however well 
   const { whole, left } = storyOf([{ events: 5, take: [3] }]);
   const verdict = await verifyLog({ lines: left, checkpoints: [checkpointAt(whole, 3, signer)], verifier: signer });
   assert.deepEqual([verdict.ok, verdict.firstBad], [false, 3]);
-  assert.match(verdict.says, /Entry 3 was pruned, and no checkpoint covers it/);
+  assert.match(verdict.message, /Entry 3 was pruned, and no checkpoint covers it/);
 });
 
-const spanLists = fc.uniqueArray(fc.nat(40)).map((all) => spansOf(all.sort((one, other) => one - other)));
+const spanLists = fc.uniqueArray(fc.nat(40)).map((all) => toSpans(all.sort((one, other) => one - other)));
 
 test("spans are written and read without loss, and taking some from others leaves what is in none of them", () => {
   fc.assert(

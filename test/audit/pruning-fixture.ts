@@ -6,7 +6,7 @@ import { fileAcceptance } from "../../src/audit/acceptance.ts";
 import { directoryCheckpointStore } from "../../src/audit/checkpoint-store.ts";
 import { Checkpointer } from "../../src/audit/checkpointer.ts";
 import { exportLines } from "../../src/audit/export.ts";
-import { checkpointsIn } from "../../src/audit/files.ts";
+import { readCheckpoints } from "../../src/audit/files.ts";
 import { Pruner, type PrunerSettings } from "../../src/audit/pruning/pruner.ts";
 import { openSigner } from "../../src/audit/signer.ts";
 import { verifyLog } from "../../src/audit/verify.ts";
@@ -97,7 +97,7 @@ async function startOn(
       for (const event of events) await store.transact((tx) => tx.audit.append(sampleEvent(event)));
     },
     verdict: async () =>
-      verifyLog({ lines: await lines(), checkpoints: await checkpointsIn(outside), verifier: signer }),
+      verifyLog({ lines: await lines(), checkpoints: await readCheckpoints(outside), verifier: signer }),
     stop: () => store.close(),
   };
 }

@@ -66,7 +66,7 @@ test("it is recorded and signed, and then gone from the disk; that two accounts 
   assert.deepEqual([over?.link.groups, holds?.link.groups], [[], ["word-of-the-provider"]]);
   const book = makeLinkCache(await process.store.links.all(), issuer);
   assert.ok(
-    book.idsOf(account("U1")).includes(asHumanId("slack:T1/U2")),
+    book.linkedIds(account("U1")).includes(asHumanId("slack:T1/U2")),
     "a former id still counts as the same person",
   );
   assert.deepEqual((await process.pruner.prune(neverAborted)).kind, "pruned");

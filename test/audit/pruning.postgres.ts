@@ -34,7 +34,7 @@ test("old words go from the rows, under a record that the key signed, and the lo
   const held = async (table: string) => sql(url, `SELECT * FROM ${table} WHERE ${table}::text LIKE '%word-%'`);
   assert.deepEqual([await held("audit"), await held("requests")], [[], []]);
   const verdict = await process.verdict();
-  assert.deepEqual([verdict.ok, verdict.pruned], [true, 250], verdict.says);
+  assert.deepEqual([verdict.ok, verdict.pruned], [true, 250], verdict.message);
   assert.deepEqual(await process.pruner.prune(neverAborted), {
     kind: "pruned",
     records: 0,
@@ -52,7 +52,7 @@ test("two that prune at once, since one was taken for dead, take nothing twice a
   await Promise.allSettled([one.pruner.prune(neverAborted), two.pruner.prune(neverAborted)]);
   await two.pruner.prune(neverAborted);
   const verdict = await two.verdict();
-  assert.deepEqual([verdict.ok, verdict.pruned], [true, 250], verdict.says);
+  assert.deepEqual([verdict.ok, verdict.pruned], [true, 250], verdict.message);
   assert.deepEqual(await two.store.prunings.unfinished(), []);
   const third = await place.start();
   assert.equal(third.checkpointer.refusal(), null);

@@ -34,10 +34,10 @@ test("old words go, from the disk too, under a record of it; the log verifies an
   for (const index of [0, 7, 150, 299]) assert.equal(isOnDisk(place.data, word(index)), false, word(index));
   assert.ok(isOnDisk(place.data, word(300)));
   const verdict = await process.verdict();
-  assert.ok(verdict.ok, verdict.says);
+  assert.ok(verdict.ok, verdict.message);
   assert.equal(verdict.pruned, 300);
   assert.match(
-    verdict.says,
+    verdict.message,
     /^2 entries are intact and 300 were pruned by entry 301; \d+ signed checkpoints cover them\.$/,
   );
   assert.deepEqual(await process.store.prunings.unfinished(), []);
@@ -63,7 +63,7 @@ test("words that somebody took away are found as anything else that was tampered
   const verdict = await process.verdict();
   assert.deepEqual([verdict.ok, verdict.firstBad], [false, 4]);
   const why = "Entry 4 has no content, and no recorded and signed pruning covers it";
-  assert.equal(verdict.says, `${why}.`);
+  assert.equal(verdict.message, `${why}.`);
   await process.stop();
   const next = await place.start();
   assert.equal(next.checkpointer.refusal()?.message, `All changes are refused: ${why}.`);
@@ -89,8 +89,8 @@ test("a pruning that was stretched, altered, unsigned, or signed by another key 
     const log = [...lines, ...linesOf([pruned(given)], headOf(lines))];
     const checkpoints = [checkpointAt(log, log.length, signer)];
     const shown = log.map((line, seq) => (gone.includes(seq) ? prunedLineAt(log, seq) : line));
-    const { ok, firstBad, says } = await verifyLog({ lines: shown, checkpoints, verifier: signer });
-    return { ok, firstBad, says };
+    const { ok, firstBad, message } = await verifyLog({ lines: shown, checkpoints, verifier: signer });
+    return { ok, firstBad, says: message };
   };
   assert.equal((await check(details, [2, 3, 4, 7])).ok, true);
   assert.equal((await check(details, [3])).ok, true, "killed before all were gone");
@@ -175,7 +175,7 @@ test("killed after any of its transactions, the next start finishes what was beg
     assert.ok((await next.verdict()).ok);
     await next.pruner.prune(neverAborted);
     const verdict = await next.verdict();
-    assert.equal(verdict.pruned, 250, verdict.says);
+    assert.equal(verdict.pruned, 250, verdict.message);
     assert.equal((await next.store.audit.list({ code: "log.pruned", limit: 10 })).length, 1);
     assert.equal(isOnDisk(place.data, word(249)), false);
     await next.stop();
@@ -200,7 +200,7 @@ test("another key changes nothing until a person accepts it; then what the forme
   await next.checkpointer.check();
   assert.equal(next.checkpointer.refusal(), null);
   const verdict = await next.verdict();
-  assert.deepEqual([verdict.ok, verdict.pruned], [true, 5], verdict.says);
+  assert.deepEqual([verdict.ok, verdict.pruned], [true, 5], verdict.message);
   await next.stop();
   const third = await place.start();
   assert.equal(third.checkpointer.refusal(), null);

@@ -1,11 +1,11 @@
 // Tests how audit records are rendered as sentences, searched, and listed as the history of one request.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { recordOf } from "../../src/audit/chain.ts";
+import { buildRecord } from "../../src/audit/chain.ts";
 import { eventKinds } from "../../src/audit/events/index.ts";
 import { Names } from "../../src/audit/sentences/phrases.ts";
 import { searchRecords } from "../../src/audit/sentences/search.ts";
-import { clauseOf, sentence } from "../../src/audit/sentences/sentence.ts";
+import { renderClause, sentence } from "../../src/audit/sentences/sentence.ts";
 import { asHumanId, type RequestId } from "../../src/core/ids.ts";
 import { plainText } from "../../src/core/messages/plain-text.ts";
 import type { AuditEvent, AuditFilter, AuditRecord } from "../../src/core/records/audit.ts";
@@ -24,7 +24,7 @@ type Part = Partial<AuditEvent> & Pick<AuditEvent, "code">;
 const logOf = (events: readonly Part[]): readonly AuditRecord[] =>
   events.map((event, seq) => {
     const none = { outcome: "ok", actor: null, request: null, version: null, digest: null, channel: null } as const;
-    return recordOf({ ...none, details: {}, ...event }, { size: seq, hash: digest }, at + seq * 60_000);
+    return buildRecord({ ...none, details: {}, ...event }, { size: seq, hash: digest }, at + seq * 60_000);
   });
 const listed =
   (log: readonly AuditRecord[]) =>
@@ -40,8 +40,8 @@ test("every event is told in one sentence that names its people and hides no wor
   for (const [code, { success, failure }] of Object.entries(eventKinds))
     for (const event of [success, failure]) {
       if (typeof event === "string") continue;
-      const record = recordOf(event, { size: 0, hash: digest }, at);
-      const told = plainText(sentence(clauseOf(record, new Names())));
+      const record = buildRecord(event, { size: 0, hash: digest }, at);
+      const told = plainText(sentence(renderClause(record, new Names())));
       assert.match(told, /^[^a-z].*[.!?]$/su, code);
       assert.doesNotMatch(told, /undefined|\[object|null| {2}|: \.|\.\./, code);
       for (const key of ["reason", "why"] as const) {
@@ -59,7 +59,7 @@ test("what reorders or hides text is shown", () => {
     { code: "request.cancelled", actor: who("ana"), details: { reason: "a\u202eb\u200b\u0007" } },
   ]);
   assert.ok(record !== undefined);
-  assert.match(plainText(sentence(clauseOf(record, new Names()))), /“a\\u202Eb\\u200B\\u0007”/);
+  assert.match(plainText(sentence(renderClause(record, new Names()))), /“a\\u202Eb\\u200B\\u0007”/);
 });
 
 const restart = "r-0000001" as RequestId;
@@ -108,7 +108,9 @@ async function found(
   more: { since?: number; until?: number; limit?: number } = {},
 ): Promise<readonly string[]> {
   const answer = await searchRecords(listed(log), { words, limit: 20, ...more });
-  return answer.kind === "nothing" ? [`${answer.says} ${answer.hint}`] : answer.rows.map(({ text }) => plainText(text));
+  return answer.kind === "nothing"
+    ? [`${answer.message} ${answer.hint}`]
+    : answer.rows.map(({ text }) => plainText(text));
 }
 
 const restarted =

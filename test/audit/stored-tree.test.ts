@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { type TestContext, test } from "node:test";
-import { recordOf } from "../../src/audit/chain.ts";
+import { buildRecord } from "../../src/audit/chain.ts";
 import { canonicalJson } from "../../src/core/json/digest.ts";
 import type { Json } from "../../src/core/json/json.ts";
 import { type Store, StoreUnavailable } from "../../src/core/ports/store.ts";
@@ -22,7 +22,7 @@ async function forge({ store, signer, lines }: PruningProcess): Promise<void> {
   const all = await lines();
   await store.transact((tx) => tx.audit.append(pruned(detailsFor(all, [[100, 100]], signer))));
   const [before, record] = await store.audit.list({ afterSeq: 97, limit: 2 });
-  const forged = recordOf(
+  const forged = buildRecord(
     { ...sampleEvent(), channel: "C666" },
     { size: 99, hash: before?.hash ?? "" },
     record?.at ?? 0,

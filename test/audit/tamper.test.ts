@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";
-import { recordOf } from "../../src/audit/chain.ts";
+import { buildRecord } from "../../src/audit/chain.ts";
 import { openCheckpoint } from "../../src/audit/checkpoint.ts";
 import { verifyAgainst, verifyLog } from "../../src/audit/verify.ts";
 import { canonicalJson, digestOf } from "../../src/core/json/digest.ts";
@@ -28,7 +28,7 @@ const opened = anchors.map((note) => {
 
 async function mustBeSeen(name: string, tampered: Tampered): Promise<void> {
   const verdict = await verifyAgainst(tampered.lines, { anchors: opened, verifier: signer });
-  const of = `${name}: ${verdict.says}`;
+  const of = `${name}: ${verdict.message}`;
   assert.equal(verdict.ok, false, of);
   assert.ok(verdict.firstBad !== null, of);
   if (tampered.exactly === null) assert.ok(verdict.firstBad <= tampered.upTo, `${of} (up to ${tampered.upTo})`);
@@ -59,7 +59,7 @@ test("rolling back the log and the checkpoints beside it is seen by whoever hold
     });
     assert.equal(verdict.ok, false);
     assert.equal(verdict.firstBad, anchored.findLast((one) => one <= at) ?? 0);
-    assert.match(verdict.says, new RegExp(`ends after ${at} entries, but a signed checkpoint covers 16`));
+    assert.match(verdict.message, new RegExp(`ends after ${at} entries, but a signed checkpoint covers 16`));
   }
 });
 
@@ -71,7 +71,7 @@ test("the heads of two logs swapped, and a head signed by another key, are seen"
     assert.equal(swapped.ok, false);
     const resigned = await verifyLog({ lines, checkpoints: [checkpointAt(lines, at, foreign)], verifier: signer });
     assert.equal(resigned.ok, false);
-    assert.match(resigned.says, /is invalid: it is not signed by/);
+    assert.match(resigned.message, /is invalid: it is not signed by/);
   }
 });
 
@@ -89,7 +89,7 @@ test("200 clean logs raise no alarm", async () => {
     const at = 1 + ((log * 7) % records.length);
     const checkpoints = [at, records.length].map((one) => checkpointAt(records, one, signer));
     const verdict = await verifyLog({ lines: records, checkpoints, verifier: signer });
-    assert.ok(verdict.ok, verdict.says);
+    assert.ok(verdict.ok, verdict.message);
     assert.equal(verdict.vouched, records.length);
   }
 });
@@ -97,7 +97,7 @@ test("200 clean logs raise no alarm", async () => {
 test("a log without a checkpoint is not called whole; one that outgrew its checkpoints says how much is open", async () => {
   const none = await verifyLog({ lines, checkpoints: [], verifier: signer });
   assert.deepEqual(
-    [none.ok, none.says],
+    [none.ok, none.message],
     [
       false,
       "Not verifiable yet: there is no signed checkpoint. The first one follows within a minute of the bot's first start.",
@@ -105,7 +105,7 @@ test("a log without a checkpoint is not called whole; one that outgrew its check
   );
   const some = await verifyLog({ lines, checkpoints: anchors.slice(0, 2), verifier: signer });
   assert.equal(some.ok, true);
-  assert.match(some.says, /16 entries are intact, and 2 signed checkpoints cover them. The last 5 are newer/);
+  assert.match(some.message, /16 entries are intact, and 2 signed checkpoints cover them. The last 5 are newer/);
 });
 
 test("law: a record's hash covers all that it says, and the same event gives the same record", () => {
@@ -113,16 +113,16 @@ test("law: a record's hash covers all that it says, and the same event gives the
   fc.assert(
     fc.property(json, json, fc.nat(), (details, other, at) => {
       const head = { size: 3, hash: digestOf("before") };
-      const one = recordOf({ ...eventNumber(1), details }, head, at);
-      assert.deepEqual(recordOf({ ...eventNumber(1), details }, head, at), one);
+      const one = buildRecord({ ...eventNumber(1), details }, head, at);
+      assert.deepEqual(buildRecord({ ...eventNumber(1), details }, head, at), one);
       const { hash, ...rest } = one;
       assert.equal(digestOf(rest as unknown as Json), hash);
       const [again = ""] = linesOf([{ ...eventNumber(1), details }], head);
       assert.equal(canonicalJson(JSON.parse(again) as Json), again);
       assert.equal(JSON.parse(again).previous, head.hash);
       const differs = canonicalJson(details) !== canonicalJson(other);
-      if (differs) assert.notEqual(recordOf({ ...eventNumber(1), details: other }, head, at).hash, hash);
-      assert.notEqual(recordOf({ ...eventNumber(1), details }, head, at + 1).hash, hash);
+      if (differs) assert.notEqual(buildRecord({ ...eventNumber(1), details: other }, head, at).hash, hash);
+      assert.notEqual(buildRecord({ ...eventNumber(1), details }, head, at + 1).hash, hash);
     }),
     { numRuns: 60 },
   );

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { asApproved, boundDifferences } from "../../src/changes/bound-fields.ts";
-import { boundTo, patchOf } from "../../src/changes/drafts/change.ts";
+import { boundTo, patchChange } from "../../src/changes/drafts/change.ts";
 import type { JsonObject } from "../../src/core/json/json.ts";
 import type { ObjectRef } from "../../src/core/kube/kube.ts";
 import { type Change, objectChanges } from "../../src/core/records/plan.ts";
@@ -11,7 +11,7 @@ import { planDigest } from "../../src/dispatch/plan/plan-digest.ts";
 
 const kind = { group: "argoproj.io", version: "v1alpha1", kind: "Application", singular: "application" };
 const ref = { cluster: "production", kind, namespace: "argocd", name: "site", uid: "1" } as ObjectRef;
-const unbound = (source: JsonObject, info = "") => patchOf({ ref, object: { spec: { source, info } } }, {});
+const unbound = (source: JsonObject, info = "") => patchChange({ ref, object: { spec: { source, info } } }, {});
 const bound = (source: JsonObject, info = "") => boundTo(unbound(source, info), "spec.source");
 const previewed = (change: Change) => objectChanges([change]).map((one) => ({ ...one, after: one.before }));
 const digest = (change: Change) =>

@@ -4,8 +4,8 @@ import { randomBytes } from "node:crypto";
 import { type TestContext, test } from "node:test";
 import { readConfig } from "../../src/cli/settings.ts";
 import { digestOf } from "../../src/core/json/digest.ts";
-import { startupSettingsOf } from "../../src/core/policy/policy-sections.ts";
-import { checkedCallers, usableCallersOf } from "../../src/features/approval-service/callers.ts";
+import { pickStartupSettings } from "../../src/core/policy/policy-sections.ts";
+import { loadCheckedCallers, loadUsableCallers } from "../../src/features/approval-service/callers.ts";
 import { statementKeys } from "../../src/features/approval-service/model/keys.ts";
 import { writeTemporaryFile } from "../support/temporary-file.ts";
 import { runCli } from "./capture.ts";
@@ -105,12 +105,12 @@ test("Guarantee (statements): The approval service accepts a request only under 
 
 test("callers are part of what is approved, and the first of them opens the port", (t) => {
   const { policySource } = readConfig(configWith(t, [{ allow: true }]));
-  assert.equal(startupSettingsOf(policySource)["approval-service"], true);
+  assert.equal(pickStartupSettings(policySource)["approval-service"], true);
 });
 
 test("callers that could not work, or could pass for each other, are refused with the cause", (t) => {
   const start = (callers: readonly object[], token = "a-token-of-enough-length") =>
-    checkedCallers(readConfig(configWith(t, [{ allow: true }], callers)), { named: () => token });
+    loadCheckedCallers(readConfig(configWith(t, [{ allow: true }], callers)), { named: () => token });
   assert.throws(() => start([caller, { ...caller, tokenEnv: "OTHER" }]), /Two callers have the name “ci”/);
   assert.throws(() => start([caller, { name: "cd", tokenEnv: "OTHER" }]), /CI_TOKEN and OTHER hold the same token/);
   assert.throws(() => start([caller], ""), /CI_TOKEN is not set/);
@@ -123,7 +123,9 @@ test("callers that could not work, or could pass for each other, are refused wit
 
 test("a replica that lacks one caller's token serves the others, and never takes an empty one", (t) => {
   const config = readConfig(configWith(t, [{ allow: true }], [caller, { name: "cd", tokenEnv: "OTHER" }]));
-  const fit = usableCallersOf(config, { named: (name) => (name === "OTHER" ? undefined : "a-token-of-enough-length") });
+  const fit = loadUsableCallers(config, {
+    named: (name) => (name === "OTHER" ? undefined : "a-token-of-enough-length"),
+  });
   assert.deepEqual(
     fit.map(({ name }) => name),
     ["ci"],

@@ -19,7 +19,7 @@ import { signCheckpoint } from "../../src/audit/checkpoint.ts";
 import { directoryCheckpointStore } from "../../src/audit/checkpoint-store.ts";
 import { exportLines } from "../../src/audit/export.ts";
 import { LogTree } from "../../src/audit/log-tree.ts";
-import { vkeyOf } from "../../src/audit/note.ts";
+import { formatVkey } from "../../src/audit/note.ts";
 import { openSigner } from "../../src/audit/signer.ts";
 import { markMoved } from "../../src/store/moved.ts";
 import { openStore } from "../../src/store/open.ts";
@@ -49,7 +49,7 @@ async function installation(t: TestContext) {
     const size = tree.tree.size;
     const note = signCheckpoint({ size, root: tree.tree.root() }, signer);
     await checkpointStore.keep(note, size);
-    return { note, size, key: vkeyOf(signer) };
+    return { note, size, key: formatVkey(signer) };
   };
   const append = (from: number, until: number) =>
     store.transact(async (tx) => {

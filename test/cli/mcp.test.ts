@@ -4,7 +4,7 @@ import { copyFileSync, mkdirSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
 import { after, test } from "node:test";
 import { startLocalIdp } from "../../demo/idp/idp.ts";
-import { headersOf } from "../../src/cli/agent/exchange.ts";
+import { requestHeaders } from "../../src/cli/agent/exchange.ts";
 import { textAt } from "../../src/core/json/json.ts";
 import { newMachine } from "../support/agent-sign-in.ts";
 import { eventually } from "../support/hand-clock.ts";
@@ -46,7 +46,7 @@ test("a client of 2026 gets past the SDK's check of headers, and hears its error
   assert.match(textAt(await ask("tools/call", { name: "größe", _meta }), "error", "message"), /größe not found/);
   const future = { ...(_meta as object), "io.modelcontextprotocol/protocolVersion": "2099-01-01" };
   assert.match(textAt(await ask("tools/list", { _meta: future }), "error", "message"), /Unsupported protocol version/);
-  assert.equal(headersOf({ method: "tasks/get", params: { taskId: "r-1", _meta } }, {})["mcp-name"], "r-1");
+  assert.equal(requestHeaders({ method: "tasks/get", params: { taskId: "r-1", _meta } }, {})["mcp-name"], "r-1");
   send({ id: "on", method: "subscriptions/listen", params: { notifications: { toolsListChanged: true }, _meta } });
   await eventually(() => heard.some(({ method }) => method === "notifications/subscriptions/acknowledged"));
 });

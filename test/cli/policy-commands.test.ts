@@ -13,7 +13,7 @@ const context = casesContext(readConfig(example));
 function placeOf(given: object): string {
   const read = readGiven({ args: {}, risks: [], ...given }, [], context);
   const places = read.given.places.map((one) => `${one.cluster}:${one.namespace ?? ""}/${one.kind}/${one.name}`);
-  return [...places, ...[...read.problems, ...read.warnings].map(({ says }) => says)].join(" ");
+  return [...places, ...[...read.problems, ...read.warnings].map(({ message }) => message)].join(" ");
 }
 
 test("a target is read as in Slack", () => {

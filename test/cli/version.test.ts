@@ -2,11 +2,11 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
-import { commitIn, shortCommit } from "../../src/app/commit.ts";
+import { detectCommit, shortCommit } from "../../src/app/commit.ts";
 import { runCli } from "./capture.ts";
 
 const { version } = JSON.parse(readFileSync("package.json", "utf8")) as { readonly version: string };
-const commit = commitIn(process.cwd()) ?? assert.fail("These tests need a Git checkout, or an archive of one.");
+const commit = detectCommit(process.cwd()) ?? assert.fail("These tests need a Git checkout, or an archive of one.");
 const printed = (line: string) => ({ code: 0, out: `${line}\n`, err: "" });
 
 for (const word of ["--version", "-v", "-V", "version"])

@@ -1,6 +1,6 @@
 // Decides what becomes of a container from its spec, its image's program, and the ConfigMaps and Secrets that exist.
 import { at, type Json, type JsonObject, listAt, mapAt, textAt } from "../../src/core/json/json.ts";
-import { bytesOf } from "../../src/kubernetes/quantity.ts";
+import { parseBytes } from "../../src/kubernetes/quantity.ts";
 
 interface Program {
   readonly memory?: string;
@@ -41,7 +41,7 @@ export function outcomeOf(container: Json, namespace: string, lookup: Lookup): O
   const message = `unable to start container process: exec: "${command}": executable file not found in $PATH`;
   if (command !== "run") return { kind: "ends", reason: "StartError", exitCode: 128, message };
   const limit = textAt(container, "resources", "limits", "memory");
-  if (limit !== "" && bytesOf(limit) < bytesOf(program.memory ?? "1Mi"))
+  if (limit !== "" && parseBytes(limit) < parseBytes(program.memory ?? "1Mi"))
     return { kind: "ends", reason: "OOMKilled", exitCode: 137 };
   if (program.needs !== undefined && !variables[program.needs]) return { kind: "ends", reason: "Error", exitCode: 1 };
   if (program.exits !== undefined) return { kind: "ends", reason: "Completed", exitCode: program.exits };

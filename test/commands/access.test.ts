@@ -10,7 +10,7 @@ import { portalSeed } from "../../demo/secrets/portal.ts";
 import { seedSpark, sparkApplication, sparkDefinitions } from "../../demo/spark/seed.ts";
 import { verbs } from "../../src/commands/index.ts";
 import type { Access } from "../../src/core/kube/access.ts";
-import { accessesOf } from "../../src/core/kube/call-access.ts";
+import { requiredAccesses } from "../../src/core/kube/call-access.ts";
 import { isEviction, pathOf } from "../../src/core/kube/kube.ts";
 import { isRefusal } from "../../src/core/refusal.ts";
 import { openVerbHarness, type VerbHarness } from "./harness.ts";
@@ -88,7 +88,7 @@ async function triedBy(verb: string): Promise<readonly string[]> {
       const isEvicted = isEviction(change.call);
       const calls = change.operation === "create" || isEvicted ? [change.call] : [change.call, bump];
       // Nothing brings an evicted pod back.
-      for (const access of calls.flatMap(accessesOf))
+      for (const access of calls.flatMap(requiredAccesses))
         for (const one of isEvicted ? [verb] : [verb, undo])
           assert.ok(declared(one, access), `${one}: ${JSON.stringify(access)}`);
     }

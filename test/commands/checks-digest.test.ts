@@ -1,7 +1,7 @@
 // Tests how check results are classed as new, known or fine between runs, and what counts as drift.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { digestOf, maxRememberedFindings } from "../../src/commands/checks/findings/digest.ts";
+import { buildDigest, maxRememberedFindings } from "../../src/commands/checks/findings/digest.ts";
 import { render } from "../../src/commands/checks/findings/render.ts";
 import type { JsonObject } from "../../src/core/json/json.ts";
 import type { Verdict } from "../../src/core/verbs/check.ts";
@@ -10,7 +10,7 @@ import { comparable, driftedFields } from "../../src/kubernetes/drifted.ts";
 const fix = { label: "Look", command: "status" };
 const wrong = (key: string, how = "", isFailing = false): Verdict => ({
   key,
-  problem: { says: key, how, isFailing, fix },
+  problem: { message: key, how, isFailing, fix },
 });
 const fine = (key: string): Verdict => ({ key, problem: null });
 const unread = { unchecked: "No answer." };
@@ -20,7 +20,7 @@ function counts(...runs: readonly Verdict[][]): string {
   let before = {};
   return runs
     .map((verdicts, month) => {
-      const digest = digestOf([{ name: "one", verdicts }], before, month * 31 * 86_400_000);
+      const digest = buildDigest([{ name: "one", verdicts }], before, month * 31 * 86_400_000);
       before = digest.remembered;
       return `${digest.new.length} ${digest.known.length} ${digest.fine}`;
     })
@@ -42,13 +42,13 @@ test("Guarantee (incidents): A check never counts an unreadable source as health
 test("the memory is bounded in time and size, and a noisy check does not push out a quiet one", () => {
   assert.match(counts([wrong("a")], [unread], [unread], [unread], [unread], [wrong("a")]), /1 0 0$/);
   const noisy = { name: "noisy", verdicts: Array.from({ length: maxRememberedFindings }, (_, n) => wrong(`${n}`)) };
-  const { remembered, forgotten } = digestOf([noisy, { name: "quiet", verdicts: [wrong("a")] }], {}, 1);
+  const { remembered, forgotten } = buildDigest([noisy, { name: "quiet", verdicts: [wrong("a")] }], {}, 1);
   assert.deepEqual([remembered.noisy?.length, remembered.quiet?.length, forgotten], [maxRememberedFindings - 1, 1, 1]);
 });
 
 test("what fails comes first, and further findings are a button away", () => {
   const verdicts = [...Array.from({ length: 10 }, (_, n) => wrong(`risk-${n}`)), wrong("broken", "", true)];
-  const digest = digestOf([{ name: "one", verdicts }], {}, 1);
+  const digest = buildDigest([{ name: "one", verdicts }], {}, 1);
   const shown = (page: number) =>
     JSON.stringify(render(digest, { set: "daily", place: "", id: "x", show: "new", page }));
   assert.match(shown(1), /broken.*risk-8.*1 more new.*checks daily --digest x --show new --page 2/);

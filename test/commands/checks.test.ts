@@ -195,7 +195,7 @@ async function lines(words: string, options?: Options): Promise<string> {
   const found = await digest(words, options);
   for (const { fix } of found.new) await invoked(fix.command);
   return [
-    ...found.new.map(({ says, fix }) => `${says} [${fix.command}]`),
+    ...found.new.map(({ message, fix }) => `${message} [${fix.command}]`),
     ...found.unchecked.flatMap(({ reasons }) => reasons),
     `${found.fine} fine`,
   ].join("\n");

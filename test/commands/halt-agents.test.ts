@@ -7,7 +7,7 @@ import { makePolicy, makeQuestion, makeRule } from "../approvals/make.ts";
 
 function read(text: string): unknown {
   const command = readCommand(text);
-  return "says" in command ? command.says : [command.args, command.reason];
+  return "message" in command ? command.message : [command.args, command.reason];
 }
 
 test("Guarantee (agents): The word “agents” in a halt's reason never limits the halt to agents", () => {

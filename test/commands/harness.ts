@@ -18,7 +18,7 @@ import { systemClock } from "../../src/core/time/system-clock.ts";
 import { invoke } from "../../src/dispatch/parse/invoke.ts";
 import { invokeAgain } from "../../src/dispatch/parse/invoke-again.ts";
 import { parse } from "../../src/dispatch/parse/parse.ts";
-import { entryOf } from "../../src/dispatch/parse/usage.ts";
+import { toVerbEntry } from "../../src/dispatch/parse/usage.ts";
 import { pickPorts, preparePlan } from "../../src/dispatch/plan/prepare.ts";
 import { openClusters } from "../../src/integrations/kubernetes/clusters.ts";
 import { openManifests } from "../../src/integrations/yaml/manifests.ts";
@@ -75,7 +75,7 @@ export async function openVerbHarness(
   await clusters.whenWarm();
   const manifests = openManifests();
   const clock = { ...systemClock, now: () => startMs + 5 * 60_000 };
-  const catalogue = { verbs: [...verbs.values()].map(entryOf) };
+  const catalogue = { verbs: [...verbs.values()].map(toVerbEntry) };
   const all = {
     clock,
     clusters,

@@ -17,7 +17,7 @@ import { isRefusal } from "../../src/core/refusal.ts";
 import { systemClock } from "../../src/core/time/system-clock.ts";
 import { inspectRelease } from "../../src/dispatch/execute/apply-release.ts";
 import { lockKeys } from "../../src/dispatch/plan/lock-keys.ts";
-import { questionAbout } from "../../src/dispatch/plan/question.ts";
+import { buildQuestion } from "../../src/dispatch/plan/question.ts";
 import { sameAs } from "../../src/features/helm/model/same-as.ts";
 import { Api, defaultTiming } from "../../src/integrations/kubernetes/api.ts";
 import { connect } from "../../src/integrations/kubernetes/connect.ts";
@@ -197,7 +197,7 @@ test("Guarantee (delivery): The policy checks each object, hook and risk of a He
   const { plan } = await planned("wide");
   const world = { ...bench.ports, effects: noEffects };
   const verb = { action: helmRollback, invocation: { verb: helmRollback.name, args: {} } };
-  const question = await questionAbout(world, verb, plan, { person: commandContext.person, now: 0, dryRun: false });
+  const question = await buildQuestion(world, verb, plan, { person: commandContext.person, now: 0, dryRun: false });
   assert.ok(!isRefusal(question));
   assert.ok(question.risks.includes("pod-privileged"));
   assert.ok(question.places.some(({ labels }) => labels.tier === "gold"));

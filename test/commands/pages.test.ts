@@ -4,7 +4,7 @@ import { after, before, test } from "node:test";
 import { networkPolicyParts } from "../../src/commands/cluster/pages/network-policy.ts";
 import type { JsonObject } from "../../src/core/json/json.ts";
 import { message } from "../../src/core/messages/message.ts";
-import { requestOf } from "../../src/kubernetes/pod-requests.ts";
+import { podRequestTotal } from "../../src/kubernetes/pod-requests.ts";
 import { openVerbHarness, type VerbHarness } from "./harness.ts";
 import { plainTextOf } from "./make.ts";
 
@@ -113,7 +113,7 @@ test("a pod requests its containers together, or its largest start with the side
     ...more,
   });
   const initContainers = [cpu("100m", { restartPolicy: "Always" }), cpu("1")];
-  const request = (spec: JsonObject) => Math.round(requestOf({ spec }, "cpu") * 1000);
+  const request = (spec: JsonObject) => Math.round(podRequestTotal({ spec }, "cpu") * 1000);
   assert.equal(request({ initContainers, containers: [cpu("200m"), cpu("300m")] }), 1100);
   assert.equal(request({ initContainers, containers: [cpu("2")], overhead: { cpu: "50m" } }), 2150);
 });

@@ -1,8 +1,8 @@
 // Tests when a query cluster counts as too small, and the cost of its workers.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { costOf } from "../../src/commands/query-clusters/workers/cost.ts";
-import { verdictOn } from "../../src/commands/query-clusters/workers/render.ts";
+import { workloadCost } from "../../src/commands/query-clusters/workers/cost.ts";
+import { judgeLoad } from "../../src/commands/query-clusters/workers/render.ts";
 
 const busy = { running: 4, queued: 8, longestWaitMs: 120_000, memoryBytes: 0, activeWorkers: null };
 
@@ -18,7 +18,7 @@ for (const [name, wanted, ready, load, verdict] of [
   ["no queue and no workers", 0, 0, { running: 0, queued: 0 }, { kind: "stopped" }],
 ] as const)
   test(`a query cluster with ${name}: ${verdict.kind}`, () =>
-    assert.partialDeepStrictEqual(verdictOn({ wanted, ready }, { ...busy, ...load }, 60_000), verdict));
+    assert.partialDeepStrictEqual(judgeLoad({ wanted, ready }, { ...busy, ...load }, 60_000), verdict));
 
 const prices = { currency: "EUR", cpuHour: 0.04, memoryGiBHour: 0.005, gpuHour: 1 };
 const workload = (...all) => ({
@@ -27,7 +27,7 @@ const workload = (...all) => ({
 
 test("all containers count, and a limit stands in for a missing request", () => {
   const worker = { requests: { cpu: "3" }, limits: { cpu: "8", memory: "16Gi", "nvidia.com/gpu": 1 } };
-  assert.deepEqual(costOf(workload(worker, { requests: { cpu: "1000m" } }), [0, 10], prices), {
+  assert.deepEqual(workloadCost(workload(worker, { requests: { cpu: "1000m" } }), [0, 10], prices), {
     hour: "Cost per hour: 0.00 EUR → 12.40 EUR",
     month: "Per month (730 hours): 0.00 EUR → 9,052.00 EUR",
     formula: "Formula: pods × (4 cores × 0.04 + 16 GiB × 0.005 + 1 GPU × 1) EUR per hour",
@@ -35,6 +35,6 @@ test("all containers count, and a limit stands in for a missing request", () => 
 });
 
 test("without requests or prices the cost is unknown, never zero", () => {
-  assert.match(String(costOf(workload({}), [1, 2], prices)), /unknown: its pods request no CPU/);
-  assert.match(String(costOf(workload({ requests: { cpu: "1" } }), [1, 2], null)), /unknown: .* has no prices/);
+  assert.match(String(workloadCost(workload({}), [1, 2], prices)), /unknown: its pods request no CPU/);
+  assert.match(String(workloadCost(workload({ requests: { cpu: "1" } }), [1, 2], null)), /unknown: .* has no prices/);
 });

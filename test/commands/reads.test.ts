@@ -10,7 +10,7 @@ import type { Clusters, Overview } from "../../src/core/ports/clusters.ts";
 import type { ComponentHealth } from "../../src/core/ports/health.ts";
 import { isRefusal } from "../../src/core/refusal.ts";
 import { systemClock } from "../../src/core/time/system-clock.ts";
-import { entryOf } from "../../src/dispatch/parse/usage.ts";
+import { toVerbEntry } from "../../src/dispatch/parse/usage.ts";
 import { makePerson } from "../approvals/make.ts";
 import { noIdentity } from "../support/no-identity.ts";
 import { openVerbHarness, type VerbHarness } from "./harness.ts";
@@ -225,10 +225,15 @@ const down = (name: string): ComponentHealth => ({
   name,
   title: `Cluster ${name}`,
   stops: true,
-  says: "It was not heard.",
+  problem: "It was not heard.",
   since: startMs,
 });
-const loading = (name: string): ComponentHealth => ({ ...down(name), stops: false, says: "Reading.", isLoading: true });
+const loading = (name: string): ComponentHealth => ({
+  ...down(name),
+  stops: false,
+  problem: "Reading.",
+  isLoading: true,
+});
 
 async function statusOf(
   overviews: readonly (Overview | null)[],
@@ -240,7 +245,7 @@ async function statusOf(
     get: (name: string) => ({
       info: { name, environment: "test", isDefault: false },
       overview: () => overviews[names.indexOf(name)] ?? null,
-      lookOver: async () => overviews[names.indexOf(name)] ?? null,
+      loadOverview: async () => overviews[names.indexOf(name)] ?? null,
       kinds: async () => [],
       shared: {},
     }),
@@ -300,7 +305,7 @@ test("status counts whatever it does not list", async () => {
     paused: false,
     images: [],
     health,
-    says: "is bad",
+    statusText: "is bad",
   });
   const workloads = Array.from({ length: 30 }, (_one, index) => row(index, index < 7 ? "stuck" : "healthy"));
   const text = await statusOf([overview({ troubled, workloads })]);
@@ -328,7 +333,7 @@ test("help begins with what everybody needs, and has the rest one tap away, but 
 });
 
 async function openHelp(verb = ""): Promise<string> {
-  const catalogue = { verbs: [...verbs.values()].map(entryOf) };
+  const catalogue = { verbs: [...verbs.values()].map(toVerbEntry) };
   const args = { verb: verb === "" ? undefined : verb };
   return plainTextOf(await help.observe({ catalogue, policy, identity: noIdentity }, args, commandContext));
 }

@@ -19,7 +19,7 @@ import { isRefusal, refuse } from "../../src/core/refusal.ts";
 import { makePlan, makeQuestion, opened, policyDigest, requestId } from "../approvals/make.ts";
 import { commandContext, drafted, plainTextOf, refusedAs } from "./make.ts";
 
-const standing: ApprovalStatus = {
+const approvalStatus: ApprovalStatus = {
   missing: "1 approval from payments-leads; 2 people can",
   eligible: [{ userId: "U0ANA0001", name: "ana" }],
   because: "It needs 1 approval from payments-leads.",
@@ -45,8 +45,8 @@ test("request, why and audit say of a pruned request what it was, when its words
   assert.equal(refusedAs(await requestVerb.observe(ports, { id: prunedId }, commandContext)), prunedSays);
   assert.equal(refusedAs(await why.observe(ports, { request: prunedId }, commandContext)), prunedSays);
   const log: AuditView = {
-    search: async () => ({ kind: "nothing", says: "", hint: "" }),
-    verify: async () => ({ ok: true, says: "", records: 0 }),
+    search: async () => ({ kind: "nothing", message: "", hint: "" }),
+    verify: async () => ({ ok: true, message: "", records: 0 }),
   };
   const args = { filter: prunedId, since: undefined, until: undefined, limit: undefined };
   assert.equal(
@@ -60,7 +60,7 @@ function requests(list: readonly Request[]): Requests {
     get: async (id) => list.find((one) => one.id === id) ?? null,
     pruned: async (id) => (id === prunedId ? left : null),
     list: async (filter) => list.slice(0, filter.limit),
-    standing: async () => standing,
+    approvalStatus: async () => approvalStatus,
     cancel: async (id, _by, reason) => ({ ...found(list, id), state: "cancelled", says: String(reason) }),
     remind: async () => [],
     halted: async () => null,
@@ -108,7 +108,7 @@ test("a request is told in full: what is needed, its votes, and every object of 
   const failed: Request = { ...pending, state: "failed", plan: makePlan("Apply two", 2), execution };
   const text = plainTextOf(
     requestVerb.answer(
-      { found: failed, standing: null, reviews: [], verdict: null, now: 0 },
+      { found: failed, approvalStatus: null, reviews: [], verdict: null, now: 0 },
       { id: requestId },
       commandContext,
     ),
@@ -117,7 +117,7 @@ test("a request is told in full: what is needed, its votes, and every object of 
   assert.match(
     plainTextOf(
       requestVerb.answer(
-        { found: pending, standing, reviews: [], verdict: null, now: 0 },
+        { found: pending, approvalStatus, reviews: [], verdict: null, now: 0 },
         { id: requestId },
         commandContext,
       ),
@@ -257,7 +257,7 @@ test("the audit log is searched as asked; many sentences also come as a file", a
       }));
       return { kind: "found", rows, isMore: count > 1, lookedBackTo: null };
     },
-    verify: async () => ({ ok: true, says: "All 7 records verify.", records: 7 }),
+    verify: async () => ({ ok: true, message: "All 7 records verify.", records: 7 }),
   };
   const clock = { now: () => 100_000_000, wait: async () => {} };
   const read = async (filter: string, more: { since?: number; until?: number; limit?: number } = {}) => {

@@ -127,7 +127,7 @@ describe("the verbs on Rollouts", () => {
     set({ canary: { weights: { canary: { weight: 50 } } } });
     const routed = now();
     routed.spec.strategy.canary.trafficRouting = { maxTrafficWeight: 1000 };
-    assert.match(argoRollout.read(routed, {}).says, /has 5% of the traffic/);
+    assert.match(argoRollout.read(routed, {}).message, /has 5% of the traffic/);
   });
 
   test("an analysis is shown without the address of its provider", async () => {

@@ -2,8 +2,8 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { riseIn } from "../../src/commands/cluster/logs/log-rise.ts";
-import { patternsIn, plainLine } from "../../src/commands/cluster/logs/log-text.ts";
+import { findRise } from "../../src/commands/cluster/logs/log-rise.ts";
+import { findPatterns, plainLine } from "../../src/commands/cluster/logs/log-text.ts";
 import { search } from "../../src/commands/cluster/search.ts";
 import { emptyScope } from "../../src/core/config/cluster-scope.ts";
 import type { Access } from "../../src/core/kube/access.ts";
@@ -196,7 +196,7 @@ test("lines that differ only in numbers, ids and times are one pattern", async (
     "2026-01-05T10:00:01Z order 4 of 10.0.3.8 failed: 5f2c9c3e-1111-2222-3333-444455556667 0xBEEF",
     "added feedback",
   ];
-  assert.deepEqual(await patternsIn(texts, 5), [
+  assert.deepEqual(await findPatterns(texts, 5), [
     { text: "<TIME> order <N> of <IP> failed: <UUID> <HEX>", count: 2 },
     { text: "added feedback", count: 1 },
   ]);
@@ -204,10 +204,10 @@ test("lines that differ only in numbers, ids and times are one pattern", async (
 
 test("a rise begins where lines first came three times as often, and not where they always did", () => {
   const quiet = [2, 1, 2, 3, 2, 1, 2, 2];
-  assert.deepEqual(riseIn([...quiet, 9, 0, 30, 12]), { minute: 8, before: 2, max: 30 });
-  assert.deepEqual(riseIn([...quiet, 40, 0, 0, 0, 0, 9]), { minute: 13, before: 2, max: 9 });
+  assert.deepEqual(findRise([...quiet, 9, 0, 30, 12]), { minute: 8, before: 2, max: 30 });
+  assert.deepEqual(findRise([...quiet, 40, 0, 0, 0, 0, 9]), { minute: 13, before: 2, max: 9 });
   for (const none of [quiet, quiet.map((count) => count + 50), [], [0, 0, 1], [50, 40, 1, 1, 1]])
-    assert.equal(riseIn(none), null);
+    assert.equal(findRise(none), null);
 });
 
 test("a long search says first that the system has no line from the start of its period", async () => {

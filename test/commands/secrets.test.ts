@@ -6,11 +6,11 @@ import { certManager, externalSecrets, type Writes } from "../../demo/secrets/co
 import { portalObjects, portalPod } from "../../demo/secrets/portal.ts";
 import { verbs } from "../../src/commands/index.ts";
 import { renew } from "../../src/commands/secrets/renew.ts";
-import { problemOf } from "../../src/commands/secrets/values/cluster-certificates.ts";
+import { findProblem } from "../../src/commands/secrets/values/cluster-certificates.ts";
 import { checkRotated } from "../../src/commands/secrets/values/one-secret.ts";
-import { rotationOf } from "../../src/commands/secrets/values/rotation.ts";
+import { planRotation } from "../../src/commands/secrets/values/rotation.ts";
 import { formatSyncState } from "../../src/commands/secrets/values/stored.ts";
-import { useBy, usesSecret, writtenAt } from "../../src/commands/secrets/values/users.ts";
+import { secretUse, usesSecret, writtenAt } from "../../src/commands/secrets/values/users.ts";
 import { asClusterName } from "../../src/core/ids.ts";
 import { type Json, type JsonObject, listAt, mapAt } from "../../src/core/json/json.ts";
 import type { ObjectRef } from "../../src/core/kube/kube.ts";
@@ -21,8 +21,8 @@ import { parse } from "../../src/dispatch/parse/parse.ts";
 import { addNote } from "../../src/features/incidents/notes.ts";
 import { chatMessage } from "../../src/integrations/slack/receive/chat-message.ts";
 import { checkRefreshable, deletionWarnings } from "../../src/kubernetes/external-secrets.ts";
-import { refreshed, syncOf } from "../../src/kubernetes/judges/refreshed.ts";
-import { issuanceOf, renewed } from "../../src/kubernetes/judges/renewed.ts";
+import { refreshed, syncState } from "../../src/kubernetes/judges/refreshed.ts";
+import { issuanceState, renewed } from "../../src/kubernetes/judges/renewed.ts";
 import { commandContext } from "./make.ts";
 
 const now = Date.parse("2026-12-01T00:00:00Z");
@@ -51,11 +51,11 @@ test("Guarantee (delivery): A certificate renewal is reported as done only when 
   const ready = after(issued, certManager(issued, writes?.secret ?? null, world));
   const failed = after(asked, certManager(asked, secret, { ...world, issuerSays: "rate limited" }));
   assert.deepEqual(
-    [old, asked, issued, ready, failed].map((one) => renewed.read(one, issuanceOf(old)).kind),
+    [old, asked, issued, ready, failed].map((one) => renewed.read(one, issuanceState(old)).kind),
     ["running", "running", "running", "succeeded", "failed"],
   );
-  assert.match(renewed.read(failed, issuanceOf(old)).says, /rate limited/);
-  assert.equal(renewed.read(failed, issuanceOf(failed)).kind, "running", "an earlier failure is not this one's");
+  assert.match(renewed.read(failed, issuanceState(old)).message, /rate limited/);
+  assert.equal(renewed.read(failed, issuanceState(failed)).kind, "running", "an earlier failure is not this one's");
 });
 
 test("Guarantee (delivery): A Secret refresh is reported as done only when External Secrets has read the secret store since the request", () => {
@@ -68,10 +68,10 @@ test("Guarantee (delivery): A Secret refresh is reported as done only when Exter
     status: { conditions: [{ type: "Ready", status: "True", reason: "SecretDeleted" }] },
   });
   assert.deepEqual(
-    [asked, periodic, synced, failed, deleted].map((one) => refreshed.read(one, syncOf(old)).kind),
+    [asked, periodic, synced, failed, deleted].map((one) => refreshed.read(one, syncState(old)).kind),
     ["running", "running", "succeeded", "failed", "failed"],
   );
-  assert.equal(refreshed.read(failed, syncOf(failed)).kind, "running");
+  assert.equal(refreshed.read(failed, syncState(failed)).kind, "running");
 });
 
 test("Guarantee (delivery): A Secret is never reported as refreshed or rotated if the secret store returned nothing for it", () => {
@@ -92,7 +92,7 @@ test("Guarantee (delivery): A Secret is never reported as refreshed or rotated i
     const object = withReady(reason, message);
     const result = refreshed.read(object, { version: "1-old" });
     assert.equal(result.kind, "failed", message);
-    assert.match(result.says, says);
+    assert.match(result.message, says);
     const ref = refOf("Secret", "database");
     const stored = { ref, name: "database", created: now, written: now, external: { ref, object } };
     assert.match(checkRotated(stored, noUsers)?.message ?? "", /not synced from its store/);
@@ -130,7 +130,7 @@ test("settings that keep new values out are named", () => {
 test("what is wrong with a certificate", () => {
   const says = (content: Json | undefined, status?: JsonObject) => {
     const managed = status ? { status: { conditions: [{ type: "Ready", status: "True" }], ...status } } : null;
-    return problemOf({ ref: refOf("Secret", "a"), secret: "", content, managed }, now)?.says ?? "fine";
+    return findProblem({ ref: refOf("Secret", "a"), secret: "", content, managed }, now)?.message ?? "fine";
   };
   assert.equal(says({ notAfter: day(15) }), "fine");
   assert.match(says({ notAfter: day(14) }), /expires in 14 days, on 2026-12-15/);
@@ -150,9 +150,9 @@ test("a renewal that has been under way for long is a problem, and says for how 
     return { status: { notAfter: stamp(40), conditions: [{ type: "Ready", status: "True" }, issuing] } };
   };
   const ref = refOf("Certificate", "www");
-  const problem = (days: number) => problemOf({ ref, secret: "", content: undefined, managed: since(days) }, now);
+  const problem = (days: number) => findProblem({ ref, secret: "", content: undefined, managed: since(days) }, now);
   assert.equal(problem(-0.01), null);
-  assert.match(problem(-0.25)?.says ?? "", /expires in 40 days.*under way for 6 hours/);
+  assert.match(problem(-0.25)?.message ?? "", /expires in 40 days.*under way for 6 hours/);
   const refusal = renew.decide({ ref, object: since(-9) }, { target: ref }, { ...commandContext, requestedAt: now });
   assert.match(JSON.stringify(refusal), /under way for 9 days, so it is stuck/);
 });
@@ -164,9 +164,9 @@ test("an ExternalSecret that fills a ConfigMap is synced, and is not taken for t
     status: { syncedResourceVersion: "2", conditions: [ready] },
   };
   const live = { ref: refOf("ExternalSecret", "flags"), object };
-  assert.equal(refreshed.read(object, { version: "1" }).says, "The ConfigMap flags now matches the store.");
+  assert.equal(refreshed.read(object, { version: "1" }).message, "The ConfigMap flags now matches the store.");
   assert.match(formatSyncState(live, now), /^ConfigMap flags is synced from/);
-  assert.match(JSON.stringify(rotationOf(refOf("Secret", "flags"), [live])), /has no ExternalSecret/);
+  assert.match(JSON.stringify(planRotation(refOf("Secret", "flags"), [live])), /has no ExternalSecret/);
 });
 
 test("pods that started before the values were written may hold old ones", () => {
@@ -184,24 +184,24 @@ test("pods that started before the values were written may hold old ones", () =>
   assert.equal(writtenAt({ metadata: { managedFields } }), now);
   const pod = { metadata: { creationTimestamp: stamp(0) }, spec: portalPod };
   assert.deepEqual(
-    [day(-1), day(1), null].map((written) => useBy(pod, "database", written)),
+    [day(-1), day(1), null].map((written) => secretUse(pod, "database", written)),
     ["new", "old", "old"],
   );
-  assert.equal(useBy({ ...pod, status: { phase: "Succeeded" } }, "database", day(1)), null);
+  assert.equal(secretUse({ ...pod, status: { phase: "Succeeded" } }, "database", day(1)), null);
 });
 
 test("a rotation names what it leaves out, and has a limit", () => {
   const user = { ref: refOf("Deployment", "login"), object: login };
   const paused = { ref: refOf("Deployment", "idle"), object: { spec: { ...mapAt(login, "spec"), paused: true } } };
-  const made = rotationOf(refOf("Secret", "database"), [user, paused]);
+  const made = planRotation(refOf("Secret", "database"), [user, paused]);
   assert.ok(!isRefusal(made));
   assert.deepEqual(
     made.steps.map(({ name }) => name),
     ["restart login", "verify", "report"],
   );
   assert.match(made.notes.join(" "), /Change its value first.*idle is left out/);
-  assert.match(JSON.stringify(rotationOf(refOf("Secret", "database"), Array(31).fill(user))), /at most 30/);
-  assert.match(JSON.stringify(rotationOf(refOf("Secret", "other"), [user])), /has no ExternalSecret/);
+  assert.match(JSON.stringify(planRotation(refOf("Secret", "database"), Array(31).fill(user))), /at most 30/);
+  assert.match(JSON.stringify(planRotation(refOf("Secret", "other"), [user])), /has no ExternalSecret/);
 });
 
 test("a rotation restarts Rollouts, and not the Deployment that holds the template of one", () => {
@@ -209,7 +209,7 @@ test("a rotation restarts Rollouts, and not the Deployment that holds the templa
     const ref = refOf("Rollout", name);
     return { ref: { ...ref, kind: { ...ref.kind, group: "argoproj.io", resource: "rollouts" } }, object };
   };
-  const made = rotationOf(refOf("Secret", "database"), [
+  const made = planRotation(refOf("Secret", "database"), [
     { ref: refOf("Deployment", "template"), object: login },
     rollout("own", login),
     rollout("referring", { spec: { workloadRef: { kind: "Deployment", name: "template" } } }),

@@ -23,10 +23,10 @@ interface Options {
 
 async function open(objects: readonly KubeObject[], { forbidden = [], ...options }: Options = {}) {
   const fake = fakeCluster([...app("site"), ...objects], [], { forbidden });
-  const seen = await fake.cluster.lookOver({ kind: "namespace", namespace: "shop" });
+  const seen = await fake.cluster.loadOverview({ kind: "namespace", namespace: "shop" });
   assert.ok(seen !== null && !isRefusal(seen));
   const overview = { ...seen, ...options.overview };
-  const cluster = { ...fake.cluster, overview: () => overview, lookOver: async () => overview, ...options.cluster };
+  const cluster = { ...fake.cluster, overview: () => overview, loadOverview: async () => overview, ...options.cluster };
   const ports = {
     clusters: { get: () => cluster } as unknown as Clusters,
     health: { parts: () => [] },

@@ -7,7 +7,7 @@ import { type VerbGroup, withUniqueVerbNames } from "../../src/commands/unique-n
 import { isRefusal } from "../../src/core/refusal.ts";
 import type { AnyAction } from "../../src/core/verbs/action.ts";
 import { parse } from "../../src/dispatch/parse/parse.ts";
-import { entryOf, usageOf } from "../../src/dispatch/parse/usage.ts";
+import { formatUsage, toVerbEntry } from "../../src/dispatch/parse/usage.ts";
 import { commandContext, plainTextOf } from "./make.ts";
 
 const pause = verbs.get("pause") ?? assert.fail("no verb pause");
@@ -37,11 +37,11 @@ test("a short word keeps its meaning when systems come that have it too, and SYS
 
 test("usage, examples and help say the words that work", async () => {
   const taken = all.get("argo pause") ?? assert.fail("it has no name");
-  assert.equal(usageOf(taken), "argo pause TARGET");
+  assert.equal(formatUsage(taken), "argo pause TARGET");
   assert.deepEqual(taken.examples, ["argo pause checkout"]);
   const answer = await help.observe(
     {
-      catalogue: { verbs: [...all.values()].map(entryOf) },
+      catalogue: { verbs: [...all.values()].map(toVerbEntry) },
       policy: { mayEver: () => true },
       identity: { provider: null },
     },

@@ -1,7 +1,7 @@
 // Tests that `who-can` lists subjects by binding in every scope, and says what the requester cannot read.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
-import { holdersOf } from "../../src/kubernetes/who-can.ts";
+import { findHolders } from "../../src/kubernetes/who-can.ts";
 import { sendCommand } from "../support/chat.ts";
 import { startLinkedTestEnv } from "../support/linked.ts";
 import { ana } from "../support/test-env.ts";
@@ -56,7 +56,7 @@ test("a rule on every subresource of that name counts, one on the resource alone
   const access = { verb: "get", group: "", resource: "pods", subresource: "log", namespace: "shop" };
   const roles = (resources: string) => new Map([["/r", role("r", { resources: [resources], verbs: ["*"] })]]);
   const bindings = [binding("b", "r", deployer, "shop")];
-  const holds = (resources: string) => holdersOf(access, bindings, roles(resources)).holders.length;
+  const holds = (resources: string) => findHolders(access, bindings, roles(resources)).holders.length;
   assert.deepEqual(["*", "*/log", "pods/log", "pods", "pods/exec"].map(holds), [1, 1, 1, 0, 0]);
 });
 

@@ -157,9 +157,12 @@ test("a Rollout is not done before it has seen the new template, nor with a temp
   const tags = ["v3", "v4"];
   const cluster = clustersWith(() => ({
     readToWrite: async () => deployment("till", tags.shift() ?? ""),
-    follow: async () => ({ kind: "reached", says: "" }),
+    follow: async () => ({ kind: "reached", message: "" }),
   })).get("production");
   assert.ok(cluster !== null);
   const following = { clock: systemClock, signal: new AbortController().signal, progress: () => undefined };
-  assert.match((await watchTemplate(cluster, goal, following)).says, /changed the template of Deployment till again/);
+  assert.match(
+    (await watchTemplate(cluster, goal, following)).message,
+    /changed the template of Deployment till again/,
+  );
 });

@@ -5,7 +5,7 @@ import { checkPolicy } from "../../src/approvals/lint/check.ts";
 import { decidePolicy } from "../../src/approvals/policy/policy.ts";
 import { isConfigErrors, loadConfig } from "../../src/config/load.ts";
 import { renderConfigErrors } from "../../src/config/problem.ts";
-import { policyOf, policy as section } from "../../src/config/sections/policy.ts";
+import { policy as section, toPolicy } from "../../src/config/sections/policy.ts";
 import type { PolicyFacts } from "../../src/core/config/config.ts";
 import { readSetting } from "../../src/core/config/settings.ts";
 import type { JsonObject } from "../../src/core/json/json.ts";
@@ -202,7 +202,7 @@ describe("words that cannot work are refused with line and reason", () => {
 
 describe("what the words mean", () => {
   const policyIn = (raw: JsonObject, assurance: "none" | "linked") =>
-    policyOf(readSetting(section, raw), { groups: [], assurance });
+    toPolicy(readSetting(section, raw), { groups: [], assurance });
   const decide = (policy: Policy, more: object) => decidePolicy(policy, makeQuestion(more));
 
   test("where sign-in is configured, a rule that lets and names no assurance asks for a sign-in", () => {

@@ -25,7 +25,7 @@ ${retention}
 
 const says = (retention: string, more = ""): readonly string[] => {
   const config = load(retention, more);
-  return isConfigErrors(config) ? config.errors.map(({ path, says: text }) => `${path}: ${text}`) : [];
+  return isConfigErrors(config) ? config.errors.map(({ path, message: text }) => `${path}: ${text}`) : [];
 };
 
 test("left out, everything is kept for ever; given, the spans are in milliseconds", () => {

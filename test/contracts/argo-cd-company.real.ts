@@ -41,7 +41,7 @@ test("an ordinary company on the real Argo CD", async (t) => {
     [ben, linkOf("ben@acme.example", ["readers"])],
   ]);
   const clock = new JumpClock();
-  const startBot = () => place.startBot({ knownOf: linkedPeople(links), pace: noRateLimit, clock });
+  const startBot = () => place.startBot({ wrapDirectory: linkedPeople(links), pace: noRateLimit, clock });
   await startBot();
   await companyContract(t, {
     ...argo,

@@ -68,7 +68,7 @@ test("the real Argo CD", async (t) => {
     [ben, linkOf("ben@acme.example", ["readers"])],
   ]);
   const clock = new JumpClock();
-  const startBot = () => place.startBot({ knownOf: linkedPeople(links), pace: noRateLimit, clock });
+  const startBot = () => place.startBot({ wrapDirectory: linkedPeople(links), pace: noRateLimit, clock });
   await startBot();
   await argoContract(t, {
     place,

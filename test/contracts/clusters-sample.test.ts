@@ -110,10 +110,10 @@ test("a rollout is followed to its end on a cluster with controllers, and its hi
     const told: string[] = [];
     const stop = new AbortController();
     const following = at.cluster.follow({ kind: "rollout", object }, stop.signal, (step) => {
-      told.push(step.says);
+      told.push(step.message);
       setImmediate(() => at.sample.advance(1_000));
     });
-    assert.deepEqual(await following, { kind: "reached", says: 'deployment "checkout" successfully rolled out' });
+    assert.deepEqual(await following, { kind: "reached", message: 'deployment "checkout" successfully rolled out' });
     assert.ok(
       told.includes(
         'Waiting for deployment "checkout" rollout to finish: 1 out of 2 new replicas have been updated...',

@@ -98,7 +98,7 @@ test("a real rollout is followed to its end, its pods are counted, its log read"
     assert.ok(!isRefusal(found) && found[0] !== undefined);
     const goal = { kind: "rollout", object: found[0] } as const;
     const outcome = await at.cluster.follow(goal, AbortSignal.timeout(60_000), () => undefined);
-    assert.deepEqual(outcome, { kind: "reached", says: 'deployment "checkout" successfully rolled out' });
+    assert.deepEqual(outcome, { kind: "reached", message: 'deployment "checkout" successfully rolled out' });
     const scope = { kind: "workload", object: found[0] } as const;
     await eventually(() => at.cluster.overview(scope)?.pods.ready === 2);
     assert.equal(at.cluster.overview(scope)?.nodes?.ready, 2);

@@ -389,7 +389,7 @@ export function clustersContract(open: () => Promise<ContractCluster>): void {
   test("gone is reached when the object goes, and at once for one that was recreated", async () => {
     const { ref } = await newConfigMap("go");
     const steps: string[] = [];
-    const following = cluster.follow({ kind: "gone", object: ref }, never, (step) => steps.push(step.says));
+    const following = cluster.follow({ kind: "gone", object: ref }, never, (step) => steps.push(step.message));
     await eventually(() => steps.length === 1);
     await at.send("DELETE", pathOf(ref));
     assert.equal((await following).kind, "reached");

@@ -42,7 +42,7 @@ test("the real Flux", async (t) => {
     [ana, linkOf("ana@acme.example", ["readers"])],
     [ben, linkOf("ben@acme.example", ["readers"])],
   ]);
-  await place.startBot({ knownOf: linkedPeople(links), pace: noRateLimit });
+  await place.startBot({ wrapDirectory: linkedPeople(links), pace: noRateLimit });
   await fluxContract(t, {
     ...repositories,
     place,

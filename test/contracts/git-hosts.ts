@@ -179,7 +179,7 @@ export function gitHostContract(host: string, bed: GitBed): void {
     assert.equal((await git.closePullRequest(number)).kind, "moved");
     for (const _ of [1, 2]) doneWith(await git.deleteBranch("bot/merged"));
     assert.equal(await git.head("bot/merged"), null);
-    const merged = { number, head, url, mergedAs, state: "merged", base: "merged", blockedBy: null, says: "" };
+    const merged = { number, head, url, mergedAs, state: "merged", base: "merged", blockedBy: null, statusText: "" };
     assert.deepEqual(await git.findPullRequest("bot/merged"), merged);
   });
 

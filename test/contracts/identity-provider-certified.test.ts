@@ -4,7 +4,7 @@ import { test } from "node:test";
 import { isRefusal } from "../../src/core/refusal.ts";
 import { systemClock } from "../../src/core/time/system-clock.ts";
 import { openProvider } from "../../src/integrations/oidc/provider.ts";
-import { type GivenSettings, settingsOf } from "../../src/integrations/oidc/settings.ts";
+import { type GivenSettings, validateSettings } from "../../src/integrations/oidc/settings.ts";
 import {
   type CertifiedOptions,
   type CertifiedProvider,
@@ -25,7 +25,7 @@ const usual: CertifiedOptions = {
 };
 
 const settingsFor = (certified: CertifiedProvider, options: CertifiedOptions, more: Partial<GivenSettings> = {}) =>
-  settingsOf({
+  validateSettings({
     issuer: certified.issuer,
     title: "Example Corp sign-in",
     clientId: certified.clientId,

@@ -2,7 +2,7 @@
 import { startLocalIdp } from "../../demo/idp/idp.ts";
 import { SECURITY_KEY } from "../../demo/idp/people.ts";
 import { openProvider } from "../../src/integrations/oidc/provider.ts";
-import { settingsOf } from "../../src/integrations/oidc/settings.ts";
+import { validateSettings } from "../../src/integrations/oidc/settings.ts";
 import { HandClock } from "../support/hand-clock.ts";
 import { openPlainBrowser } from "../support/plain-browser.ts";
 import { identityProviderContract, redirectUri } from "./identity-provider.ts";
@@ -15,7 +15,7 @@ for (const clientSecret of ["hush: 100 % + more", null]) {
     const clock = new HandClock();
     const client = { clientId: "countersign", clientSecret, redirectUris: [redirectUri], name: "Countersign" };
     const idp = await startLocalIdp({ port: 0, clients: [client], clock });
-    const settings = settingsOf({
+    const settings = validateSettings({
       issuer: idp.issuer,
       title: "Acme Robotics sign-in",
       clientId: "countersign",

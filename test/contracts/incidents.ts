@@ -140,7 +140,7 @@ export function incidentRules(rule: Rule): void {
       false,
     ]);
     assert.deepEqual(
-      [...(await store.incidents.ofPrivate([requestId("1"), requestId("2")]))],
+      [...(await store.incidents.privateIncidentsFor([requestId("1"), requestId("2")]))],
       [[requestId("1"), "inc-1"]],
     );
   });

@@ -330,13 +330,13 @@ export function jobsContract(name: string, open: OpenJobs): void {
       limits: { ...defaultLimits, people: 1 },
       handlers: handledBy(async ({ id }) => (id === "a" ? gates.a.opened : id === "e" ? gates.e.opened : undefined)),
     });
-    await until("two are under way", async () => (await jobs.standing()).running === 2);
-    assert.deepEqual(await jobs.standing(), { all: 5, due: 2, running: 2, oldestDueAt: at - 1_000 });
+    await until("two are under way", async () => (await jobs.counts()).running === 2);
+    assert.deepEqual(await jobs.counts(), { all: 5, due: 2, running: 2, oldestDueAt: at - 1_000 });
     gates.a.open();
-    await until("b has run", async () => (await jobs.standing()).all === 3);
-    assert.deepEqual(await jobs.standing(), { all: 3, due: 1, running: 1, oldestDueAt: null });
+    await until("b has run", async () => (await jobs.counts()).all === 3);
+    assert.deepEqual(await jobs.counts(), { all: 3, due: 1, running: 1, oldestDueAt: null });
     gates.e.open();
-    await until("only the far one is left", async () => (await jobs.standing()).all === 1);
+    await until("only the far one is left", async () => (await jobs.counts()).all === 1);
   });
 
   rule(
@@ -365,7 +365,7 @@ export function jobsContract(name: string, open: OpenJobs): void {
 }
 
 export async function jobStatus(store: Store, id: string) {
-  const rows = await store.jobs.standing({ kinds, by: Number.MAX_SAFE_INTEGER, limit: 10_000 });
+  const rows = await store.jobs.listDue({ kinds, by: Number.MAX_SAFE_INTEGER, limit: 10_000 });
   return rows.find((row) => row.id === id) ?? null;
 }
 

@@ -7,7 +7,7 @@ import { recentRange } from "../../src/commands/cluster/logs/search-logs.ts";
 import type { LogSearch, LogSearchQuery, LogSearchResult } from "../../src/core/ports/log-search.ts";
 import { isRefusal, type Refusal } from "../../src/core/refusal.ts";
 import type { AnySystem } from "../../src/integrations/system/define.ts";
-import { podsOf } from "../../src/kubernetes/pod-names.ts";
+import { podNamePattern } from "../../src/kubernetes/pod-names.ts";
 import { kind } from "../dispatch/clusters.ts";
 import { apiFailures, openedOn, refused, replacing } from "./systems.ts";
 
@@ -83,7 +83,7 @@ export function logSearchContract(name: string, open: (t: TestContext) => Promis
   test(`${name}: words are found in any case, with the level, the pods and the time that are asked for`, async (t) => {
     const { logs, untilMs } = await open(t);
     const count = async (more: Partial<LogSearchQuery>) => given(await logs.lines(inShop(untilMs, more), 900)).length;
-    const checkout = podsOf({ kind: kind("deployments", "apps", { kind: "Deployment" }), name: "checkout" });
+    const checkout = podNamePattern({ kind: kind("deployments", "apps", { kind: "Deployment" }), name: "checkout" });
     const twenty = untilMs - 20 * 60_000;
     assert.deepEqual(
       await Promise.all(
@@ -94,7 +94,7 @@ export function logSearchContract(name: string, open: (t: TestContext) => Promis
           { level: "warn" } as const,
           { level: "error", pods: checkout } as const,
           { pods: "payments-5f7d8c6b9c-tz6vn" },
-          { pods: podsOf({ kind: kind("deployments", "apps", { kind: "Deployment" }), name: "check" }) },
+          { pods: podNamePattern({ kind: kind("deployments", "apps", { kind: "Deployment" }), name: "check" }) },
           { text: "panic", fromMs: twenty },
         ].map(count),
       ),

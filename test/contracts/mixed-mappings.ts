@@ -5,7 +5,7 @@ import type { Index } from "../../demo/fakes/elasticsearch/fake-index.ts";
 import { shippers } from "../../demo/fakes/elasticsearch/fake-shippers.ts";
 import type { LogSearch, LogSearchQuery } from "../../src/core/ports/log-search.ts";
 import { isRefusal } from "../../src/core/refusal.ts";
-import { podsOf } from "../../src/kubernetes/pod-names.ts";
+import { podNamePattern } from "../../src/kubernetes/pod-names.ts";
 import { kind } from "../dispatch/clusters.ts";
 
 type Mapping = Index["mapping"];
@@ -42,7 +42,7 @@ function indexesIn(mappings: readonly Mapping[]): readonly Index[] {
   }));
 }
 
-const db = podsOf({ kind: kind("statefulsets", "apps", { kind: "StatefulSet" }), name: "db" });
+const db = podNamePattern({ kind: kind("statefulsets", "apps", { kind: "StatefulSet" }), name: "db" });
 const eu = { label: "cluster", values: ["eu", "production"] };
 
 const searches: readonly (readonly [Partial<LogSearchQuery>, readonly string[]])[] = [

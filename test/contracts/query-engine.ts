@@ -27,7 +27,7 @@ export function queryEngineContract(name: string, start: (t: TestContext) => Pro
     });
   const ends = (coordinator: Coordinator, id: string) =>
     until({ what: `query ${id} ends`, withinMs: 60_000 }, async () => {
-      const { kind } = given(await coordinator.fateOf(id));
+      const { kind } = given(await coordinator.queryState(id));
       return kind === "active" ? undefined : kind;
     });
   const queued = (coordinator: Coordinator, id: string) =>
@@ -51,7 +51,7 @@ export function queryEngineContract(name: string, start: (t: TestContext) => Pro
       assert.equal((await coordinator.kill(id, "Ana killed it", 30_000)).kind, "done");
       assert.equal(await ends(coordinator, id), "killed");
       assert.match(JSON.stringify(await coordinator.kill(id, "again", 30_000)), /already ended/);
-      assert.deepEqual(await coordinator.fateOf("20200101_000000_00000_aaaaa"), { kind: "unknown" });
+      assert.deepEqual(await coordinator.queryState("20200101_000000_00000_aaaaa"), { kind: "unknown" });
     },
   );
 

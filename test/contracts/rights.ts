@@ -5,7 +5,7 @@ import { verbs } from "../../src/commands/index.ts";
 import { isJsonObject, type Json, type JsonObject, textAt } from "../../src/core/json/json.ts";
 import type { Access } from "../../src/core/kube/access.ts";
 import { type Call, type Kind, type ObjectRef, pathOf } from "../../src/core/kube/kube.ts";
-import { roleOf } from "../../src/core/kube/role.ts";
+import { roleForVerb } from "../../src/core/kube/role.ts";
 import type { Cluster } from "../../src/core/ports/clusters.ts";
 import { isRefusal, type Refusal } from "../../src/core/refusal.ts";
 import type { OpenClusters } from "../../src/integrations/kubernetes/clusters.ts";
@@ -209,7 +209,7 @@ export function rightsContract({ constrained, open }: RightsCase): void {
 
   test(name("answers from the shared caches hold what the asker may list, and nothing else"), async () => {
     const names = async (person: string) => {
-      const seen = await of(person).lookOver({ kind: "cluster" });
+      const seen = await of(person).loadOverview({ kind: "cluster" });
       if (isRefusal(seen)) return seen.code;
       const rows = seen?.workloads.filter((row) => [at.near, at.far].includes(row.object.namespace ?? ""));
       return rows?.map((row) => row.object.namespace).join();
@@ -308,7 +308,7 @@ export function rightsContract({ constrained, open }: RightsCase): void {
 function printed({ bot, near }: RightsHarness, constrained: boolean): readonly JsonObject[] {
   const objects = rbacObjects({
     bot,
-    verbs: [...verbs.values()].map(({ name, access }) => ({ role: roleOf(name), access: access ?? [] })),
+    verbs: [...verbs.values()].map(({ name, access }) => ({ role: roleForVerb(name), access: access ?? [] })),
     listed: [
       { group: "", resource: "configmaps" },
       { group: "", resource: "secrets" },

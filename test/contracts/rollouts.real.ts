@@ -67,7 +67,7 @@ test("the real controller of Argo Rollouts does what the verbs ask, and the API 
     [ben, linkOf("ben@acme.example", ["releasers"])],
   ]);
   const { clock, expire } = expiringClock();
-  const { port } = await place.startBot({ knownOf: linkedPeople(links), pace: noRateLimit, clock });
+  const { port } = await place.startBot({ wrapDirectory: linkedPeople(links), pace: noRateLimit, clock });
   await enforceByWebhook(t, cluster, { namespace, port });
   const bed: RolloutHarness = {
     place,

@@ -393,8 +393,8 @@ export function storeContract(name: string, open: OpenForTest): void {
       assert.deepEqual(await store.requests.list({ limit: 9, cardChannel: "C2" }), [two]);
       assert.deepEqual(await store.requests.list({ limit: 9, object: "dev:shop/deployment/checkout" }), [two]);
       assert.equal(await store.requests.count({ states: ["done"] }), 1);
-      assert.deepEqual(await store.requests.standing([one.id, two.id, requestId("9")]), new Set([two.id]));
-      assert.deepEqual(await store.requests.standing([]), new Set());
+      assert.deepEqual(await store.requests.unpruned([one.id, two.id, requestId("9")]), new Set([two.id]));
+      assert.deepEqual(await store.requests.unpruned([]), new Set());
       assert.equal(await store.grants.get(one.id), null);
       assert.deepEqual(await store.reviews.list({ limit: 9 }), []);
       assert.equal(await store.transact((tx) => tx.requests.replace({ ...one, revision: 2 }, 1)), false);
@@ -675,7 +675,7 @@ export function storeContract(name: string, open: OpenForTest): void {
     });
     assert.deepEqual(await claim([aJob.id, "later", "unknown"], "one", 100), [aJob.id], "only what is due");
     assert.deepEqual(await claim([aJob.id], "two", 999), []);
-    const [standing] = await store.jobs.standing({ kinds: ["execute"], by: 100, limit: 10 });
+    const [standing] = await store.jobs.listDue({ kinds: ["execute"], by: 100, limit: 10 });
     assert.deepEqual(standing, { ...aJob, since: 50, failures: 0, claim: { by: "one", until: 1_000 } });
     assert.deepEqual(await claim([aJob.id], "two", 1_000), [aJob.id], "the first one's claim is over");
     await store.transact((tx) => tx.jobs.release());
@@ -690,7 +690,7 @@ export function storeContract(name: string, open: OpenForTest): void {
     assert.deepEqual([await renew("one"), await renew("two")], [[], [aJob.id]]);
     await store.transact((tx) => tx.jobs.end([aJob.id], "one"));
     await store.transact((tx) => tx.jobs.postpone(aJob.id, "one", { at: 1, failures: 9 }));
-    const standing = async () => (await store.jobs.standing({ kinds: ["execute"], by: 9_999, limit: 10 }))[0];
+    const standing = async () => (await store.jobs.listDue({ kinds: ["execute"], by: 9_999, limit: 10 }))[0];
     assert.deepEqual((await standing())?.claim, { by: "two", until: 5_000 });
     await store.transact((tx) => tx.jobs.postpone(aJob.id, "two", { at: 7_000, failures: 2 }));
     assert.deepEqual(await standing(), { ...aJob, dueAt: 7_000, since: 50, failures: 2, claim: null });

@@ -42,7 +42,7 @@ export function effectContract(system: AnySystem): void {
       const { effect, change } = await effectOf(verb, instance);
       // What cannot be found again must never be sent again.
       const isReadBack = !isOnlyAnswered(change);
-      assert.ok(isReadBack || effect.again === "never");
+      assert.ok(isReadBack || effect.retry === "never");
       assert.equal(await looked(effect), "undone");
       const writes = () => api.calls.filter(({ method }) => method !== "GET");
       assert.equal(writes().length, 0, "planning and looking change nothing");
@@ -105,7 +105,7 @@ async function effectOf(
 }
 
 async function looked(effect: Effect): Promise<"done" | "undone"> {
-  const now: EffectState | Refusal = await effect.look();
+  const now: EffectState | Refusal = await effect.readState();
   assert.ok(!isRefusal(now) && now !== "other", JSON.stringify(now));
   return now === "undone" ? now : "done";
 }

@@ -1,7 +1,7 @@
 // Tests what alerts are about, with the labels that common rules and collectors give them.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { firedAlert } from "../../src/core/alerts/fired-alert.ts";
+import { parseFiredAlert } from "../../src/core/alerts/fired-alert.ts";
 import { alertSubject } from "../../src/core/alerts/subject.ts";
 
 /** `a=1 b=2`; a later label replaces an earlier one, as with `honorLabels`. */
@@ -143,7 +143,7 @@ test("a label that is no valid name never becomes part of a command", () => {
 
 test("Grafana's links are read, except those with a password or a script", () => {
   const linksOf = (dashboardUrl: string, panelUrl: string) => {
-    const { dashboard, panel } = firedAlert({ labels: {}, annotations: {}, since: 0, dashboardUrl, panelUrl }, []);
+    const { dashboard, panel } = parseFiredAlert({ labels: {}, annotations: {}, since: 0, dashboardUrl, panelUrl }, []);
     return [dashboard, panel];
   };
   const good = ["https://g.example/d/a", "https://g.example/d/a?viewPanel=2"] as const;

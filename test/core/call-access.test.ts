@@ -1,7 +1,7 @@
 // Tests which rights a Kubernetes call needs, derived from its method and path as an API server does.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { accessesOf, formatAccess } from "../../src/core/kube/call-access.ts";
+import { formatAccess, requiredAccesses } from "../../src/core/kube/call-access.ts";
 import type { Call } from "../../src/core/kube/kube.ts";
 
 const cases: readonly (readonly [Call["method"], string, Call["guard"], readonly string[]])[] = [
@@ -34,7 +34,7 @@ const cases: readonly (readonly [Call["method"], string, Call["guard"], readonly
 
 for (const [method, path, guard, wanted] of cases) {
   test(`${method} ${path}${guard === "create" ? ", where there is nothing" : ""}`, () => {
-    const words = accessesOf({ method, path, guard }).map(
+    const words = requiredAccesses({ method, path, guard }).map(
       (access) => `${formatAccess(access)} in ${access.namespace}${access.name === undefined ? "" : ` ${access.name}`}`,
     );
     assert.deepEqual(words, wanted);

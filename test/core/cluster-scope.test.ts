@@ -1,9 +1,9 @@
 // Tests which cluster an alert belongs to, and which matchers a silence gets.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { clusterOfLabels, viewOf } from "../../src/core/config/cluster-scope.ts";
-import { type ClusterSettings, scopeOf, webhookSenders } from "../../src/core/config/covered-clusters.ts";
-import { narrowed, silencesElsewhere, unnarrowed } from "../../src/integrations/alertmanager/clusters.ts";
+import { clusterOfLabels, narrowToCluster } from "../../src/core/config/cluster-scope.ts";
+import { buildClusterScope, type ClusterSettings, webhookSenders } from "../../src/core/config/covered-clusters.ts";
+import { narrowMatchers, silencesElsewhere, widenMatchers } from "../../src/integrations/alertmanager/clusters.ts";
 import type { Matcher } from "../../src/integrations/alertmanager/matchers.ts";
 import { matchersText } from "../../src/integrations/alertmanager/silence-data.ts";
 
@@ -45,7 +45,7 @@ test("Guarantee (clusters): An alert is assigned to the cluster that it names or
   for (const [own, servers, labels, expected] of cases) {
     const senders = webhookSenders(
       own,
-      servers.map((one) => scopeOf(one, known)),
+      servers.map((one) => buildClusterScope(one, known)),
       known,
     );
     assert.deepEqual(clusterOfLabels(senders, labels), expected, JSON.stringify([own, servers, labels]));
@@ -55,15 +55,15 @@ test("Guarantee (clusters): An alert is assigned to the cluster that it names or
 
 test("a silence gets a cluster matcher where a label is configured, unless it has its own", () => {
   const typed: readonly Matcher[] = [{ name: "app", how: "=", value: "a" }];
-  const view = (settings: ClusterSettings) => viewOf(scopeOf(settings, known), "production");
+  const view = (settings: ClusterSettings) => narrowToCluster(buildClusterScope(settings, known), "production");
   const labelled = view({ clusterLabel: "k8s" });
-  assert.equal(matchersText(narrowed(view({}), typed)), 'app="a"');
-  assert.equal(matchersText(narrowed(labelled, typed)), 'app="a", k8s="production"');
-  assert.equal(matchersText(narrowed(labelled, unnarrowed(labelled, typed))), 'app="a", k8s=~".*"');
+  assert.equal(matchersText(narrowMatchers(view({}), typed)), 'app="a"');
+  assert.equal(matchersText(narrowMatchers(labelled, typed)), 'app="a", k8s="production"');
+  assert.equal(matchersText(narrowMatchers(labelled, widenMatchers(labelled, typed))), 'app="a", k8s=~".*"');
   const alone = view({ ...production, ...alias("production") });
-  assert.equal(matchersText(narrowed(alone, typed)), 'app="a", cluster=~"eu|production|"');
+  assert.equal(matchersText(narrowMatchers(alone, typed)), 'app="a", cluster=~"eu|production|"');
   const isElsewhere = (matchers: readonly Matcher[]) => silencesElsewhere(labelled.scope, matchers, "staging");
-  assert.deepEqual([typed, narrowed(labelled, typed), unnarrowed(labelled, typed)].map(isElsewhere), [
+  assert.deepEqual([typed, narrowMatchers(labelled, typed), widenMatchers(labelled, typed)].map(isElsewhere), [
     false,
     true,
     false,

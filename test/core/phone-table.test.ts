@@ -1,11 +1,11 @@
 // Tests how a table is arranged for a phone.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { layoutOf } from "../../src/commands/cluster/workloads/table-layout.ts";
+import { tableLayout } from "../../src/commands/cluster/workloads/table-layout.ts";
 import { phoneTable } from "../../src/core/messages/phone-table.ts";
 
 const columns = ["NAMESPACE", "NAME", "READY", "STATUS"];
-const arranged = (...rows: string[][]) => phoneTable({ caption: "pods", columns, rows }, layoutOf(columns));
+const arranged = (...rows: string[][]) => phoneTable({ caption: "pods", columns, rows }, tableLayout(columns));
 
 test("the verdict stays where it is seen, else follows the name, else comes first", () => {
   assert.deepEqual(arranged(["a", "b", "1/1", "Ready"]).columns, columns);

@@ -3,8 +3,8 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { accessRisks } from "../../src/approvals/risks/access.ts";
 import { asHumanId, type RequestId } from "../../src/core/ids.ts";
-import { accessesOf, rulesOf, sameRules } from "../../src/core/kube/compare-rules.ts";
-import { ruleJson, streamsIn } from "../../src/core/kube/rights.ts";
+import { expandRules, rulesOf, sameRules } from "../../src/core/kube/compare-rules.ts";
+import { ruleJson, streamingResources } from "../../src/core/kube/rights.ts";
 import type { PlannedAccess } from "../../src/core/records/access.ts";
 import { rightsLines } from "../../src/features/access/model/rights.ts";
 
@@ -15,7 +15,7 @@ const rules = (
 const logs = rules({ apiGroups: [""], resources: ["pods", "pods/log"], verbs: ["get", "list"] });
 
 test("each verb on each resource is asked about by itself, and shown by resource", () => {
-  assert.deepEqual(accessesOf(logs, "shop")[2], {
+  assert.deepEqual(expandRules(logs, "shop")[2], {
     verb: "get",
     group: "",
     resource: "pods",
@@ -28,7 +28,7 @@ test("each verb on each resource is asked about by itself, and shown by resource
     verbs: ["patch", "*"],
     resourceNames: ["web"],
   });
-  assert.deepEqual(rightsLines(accessesOf([...logs, ...named], "shop")), [
+  assert.deepEqual(rightsLines(expandRules([...logs, ...named], "shop")), [
     "get, list pods",
     "get, list pods/log",
     "patch, every verb deployments (apps) named web",
@@ -37,8 +37,8 @@ test("each verb on each resource is asked about by itself, and shown by resource
 
 test("exec, attach, port-forward and proxy are open streams, by name and by wildcard; logs are not", () => {
   const of = (resource: string, verb: string, group = "") =>
-    streamsIn(rules({ apiGroups: [group], resources: [resource], verbs: [verb] }));
-  assert.deepEqual(streamsIn(logs), []);
+    streamingResources(rules({ apiGroups: [group], resources: [resource], verbs: [verb] }));
+  assert.deepEqual(streamingResources(logs), []);
   for (const resource of [
     "pods/exec",
     "pods/attach",

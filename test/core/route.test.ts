@@ -4,7 +4,7 @@ import { once } from "node:events";
 import { request } from "node:http";
 import { type TestContext, test } from "node:test";
 import { serveWeb } from "../../src/app/server/serve.ts";
-import { makeRouter, plain, type Route } from "../../src/core/http/route.ts";
+import { makeRouter, plainResponse, type Route } from "../../src/core/http/route.ts";
 import { githubRoute } from "../../src/features/deployments/github-webhook.ts";
 import { silent } from "../store/samples.ts";
 import { pause } from "../support/pause.ts";
@@ -22,7 +22,12 @@ async function serve(t: TestContext, route: Route) {
   return { url, post };
 }
 
-const hook = { method: "POST", path: "/hook", maxBodyBytes: 6 * 2 ** 20, answer: () => plain(200, "ok") } as const;
+const hook = {
+  method: "POST",
+  path: "/hook",
+  maxBodyBytes: 6 * 2 ** 20,
+  answer: () => plainResponse(200, "ok"),
+} as const;
 
 test("Guarantee (input): Large HTTP requests in progress share one size budget, and small requests pass even when it is used up", async (t) => {
   const [begun, done] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
@@ -31,7 +36,7 @@ test("Guarantee (input): Large HTTP requests in progress share one size budget, 
     async answer({ body }) {
       if (body.startsWith("slow")) begun.resolve();
       if (body.startsWith("slow")) await done.promise;
-      return plain(200, "ok");
+      return plainResponse(200, "ok");
     },
   });
   const slow = post(`slow${large}`);

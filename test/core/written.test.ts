@@ -11,7 +11,7 @@ const utf16be = (given: string) => Buffer.from(given, "utf16le").swap16();
 function refused(bytes: Uint8Array): string {
   const read = decodeText(bytes);
   assert.ok(typeof read !== "string", `not refused: ${JSON.stringify(read)}`);
-  return `${read.line}: ${read.says}. ${read.hint}`;
+  return `${read.line}: ${read.message}. ${read.hint}`;
 }
 
 describe("the same text", () => {

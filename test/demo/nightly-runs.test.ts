@@ -5,8 +5,8 @@ import { startSampleCluster } from "../../demo/cluster/cluster.ts";
 import { seedDemo } from "../../demo/cluster/seed/demo.ts";
 import { recordNightlyRuns } from "../../demo/nightly-runs.ts";
 import { dayMs } from "../../src/core/time/duration.ts";
-import { dueOf } from "../../src/features/watches/topics/jobs/late.ts";
-import { jobSeries } from "../../src/features/watches/topics/jobs/of-jobs.ts";
+import { jobSeries } from "../../src/features/watches/topics/jobs/job-series.ts";
+import { nextDue } from "../../src/features/watches/topics/jobs/late.ts";
 
 test("the CronJob invoices has not missed a start after three nights", async (t) => {
   const sample = await startSampleCluster({ name: "production", seed: seedDemo, tokens: {} });
@@ -15,7 +15,7 @@ test("the CronJob invoices has not missed a start after three nights", async (t)
   const nextStart = () => {
     const ref = { kind: "CronJob", namespace: "shop", name: "invoices" };
     const [{ timetables }] = jobSeries([{ ref, object: sample.objects.get(ref) }], []);
-    return dueOf(timetables[0], []).at;
+    return nextDue(timetables[0], []).at;
   };
   assert.ok(nextStart() < later);
   recordNightlyRuns(sample.objects, later);

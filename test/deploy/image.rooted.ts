@@ -8,7 +8,7 @@ import { startSampleCluster } from "../../demo/cluster/cluster.ts";
 import { DEMO_BOT, DEMO_BROKEN_IMAGES, demoTokens, seedDemo } from "../../demo/cluster/seed/demo.ts";
 import { demoConfig } from "../../demo/config.ts";
 import { startLocalSlack } from "../../demo/slack/start.ts";
-import { checkpointsIn, verifierFrom } from "../../src/audit/files.ts";
+import { readCheckpoints, verifierFrom } from "../../src/audit/files.ts";
 import { verifyLog } from "../../src/audit/verify.ts";
 import { storedLines } from "../../src/store/offline.ts";
 import { ana } from "../support/test-env.ts";
@@ -122,8 +122,12 @@ for (const [how, started] of [
     const verifier = await verifierFrom(join(state, "data/keys/audit.vkey"));
     assert.ok(verifier !== null);
     const lines = [...storedLines(join(state, "data"))];
-    const verdict = await verifyLog({ lines, checkpoints: await checkpointsIn(join(state, "checkpoints")), verifier });
-    assert.ok(verdict.ok, verdict.says);
+    const verdict = await verifyLog({
+      lines,
+      checkpoints: await readCheckpoints(join(state, "checkpoints")),
+      verifier,
+    });
+    assert.ok(verdict.ok, verdict.message);
     const codes = lines.map((line) => (JSON.parse(line) as { code: string }).code);
     assert.ok(codes.includes("request.created") && codes.at(-1) === "bot.stopped", codes.join());
   });

@@ -56,7 +56,7 @@ process.stdout.write(
     kinds: isRefusal(read) ? read.message : read.map(({ content }) => content.kind),
     shifts: shifts.kind === "read" ? shifts.occurrences.length : shifts.why,
     credentials: found.map(({ kind }) => kind),
-    expression: expression.kind === "expression" ? expression.expression.evaluate({}) : expression.says,
+    expression: expression.kind === "expression" ? expression.expression.evaluate({}) : expression.message,
     health: health.status,
     metrics: (await metrics.text()).includes("process_cpu_seconds_total"),
     picture: Buffer.from(png).toString("latin1", 1, 4),

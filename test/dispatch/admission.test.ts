@@ -2,11 +2,11 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { galleryRoute } from "../../demo/cluster/seed/storefront.ts";
-import { statusPatchOf } from "../../src/changes/drafts/change.ts";
+import { statusPatchChange } from "../../src/changes/drafts/change.ts";
 import type { JsonObject } from "../../src/core/json/json.ts";
 import { type ObjectRef, requestAnnotation } from "../../src/core/kube/kube.ts";
 import { type Admission, isAdmitted } from "../../src/dispatch/admission.ts";
-import { splitOf } from "../../src/kubernetes/routes.ts";
+import { routeSplit } from "../../src/kubernetes/routes.ts";
 
 const id = "r-4k7m2qx";
 const kind = { group: "acme.example", version: "v1", resource: "things", namespaced: true };
@@ -42,8 +42,8 @@ test("Guarantee (delivery): The admission webhook admits a canary's next step an
     field: ["spec", "http"],
     ending: null,
     outcome: null,
-    before: splitOf(route(0), to),
-    course: { next: splitOf(route(25), to) },
+    before: routeSplit(route(0), to),
+    course: { next: routeSplit(route(25), to) },
   };
   const undoing = { ...running, ending: {}, isUndoing: true };
   for (const [temporary, other, claim, percent] of [
@@ -67,7 +67,7 @@ test("the webhook admits the promotion of one step, but not a full one in its pl
   const rollout = (more: JsonObject) => ({ metadata: { name: "gallery" }, status: { phase: "Paused", ...more } });
   const before = rollout({ pauseConditions: [{ reason: "CanaryPauseStep" }] });
   const changes = [
-    { ...statusPatchOf({ ref: object, object: before }, { pauseConditions: null }), after: rollout({}) },
+    { ...statusPatchChange({ ref: object, object: before }, { pauseConditions: null }), after: rollout({}) },
   ];
   const asked = (after: JsonObject) =>
     admits({ state: "executing", changes }, { subresource: "status", before, after });

@@ -1,7 +1,7 @@
 // Tests how an audit record is formatted for the audit channel.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { recordOf } from "../../src/audit/chain.ts";
+import { buildRecord } from "../../src/audit/chain.ts";
 import { asHumanId } from "../../src/core/ids.ts";
 import { plainText } from "../../src/core/messages/plain-text.ts";
 import type { AuditEvent } from "../../src/core/records/audit.ts";
@@ -65,6 +65,6 @@ const cases: readonly { readonly event: Partial<AuditEvent>; readonly line: stri
 
 for (const { event, line } of cases)
   test(`the line of ${event.code} says what people look for`, () => {
-    const [part] = auditLine(recordOf(sampleEvent(event), { size: 7, hash: digest }, 0)).parts;
+    const [part] = auditLine(buildRecord(sampleEvent(event), { size: 7, hash: digest }, 0)).parts;
     assert.equal(part?.kind === "text" ? plainText(part.text) : "", line);
   });

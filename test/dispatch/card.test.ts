@@ -24,8 +24,8 @@ const shown = (before: Manifest | null, after: Manifest, isMatched: IsMatched = 
   const stored = pending();
   const plan = { ...stored.plan, changes, risks: riskFactsOf(changes), notes: ["Only the template goes back."] };
   const request = { ...stored, plan, reason: "it crashes" };
-  const standing = { missing: "1 approval from platform (Ben)", eligible: [], because: "" };
-  const card = requestCard({ request, standing, progress: null, undoCommand: null, isMatched });
+  const approvalStatus = { missing: "1 approval from platform (Ben)", eligible: [], because: "" };
+  const card = requestCard({ request, approvalStatus, progress: null, undoCommand: null, isMatched });
   const form = formBody(request, "approve", { isMatched });
   const text = ({ parts }: Message, isFolded: boolean) =>
     JSON.stringify(parts.filter(({ kind }) => (kind === "details") === isFolded));

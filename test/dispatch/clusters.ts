@@ -85,7 +85,7 @@ function clusterOf(sample: Sample): Cluster {
         )
         .filter((object) => object.name.startsWith(words.name ?? ""));
     },
-    lookOver: async () => ({
+    loadOverview: async () => ({
       asOf: 0,
       isPartial: false,
       live: true,
@@ -103,7 +103,7 @@ function clusterOf(sample: Sample): Cluster {
           paused: false,
           images: [],
           health: "healthy",
-          says: "",
+          statusText: "",
         })),
     }),
   };

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { mayEverUse } from "../../src/approvals/policy/may-ever.ts";
 import { decidePolicy } from "../../src/approvals/policy/policy.ts";
-import { denied } from "../../src/dispatch/decide/denied.ts";
+import { refuseDenied } from "../../src/dispatch/decide/denied.ts";
 import { makePerson, makePolicy, makeQuestion, makeRule } from "../approvals/make.ts";
 
 const ana = makePerson("U1");
@@ -38,20 +38,20 @@ test("unlink is let by a rule that names it, and by no other; a denial denies it
 test("not-linked: who is let by no rule and has not signed in is told to, where people sign in", () => {
   const decision = decidePolicy(makePolicy([]), question("get", "read"));
   assert.ok(decision.kind === "deny");
-  const unlinked = denied(decision, { verb: "get", isUnlinked: true });
+  const unlinked = refuseDenied(decision, { verb: "get", isUnlinked: true });
   assert.equal(unlinked.code, "not-linked");
   assert.match(
     `${unlinked.message} ${unlinked.hint}`,
     /You may not use “get”.* You are not signed in\. Type `\/ops login`/,
   );
-  assert.equal(denied(decision, { verb: "get" }).code, "no-rule");
+  assert.equal(refuseDenied(decision, { verb: "get" }).code, "no-rule");
 });
 
 test("a rule that only a sign-in is missing for is named; anything else names its rule and what explains it", () => {
   const rule = makeRule("signed-in", { assurance: "linked" }, { kind: "allow" });
   const decision = decidePolicy(makePolicy([rule]), question("get", "read"));
   assert.ok(decision.kind === "deny");
-  assert.deepEqual(denied(decision, { verb: "get", about: "A plan" }), {
+  assert.deepEqual(refuseDenied(decision, { verb: "get", about: "A plan" }), {
     kind: "refusal",
     code: "not-linked",
     message: "A plan: “get” is only for people who are signed in.",
@@ -61,7 +61,7 @@ test("a rule that only a sign-in is missing for is named; anything else names it
   const no = decidePolicy(makePolicy([never]), question("get", "read"));
   assert.ok(no.kind === "deny");
   assert.equal(
-    denied(no, { verb: "set image", isUnlinked: true }).hint,
+    refuseDenied(no, { verb: "set image", isUnlinked: true }).hint,
     "Rule: never. Details: `/ops can-i set-image`",
   );
 });

@@ -10,7 +10,7 @@ import type { Request } from "../../src/core/records/request.ts";
 import { isRefusal } from "../../src/core/refusal.ts";
 import type { Deps } from "../../src/dispatch/deps.ts";
 import { freezesInStore } from "../../src/dispatch/emergencies/freezes.ts";
-import { effectOf } from "../../src/dispatch/execute/effects.ts";
+import { openEffect } from "../../src/dispatch/execute/effects.ts";
 import { temporaryDirectory } from "../store/samples.ts";
 import { effectVerbs, FakeSystem } from "../support/fake-system.ts";
 import { JumpClock } from "../support/jump-clock.ts";
@@ -184,7 +184,7 @@ test("Guarantee (execution): A running change is refused if its system's name no
   const [change] = request.plan.changes;
   assert.ok(change?.kind === "effect" && change.identity === at.system.identity);
   at.system.identity = "https://elsewhere.example";
-  const effect = effectOf(at.deps, request, { change, index: 0 });
+  const effect = openEffect(at.deps, request, { change, index: 0 });
   assert.match(isRefusal(effect) ? effect.message : "", /another server now than the one that was approved/);
 });
 

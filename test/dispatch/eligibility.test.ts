@@ -5,7 +5,7 @@ import { waitingFor } from "../../src/approvals/quorum/eligible.ts";
 import { asHumanId } from "../../src/core/ids.ts";
 import type { Member, People } from "../../src/core/ports/people.ts";
 import { refuse } from "../../src/core/refusal.ts";
-import { candidatesOf } from "../../src/dispatch/decide/eligibility.ts";
+import { listCandidates } from "../../src/dispatch/decide/eligibility.ts";
 import { asker, pending } from "../approvals/fixtures.ts";
 import { makeRequirement, votes } from "../approvals/make.ts";
 
@@ -20,7 +20,7 @@ test("whoever signed in after asking is not among those who can approve it", asy
   const request = pending(requirement);
   const signedIn = { ...request.requester, human: asHumanId("oidc:issuer#sub"), alsoKnownAs: [asker.human] };
   const other = { human: asHumanId("slack:other"), userId: "U0OTHER01", name: "other" };
-  const candidates = await candidatesOf(peopleOf([signedIn, other]), request, requirement);
+  const candidates = await listCandidates(peopleOf([signedIn, other]), request, requirement);
   assert.ok("length" in candidates);
   assert.deepEqual(
     waitingFor(request, candidates).eligible.map(({ name }) => name),

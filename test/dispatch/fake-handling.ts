@@ -49,7 +49,7 @@ export function fakeHandling(rules = [makeRule("all", {}, { kind: "allow" })]): 
     messages,
     store: {
       requests: { list: async () => [] },
-      incidents: { inChannel: async () => null, ofPrivate: async () => new Map() },
+      incidents: { inChannel: async () => null, privateIncidentsFor: async () => new Map() },
       transact: (work: (given: object) => unknown) => work(tx),
     },
     policy: () => makePolicy(rules),

@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import type { Store } from "../../src/core/ports/store.ts";
-import { identitiesIn, withIdentity } from "../../src/core/records/cluster-identity.ts";
-import { knownClustersIn } from "../../src/core/records/stored-clusters.ts";
+import { parseIdentities, withIdentity } from "../../src/core/records/cluster-identity.ts";
+import { parseKnownClusters } from "../../src/core/records/stored-clusters.ts";
 import { followRenames } from "../../src/dispatch/renames/follow.ts";
 import { manualClock, temporaryStore } from "../store/samples.ts";
 import { depsOn } from "./on-store.ts";
@@ -23,12 +23,12 @@ async function setUp(t: TestContext) {
       const clusters = Object.keys(uids).map((name) => ({ name, environment: "live" }));
       await settings.set("policy", { source: { clusters } });
       for (const [name, uid] of Object.entries(uids)) {
-        const all = identitiesIn(await settings.get("cluster-identities"));
+        const all = parseIdentities(await settings.get("cluster-identities"));
         await settings.set("cluster-identities", withIdentity(all, name, { uid }));
       }
     });
   const known = async () =>
-    knownClustersIn(await store.settings.get("known-clusters")).map(({ name, isRemoved, change }) =>
+    parseKnownClusters(await store.settings.get("known-clusters")).map(({ name, isRemoved, change }) =>
       [name, isRemoved && "removed", change && "changed"].filter(Boolean).join(" "),
     );
   const recorded = async () => (await store.audit.list({ afterSeq: -1, limit: 100 })).map(({ details }) => details);

@@ -7,7 +7,7 @@ import { incidents as section } from "../../src/config/sections/incidents.ts";
 import { accountPerson } from "../../src/core/account.ts";
 import { readSetting } from "../../src/core/config/settings.ts";
 import { type TrackerSettings, trackerKinds } from "../../src/core/config/tracker.ts";
-import { refOf } from "../../src/core/person.ts";
+import { toPersonRef } from "../../src/core/person.ts";
 import type { Store } from "../../src/core/ports/store.ts";
 import type { Job } from "../../src/core/ports/stored-jobs.ts";
 import type { Incident } from "../../src/core/records/incident.ts";
@@ -32,7 +32,7 @@ const askingAs = (name: string) =>
     channelId: "C1",
   }) as CommandContext;
 const [ana, eve] = [askingAs("Ana"), askingAs("Eve")];
-const owner = refOf(ana.person);
+const owner = toPersonRef(ana.person);
 const first = { incident: "inc-1", number: 1 };
 
 /** With one follow-up of Ana's, due on Saturday. */
@@ -201,7 +201,10 @@ test("Guarantee (incidents): A private incident's follow-up appears only as an i
   assert.match(JSON.stringify(await port.list("mine", ana)), /rotate/);
   assert.match(refused(await port.list("inc-1", eve)), /is private/);
   assert.match(refused(await port.act(first, { kind: "done" }, eve)), /is private/);
-  assert.match(refused(await port.act(first, { kind: "assign", owner: refOf(eve.person) }, ana)), /not in its channel/);
+  assert.match(
+    refused(await port.act(first, { kind: "assign", owner: toPersonRef(eve.person) }, ana)),
+    /not in its channel/,
+  );
 });
 
 test("a drill's ticket and reminder say that it is one", async (t) => {

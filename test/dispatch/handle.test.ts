@@ -12,7 +12,7 @@ async function outcomeOf(replaced: object): Promise<{ readonly reply: string; re
   const handling = fakeHandling();
   Object.assign(handling.deps.store.requests, { get: async () => null });
   Object.assign(handling.deps.store.incidents, {
-    ofPrivate: async () => new Map([[id, "inc-1"]]),
+    privateIncidentsFor: async () => new Map([[id, "inc-1"]]),
     get: async () => null,
     wasPrivate: async () => true,
   });

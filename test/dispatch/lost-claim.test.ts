@@ -61,7 +61,7 @@ test("a watch ends at its next heartbeat when another replica superseded its req
   const follow = (_: unknown, signal: AbortSignal) =>
     new Promise((resolve) => {
       followed.resolve();
-      signal.addEventListener("abort", () => resolve({ kind: "aborted", says: "stopped" }), { once: true });
+      signal.addEventListener("abort", () => resolve({ kind: "aborted", message: "stopped" }), { once: true });
     });
   const clusters = { get: () => ({ follow }) };
   startVerification({ deps, watchers, clusters } as unknown as ExecutionContext, request, held);

@@ -19,7 +19,7 @@ const clock = manualClock();
 const policy = () => makePolicy([]);
 const onCall = makeOnCall([], { clock, log: silent });
 const others = { messages, config: { command: "/ops" }, people, verbs, clock, policy, onCall };
-const progress = { done: 3, total: 4, says: "one is not ready" };
+const progress = { done: 3, total: 4, message: "one is not ready" };
 
 test("progress that is told while a heartbeat is written is not lost", async (t) => {
   const store = await temporaryStore(t);

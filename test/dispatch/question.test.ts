@@ -6,7 +6,7 @@ import { noEffects } from "../../src/core/ports/effects.ts";
 import type { PreviewedChange } from "../../src/core/records/object-change.ts";
 import type { Plan } from "../../src/core/records/plan.ts";
 import { isRefusal, refuse } from "../../src/core/refusal.ts";
-import { questionAbout } from "../../src/dispatch/plan/question.ts";
+import { buildQuestion } from "../../src/dispatch/plan/question.ts";
 import { makePerson, makePlan, start } from "../approvals/make.ts";
 import { clustersOf } from "./clusters.ts";
 
@@ -21,7 +21,7 @@ async function labelSets(change: Partial<PreviewedChange>): Promise<readonly unk
   const invocation = { verb: "apply", args: {} };
   const action = { name: "apply", kind: "change", params: {} } as const;
   const asked = { person: makePerson("U1"), now: start, dryRun: false };
-  const question = await questionAbout(
+  const question = await buildQuestion(
     { clusters: clustersOf(), people, effects: noEffects },
     { action, invocation },
     plan,

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { asGroupName, type GroupName } from "../../src/core/ids.ts";
-import { refOf } from "../../src/core/person.ts";
+import { toPersonRef } from "../../src/core/person.ts";
 import type { People } from "../../src/core/ports/people.ts";
 import type { Request } from "../../src/core/records/request.ts";
 import { refreshIdentities } from "../../src/dispatch/decide/refresh-identities.ts";
@@ -25,7 +25,7 @@ test("who asked, who voted and the groups by which they may", () => {
 
 test("who gains access by it, and who broke the glass, by their groups", () => {
   const used = {
-    by: refOf(makePerson("ona")),
+    by: toPersonRef(makePerson("ona")),
     at: start,
     reason: "x",
     skipped: "",
@@ -34,7 +34,7 @@ test("who gains access by it, and who broke the glass, by their groups", () => {
   };
   const request = {
     ...approved(),
-    beneficiary: refOf(makePerson("new")),
+    beneficiary: toPersonRef(makePerson("new")),
     brokenGlass: { ...used, throughFreezes: false, voidedAt: null },
   };
   const seen = forgotten(request);

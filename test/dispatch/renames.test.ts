@@ -31,7 +31,7 @@ const freezes = [
   freezeOf("all", {}),
 ];
 const source = { policy: { freezes: [{ name: "nights", when: { clusters: "eu-*" } }] } };
-const records = [{ what: "grant r-1", fate: "clean-up" }] as const;
+const records = [{ what: "grant r-1", onRename: "clean-up" }] as const;
 
 /** Each as `name:environment:uid`. */
 function said(before: string, after: string): string {
@@ -41,7 +41,7 @@ function said(before: string, after: string): string {
       return { name, environment, uid };
     });
   return compareClusters(listOf(before), listOf(after))
-    .flatMap((change) => describeChange(change, { freezes, records, source })?.says ?? [])
+    .flatMap((change) => describeChange(change, { freezes, records, source })?.message ?? [])
     .join(" ");
 }
 

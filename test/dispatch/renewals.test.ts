@@ -37,12 +37,12 @@ test("a link behind a hundred failing ones is renewed", async (t) => {
   const renew = async (refreshToken: string) =>
     refreshToken === "l200"
       ? { kind: "renewed", claims: {}, groups: [], refreshToken }
-      : { kind: "failed", says: "No.", refreshToken };
+      : { kind: "failed", message: "No.", refreshToken };
   const config = { provider: { issuer }, groupMaxAgeMs: 12 * hourMs, renewGroupsForMs: 720 * hourMs };
-  const book = makeLinkCache(await store.links.all(), issuer);
+  const linkCache = makeLinkCache(await store.links.all(), issuer);
   const renewals = startRenewals({
     store,
-    book,
+    linkCache,
     clock: { now: () => now, wait },
     log: silent,
     channels: { audit: "C0AUDIT01" },
@@ -53,7 +53,7 @@ test("a link behind a hundred failing ones is renewed", async (t) => {
   await enough.promise;
   await renewals.stop();
   assert.deepEqual(
-    book.renewing().flatMap(({ id, link }) => (link.renewedAt === undefined ? [] : [id])),
+    linkCache.renewing().flatMap(({ id, link }) => (link.renewedAt === undefined ? [] : [id])),
     ["l200"],
   );
 });

@@ -5,7 +5,7 @@ import { verbs } from "../../src/commands/index.ts";
 import { exactName } from "../../src/core/kube/kube.ts";
 import type { Clusters } from "../../src/core/ports/clusters.ts";
 import { isRefusal, type Refusal } from "../../src/core/refusal.ts";
-import { commandsIn } from "../../src/core/verbs/command-text.ts";
+import { findCommands } from "../../src/core/verbs/command-text.ts";
 import { verbWord } from "../../src/core/verbs/verb-aliases.ts";
 import { commandText } from "../../src/dispatch/parse/command-text.ts";
 import { type Invoked, invoke } from "../../src/dispatch/parse/invoke.ts";
@@ -281,7 +281,7 @@ test("whatever word is left out of whatever verb, the command that is offered la
       const refusal = await meant(commandText(action, typed, parsed), one, nowhere);
       if (!isRefusal(refusal) || refusal.code !== "missing-argument") continue;
       tried += 1;
-      const offered = commandsIn(refusal.hint)[0] ?? "";
+      const offered = findCommands(refusal.hint)[0] ?? "";
       const again = await meant(offered);
       assert.ok(!isRefusal(again) || again.code !== "missing-argument", `${action.name} ${key}: ${refusal.hint}`);
       assert.ok(offered.startsWith(verbWord(action.name)), refusal.hint);

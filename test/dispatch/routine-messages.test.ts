@@ -5,12 +5,12 @@ import type { AuditEvent } from "../../src/core/records/audit.ts";
 import type { Request } from "../../src/core/records/request.ts";
 import { appendAudit } from "../../src/dispatch/append-audit.ts";
 import { guardedStore } from "../../src/dispatch/privacy/guarded-store.ts";
-import { type CardDeps, type CardState, stepCardOf } from "../../src/dispatch/request/messages.ts";
+import { buildStepCard, type CardDeps, type CardState } from "../../src/dispatch/request/messages.ts";
 import { sampleEvent, sampleRequest, temporaryStore } from "../store/samples.ts";
 
 const deps = { verbs: new Map(), policy: () => ({ rules: [] }) } as unknown as CardDeps;
 const isHeld = (more: Partial<Request>, state: Partial<CardState> = {}) =>
-  stepCardOf(deps, sampleRequest(more), { halted: null, ...state }).routine;
+  buildStepCard(deps, sampleRequest(more), { halted: null, ...state }).routine;
 
 async function isLineHeld(t: TestContext, event: Partial<AuditEvent>, more: Partial<Request> = {}): Promise<boolean> {
   const store = guardedStore(await temporaryStore(t));

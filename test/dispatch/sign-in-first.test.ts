@@ -5,7 +5,7 @@ import type { People } from "../../src/core/ports/people.ts";
 import { type Refusal, refuse } from "../../src/core/refusal.ts";
 import { signInFirst } from "../../src/dispatch/decide/sign-in-first.ts";
 import type { Deps } from "../../src/dispatch/deps.ts";
-import { refusalOf } from "../../src/integrations/kubernetes/refusals.ts";
+import { toRefusal } from "../../src/integrations/kubernetes/refusals.ts";
 import { makePerson } from "../approvals/make.ts";
 
 const people: Partial<People> = { person: async () => ({ ...makePerson("ana"), subject: null }) };
@@ -18,7 +18,7 @@ async function said(identity: object | null, refusal: Refusal): Promise<Refusal>
 }
 
 const forbidden = (message: string): Refusal =>
-  refusalOf("production", { status: 403, body: { kind: "Status", message }, headers: {} } as never, "/api/v1/pods");
+  toRefusal("production", { status: 403, body: { kind: "Status", message }, headers: {} } as never, "/api/v1/pods");
 const noPods = forbidden('pods is forbidden: User "guest" cannot list resource "pods"');
 const noName = forbidden('users "guest" is forbidden: User "countersign" cannot impersonate resource "users"');
 
@@ -51,6 +51,6 @@ test("where nobody can sign in nobody is sent to", async () => {
 test("what the bot itself may not do is told with what mends it, signed in or not", async () => {
   assert.match(noName.hint, /countersign rbac/);
   assert.equal(await said({}, noName), noName);
-  const credentials = refusalOf("production", { status: 401, body: {}, headers: {} } as never, "/api/v1/pods");
+  const credentials = toRefusal("production", { status: 401, body: {}, headers: {} } as never, "/api/v1/pods");
   assert.equal(await said({}, credentials), credentials);
 });

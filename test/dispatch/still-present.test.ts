@@ -50,7 +50,7 @@ async function outcomeOf(live: KubeObject | null) {
   const cluster: Pick<Cluster, "follow" | "readToWrite"> = {
     async follow(_goal, _signal, _progress, seen) {
       if (live !== null) seen?.(live);
-      return { kind: "reached", says: "flags exists." };
+      return { kind: "reached", message: "flags exists." };
     },
     readToWrite: async () => null,
   };

@@ -5,7 +5,7 @@ import { verbs } from "../../src/commands/index.ts";
 import { isRefusal } from "../../src/core/refusal.ts";
 import { flagName } from "../../src/dispatch/parse/command-text.ts";
 import { parse } from "../../src/dispatch/parse/parse.ts";
-import { entryOf, usageOf } from "../../src/dispatch/parse/usage.ts";
+import { formatUsage, toVerbEntry } from "../../src/dispatch/parse/usage.ts";
 
 const action = (name: string) => {
   const found = verbs.get(name);
@@ -14,15 +14,15 @@ const action = (name: string) => {
 };
 
 test("usage lines read as kubectl's", () => {
-  assert.equal(usageOf(action("rollback")), "rollback TARGET [--to REVISION] [--now]");
-  assert.equal(usageOf(action("scale")), "scale TARGET N [--undo-if-worse] [--via helm|cluster]");
-  assert.equal(usageOf(action("status")), "status [TARGET]");
+  assert.equal(formatUsage(action("rollback")), "rollback TARGET [--to REVISION] [--now]");
+  assert.equal(formatUsage(action("scale")), "scale TARGET N [--undo-if-worse] [--via helm|cluster]");
+  assert.equal(formatUsage(action("status")), "status [TARGET]");
   assert.equal(
-    usageOf(action("set image")),
+    formatUsage(action("set image")),
     "set image TARGET CONTAINER=IMAGE… [--undo-if-worse] [--via helm|cluster]",
   );
   assert.equal(
-    usageOf(action("apply")),
+    formatUsage(action("apply")),
     "apply [--cluster CLUSTER] [--namespace NAMESPACE] [--conflicts take|leave] [--force-conflicts]",
   );
   assert.equal(flagName("forceConflicts"), "force-conflicts");
@@ -30,7 +30,7 @@ test("usage lines read as kubectl's", () => {
 
 test("every change can be tried with --dry-run, and help says so", () => {
   for (const one of verbs.values()) {
-    const flags = entryOf(one).flags.map((flag) => flag.name);
+    const flags = toVerbEntry(one).flags.map((flag) => flag.name);
     assert.equal(flags.includes("dry-run"), one.kind === "change", one.name);
     if (one.kind !== "change") continue;
     const example = one.examples[0] ?? one.name;

@@ -19,7 +19,7 @@ test("F5: a heartbeat that the store refuses is logged, and nothing is left unha
     error: (message: string) => warned.push(message),
   };
   const follow = (_goal: unknown, signal: AbortSignal) =>
-    new Promise((resolve) => signal.addEventListener("abort", () => resolve({ kind: "aborted", says: "stopped" })));
+    new Promise((resolve) => signal.addEventListener("abort", () => resolve({ kind: "aborted", message: "stopped" })));
   const clock = {
     now: () => 0,
     wait: (_ms: number, signal?: AbortSignal) =>

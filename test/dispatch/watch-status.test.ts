@@ -23,14 +23,14 @@ async function after(minutes: number, ...states: readonly (readonly [state: stri
   const follow: Cluster["follow"] = (_goal, signal, progress) => {
     for (const [state, submissionID] of states)
       progress(sparkJudge.read({ status: { submissionID, applicationState: { state } } }, expected));
-    return new Promise((end) => signal.addEventListener("abort", () => end({ kind: "aborted", says: "followed" })));
+    return new Promise((end) => signal.addEventListener("abort", () => end({ kind: "aborted", message: "followed" })));
   };
   const goal = { kind: "status", object, judge: sparkJudge.name, expected } as const;
   const outcome = watchStatus({ follow }, goal, { clock, signal: leaving.signal, progress: () => undefined });
   clock.jump(minutes * 60_000);
   await setImmediate();
   leaving.abort();
-  return (await outcome).says;
+  return (await outcome).message;
 }
 
 test("an operator has 5 minutes to begin, 20 to submit, and then the run has its hours", async () => {

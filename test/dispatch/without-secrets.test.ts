@@ -5,7 +5,7 @@ import type { JsonObject } from "../../src/core/json/json.ts";
 import type { ObjectRef } from "../../src/core/kube/kube.ts";
 import type { Clusters } from "../../src/core/ports/clusters.ts";
 import type { PreviewedChange } from "../../src/core/records/object-change.ts";
-import { type Plan, shownOf } from "../../src/core/records/plan.ts";
+import { displayedChange, type Plan } from "../../src/core/records/plan.ts";
 import { planDrift } from "../../src/dispatch/plan/drift.ts";
 import { withoutSecrets } from "../../src/dispatch/plan/without-secrets.ts";
 import { knownSecrets } from "../../src/kubernetes/redact-known.ts";
@@ -29,7 +29,7 @@ test("what is compared at the execution stays whole, and only what is shown is h
   const plan = withoutSecrets(planOf(object(copyOf("Secret"))), clusters);
   const change = shownChange(plan);
   assert.deepEqual([plan.digest, plan.sensitive, change.before], ["sha256:as-it-was", true, object(copyOf("Secret"))]);
-  assert.match(JSON.stringify(shownOf(change)), /"copy":"\*\*\* \([0-9a-f]{12}\)"/);
+  assert.match(JSON.stringify(displayedChange(change)), /"copy":"\*\*\* \([0-9a-f]{12}\)"/);
 });
 
 test("a plan without anything to hide is the same plan", () => {
@@ -39,7 +39,7 @@ test("a plan without anything to hide is the same plan", () => {
 
 test("a copy of an ordinary manifest is hidden, but such a plan can still be taken back", () => {
   const plan = withoutSecrets(planOf(object(copyOf("ConfigMap"))), clusters);
-  assert.notEqual(shownOf(shownChange(plan)), shownChange(plan));
+  assert.notEqual(displayedChange(shownChange(plan)), shownChange(plan));
   assert.equal(plan.sensitive, false);
 });
 

@@ -5,7 +5,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import { notRecorded } from "../../src/audit/events/index.ts";
-import { vkeyOf } from "../../src/audit/note.ts";
+import { formatVkey } from "../../src/audit/note.ts";
 import { checkpointAt, eventNumber, linesOf, newSigner } from "../audit/logs.ts";
 import { detailsFor, headOf, pruned, prunedLineAt } from "../audit/pruned-logs.ts";
 import { temporaryDirectory } from "../store/samples.ts";
@@ -22,7 +22,10 @@ test("the program in the page verifies a log with nothing but files and the publ
   const signer = newSigner("countersign.dev/log/docs");
   const lines = linesOf(Array.from({ length: 13 }, (_, index) => eventNumber(index, { text: "\u2028 é" })));
   const program = put("verify.mjs", /^```js\n(.*?)^```/ms.exec(page)?.[1] ?? "");
-  const [note, key] = [put("11.checkpoint", checkpointAt(lines, 11, signer)), put("audit.vkey", `${vkeyOf(signer)}\n`)];
+  const [note, key] = [
+    put("11.checkpoint", checkpointAt(lines, 11, signer)),
+    put("audit.vkey", `${formatVkey(signer)}\n`),
+  ];
   const verify = (shown: readonly string[]) =>
     spawnSync(process.execPath, [program, put("log.jsonl", `${shown.join("\n")}\n`), note, key], { encoding: "utf8" });
   const whole = verify(lines);

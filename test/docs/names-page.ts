@@ -1,12 +1,12 @@
 // Writes the table of verbs by kind into the page on names. The rest of that page is written by hand.
 import { readFileSync } from "node:fs";
 import { verbs } from "../../src/commands/index.ts";
-import { kindTitles, type Way, waysByVerb } from "../../src/features/guessing/names/by-kind.ts";
+import { kindTitles, type VerbChoice, waysByVerb } from "../../src/features/guessing/names/by-kind.ts";
 
 export const namesFile = "docs/use/names.md";
 const head = "| you type | for a | it runs |\n|---|---|---|\n";
 
-function commandOf(typed: string, { verb, adds, needs, of, isSame }: Way): string {
+function commandOf(typed: string, { verb, adds, needs, of, isSame }: VerbChoice): string {
   const isOffered = verbs.get(verb)?.kind !== "read" && !isSame && (verb !== typed || of !== undefined);
   const flag = adds ?? needs;
   const object = of === undefined || of === "nothing" ? "" : ` for its ${of}`;

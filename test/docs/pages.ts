@@ -8,7 +8,7 @@ import type { VerbGroup } from "../../src/commands/unique-names.ts";
 import type { VerbEntry } from "../../src/core/ports/requests.ts";
 import { refusalCodes } from "../../src/core/refusal-codes.ts";
 import { isReplaced, verbWord } from "../../src/core/verbs/verb-aliases.ts";
-import { entryOf } from "../../src/dispatch/parse/usage.ts";
+import { toVerbEntry } from "../../src/dispatch/parse/usage.ts";
 import { sections } from "../../src/integrations/index.ts";
 import { causesPage } from "./causes-page.ts";
 import { casesReference, configReference } from "./config-page.ts";
@@ -70,7 +70,7 @@ function verbTable(): readonly string[] {
 }
 
 function commandsPage(): string {
-  const entries = [...verbs.values()].filter(({ name }) => !isReplaced(name)).map(entryOf);
+  const entries = [...verbs.values()].filter(({ name }) => !isReplaced(name)).map(toVerbEntry);
   const section = (kind: VerbEntry["kind"]) => [
     `## ${kindTitles[kind]}`,
     "",

@@ -40,7 +40,7 @@ export const risksPage: readonly string[] = [
   "",
   "| what such an object does | fact | level |",
   "|---|---|---|",
-  ...Object.values(effectFacts).map(({ says, kind, level }) => `| ${says} | \`${kind}\` | ${level} |`),
+  ...Object.values(effectFacts).map(({ description, kind, level }) => `| ${description} | \`${kind}\` | ${level} |`),
 ];
 
 function nameOf({ name, groups }: Controller): string {

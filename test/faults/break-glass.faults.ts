@@ -68,7 +68,7 @@ test("while the log is sealed break-glass is refused with that reason", async ()
     messages,
     store: {
       requests: { list: async () => [], get: async () => assert.fail("nothing is looked at") },
-      incidents: { ofPrivate: async () => new Map(), inChannel: async () => null },
+      incidents: { privateIncidentsFor: async () => new Map(), inChannel: async () => null },
       transact: async (work: (tx: unknown) => Promise<unknown>) =>
         work({
           seen: { mark: async () => true },

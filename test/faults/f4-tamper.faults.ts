@@ -45,7 +45,7 @@ test("F4: every tampering is seen, and no clean log is accused", async (t) => {
         if (!verdict.ok && named(tampered, verdict.firstBad)) right += 1;
         else
           t.diagnostic(
-            `${name}, seed ${seed}: ${verdict.says}; ${JSON.stringify({ anchored, ...tampered, lines: undefined })}`,
+            `${name}, seed ${seed}: ${verdict.message}; ${JSON.stringify({ anchored, ...tampered, lines: undefined })}`,
           );
       }
     }

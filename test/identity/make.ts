@@ -1,6 +1,6 @@
 // Builds links, people and groups for the identity tests.
 import { asGroupName } from "../../src/core/ids.ts";
-import { humanOf, type Link, type Person, type SlackAccount } from "../../src/core/person.ts";
+import { humanIdOf, type Link, type Person, type SlackAccount } from "../../src/core/person.ts";
 import type { GroupConfig } from "../../src/core/policy/policy.ts";
 import type { Authentication, SignInSecrets } from "../../src/core/ports/identity-provider.ts";
 import type { AccountLink } from "../../src/core/records/sign-in.ts";
@@ -29,7 +29,12 @@ export function group(name: string, more: Partial<GroupConfig> = {}): GroupConfi
 
 export function makePerson(userId: string, groups: readonly string[] = []): Person {
   const known = { subject: null, assurance: "directory", name: userId, zone: "UTC" } as const;
-  return { human: humanOf(account(userId), null), account: account(userId), groups: groups.map(asGroupName), ...known };
+  return {
+    human: humanIdOf(account(userId), null),
+    account: account(userId),
+    groups: groups.map(asGroupName),
+    ...known,
+  };
 }
 
 export function proven(subject: string, more: Partial<Authentication> = {}): Authentication {

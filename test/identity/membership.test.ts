@@ -2,12 +2,12 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { asGroupName } from "../../src/core/ids.ts";
-import { groupCyclesOf, groupsAbove, groupsBelow } from "../../src/core/policy/groups.ts";
+import { findGroupCycles, groupsAbove, groupsBelow } from "../../src/core/policy/groups.ts";
 import type { GroupConfig } from "../../src/core/policy/policy.ts";
 import {
-  assuranceOf,
   describeMembership,
   formatExpiredGroups,
+  linkAssurance,
   type MembershipFacts,
   membership,
   unknownGroups,
@@ -88,8 +88,8 @@ test("a sentence says how old the provider's groups are and what to type, once t
 });
 
 test("assurance: the directory alone, a link, and a step-up while it is fresh", () => {
-  const of = (steppedUpAt: number | null, now: number) => assuranceOf(makeLink("ana", { steppedUpAt }), now, 900_000);
-  assert.equal(assuranceOf(null, start, 900_000), "directory");
+  const of = (steppedUpAt: number | null, now: number) => linkAssurance(makeLink("ana", { steppedUpAt }), now, 900_000);
+  assert.equal(linkAssurance(null, start, 900_000), "directory");
   assert.equal(of(null, start), "linked");
   assert.equal(of(start, start + 899_999), "linked-step-up");
   assert.equal(of(start, start + 900_000), "linked");
@@ -106,10 +106,10 @@ test("groups within groups are resolved over any depth, and circles are named wi
     group("x"),
     group("self", { groups: [g("self")] }),
   ];
-  assert.deepEqual(groupCyclesOf(ring), [
+  assert.deepEqual(findGroupCycles(ring), [
     ["a", "b", "c", "a"],
     ["self", "self"],
   ]);
-  assert.deepEqual(groupCyclesOf(groups), []);
+  assert.deepEqual(findGroupCycles(groups), []);
   assert.deepEqual([...groupsBelow(ring, g("a"))].sort(), ["a", "b", "c", "x"], "a circle ends");
 });

@@ -7,7 +7,7 @@ import { countingVotes } from "../../src/approvals/quorum/counting-votes.ts";
 import { checkVote } from "../../src/approvals/quorum/may-vote.ts";
 import { eligibilityOf } from "../../src/approvals/quorum/voting-rights.ts";
 import { asGroupName, asHumanId, type DelegationId, type HumanId } from "../../src/core/ids.ts";
-import { type Person, refOf } from "../../src/core/person.ts";
+import { type Person, toPersonRef } from "../../src/core/person.ts";
 import type { People } from "../../src/core/ports/people.ts";
 import type { Vote } from "../../src/core/records/request.ts";
 import type { AccountLink } from "../../src/core/records/sign-in.ts";
@@ -16,7 +16,7 @@ import { candidatesFor, votersFor } from "../../src/dispatch/decide/eligibility.
 import { lookUpVoters } from "../../src/dispatch/decide/voters.ts";
 import { withDelegations } from "../../src/dispatch/decide/with-delegations.ts";
 import { makeLinkCache } from "../../src/identity/link-cache.ts";
-import { ended } from "../../src/identity/linking.ts";
+import { endLink } from "../../src/identity/linking.ts";
 import { type CachingPeople, linkedPeople } from "../../src/identity/people.ts";
 import { codeOf, makeRequirement, opened, votes } from "../approvals/make.ts";
 import { account, accountLink, group, hour, issuer, makeLink, makePerson, start } from "./make.ts";
@@ -35,13 +35,13 @@ function overlay(people: readonly (Person | readonly [string, Refusal])[], links
     person: async (userId) => find(userId),
     known: (userId) => find(userId),
     members: async (name) =>
-      [...byId.values()].flatMap((one) => (!isRefusal(one) && one.groups.includes(name) ? [refOf(one)] : [])),
+      [...byId.values()].flatMap((one) => (!isRefusal(one) && one.groups.includes(name) ? [toPersonRef(one)] : [])),
     channel: async () => ({ name: "x", isDirect: false }),
   };
-  const book = makeLinkCache(links, issuer);
+  const linkCache = makeLinkCache(links, issuer);
   const clock = { now: () => now, wait: async () => undefined };
   const ages = { groupMaxAgeMs: 12 * hour, stepUpFreshForMs: 900_000 };
-  return { book, people: linkedPeople(directory, { book, groups: () => groups, clock, ...ages }) };
+  return { book: linkCache, people: linkedPeople(directory, { linkCache, groups: () => groups, clock, ...ages }) };
 }
 
 async function person(people: People, userId: string): Promise<Person> {
@@ -179,7 +179,7 @@ test("links to another provider than the configured one give nothing", async () 
 
 test("who asked before linking, or by an account that was linked to the same subject, does not countersign", async () => {
   const asker = makePerson("U1");
-  const request = { ...opened(makeRequirement(votes(1)), []), requester: refOf(asker), authors: [] };
+  const request = { ...opened(makeRequirement(votes(1)), []), requester: toPersonRef(asker), authors: [] };
   const link = accountLink("U1", "ana");
   const moved = [{ ...link, endedAt: start }, accountLink("U2", "ana")];
   for (const [links, userId, own] of [
@@ -200,7 +200,7 @@ test("who asked before linking, or by an account that was linked to the same sub
 test("whoever linked their account since asking may still take their request back; nobody else may", async () => {
   const request = {
     ...opened(makeRequirement(votes(1, "platform")), [makePerson("U3", ["platform"])]),
-    requester: refOf(makePerson("U1")),
+    requester: toPersonRef(makePerson("U1")),
   };
   const { people } = overlay([makePerson("U1"), makePerson("U2")], [accountLink("U1", "ana")]);
   const cancelled = async (userId: string) =>
@@ -238,20 +238,20 @@ test("Guarantee (approvals): All Slack accounts of one person count as one appro
       let request = { ...opened(makeRequirement(votes(4)), []), authors: [] };
       for (const [index, one] of moves.entries()) {
         if (one.do === "link") {
-          const isFree = book.ofAccount(account(one.account)) === null;
+          const isFree = book.forAccount(account(one.account)) === null;
           if (!isFree || book.ofSubject({ issuer, subject: one.subject }) !== null) continue;
           book.keep({ ...accountLink(one.account, one.subject), id: `l${index}` });
           const before = lastOf.get(one.subject);
           lastOf.set(one.subject, one.account);
           if (before !== undefined) unite(sets, before, one.account);
         } else if (one.do === "unlink") {
-          const link = book.ofAccount(account(one.account));
-          if (link !== null) book.keep(ended(link, start));
+          const link = book.forAccount(account(one.account));
+          if (link !== null) book.keep(endLink(link, start));
         } else {
           const voter = await person(people, one.account);
           const cast: Vote = {
             human: voter.human,
-            voter: refOf(voter),
+            voter: toPersonRef(voter),
             choice: "approve",
             reason: null,
             at: start,
@@ -286,6 +286,6 @@ test("every id of a human is known over any number of links, and of nobody else"
     accountLink("U2", "b"),
     accountLink("U3", "c"),
   ];
-  const ids: readonly HumanId[] = makeLinkCache(links, issuer).idsOf(account("U1"));
+  const ids: readonly HumanId[] = makeLinkCache(links, issuer).linkedIds(account("U1"));
   assert.deepEqual([...ids].sort(), [`oidc:${issuer}#a`, `oidc:${issuer}#b`, "slack:T1/U1", "slack:T1/U2"]);
 });

@@ -90,7 +90,7 @@ async function oldJaeger(t: TestContext, maxTraces: number) {
   const { traces } = (await openedOn(t, { ...jaeger, fakeSystem: async () => ({ ...fake, answer }) })).instance;
   const day = { ...sought, fromMs: untilMs - 24 * 3_600_000 };
   const found = given(await (traces ?? assert.fail()).find(day, 5));
-  return plainTextOf(tracesMessage({ ...found, sought: day, server: "Jaeger" }));
+  return plainTextOf(tracesMessage({ ...found, query: day, server: "Jaeger" }));
 }
 
 test("Jaeger before 2.19: failed traces are found among many newer ones", async (t) => {

@@ -10,7 +10,7 @@ test("a store that fails a poll is logged as “could not read due jobs”", asy
   const clock = manualClock();
   const working = await temporaryStore(t, { clock });
   const fail = () => Promise.reject(new Error("the database is gone"));
-  const store = { ...working, jobs: { ...working.jobs, standing: fail } };
+  const store = { ...working, jobs: { ...working.jobs, listDue: fail } };
   const warned = Promise.withResolvers<string>();
   const log = { ...silent, warn: warned.resolve };
   const jobs = startEmbeddedJobs(jobsOptions({ store, clock, log, handlers: handledBy(async () => {}) }, 0));

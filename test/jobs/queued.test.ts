@@ -205,13 +205,13 @@ test("a job that is stored while the waiting jobs are read, and finds no free sl
   const handlers = handledBy(({ id }) => new Promise((resolve) => ends.set(id, () => resolve(undefined))));
   const store = await temporaryStore(t, { clock, committed: (wrote) => jobs.nudge(wrote.put) });
   let afterRead: (found: readonly { readonly id: string }[]) => Promise<void> | void = () => undefined;
-  const standing: typeof store.jobs.standing = async (filter) => {
-    const found = await store.jobs.standing(filter);
+  const listDue: typeof store.jobs.listDue = async (filter) => {
+    const found = await store.jobs.listDue(filter);
     if (found.length > 0) await afterRead(found);
     return found;
   };
   const jobs: Jobs = startQueuedJobs({
-    ...jobsOptions({ store: { ...store, jobs: { ...store.jobs, standing } }, clock, handlers, log: silent }, 0),
+    ...jobsOptions({ store: { ...store, jobs: { ...store.jobs, listDue } }, clock, handlers, log: silent }, 0),
     queue: lyingQueue({ gives: () => [] }),
     times: { sweepMs: 600_000, waitLimitMs: 600_000, horizonMs: 700_000 },
   });
@@ -235,7 +235,7 @@ test("a job that is stored while the waiting jobs are read, and finds no free sl
   await new Promise<void>((resolve) => {
     afterRead = async () => {
       afterRead = () => undefined;
-      await until("a slot is free", async () => (await jobs.standing()).running === 3);
+      await until("a slot is free", async () => (await jobs.counts()).running === 3);
       await start("e");
       await put(store, aJob("late", now));
       resolve();

@@ -2,9 +2,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { inspect } from "node:util";
-import { redisAddressIn } from "../../src/jobs/bullmq/redis-address.ts";
+import { parseRedisAddress } from "../../src/jobs/bullmq/redis-address.ts";
 
-const read = (text: string) => redisAddressIn(text, "REDIS_URL");
+const read = (text: string) => parseRedisAddress(text, "REDIS_URL");
 
 const right: readonly [string, string, object][] = [
   [

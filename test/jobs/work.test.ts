@@ -111,7 +111,7 @@ test("a claim whose answer was lost is begun at the next look, by the process th
   await assert.rejects(mine.begin("executions", ["a"]), /connection was lost/);
   isLost = false;
   const claims = async (work: JobRunner) =>
-    (await work.standing("executions", clock.now(), 10)).map(({ claim }) => claim);
+    (await work.startable("executions", clock.now(), 10)).map(({ claim }) => claim);
   assert.notDeepEqual(await claims(other), [null]);
   assert.deepEqual([...(await other.begin("executions", ["a"])).keys()], []);
   assert.deepEqual(await claims(mine), [null], "nobody has it in hand");

@@ -11,7 +11,7 @@ import { isRefusal } from "../../src/core/refusal.ts";
 import { aboutPlan } from "../../src/dispatch/plan/question.ts";
 import { suspension } from "../../src/kubernetes/gitops/app.ts";
 import { parentUndoes, setIgnores, withoutAutomated } from "../../src/kubernetes/gitops/argo-owners.ts";
-import { claimsOf } from "../../src/kubernetes/gitops/claimed-owners.ts";
+import { ownerClaims } from "../../src/kubernetes/gitops/claimed-owners.ts";
 import { formatOperation, withoutLastOperation } from "../../src/kubernetes/gitops/operation.ts";
 import { argoTermination } from "../../src/kubernetes/judges/argo-termination.ts";
 import { provenOwner } from "../../src/kubernetes/live/owners.ts";
@@ -34,7 +34,7 @@ const labelled = (manager: string, labels: JsonObject) => ({ metadata: { labels,
 test("a tracking label counts only on an object that Argo CD has applied", () => {
   const labels = { "app.kubernetes.io/instance": "team_site" };
   const seen = (manager: string) => [
-    claimsOf(labelled(manager, labels), workload).map(({ namespace, name }) => `${namespace}/${name}`),
+    ownerClaims(labelled(manager, labels), workload).map(({ namespace, name }) => `${namespace}/${name}`),
     ownershipFacts(labelled(manager, labels), "web", { autoscalers: [], disruptionBudgets: [] }).map(
       ({ kind }) => kind,
     ),
@@ -58,7 +58,7 @@ test("with a custom label key the owner is the app that lists the object, whatev
     list: async () => ({ items: [] }),
   } as unknown as Cluster;
   const object = labelled("argocd-controller", { "app.kubernetes.io/instance": "release", "acme.example/app": "site" });
-  const owner = await provenOwner(cluster, claimsOf(object, workload)[0] ?? assert.fail("a claim"), workload);
+  const owner = await provenOwner(cluster, ownerClaims(object, workload)[0] ?? assert.fail("a claim"), workload);
   assert.equal(isRefusal(owner) ? owner.message : owner?.ref.name, "site");
 });
 

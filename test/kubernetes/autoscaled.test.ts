@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { JsonObject } from "../../src/core/json/json.ts";
-import { type Autoscalers, type Scaler, type Scaling, scalerOf } from "../../src/kubernetes/autoscaled.ts";
+import { type Autoscalers, findScaler, type Scaler, type Scaling } from "../../src/kubernetes/autoscaled.ts";
 
 const stamp = (second: number): string => new Date(second * 1_000).toISOString();
 const scaleTargetRef = { kind: "Deployment", name: "api" };
@@ -70,5 +70,5 @@ const cases: readonly (readonly [string, Partial<Scaling>, Partial<Autoscalers>,
 test("Guarantee (execution): An autoscaler's scaling is nobody's change, and a person's beside it stays theirs", () => {
   const none = { horizontal: [], scaledObjects: [], rescales: [] };
   for (const [name, how, found, expected] of cases)
-    assert.equal(scalerOf({ ...scaling, ...how }, { ...none, ...found }), expected, name);
+    assert.equal(findScaler({ ...scaling, ...how }, { ...none, ...found }), expected, name);
 });

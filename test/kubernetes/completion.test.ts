@@ -1,7 +1,7 @@
 // Tests when a backup, a restore or a new database counts as finished.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { completionOf, hasEnd } from "../../src/kubernetes/completion.ts";
+import { completionStatus, hasEnd } from "../../src/kubernetes/completion.ts";
 import { cnpg, velero } from "../support/backup-tools.ts";
 
 test("only a completed backup or restore has succeeded, and a phase that is not known is no end", () => {
@@ -16,12 +16,12 @@ test("only a completed backup or restore has succeeded, and a phase that is not 
     [cnpg, "Backup", "something new", "running"],
     [cnpg, "Cluster", "Cluster is unrecoverable and needs manual intervention", "failed"],
   ] as const)
-    assert.equal(completionOf({ group, kind }, { status: { phase } }).kind, end, `${kind} ${phase}`);
+    assert.equal(completionStatus({ group, kind }, { status: { phase } }).kind, end, `${kind} ${phase}`);
 });
 
 test("a database is ready when it says so and all its instances are", () => {
   const end = (status: string, readyInstances: number) =>
-    completionOf(
+    completionStatus(
       { group: cnpg, kind: "Cluster" },
       { spec: { instances: 2 }, status: { readyInstances, conditions: [{ type: "Ready", status }] } },
     ).kind;

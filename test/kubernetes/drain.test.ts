@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { JsonObject } from "../../src/core/json/json.ts";
-import { type DrainOutcome, drainOutcomeOf } from "../../src/kubernetes/drain.ts";
+import { classifyForDrain, type DrainOutcome } from "../../src/kubernetes/drain.ts";
 
 const owned = (kind: string, name = "own"): JsonObject => ({ ownerReferences: [{ kind, name, controller: true }] });
 const pod = (metadata: JsonObject, more: JsonObject = {}): JsonObject => ({
@@ -45,7 +45,7 @@ const table: readonly (readonly [string, JsonObject, DrainOutcome])[] = [
 for (const [what, object, fate] of table)
   test(`a pod ${what}: ${fate.kind}`, () => {
     assert.deepEqual(
-      drainOutcomeOf(object, (_, name) => name !== "lost"),
+      classifyForDrain(object, (_, name) => name !== "lost"),
       fate,
     );
   });

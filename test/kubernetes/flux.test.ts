@@ -23,7 +23,7 @@ function judged(
 ): string {
   const handled = { lastHandledReconcileAt: token, lastHandledResetAt: token };
   const read = fluxSync.read({ kind, spec, status: { ...handled, conditions, ...status } }, { token });
-  return `${read.kind}: ${read.says}`;
+  return `${read.kind}: ${read.message}`;
 }
 
 test("a sync goes on while Flux waits or has retries left", () => {

@@ -5,7 +5,7 @@ import { website } from "../../demo/gitops/seed.ts";
 import type { JsonObject } from "../../src/core/json/json.ts";
 import type { ObjectRef } from "../../src/core/kube/kube.ts";
 import { appRow } from "../../src/kubernetes/gitops/app.ts";
-import { claimsOf } from "../../src/kubernetes/gitops/claimed-owners.ts";
+import { ownerClaims } from "../../src/kubernetes/gitops/claimed-owners.ts";
 import { deployedBy } from "../../src/kubernetes/gitops/deployed.ts";
 import { listsObject } from "../../src/kubernetes/gitops/inventory.ts";
 import {
@@ -50,7 +50,8 @@ const flux = (spec: JsonObject = {}, status: JsonObject = {}): JsonObject => ({
 });
 
 test("a tracking id counts only on the object that it names, and only the app's list proves it", () => {
-  const claims = (id: string) => claimsOf({ metadata: { annotations: { "argocd.argoproj.io/tracking-id": id } } }, ref);
+  const claims = (id: string) =>
+    ownerClaims({ metadata: { annotations: { "argocd.argoproj.io/tracking-id": id } } }, ref);
   assert.deepEqual(claims("team_site:apps/Deployment:shop/web"), [{ kind: "argo", namespace: "team", name: "site" }]);
   for (const id of [
     "site:apps/Deployment:shop/other",

@@ -3,8 +3,8 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { diagnose } from "../../src/commands/diagnose/diagnose.ts";
 import { render } from "../../src/commands/diagnose/gather/render.ts";
-import { healthOf, servingWorkloads } from "../../src/commands/diagnose/health.ts";
-import { worldOf } from "../../src/commands/diagnose/world.ts";
+import { servingWorkloads, workloadHealth } from "../../src/commands/diagnose/health.ts";
+import { buildSnapshot } from "../../src/commands/diagnose/snapshot.ts";
 import { judgeWorkload } from "../../src/dispatch/after-change/judge.ts";
 import { NamespaceHealth } from "../../src/features/watches/topics/problems/namespace-health.ts";
 import { WorkloadCache } from "../../src/integrations/kubernetes/cache.ts";
@@ -81,8 +81,8 @@ test("in no case of any cause does a workload look well that is judged to fail",
   const failing = cases
     .flatMap(({ facts, near }) => [facts, near])
     .flatMap((facts) => {
-      const world = worldOf(facts);
-      const workloads = servingWorkloads(world).filter((one) => healthOf(world, one).state === "failing");
+      const world = buildSnapshot(facts);
+      const workloads = servingWorkloads(world).filter((one) => workloadHealth(world, one).state === "failing");
       return workloads.map(({ kind, metadata: { namespace, name } }) => ({
         ...facts,
         target: { kind, namespace, name },

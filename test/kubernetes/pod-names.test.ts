@@ -1,7 +1,7 @@
 // Tests matching pods to a workload by the names that controllers give them.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { isGenerated, podsOf } from "../../src/kubernetes/pod-names.ts";
+import { isGenerated, podNamePattern } from "../../src/kubernetes/pod-names.ts";
 import { kind } from "../dispatch/clusters.ts";
 
 const long = "a-workload-whose-name-is-so-long-that-its-pods-are-cut";
@@ -19,7 +19,7 @@ const names: readonly (readonly [kind: string, name: string, pods: readonly stri
 
 for (const [of, name, pods, others] of names)
   test(`the pods of the ${of} ${name}`, () => {
-    const pattern = new RegExp(`^(?:${podsOf({ kind: kind("x", "", { kind: of }), name })})$`);
+    const pattern = new RegExp(`^(?:${podNamePattern({ kind: kind("x", "", { kind: of }), name })})$`);
     assert.deepEqual(
       [...pods, ...others].filter((one) => pattern.test(one)),
       pods,

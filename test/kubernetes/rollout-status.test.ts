@@ -53,7 +53,7 @@ const table: readonly (readonly [string, JsonObject, string, string])[] = [
 for (const [name, object, kind, says] of table) {
   test(`a Deployment with ${name} is ${kind}`, () => {
     const status = rolloutStatus(object);
-    assert.deepEqual([status.kind, status.says], [kind, says]);
+    assert.deepEqual([status.kind, status.message], [kind, says]);
   });
 }
 
@@ -71,7 +71,7 @@ const statefulSet = (strategy: JsonObject, status: JsonObject): JsonObject => ({
 
 test("a StatefulSet waits for ready pods, then for its partition, then for its revision", () => {
   const rolling = { type: "RollingUpdate" };
-  const says = (strategy: JsonObject, status: JsonObject) => rolloutStatus(statefulSet(strategy, status)).says;
+  const says = (strategy: JsonObject, status: JsonObject) => rolloutStatus(statefulSet(strategy, status)).message;
   assert.equal(says(rolling, { readyReplicas: 1 }), "Waiting for 2 pods to be ready...");
   assert.equal(
     says({ ...rolling, rollingUpdate: { partition: 1 } }, { readyReplicas: 3, updatedReplicas: 1 }),
@@ -112,15 +112,15 @@ test("a DaemonSet waits for updated pods, then for available ones", () => {
     status: { observedGeneration: 1, desiredNumberScheduled: 2, ...status },
   });
   assert.equal(
-    rolloutStatus(daemonSet({ updatedNumberScheduled: 1 })).says,
+    rolloutStatus(daemonSet({ updatedNumberScheduled: 1 })).message,
     'Waiting for daemon set "agent" rollout to finish: 1 out of 2 new pods have been updated...',
   );
   assert.equal(
-    rolloutStatus(daemonSet({ updatedNumberScheduled: 2, numberAvailable: 1 })).says,
+    rolloutStatus(daemonSet({ updatedNumberScheduled: 2, numberAvailable: 1 })).message,
     'Waiting for daemon set "agent" rollout to finish: 1 of 2 updated pods are available...',
   );
   assert.equal(
-    rolloutStatus(daemonSet({ updatedNumberScheduled: 2, numberAvailable: 2 })).says,
+    rolloutStatus(daemonSet({ updatedNumberScheduled: 2, numberAvailable: 2 })).message,
     'daemon set "agent" successfully rolled out',
   );
 });

@@ -1,12 +1,12 @@
 // Tests parsing of Spark's units and settings, the advice given, and the verification of results.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { costOf, hourlyCost } from "../../src/commands/spark/applications/cost.ts";
+import { formatRunCost, hourlyCost } from "../../src/commands/spark/applications/cost.ts";
 import type { JsonObject } from "../../src/core/json/json.ts";
 import { sparkJudge } from "../../src/kubernetes/judges/spark.ts";
 import { adviceFor, memoryFormula } from "../../src/kubernetes/spark/advice.ts";
 import { sparkMiB } from "../../src/kubernetes/spark/memory.ts";
-import { sizeOf } from "../../src/kubernetes/spark/size.ts";
+import { runSize } from "../../src/kubernetes/spark/size.ts";
 
 test("memory is read in Spark's units, and what Spark refuses is not guessed", () => {
   const read = {
@@ -21,7 +21,7 @@ test("memory is read in Spark's units, and what Spark refuses is not guessed", (
   };
   for (const [text, mib] of Object.entries(read)) assert.equal(sparkMiB(text), mib, text);
   for (const text of ["1.5g", "4Gi", "", "-1g", "4 g", "g", "1e3"]) assert.equal(sparkMiB(text), null, text);
-  assert.deepEqual(sizeOf({ executor: { memory: "4Gi" } }).misread, [
+  assert.deepEqual(runSize({ executor: { memory: "4Gi" } }).misread, [
     "executor.memory is “4Gi”, but Spark needs a whole number with a unit, such as 4g or 1536m.",
   ]);
 });
@@ -61,11 +61,11 @@ test("an executor's memory comes from fields, sparkConf and defaults, in the ord
     ],
   ];
   for (const [spec, formula] of cases)
-    assert.equal(memoryFormula(sizeOf(spec).executor), formula, JSON.stringify(spec));
+    assert.equal(memoryFormula(runSize(spec).executor), formula, JSON.stringify(spec));
 });
 
 test("advice doubles the part that was short, and counts what a memoryLimit gave", () => {
-  const { driver, executor } = sizeOf({ driver: { memory: "4g" }, executor: { memory: "4g", memoryLimit: "6g" } });
+  const { driver, executor } = runSize({ driver: { memory: "4g" }, executor: { memory: "4g", memoryLimit: "6g" } });
   assert.equal(adviceFor("driver", "heap", driver).flags, "--driver-memory 8g");
   assert.equal(
     adviceFor("driver", "overhead", driver).formula,
@@ -78,7 +78,7 @@ test("the cost is of what pods request, and a range under dynamic allocation", (
   const prices = { currency: "EUR", cpuHour: 1, memoryGiBHour: 0.5, gpuHour: 10 };
   const pod = { memory: "1g", memoryOverhead: "1g" };
   const cost = (more: JsonObject) =>
-    costOf(sizeOf({ driver: pod, executor: { ...pod, instances: 3 }, ...more }), prices, 2);
+    formatRunCost(runSize({ driver: pod, executor: { ...pod, instances: 3 }, ...more }), prices, 2);
   assert.equal(cost({}), "16.00 EUR");
   assert.equal(cost({ executor: { ...pod, cores: 4, coreRequest: "500m", gpu: { quantity: 1 } } }), "27.00 EUR");
   assert.equal(
@@ -91,10 +91,10 @@ test("the cost is of what pods request, and a range under dynamic allocation", (
     "at least 4.00 EUR",
   );
   assert.equal(
-    hourlyCost(sizeOf({ driver: pod, executor: pod }), prices),
+    hourlyCost(runSize({ driver: pod, executor: pod }), prices),
     "An hour costs 4.00 EUR: 2 cores × 1 + 4 GiB × 0.5.",
   );
-  assert.match(hourlyCost(sizeOf({}), null), /no section prices/);
+  assert.match(hourlyCost(runSize({}), null), /no section prices/);
 });
 
 test("the judge believes only the status of a new submission, and never repeats the operator's error", () => {
@@ -112,7 +112,7 @@ test("the judge believes only the status of a new submission, and never repeats 
   assert.equal(kinds("b", "completed"), "running running running failed succeeded running");
   assert.equal(kinds("b", "running"), "running succeeded running failed succeeded running");
   assert.equal(kinds("a", "suspended", true), "running running running failed failed succeeded");
-  assert.doesNotMatch(read("FAILED", "b", { until: "completed" }).says, /hunter2/);
+  assert.doesNotMatch(read("FAILED", "b", { until: "completed" }).message, /hunter2/);
   const planned = (status: JsonObject) => sparkJudge.read({ status }, { until: "scheduled" }).kind;
   assert.deepEqual([{}, { scheduleState: "Scheduled" }, { scheduleState: "FailedValidation" }].map(planned), [
     "running",

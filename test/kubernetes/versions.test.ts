@@ -1,7 +1,7 @@
 // Tests comparing versions across clusters and over time.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { compareVersions, movedVersions, runningIn } from "../../src/kubernetes/versions.ts";
+import { compareVersions, movedVersions, runningVersions } from "../../src/kubernetes/versions.ts";
 
 const running = (...rows: string[]) =>
   rows.map((row) => {
@@ -37,7 +37,7 @@ test("half a rollout does not pass for the new version", () => {
     spec: { template: { spec: { containers: [{ name: "web", image: "web:2" }] } } },
     status: { replicas: 3, updatedReplicas: 1 },
   };
-  assert.deepEqual(compareVersions(runningIn("eu", "a/web", web)), [
+  assert.deepEqual(compareVersions(runningVersions("eu", "a/web", web)), [
     { what: "a/web", differs: true, where: [{ version: "web:2 (rollout not finished)", clusters: ["eu"] }] },
   ]);
 });

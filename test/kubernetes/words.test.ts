@@ -8,7 +8,7 @@ import { workloadState } from "../../src/kubernetes/health/workload-status.ts";
 import { controllerRevisions, deploymentRevisions } from "../../src/kubernetes/history.ts";
 import { ownershipFacts } from "../../src/kubernetes/ownership.ts";
 import { podState } from "../../src/kubernetes/pod-state.ts";
-import { bytesOf, cpuMillicores, quantity } from "../../src/kubernetes/quantity.ts";
+import { cpuMillicores, parseBytes, parseQuantity } from "../../src/kubernetes/quantity.ts";
 import { undoneAnnotations, undoTarget } from "../../src/kubernetes/revisions/undo-target.ts";
 import { selectorMatches } from "../../src/kubernetes/selector.ts";
 
@@ -35,14 +35,14 @@ test("ages are in kubectl's words", () => {
 });
 
 test("quantities are read with binary, decimal and exponent suffixes", () => {
-  assert.equal(quantity("1.5Gi"), 1.5 * 2 ** 30);
-  assert.equal(quantity("2e3"), 2_000);
-  assert.equal(quantity("1E"), 1e18);
+  assert.equal(parseQuantity("1.5Gi"), 1.5 * 2 ** 30);
+  assert.equal(parseQuantity("2e3"), 2_000);
+  assert.equal(parseQuantity("1E"), 1e18);
   assert.equal(cpuMillicores("250m"), 250);
   assert.equal(cpuMillicores("0.1"), 100);
   assert.equal(cpuMillicores("123456789n"), 124);
-  assert.equal(bytesOf("128974848"), 128_974_848);
-  assert.equal(quantity("12 apples"), null);
+  assert.equal(parseBytes("128974848"), 128_974_848);
+  assert.equal(parseQuantity("12 apples"), null);
 });
 
 const owned = (revision: string | null, uid = "d1"): JsonObject => ({

@@ -6,7 +6,7 @@ import { hashRecord } from "../../src/audit/chain.ts";
 import type { Clock } from "../../src/core/ports/clock.ts";
 import type { Store } from "../../src/core/ports/store.ts";
 import { localClock } from "../../src/core/time/system-clock.ts";
-import { addressIn } from "../../src/store/postgres/address.ts";
+import { parseAddress } from "../../src/store/postgres/address.ts";
 import { type ConnectedDatabase, connectDatabase } from "../../src/store/postgres/open.ts";
 import type { PostgresSettings } from "../../src/store/postgres/session.ts";
 import type { StoreOptions } from "../../src/store/store-on.ts";
@@ -45,7 +45,7 @@ export async function sql(url: string, text: string): Promise<readonly Record<st
 
 export function settingsFor(url: string, over: Partial<PostgresSettings> = {}): PostgresSettings {
   return {
-    address: addressIn(url, "DATABASE_URL"),
+    address: parseAddress(url, "DATABASE_URL"),
     connections: 3,
     connectWithinMs: 5_000,
     answerWithinMs: 5_000,

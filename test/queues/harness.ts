@@ -8,7 +8,7 @@ import type { Store } from "../../src/core/ports/store.ts";
 import { systemClock } from "../../src/core/time/system-clock.ts";
 import { postgresQueue } from "../../src/jobs/bullmq/postgres.ts";
 import { redisQueue } from "../../src/jobs/bullmq/redis.ts";
-import { redisAddressIn } from "../../src/jobs/bullmq/redis-address.ts";
+import { parseRedisAddress } from "../../src/jobs/bullmq/redis-address.ts";
 import type { FeederTimes } from "../../src/jobs/feeder.ts";
 import type { QueueSource } from "../../src/jobs/queue.ts";
 import { startQueuedJobs } from "../../src/jobs/queued.ts";
@@ -73,7 +73,7 @@ export function given(name: "TEST_REDIS_URL" | "TEST_QUEUE_DATABASE_URL"): strin
 
 /** A part of Redis of its own for each test. */
 export function redisSource(url: string, prefix = `t${randomBytes(6).toString("hex")}`): QueueSource {
-  return redisQueue({ address: redisAddressIn(url, "REDIS_URL"), prefix });
+  return redisQueue({ address: parseRedisAddress(url, "REDIS_URL"), prefix });
 }
 
 /** A database of its own for each test. */

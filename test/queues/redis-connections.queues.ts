@@ -7,7 +7,7 @@ import { type TestContext, test } from "node:test";
 import { Redis } from "ioredis";
 import type { Log, LogFields } from "../../src/core/ports/log.ts";
 import { redisQueue } from "../../src/jobs/bullmq/redis.ts";
-import { redisAddressIn } from "../../src/jobs/bullmq/redis-address.ts";
+import { parseRedisAddress } from "../../src/jobs/bullmq/redis-address.ts";
 import { issue, newAuthority, validAround } from "../cluster/certificates.ts";
 import { freePorts } from "../cluster/ports.ts";
 import { defaultLimits, until } from "../contracts/jobs.ts";
@@ -55,7 +55,7 @@ test("a wrong password is told as such, and neither the wrong nor the right one 
   const said: string[] = [];
   const note = (message: string, fields?: LogFields): void => void said.push(message, JSON.stringify(fields ?? {}));
   const log: Log = { debug: note, info: note, warn: note, error: note };
-  const address = redisAddressIn(`redis://default:wrong-secret@127.0.0.1:${port}`, "REDIS_URL");
+  const address = parseRedisAddress(`redis://default:wrong-secret@127.0.0.1:${port}`, "REDIS_URL");
   const source = redisQueue({ address, prefix: "x" });
   await assert.rejects(source.open({ take: async () => undefined, limits: defaultLimits, log }), (error: Error) => {
     said.push(error.message, String(error.stack), JSON.stringify(error), JSON.stringify(address), source.what);

@@ -24,7 +24,7 @@ for (const { name, directory, names, text } of releases) {
     assert.deepEqual([...untried], [], "keys without a document that the release took");
     const refused = taken.flatMap(({ at, value }) => {
       const { problems } = checkShape(value, sections);
-      return problems.length === 0 ? [] : [`${at}: ${problems.map(({ says }) => says).join(" ")}`];
+      return problems.length === 0 ? [] : [`${at}: ${problems.map(({ message }) => message).join(" ")}`];
     });
     assert.deepEqual([...new Set(refused)], []);
   });

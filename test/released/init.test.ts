@@ -4,7 +4,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import { parse } from "yaml";
-import { setupOf } from "../../src/cli/init/cluster-setup.ts";
+import { clusterSetup } from "../../src/cli/init/cluster-setup.ts";
 import { type Draft, YamlFile } from "../../src/cli/init/draft.ts";
 import { readConfig } from "../../src/cli/settings.ts";
 import { compileSchema } from "../../src/config/compile-schema.ts";
@@ -59,7 +59,7 @@ for (const { name, directory, text } of releases.filter((one) => existsSync(join
       addsSignIn: false,
       manualSteps: [],
     };
-    const { context, bot } = setupOf(draft, "production") ?? assert.fail("it finds nothing");
+    const { context, bot } = clusterSetup(draft, "production") ?? assert.fail("it finds nothing");
     assert.equal(context, "production");
     assert.deepEqual(bot, { kind: "ServiceAccount", namespace: "countersign", name: "countersign" });
   });

@@ -5,7 +5,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { type TestContext, test } from "node:test";
 import { auditCommand } from "../../src/audit/cli.ts";
-import { unzipped } from "../../src/audit/evidence/zip.ts";
+import { unzip } from "../../src/audit/evidence/zip.ts";
 import { isDefaultBinding } from "../../src/features/access-reviews/model/gather.ts";
 import {
   approve,
@@ -116,7 +116,7 @@ test("Guarantee (delivery): Nobody reviews their own access, and revoking access
     key: null,
   });
   assert.match(checked.output, /is intact.*The log begins at.*The signed log ends at/s);
-  const files = await unzipped(readFileSync(path("e.zip")));
+  const files = await unzip(readFileSync(path("e.zip")));
   assert.match(
     String(files?.get("access-reviews.csv")),
     /"keep","kept","'=he needs it".*"revoke","revoked","nobody answered in time"/s,

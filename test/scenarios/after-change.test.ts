@@ -68,7 +68,7 @@ const filesUnder = ({ slack }: BotEnv, card: Message): readonly string[] =>
 async function stored(t: TestContext, { directory }: BotEnv, card: Message) {
   const store = await temporaryStore(t, { directory: join(directory, "data") });
   const request = await store.requests.get(idOf(card) as RequestId);
-  const jobs = await store.jobs.standing({ kinds: ["after-change"], by: Number.MAX_SAFE_INTEGER, limit: 10 });
+  const jobs = await store.jobs.listDue({ kinds: ["after-change"], by: Number.MAX_SAFE_INTEGER, limit: 10 });
   await store.close();
   return { request: request ?? assert.fail("not stored"), jobs };
 }

@@ -36,7 +36,7 @@ test("overdue reminders, notifications and queued mentions of an expired request
     await tx.jobs.put({ id: `tell:${id}:again`, kind: "tell", request: id, dueAt: clock.now() });
     // Overdue jobs run side by side. Here the one that records the expiry comes last.
     const at = clock.now() + 7 * dayMs + minuteMs;
-    for (const job of await tx.jobs.standing({ kinds: ["expire"], by: at, limit: 10 })) {
+    for (const job of await tx.jobs.listDue({ kinds: ["expire"], by: at, limit: 10 })) {
       await tx.jobs.claim([job.id], { by: "test", until: at, now: job.dueAt });
       await tx.jobs.postpone(job.id, "test", { at, failures: 0 });
     }

@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { loadFake } from "../../demo/fakes/index.ts";
-import { scopeOf } from "../../src/core/config/covered-clusters.ts";
+import { buildClusterScope } from "../../src/core/config/covered-clusters.ts";
 import { hasEnded, listAlerts } from "../../src/features/incidents/record/alert-sources.ts";
 import { alertmanager } from "../../src/integrations/alertmanager/index.ts";
 import { alertSource } from "../../src/integrations/alertmanager/system.ts";
@@ -46,7 +46,7 @@ test("a listed alert gets its cluster by the webhook's label and aliases", async
     clusters: { all: () => known.map((name) => ({ name })) },
     systems: {
       signals: () => [{ key: "alertmanager", signals: { source } }],
-      instances: () => [{ clusterScope: scopeOf({}, known) }],
+      instances: () => [{ clusterScope: buildClusterScope({}, known) }],
     },
   });
   assert.equal(firing.get("f1")?.alert.cluster, "staging");

@@ -112,7 +112,7 @@ test("the approval service", async (t) => {
       pace: noRateLimit,
       secrets: { botToken, appToken, apiUrl, signingSecret: null, named: callerTokens, identity: identitySecrets },
       openProviders: async () => ({ company: scriptedProvider(idp, "Acme"), slack: scriptedProvider(apiUrl, "Slack") }),
-      knownOf: (people): People => ({
+      wrapDirectory: (people): People => ({
         ...people,
         person: async (id) => (gone.has(id) ? refuse("not-a-member", "They left.", "") : people.person(id)),
       }),

@@ -59,7 +59,7 @@ test("Velero's and CloudNativePG's backups are listed, created and followed to t
     [ana, linkOf("ana@acme.example", ["keepers"])],
     [ben, linkOf("ben@acme.example", ["keepers"])],
   ]);
-  await place.startBot({ knownOf: linkedPeople(links) });
+  await place.startBot({ wrapDirectory: linkedPeople(links) });
   await backUpBoth(place, namespace, (group, name, phase) =>
     there("patch", `backups.${group}`, name, "--type=merge", "-p", JSON.stringify({ status: { phase } })),
   );

@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { after, before, test } from "node:test";
 import type { GroupName } from "../../src/core/ids.ts";
 import { asGroupName, asHumanId } from "../../src/core/ids.ts";
-import { refOf } from "../../src/core/person.ts";
+import { toPersonRef } from "../../src/core/person.ts";
 import type { People } from "../../src/core/ports/people.ts";
 import { isRefusal } from "../../src/core/refusal.ts";
 import { runCli } from "../cli/capture.ts";
@@ -65,7 +65,7 @@ function company(directory: People): People {
   const members = async (group: GroupName) => {
     const those = Object.keys(teams).filter((userId) => teams[userId]?.includes(group));
     const people = await Promise.all(those.map(person));
-    return people.flatMap((one) => (isRefusal(one) ? [] : [refOf(one)]));
+    return people.flatMap((one) => (isRefusal(one) ? [] : [toPersonRef(one)]));
   };
   return { ...directory, person, members };
 }
@@ -118,7 +118,7 @@ async function arrive(
     slack: scriptedProvider("https://slack.com", "Slack"),
     company: scriptedProvider("https://id.example.com", "Example Corp"),
   });
-  return { place, start: () => place.startBot({ knownOf: company, openProviders }) };
+  return { place, start: () => place.startBot({ wrapDirectory: company, openProviders }) };
 }
 
 test("the company of the cookbook: a right that one lacks, more of it, less of it, back, and over by itself, the bot there or not", async (t) => {

@@ -69,7 +69,7 @@ const over = (config) => ({
   },
 });
 const as = (id: string) => ({ ...linkOf(`${id}@acme.example`), claims: { dataos_id: id } });
-const knownOf = linkedPeople(
+const wrapDirectory = linkedPeople(
   new Map([
     [ana, as("anaexample")],
     [dev, as("benexample")],
@@ -82,7 +82,7 @@ const { slack } = testEnv;
 const { botToken, appToken, apiUrl } = slack;
 const named = (name: string) => (name === "DATAOS_TOKEN" ? goodToken : undefined);
 const secrets = { botToken, appToken, apiUrl, signingSecret: null, identity: null, named };
-await testEnv.startBot({ clock, pace: noRateLimit, over, knownOf, secrets });
+await testEnv.startBot({ clock, pace: noRateLimit, over, wrapDirectory, secrets });
 
 const kept = (name: string) => world.kept.get(`public/${name}`) ?? assert.fail(name);
 const replicas = () => at(kept("cluster/minerva").resource, "cluster", "minerva", "replicas");

@@ -4,7 +4,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import type { Message } from "../../demo/slack/records.ts";
-import { grantLabelOf } from "../../src/core/kube/installation.ts";
+import { grantLabelKey } from "../../src/core/kube/installation.ts";
 import { enforcementObjects } from "../../src/kubernetes/enforcement.ts";
 import { createNamespace, output } from "../cluster/test-cluster.ts";
 import { until } from "../cluster/until.ts";
@@ -72,7 +72,7 @@ async function installPastRelease(shell: AdminShell): Promise<void> {
 /** A grant that nobody revoked, and the admission objects, which no Helm release owns. */
 async function addWhatHelmDoesNotOwn({ run, cluster }: AdminShell): Promise<void> {
   await run(`kubectl -n shop create rolebinding left-over --clusterrole=view --user=ana
-kubectl -n shop label rolebinding left-over ${grantLabelOf(undefined)}=r-0000000`);
+kubectl -n shop label rolebinding left-over ${grantLabelKey(undefined)}=r-0000000`);
   const nobody = { listed: [], exempt: [], accounts: [], onlyWarns: false, webhook: null };
   const items = enforcementObjects({ ...nobody, cluster: "production", command: "/ops", namespaces: ["shop"] });
   const list = JSON.stringify({ apiVersion: "v1", kind: "List", items });

@@ -69,7 +69,7 @@ test("a namespace that is enforced", async (t) => {
     [ana, linkOf("ana@acme.example", ["readers"])],
     [ben, linkOf("ben@acme.example", ["readers"])],
   ]);
-  const { port } = await place.startBot({ knownOf: linkedPeople(links), pace: noRateLimit });
+  const { port } = await place.startBot({ wrapDirectory: linkedPeople(links), pace: noRateLimit });
   const enforce = async (probe: string, ...flags: string[]) => {
     const items = await printedRights([
       "--config",

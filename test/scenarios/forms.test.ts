@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { verbs } from "../../src/commands/index.ts";
 import { searchesPerMinute } from "../../src/features/forms/port.ts";
-import { questionsOf } from "../../src/features/forms/questions.ts";
+import { formQuestions } from "../../src/features/forms/questions.ts";
 import { cardOf, messageText, requestIn } from "../support/chat.ts";
 import { choose, closeForms, fieldsOf, openFormOf, search, submitForm } from "../support/forms.ts";
 import { callTool, textOf } from "../support/mcp.ts";
@@ -46,7 +46,7 @@ test("every verb with a required argument opens a form that asks for all of them
   for (const action of needing) {
     await openFormOf(slack, ana, action.name);
     const fields = fieldsOf(slack, ana);
-    const required = questionsOf(action, {}).filter(({ isRequired }) => isRequired);
+    const required = formQuestions(action, {}).filter(({ isRequired }) => isRequired);
     assert.ok(required.length > 0, action.name);
     for (const { key } of required) assert.equal(fields[key]?.isRequired, true, `${action.name} ${key}`);
     if (action.kind === "change") assert.equal(fields.reason?.label, "Reason", action.name);

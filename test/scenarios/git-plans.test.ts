@@ -48,7 +48,7 @@ test("plans of commits", async (t) => {
   for (const object of [viewBinding("oidc:readers", "marketing"), ...appRights("oidc:readers", ["get", "list"])])
     cluster.objects.put(object);
   const links = new Map([ana, ben].map((one) => [one, linkOf(`${one}@acme.example`, ["readers"])]));
-  await testEnv.startBot({ pace: noRateLimit, knownOf: linkedPeople(links) });
+  await testEnv.startBot({ pace: noRateLimit, wrapDirectory: linkedPeople(links) });
   const ask = (text: string) => sendCommand(testEnv, ana, text);
   const head = () => repository.get("main").id;
   const endOf = async (command: string) =>

@@ -98,7 +98,7 @@ test("set image and rollback go through Git to the pods, for people who may only
   const { botToken, appToken, apiUrl } = place.slack;
   const named = (variable: string) => (variable === server.tokenEnv ? gitea.token : undefined);
   const secrets = { botToken, appToken, apiUrl, signingSecret: null, named };
-  await place.startBot({ knownOf: linkedPeople(links), pace: noRateLimit, secrets });
+  await place.startBot({ wrapDirectory: linkedPeople(links), pace: noRateLimit, secrets });
   for (const name of Object.keys(services))
     await eventually(`${name} runs`, async () => runs(await appOf(name), first) || undefined);
   await git("POST", "/branch_protections", {

@@ -72,7 +72,7 @@ async function arrive(t: TestContext): Promise<Here> {
   const { botToken, appToken, apiUrl } = testEnv.slack;
   const named = (name: string) => (name === "GITHUB_TOKEN" ? goodToken : undefined);
   const secrets = { botToken, appToken, signingSecret: null, apiUrl, identity: identitySecrets, named };
-  await testEnv.startBot({ clock, knownOf: signedIn, secrets });
+  await testEnv.startBot({ clock, wrapDirectory: signedIn, secrets });
   return { testEnv, clock, github };
 }
 

@@ -80,7 +80,7 @@ test("Argo CD's and Flux's real schemas take each write, and the API server sees
     [ana, linkOf("ana@acme.example", ["deployers"])],
     [ben, linkOf("ben@acme.example", ["deployers"])],
   ]);
-  await place.startBot({ knownOf: linkedPeople(links), pace: noRateLimit });
+  await place.startBot({ wrapDirectory: linkedPeople(links), pace: noRateLimit });
 
   await gitOpsStory(place, (kind) =>
     admin("-n", kind === "Deployment" ? "marketing" : "argocd", "get", kind, "website", "-o", "json"),

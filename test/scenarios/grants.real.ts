@@ -112,7 +112,7 @@ test("with the printed rights alone a grant becomes active, and ends: by revoke,
     config: (text) => withMapping(text.replace("audit:\n  checkpoints", `${catalogue}audit:\n  checkpoints`)),
   });
   await prepare(place);
-  const start = () => place.startBot({ knownOf: linkedPeople(links) });
+  const start = () => place.startBot({ wrapDirectory: linkedPeople(links) });
   const bot = await start();
 
   await t.test("a token works by its kubeconfig, and is refused as soon as its grant is revoked", async () => {

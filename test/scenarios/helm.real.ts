@@ -126,7 +126,7 @@ test("Guarantee (delivery): Helm runs as the requester, with the group that the 
     [ana, linkOf("ana@acme.example", ["readers"])],
     [ben, linkOf("ben@acme.example", [])],
   ]);
-  const { port } = await place.startBot({ knownOf: linkedPeople(links), pace: noRateLimit });
+  const { port } = await place.startBot({ wrapDirectory: linkedPeople(links), pace: noRateLimit });
   await enforceByWebhook(t, cluster, { namespace, port });
   const web = `web -n ${namespace}`;
   const running = () => there("get", "deploy/web", "-o=jsonpath={.status.readyReplicas} {..containers[0].image}");

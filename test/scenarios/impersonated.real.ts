@@ -147,7 +147,7 @@ test("Guarantee (kubernetes): The cluster's audit log names the person behind ea
   const links = new Map(
     [ana, ben].map((user) => [user, linkOf(user === ana ? "ana@acme.example" : "ben@acme.example", ["readers"])]),
   );
-  await place.startBot({ knownOf: linkedPeople(links) });
+  await place.startBot({ wrapDirectory: linkedPeople(links) });
   const said = new Map<string, string>();
   await until({ what: "the caches", withinMs: 20_000 }, async () =>
     (await sendCommand(place, ana, `status ${namespace}`)).includes("web") ? true : undefined,
@@ -210,7 +210,7 @@ test("Guarantee (kubernetes): The cluster's audit log names the person behind ea
     const replicas = () => there("get", "deployment", "web", "-o", "jsonpath={.spec.replicas}");
     assert.equal(await replicas(), "0");
     links.delete(ana);
-    await place.startBot({ knownOf: linkedPeople(links) });
+    await place.startBot({ wrapDirectory: linkedPeople(links) });
     await sendCommand(place, ben, "drill stop");
     await until({ what: "the undo", withinMs: 30_000 }, async () => ((await replicas()) === "5" ? true : undefined));
   });

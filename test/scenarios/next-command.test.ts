@@ -6,7 +6,7 @@ import { accessSection } from "../../demo/sign-in/section.ts";
 import { startDemoSystems, systemSections, systemsRule } from "../../demo/systems.ts";
 import { verbs } from "../../src/commands/index.ts";
 import { isRefusal } from "../../src/core/refusal.ts";
-import { commandsIn } from "../../src/core/verbs/command-text.ts";
+import { findCommands } from "../../src/core/verbs/command-text.ts";
 import { withNextCommand } from "../../src/dispatch/parse/next-command.ts";
 import { parse } from "../../src/dispatch/parse/parse.ts";
 import { messageText } from "../support/chat.ts";
@@ -42,7 +42,11 @@ async function refusalOf(text: string): Promise<Seen | null> {
   if (!isRefusal(parsed)) return refusalInSlack(text);
   const { message, hint, choices = [] } = withNextCommand({ text, parsed, verbs }, parsed);
   const words = `${message} ${hint}`;
-  return { words, commands: [...commandsIn(words), ...choices.map((one) => one.command)], hasMenu: choices.length > 0 };
+  return {
+    words,
+    commands: [...findCommands(words), ...choices.map((one) => one.command)],
+    hasMenu: choices.length > 0,
+  };
 }
 
 async function refusalInSlack(text: string): Promise<Seen | null> {

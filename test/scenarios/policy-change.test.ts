@@ -137,7 +137,7 @@ test("what was decided under a policy that ends before the claim is decided agai
   let looks = 0;
   const [held, goOn] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
   let isArmed = false;
-  const knownOf = (people: People): People => ({
+  const wrapDirectory = (people: People): People => ({
     ...people,
     // Whose request it is is looked up when it is acted for, when it is decided again, and within its claim.
     async person(userId) {
@@ -148,7 +148,7 @@ test("what was decided under a policy that ends before the claim is decided agai
       return people.person(userId);
     },
   });
-  const bot = await testEnv.startBot({ knownOf, clock: fastClock(4) });
+  const bot = await testEnv.startBot({ wrapDirectory, clock: fastClock(4) });
   const scaling = await requestChange(testEnv, dev, "scale shop/payments 5");
   change(testEnv, twoOfTwo, twoOfTwo.replace("count: 2", "count: 3"));
   await bot.reload();

@@ -77,7 +77,7 @@ test("a dataset fails, is quarantined, passes and is released; its results outli
     ),
   );
   const links = new Map([ana, ben].map((user) => [user, linkOf(`${user}@acme.example`, ["analysts"])]));
-  await place.startBot({ knownOf: linkedPeople(links) });
+  await place.startBot({ wrapDirectory: linkedPeople(links) });
 
   const api = adminApi(cluster);
   const pods = `/api/v1/namespaces/${namespace}/pods`;

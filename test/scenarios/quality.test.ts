@@ -119,7 +119,8 @@ const secrets = {
   signingSecret: null,
   named: (name: string) => ({ APP_KEY: appKey })[name],
 };
-const start = () => testEnv.startBot({ clock, pace: noRateLimit, secrets, knownOf: linkedPeople(new Map(links)) });
+const start = () =>
+  testEnv.startBot({ clock, pace: noRateLimit, secrets, wrapDirectory: linkedPeople(new Map(links)) });
 await start();
 
 const where = (name: string, namespace = "data") => ({ kind: "CronJob", namespace, name });

@@ -69,7 +69,7 @@ prices: { currency: EUR, cpuHour: 0.04, memoryGiBHour: 0.01 }
     [ana, linkOf("ana@acme.example", ["readers"])],
     [ben, linkOf("ben@acme.example", ["readers"])],
   ]);
-  await place.startBot({ knownOf: linkedPeople(links) });
+  await place.startBot({ wrapDirectory: linkedPeople(links) });
 
   assert.match(await sendCommand(place, ana, "query clusters"), /is too small.*2 of 2 ready.*Resize to 6/s);
   const grown = await requestAndComplete(place, ana, `resize ${target} to 6`);

@@ -54,7 +54,7 @@ ${renewal}`;
     assert.equal((await browser.submit(await browser.click(await browser.open(url)))).status, 200);
   };
   const { renew } = company;
-  company.renew = async (refreshToken) => ({ kind: "failed", says: "Example IdP did not answer.", refreshToken });
+  company.renew = async (refreshToken) => ({ kind: "failed", message: "Example IdP did not answer.", refreshToken });
   await signIn(ben, ["dba"]);
   await testEnv.idle();
   clock.jump(12 * hourMs - 5 * minuteMs);

@@ -1,7 +1,7 @@
 // Tests whole bots on PostgreSQL: one alone, two at once with shared state, and one taking over from another.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { checkpointsIn, verifierFrom } from "../../src/audit/files.ts";
+import { readCheckpoints, verifierFrom } from "../../src/audit/files.ts";
 import { verifyLog } from "../../src/audit/verify.ts";
 import { freshDatabase, serverUrl, sql } from "../postgres/fresh.ts";
 import { startReplica } from "../postgres/replicas.ts";
@@ -22,7 +22,7 @@ async function verified(testEnv: TestEnv, url: string) {
   const lines = (await sql(url, "SELECT line FROM audit ORDER BY seq")).map(({ line }) => String(line));
   const verifier = await verifierFrom(`${testEnv.directory}/data/keys/audit.vkey`);
   assert.ok(verifier !== null);
-  const checkpoints = await checkpointsIn(`${testEnv.directory}/checkpoints`);
+  const checkpoints = await readCheckpoints(`${testEnv.directory}/checkpoints`);
   return { verdict: await verifyLog({ lines, checkpoints, verifier }), lines };
 }
 
@@ -40,7 +40,7 @@ test("the story of a rollback on PostgreSQL: countersigned, done once, verified 
   assert.equal(writesOf(testEnv.cluster).length, 1);
   await bot.stop();
   const { verdict } = await verified(testEnv, url);
-  assert.equal(verdict.ok, true, verdict.says);
+  assert.equal(verdict.ok, true, verdict.message);
   assert.deepEqual(faults, []);
 });
 
@@ -70,7 +70,7 @@ test("two replicas at once: whichever is asked, one card, one execution, one log
     claimed.map(() => 1),
   );
   const { verdict } = await verified(testEnv, url);
-  assert.equal(verdict.ok, true, verdict.says);
+  assert.equal(verdict.ok, true, verdict.message);
   const alarming = [...one.faults, ...two.faults].filter((line) => line.startsWith("error"));
   assert.deepEqual(alarming, []);
 });

@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { setTimeout as delay } from "node:timers/promises";
 import type { Message } from "../../demo/slack/records.ts";
-import { checkpointsIn, verifierFrom } from "../../src/audit/files.ts";
+import { readCheckpoints, verifierFrom } from "../../src/audit/files.ts";
 import { verifyLog } from "../../src/audit/verify.ts";
 import { storedLines } from "../../src/store/offline.ts";
 import { waitUntilAccepted, writeAcceptFile } from "../support/accept-audit-log.ts";
@@ -101,7 +101,7 @@ test("a new signing key signs the whole log once a person has accepted it; the o
     const verifier = await verifierFrom(vkey);
     assert.ok(verifier);
     const lines = storedLines(join(testEnv.directory, "data"));
-    return verifyLog({ lines, checkpoints: await checkpointsIn(directory), verifier });
+    return verifyLog({ lines, checkpoints: await readCheckpoints(directory), verifier });
   };
   assert.equal((await verdictBy(join(keys, "audit.vkey"), checkpoints)).ok, true);
   assert.equal((await verdictBy(join(old, "audit.vkey"), join(checkpoints, aside))).ok, true);

@@ -31,7 +31,7 @@ let isDirectoryBroken = false;
 await testEnv.startBot({
   clock,
   pace: noRateLimit,
-  knownOf: (people) => ({
+  wrapDirectory: (people) => ({
     ...people,
     person: (userId) => (isDirectoryBroken ? Promise.reject(new Error("a fault")) : people.person(userId)),
   }),

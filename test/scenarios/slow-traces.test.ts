@@ -7,8 +7,8 @@ import { loadFake } from "../../demo/fakes/index.ts";
 import { isRefusal } from "../../src/core/refusal.ts";
 import { jaeger } from "../../src/integrations/jaeger/index.ts";
 import { system } from "../../src/integrations/jaeger/system.ts";
-import { spansIn } from "../../src/integrations/system/otlp-spans.ts";
-import { tracesOf } from "../../src/integrations/system/trace-spans.ts";
+import { parseSpans } from "../../src/integrations/system/otlp-spans.ts";
+import { groupIntoTraces } from "../../src/integrations/system/trace-spans.ts";
 import { runCli } from "../cli/capture.ts";
 import { sendCommand } from "../support/chat.ts";
 import { portOf, serveFake } from "../support/serve-fake.ts";
@@ -90,6 +90,6 @@ test("spans that stand below each other end the search for the cause", () => {
     name: spanId,
     status: { code: 2 },
   });
-  const spans = spansIn([{ scopeSpans: [{ spans: [span("a", "b"), span("b", "a")] }] }]);
-  assert.equal(tracesOf(spans, { service: "", operation: "a", namespace: null })[0]?.cause.name, "b");
+  const spans = parseSpans([{ scopeSpans: [{ spans: [span("a", "b"), span("b", "a")] }] }]);
+  assert.equal(groupIntoTraces(spans, { service: "", operation: "a", namespace: null })[0]?.cause.name, "b");
 });

@@ -77,7 +77,7 @@ test("the Spark Operator's real schemas take each write, and the API server sees
     [ben, linkOf("ben@acme.example", ["analysts"])],
   ]);
   const clock = new JumpClock();
-  await place.startBot({ knownOf: linkedPeople(links), pace: noRateLimit, clock });
+  await place.startBot({ wrapDirectory: linkedPeople(links), pace: noRateLimit, clock });
 
   await sparkStory(place, namespace);
   assert.match(await sendCommand(place, ana, "spark list default"), /No Spark applications could be read/);

@@ -103,7 +103,7 @@ test("a Service switches, an Istio canary passes, and a Gateway API canary waits
     [ben, linkOf("ben@acme.example", ["shifters"])],
   ]);
   const clock = new JumpClock();
-  const { port } = await place.startBot({ knownOf: linkedPeople(links), clock, pace: noRateLimit });
+  const { port } = await place.startBot({ wrapDirectory: linkedPeople(links), clock, pace: noRateLimit });
   await enforceByWebhook(t, cluster, { namespace, port });
   const nextStep = () => jumpWhenIdle(place, clock, () => 20_000);
 

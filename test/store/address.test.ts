@@ -5,13 +5,13 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { inspect } from "node:util";
 import { clockRefusal } from "../../src/app/database.ts";
-import { addressIn } from "../../src/store/postgres/address.ts";
-import { numbered, parserOf, tablesIn } from "../../src/store/postgres/dialect.ts";
-import { faultOf, isUnavailable } from "../../src/store/postgres/faults.ts";
-import { refusalOf } from "../../src/store/postgres/refusals.ts";
+import { parseAddress } from "../../src/store/postgres/address.ts";
+import { numberPlaceholders, tablesIn, typeParser } from "../../src/store/postgres/dialect.ts";
+import { isUnavailable, toFault } from "../../src/store/postgres/faults.ts";
+import { explainRefusal } from "../../src/store/postgres/refusals.ts";
 import { temporaryDirectory } from "./samples.ts";
 
-const at = (text: string, caFile: string | null = null) => addressIn(text, "DATABASE_URL", caFile);
+const at = (text: string, caFile: string | null = null) => parseAddress(text, "DATABASE_URL", caFile);
 
 test("an address is read whole, and its password is in nothing that prints it", () => {
   const address = at("postgres://bot:p%40ss%2Fword%25@db.example.com:6432/counter%20sign");
@@ -74,16 +74,19 @@ for (const [text, sentence] of wrong) {
 test("a server that is too old, a standby, read-only or of another encoding is refused, each with what to do", () => {
   const good = { version: 150_004, isStandby: false, isReadOnly: false, encoding: "UTF8", sharesConnections: false };
   const where = { where: "db:5432/cs" };
-  assert.equal(refusalOf(good, where), null);
-  assert.equal(refusalOf({ ...good, version: 140_000 }, where), null);
+  assert.equal(explainRefusal(good, where), null);
+  assert.equal(explainRefusal({ ...good, version: 140_000 }, where), null);
   assert.match(
-    refusalOf({ ...good, version: 130_011 }, where) ?? "",
+    explainRefusal({ ...good, version: 130_011 }, where) ?? "",
     /db:5432\/cs is PostgreSQL 13\.11, but the bot needs 14/,
   );
-  assert.match(refusalOf({ ...good, isStandby: true }, where) ?? "", /is a read-only standby.*address of the primary/);
-  assert.match(refusalOf({ ...good, isReadOnly: true }, where) ?? "", /read-only for this user/);
   assert.match(
-    refusalOf({ ...good, encoding: "SQL_ASCII" }, where) ?? "",
+    explainRefusal({ ...good, isStandby: true }, where) ?? "",
+    /is a read-only standby.*address of the primary/,
+  );
+  assert.match(explainRefusal({ ...good, isReadOnly: true }, where) ?? "", /read-only for this user/);
+  assert.match(
+    explainRefusal({ ...good, encoding: "SQL_ASCII" }, where) ?? "",
     /has the encoding SQL_ASCII.*ENCODING 'UTF8'/,
   );
 });
@@ -96,7 +99,7 @@ test("a fault of the way or the operator means unavailable, and a statement that
     assert.equal(isUnavailable(said(code)), false, code);
   for (const error of [Object.assign(new Error("x"), { code: "ECONNRESET" }), new Error("Query read timeout")])
     assert.equal(isUnavailable(error), true, error.message);
-  assert.match(faultOf(said("53100"), "at db").message, /its disk is full/);
+  assert.match(toFault(said("53100"), "at db").message, /its disk is full/);
 });
 
 test("what both databases know is written for PostgreSQL: bytes decide, numbers are large, parameters have numbers", () => {
@@ -104,10 +107,10 @@ test("what both databases know is written for PostgreSQL: bytes decide, numbers 
     tablesIn("CREATE TABLE t (id INTEGER NOT NULL PRIMARY KEY, name TEXT NOT NULL, quiet INTEGER)"),
     'CREATE TABLE t (id BIGINT NOT NULL PRIMARY KEY, name TEXT COLLATE "C" NOT NULL, quiet INTEGER)',
   );
-  assert.equal(numbered("SET a = ?, b = ? WHERE c = ?"), "SET a = $1, b = $2 WHERE c = $3");
-  assert.equal(parserOf(20)("9007199254740991"), Number.MAX_SAFE_INTEGER);
-  assert.throws(() => parserOf(20)("9007199254740993"), /too large a number/);
-  assert.equal(parserOf(25)("12"), "12");
+  assert.equal(numberPlaceholders("SET a = ?, b = ? WHERE c = ?"), "SET a = $1, b = $2 WHERE c = $3");
+  assert.equal(typeParser(20)("9007199254740991"), Number.MAX_SAFE_INTEGER);
+  assert.throws(() => typeParser(20)("9007199254740993"), /too large a number/);
+  assert.equal(typeParser(25)("12"), "12");
 });
 
 test("Guarantee (crashes): Changes are refused while the clocks of the bot and the database differ by more than five seconds", () => {

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import pg from "pg";
-import { queueDatabaseOf } from "../../src/app/database.ts";
+import { queueOptions } from "../../src/app/database.ts";
 import { StoreUnavailable } from "../../src/core/ports/store.ts";
 import { postgresQueue } from "../../src/jobs/bullmq/postgres.ts";
 import { poolConfig } from "../../src/store/postgres/settings.ts";
@@ -33,7 +33,7 @@ test("by way of a pooler of sessions the store works, and the server keeps every
 
 test("by way of a pooler of sessions the queue finds its tables", async (t) => {
   const pooled = await startPgbouncer(t, await freshDatabase(t), "session");
-  const source = postgresQueue(queueDatabaseOf({ settings: settingsFor(pooled) }));
+  const source = postgresQueue(queueOptions({ settings: settingsFor(pooled) }));
   const queue = await source.open({ take: async () => undefined, limits: defaultLimits, log: silent });
   await queue.close();
 });

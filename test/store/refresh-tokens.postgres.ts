@@ -34,7 +34,7 @@ test("of three replicas that find the same renewal due, one asks the provider, t
   for (let round = 1; round <= 20; round += 1) {
     clock.set(clock.now() + 6 * hourMs);
     const tries = stores.map((store) =>
-      renewLink({ ...shared, store, stopping, book: makeLinkCache([], issuer) }, "1"),
+      renewLink({ ...shared, store, stopping, linkCache: makeLinkCache([], issuer) }, "1"),
     );
     assert.deepEqual((await Promise.all(tries)).toSorted(), ["renewed", "skipped", "skipped"]);
   }

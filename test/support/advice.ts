@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { pressablesOf } from "../../demo/slack/block-ids.ts";
 import type { Obj } from "../../demo/slack/records.ts";
-import { pressOf } from "../../src/integrations/slack/render/controls.ts";
+import { parsePress } from "../../src/integrations/slack/render/controls.ts";
 import { approve, cardOf, requestIn, sendCommand, waitForCardText } from "./chat.ts";
 import { ana, type BotEnv, ben } from "./test-env.ts";
 
@@ -10,7 +10,7 @@ const commandsIn = (answer: string): readonly string[] =>
   [...answer.matchAll(/\/ops ([^`\n]+)/g)].map(([, command = ""]) => command.trim());
 
 function buttonsIn(blocks: readonly Obj[] = []): readonly string[] {
-  const presses = pressablesOf(blocks).map(({ actionId, value }) => pressOf(actionId, value));
+  const presses = pressablesOf(blocks).map(({ actionId, value }) => parsePress(actionId, value));
   return presses.flatMap((press) => (press?.action === "run-command" ? [press.value] : []));
 }
 

@@ -24,17 +24,17 @@ export class FakeSystem implements EffectSystem {
   ends: "reached" | "failed" = "reached";
 
   open(change: EffectChange, key: EffectKey): Effect | null {
-    const look = async (): Promise<EffectState> => (this.made.has(key) ? "done" : "undone");
+    const readState = async (): Promise<EffectState> => (this.made.has(key) ? "done" : "undone");
     const send = (): Promise<SendOutcome> => this.#send(key, textAt(change.input, "text"));
-    if (change.effect === "notice") return { again: "if-undone", look, send };
+    if (change.effect === "notice") return { retry: "if-undone", readState, send };
     if (change.effect !== "run") return null;
     return {
-      again: "never",
-      look,
+      retry: "never",
+      readState,
       send,
       follow: async (_signal, progress) => {
-        progress({ done: 1, total: 2, says: "half of it ran" });
-        return { kind: this.ends, says: `Run ${key} ended.` };
+        progress({ done: 1, total: 2, message: "half of it ran" });
+        return { kind: this.ends, message: `Run ${key} ended.` };
       },
     };
   }

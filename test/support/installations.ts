@@ -1,5 +1,5 @@
 // Builds the configuration of a bot that shares its cluster with others, with everything that has a name there.
-import { alertsUserOf, type Installation, watchesUserOf } from "../../src/core/kube/installation.ts";
+import { alertsUserName, type Installation, watchesUserName } from "../../src/core/kube/installation.ts";
 
 export const readLogs = `{ name: logs, title: Logs, rules: [{ apiGroups: [""], resources: [pods/log], verbs: [get] }]`;
 export const everyKindOfRole = `${readLogs}, credential: [binding, token] }, { name: nodes, title: Nodes, clusterRole: view, scope: cluster }`;
@@ -14,8 +14,8 @@ clusters: [{ name: production, environment: production, inCluster: true${mapping
 channels: { approvals: "#a", audit: "#b" }
 audit: { checkpoints: /var/lib/countersign-checkpoints }
 accounts:
-  - { name: watches, title: Watches, user: ${watchesUserOf(installation)} }
-  - { name: alerts, title: Alerts, user: ${alertsUserOf(installation)} }
+  - { name: watches, title: Watches, user: ${watchesUserName(installation)} }
+  - { name: alerts, title: Alerts, user: ${alertsUserName(installation)} }
 watches: { account: watches }
 groups: [{ name: leads, members: [U024BE7LH, U024BE7LJ] }]
 access: { roles: [${roles}] }

@@ -71,7 +71,7 @@ export async function startLinkedTestEnv(
     ...testEnv,
     links,
     lapsed,
-    startBot: (more = {}) => testEnv.startBot({ knownOf: linkedPeople(links, lapsed), ...more }),
+    startBot: (more = {}) => testEnv.startBot({ wrapDirectory: linkedPeople(links, lapsed), ...more }),
   };
 }
 

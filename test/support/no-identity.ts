@@ -10,7 +10,7 @@ export const noIdentity: Identity = {
   handOver: off,
   logOut: off,
   unlink: off,
-  standing: ({ groups, weakGroups }) => ({
+  groupSources: ({ groups, weakGroups }) => ({
     groups: groups.map((group) => ({
       group,
       from: ["by the configuration"],

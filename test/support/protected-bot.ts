@@ -71,7 +71,7 @@ export async function startProtectedBot(): Promise<ProtectedBot> {
     const send = ({ status, headers, body }: WebResponse) => response.writeHead(status, headers).end(body);
     const headers = new Map(Object.entries(request.headers).map(([name, value]) => [name, String(value)]));
     const body = await text(request);
-    const bearer = instead.shift() ?? (await door.bearerOf(headers));
+    const bearer = instead.shift() ?? (await door.authenticate(headers));
     if ("status" in bearer) return send(bearer);
     if (body.includes("propose_change") && !bearer.scopes.includes("propose")) return send(door.lacksScope("propose"));
     calls.push({ bearer, headers, hungUp: once(response, "close") });

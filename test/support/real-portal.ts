@@ -85,7 +85,7 @@ export async function portalStory(
     [ana, linkOf("ana@acme.example", ["porters"])],
     [ben, linkOf("ben@acme.example", ["porters"])],
   ]);
-  await place.startBot({ knownOf: linkedPeople(links), pace: noRateLimit });
+  await place.startBot({ wrapDirectory: linkedPeople(links), pace: noRateLimit });
   await pause?.();
   await renewWww(place, round);
 

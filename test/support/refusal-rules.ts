@@ -1,7 +1,7 @@
 // Checks the wording of a refusal: plain language, and commands that can be pasted and that parse.
 import { verbs } from "../../src/commands/index.ts";
 import { isRefusal, type Refusal } from "../../src/core/refusal.ts";
-import { commandsIn } from "../../src/core/verbs/command-text.ts";
+import { findCommands } from "../../src/core/verbs/command-text.ts";
 import type { Param } from "../../src/core/verbs/params.ts";
 import { isBuiltInKind } from "../../src/dispatch/parse/kind-names.ts";
 import { parse } from "../../src/dispatch/parse/parse.ts";
@@ -35,7 +35,7 @@ export function refusalProblems({ message, hint }: Refusal): readonly string[] {
   return [
     ...forbidden.flatMap(([pattern, why]) => (pattern.test(`${text}\n${ours}`) ? [`${why}: ${text}`] : [])),
     ...[message, hint].flatMap(tooLong),
-    ...commandsIn(text).flatMap((command) => {
+    ...findCommands(text).flatMap((command) => {
       const why = refusalReason(command);
       return why === null ? [] : [`\`/ops ${command}\` is refused (${why}): ${text}`];
     }),

@@ -3,7 +3,7 @@ import { createInterface } from "node:readline";
 import { PassThrough } from "node:stream";
 import type { TestContext } from "node:test";
 import { StdioServerTransport } from "@modelcontextprotocol/server/stdio";
-import { credentialsOf } from "../../src/cli/agent/credentials.ts";
+import { loadCredentials } from "../../src/cli/agent/credentials.ts";
 import { relay } from "../../src/cli/agent/relay.ts";
 import { type JsonObject, textAt } from "../../src/core/json/json.ts";
 import { eventually } from "./hand-clock.ts";
@@ -12,7 +12,7 @@ export function startRelay(t: TestContext, env: NodeJS.ProcessEnv, address?: str
   const [input, output] = [new PassThrough(), new PassThrough()];
   const heard: JsonObject[] = [];
   createInterface(output).on("line", (line) => heard.push(JSON.parse(line)));
-  const ended = relay(new StdioServerTransport(input, output), credentialsOf(address, env), () => undefined);
+  const ended = relay(new StdioServerTransport(input, output), loadCredentials(address, env), () => undefined);
   const end = (): Promise<void> => {
     input.end();
     return ended;

@@ -11,7 +11,7 @@ import { type BotEnv, withStore } from "./test-env.ts";
 export async function accept({ configFile, databaseUrl }: BotEnv, words = ""): Promise<string> {
   const argv = [...words.split(" ").filter(Boolean), "--config", configFile];
   const answer = await answerAccept(argv, databaseUrl === null ? {} : { DATABASE_URL: databaseUrl });
-  return answer.kind === "done" ? answer.says : `refused: ${answer.says}\n${answer.hint}`;
+  return answer.kind === "done" ? answer.message : `refused: ${answer.message}\n${answer.hint}`;
 }
 
 /** Runs the command that `countersign accept` prints for this kind of thing. */

@@ -5,7 +5,7 @@ import type { ImpersonationConfig } from "../../src/core/config/config.ts";
 import { asClusterName } from "../../src/core/ids.ts";
 import type { JsonObject } from "../../src/core/json/json.ts";
 import type { Kind, ObjectRef } from "../../src/core/kube/kube.ts";
-import { humanOf, type Person } from "../../src/core/person.ts";
+import { humanIdOf, type Person } from "../../src/core/person.ts";
 import type { Cluster } from "../../src/core/ports/clusters.ts";
 import { type OpenClusters, openClusters } from "../../src/integrations/kubernetes/clusters.ts";
 import { HandClock } from "./hand-clock.ts";
@@ -91,6 +91,6 @@ export function personNamed(name: string, groups: readonly string[] = ["shop-tea
   const account = { enterpriseId: null, teamId: "T1", userId: "U1" };
   const subject = { issuer: "https://idp.example", subject: name };
   const link = { ...subject, claims: {}, groups, linkedAt: 0, seenAt: 0, steppedUpAt: null };
-  const human = humanOf(account, subject);
+  const human = humanIdOf(account, subject);
   return { human, account, subject, assurance: "linked", name, zone: "UTC", groups: [], link };
 }

@@ -95,7 +95,7 @@ export function scriptedProvider(issuer: string, title: string): ScriptedProvide
     },
     async renew(refreshToken, { subject, claims, groups }) {
       provider.renewals.push(refreshToken);
-      if (provider.fault !== null) return { kind: "failed", says: provider.fault.message, refreshToken };
+      if (provider.fault !== null) return { kind: "failed", message: provider.fault.message, refreshToken };
       const answer: Renewal = provider.refreshTokens.delete(refreshToken)
         ? {
             kind: "renewed",
@@ -103,7 +103,7 @@ export function scriptedProvider(issuer: string, title: string): ScriptedProvide
             groups: provider.groupsNow.get(subject) ?? groups,
             refreshToken: newRefreshToken(subject),
           }
-        : { kind: "refused", says: `${title} no longer accepts the sign-in (invalid_grant).`, refreshToken };
+        : { kind: "refused", message: `${title} no longer accepts the sign-in (invalid_grant).`, refreshToken };
       await provider.beforeAnswer();
       return answer;
     },

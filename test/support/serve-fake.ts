@@ -2,7 +2,7 @@
 
 import type { FakeSystem } from "../../demo/fakes/system/fake.ts";
 import type { SystemDefinition } from "../../src/integrations/system/define.ts";
-import { apiOf } from "../../src/integrations/system/open.ts";
+import { createApi } from "../../src/integrations/system/open.ts";
 import { writeTemporaryFile } from "./temporary-file.ts";
 import { startTlsApi, type TlsApi } from "./tls-api.ts";
 
@@ -54,7 +54,7 @@ export function portOf<Port, Settings>(
     caFile: writeTemporaryFile(t, "ca.pem", ca),
   };
   return system.open(
-    apiOf(system, configured, () => token),
+    createApi(system, configured, () => token),
     settings,
   );
 }

@@ -1,5 +1,5 @@
 // The ways in which somebody with database access could alter an audit log, and what verification must report (F4).
-import { chainStart, recordOf } from "../../src/audit/chain.ts";
+import { buildRecord, chainStart } from "../../src/audit/chain.ts";
 import { canonicalJson, digestOf } from "../../src/core/json/digest.ts";
 import type { Json } from "../../src/core/json/json.ts";
 import type { AuditEvent, AuditRecord } from "../../src/core/records/audit.ts";
@@ -77,7 +77,7 @@ export function tamperings({ events, anchored }: Anchored): Readonly<Record<stri
     duplicate: (a) => ({ lines: lines.toSpliced(a, 0, lines[a] ?? ""), exactly: a + 1, upTo: a + 1 }),
     insert: (a) => {
       const before = a === 0 ? null : parse(lines[a - 1]);
-      const record = recordOf(eventNumber(99), { size: a, hash: before?.hash ?? chainStart }, timeOf(a));
+      const record = buildRecord(eventNumber(99), { size: a, hash: before?.hash ?? chainStart }, timeOf(a));
       return {
         lines: lines.toSpliced(a, 0, text(record)),
         exactly: anchored.includes(a + 1) ? null : a + 1,

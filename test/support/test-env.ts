@@ -24,7 +24,7 @@ import type { Store } from "../../src/core/ports/store.ts";
 import type { AuditRecord } from "../../src/core/records/audit.ts";
 import { systemClock } from "../../src/core/time/system-clock.ts";
 import { stillWaiting } from "../../src/integrations/slack/receive/still-waiting.ts";
-import { pressOf } from "../../src/integrations/slack/render/controls.ts";
+import { parsePress } from "../../src/integrations/slack/render/controls.ts";
 import { openStore } from "../../src/store/open.ts";
 import { type RunningBot, untilIdle } from "./idle.ts";
 import { isDefaultSuite, JumpClock, untilTimersFired } from "./jump-clock.ts";
@@ -59,7 +59,7 @@ export interface BotEnv {
   startBot(
     options?: Pick<
       BotOptions,
-      "clock" | "over" | "clusterNamesOf" | "accessTargets" | "openProviders" | "knownOf" | "postsWelcome"
+      "clock" | "over" | "clusterNamesOf" | "accessTargets" | "openProviders" | "wrapDirectory" | "postsWelcome"
     > &
       Partial<Pick<BotOptions, "config" | "secrets" | "log" | "pace" | "joins">>,
   ): Promise<Bot>;
@@ -230,7 +230,7 @@ const idleSlackClock: SlackClock = {
 /** What `click` takes for the button or menu entry that stands for this route in a message. */
 export function actionIdOf(message: Message, route: string): string {
   const found = pressablesOf(message.blocks).find(
-    ({ actionId, value }) => pressOf(actionId, value)?.action === route,
+    ({ actionId, value }) => parsePress(actionId, value)?.action === route,
   )?.id;
   if (found === undefined) throw new Error(`the message has no button ${route}: ${message.text}`);
   return found;

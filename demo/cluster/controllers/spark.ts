@@ -4,7 +4,7 @@ import { memoizeWeak } from "../../../src/core/async/memoize.ts";
 import type { JsonObject as Given } from "../../../src/core/json/json.ts";
 import { dayMs } from "../../../src/core/time/duration.ts";
 import { appLabel } from "../../../src/kubernetes/spark/application.ts";
-import { driverOf } from "../../../src/kubernetes/spark/state.ts";
+import { driverPodName } from "../../../src/kubernetes/spark/state.ts";
 import type { Step } from "../../spark/job.ts";
 import { type Specs, stepOf, watchedLabel } from "../../spark/operator.ts";
 import { scheduleStep } from "../../spark/schedule.ts";
@@ -64,7 +64,11 @@ function carryOut(
   for (const name of deletes.filter(stored)) registry.delete(kind, { namespace, name }, {});
   for (const message of events)
     record(context, app, { type: "Warning", reason: "SparkExecutorFailed", message, component: manager });
-  const of = { podUid: stored(driverOf(given(app)))?.metadata.uid ?? "", container: "spark-kubernetes-driver", run: 0 };
+  const of = {
+    podUid: stored(driverPodName(given(app)))?.metadata.uid ?? "",
+    container: "spark-kubernetes-driver",
+    run: 0,
+  };
   for (const line of log)
     context.logs.write(of, {
       timeMs: nowMs(context),

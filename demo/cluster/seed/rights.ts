@@ -3,7 +3,7 @@
 import { watchReads } from "../../../src/cli/rbac/verbs.ts";
 import { verbs } from "../../../src/commands/index.ts";
 import type { JsonObject } from "../../../src/core/json/json.ts";
-import { roleOf } from "../../../src/core/kube/role.ts";
+import { roleForVerb } from "../../../src/core/kube/role.ts";
 import type { AccessConfig } from "../../../src/core/records/access.ts";
 import { catalogueManifests, grantedRoles } from "../../../src/features/access/model/manifests.ts";
 import { rbacObjects } from "../../../src/kubernetes/rbac.ts";
@@ -90,7 +90,7 @@ const written = ["", "apps", "batch", "autoscaling", "policy", "networking.k8s.i
 function printed(bot: string, access: AccessConfig): readonly JsonObject[] {
   const objects = rbacObjects({
     bot: { kind: "User", name: bot },
-    verbs: [...verbs.values()].map(({ name, access }) => ({ role: roleOf(name), access: access ?? [] })),
+    verbs: [...verbs.values()].map(({ name, access }) => ({ role: roleForVerb(name), access: access ?? [] })),
     listed: [...written.map((one) => ({ group: one, resource: "*" })), { group: "argoproj.io", resource: "rollouts" }],
     namespaces: null,
     clusterScoped: true,

@@ -12,37 +12,42 @@ export interface HealthLogLine {
 /** Logs at once, except for components that may be down briefly: those are logged only once the outage has lasted. */
 export function healthLogLines(
   before: ReadonlyMap<string, ComponentState>,
-  { known, news }: HealthUpdate,
+  { known, events }: HealthUpdate,
 ): readonly HealthLogLine[] {
   const turned = [...known].flatMap(([key, now]) => {
-    if (componentCatalog[now.kind].blinks) return [];
+    if (componentCatalog[now.kind].toleratesShortOutage) return [];
     const was = before.get(key);
     if (now.stops === (was?.stops ?? false)) return [];
-    return [now.stops ? begins(now, now) : ends(now, was?.since ?? now.since)];
+    return [now.stops ? outageLine(now, now) : ends(now, was?.since ?? now.since)];
   });
-  const lasting = news.filter(({ part }) => componentCatalog[part.kind].blinks || !componentCatalog[part.kind].stops);
-  return [...turned, ...lasting.map(lineOf)];
+  const lasting = events.filter(
+    ({ part }) => componentCatalog[part.kind].toleratesShortOutage || !componentCatalog[part.kind].blocksChanges,
+  );
+  return [...turned, ...lasting.map(toLogLine)];
 }
 
-function lineOf(one: HealthEvent): HealthLogLine {
-  return one.kind === "away" ? begins(one.part, one) : ends(one.part, one.since);
+function toLogLine(event: HealthEvent): HealthLogLine {
+  return event.kind === "away" ? outageLine(event.part, event) : ends(event.part, event.since);
 }
 
 type Part = Pick<HealthEvent["part"], "kind" | "name">;
 
-function begins(part: Part, { says, since }: { readonly says: string | null; readonly since: number }): HealthLogLine {
-  const { stops, alert } = componentCatalog[part.kind];
-  const fields = { ...named(part), why: says, since: new Date(since).toISOString(), runbook: alert };
+function outageLine(
+  part: Part,
+  { problem, since }: { readonly problem: string | null; readonly since: number },
+): HealthLogLine {
+  const { blocksChanges, alert } = componentCatalog[part.kind];
+  const fields = { ...componentFields(part), why: problem, since: new Date(since).toISOString(), runbook: alert };
   // A halt is a decision of people, not a fault.
   if (part.kind === "halt-agents") return { level: "info", message: "agents are refused", fields };
   const level = part.kind === "halt" ? "info" : "error";
-  return { level, message: stops ? "all changes are refused" : "component is down", fields };
+  return { level, message: blocksChanges ? "all changes are refused" : "component is down", fields };
 }
 
 function ends(part: Part, since: number): HealthLogLine {
   const back = part.kind === "halt-agents" ? "agents are allowed again" : "component is back";
-  const message = componentCatalog[part.kind].stops ? "changes are allowed again" : back;
-  return { level: "info", message, fields: { ...named(part), since: new Date(since).toISOString() } };
+  const message = componentCatalog[part.kind].blocksChanges ? "changes are allowed again" : back;
+  return { level: "info", message, fields: { ...componentFields(part), since: new Date(since).toISOString() } };
 }
 
-const named = ({ kind, name }: Part) => ({ part: kind, ...(name === "" ? {} : { name }) });
+const componentFields = ({ kind, name }: Part) => ({ part: kind, ...(name === "" ? {} : { name }) });

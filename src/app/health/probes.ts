@@ -26,7 +26,7 @@ export interface ProbeSources {
   /** Why changes are refused at the moment. These are the same refusals that users get. */
   readonly refusing: ChangeBlockers;
   /** Why the last checkpoint could not be made or stored, or null. */
-  readonly unkept: () => string | null;
+  readonly checkpointProblem: () => string | null;
   /** What is wrong with outside systems, or null. */
   readonly systems: () => string | null;
   /** The time up to which each cluster's cache is current; null before its first complete list. */
@@ -43,17 +43,17 @@ const messagesLateMs = 120_000;
 /** A broken watch reopens within seconds. */
 const staleMs = 30_000;
 
-export function probesOf(watched: ProbeSources, clusters: readonly string[]): readonly Probe[] {
+export function buildProbes(watched: ProbeSources, clusters: readonly string[]): readonly Probe[] {
   const { clock, refusing } = watched;
   const startedAt = clock.now();
-  const looks: Readonly<Record<Exclude<ComponentKind, "cluster">, Probe["look"]>> = {
+  const looks: Readonly<Record<Exclude<ComponentKind, "cluster">, Probe["check"]>> = {
     store: async () => (await checkStore(watched)) ?? refusing.store()?.message ?? null,
     restore: () => refusing.restore()?.message ?? null,
     record: () => refusing.record()?.message ?? null,
     checkpoints: () => {
       const refusal = refusing.checkpoints();
       if (refusal !== null) return refusal.message;
-      const why = watched.unkept();
+      const why = watched.checkpointProblem();
       return why === null ? null : { early: `${why}. Changes stop once that has lasted for five minutes.` };
     },
     clock: () => refusing.clock()?.message ?? null,
@@ -82,14 +82,14 @@ export function probesOf(watched: ProbeSources, clusters: readonly string[]): re
   };
   return [
     ...(Object.keys(looks) as (keyof typeof looks)[]).map(
-      (kind): Probe => ({ kind, name: "", title: componentCatalog[kind].title, look: looks[kind] }),
+      (kind): Probe => ({ kind, name: "", title: componentCatalog[kind].title, check: looks[kind] }),
     ),
     ...clusters.map(
       (name): Probe => ({
         kind: "cluster",
         name,
         title: `${componentCatalog.cluster.title} ${name}`,
-        look: () => checkCluster(watched.clusters().get(name) ?? null, { now: clock.now(), startedAt }),
+        check: () => checkCluster(watched.clusters().get(name) ?? null, { now: clock.now(), startedAt }),
       }),
     ),
   ];

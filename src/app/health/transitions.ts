@@ -8,16 +8,16 @@ export interface ComponentState extends ComponentHealth {
   /** The start of the outage that admins were notified of; null if no recovery notification is due. */
   readonly notifiedDownSince: number | null;
   /** How many checks in a row found this state. */
-  readonly looks: number;
+  readonly checkCount: number;
 }
 
 export type HealthEvent =
-  | { readonly kind: "away"; readonly part: ComponentHealth; readonly says: string; readonly since: number }
+  | { readonly kind: "away"; readonly part: ComponentHealth; readonly problem: string; readonly since: number }
   | { readonly kind: "back"; readonly part: ComponentHealth; readonly since: number; readonly until: number };
 
 export interface HealthUpdate {
   readonly known: ReadonlyMap<string, ComponentState>;
-  readonly news: readonly HealthEvent[];
+  readonly events: readonly HealthEvent[];
 }
 
 /** Shorter outages are not reported, such as a watch that reopens or a socket that Slack replaces. */
@@ -35,28 +35,28 @@ export function updateHealth(
   now: number,
 ): HealthUpdate {
   const known = new Map(before);
-  const news: HealthEvent[] = [];
+  const events: HealthEvent[] = [];
   for (const look of looks) {
     const key = componentName(look);
     const next = nextState(before.get(key), look, now);
-    const told = eventOf(next, now);
-    known.set(key, told === null ? next : { ...next, notifiedDownSince: told.kind === "away" ? told.since : null });
-    if (told !== null) news.push(told);
+    const event = toHealthEvent(next, now);
+    known.set(key, event === null ? next : { ...next, notifiedDownSince: event.kind === "away" ? event.since : null });
+    if (event !== null) events.push(event);
   }
-  return { known, news };
+  return { known, events };
 }
 
-function nextState(before: ComponentState | undefined, look: CheckResult, now: number): ComponentState {
-  const isSame = before !== undefined && (before.says === null) === (look.says === null);
+function nextState(before: ComponentState | undefined, result: CheckResult, now: number): ComponentState {
+  const isSame = before !== undefined && (before.problem === null) === (result.problem === null);
   // If the clock was put back, the start of the state must not lie in the future.
   const since = isSame ? Math.min(before.since, now) : now;
-  const looks = isSame ? before.looks + 1 : 1;
-  return { ...look, since, looks, notifiedDownSince: before?.notifiedDownSince ?? null };
+  const checkCount = isSame ? before.checkCount + 1 : 1;
+  return { ...result, since, checkCount, notifiedDownSince: before?.notifiedDownSince ?? null };
 }
 
-function eventOf(part: ComponentState, now: number): HealthEvent | null {
-  if (now - part.since < notifyAfterMs || part.looks < notifyAfterChecks) return null;
-  const { says, since, notifiedDownSince } = part;
-  if (says !== null) return notifiedDownSince === null ? { kind: "away", part, says, since } : null;
+function toHealthEvent(part: ComponentState, now: number): HealthEvent | null {
+  if (now - part.since < notifyAfterMs || part.checkCount < notifyAfterChecks) return null;
+  const { problem, since, notifiedDownSince } = part;
+  if (problem !== null) return notifiedDownSince === null ? { kind: "away", part, problem, since } : null;
   return notifiedDownSince === null ? null : { kind: "back", part, since: notifiedDownSince, until: since };
 }

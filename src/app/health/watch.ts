@@ -13,7 +13,7 @@ export interface Probe {
   readonly name: string;
   readonly title: string;
   /** Runs the check. A thrown error is logged, and the component counts as down. */
-  readonly look: () => Promise<ProbeResult> | ProbeResult;
+  readonly check: () => Promise<ProbeResult> | ProbeResult;
 }
 
 /**
@@ -24,7 +24,7 @@ export type ProbeResult = string | { readonly early: string } | { readonly loadi
 
 export interface HealthWatch extends Health {
   /** Runs one round of checks immediately. Rounds never overlap. */
-  look(): Promise<void>;
+  checkNow(): Promise<void>;
   /** Runs a round that starts after this call, since a running round may have missed a recent change. */
   checkAgain(): Promise<void>;
   /** Stops the checks. Safe to call twice. */
@@ -34,7 +34,7 @@ export interface HealthWatch extends Health {
 export interface WatchOptions {
   readonly probes: readonly Probe[];
   /** Sends all new events at once. If it throws, the error is logged and the events are sent with the next round. */
-  readonly tell: (news: readonly HealthEvent[]) => Promise<void>;
+  readonly notify: (events: readonly HealthEvent[]) => Promise<void>;
   readonly clock: Clock;
   readonly log: Log;
 }
@@ -61,11 +61,11 @@ export function watchHealth(options: WatchOptions): HealthWatch {
     const stepped = updateHealth(known, looks, clock.now());
     for (const { level, message, fields } of healthLogLines(known, stepped)) log[level](message, fields);
     known = stepped.known;
-    unsent = [...unsent, ...stepped.news].slice(-maxUnsent);
+    unsent = [...unsent, ...stepped.events].slice(-maxUnsent);
     if (unsent.length === 0 || stopping.signal.aborted) return;
     const telling = unsent;
     try {
-      await options.tell(telling);
+      await options.notify(telling);
       unsent = unsent.filter((one) => !telling.includes(one));
     } catch (error) {
       log.warn("could not notify the admins of a component's state", {
@@ -74,7 +74,7 @@ export function watchHealth(options: WatchOptions): HealthWatch {
     }
   }
 
-  const look = (): Promise<void> => {
+  const checkNow = (): Promise<void> => {
     looking ??= round().finally(() => {
       looking = null;
     });
@@ -83,8 +83,8 @@ export function watchHealth(options: WatchOptions): HealthWatch {
 
   async function run(): Promise<void> {
     while (!stopping.signal.aborted) {
-      await look();
-      wasWell ||= [...known.values()].every((part) => part.says === null);
+      await checkNow();
+      wasWell ||= [...known.values()].every((part) => part.problem === null);
       await clock.wait(wasWell ? everyMs : everyMsAtStart, stopping.signal);
     }
   }
@@ -92,10 +92,10 @@ export function watchHealth(options: WatchOptions): HealthWatch {
   const running = run();
   return {
     parts: () => [...known.values()],
-    look,
+    checkNow,
     async checkAgain() {
       await looking;
-      await look();
+      await checkNow();
     },
     async stop() {
       stopping.abort();
@@ -116,7 +116,7 @@ async function runProbes({ probes, clock, log }: WatchOptions, stopping: AbortSi
 
 async function runProbe(probe: Probe, late: Promise<string>, log: WatchOptions["log"]): Promise<CheckResult> {
   try {
-    return toCheckResult(probe, await Promise.race([probe.look(), late]));
+    return toCheckResult(probe, await Promise.race([probe.check(), late]));
   } catch (error) {
     log.debug("health check of a component failed", {
       part: probe.kind,
@@ -131,11 +131,11 @@ async function runProbe(probe: Probe, late: Promise<string>, log: WatchOptions["
 }
 
 function toCheckResult({ kind, name, title }: Probe, seen: ProbeResult): CheckResult {
-  const { stops } = componentCatalog[kind];
+  const { blocksChanges } = componentCatalog[kind];
   const part = { kind, name, title };
-  if (seen === null) return { ...part, says: null, stops: false };
-  if (typeof seen === "string") return { ...part, says: seen, stops };
+  if (seen === null) return { ...part, problem: null, stops: false };
+  if (typeof seen === "string") return { ...part, problem: seen, stops: blocksChanges };
   return "loading" in seen
-    ? { ...part, says: seen.loading, stops: false, isLoading: true }
-    : { ...part, says: seen.early, stops: false };
+    ? { ...part, problem: seen.loading, stops: false, isLoading: true }
+    : { ...part, problem: seen.early, stops: false };
 }

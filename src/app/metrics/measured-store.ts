@@ -38,7 +38,7 @@ export function measuredStore(store: Store, metrics: Metrics, stopwatch: Stopwat
         const value = await store.transact((tx) => {
           // Reset for each attempt: the records of an earlier one were rolled back.
           records = [];
-          return work(noting(tx, records));
+          return work(recordingTx(tx, records));
         }, reads);
         metrics.observe("countersign_commit_seconds", (stopwatch() - from) / 1_000);
         for (const record of records) count(metrics, record);
@@ -56,7 +56,7 @@ export function measuredStore(store: Store, metrics: Metrics, stopwatch: Stopwat
   };
 }
 
-function noting(tx: Tx, records: AuditRecord[]): Tx {
+function recordingTx(tx: Tx, records: AuditRecord[]): Tx {
   const append = async (event: AuditEvent): Promise<AuditRecord> => {
     const record = await tx.audit.append(event);
     records.push(record);

@@ -28,7 +28,7 @@ export function metricsPage(ofProcess: readonly { readonly name: string; readonl
 }
 
 function section(name: string, { kind, help, labels = {}, buckets }: Family): readonly string[] {
-  const told = Object.entries(labels).map(([label, values]) => `- \`${label}\`: ${values}.`);
+  const labelLines = Object.entries(labels).map(([label, values]) => `- \`${label}\`: ${values}.`);
   const bounds = buckets === undefined ? [] : [`Buckets up to ${buckets.join(", ")}.`, ""];
   return [
     `### ${name}`,
@@ -36,7 +36,7 @@ function section(name: string, { kind, help, labels = {}, buckets }: Family): re
     `${kind[0]?.toUpperCase()}${kind.slice(1)}. ${help}`,
     "",
     ...bounds,
-    ...told,
-    ...(told.length > 0 ? [""] : []),
+    ...labelLines,
+    ...(labelLines.length > 0 ? [""] : []),
   ];
 }

@@ -63,7 +63,7 @@ export function makeMetrics(): Metrics {
  * Every Node program exports these names, and `job` depends on the release or the scrape. This label marks them as
  * ours.
  */
-const ofTheProcess = { program: "countersign" };
+const processLabel = { program: "countersign" };
 
 let measured: Registry | null = null;
 
@@ -72,7 +72,7 @@ function processRegistry(): Registry {
   if (measured !== null) return measured;
   measured = new Registry();
   // Sample the event loop's lag every 20 ms. A finer resolution costs more than it is worth.
-  collectDefaultMetrics({ register: measured, labels: ofTheProcess, eventLoopMonitoringPrecision: 20 });
+  collectDefaultMetrics({ register: measured, labels: processLabel, eventLoopMonitoringPrecision: 20 });
   return measured;
 }
 

@@ -49,17 +49,17 @@ type GaugeName = Parameters<Metrics["set"]>[0];
 export async function scrape(metrics: Metrics, sources: Sources): Promise<void> {
   const age = (at: number | null): number => (at === null ? 0 : Math.max(0, sources.clock.now() - at) / 1_000);
   const read = async (source: string, gauges: readonly GaugeName[], work: () => Promise<void>): Promise<void> => {
-    const isRead = await within(sources.clock, work());
+    const isRead = await finishesInTime(sources.clock, work());
     if (!isRead) for (const gauge of gauges) metrics.forget(gauge);
     metrics.set("countersign_unread", isRead ? 0 : 1, { source });
   };
-  connections(metrics, sources, age);
+  scrapeConnections(metrics, sources, age);
   await Promise.all([
-    read("requests", ["countersign_requests"], () => requests(metrics, sources)),
-    read("jobs", jobGauges, () => jobs(metrics, sources, age)),
-    read("messages", messageGauges, () => messages(metrics, sources, age)),
+    read("requests", ["countersign_requests"], () => scrapeRequests(metrics, sources)),
+    read("jobs", jobGauges, () => scrapeJobs(metrics, sources, age)),
+    read("messages", messageGauges, () => scrapeMessages(metrics, sources, age)),
     read("record", recordGauges, () => record(metrics, sources, age)),
-    read("disks", diskGauges, () => disks(metrics, sources)),
+    read("disks", diskGauges, () => scrapeDisks(metrics, sources)),
   ]);
 }
 
@@ -75,7 +75,7 @@ const messageGauges = ["countersign_outbox_messages", "countersign_outbox_oldest
 const diskGauges = ["countersign_disk_free_bytes", "countersign_disk_free_files"] as const;
 const recordGauges = ["countersign_audit_records", "countersign_audit_head_age_seconds"] as const;
 
-function connections(metrics: Metrics, sources: Sources, age: Age): void {
+function scrapeConnections(metrics: Metrics, sources: Sources, age: Age): void {
   metrics.set("countersign_slack_sockets", sources.sockets().length);
   metrics.set("countersign_slack_app_sockets", sources.appSockets() ?? 0);
   metrics.set("countersign_slack_connected_seconds", age(sources.connectedSince()));
@@ -87,8 +87,8 @@ function connections(metrics: Metrics, sources: Sources, age: Age): void {
     // A halt is a decision, not a component that is down.
     if (part.kind !== "halt" && part.kind !== "halt-agents")
       for (const name of ["countersign_component_down", "countersign_part_away"] as const)
-        metrics.set(name, part.says === null ? 0 : 1, { part: componentName(part) });
-    if (componentCatalog[part.kind].stops)
+        metrics.set(name, part.problem === null ? 0 : 1, { part: componentName(part) });
+    if (componentCatalog[part.kind].blocksChanges)
       metrics.set("countersign_changes_stopped", part.stops ? 1 : 0, { cause: componentName(part) });
   }
   const { postedAt, heardAt } = sources.traffic();
@@ -102,12 +102,12 @@ function connections(metrics: Metrics, sources: Sources, age: Age): void {
   metrics.count("countersign_log_lines_lost_total", {}, sources.newlyLostLines());
 }
 
-async function requests(metrics: Metrics, { store }: Sources): Promise<void> {
+async function scrapeRequests(metrics: Metrics, { store }: Sources): Promise<void> {
   for (const state of openStates)
     metrics.set("countersign_requests", await store.requests.count({ states: [state] }), { state });
 }
 
-async function jobs(metrics: Metrics, sources: Sources, age: Age): Promise<void> {
+async function scrapeJobs(metrics: Metrics, sources: Sources, age: Age): Promise<void> {
   const { all, due, running, oldestDueAt } = await sources.jobs();
   metrics.set("countersign_jobs", all);
   metrics.set("countersign_jobs_due", due);
@@ -115,7 +115,7 @@ async function jobs(metrics: Metrics, sources: Sources, age: Age): Promise<void>
   metrics.set("countersign_jobs_oldest_due_seconds", age(oldestDueAt));
 }
 
-async function messages(metrics: Metrics, { store }: Sources, age: Age): Promise<void> {
+async function scrapeMessages(metrics: Metrics, { store }: Sources, age: Age): Promise<void> {
   const { count, oldestCreatedAt } = await store.outbox.backlog();
   metrics.set("countersign_outbox_messages", count);
   metrics.set("countersign_outbox_oldest_seconds", age(oldestCreatedAt));
@@ -127,14 +127,14 @@ async function record(metrics: Metrics, { store }: Sources, age: Age): Promise<v
   metrics.set("countersign_audit_head_age_seconds", age(head?.at ?? null));
 }
 
-async function disks(metrics: Metrics, { freeSpace }: Sources): Promise<void> {
+async function scrapeDisks(metrics: Metrics, { freeSpace }: Sources): Promise<void> {
   for (const { directory, bytes, files } of await freeSpace()) {
     metrics.set("countersign_disk_free_bytes", bytes, { directory });
     if (files !== null) metrics.set("countersign_disk_free_files", files, { directory });
   }
 }
 
-async function within(clock: Clock, work: Promise<void>): Promise<boolean> {
+async function finishesInTime(clock: Clock, work: Promise<void>): Promise<boolean> {
   const deadline = new AbortController();
   const late = clock.wait(sourceWithinMs, deadline.signal).then(() => false);
   const done = work.then(

@@ -29,8 +29,8 @@ export interface ListenFor {
 }
 
 /** Resolves when it listens or has failed to. After a failure the bot runs without it, and logs that. */
-export async function listenForOperations(of: ListenFor): Promise<OperationsListener> {
-  const { host, port, answers, log, compileCache, hungAfterMs = 10_000, answerWithinMs = 3_000 } = of;
+export async function listenForOperations(options: ListenFor): Promise<OperationsListener> {
+  const { host, port, answers, log, compileCache, hungAfterMs = 10_000, answerWithinMs = 3_000 } = options;
   const heartbeat = startHeartbeat();
   const paths = Object.keys(answers);
   const orders: ListenerOptions = { host, port, beat: heartbeat.memory, hungAfterMs, answerWithinMs, paths };

@@ -6,7 +6,7 @@ import { type ComponentHealth, componentName } from "../../core/ports/health.ts"
 
 export interface ReadinessState {
   /** Why the process is not serving (it is starting or stopping), or null. */
-  readonly notServing: { readonly says: string; readonly since: number } | null;
+  readonly notServing: { readonly message: string; readonly since: number } | null;
   readonly parts: readonly ComponentHealth[];
 }
 
@@ -26,9 +26,9 @@ export function readiness({ notServing, parts }: ReadinessState, query: URLSearc
   const notReady = [
     ...(notServing === null ? [] : [{ part: "process", ...notServing }]),
     ...parts
-      .filter((part) => part.says !== null && componentCatalog[part.kind].unready && !isLeftOut(part))
-      .map((part) => ({ part: componentName(part), says: part.says ?? "", since: part.since })),
-  ].map(({ part, says, since }) => ({ part, since: iso(since), says }));
+      .filter((part) => part.problem !== null && componentCatalog[part.kind].unready && !isLeftOut(part))
+      .map((part) => ({ part: componentName(part), message: part.problem ?? "", since: part.since })),
+  ].map(({ part, message, since }) => ({ part, since: toIso(since), says: message }));
   return {
     status: notReady.length === 0 ? 200 : 503,
     headers: { "content-type": "application/json" },
@@ -49,8 +49,8 @@ export function stoppedBy(parts: readonly ComponentHealth[]): readonly Stopped[]
     .filter((part) => part.stops)
     .map((part) => ({
       cause: componentName(part),
-      since: iso(part.since),
-      says: part.says ?? "",
+      since: toIso(part.since),
+      says: part.problem ?? "",
       runbook: componentRunbookLink(part.kind),
     }));
 }
@@ -58,4 +58,4 @@ export function stoppedBy(parts: readonly ComponentHealth[]): readonly Stopped[]
 const isOfRecord = ({ kind }: ComponentHealth): boolean =>
   kind === "restore" || kind === "checkpoints" || kind === "clock" || kind === "restart";
 
-const iso = (at: number): string => new Date(at).toISOString();
+const toIso = (at: number): string => new Date(at).toISOString();

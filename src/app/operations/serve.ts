@@ -14,15 +14,15 @@ const { createServer } = process.getBuiltinModule("node:http");
 /** Enough for a supervisor and a few scrapers. Further requests are rejected before they reach the main loop. */
 const maxWaiting = 32;
 
-interface Waiting {
+interface PendingRequest {
   readonly response: ServerResponse;
   readonly timer: NodeJS.Timeout;
 }
 
-const waiting = new Map<number, Waiting>();
+const waiting = new Map<number, PendingRequest>();
 let lastId = 0;
 
-function say(message: FromListener): void {
+function post(message: FromListener): void {
   parentPort?.postMessage(message);
 }
 
@@ -31,7 +31,7 @@ function send(response: ServerResponse, { status, headers, body }: WebResponse):
   response.end(body);
 }
 
-const plain = (status: number, body: string): WebResponse => ({
+const plainResponse = (status: number, body: string): WebResponse => ({
   status,
   headers: { "content-type": "text/plain" },
   body,
@@ -39,11 +39,11 @@ const plain = (status: number, body: string): WebResponse => ({
 
 function health(options: ListenerOptions): WebResponse {
   const ageMs = beatAgeMs(options.beat);
-  if (ageMs <= options.hungAfterMs) return plain(200, "ok\n");
-  return plain(503, `the main loop has been blocked for ${Math.round(ageMs / 1_000)} s\n`);
+  if (ageMs <= options.hungAfterMs) return plainResponse(200, "ok\n");
+  return plainResponse(503, `the main loop has been blocked for ${Math.round(ageMs / 1_000)} s\n`);
 }
 
-function silent(options: ListenerOptions): WebResponse {
+function timeoutResponse(options: ListenerOptions): WebResponse {
   const since = new Date(Date.now() - beatAgeMs(options.beat)).toISOString();
   const notReady = [{ part: "main loop", since, says: "The bot's main loop is blocked." }];
   return { status: 503, headers: { "content-type": "application/json" }, body: `${JSON.stringify({ notReady })}\n` };
@@ -59,26 +59,26 @@ function take(id: number): ServerResponse | null {
 
 function forward(options: ListenerOptions, path: string, query: string, response: ServerResponse): void {
   if (waiting.size >= maxWaiting) {
-    send(response, plain(503, "too many requests at once\n"));
+    send(response, plainResponse(503, "too many requests at once\n"));
     return;
   }
   lastId += 1;
   const id = lastId;
   const timer = setTimeout(() => {
     const late = take(id);
-    if (late !== null) send(late, silent(options));
+    if (late !== null) send(late, timeoutResponse(options));
   }, options.answerWithinMs);
   waiting.set(id, { response, timer });
-  say({ kind: "ask", id, path, query });
+  post({ kind: "ask", id, path, query });
 }
 
 function answer(options: ListenerOptions, request: IncomingMessage, response: ServerResponse): void {
   request.resume();
   const [path = "", query = ""] = (request.url ?? "").split("?", 2);
-  if (request.method !== "GET") send(response, plain(405, "only GET is allowed\n"));
+  if (request.method !== "GET") send(response, plainResponse(405, "only GET is allowed\n"));
   else if (path === healthPath) send(response, health(options));
   else if (options.paths.includes(path)) forward(options, path, query, response);
-  else send(response, plain(404, "not found\n"));
+  else send(response, plainResponse(404, "not found\n"));
 }
 
 export function serve(options: ListenerOptions): Server {
@@ -86,9 +86,9 @@ export function serve(options: ListenerOptions): Server {
   server.headersTimeout = 5_000;
   server.requestTimeout = 10_000;
   server.maxConnections = 128;
-  server.once("error", (error) => say({ kind: "not-listening", why: error.message }));
+  server.once("error", (error) => post({ kind: "not-listening", why: error.message }));
   server.listen(options.port, listenHost(options.host), () => {
-    say({ kind: "listening", port: (server.address() as AddressInfo).port });
+    post({ kind: "listening", port: (server.address() as AddressInfo).port });
   });
   return server;
 }

@@ -2,7 +2,7 @@
 // Anybody can call it, so a denial reveals nothing about any request.
 
 import type { Route } from "../../core/http/route.ts";
-import { plain } from "../../core/http/route.ts";
+import { plainResponse } from "../../core/http/route.ts";
 import type { JsonObject } from "../../core/json/json.ts";
 import { isJsonObject, mapAt, textAt } from "../../core/json/json.ts";
 import { jsonLimits } from "../../core/json/read-json.ts";
@@ -26,11 +26,11 @@ export function admissionRoutes(deps: Pick<Deps, "store" | "config">): readonly 
     maxBodyBytes: 7 * 1024 * 1024,
     async answer({ body }) {
       const read = await readLargeJson(body, jsonLimits.outsideSystem);
-      if (read.kind === "over-limit") return plain(400, `the body ${read.problem}\n`);
+      if (read.kind === "over-limit") return plainResponse(400, `the body ${read.problem}\n`);
       const review = read.kind === "json" ? mapAt(read.value, "request") : {};
       const uid = textAt(review, "uid");
-      if (uid === "") return plain(400, "the body is no AdmissionReview\n");
-      const allowed = await isAdmitted(deps, admissionOf(name, review));
+      if (uid === "") return plainResponse(400, "the body is no AdmissionReview\n");
+      const allowed = await isAdmitted(deps, clusterAdmission(name, review));
       const response = { uid, allowed, ...(allowed ? {} : { status }) };
       return {
         status: 200,
@@ -41,7 +41,7 @@ export function admissionRoutes(deps: Pick<Deps, "store" | "config">): readonly 
   }));
 }
 
-function admissionOf(cluster: string, review: JsonObject): Admission {
+function clusterAdmission(cluster: string, review: JsonObject): Admission {
   const { object, oldObject } = review;
   return {
     cluster,

@@ -1,14 +1,14 @@
 // The command line's client for the Unix socket of a running bot.
 import { type IncomingMessage, request } from "node:http";
 import { text } from "node:stream/consumers";
-import { type ControlStatus, controlPath, fitsSocket, type Proving, type Prunable } from "./control.ts";
+import { type ControlStatus, controlPath, fitsSocket, type ProofBasis, type Prunable } from "./control.ts";
 
 export interface RunningBot {
   readonly status: ControlStatus;
   /** Streams the log as JSON Lines. Throws if the bot stops before the log ends. */
   auditLog(): AsyncIterable<Uint8Array>;
   /** The newest checkpoint, signed now if there is something new; null while nothing can be signed. */
-  proving(): Promise<Proving | null>;
+  proving(): Promise<ProofBasis | null>;
   /** Returns what the next pruning would delete. Changes nothing. */
   prunable(): Promise<Prunable>;
   /** Makes it apply the accept files in its data directory now. */
@@ -37,7 +37,7 @@ export async function findBot(dataDirectory: string): Promise<RunningBot | null>
   return {
     status,
     auditLog: () => auditLog(path),
-    proving: async () => (await ask(path, "/audit/proving")) as Proving | null,
+    proving: async () => (await ask(path, "/audit/proving")) as ProofBasis | null,
     prunable: async () => (await ask(path, "/audit/prunable")) as Prunable,
     takeAcceptances: async () => void (await ask(path, "/accept", "POST")),
   };

@@ -28,7 +28,7 @@ export interface ControlStatus {
 }
 
 /** The newest signed checkpoint: what `audit prove` proves against. */
-export interface Proving {
+export interface ProofBasis {
   readonly note: string;
   readonly size: number;
   /** The public key as a vkey. */
@@ -46,7 +46,7 @@ export interface ControlSource {
   /** The log's lines in order, without newlines. */
   readonly auditLines: () => AsyncIterable<string>;
   /** Signs new records first. Returns null while nothing can be signed. */
-  readonly proving: () => Promise<Proving | null>;
+  readonly proving: () => Promise<ProofBasis | null>;
   readonly prunable: () => Promise<Prunable>;
   /** Applies the accept files in the data directory. The call itself accepts nothing. */
   readonly takeAcceptances: () => Promise<void>;
@@ -75,12 +75,12 @@ export function fitsSocket(path: string): boolean {
  * Listens with mode 0600, so that only the bot's own user can connect. A dead process's socket is replaced. Throws if a
  * running process answers there, or the path is too long for a socket.
  */
-export async function listenForControl(of: {
+export async function listenForControl(input: {
   readonly path: string;
   readonly source: ControlSource;
   readonly log: Log;
 }): Promise<Control> {
-  const { path, source, log } = of;
+  const { path, source, log } = input;
   if (!fitsSocket(path))
     throw new Error(`the socket path ${path} is longer than ${maxPathBytes} bytes: set a shorter dataDirectory`);
   if (await isAnswered(path)) throw new Error(`another process is listening on ${path}: stop it first`);

@@ -11,13 +11,13 @@ export interface WebServer {
 }
 
 /** Throws when the port is taken. */
-export async function serveWeb(of: {
+export async function serveWeb(input: {
   readonly host: string;
   readonly port: number;
   readonly answer: HttpHandler;
 }): Promise<WebServer> {
   const server = createServer((request, response) => {
-    if (of.answer(request, response)) return;
+    if (input.answer(request, response)) return;
     request.resume();
     response.writeHead(404, { "content-type": "text/plain" });
     response.end("not found\n");
@@ -26,7 +26,7 @@ export async function serveWeb(of: {
   server.requestTimeout = 10_000;
   await new Promise<void>((resolve, reject) => {
     server.once("error", reject);
-    server.listen(of.port, listenHost(of.host), () => resolve());
+    server.listen(input.port, listenHost(input.host), () => resolve());
   });
   return {
     port: (server.address() as AddressInfo).port,

@@ -28,7 +28,7 @@ export async function openTracing(settings: TracingSettings): Promise<OpenTracin
   const agent = proxyAgentFor(endpoint, exportWithinMs);
   const exporter = new otlp.OTLPTraceExporter({
     url: endpoint,
-    headers: headersIn(headers),
+    headers: parseHeaders(headers),
     timeoutMillis: exportWithinMs,
     ...(agent === null ? {} : { httpAgentOptions: () => agent }),
   });
@@ -81,7 +81,7 @@ async function loadSdk() {
 }
 
 /** `name=value,name=value`, as OTEL_EXPORTER_OTLP_HEADERS has it. */
-export function headersIn(text: string | null): Record<string, string> {
+export function parseHeaders(text: string | null): Record<string, string> {
   const pairs = (text ?? "").split(",").filter((pair) => pair.trim() !== "");
   return Object.fromEntries(
     pairs.map((pair) => {

@@ -4,7 +4,7 @@ import { Agent as TlsAgent } from "node:https";
 import { connect } from "node:tls";
 import { readLimited } from "../../core/files/read-limited.ts";
 import { proxyFor } from "../../integrations/https/proxy.ts";
-import { hostOf, openTunnel, portOf } from "../../integrations/https/tunnel.ts";
+import { openTunnel, urlHost, urlPort } from "../../integrations/https/tunnel.ts";
 
 /** Null where the endpoint is called directly. Throws if the proxy variable is unusable. */
 export function proxyAgentFor(endpoint: string, timeoutMs: number): PlainAgent | null {
@@ -14,7 +14,7 @@ export function proxyAgentFor(endpoint: string, timeoutMs: number): PlainAgent |
   const isSecure = url.protocol === "https:";
   const agent = isSecure ? new TlsAgent({ keepAlive: true, ...certificates() }) : new PlainAgent({ keepAlive: true });
   agent.createConnection = (options, done) => {
-    openTunnel(proxy, { host: hostOf(url), port: portOf(url), timeoutMs })
+    openTunnel(proxy, { host: urlHost(url), port: urlPort(url), timeoutMs })
       .then((socket) => done?.(null, isSecure ? connect({ ...(options as object), socket }) : socket))
       .catch((error: Error) => done?.(error, undefined as never));
     return undefined;

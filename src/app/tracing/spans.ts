@@ -51,7 +51,7 @@ export function makeSpans({ tracer, withIds }: TracingParts): TracedSpans {
       const span = tracer.startSpan(name, { attributes }, parent);
       try {
         const done = await active.run(trace.setSpan(parent, span), work);
-        span.setAttributes(outcomeOf(done));
+        span.setAttributes(outcomeAttributes(done));
         return done;
       } catch (error) {
         // The message may hold other people's text; the log has it, under the fault's id.
@@ -74,16 +74,16 @@ export function makeSpans({ tracer, withIds }: TracingParts): TracedSpans {
   };
 }
 
-function outcomeOf(done: unknown): Readonly<Record<string, string>> {
-  const refusal = refusalIn(done);
+function outcomeAttributes(done: unknown): Readonly<Record<string, string>> {
+  const refusal = findRefusal(done);
   return refusal === null
     ? { "countersign.outcome": "ok" }
     : { "countersign.outcome": "refused", "countersign.refusal": refusal.code };
 }
 
 /** A refusal by itself, or in a reply. */
-function refusalIn(done: unknown): Pick<Refusal, "code"> | null {
+function findRefusal(done: unknown): Pick<Refusal, "code"> | null {
   if (typeof done !== "object" || done === null || !("kind" in done) || done.kind !== "refusal") return null;
   if ("code" in done && typeof done.code === "string") return done as Refusal;
-  return "refusal" in done ? refusalIn(done.refusal) : null;
+  return "refusal" in done ? findRefusal(done.refusal) : null;
 }

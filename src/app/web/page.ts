@@ -46,10 +46,10 @@ export function page(
     "<!doctype html>",
     '<html lang="en">',
     '<head><meta charset="utf-8"><meta name="viewport" content="width=device-width, initial-scale=1">',
-    `<title>${escaped(title)} · Countersign</title><style>${style}</style></head>`,
-    `<body><main><h1>${escaped(title)}</h1>`,
-    ...lines.map((line) => `<p>${escaped(line).replace(/`([^`]+)`/g, "<code>$1</code>")}</p>`),
-    file === undefined ? "" : `<h2>${escaped(file.name)}</h2>\n<pre>${escaped(file.text)}</pre>`,
+    `<title>${escapeHtml(title)} · Countersign</title><style>${style}</style></head>`,
+    `<body><main><h1>${escapeHtml(title)}</h1>`,
+    ...lines.map((line) => `<p>${escapeHtml(line).replace(/`([^`]+)`/g, "<code>$1</code>")}</p>`),
+    file === undefined ? "" : `<h2>${escapeHtml(file.name)}</h2>\n<pre>${escapeHtml(file.text)}</pre>`,
     action === undefined ? "" : actionHtml(action),
     "</main></body></html>",
     "",
@@ -59,7 +59,7 @@ export function page(
 
 /** The same page with the commands that it names as people type them here. */
 export function withCommandsAs(command: string, response: WebResponse): WebResponse {
-  return { ...response, body: response.body.replaceAll("<code>/ops ", `<code>${escaped(command)} `) };
+  return { ...response, body: response.body.replaceAll("<code>/ops ", `<code>${escapeHtml(command)} `) };
 }
 
 /** See Other: whatever the method was, the browser asks for the next page with GET. */
@@ -68,17 +68,17 @@ export function sendTo(url: string, headers: WebResponse["headers"] = {}): WebRe
 }
 
 function actionHtml(action: NonNullable<Page["action"]>): string {
-  const label = escaped(action.label);
+  const label = escapeHtml(action.label);
   if (action.kind === "link")
-    return `<p><a class="go" rel="noreferrer" href="${escaped(action.href)}">${label}</a></p>`;
+    return `<p><a class="go" rel="noreferrer" href="${escapeHtml(action.href)}">${label}</a></p>`;
   const fields = Object.entries(action.fields).map(
-    ([name, value]) => `<input type="hidden" name="${escaped(name)}" value="${escaped(value)}">`,
+    ([name, value]) => `<input type="hidden" name="${escapeHtml(name)}" value="${escapeHtml(value)}">`,
   );
-  return `<form method="post" action="${escaped(action.path)}">${fields.join("")}<button class="go">${label}</button></form>`;
+  return `<form method="post" action="${escapeHtml(action.path)}">${fields.join("")}<button class="go">${label}</button></form>`;
 }
 
 /** Escapes both text and quoted attributes. */
-function escaped(text: string): string {
+function escapeHtml(text: string): string {
   return text
     .replaceAll("&", "&amp;")
     .replaceAll("<", "&lt;")

@@ -21,7 +21,7 @@ export function signInRoutes(pages: SignInPages): readonly Route[] {
       try {
         return withCommandsAs(pages.command, await route.answer(request));
       } catch (error) {
-        return faulty(pages.faultId(error));
+        return faultPage(pages.faultId(error));
       }
     },
   }));
@@ -38,13 +38,13 @@ function pageRoutes(pages: SignInPages): readonly Route[] {
     return url;
   };
   return [
-    { method: "GET", path: signInPaths.landing, answer: (request) => landing(pages, request) },
+    { method: "GET", path: signInPaths.landing, answer: (request) => landingPage(pages, request) },
     {
       method: "GET",
       path: signInPaths.slack,
       async answer(request) {
         const bound = await flow.toSlack(request.query.get("s") ?? "", browser(request));
-        if (isRefusal(bound)) return refused(bound);
+        if (isRefusal(bound)) return refusalPage(bound);
         return sendTo(bound.to.href, { "set-cookie": cookie.set(bound.cookie) });
       },
     },
@@ -53,7 +53,7 @@ function pageRoutes(pages: SignInPages): readonly Route[] {
       path: signInPaths.slackCallback,
       async answer(request) {
         const to = await flow.backFromSlack(browser(request), cameBackTo(signInPaths.slackCallback, request));
-        return isRefusal(to) ? refused(to) : sendTo(to.href);
+        return isRefusal(to) ? refusalPage(to) : sendTo(to.href);
       },
     },
     {
@@ -61,7 +61,7 @@ function pageRoutes(pages: SignInPages): readonly Route[] {
       path: signInPaths.companyCallback,
       async answer(request) {
         const back = await flow.backFromCompany(browser(request), cameBackTo(signInPaths.companyCallback, request));
-        return isRefusal(back) ? refused(back) : sendTo(`${baseUrl}${signInPaths.agree}`);
+        return isRefusal(back) ? refusalPage(back) : sendTo(`${baseUrl}${signInPaths.agree}`);
       },
     },
     {
@@ -69,7 +69,7 @@ function pageRoutes(pages: SignInPages): readonly Route[] {
       path: signInPaths.agree,
       async answer(request) {
         const text = await flow.consent(browser(request));
-        if (isRefusal(text)) return refused(text);
+        if (isRefusal(text)) return refusalPage(text);
         const { title, lines, button, formToken } = text;
         const action = { kind: "form", path: signInPaths.agree, label: button, fields: { token: formToken } } as const;
         return page(200, { title, lines, action });
@@ -79,10 +79,10 @@ function pageRoutes(pages: SignInPages): readonly Route[] {
   ];
 }
 
-async function landing({ flow }: SignInPages, request: WebRequest): Promise<WebResponse> {
+async function landingPage({ flow }: SignInPages, request: WebRequest): Promise<WebResponse> {
   const secret = request.query.get("s") ?? "";
   const text = await flow.landing(secret);
-  if (isRefusal(text)) return refused(text);
+  if (isRefusal(text)) return refusalPage(text);
   return page(200, {
     ...text,
     action: {
@@ -100,17 +100,17 @@ async function agree({ flow, baseUrl }: SignInPages, cookie: SignInCookie, reque
   const isOurs = site === "same-origin" && (origin === "null" || origin === baseUrl);
   const token = isOurs ? new URLSearchParams(request.body).get("token") : null;
   const done = await flow.agree(cookie.read(request.headers.get("cookie")), token);
-  if (isRefusal(done)) return refused(done);
+  if (isRefusal(done)) return refusalPage(done);
   return page(200, done, { "set-cookie": cookie.clear() });
 }
 
 /** What went wrong, and what to type in Slack. */
-function refused({ code, message, hint }: Refusal): WebResponse {
+function refusalPage({ code, message, hint }: Refusal): WebResponse {
   const status = code === "sign-in-unavailable" || code === "identity-unknown" ? 503 : 403;
   return page(status, { title: "Not done", lines: [message, hint] });
 }
 
-function faulty(id: string): WebResponse {
+function faultPage(id: string): WebResponse {
   const what = `Internal error ${id}. Your sign-in may not have been completed.`;
   const hint =
     "Check in Slack with `/ops whoami`, or on the request's card, before you try again. Give this id to the bot's admin.";

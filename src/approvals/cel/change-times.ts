@@ -1,7 +1,7 @@
 // Finds the times at which a CEL expression that reads `now` may change its result.
 import type { Condition } from "../../core/policy/match.ts";
 import { minuteMs } from "../../core/time/duration.ts";
-import { datesOf, momentOf, type Span } from "../freezes/local-time.ts";
+import { localDates, type Span, toTimestamp } from "../freezes/local-time.ts";
 import { nowValue } from "./environment.ts";
 import { type Expr, type Expression, type Outcome, readExpression, subexpressionsOf } from "./expression.ts";
 
@@ -20,18 +20,18 @@ export function mayHold({ expression, zone }: Condition, at: number): boolean {
  * Evaluates each day without its hours first, and skips the hours if the result is the same all day. Hours and minutes
  * work the same way.
  */
-export function changeTimesOf({ expression: text, zone }: Condition, span: Span): readonly number[] {
+export function conditionChangeTimes({ expression: text, zone }: Condition, span: Span): readonly number[] {
   const read = readExpression(text);
   if (read.kind === "bad") return [];
   const fields = fieldsOfNow(read.expression.root);
   if (fields.size === 0) return [];
   const search: Search = { expression: read.expression, zone, left: maxEvaluations };
   const isByHour = fields.has("hour") || fields.has("minute");
-  return datesOf(zone, span).flatMap((date) => {
-    const midnight = momentOf(date, 0, zone);
+  return localDates(zone, span).flatMap((date) => {
+    const midnight = toTimestamp(date, 0, zone);
     if (!isByHour || isSettled(search, midnight, ["hour", "minute"])) return [midnight];
     return Array.from({ length: 24 }, (_, hour) => hour * 60).flatMap((from) => {
-      const hour = momentOf(date, from, zone);
+      const hour = toTimestamp(date, from, zone);
       if (!fields.has("minute") || isSettled(search, hour, ["minute"])) return [hour];
       return Array.from({ length: 60 }, (_, minute) => hour + minute * minuteMs);
     });

@@ -1,9 +1,9 @@
 // Detects CEL expressions that are always true or always false.
-import { type Expr, evaluateAlone, namesOf } from "./expression.ts";
+import { type Expr, evaluateAlone, referencedNames } from "./expression.ts";
 
 /** Returns null if the result depends on the question, or is not easy to determine. */
 export function constantResult(expr: Expr): boolean | null {
-  if (namesOf(expr).size === 0) {
+  if (referencedNames(expr).size === 0) {
     const alone = evaluateAlone(expr);
     return typeof alone === "boolean" ? alone : null;
   }

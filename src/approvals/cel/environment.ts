@@ -10,7 +10,7 @@ import type { Values } from "./expression.ts";
 const cache = new WeakMap<Question, Values>();
 
 /** All variables but `place` and `now`. Cached for the question's lifetime, because many rules see one question. */
-export function valuesOf(question: Question): Values {
+export function toCelValues(question: Question): Values {
   const cached = cache.get(question);
   if (cached !== undefined) return cached;
   const { who, places } = question;
@@ -18,7 +18,7 @@ export function valuesOf(question: Question): Values {
     verb: question.verb,
     typed: question.typed ?? question.verb,
     action: question.verbKind,
-    args: mapOf(question.args),
+    args: toMap(question.args),
     who: whoValue(who),
     beneficiary: whoValue(question.beneficiary ?? who),
     places: places.map(placeValue),
@@ -56,7 +56,7 @@ export function placeValue(place: Place): Record<string, CelInput> {
   if (!isScope || place.namespace !== null) value.namespace = place.namespace ?? "";
   if (isScope) return value;
   value.name = place.name;
-  if (place.labelsKnown !== false) value.labels = mapOf(place.labels);
+  if (place.labelsKnown !== false) value.labels = toMap(place.labels);
   value.operation = place.operation ?? "";
   value.replicas = numbers(place.replicas ?? { before: 0, after: 0 });
   return value;
@@ -83,6 +83,6 @@ function numbers({ before, after }: { readonly before: number; readonly after: n
 }
 
 /** Names that other people choose are keys of a map, never members of an object. */
-function mapOf(texts: Readonly<Record<string, string>>): ReadonlyMap<string, string> {
+function toMap(texts: Readonly<Record<string, string>>): ReadonlyMap<string, string> {
   return new Map(Object.entries(texts));
 }

@@ -25,7 +25,7 @@ export interface Expression {
 export type Outcome = boolean | { readonly failed: string };
 export type ReadExpression =
   | { readonly kind: "expression"; readonly expression: Expression }
-  | { readonly kind: "bad"; readonly says: string };
+  | { readonly kind: "bad"; readonly message: string };
 
 /** An expression too long to read at a glance should be several rules. The limits also bound parsing time. */
 const maxExpressionLength = 500;
@@ -60,10 +60,14 @@ function parseExpression(text: string): ReadExpression {
     const planned = plan(environment(), withKnownFields(root));
     return {
       kind: "expression",
-      expression: { root, ...size, evaluate: (values) => outcomeOf(() => planned(values as Record<string, CelInput>)) },
+      expression: {
+        root,
+        ...size,
+        evaluate: (values) => tryEvaluate(() => planned(values as Record<string, CelInput>)),
+      },
     };
   } catch (error) {
-    return bad(messageOf(error));
+    return bad(describeError(error));
   }
 }
 
@@ -93,15 +97,15 @@ function isMap(operand: Expr | undefined): boolean {
 
 /** Evaluates an expression that reads no variables. */
 export function evaluateAlone(expr: Expr): Outcome {
-  return outcomeOf(() => plan(environment(), expr)({}));
+  return tryEvaluate(() => plan(environment(), expr)({}));
 }
 
-export function namesOf(expr: Expr): ReadonlySet<string> {
+export function referencedNames(expr: Expr): ReadonlySet<string> {
   return measure(expr).names;
 }
 
-function bad(says: string): ReadExpression {
-  return { kind: "bad", says };
+function bad(message: string): ReadExpression {
+  return { kind: "bad", message };
 }
 
 let sharedEnvironment: ReturnType<typeof celEnv> | undefined;
@@ -120,19 +124,19 @@ const re2 = {
   },
 };
 
-function outcomeOf(evaluate: () => unknown): Outcome {
+function tryEvaluate(evaluate: () => unknown): Outcome {
   try {
     const value = evaluate();
     if (typeof value === "boolean") return value;
-    return { failed: isCelError(value) ? messageOf(value) : "it gives neither true nor false" };
+    return { failed: isCelError(value) ? describeError(value) : "it gives neither true nor false" };
   } catch (error) {
-    return { failed: messageOf(error) };
+    return { failed: describeError(error) };
   }
 }
 
-function messageOf(error: unknown): string {
-  const says = errorMessage(error);
-  return (says.split("\n")[0] ?? "").replace(/^<input>:\d+:/, "column ").slice(0, 200);
+function describeError(error: unknown): string {
+  const message = errorMessage(error);
+  return (message.split("\n")[0] ?? "").replace(/^<input>:\d+:/, "column ").slice(0, 200);
 }
 
 function nesting(text: string): number {

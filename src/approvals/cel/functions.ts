@@ -45,7 +45,14 @@ const simple: Readonly<Record<string, { readonly takes: readonly (readonly Kind[
 
 const others: Readonly<Record<string, (taken: Taken) => CelType>> = Object.assign(
   Object.create(null) as Record<string, never>,
-  { "_==_": compared, "_!=_": compared, "@in": contained, "_[_]": picked, "_+_": added, "_?_:_": chosen },
+  {
+    "_==_": comparisonType,
+    "_!=_": comparisonType,
+    "@in": containsType,
+    "_[_]": indexType,
+    "_+_": additionType,
+    "_?_:_": conditionalType,
+  },
 );
 
 /** Function names to show to people, without the parser's operator symbols. */
@@ -81,7 +88,7 @@ function shown(name: string): string {
   return `“${name.replace(/^_|_$/g, "").replace("@", "")}”`;
 }
 
-function compared({ types: [a = open, b = open], exprs, checking }: Taken): CelType {
+function comparisonType({ types: [a = open, b = open], exprs, checking }: Taken): CelType {
   if (!areComparable(a, b))
     checking.problem(`it compares ${formatCelType(a)} with ${formatCelType(b)}, which are never equal`);
   askFor(a, exprs[1], checking);
@@ -89,7 +96,7 @@ function compared({ types: [a = open, b = open], exprs, checking }: Taken): CelT
   return bool;
 }
 
-function contained({ types: [item = open, list = open], exprs, checking }: Taken): CelType {
+function containsType({ types: [item = open, list = open], exprs, checking }: Taken): CelType {
   if (list.kind === "list") {
     if (!areComparable(item, list.of))
       checking.problem(`it looks for ${formatCelType(item)} in a list that never holds one`);
@@ -106,7 +113,7 @@ function askFor(type: CelType, constants: Expr | undefined, { ask }: TypeCheckCo
   for (const word of constantTexts(constants)) ask({ domain, word, isTyped });
 }
 
-function picked({ types: [from = open, by = open], exprs: [map, key], checking }: Taken): CelType {
+function indexType({ types: [from = open, by = open], exprs: [map, key], checking }: Taken): CelType {
   if (from.kind === "open") return open;
   if (from.kind === "list" && isKind(by, "int")) return from.of;
   if (from.kind === "map" && isKind(by, "text")) {
@@ -116,7 +123,7 @@ function picked({ types: [from = open, by = open], exprs: [map, key], checking }
   return checking.problem(`“[]” cannot pick by ${formatCelType(by)} from ${formatCelType(from)}`);
 }
 
-function added({ types: [a = open, b = open], checking }: Taken): CelType {
+function additionType({ types: [a = open, b = open], checking }: Taken): CelType {
   if (a.kind === "list" && b.kind === "list" && areComparable(a, b)) return listOf(a.of.kind === "open" ? b.of : a.of);
   if (isKind(a, "int") && isKind(b, "int")) return a.kind === "open" ? b : int;
   if (isKind(a, "text") && isKind(b, "text")) return text;
@@ -124,7 +131,7 @@ function added({ types: [a = open, b = open], checking }: Taken): CelType {
   return checking.problem(`“+” cannot take ${formatCelType(a)} and ${formatCelType(b)}`);
 }
 
-function chosen({ types: [asked = open, a = open, b = open], checking }: Taken): CelType {
+function conditionalType({ types: [asked = open, a = open, b = open], checking }: Taken): CelType {
   if (!isKind(asked, "bool")) checking.problem(`“?” asks ${formatCelType(asked)}, but true or false is needed`);
   if (!areComparable(a, b)) checking.problem(`“?” gives either ${formatCelType(a)} or ${formatCelType(b)}`);
   return a.kind === "open" || (a.kind === "list" && a.of.kind === "open") ? b : a;

@@ -7,18 +7,18 @@ export type PersonName = (typeof personVariables)[number];
 
 /** Returns null if it may test any group: it iterates over the list, counts it, or cannot be parsed. */
 export function groupsAskedIn(text: string, whose: PersonName = "who"): readonly string[] | null {
-  return askedOf({ whose, field: "groups" }, text);
+  return literalsFor({ whose, field: "groups" }, text);
 }
 
 /** The same for on-call schedules. */
 export function schedulesAskedIn(text: string, whose: PersonName = "who"): readonly string[] | null {
-  return askedOf({ whose, field: "onCall" }, text);
+  return literalsFor({ whose, field: "onCall" }, text);
 }
 
 /** Whether it uses the subject's value: anything but a comparison with the empty string. */
 export function readsSubject(text: string, whose: PersonName = "who"): boolean {
   const read = readExpression(text);
-  return read.kind === "bad" || looksAt(whose, read.expression.root);
+  return read.kind === "bad" || readsField(whose, read.expression.root);
 }
 
 interface ListField {
@@ -26,7 +26,7 @@ interface ListField {
   readonly field: "groups" | "onCall";
 }
 
-function askedOf(field: ListField, text: string): readonly string[] | null {
+function literalsFor(field: ListField, text: string): readonly string[] | null {
   const read = readExpression(text);
   return read.kind === "bad" ? null : askedIn(field, read.expression.root);
 }
@@ -46,7 +46,7 @@ function askedIn(asked: ListField, expr: Expr): readonly string[] | null {
   return parts.includes(null) ? null : parts.flatMap((part) => part ?? []);
 }
 
-function looksAt(whose: PersonName, expr: Expr): boolean {
+function readsField(whose: PersonName, expr: Expr): boolean {
   const { exprKind } = expr;
   if (exprKind.case === "callExpr" && (exprKind.value.function === "_==_" || exprKind.value.function === "_!=_")) {
     const others = exprKind.value.args.filter((part) => !isField(part, whose, "subject"));
@@ -56,7 +56,7 @@ function looksAt(whose: PersonName, expr: Expr): boolean {
   }
   if (isNamed(expr, whose)) return true;
   if (isField(expr, whose)) return isField(expr, whose, "subject");
-  return subexpressionsOf(expr).some((part) => looksAt(whose, part));
+  return subexpressionsOf(expr).some((part) => readsField(whose, part));
 }
 
 function isConstant({ exprKind }: Expr): boolean {

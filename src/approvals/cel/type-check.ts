@@ -15,19 +15,23 @@ export function typeCheck(root: Expr): TypeChecked {
   const asked: ComparedLiteral[] = [];
   const checking: TypeCheckContext = {
     scope: declared,
-    problem(says, came, known) {
-      problems.push({ says, ...(came === undefined ? {} : { came }), ...(known === undefined ? {} : { known }) });
+    problem(message, actual, known) {
+      problems.push({
+        message,
+        ...(actual === undefined ? {} : { actual }),
+        ...(known === undefined ? {} : { known }),
+      });
       return open;
     },
     ask: (word) => asked.push(word),
   };
-  const type = typeOf(root, checking);
+  const type = inferType(root, checking);
   if (type.kind !== "bool" && type.kind !== "open")
     checking.problem(`it gives ${formatCelType(type)}, but true or false is needed`);
   return { problems, asked };
 }
 
-function typeOf(expr: Expr, checking: TypeCheckContext): CelType {
+function inferType(expr: Expr, checking: TypeCheckContext): CelType {
   const { exprKind } = expr;
   switch (exprKind.case) {
     case "constExpr":
@@ -37,7 +41,7 @@ function typeOf(expr: Expr, checking: TypeCheckContext): CelType {
     case "selectExpr":
       return fieldType(exprKind.value, checking);
     case "callExpr":
-      return callType(exprKind.value, checking, (one) => typeOf(one, checking));
+      return callType(exprKind.value, checking, (one) => inferType(one, checking));
     case "listExpr":
       return listType(exprKind.value.elements, checking);
     case "comprehensionExpr":
@@ -63,7 +67,7 @@ function nameType(name: string, { scope, problem }: TypeCheckContext): CelType {
 type Select = Extract<Expr["exprKind"], { case: "selectExpr" }>["value"];
 
 function fieldType({ operand, field, testOnly }: Select, checking: TypeCheckContext): CelType {
-  const type = operand === undefined ? open : typeOf(operand, checking);
+  const type = operand === undefined ? open : inferType(operand, checking);
   if (type.kind === "open") return testOnly ? bool : open;
   if (type.kind === "map") {
     const value = operand === undefined ? text : valueType(operand, field, checking);
@@ -77,7 +81,7 @@ function fieldType({ operand, field, testOnly }: Select, checking: TypeCheckCont
 }
 
 function listType(elements: readonly Expr[], checking: TypeCheckContext): CelType {
-  const [first, ...others] = elements.map((element) => typeOf(element, checking));
+  const [first, ...others] = elements.map((element) => inferType(element, checking));
   if (first === undefined) return listOf(open);
   const odd = others.find((other) => !areComparable(first, other));
   if (odd !== undefined) checking.problem(`its list holds both ${formatCelType(first)} and ${formatCelType(odd)}`);
@@ -93,7 +97,7 @@ function loopType(
 ): CelType {
   if (iterRange === undefined || accuInit === undefined || loopStep === undefined || result === undefined)
     return checking.problem("its loop is not whole");
-  const range = typeOf(iterRange, checking);
+  const range = inferType(iterRange, checking);
   if (range.kind !== "list" && range.kind !== "map" && range.kind !== "open")
     return checking.problem(`it goes through ${formatCelType(range)} as if it were a list`);
   const element = range.kind === "list" ? range.of : range.kind === "map" ? text : open;
@@ -101,6 +105,6 @@ function loopType(
     ...checking,
     scope: { ...checking.scope, [iterVar]: element, [accuVar]: accumulated },
   });
-  const stepped = typeOf(loopStep, inner(typeOf(accuInit, checking)));
-  return typeOf(result, inner(stepped));
+  const stepped = inferType(loopStep, inner(inferType(accuInit, checking)));
+  return inferType(result, inner(stepped));
 }

@@ -6,8 +6,8 @@ import { constantTexts } from "./expression.ts";
 import { argumentDomains, type CelType, type Domain, text, typed } from "./types.ts";
 
 export interface TypeProblem {
-  readonly says: string;
-  readonly came?: string;
+  readonly message: string;
+  readonly actual?: string;
   readonly known?: readonly string[];
 }
 
@@ -20,7 +20,7 @@ export interface ComparedLiteral {
 
 export interface TypeCheckContext {
   readonly scope: Readonly<Record<string, CelType>>;
-  readonly problem: (says: string, came?: string, known?: readonly string[]) => CelType;
+  readonly problem: (message: string, actual?: string, known?: readonly string[]) => CelType;
   readonly ask: (asked: ComparedLiteral) => void;
 }
 
@@ -38,6 +38,6 @@ export function checkPattern(pattern: Expr | undefined, { problem }: TypeCheckCo
   if (text === undefined) problem("the pattern of matches must be written out as a text");
   else {
     const compiled = compilePattern(text);
-    if (compiled.kind === "bad") problem(`“${text}” is not a pattern in RE2 syntax: ${compiled.says}`);
+    if (compiled.kind === "bad") problem(`“${text}” is not a pattern in RE2 syntax: ${compiled.message}`);
   }
 }

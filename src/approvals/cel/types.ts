@@ -42,7 +42,7 @@ export const int: CelType = { kind: "int" };
 export const text: CelType = { kind: "text" };
 const map: CelType = { kind: "map" };
 export const open: CelType = { kind: "open" };
-export const listOf = (of: CelType): CelType => ({ kind: "list", of });
+export const listOf = (element: CelType): CelType => ({ kind: "list", of: element });
 const one = (domain: Domain): CelType => ({ kind: "text", domain });
 export const typed = (domain: Domain): CelType => ({ kind: "text", domain, isTyped: true });
 const fields = (given: Readonly<Record<string, CelType>>): CelType => ({

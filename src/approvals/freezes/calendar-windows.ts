@@ -1,6 +1,6 @@
 // Turns calendar days into time windows, soonest first. Windows that touch or overlap are merged.
 import type { Calendar } from "../../core/policy/policy.ts";
-import { momentIn } from "../../core/time/zone.ts";
+import { timestampOnDay } from "../../core/time/zone.ts";
 
 export interface TimeWindow {
   readonly from: number;
@@ -10,7 +10,7 @@ export interface TimeWindow {
 const dayMinutes = 1_440;
 
 /** Returns the windows that have not ended at `now`. */
-export function windowsOf(calendars: readonly Calendar[], now: number): readonly TimeWindow[] {
+export function calendarWindows(calendars: readonly Calendar[], now: number): readonly TimeWindow[] {
   const all = calendars
     .flatMap(({ zone, days }) => days.map((run) => windowIn(zone, run)))
     .toSorted((a, b) => a.from - b.from);
@@ -26,5 +26,5 @@ export function windowsOf(calendars: readonly Calendar[], now: number): readonly
 /** From local midnight to the local midnight after the last day. */
 function windowIn(zone: string, { from, until }: Calendar["days"][number]): TimeWindow {
   const midnight = (date: string): number => Date.parse(`${date}T00:00:00Z`);
-  return { from: momentIn(zone, midnight(from), 0), until: momentIn(zone, midnight(until), dayMinutes) };
+  return { from: timestampOnDay(zone, midnight(from), 0), until: timestampOnDay(zone, midnight(until), dayMinutes) };
 }

@@ -7,12 +7,12 @@ import { combineConditions } from "../policy/condition.ts";
 import { timeConditions } from "../policy/match-time.ts";
 import { isInForce } from "./freeze.ts";
 import { type FreezeWindowTimes, freezeTimesOf } from "./freeze-times.ts";
-import { edgesOf, edgesOfWindow } from "./time-edges.ts";
+import { edgesOfWindow, timeEdges } from "./time-edges.ts";
 
 /** Search ranges in days. Most changes are near; the longest range covers a yearly freeze. */
 const spans = [9, 40, 400] as const;
 
-export function freezeScheduleOf(freeze: Freeze, now: number): FreezeWindowTimes {
+export function freezeSchedule(freeze: Freeze, now: number): FreezeWindowTimes {
   if (!hasTimeConditions(freeze.match)) return freezeTimesOf(freeze.window, now);
   const inForce = mayStop(freeze, now);
   const begins = inForce ? null : nextChange(freeze, now, true);
@@ -36,7 +36,7 @@ function mayStop({ match, window }: Freeze, at: number): boolean {
 function nextChange(freeze: Freeze, after: number, to: boolean): number | null {
   for (const days of spans) {
     const span = { from: after, days };
-    const edges = [...edgesOfWindow(freeze.window, span), ...edgesOf(freeze.match, span)].map(({ at }) => at);
+    const edges = [...edgesOfWindow(freeze.window, span), ...timeEdges(freeze.match, span)].map(({ at }) => at);
     const ahead = [...new Set(edges)].filter((at) => at > after).sort((a, b) => a - b);
     const found = ahead.find((at) => mayStop(freeze, at) === to);
     if (found !== undefined) return found;

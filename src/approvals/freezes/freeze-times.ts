@@ -1,6 +1,6 @@
 // Computes when a freeze window next begins and ends. For display only, never for deciding.
 import type { Freeze } from "../../core/policy/policy.ts";
-import { type TimeWindow, windowsOf } from "./calendar-windows.ts";
+import { calendarWindows, type TimeWindow } from "./calendar-windows.ts";
 import { hoursStatusAt, isInForce } from "./freeze.ts";
 
 export interface FreezeWindowTimes {
@@ -15,11 +15,11 @@ const maxWindowsShown = 4;
 
 /** The next windows of a calendar freeze, including the current one. Empty for other kinds of freeze. */
 export function upcomingWindows(window: Freeze["window"], now: number): readonly TimeWindow[] {
-  return window.kind === "calendars" ? windowsOf(window.calendars, now).slice(0, maxWindowsShown) : [];
+  return window.kind === "calendars" ? calendarWindows(window.calendars, now).slice(0, maxWindowsShown) : [];
 }
 
 /** The time zone to show its times in; null if it has none, or its calendars have several. */
-export function zoneOf(window: Freeze["window"]): string | null {
+export function windowZone(window: Freeze["window"]): string | null {
   if (window.kind === "between") return null;
   if (window.kind === "weekly") return window.zone;
   const zones = new Set(window.calendars.map(({ zone }) => zone));
@@ -33,7 +33,7 @@ export function freezeTimesOf(window: Freeze["window"], now: number): FreezeWind
     return { inForce, begins: inForce ? null : window.from, ends: window.until };
   }
   if (window.kind === "calendars") {
-    const [next] = windowsOf(window.calendars, now);
+    const [next] = calendarWindows(window.calendars, now);
     return { inForce, begins: inForce ? null : (next?.from ?? null), ends: next?.until ?? null };
   }
   const next = hoursStatusAt(window, now);

@@ -2,7 +2,7 @@
 // Evaluated when a change is requested and again when it is executed.
 import type { Calendar, Freeze, WeeklyWindow } from "../../core/policy/policy.ts";
 import { dayMs, minuteMs } from "../../core/time/duration.ts";
-import { passedAt, reachedAt, zonedAt } from "../../core/time/zone.ts";
+import { firstMomentAt, lastMomentAt, toZonedTime } from "../../core/time/zone.ts";
 
 /** The start is inclusive and the end exclusive. */
 export function isInForce(window: Freeze["window"], now: number): boolean {
@@ -28,7 +28,7 @@ export interface HoursStatus {
 const daysAhead = 15;
 
 export function hoursStatusAt(hours: WeeklyWindow, now: number): HoursStatus {
-  const next = spansOf(hours, { from: now, days: daysAhead }).find(({ until }) => until > now);
+  const next = hourRanges(hours, { from: now, days: daysAhead }).find(({ until }) => until > now);
   if (next === undefined) return { isWithin: false, at: null };
   if (next.from > now) return { isWithin: false, at: next.from };
   // Hours that cover a whole week never end.
@@ -36,7 +36,7 @@ export function hoursStatusAt(hours: WeeklyWindow, now: number): HoursStatus {
 }
 
 export function isWithin(hours: WeeklyWindow, now: number): boolean {
-  return spansOf(hours, { from: now, days: 0 }).some(({ from, until }) => from <= now && now < until);
+  return hourRanges(hours, { from: now, days: 0 }).some(({ from, until }) => from <= now && now < until);
 }
 
 export interface TimeRange {
@@ -49,19 +49,19 @@ export interface TimeRange {
  * from the first to the last moment at which the clocks show a time within it, so a night in which the clocks go back
  * has no gap. Hours that end before they begin go past midnight.
  */
-export function spansOf(
+export function hourRanges(
   hours: WeeklyWindow,
-  of: { readonly from: number; readonly days: number },
+  input: { readonly from: number; readonly days: number },
 ): readonly TimeRange[] {
   const { zone, fromMinute, untilMinute } = hours;
-  const { date } = localTime(of.from, zone);
+  const { date } = localTime(input.from, zone);
   const spans: TimeRange[] = [];
-  for (let day = -1; day <= of.days + 1; day += 1) {
+  for (let day = -1; day <= input.days + 1; day += 1) {
     const midnight = Date.parse(`${date}T00:00:00Z`) + day * dayMs;
     if (!hours.days.includes(new Date(midnight).getUTCDay() || 7)) continue;
     const end = midnight + (fromMinute < untilMinute ? 0 : dayMs);
-    const from = reachedAt(midnight + fromMinute * minuteMs, zone);
-    const until = passedAt(end + untilMinute * minuteMs, zone);
+    const from = firstMomentAt(midnight + fromMinute * minuteMs, zone);
+    const until = lastMomentAt(end + untilMinute * minuteMs, zone);
     const last = spans.at(-1);
     if (from >= until) continue;
     if (last === undefined || last.until < from) spans.push({ from, until });
@@ -87,7 +87,7 @@ export interface LocalTime {
 
 /** Throws RangeError for a zone that does not exist. */
 export function localTime(now: number, zone: string): LocalTime {
-  const { year, month, day, minute } = zonedAt(now, zone);
+  const { year, month, day, minute } = toZonedTime(now, zone);
   const midnight = new Date(Date.UTC(year, month - 1, day));
   return { date: midnight.toISOString().slice(0, 10), day: midnight.getUTCDay() || 7, minute };
 }

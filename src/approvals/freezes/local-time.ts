@@ -1,8 +1,8 @@
 // Converts wall-clock hours and calendar days in a time zone to timestamps.
 import type { Calendar, WeeklyWindow } from "../../core/policy/policy.ts";
 import { dayMs, minuteMs } from "../../core/time/duration.ts";
-import { reachedAt } from "../../core/time/zone.ts";
-import { localTime, spansOf } from "./freeze.ts";
+import { firstMomentAt } from "../../core/time/zone.ts";
+import { hourRanges, localTime } from "./freeze.ts";
 
 export interface Span {
   readonly from: number;
@@ -11,24 +11,24 @@ export interface Span {
 
 /** Each moment of a span at which weekly hours begin or end. */
 export function hoursBoundaries(hours: WeeklyWindow, span: Span): readonly number[] {
-  return spansOf(hours, span).flatMap(({ from, until }) => [from, until]);
+  return hourRanges(hours, span).flatMap(({ from, until }) => [from, until]);
 }
 
 /** Each midnight of a span at which a day of a calendar begins, or the day after it. */
 export function midnights(calendar: Calendar, span: Span): readonly number[] {
   const last = span.from + span.days * dayMs;
   return calendar.days
-    .flatMap(({ from, until }) => [momentOf(from, 0, calendar.zone), momentOf(until, 24 * 60, calendar.zone)])
+    .flatMap(({ from, until }) => [toTimestamp(from, 0, calendar.zone), toTimestamp(until, 24 * 60, calendar.zone)])
     .filter((moment) => moment >= span.from && moment <= last);
 }
 
 /** Each day of a span by the zone's own calendar, with the one before and the one after. */
-export function datesOf(zone: string, { from, days }: Span): readonly string[] {
+export function localDates(zone: string, { from, days }: Span): readonly string[] {
   const dates = Array.from({ length: days + 2 }, (_, index) => localTime(from + (index - 1) * dayMs, zone).date);
   return [...new Set(dates)];
 }
 
 /** When the clocks of a zone first show that time on that day; where they jump over it, right after the jump. */
-export function momentOf(date: string, minute: number, zone: string): number {
-  return reachedAt(Date.parse(`${date}T00:00:00Z`) + minute * minuteMs, zone);
+export function toTimestamp(date: string, minute: number, zone: string): number {
+  return firstMomentAt(Date.parse(`${date}T00:00:00Z`) + minute * minuteMs, zone);
 }

@@ -3,7 +3,7 @@
 
 import type { Match } from "../../core/policy/match.ts";
 import type { Freeze } from "../../core/policy/policy.ts";
-import { changeTimesOf } from "../cel/change-times.ts";
+import { conditionChangeTimes } from "../cel/change-times.ts";
 import { hoursBoundaries, midnights, type Span } from "./local-time.ts";
 
 export interface Edge {
@@ -12,14 +12,16 @@ export interface Edge {
 }
 
 /** Unordered, and may hold duplicates. */
-export function edgesOf(match: Match, span: Span): readonly Edge[] {
+export function timeEdges(match: Match, span: Span): readonly Edge[] {
   const { hours = [], outside = [], calendars = [], outsideCalendars = [], if: condition } = match;
   return [
     ...[...hours, ...outside].flatMap((each) => hoursBoundaries(each, span).map((at) => ({ at, zone: each.zone }))),
     ...[...calendars, ...outsideCalendars].flatMap((each) =>
       midnights(each, span).map((at) => ({ at, zone: each.zone })),
     ),
-    ...(condition === undefined ? [] : changeTimesOf(condition, span).map((at) => ({ at, zone: condition.zone }))),
+    ...(condition === undefined
+      ? []
+      : conditionChangeTimes(condition, span).map((at) => ({ at, zone: condition.zone }))),
   ];
 }
 

@@ -4,9 +4,9 @@ import { createHash } from "node:crypto";
 import type { PersonRef } from "../../core/person.ts";
 import type { Request } from "../../core/records/request.ts";
 import { dayMs } from "../../core/time/duration.ts";
-import { approversOf } from "../quorum/counting-votes.ts";
+import { approvingVoters } from "../quorum/counting-votes.ts";
 import { type Candidate, waitingFor } from "../quorum/eligible.ts";
-import { canHelp, groupsOf, openPart, solve, type Voter } from "../quorum/quorum.ts";
+import { canHelp, needGroups, openPart, solve, type Voter } from "../quorum/quorum.ts";
 import { approvingGroups, bestSlotsOn, canonicalHumanId, rightsOn } from "../quorum/voting-rights.ts";
 import type { OnCallByGroup } from "./approvers-to-notify.ts";
 
@@ -28,27 +28,27 @@ export function approversToCall(request: Request, facts: CallFacts): readonly Pe
   if (requirement === null || requirement.ping === "none") return [];
   const { candidates, shifts, notified, isUrgent } = facts;
   const able = new Set(waitingFor(request, candidates).eligible.map(({ userId }) => userId));
-  const unscheduled = groupsOf(requirement.need).filter((group) => !shifts.has(group));
-  const mayBeCalled = (one: Candidate): boolean =>
+  const unscheduled = needGroups(requirement.need).filter((group) => !shifts.has(group));
+  const mayBeCalled = (candidate: Candidate): boolean =>
     isUrgent ||
-    notified.has(one.person.userId) ||
-    approvingGroups(rightsOn(request, one.person.human, one)).some((group) => unscheduled.includes(group));
-  const away = new Set(candidates.flatMap(({ lent = [] }) => lent.map(({ by }) => by.userId)));
+    notified.has(candidate.person.userId) ||
+    approvingGroups(rightsOn(request, candidate.person.human, candidate)).some((group) => unscheduled.includes(group));
+  const away = new Set(candidates.flatMap(({ delegated = [] }) => delegated.map(({ by }) => by.userId)));
   const pool = inOrder(
-    candidates.filter((one) => able.has(one.person.userId) && mayBeCalled(one)),
+    candidates.filter((candidate) => able.has(candidate.person.userId) && mayBeCalled(candidate)),
     { ...facts, away },
   );
 
-  const voted = approversOf(request, new Map(candidates.map((one) => [one.person.human, one])));
+  const voted = approvingVoters(request, new Map(candidates.map((candidate) => [candidate.person.human, candidate])));
   const open = openPart(requirement.need, voted);
   const quorumFrom = (people: readonly Candidate[]): readonly Candidate[] => {
     const voters: Voter[] = [...voted];
     const chosen: Candidate[] = [];
-    for (const one of people) {
-      const slots = bestSlotsOn({ ...request, requirement }, one.person.human, one);
+    for (const person of people) {
+      const slots = bestSlotsOn({ ...request, requirement }, person.person.human, person);
       if (!canHelp(open, voters, slots)) continue;
-      chosen.push(one);
-      voters.push({ human: canonicalHumanId(one.person.human, one.alsoKnownAs), ...slots });
+      chosen.push(person);
+      voters.push({ human: canonicalHumanId(person.person.human, person.alsoKnownAs), ...slots });
       if (solve(open, voters).met) break;
     }
     return chosen;
@@ -71,10 +71,10 @@ function inOrder(
   };
   const day = Math.floor(now / dayMs);
   return people
-    .map((one) => ({
-      one,
-      rank: rankOf(one.person.userId),
-      turn: createHash("sha256").update(`${day} ${one.person.userId}`).digest().readUInt32BE(),
+    .map((person) => ({
+      one: person,
+      rank: rankOf(person.person.userId),
+      turn: createHash("sha256").update(`${day} ${person.person.userId}`).digest().readUInt32BE(),
     }))
     .sort((a, b) => a.rank - b.rank || a.turn - b.turn)
     .map(({ one }) => one);

@@ -1,7 +1,7 @@
 // Builds audit events about a request, filled in from the stored request.
 
 import type { JsonObject } from "../../core/json/json.ts";
-import { type Person, refOf } from "../../core/person.ts";
+import { type Person, toPersonRef } from "../../core/person.ts";
 import type { AuditActor, AuditCode, AuditEvent } from "../../core/records/audit.ts";
 import type { Request } from "../../core/records/request.ts";
 import type { Effect } from "./events.ts";
@@ -16,7 +16,7 @@ export function audit(code: AuditCode, request: Request, draft: Draft = {}): Eff
   const event: AuditEvent = {
     code,
     outcome: draft.outcome ?? "ok",
-    actor: draft.by === undefined ? null : actorOf(draft.by),
+    actor: draft.by === undefined ? null : toAuditActor(draft.by),
     request: request.id,
     version: request.version,
     digest: request.plan.digest,
@@ -31,7 +31,7 @@ export function relaxedIn({ powers }: Request): JsonObject {
   return powers?.isUsed === true ? { relaxedIn: powers.incident } : {};
 }
 
-function actorOf(person: Person): AuditActor {
+function toAuditActor(person: Person): AuditActor {
   const subject = person.subject === null ? null : `${person.subject.issuer}#${person.subject.subject}`;
-  return { ...refOf(person), teamId: person.account.teamId, subject, assurance: person.assurance };
+  return { ...toPersonRef(person), teamId: person.account.teamId, subject, assurance: person.assurance };
 }

@@ -1,6 +1,6 @@
 // Checks who may review a use of break-glass, and records verdicts until the review is complete.
 
-import { isHuman, refOf } from "../../core/person.ts";
+import { isHuman, toPersonRef } from "../../core/person.ts";
 import type { GivenVerdict } from "../../core/ports/break-glass.ts";
 import type { Review } from "../../core/records/break-glass.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
@@ -10,7 +10,10 @@ import { counted } from "../../core/text/plural.ts";
 export function addVerdict(review: Review, given: GivenVerdict, now: number): Review | Refusal {
   const refusal = checkReviewer(review, given);
   if (refusal !== null) return refusal;
-  const verdicts = [...review.verdicts, { by: refOf(given.by), ok: given.ok, reason: given.reason.trim(), at: now }];
+  const verdicts = [
+    ...review.verdicts,
+    { by: toPersonRef(given.by), ok: given.ok, reason: given.reason.trim(), at: now },
+  ];
   const isDone = verdicts.length >= review.rule.count;
   const state = !isDone ? "open" : verdicts.every(({ ok }) => ok) ? "ok" : "not-ok";
   return { ...review, verdicts, state, revision: review.revision + 1 };

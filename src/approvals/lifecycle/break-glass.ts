@@ -1,13 +1,13 @@
 // Lifecycle step for break-glass: approves exactly the plan that was shown, without its missing votes.
 
-import { refOf } from "../../core/person.ts";
+import { toPersonRef } from "../../core/person.ts";
 import type { BreakGlassUse } from "../../core/records/break-glass.ts";
 import { activeBreakGlassUse, type Request } from "../../core/records/request.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
 import { noBreakGlassForAgents } from "../policy/break-glass.ts";
 import { countingVotes, stillNeeded } from "../quorum/counting-votes.ts";
 import { audit } from "./audit-events.ts";
-import type { LifecycleContext, LifecycleEvent, Stepped } from "./events.ts";
+import type { Applied, LifecycleContext, LifecycleEvent } from "./events.ts";
 import { executeJob, expireJob, freeStartWithinMs } from "./jobs.ts";
 import { requestAgainHint, requestDetailsHint } from "./messages.ts";
 import { startAt } from "./planned-start.ts";
@@ -15,7 +15,7 @@ import { startAt } from "./planned-start.ts";
 type Of<K extends LifecycleEvent["kind"]> = Extract<LifecycleEvent, { kind: K }>;
 
 /** The caller checks the person's permission. This refuses what no permission allows: a changed or denied plan. */
-export function breakGlass(request: Request, event: Of<"break-glass">, context: LifecycleContext): Stepped | Refusal {
+export function breakGlass(request: Request, event: Of<"break-glass">, context: LifecycleContext): Applied | Refusal {
   const refusal = checkBreakable(request, event, context);
   if (refusal !== null) return refusal;
   const { now, eligibilities } = context;
@@ -23,8 +23,8 @@ export function breakGlass(request: Request, event: Of<"break-glass">, context: 
   const startWithinMs = Math.min(event.startWithinMs, request.requirement?.startWithinMs ?? freeStartWithinMs);
   const startsAt = startAt(request.plan, now);
   const startBy = startsAt + startWithinMs;
-  const glass: BreakGlassUse = {
-    by: refOf(by),
+  const breakGlassUse: BreakGlassUse = {
+    by: toPersonRef(by),
     at: now,
     reason,
     throughFreezes,
@@ -39,10 +39,10 @@ export function breakGlass(request: Request, event: Of<"break-glass">, context: 
     quorumAt: now,
     startBy,
     onHold: false,
-    brokenGlass: glass,
-    says: `${by.name} used break-glass; it starts without ${glass.skipped}`,
+    brokenGlass: breakGlassUse,
+    says: `${by.name} used break-glass; it starts without ${breakGlassUse.skipped}`,
   };
-  const details = { reason, skipped: glass.skipped, title: request.plan.title, startBy, throughFreezes };
+  const details = { reason, skipped: breakGlassUse.skipped, title: request.plan.title, startBy, throughFreezes };
   const used = audit("breakglass.used", next, { by, details });
   return { request: next, effects: [used, executeJob(next, startsAt), expireJob(next, startBy), { kind: "card" }] };
 }

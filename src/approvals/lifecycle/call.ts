@@ -1,17 +1,17 @@
 // Lifecycle step that calls approvers by direct message: for a new stage, for a P0 or P1, or as the requester's reminder.
 
 import { isHuman, type Person, type PersonRef } from "../../core/person.ts";
-import type { Called, Request } from "../../core/records/request.ts";
+import type { NotifiedApprovers, Request } from "../../core/records/request.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
 import { formatNextOpening, isOpenAt } from "../quorum/hours.ts";
 import { audit } from "./audit-events.ts";
-import type { LifecycleContext, LifecycleEvent, Stepped } from "./events.ts";
+import type { Applied, LifecycleContext, LifecycleEvent } from "./events.ts";
 import { requestDetailsHint } from "./messages.ts";
 
 type CallEvent = Extract<LifecycleEvent, { kind: "call" }>;
 
 /** A request is called for its incident's severity once, and reminded of once. The caller has chosen people who can approve. */
-export function call(request: Request, event: CallEvent, { now }: LifecycleContext): Stepped | Refusal {
+export function call(request: Request, event: CallEvent, { now }: LifecycleContext): Applied | Refusal {
   const { people, severity, by } = event;
   const wrong = by === undefined ? null : checkRemind(request, by, now);
   if (wrong !== null) return wrong;
@@ -38,7 +38,7 @@ export function call(request: Request, event: CallEvent, { now }: LifecycleConte
   };
 }
 
-export function withPeople(called: Called | undefined, more: readonly PersonRef[]): Called {
+export function withPeople(called: NotifiedApprovers | undefined, more: readonly PersonRef[]): NotifiedApprovers {
   const { skipReason: _, people, ...rest } = called ?? { people: [] };
   return { ...rest, people: [...new Map([...people, ...more].map((one) => [one.userId, one])).values()] };
 }

@@ -2,7 +2,7 @@
 
 import type { GroupName, HumanId, Nonce, RequestId } from "../../core/ids.ts";
 import type { Digest } from "../../core/json/digest.ts";
-import type { Assurance, Loan, Person, PersonRef } from "../../core/person.ts";
+import type { Assurance, DelegatedRights, Person, PersonRef } from "../../core/person.ts";
 import type { Decision, Requirement } from "../../core/policy/policy.ts";
 import type { JobKind } from "../../core/ports/store.ts";
 import type { AfterChange } from "../../core/records/after-change.ts";
@@ -35,7 +35,7 @@ export interface Holder {
 
 export type LifecycleEvent =
   /** Its runbook run was stopped, or its time ran out. */
-  | { readonly kind: "called-off"; readonly says: string }
+  | { readonly kind: "called-off"; readonly message: string }
   /** The complete card is posted where people vote. */
   | { readonly kind: "posted"; readonly cardTs: string }
   /** The card was gone and is posted again elsewhere. Votes are opened from the new card. */
@@ -49,7 +49,7 @@ export type LifecycleEvent =
   /** Time has passed: the request, its start deadline or its lease may have expired. */
   | { readonly kind: "tick" }
   /** The groups whose approval it waits for are gone from the policy. */
-  | { readonly kind: "groups-lost"; readonly says: string }
+  | { readonly kind: "groups-lost"; readonly message: string }
   /** It is time to notify these people, who can approve now. */
   | ({ readonly kind: "ring"; readonly version: number } & Escalation)
   /** These people, who can approve now, get a direct message. */
@@ -103,26 +103,26 @@ export type LifecycleEvent =
        * Under break-glass: why its user has lost that right, or null if they still have it. If absent, break-glass does
        * not count.
        */
-      readonly glass?: Refusal | null;
+      readonly breakGlass?: Refusal | null;
       readonly as?: Person;
       readonly afterChange?: AfterChange;
       /** For a plan with an undo: the workload as the change will leave it, by the plan that was just made. */
       readonly left?: WorkloadState;
     }
   /** Approved, and not yet started for this reason. */
-  | { readonly kind: "waits"; readonly says: string }
+  | { readonly kind: "waits"; readonly message: string }
   /** The request was approved, but its change is permanently refused. It ends, and nothing was written. */
-  | { readonly kind: "abandoned"; readonly says: string }
+  | { readonly kind: "abandoned"; readonly message: string }
   /** The goal of the plan with this digest is reached: it ends, and nothing was written. */
   | { readonly kind: "already-done"; readonly by: RequestId | null; readonly digest: Digest }
-  /** `says`: what it waits for, if the card should show that. */
-  | ({ readonly kind: "heartbeat"; readonly leaseMs: number; readonly says?: string } & Holder)
+  /** `message`: what it waits for, if the card should show that. */
+  | ({ readonly kind: "heartbeat"; readonly leaseMs: number; readonly message?: string } & Holder)
   | ({ readonly kind: "step-recorded"; readonly step: StepRecord } & Holder)
   | ({ readonly kind: "written-all" } & Holder)
   | ({
       readonly kind: "ended";
       readonly outcome: "done" | "failed" | "unconfirmed" | "unknown";
-      readonly says: string;
+      readonly message: string;
     } & Holder)
   | { readonly kind: "cancel"; readonly by: Person; readonly reason: string | null }
   /** A later request ends the watching of this one's result. */
@@ -167,7 +167,7 @@ export interface Eligibility {
   /** All ids of the same human, including the current one. Absent if there is only one (`Person.alsoKnownAs`). */
   readonly alsoKnownAs?: readonly HumanId[];
   /** Groups delegated to the person, by the delegators' current membership. */
-  readonly lent?: readonly Loan[];
+  readonly delegated?: readonly DelegatedRights[];
 }
 
 export interface LifecycleContext {
@@ -187,10 +187,10 @@ export type Effect =
   /** The card is rendered again from the stored request. */
   | { readonly kind: "card" }
   | ({ readonly kind: "ask" } & Escalation)
-  | { readonly kind: "tell"; readonly whom: readonly PersonRef[]; readonly says: string }
+  | { readonly kind: "tell"; readonly recipients: readonly PersonRef[]; readonly message: string }
   | { readonly kind: "free-locks" };
 
-export interface Stepped {
+export interface Applied {
   /** Its revision is one more than before; store it by compare-and-set on the revision before. */
   readonly request: Request;
   /** In order; audit events are recorded in the same transaction as the request, before anything else happens. */

@@ -12,9 +12,9 @@ import {
 } from "../../core/records/request.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
 import { signInAgainHint } from "../../core/sign-in-again.ts";
-import { groupsExpired, invalidVoteReason, isDenied, quorumOf, stillNeeded } from "../quorum/counting-votes.ts";
+import { groupsExpired, invalidVoteReason, isDenied, solveQuorum, stillNeeded } from "../quorum/counting-votes.ts";
 import { audit } from "./audit-events.ts";
-import type { Effect, Holder, LifecycleContext, LifecycleEvent, Stepped } from "./events.ts";
+import type { Applied, Effect, Holder, LifecycleContext, LifecycleEvent } from "./events.ts";
 import { powersAfter, underBothPolicies } from "./incident-powers.ts";
 import { autoUndoJob, expireJob, recoverJob } from "./jobs.ts";
 import { haltedRefusal, requestDetailsHint } from "./messages.ts";
@@ -24,13 +24,13 @@ import { tallyVotes } from "./votes.ts";
 type Of<K extends LifecycleEvent["kind"]> = Extract<LifecycleEvent, { kind: K }>;
 
 /** The one way from approved to executing; everything is checked once more, as of now. */
-export function claim(request: Request, event: Of<"claim">, context: LifecycleContext): Stepped | Refusal {
+export function claim(request: Request, event: Of<"claim">, context: LifecycleContext): Applied | Refusal {
   const refusal = checkClaimable(request, event, context);
   if (refusal !== null) return refusal;
   const held = underBothPolicies(request, event.decision);
   const powers = powersAfter(request, event.decision);
   if (isDenied(held, context.eligibilities)) return tallyVotes(held, [], context);
-  if (!quorumOf(held, context.eligibilities).met && !isOpenedByBreakGlass(held, event))
+  if (!solveQuorum(held, context.eligibilities).met && !isOpenedByBreakGlass(held, event))
     return (
       checkNoRenewalDue(held, context) ??
       backToPending(held, { missing: stillNeeded(held, context.eligibilities), event, powers }, context)
@@ -117,7 +117,7 @@ function checkNoRenewalDue(request: Request, { eligibilities }: LifecycleContext
 
 /** Only break-glass makes up for missing approvals, and only while its user still has that right. */
 function isOpenedByBreakGlass(request: Request, event: Of<"claim">): boolean {
-  return activeBreakGlassUse(request) !== null && event.glass === null;
+  return activeBreakGlassUse(request) !== null && event.breakGlass === null;
 }
 
 interface Lacking {
@@ -131,13 +131,13 @@ function backToPending(
   request: Request,
   { missing, event, powers }: Lacking,
   { now, eligibilities }: LifecycleContext,
-): Stepped {
+): Applied {
   const lost = activeVotes(request).filter((vote) => invalidVoteReason(request, vote, eligibilities) !== null);
   const why = lost.map((vote) => `${vote.voter.name} ${invalidVoteReason(request, vote, eligibilities)}`).join("; ");
-  const glass =
+  const breakGlass =
     activeBreakGlassUse(request) === null
       ? ""
-      : `break-glass no longer applies: ${event.glass?.message ?? "it was not checked"}`;
+      : `break-glass no longer applies: ${event.breakGlass?.message ?? "it was not checked"}`;
   const next: Request = {
     ...voidBreakGlassUse(request, now),
     state: request.postedAt === null ? "planned" : "pending",
@@ -146,16 +146,16 @@ function backToPending(
     startBy: null,
     says: missing,
   };
-  const because = why === "" ? glass || "the policy now needs more approvals" : why;
-  const says = `It needs ${missing} again: ${because}.${powers === null ? "" : ` ${powers.says}`}`;
-  const details = { refusal: "not-eligible", says };
+  const because = why === "" ? breakGlass || "the policy now needs more approvals" : why;
+  const message = `It needs ${missing} again: ${because}.${powers === null ? "" : ` ${powers.says}`}`;
+  const details = { refusal: "not-eligible", says: message };
   const effects: Effect[] = [
     audit("execution.refused", next, { outcome: "refused", details }),
     ...voidedEffects(next, lost, why),
     {
       kind: "tell",
-      whom: [request.requester],
-      says: `${request.id} did not start. ${says}`,
+      recipients: [request.requester],
+      message: `${request.id} did not start. ${message}`,
     },
     expireJob(next, next.expiresAt),
     { kind: "free-locks" },
@@ -165,19 +165,22 @@ function backToPending(
 }
 
 /** Why it has not started yet, for its card; the same reason again is refused as `already-so`. */
-export function waits(request: Request, { says }: Of<"waits">): Stepped | Refusal {
-  if (request.state !== "approved" || request.says === says)
+export function onWaits(request: Request, { message }: Of<"waits">): Applied | Refusal {
+  if (request.state !== "approved" || request.says === message)
     return refuse("already-so", `${request.id} is ${request.state}: ${request.says}.`, requestDetailsHint(request));
-  return { request: { ...request, says, onHold: true }, effects: [{ kind: "card" }] };
+  return { request: { ...request, says: message, onHold: true }, effects: [{ kind: "card" }] };
 }
 
 /** From approved to failed without a claim: the final check found that it can't be done, and nothing was written. */
-export function abandoned(request: Request, event: Of<"abandoned">, { now }: LifecycleContext): Stepped | Refusal {
+export function onAbandoned(request: Request, event: Of<"abandoned">, { now }: LifecycleContext): Applied | Refusal {
   if (request.state !== "approved")
     return refuse("not-eligible", `${request.id} is ${request.state}, so it goes on.`, requestDetailsHint(request));
-  const next: Request = { ...request, state: "failed", endedAt: now, startBy: null, says: event.says };
+  const next: Request = { ...request, state: "failed", endedAt: now, startBy: null, says: event.message };
   const effects: Effect[] = [
-    audit("execution.ended", next, { outcome: "refused", details: { state: "failed", written: 0, says: event.says } }),
+    audit("execution.ended", next, {
+      outcome: "refused",
+      details: { state: "failed", written: 0, says: event.message },
+    }),
     { kind: "free-locks" },
     { kind: "card" },
   ];
@@ -189,27 +192,27 @@ export function alreadyDone(
   request: Request,
   { by, digest }: Of<"already-done">,
   { now }: LifecycleContext,
-): Stepped | Refusal {
+): Applied | Refusal {
   if (request.execution !== null)
     return refuse("execution-started", `${request.id} is already running.`, requestDetailsHint(request));
   if (digest !== request.plan.digest)
     return refuse("busy", `The plan of ${request.id} changed just now.`, requestDetailsHint(request));
-  const says = `already done${by === null ? "" : ` by ${by}`}, so this request changed nothing`;
-  const next: Request = { ...request, state: "done", alreadyDone: { by }, endedAt: now, startBy: null, says };
-  const details = { state: "done", written: 0, alreadyDoneBy: by, says };
+  const message = `already done${by === null ? "" : ` by ${by}`}, so this request changed nothing`;
+  const next: Request = { ...request, state: "done", alreadyDone: { by }, endedAt: now, startBy: null, says: message };
+  const details = { state: "done", written: 0, alreadyDoneBy: by, says: message };
   return {
     request: next,
     effects: [audit("execution.ended", next, { details }), { kind: "free-locks" }, { kind: "card" }],
   };
 }
 
-export function heartbeat(request: Request, event: Of<"heartbeat">, { now }: LifecycleContext): Stepped | Refusal {
+export function onHeartbeat(request: Request, event: Of<"heartbeat">, { now }: LifecycleContext): Applied | Refusal {
   const execution = heldBy(request, event, now);
   if (execution.kind === "refusal") return execution;
   const leaseUntil = now + event.leaseMs;
-  const { says = request.says } = event;
-  const next = { ...request, says, execution: { ...execution.execution, leaseUntil } };
-  const card: readonly Effect[] = says === request.says ? [] : [{ kind: "card" }];
+  const { message = request.says } = event;
+  const next = { ...request, says: message, execution: { ...execution.execution, leaseUntil } };
+  const card: readonly Effect[] = message === request.says ? [] : [{ kind: "card" }];
   return { request: next, effects: [recoverJob(next, event.fence, leaseUntil), ...card] };
 }
 
@@ -218,7 +221,7 @@ export function stepRecorded(
   request: Request,
   event: Of<"step-recorded">,
   { now, halted, halt = "halted" }: LifecycleContext,
-): Stepped | Refusal {
+): Applied | Refusal {
   const { step } = event;
   const isIntent = step.state === "intended";
   const held = heldBy(request, event, isIntent ? now : null);
@@ -254,7 +257,7 @@ function stepAudit(request: Request, step: StepRecord): Effect {
 }
 
 /** Every change of the plan was written, found done, or proposed in a pull request. */
-export function writtenAll(request: Request, event: Of<"written-all">, _context: LifecycleContext): Stepped | Refusal {
+export function writtenAll(request: Request, event: Of<"written-all">, _context: LifecycleContext): Applied | Refusal {
   const held = heldBy(request, event, null);
   if (held.kind === "refusal") return held;
   if (request.state !== "executing")
@@ -273,7 +276,7 @@ export function writtenAll(request: Request, event: Of<"written-all">, _context:
 }
 
 /** “Done” requires that the result was read back, so it never follows directly from executing. */
-export function ended(request: Request, event: Of<"ended">, { now }: LifecycleContext): Stepped | Refusal {
+export function onEnded(request: Request, event: Of<"ended">, { now }: LifecycleContext): Applied | Refusal {
   const held = heldBy(request, event, null);
   if (held.kind === "refusal") return held;
   if (request.state === "executing" && (event.outcome === "done" || event.outcome === "unconfirmed"))
@@ -282,10 +285,10 @@ export function ended(request: Request, event: Of<"ended">, { now }: LifecycleCo
       `${request.id} can't be ${event.outcome}: its changes are still being written.`,
       requestDetailsHint(request),
     );
-  const next: Request = { ...request, state: event.outcome, endedAt: now, says: event.says };
+  const next: Request = { ...request, state: event.outcome, endedAt: now, says: event.message };
   const steps = request.execution?.steps ?? [];
   const written = steps.filter((step) => step.state === "written" || step.state === "found-done").length;
-  const details = { state: event.outcome, written, says: event.says };
+  const details = { state: event.outcome, written, says: event.message };
   const ok = event.outcome === "done" ? "ok" : "failed";
   const effects: Effect[] = [
     audit("execution.ended", next, { outcome: ok, details }),
@@ -293,12 +296,12 @@ export function ended(request: Request, event: Of<"ended">, { now }: LifecycleCo
     { kind: "card" },
   ];
   if (event.outcome === "done")
-    effects.unshift(audit("execution.verified", next, { details: { goal: goalsOf(next), says: event.says } }));
+    effects.unshift(audit("execution.verified", next, { details: { goal: formatGoals(next), says: event.message } }));
   return { request: next, effects };
 }
 
 /** Ends the lease of a holder that is known to be dead, and schedules recovery at once. */
-export function orphaned(request: Request, event: Of<"orphaned">, { now }: LifecycleContext): Stepped | Refusal {
+export function onOrphaned(request: Request, event: Of<"orphaned">, { now }: LifecycleContext): Applied | Refusal {
   const { execution } = request;
   if (execution === null || execution.runner === event.runner || now >= execution.leaseUntil)
     return refuse("already-so", `No stopped replica was running ${request.id}.`, requestDetailsHint(request));
@@ -307,7 +310,7 @@ export function orphaned(request: Request, event: Of<"orphaned">, { now }: Lifec
 }
 
 /** The holder ends its own lease, once it sends and records nothing more for this request. */
-export function handedOver(request: Request, event: Of<"handed-over">, { now }: LifecycleContext): Stepped | Refusal {
+export function onHandedOver(request: Request, event: Of<"handed-over">, { now }: LifecycleContext): Applied | Refusal {
   const held = heldBy(request, event, now);
   if (held.kind === "refusal") return held;
   const next: Request = { ...request, execution: { ...held.execution, leaseUntil: now } };
@@ -315,7 +318,7 @@ export function handedOver(request: Request, event: Of<"handed-over">, { now }: 
 }
 
 /** Only after the lease expired. The fence goes up, so the previous holder can record nothing more. */
-export function recovered(request: Request, event: Of<"recovered">, { now }: LifecycleContext): Stepped | Refusal {
+export function onRecovered(request: Request, event: Of<"recovered">, { now }: LifecycleContext): Applied | Refusal {
   const { execution } = request;
   if (execution === null || now < execution.leaseUntil)
     return refuse(
@@ -339,7 +342,7 @@ export function recovered(request: Request, event: Of<"recovered">, { now }: Lif
   return { request: next, effects };
 }
 
-function goalsOf(request: Request): string {
+function formatGoals(request: Request): string {
   return [...new Set(request.plan.goals.map((goal) => goal.kind))].join(", ");
 }
 

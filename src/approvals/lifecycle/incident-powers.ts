@@ -5,10 +5,10 @@ import type { IncidentPowers } from "../../core/records/incident-powers.ts";
 import type { Request } from "../../core/records/request.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
 import { covers } from "../policy/steps.ts";
-import { meetingEach } from "../policy/strictest.ts";
+import { requireEach } from "../policy/strictest.ts";
 import { audit } from "./audit-events.ts";
 import { nextStageJob } from "./escalation.ts";
-import type { Effect, LifecycleContext, Stepped } from "./events.ts";
+import type { Applied, Effect, LifecycleContext } from "./events.ts";
 import { expireJob } from "./jobs.ts";
 import { requestDetailsHint } from "./messages.ts";
 import { tallyVotes } from "./votes.ts";
@@ -17,7 +17,7 @@ import { tallyVotes } from "./votes.ts";
 export function underBothPolicies(request: Request, decision: Decision): Request {
   if (decision.kind !== "approvals") return request;
   const requirement =
-    request.requirement === null ? decision.requirement : meetingEach(request.requirement, decision.requirement);
+    request.requirement === null ? decision.requirement : requireEach(request.requirement, decision.requirement);
   const powers = powersAfter(request, decision);
   return {
     ...request,
@@ -39,7 +39,7 @@ export function powersAfter({ powers, requirement }: Request, decision: Decision
   };
 }
 
-export function decidedAgain(request: Request, decision: Decision, context: LifecycleContext): Stepped | Refusal {
+export function onDecidedAgain(request: Request, decision: Decision, context: LifecycleContext): Applied | Refusal {
   const powers = powersAfter(request, decision);
   if (powers === null || (request.state !== "pending" && request.state !== "approved"))
     return refuse("already-so", `${request.id} needs the same approvals as before.`, requestDetailsHint(request));
@@ -47,10 +47,10 @@ export function decidedAgain(request: Request, decision: Decision, context: Life
   const next = stepped.request;
   if (next.state !== "pending" || (decision.kind === "approvals" && covers(request.requirement, decision.requirement)))
     return stepped;
-  const says = `${powers.says} ${request.id} now needs ${next.says}.`;
+  const message = `${powers.says} ${request.id} now needs ${next.says}.`;
   const effects: readonly Effect[] = [
-    audit("execution.refused", next, { outcome: "refused", details: { refusal: "not-eligible", says } }),
-    { kind: "tell", whom: [request.requester], says },
+    audit("execution.refused", next, { outcome: "refused", details: { refusal: "not-eligible", says: message } }),
+    { kind: "tell", recipients: [request.requester], message },
     expireJob(next, next.expiresAt),
     nextStageJob(next, context.now),
   ];

@@ -4,26 +4,26 @@ import { isOver, type Request } from "../../core/records/request.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { breakGlass } from "./break-glass.ts";
 import { call } from "./call.ts";
-import type { Effect, LifecycleContext, LifecycleEvent, Stepped } from "./events.ts";
+import type { Applied, Effect, LifecycleContext, LifecycleEvent } from "./events.ts";
 import {
-  abandoned,
   alreadyDone,
   claim,
-  ended,
-  handedOver,
-  heartbeat,
-  orphaned,
-  recovered,
+  onAbandoned,
+  onEnded,
+  onHandedOver,
+  onHeartbeat,
+  onOrphaned,
+  onRecovered,
+  onWaits,
   stepRecorded,
-  waits,
   writtenAll,
 } from "./execution.ts";
-import { decidedAgain } from "./incident-powers.ts";
+import { onDecidedAgain } from "./incident-powers.ts";
 import { digestJob } from "./jobs.ts";
 import { expireLooking, pruneLooking, startLooking, stopLooking } from "./looking.ts";
 import { formatRequestEnd, requestDetailsHint } from "./messages.ts";
 import { notifyLevel } from "./notify-approvers.ts";
-import { calledOff, cancel, groupsLost, posted, replanned, reposted, supersede, tick } from "./progress.ts";
+import { cancel, groupsLost, onCalledOff, onPosted, onReplanned, onReposted, onTick, supersede } from "./progress.ts";
 import { checkReadable } from "./unreadable.ts";
 import { recount, vote, withdraw } from "./votes.ts";
 
@@ -31,7 +31,7 @@ import { recount, vote, withdraw } from "./votes.ts";
  * Pure: the same request, event and context give the same step. A refusal changes nothing; events that arrive twice are
  * refused the second time. Nothing leaves an end state.
  */
-export function step(request: Request, event: LifecycleEvent, context: LifecycleContext): Stepped | Refusal {
+export function step(request: Request, event: LifecycleEvent, context: LifecycleContext): Applied | Refusal {
   if (isOver(request))
     return refuse(
       "request-over",
@@ -43,11 +43,11 @@ export function step(request: Request, event: LifecycleEvent, context: Lifecycle
   const whole = pruneLooking(request, stepped);
   const next = { ...whole.request, revision: request.revision + 1 };
   const { effects } = whole;
-  return { request: next, effects: [...effects, ...digests(request, next, { effects, now: context.now })] };
+  return { request: next, effects: [...effects, ...digestEffects(request, next, { effects, now: context.now })] };
 }
 
 /** Updates the direct messages of the people who were asked to approve. */
-function digests(
+function digestEffects(
   before: Request,
   next: Request,
   { effects, now }: { effects: readonly Effect[]; now: number },
@@ -59,22 +59,22 @@ function digests(
   return asked && isShown && waits ? [digestJob(next, now)] : [];
 }
 
-function stepOpen(request: Request, event: LifecycleEvent, context: LifecycleContext): Stepped | Refusal {
+function stepOpen(request: Request, event: LifecycleEvent, context: LifecycleContext): Applied | Refusal {
   switch (event.kind) {
     case "posted":
-      return posted(request, event, context);
+      return onPosted(request, event, context);
     case "reposted":
-      return reposted(request, event);
+      return onReposted(request, event);
     case "vote":
       return vote(request, event, context);
     case "withdraw":
       return withdraw(request, event, context);
     case "decided-again":
-      return decidedAgain(request, event.decision, context);
+      return onDecidedAgain(request, event.decision, context);
     case "recount":
       return recount(request, context);
     case "tick":
-      return tick(request, context);
+      return onTick(request, context);
     case "groups-lost":
       return groupsLost(request, event, context);
     case "ring":
@@ -88,37 +88,37 @@ function stepOpen(request: Request, event: LifecycleEvent, context: LifecycleCon
     case "look-over":
       return expireLooking(request, context);
     case "replanned":
-      return replanned(request, event, context);
+      return onReplanned(request, event, context);
     case "break-glass":
       return breakGlass(request, event, context);
     case "claim":
       return claim(request, event, context);
     case "waits":
-      return waits(request, event);
+      return onWaits(request, event);
     case "abandoned":
-      return abandoned(request, event, context);
+      return onAbandoned(request, event, context);
     case "already-done":
       return alreadyDone(request, event, context);
     case "heartbeat":
-      return heartbeat(request, event, context);
+      return onHeartbeat(request, event, context);
     case "step-recorded":
       return stepRecorded(request, event, context);
     case "written-all":
       return writtenAll(request, event, context);
     case "ended":
-      return ended(request, event, context);
+      return onEnded(request, event, context);
     case "cancel":
       return cancel(request, event, context);
     case "called-off":
-      return calledOff(request, event, context);
+      return onCalledOff(request, event, context);
     case "supersede":
       return supersede(request, event, context);
     case "orphaned":
-      return orphaned(request, event, context);
+      return onOrphaned(request, event, context);
     case "handed-over":
-      return handedOver(request, event, context);
+      return onHandedOver(request, event, context);
     case "recovered":
-      return recovered(request, event, context);
+      return onRecovered(request, event, context);
     default:
       return event satisfies never;
   }

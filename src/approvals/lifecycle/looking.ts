@@ -1,11 +1,11 @@
 // Lifecycle steps for the card's "I'm looking" mark, which tells other approvers to wait. It grants no rights.
-import { type Person, refOf } from "../../core/person.ts";
-import { activeVotes, isOver, type Looking, type Request } from "../../core/records/request.ts";
+import { type Person, toPersonRef } from "../../core/person.ts";
+import { activeVotes, isOver, type Request, type ReviewClaim } from "../../core/records/request.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
 import { minuteMs } from "../../core/time/duration.ts";
 import { checkVote } from "../quorum/may-vote.ts";
 import { audit } from "./audit-events.ts";
-import type { Effect, LifecycleContext, LifecycleEvent, Stepped } from "./events.ts";
+import type { Applied, Effect, LifecycleContext, LifecycleEvent } from "./events.ts";
 import { requestDetailsHint } from "./messages.ts";
 
 /** The mark expires if the person has not voted within this time. */
@@ -18,7 +18,7 @@ export function isLooking(request: Request, now: number): boolean {
 }
 
 /** Allowed only for a person whose approval could count now. */
-export function startLooking(request: Request, { by }: Of<"look">, context: LifecycleContext): Stepped | Refusal {
+export function startLooking(request: Request, { by }: Of<"look">, context: LifecycleContext): Applied | Refusal {
   const { now } = context;
   if (request.state !== "pending")
     return refuse("request-over", `${request.id} no longer needs approvals.`, requestDetailsHint(request));
@@ -38,7 +38,7 @@ export function startLooking(request: Request, { by }: Of<"look">, context: Life
       "Approve or deny it, or press “Not me”.",
     );
   const until = now + lookingMs;
-  const next: Request = { ...request, looking: [...others, { by: refOf(by), since: now, until }] };
+  const next: Request = { ...request, looking: [...others, { by: toPersonRef(by), since: now, until }] };
   const id = `look-over:${request.id}:${request.version}:${request.revision}`;
   return {
     request: next,
@@ -50,7 +50,7 @@ export function startLooking(request: Request, { by }: Of<"look">, context: Life
   };
 }
 
-export function stopLooking(request: Request, { by }: Of<"look-away">): Stepped | Refusal {
+export function stopLooking(request: Request, { by }: Of<"look-away">): Applied | Refusal {
   const own = (request.looking ?? []).find((one) => one.by.human === by.human);
   if (own === undefined)
     return refuse(
@@ -62,7 +62,7 @@ export function stopLooking(request: Request, { by }: Of<"look-away">): Stepped 
 }
 
 /** Removes the marks that have expired. */
-export function expireLooking(request: Request, { now }: LifecycleContext): Stepped | Refusal {
+export function expireLooking(request: Request, { now }: LifecycleContext): Applied | Refusal {
   const over = (request.looking ?? []).filter((one) => now >= one.until);
   if (over.length === 0)
     return refuse("already-so", `Nobody stopped looking at ${request.id}.`, requestDetailsHint(request));
@@ -73,7 +73,7 @@ export function expireLooking(request: Request, { now }: LifecycleContext): Step
 }
 
 /** Runs after every step. Removes the marks of people who voted, and all marks if the request ended or changed. */
-export function pruneLooking(before: Request, stepped: Stepped): Stepped {
+export function pruneLooking(before: Request, stepped: Applied): Applied {
   const { request } = stepped;
   const looking = request.looking ?? [];
   if (looking.length === 0) return stepped;
@@ -81,20 +81,20 @@ export function pruneLooking(before: Request, stepped: Stepped): Stepped {
   const voted = new Set(activeVotes(request).map((vote) => vote.human));
   const done = looking.filter((one) => isGone || voted.has(one.by.human));
   if (done.length === 0) return stepped;
-  const why = (one: Looking): string => (voted.has(one.by.human) ? "voted" : "the request goes on");
+  const why = (claim: ReviewClaim): string => (voted.has(claim.by.human) ? "voted" : "the request goes on");
   return {
     request: without(request, done),
     effects: [...stepped.effects, ...done.map((one) => ended(request, one, why(one)))],
   };
 }
 
-function without(request: Request, gone: readonly Looking[]): Request {
+function without(request: Request, gone: readonly ReviewClaim[]): Request {
   const { looking = [], ...rest } = request;
   const left = looking.filter((one) => !gone.includes(one));
   return left.length === 0 ? rest : { ...rest, looking: left };
 }
 
-function ended(request: Request, { by }: Looking, why: string, actor?: Person): Effect {
+function ended(request: Request, { by }: ReviewClaim, why: string, actor?: Person): Effect {
   return audit("look.ended", request, {
     ...(actor === undefined ? {} : { by: actor }),
     details: { userId: by.userId, why },

@@ -6,14 +6,14 @@ import { type Refusal, refuse } from "../../core/refusal.ts";
 import { audit } from "./audit-events.ts";
 import { withPeople } from "./call.ts";
 import { escalationJob, postponeMs } from "./escalation.ts";
-import type { EscalationLevel, LifecycleContext, LifecycleEvent, Stepped } from "./events.ts";
+import type { Applied, EscalationLevel, LifecycleContext, LifecycleEvent } from "./events.ts";
 import { isLooking } from "./looking.ts";
 import { requestDetailsHint } from "./messages.ts";
 
 type EscalationEvent = Extract<LifecycleEvent, { kind: "ring" }>;
 
 /** Repeating a level notifies nobody. The caller has just checked that the given people can approve. */
-export function notifyLevel(request: Request, event: EscalationEvent, { now }: LifecycleContext): Stepped | Refusal {
+export function notifyLevel(request: Request, event: EscalationEvent, { now }: LifecycleContext): Applied | Refusal {
   const rung = request.asked?.rung ?? 0;
   if (request.state !== "pending" || request.version !== event.version)
     return refuse(
@@ -56,7 +56,7 @@ export function notifyLevel(request: Request, event: EscalationEvent, { now }: L
 }
 
 /** Postpones each level only once, so saying "I'm looking" can't keep the others from being notified. */
-function postponeWhileLooking(request: Request, due: EscalationLevel, now: number): Stepped | Refusal | null {
+function postponeWhileLooking(request: Request, due: EscalationLevel, now: number): Applied | Refusal | null {
   const putOff = request.asked?.putOff;
   if (putOff?.ring === due) {
     if (now >= putOff.until) return null;

@@ -5,7 +5,7 @@ import { accountReadOnlyRefusal } from "../../core/account.ts";
 import type { Nonce, RequestId } from "../../core/ids.ts";
 import type { Digest } from "../../core/json/digest.ts";
 import type { Thread } from "../../core/messages/thread.ts";
-import { type Person, type PersonRef, refOf } from "../../core/person.ts";
+import { type Person, type PersonRef, toPersonRef } from "../../core/person.ts";
 import type { Question, Requirement } from "../../core/policy/policy.ts";
 import type { UndoneChange } from "../../core/records/auto-undo.ts";
 import type { IncidentPowers } from "../../core/records/incident-powers.ts";
@@ -13,16 +13,16 @@ import type { Invocation, Plan } from "../../core/records/plan.ts";
 import type { ParentRun, Request } from "../../core/records/request.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
 import { checkReasonToAsk } from "../policy/reason.ts";
-import { checkTickets, ticketsIn } from "../policy/ticket.ts";
-import { demandsOf } from "../quorum/demands.ts";
+import { checkTickets, findTickets } from "../policy/ticket.ts";
+import { describeDemands } from "../quorum/demands.ts";
 import { formatMissingApprovals, formatNeed, formatRemainingNeed } from "../quorum/format-need.ts";
 import { formatApproverHours, nextOpening } from "../quorum/hours.ts";
 import { isOwn } from "../quorum/own-request.ts";
 import { couldEverMeet, solve, type Voter, withAnybody } from "../quorum/quorum.ts";
-import { voteModesOf, votesIn } from "../quorum/vote-conditions.ts";
+import { listVoteModes, votesIn } from "../quorum/vote-conditions.ts";
 import { recordedQuestion } from "../simulate/recorded-question.ts";
 import { audit, relaxedIn } from "./audit-events.ts";
-import type { Effect, Stepped } from "./events.ts";
+import type { Applied, Effect } from "./events.ts";
 import { executeJob, expireJob } from "./jobs.ts";
 import { expiresAt, startAt, startBefore } from "./planned-start.ts";
 
@@ -55,7 +55,7 @@ export interface OpenRequestInput {
 }
 
 /** Refuses without a reason that the policy asks for, and when nobody could ever give the approvals. */
-export function openRequest(opening: OpenRequestInput): Stepped | Refusal {
+export function openRequest(opening: OpenRequestInput): Applied | Refusal {
   const { requirement, now, requester } = opening;
   if (requester.runsAs !== undefined && opening.under === undefined) return accountReadOnlyRefusal(requester.name);
   const reason = opening.reason?.trim() === "" ? null : opening.reason;
@@ -63,26 +63,26 @@ export function openRequest(opening: OpenRequestInput): Stepped | Refusal {
     const wrong =
       checkReasonToAsk(requirement.reasonToAsk, reason, opening.invocation.verb) ??
       checkTickets(requirement, reason) ??
-      impossible(requirement, now) ??
-      unreachable(opening, requirement);
+      checkPossible(requirement, now) ??
+      checkReachable(opening, requirement);
     if (wrong !== null) return wrong;
   }
   const free = requirement === null;
   const request: Request = {
     ...record(opening),
     reason,
-    ...ticketsOf(requirement, reason),
+    ...requiredTickets(requirement, reason),
     state: free ? "approved" : "planned",
     expiresAt: opening.undoes?.until ?? expiresAt(opening, now),
     quorumAt: free ? now : null,
     startBy: free ? (opening.undoes?.until ?? startBefore(opening, now)) : null,
     says: free ? "needs no approval" : formatRemainingNeed(requirement.need, []),
   };
-  return { request, effects: effectsOf(request, opening) };
+  return { request, effects: openingEffects(request, opening) };
 }
 
-function ticketsOf(requirement: Requirement | null, reason: string | null): Pick<Request, "tickets"> {
-  const tickets = requirement === null ? [] : ticketsIn(requirement, reason);
+function requiredTickets(requirement: Requirement | null, reason: string | null): Pick<Request, "tickets"> {
+  const tickets = requirement === null ? [] : findTickets(requirement, reason);
   return tickets.length === 0 ? {} : { tickets };
 }
 
@@ -104,7 +104,7 @@ function record(
     card,
     version: 1,
     revision: 1,
-    requester: refOf(opening.requester),
+    requester: toPersonRef(opening.requester),
     ...(plan.access === undefined ? {} : { beneficiary: plan.access.beneficiary }),
     ...(opening.deliveryKey === undefined ? {} : { deliveryKey: opening.deliveryKey }),
     ...(opening.under === undefined ? {} : { under: opening.under }),
@@ -121,7 +121,7 @@ function record(
 }
 
 /** Refuses if the rules together demand something that no vote can meet. */
-function impossible(requirement: Requirement, now: number): Refusal | null {
+function checkPossible(requirement: Requirement, now: number): Refusal | null {
   const { hours = [] } = requirement;
   const hint = "The admin of the bot must change one of the matching rules.";
   if (votesIn(requirement.need).some(({ cast = requirement }) => cast.stepUp?.impossible === true))
@@ -138,13 +138,13 @@ function impossible(requirement: Requirement, now: number): Refusal | null {
   );
 }
 
-function unreachable(opening: OpenRequestInput, requirement: Requirement): Refusal | null {
+function checkReachable(opening: OpenRequestInput, requirement: Requirement): Refusal | null {
   const { access } = opening.plan;
   const gains = access === undefined ? {} : { beneficiary: access.beneficiary };
-  const request = { requester: refOf(opening.requester), authors: opening.authors, ...gains };
+  const request = { requester: toPersonRef(opening.requester), authors: opening.authors, ...gains };
   const known = opening.people.filter((person) => !isOwn(request, person.human));
   // Everybody could cast their vote in any of the ways that the rules ask for.
-  const ways = voteModesOf(requirement);
+  const ways = listVoteModes(requirement);
   const eligible = withAnybody(requirement.need, known).map((voter) => ({
     ...voter,
     groups: ways.flatMap(({ as }) => as(voter.groups)),
@@ -159,7 +159,7 @@ function unreachable(opening: OpenRequestInput, requirement: Requirement): Refus
 }
 
 /** The command as it could be typed again. A manifest appears only as its digest in the plan, never as text. */
-function commandOf(request: Request): string {
+function formatCommand(request: Request): string {
   const args = Object.entries(request.invocation.args).filter(([name]) => name !== "manifest");
   return [
     request.invocation.verb,
@@ -167,16 +167,16 @@ function commandOf(request: Request): string {
   ].join(" ");
 }
 
-function effectsOf(request: Request, { requester: by, question }: OpenRequestInput): readonly Effect[] {
+function openingEffects(request: Request, { requester: by, question }: OpenRequestInput): readonly Effect[] {
   const details = {
-    command: commandOf(request),
+    command: formatCommand(request),
     title: request.plan.title,
     objects: request.plan.changes.map((change) => changeView(change).recorded),
     rules: request.rules,
     policy: request.policyDigest,
     reason: request.reason,
     needs: request.requirement === null ? "" : formatNeed(request.requirement.need),
-    demands: request.requirement === null ? [] : demandsOf(request.requirement),
+    demands: request.requirement === null ? [] : describeDemands(request.requirement),
     question: recordedQuestion(question),
     ...(request.plan.undoIfWorse && { undoIfWorse: request.plan.undoIfWorse.title }),
     risks: [...new Set(request.plan.risks.map((risk) => risk.kind))].sort(),

@@ -11,12 +11,12 @@ import {
   voidBreakGlassUse,
 } from "../../core/records/request.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
-import { meetingEach } from "../policy/strictest.ts";
+import { requireEach } from "../policy/strictest.ts";
 import { mayStop } from "../quorum/counting-votes.ts";
 import { formatRemainingNeed } from "../quorum/format-need.ts";
 import { audit } from "./audit-events.ts";
 import { escalationJobs } from "./escalation.ts";
-import type { Effect, LifecycleContext, LifecycleEvent, Stepped } from "./events.ts";
+import type { Applied, Effect, LifecycleContext, LifecycleEvent } from "./events.ts";
 import { expireJob, recoverJob } from "./jobs.ts";
 import { requestDetailsHint } from "./messages.ts";
 import { expiresAt } from "./planned-start.ts";
@@ -25,7 +25,7 @@ import { tallyVotes } from "./votes.ts";
 type Of<K extends LifecycleEvent["kind"]> = Extract<LifecycleEvent, { kind: K }>;
 
 /** From here on votes count. */
-export function posted(request: Request, { cardTs }: Of<"posted">, context: LifecycleContext): Stepped | Refusal {
+export function onPosted(request: Request, { cardTs }: Of<"posted">, context: LifecycleContext): Applied | Refusal {
   if (request.postedAt !== null)
     return refuse("already-so", `${request.id} is already posted.`, requestDetailsHint(request));
   const next: Request = { ...request, postedAt: context.now, card: { ...request.card, ts: cardTs } };
@@ -38,7 +38,7 @@ export function posted(request: Request, { cardTs }: Of<"posted">, context: Life
 }
 
 /** Votes stay valid: another message shows the same version in full. */
-export function reposted(request: Request, { cardTs }: Of<"reposted">): Stepped | Refusal {
+export function onReposted(request: Request, { cardTs }: Of<"reposted">): Applied | Refusal {
   if (request.postedAt === null)
     return refuse("request-not-posted", `The card of ${request.id} is not posted yet.`, requestDetailsHint(request));
   if (request.card.ts === cardTs)
@@ -48,7 +48,7 @@ export function reposted(request: Request, { cardTs }: Of<"reposted">): Stepped 
 }
 
 /** A changed plan voids every vote, needs at least the same approvals, and takes votes only once it is posted. */
-export function replanned(request: Request, event: Of<"replanned">, { now }: LifecycleContext): Stepped | Refusal {
+export function onReplanned(request: Request, event: Of<"replanned">, { now }: LifecycleContext): Applied | Refusal {
   if (request.execution !== null)
     return refuse(
       "execution-started",
@@ -62,7 +62,7 @@ export function replanned(request: Request, event: Of<"replanned">, { now }: Lif
       requestDetailsHint(request),
     );
   const [old, asked] = [request.requirement, event.requirement];
-  const requirement = old === null ? asked : asked === null ? old : meetingEach(old, asked);
+  const requirement = old === null ? asked : asked === null ? old : requireEach(old, asked);
   // The objects of a restored request may have been changed by its own lost execution.
   if (requirement === null || (request.restoredAt !== undefined && !event.narrowed))
     return changedUnseen(request, event, now);
@@ -96,7 +96,7 @@ export function replanned(request: Request, event: Of<"replanned">, { now }: Lif
       details: { before: request.plan.digest, lines: event.changed },
     }),
     ...voidedEffects(next, voided, "the plan changed"),
-    { kind: "tell", whom: voided.map((vote) => vote.voter), says: formatPlanChanged(request, event.changed) },
+    { kind: "tell", recipients: voided.map((vote) => vote.voter), message: formatPlanChanged(request, event.changed) },
     ...(narrowed === undefined ? [] : [notifyNarrowed(request, event.plan.title, narrowed.by.name)]),
     expireJob(next, next.expiresAt),
     { kind: "free-locks" },
@@ -108,14 +108,14 @@ export function replanned(request: Request, event: Of<"replanned">, { now }: Lif
 export const changedBeforeStart = "the objects changed before it started; ask again";
 
 /** A request without approvals has nobody to review the change, so the requester must ask again. */
-function changedUnseen(request: Request, event: Of<"replanned">, now: number): Stepped {
-  const says = changedBeforeStart;
-  const next: Request = { ...request, state: "cancelled", endedAt: now, startBy: null, says };
+function changedUnseen(request: Request, event: Of<"replanned">, now: number): Applied {
+  const message = changedBeforeStart;
+  const next: Request = { ...request, state: "cancelled", endedAt: now, startBy: null, says: message };
   const details = { before: request.plan.digest, after: event.plan.digest, lines: event.changed };
   const effects: Effect[] = [
     audit("request.replanned", next, { details }),
-    audit("request.cancelled", next, { details: { reason: says } }),
-    { kind: "tell", whom: [request.requester], says: `${request.id}: ${says}` },
+    audit("request.cancelled", next, { details: { reason: message } }),
+    { kind: "tell", recipients: [request.requester], message: `${request.id}: ${message}` },
     { kind: "free-locks" },
     { kind: "card" },
   ];
@@ -123,10 +123,10 @@ function changedUnseen(request: Request, event: Of<"replanned">, now: number): S
 }
 
 /** Idempotent: a tick before anything is due is refused as `already-so`. */
-export function tick(request: Request, { now }: LifecycleContext): Stepped | Refusal {
+export function onTick(request: Request, { now }: LifecycleContext): Applied | Refusal {
   const { state, execution } = request;
   if ((state === "planned" || state === "pending") && now >= request.expiresAt)
-    return expired(request, now, "it was not approved in time");
+    return expire(request, now, "it was not approved in time");
   if (state === "approved" && request.startBy !== null && now >= request.startBy) return startedTooLate(request, now);
   if (execution !== null && now >= execution.leaseUntil)
     return { request, effects: [recoverJob(request, execution.fence, now)] };
@@ -134,19 +134,19 @@ export function tick(request: Request, { now }: LifecycleContext): Stepped | Ref
 }
 
 /** Approvals are short-lived. If the request does not start in time, it needs them again, until it expires. */
-function startedTooLate(request: Request, now: number): Stepped {
+function startedTooLate(request: Request, now: number): Applied {
   const { requirement } = request;
-  if (requirement === null || now >= request.expiresAt) return expired(request, now, "it did not start in time");
+  if (requirement === null || now >= request.expiresAt) return expire(request, now, "it did not start in time");
   const voided = activeVotes(request);
-  const says = formatRemainingNeed(requirement.need, []);
+  const message = formatRemainingNeed(requirement.need, []);
   const votes = voidVotes(request, voided, now);
   const open = voidBreakGlassUse(request, now);
-  const next: Request = { ...open, state: "pending", votes, quorumAt: null, startBy: null, says };
+  const next: Request = { ...open, state: "pending", votes, quorumAt: null, startBy: null, says: message };
   const why = "it did not start in time";
   const tell: Effect = {
     kind: "tell",
-    whom: voided.map((vote) => vote.voter),
-    says: `${request.id} did not start in time; it needs your approval again.`,
+    recipients: voided.map((vote) => vote.voter),
+    message: `${request.id} did not start in time; it needs your approval again.`,
   };
   return {
     request: next,
@@ -162,14 +162,14 @@ function startedTooLate(request: Request, now: number): Stepped {
 
 export function groupsLost(
   request: Request,
-  { says }: Of<"groups-lost">,
+  { message }: Of<"groups-lost">,
   { now }: LifecycleContext,
-): Stepped | Refusal {
-  if (request.state === "planned" || request.state === "pending") return expired(request, now, says);
+): Applied | Refusal {
+  if (request.state === "planned" || request.state === "pending") return expire(request, now, message);
   return refuse("already-so", `${request.id} is not waiting for approvals.`, requestDetailsHint(request));
 }
 
-function expired(request: Request, now: number, why: string): Stepped {
+function expire(request: Request, now: number, why: string): Applied {
   const next: Request = { ...request, state: "expired", endedAt: now, startBy: null, says: why };
   return {
     request: next,
@@ -186,7 +186,7 @@ const mayHaveChanged = (request: Request): boolean =>
   request.state === "verifying" && (!isUnmerged(request) || typeof request.execution?.commit?.sentAt === "number");
 
 /** Before the start or the merge, cancels the request. While its result is being watched, ends the watch. */
-export function cancel(request: Request, { by, reason }: Of<"cancel">, { now }: LifecycleContext): Stepped | Refusal {
+export function cancel(request: Request, { by, reason }: Of<"cancel">, { now }: LifecycleContext): Applied | Refusal {
   const requirement = request.undoes?.met ?? request.requirement;
   const isApprover = requirement !== null && mayStop(requirement, by.groups);
   if (!isHuman(by, request.requester.human) && !isApprover)
@@ -210,11 +210,11 @@ export function cancel(request: Request, { by, reason }: Of<"cancel">, { now }: 
     );
   const details = { reason };
   if (mayHaveChanged(request)) {
-    const says =
+    const message =
       awaitsMerge(request) && request.plan.end !== undefined
         ? `${by.name} closed the pull request. Fix Git before the suspension ends, or the app undoes the rollback.`
         : `watching ended by ${by.name}`;
-    const next: Request = { ...request, state: "superseded", endedAt: now, says };
+    const next: Request = { ...request, state: "superseded", endedAt: now, says: message };
     return {
       request: next,
       effects: [
@@ -240,21 +240,25 @@ export function cancel(request: Request, { by, reason }: Of<"cancel">, { now }: 
 }
 
 /** Cancels a step on behalf of its runbook run. A write in progress finishes first. */
-export function calledOff(request: Request, { says }: Of<"called-off">, { now }: LifecycleContext): Stepped | Refusal {
+export function onCalledOff(
+  request: Request,
+  { message }: Of<"called-off">,
+  { now }: LifecycleContext,
+): Applied | Refusal {
   if (request.state === "executing")
     return refuse("execution-started", `${request.id} is already running.`, requestDetailsHint(request));
   const state = mayHaveChanged(request) ? "unconfirmed" : "cancelled";
-  const next: Request = { ...request, state, endedAt: now, startBy: null, says };
+  const next: Request = { ...request, state, endedAt: now, startBy: null, says: message };
   const event =
     state === "cancelled"
-      ? audit("request.cancelled", next, { details: { reason: says } })
-      : audit("execution.ended", next, { outcome: "failed", details: { state, says } });
+      ? audit("request.cancelled", next, { details: { reason: message } })
+      : audit("execution.ended", next, { outcome: "failed", details: { state, says: message } });
   return { request: next, effects: [event, { kind: "free-locks" }, { kind: "card" }] };
 }
 
 const interrupting = new Set(["rollback", "helm rollback", "pause", "abort", "undo", "cancel"]);
 
-export function supersede(request: Request, event: Of<"supersede">, { now }: LifecycleContext): Stepped | Refusal {
+export function supersede(request: Request, event: Of<"supersede">, { now }: LifecycleContext): Applied | Refusal {
   if (request.state !== "verifying" || !interrupting.has(event.verb))
     return refuse(
       "target-locked",
@@ -287,11 +291,11 @@ export function voidedEffects(request: Request, voided: readonly Vote[], why: st
 function notifyNarrowed(request: Request, title: string, by: string): Effect {
   const { requester, beneficiary } = request;
   const isOther = beneficiary !== undefined && beneficiary.human !== requester.human;
-  const whom = isOther ? [requester, beneficiary] : [requester];
+  const recipients = isOther ? [requester, beneficiary] : [requester];
   return {
     kind: "tell",
-    whom,
-    says: `${by} shortened ${request.id}: ${title}. It needs its approvals again.`,
+    recipients,
+    message: `${by} shortened ${request.id}: ${title}. It needs its approvals again.`,
   };
 }
 

@@ -4,14 +4,14 @@ import type { Nonce } from "../../core/ids.ts";
 import { activeVotes, isUnmerged, type Request, voidBreakGlassUse } from "../../core/records/request.ts";
 import { formatRemainingNeed } from "../quorum/format-need.ts";
 import { audit } from "./audit-events.ts";
-import type { Effect, Stepped } from "./events.ts";
+import type { Applied, Effect } from "./events.ts";
 import { digestJob, expireJob } from "./jobs.ts";
 import { voidedEffects, voidVotes } from "./progress.ts";
 
 const why = "the bot's store was restored from a backup";
 
 /** The nonce is new too: a version with the next number may have existed after the backup, with forms of its own. */
-export function reopened(request: Request, { nonce, now }: { readonly nonce: Nonce; readonly now: number }): Stepped {
+export function reopen(request: Request, { nonce, now }: { readonly nonce: Nonce; readonly now: number }): Applied {
   const { requirement } = request;
   if (requirement === null) throw new Error(`${request.id} has no approvals to ask for again`);
   const voided = activeVotes(request);
@@ -36,16 +36,20 @@ export function reopened(request: Request, { nonce, now }: { readonly nonce: Non
     expireJob(next, next.expiresAt),
     { kind: "free-locks" },
     { kind: "card" },
-    { kind: "tell", whom: [...whom.values()], says: `${request.id} needs all its approvals again, because ${why}.` },
-    ...digestOf(request, next, now),
+    {
+      kind: "tell",
+      recipients: [...whom.values()],
+      message: `${request.id} needs all its approvals again, because ${why}.`,
+    },
+    ...digestEffects(request, next, now),
   ];
   return { request: next, effects };
 }
 
 /** The end gets a card of its own: the old one may show what happened after the backup. */
-export function endedByRestore(request: Request, now: number): Stepped {
+export function endedByRestore(request: Request, now: number): Applied {
   const state = request.state === "verifying" && !isUnmerged(request) ? "unconfirmed" : "unknown";
-  const says =
+  const message =
     state === "unconfirmed"
       ? `It was written, and is no longer watched, because ${why}.`
       : `It does not run, because ${why}. It may have run after that backup: check before you request it again.`;
@@ -57,10 +61,13 @@ export function endedByRestore(request: Request, now: number): Stepped {
     execution: fencedOff(request),
     endedAt: now,
     startBy: null,
-    says,
+    says: message,
   };
-  const ended = audit("execution.ended", next, { outcome: "failed", details: { state, says } });
-  return { request: next, effects: [ended, { kind: "free-locks" }, { kind: "card" }, ...digestOf(request, next, now)] };
+  const ended = audit("execution.ended", next, { outcome: "failed", details: { state, says: message } });
+  return {
+    request: next,
+    effects: [ended, { kind: "free-locks" }, { kind: "card" }, ...digestEffects(request, next, now)],
+  };
 }
 
 /** Its holder can record nothing more. Its first change counts as possibly sent, so that a temporary one is undone. */
@@ -71,6 +78,6 @@ function fencedOff({ execution, plan }: Request): Request["execution"] {
   return { ...execution, fence: execution.fence + 1, steps };
 }
 
-function digestOf(before: Request, next: Request, now: number): readonly Effect[] {
+function digestEffects(before: Request, next: Request, now: number): readonly Effect[] {
   return before.state === "pending" && (before.asked?.userIds.length ?? 0) > 0 ? [digestJob(next, now)] : [];
 }

@@ -2,7 +2,7 @@
 
 import type { Request } from "../../core/records/request.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
-import type { Effect, LifecycleContext, LifecycleEvent, Stepped } from "./events.ts";
+import type { Applied, Effect, LifecycleContext, LifecycleEvent } from "./events.ts";
 import { step } from "./lifecycle.ts";
 
 /** Only the first event can refuse. A later one that is refused is left out, with all that follow it. */
@@ -10,7 +10,7 @@ export function stepThrough(
   request: Request,
   [first, ...later]: readonly [LifecycleEvent, ...LifecycleEvent[]],
   context: LifecycleContext,
-): Stepped | Refusal {
+): Applied | Refusal {
   let reached = step(request, first, context);
   if (isRefusal(reached)) return reached;
   for (const event of later) {

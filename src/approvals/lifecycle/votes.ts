@@ -1,7 +1,7 @@
 // Lifecycle steps that cast, withdraw and count the votes on a request.
 
 import type { JsonObject } from "../../core/json/json.ts";
-import { isHuman, refOf } from "../../core/person.ts";
+import { isHuman, toPersonRef } from "../../core/person.ts";
 import {
   activeBreakGlassUse,
   activeVotes,
@@ -11,13 +11,13 @@ import {
 } from "../../core/records/request.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
 import { checkReason } from "../policy/reason.ts";
-import { approversOf, countingVotes, isDenied, quorumOf, stillNeeded } from "../quorum/counting-votes.ts";
+import { approvingVoters, countingVotes, isDenied, solveQuorum, stillNeeded } from "../quorum/counting-votes.ts";
 import { checkVote } from "../quorum/may-vote.ts";
 import { countOpen } from "../quorum/quorum.ts";
 import { checkFreshSignIn } from "../quorum/step-up.ts";
 import { audit, relaxedIn } from "./audit-events.ts";
 import { nextStageJob } from "./escalation.ts";
-import type { Effect, LifecycleContext, LifecycleEvent, Stepped, VoteCast } from "./events.ts";
+import type { Applied, Effect, LifecycleContext, LifecycleEvent, VoteCast } from "./events.ts";
 import { executeJob, expireJob } from "./jobs.ts";
 import { requestAgainHint, requestDetailsHint } from "./messages.ts";
 import { startAt, startBefore } from "./planned-start.ts";
@@ -25,14 +25,17 @@ import { startAt, startBefore } from "./planned-start.ts";
 type Of<K extends LifecycleEvent["kind"]> = Extract<LifecycleEvent, { kind: K }>;
 
 /** A later vote of the same human takes the earlier one's place; the same vote again is refused. */
-export function vote(request: Request, cast: VoteCast, context: LifecycleContext): Stepped | Refusal {
+export function vote(request: Request, cast: VoteCast, context: LifecycleContext): Applied | Refusal {
   const refusal =
     checkVotable(request, context.now) ?? checkVoteBinding(request, cast) ?? checkVoter(request, cast, context);
   if (refusal !== null) return refusal;
   const { by } = cast;
-  const added = voteOf(request, cast, context);
+  const added = buildVote(request, cast, context);
   const earlier = activeVotes(request).filter((known) => isHuman(by, known.human));
-  const votes = [...request.votes.map((known) => (earlier.includes(known) ? withdrawn(known, context) : known)), added];
+  const votes = [
+    ...request.votes.map((known) => (earlier.includes(known) ? markWithdrawn(known, context) : known)),
+    added,
+  ];
   const effects: Effect[] = earlier.map((known) =>
     audit("vote.withdrawn", request, { by, details: { choice: known.choice } }),
   );
@@ -43,14 +46,14 @@ export function vote(request: Request, cast: VoteCast, context: LifecycleContext
   return { ...stepped, effects: [...stepped.effects, nextStageJob(stepped.request, context.now)] };
 }
 
-function voteOf(
+function buildVote(
   request: Request,
   { by, choice, reason, stepUp }: VoteCast,
   { now, eligibilities }: LifecycleContext,
 ): Vote {
   return {
     human: by.human,
-    voter: refOf(by),
+    voter: toPersonRef(by),
     choice,
     reason: (reason ?? "").trim() === "" ? null : reason,
     at: now,
@@ -70,11 +73,11 @@ function castDetails({ choice, reason, assurance = "none", stepUp }: Vote): Json
 
 function stagesOpen(request: Request, { eligibilities }: LifecycleContext): number {
   if (request.requirement === null) return 0;
-  return countOpen(request.requirement.need, approversOf(request, eligibilities));
+  return countOpen(request.requirement.need, approvingVoters(request, eligibilities));
 }
 
 /** A vote can be withdrawn until execution starts. */
-export function withdraw(request: Request, { by }: Of<"withdraw">, context: LifecycleContext): Stepped | Refusal {
+export function withdraw(request: Request, { by }: Of<"withdraw">, context: LifecycleContext): Applied | Refusal {
   const refusal = checkVotable(request, context.now);
   if (refusal !== null) return refusal;
   const own = activeVotes(request).find((known) => isHuman(by, known.human));
@@ -84,20 +87,20 @@ export function withdraw(request: Request, { by }: Of<"withdraw">, context: Life
       `You have not voted on version ${request.version} of ${request.id}.`,
       requestDetailsHint(request),
     );
-  const votes = request.votes.map((known) => (known === own ? withdrawn(known, context) : known));
+  const votes = request.votes.map((known) => (known === own ? markWithdrawn(known, context) : known));
   const taken = audit("vote.withdrawn", request, { by, details: { choice: own.choice } });
   return tallyVotes({ ...request, votes }, [taken], context);
 }
 
 /** Approves a waiting request whose votes are enough now. */
-export function recount(request: Request, context: LifecycleContext): Stepped | Refusal {
-  if (request.state !== "pending" || !quorumOf(request, context.eligibilities).met)
+export function recount(request: Request, context: LifecycleContext): Applied | Refusal {
+  if (request.state !== "pending" || !solveQuorum(request, context.eligibilities).met)
     return refuse("already-so", `${request.id} is ${request.state}: ${request.says}.`, requestDetailsHint(request));
   return checkVotable(request, context.now) ?? tallyVotes(request, [], context);
 }
 
 /** Counts the votes and moves the request to denied, approved or pending. */
-export function tallyVotes(request: Request, before: readonly Effect[], context: LifecycleContext): Stepped {
+export function tallyVotes(request: Request, before: readonly Effect[], context: LifecycleContext): Applied {
   const { now, eligibilities } = context;
   if (isDenied(request, eligibilities)) {
     const denials = countingVotes(request, "deny", eligibilities);
@@ -108,7 +111,7 @@ export function tallyVotes(request: Request, before: readonly Effect[], context:
     const event = audit("request.denied", denied, { outcome: "refused", details });
     return { request: denied, effects: [...before, event, { kind: "free-locks" }, { kind: "card" }] };
   }
-  if (!quorumOf(request, eligibilities).met) {
+  if (!solveQuorum(request, eligibilities).met) {
     // Under break-glass it needs no approval, but any valid denial revokes that.
     const opened = request.state === "approved" && activeBreakGlassUse(request) !== null;
     if (opened && countingVotes(request, "deny", eligibilities).length === 0)
@@ -123,14 +126,14 @@ export function tallyVotes(request: Request, before: readonly Effect[], context:
     return { request: waiting, effects: [...before, { kind: "free-locks" }, { kind: "card" }] };
   }
   if (request.state === "approved") return { request, effects: [...before, { kind: "card" }] };
-  return approved(request, before, context);
+  return approve(request, before, context);
 }
 
 /** The time in which it must start begins when the approvals are complete, or at the planned start if that is later. */
-function approved(request: Request, before: readonly Effect[], { now, eligibilities }: LifecycleContext): Stepped {
+function approve(request: Request, before: readonly Effect[], { now, eligibilities }: LifecycleContext): Applied {
   const [startsAt, startBy] = [startAt(request.plan, now), startBefore(request, now)];
-  const says = startsAt > now ? "approved; waiting for its planned start" : "approved; waiting to start";
-  const done: Request = { ...request, state: "approved", quorumAt: now, startBy, onHold: false, says };
+  const message = startsAt > now ? "approved; waiting for its planned start" : "approved; waiting to start";
+  const done: Request = { ...request, state: "approved", quorumAt: now, startBy, onHold: false, says: message };
   const votes = countingVotes(request, "approve", eligibilities).map(({ voter }) => voter.userId);
   const event = audit("request.approved", done, {
     details: { approvers: votes, rules: request.rules, ...relaxedIn(request) },
@@ -192,10 +195,10 @@ function checkVoter(request: Request, cast: VoteCast, context: LifecycleContext)
   if (choice === "deny") return checkReason({ kind: "required" }, cast.reason, "deny");
   return (
     checkReason(request.requirement?.reasonToApprove ?? { kind: "optional" }, cast.reason, "approve") ??
-    checkFreshSignIn(request, voteOf(request, cast, context), context.eligibilities)
+    checkFreshSignIn(request, buildVote(request, cast, context), context.eligibilities)
   );
 }
 
-function withdrawn(known: Vote, { now }: LifecycleContext): Vote {
+function markWithdrawn(known: Vote, { now }: LifecycleContext): Vote {
   return { ...known, withdrawnAt: now };
 }

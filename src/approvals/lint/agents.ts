@@ -35,8 +35,8 @@ function approverProblems({ agents, groups }: Policy): readonly PolicyProblem[] 
 
 const notOnlyPeople = "“agent: false” has no effect here: what stops a person stops their agent too";
 
-function warning(path: Path, says: string | null): readonly PolicyProblem[] {
-  return says === null ? [] : [{ path, says, isWarning: true }];
+function warning(path: Path, message: string | null): readonly PolicyProblem[] {
+  return message === null ? [] : [{ path, message, isWarning: true }];
 }
 
 /** Returns null if the client ids are fine. */
@@ -46,14 +46,16 @@ function clientIdProblems({ agent }: Match, path: Path, facts: PolicyFacts): rea
   // YAML reads `yes` as a text. As a client id it would match nobody, and a denial would deny nothing.
   const word = ids.find((id) => /^(true|false|yes|no|on|off|all|any|none)$/i.test(id));
   if (word !== undefined)
-    return [{ path, says: `“${word}” is no client id; write true or false, without quotes`, came: word }];
+    return [{ path, message: `“${word}” is no client id; write true or false, without quotes`, actual: word }];
   if (facts.policy.agents === undefined)
     return warning(path, "This never matches: without the section “agents”, no agent is let in");
   const { clients = [] } = facts;
   const id =
     clients.length === 0 ? undefined : ids.find((one) => !clients.some((known) => matchesWildcard(one, known)));
   if (id === undefined) return null;
-  return [{ path, says: `There is no client id “${id}” in agents.clients`, came: id, known: clients, isWarning: true }];
+  return [
+    { path, message: `There is no client id “${id}” in agents.clients`, actual: id, known: clients, isWarning: true },
+  ];
 }
 
 /** Returns why the rule has no effect, but only when that is certain. */

@@ -19,7 +19,9 @@ export function argNameProblems(
   const concerned = Object.entries(params).filter(([verb]) => verbs.length === 0 || matchesAnyWildcard(verbs, verb));
   const known = [...new Set(concerned.flatMap(([, names]) => names))].sort();
   return Object.keys(args).flatMap((name) =>
-    known.includes(name) ? [] : [{ path: [...path, name], says: `There is no argument “${name}”`, came: name, known }],
+    known.includes(name)
+      ? []
+      : [{ path: [...path, name], message: `There is no argument “${name}”`, actual: name, known }],
   );
 }
 
@@ -30,7 +32,7 @@ export function argValueProblems(args: Match["args"], path: Path, facts: PolicyF
       const problem = valueProblem(name, value, facts);
       return problem === null
         ? []
-        : [{ path: [...path, name, index], came: value, isWarning: true as const, ...problem }];
+        : [{ path: [...path, name, index], actual: value, isWarning: true as const, ...problem }];
     }),
   );
 }
@@ -40,16 +42,16 @@ export function valueProblem(
   name: string,
   value: string,
   facts: PolicyFacts,
-): Pick<PolicyProblem, "says" | "known"> | null {
+): Pick<PolicyProblem, "message" | "known"> | null {
   const domain = argumentDomains[name];
   const known = domain === undefined ? null : knownValues(domain, facts);
   if (domain !== undefined && known !== null)
     return known.some((one) => matchesWildcard(normalizeArgument(name, value), one))
       ? null
-      : { says: `There is no ${domainNames[domain]} “${value}”`, known };
+      : { message: `There is no ${domainNames[domain]} “${value}”`, known };
   const form = forms[name];
   if (form === undefined || value.includes("*") || form.is.test(value)) return null;
-  return { says: `“${value}” is no ${form.what}; write it like ${form.example}` };
+  return { message: `“${value}” is no ${form.what}; write it like ${form.example}` };
 }
 
 const person = { what: "member id of Slack", is: /^(me|@?[UW][A-Z0-9]{2,})$/, example: "@U024BE7LH, or me" };

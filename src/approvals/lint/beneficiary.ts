@@ -19,7 +19,7 @@ export function beneficiaryProblems(
   if (!names.has("who") || names.has("beneficiary") || !gives) return [];
   // A beneficiary is never an agent, so a test of the agent has no counterpart.
   if (!/\bwho\b(?!\.(agent|client)\b)/.test(asked.expression)) return [];
-  const says =
+  const message =
     "This denies what people ask for, and not access that others ask for on their behalf: say the same of “beneficiary” if they are to have none";
-  return [{ path, says, came: asked.expression, isWarning: true }];
+  return [{ path, message, actual: asked.expression, isWarning: true }];
 }

@@ -28,15 +28,15 @@ export function breakGlassProblems(facts: PolicyFacts): readonly PolicyProblem[]
   return [
     ...rule.groups
       .filter((name) => !known.includes(name))
-      .map((name) => ({ path: [...path, "groups"], says: `There is no group “${name}”`, came: name, known })),
+      .map((name) => ({ path: [...path, "groups"], message: `There is no group “${name}”`, actual: name, known })),
     ...slackOnlyProblems(rule, [...path, "groups"], groups),
     ...matchProblems(rule.match, [...path, "when"], facts),
     ...rule.exceptRisks
       .filter((name) => !Object.hasOwn(riskKinds, name))
       .map((name) => ({
         path: [...path, "exceptRisks"],
-        says: `There is no risk fact “${name}”`,
-        came: name,
+        message: `There is no risk fact “${name}”`,
+        actual: name,
         known: Object.keys(riskKinds),
       })),
     ...reasonProblems(rule.reason, [...path, "reason"]),

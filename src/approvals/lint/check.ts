@@ -26,7 +26,9 @@ import { waitingProblems } from "./waiting.ts";
 export function checkPolicy(facts: PolicyFacts): readonly PolicyProblem[] {
   const { policy } = facts;
   if (policy.rules.length === 0)
-    return [{ path: ["policy", "rules"], says: "There is no rule, so nobody could do anything: write at least one" }];
+    return [
+      { path: ["policy", "rules"], message: "There is no rule, so nobody could do anything: write at least one" },
+    ];
   return [
     ...policy.rules.flatMap((rule, index) => ruleProblems(rule, index, facts)),
     ...policy.freezes.flatMap((freeze, index) => freezeProblems(freeze, index, facts)),
@@ -97,8 +99,8 @@ function duplicateNameProblems(
       seen.add(name);
       return [];
     }
-    const says = `There are two ${list} “${name}”; give one another name`;
-    return [{ path: ["policy", list, index, "name"], says, came: name }];
+    const message = `There are two ${list} “${name}”; give one another name`;
+    return [{ path: ["policy", list, index, "name"], message, actual: name }];
   });
 }
 
@@ -109,10 +111,12 @@ function replacementProblems(rules: readonly Rule[]): readonly PolicyProblem[] {
     const path = ["policy", "rules", index, "replaces"];
     if (!names.includes(rule.replaces)) {
       const known = names.filter((name) => name !== rule.name);
-      return [{ path, says: `There is no rule “${rule.replaces}” to replace`, came: rule.replaces, known }];
+      return [{ path, message: `There is no rule “${rule.replaces}” to replace`, actual: rule.replaces, known }];
     }
     if (!isInCircle(rule, rules)) return [];
-    return [{ path, says: `Rule “${rule.name}” replaces itself, by way of what it replaces`, came: rule.replaces }];
+    return [
+      { path, message: `Rule “${rule.name}” replaces itself, by way of what it replaces`, actual: rule.replaces },
+    ];
   });
 }
 

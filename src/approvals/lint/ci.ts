@@ -5,6 +5,6 @@ import { isForChanges } from "./incident.ts";
 
 export function ciProblems(rule: Rule, index: number, facts: PolicyFacts): readonly PolicyProblem[] {
   if (rule.match.ci === undefined || isForChanges(rule, facts)) return [];
-  const says = `Rule “${rule.name}” asks about a CI result, which counts only for changes. Write “actions: change”`;
-  return [{ path: ["policy", "rules", index, "when"], says }];
+  const message = `Rule “${rule.name}” asks about a CI result, which counts only for changes. Write “actions: change”`;
+  return [{ path: ["policy", "rules", index, "when"], message }];
 }

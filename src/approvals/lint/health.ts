@@ -2,14 +2,14 @@
 import type { PolicyFacts, PolicyProblem } from "../../core/config/config.ts";
 import type { Rule } from "../../core/policy/policy.ts";
 import { promotionVerb } from "../../core/records/promotion.ts";
-import { healthKeysOf } from "../policy/match-health.ts";
+import { healthKeys } from "../policy/match-health.ts";
 
 const settingImages = [promotionVerb, "set image"];
 
 export function healthProblems({ name, match }: Rule, index: number, facts: PolicyFacts): readonly PolicyProblem[] {
   const known = [...new Set(facts.clusters.map(({ environment }) => environment))];
   const isAboutImages = match.verbs.length > 0 && match.verbs.every((verb) => settingImages.includes(verb));
-  return healthKeysOf(match).flatMap(({ key, in: environment, forMs }) =>
+  return healthKeys(match).flatMap(({ key, in: environment, forMs }) =>
     [
       ...(isAboutImages ? [] : [`asks about new images. Write “verbs: [${settingImages.join(", ")}]”, or one of them`]),
       ...(match.environments.length + match.clusters.length > 0
@@ -19,6 +19,6 @@ export function healthProblems({ name, match }: Rule, index: number, facts: Poli
         ? []
         : [`names the unknown environment “${environment}”. Write one of ${known.join(", ")}`]),
       ...(forMs > 0 ? [] : ["asks for no time at all. Write at least “for: 1s”"]),
-    ].map((says) => ({ path: ["policy", "rules", index, "when", key], says: `Rule “${name}” ${says}` })),
+    ].map((message) => ({ path: ["policy", "rules", index, "when", key], message: `Rule “${name}” ${message}` })),
   );
 }

@@ -15,14 +15,18 @@ export function ifProblems(match: Match, path: Path, facts: PolicyFacts): readon
   const { expression } = match.if;
   const read = readExpression(expression);
   if (read.kind === "bad")
-    return [{ path, says: `This CEL expression cannot be used: ${read.says}`, came: expression }];
+    return [{ path, message: `This CEL expression cannot be used: ${read.message}`, actual: expression }];
   const { problems, asked } = typeCheck(read.expression.root);
   if (problems.length > 0)
     return distinct(
-      problems.map(({ says, ...more }) => ({ path, says: `This CEL expression cannot be used: ${says}`, ...more })),
+      problems.map(({ message, ...more }) => ({
+        path,
+        message: `This CEL expression cannot be used: ${message}`,
+        ...more,
+      })),
     );
   if (constantResult(read.expression.root) === false)
-    return [{ path, says: "This CEL expression is never true, so the rule is never reached", came: expression }];
+    return [{ path, message: "This CEL expression is never true, so the rule is never reached", actual: expression }];
   return distinct(asked.flatMap((one) => literalProblems(one, path, facts)));
 }
 
@@ -36,10 +40,10 @@ function literalProblems(
     return word === "" ? [] : kindProblems(word, path).map((problem) => ({ ...problem, isWarning: true as const }));
   const known = knownValues(domain, facts);
   if (known === null || known.includes(word)) return [];
-  const says = `There is no ${domainNames[domain]} “${word}” to compare with`;
-  return [{ path, says, came: word, known, ...(isTyped ? { isWarning: true as const } : {}) }];
+  const message = `There is no ${domainNames[domain]} “${word}” to compare with`;
+  return [{ path, message, actual: word, known, ...(isTyped ? { isWarning: true as const } : {}) }];
 }
 
 function distinct(problems: readonly PolicyProblem[]): readonly PolicyProblem[] {
-  return [...new Map(problems.map((problem) => [problem.says, problem])).values()];
+  return [...new Map(problems.map((problem) => [problem.message, problem])).values()];
 }

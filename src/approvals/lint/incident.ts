@@ -12,23 +12,30 @@ export function incidentProblems(rule: Rule, index: number, facts: PolicyFacts):
   if (match.incident === undefined) {
     const bound = effect.kind === "allow" ? relaxingBelow(rule, facts.policy.rules) : undefined;
     if (bound === undefined) return [];
-    const says = `Rule “${name}” needs no approval, and its “replaces” leads to the incident rule “${bound.name}”. Ask for an approval, or replace “${bound.replaces}” directly`;
-    return [{ path: [...path, "replaces"], says }];
+    const message = `Rule “${name}” needs no approval, and its “replaces” leads to the incident rule “${bound.name}”. Ask for an approval, or replace “${bound.replaces}” directly`;
+    return [{ path: [...path, "replaces"], message }];
   }
-  const problems: PolicyProblem[] = match.incident.flatMap((came, at) =>
-    severities.includes(came)
+  const problems: PolicyProblem[] = match.incident.flatMap((actual, at) =>
+    severities.includes(actual)
       ? []
-      : [{ path: [...path, "when", "severity", at], says: `There is no severity “${came}”`, came, known: severities }],
+      : [
+          {
+            path: [...path, "when", "severity", at],
+            message: `There is no severity “${actual}”`,
+            actual,
+            known: severities,
+          },
+        ],
   );
   if (effect.kind === "allow")
     problems.push({
       path: [...path, "allow"],
-      says: `Rule “${name}” would let the requester act alone in an incident, and anybody can declare one. Write “approvals” with a count of at least 1`,
+      message: `Rule “${name}” would let the requester act alone in an incident, and anybody can declare one. Write “approvals” with a count of at least 1`,
     });
   if (!isForChanges(rule, facts))
     problems.push({
       path: [...path, "when"],
-      says: `Rule “${name}” asks about an incident, which counts only for changes. Write “actions: change”`,
+      message: `Rule “${name}” asks about an incident, which counts only for changes. Write “actions: change”`,
     });
   return problems;
 }

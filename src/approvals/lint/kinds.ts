@@ -9,28 +9,33 @@ const kindWord = /^[a-z*][a-z0-9*-]*(\.[a-z0-9*-]+)*$/;
 
 export function kindProblems(kind: string, path: Path): readonly PolicyProblem[] {
   if (!kindWord.test(kind)) {
-    const says = `“${kind}” is not a kind as kubectl prints it with -o name; write it like deployment.apps or configmap`;
-    return [{ path, says, came: kind }];
+    const message = `“${kind}” is not a kind as kubectl prints it with -o name; write it like deployment.apps or configmap`;
+    return [{ path, message, actual: kind }];
   }
   const name = spelledKind(kind);
   if (name === kind) return unknownKind(kind, path);
   const [word = "", ...rest] = kind.split(".");
   if (Object.hasOwn(short, word))
     return [
-      { path, says: `“${kind}” is short for ${name} and never matches; write ${name}`, came: kind, isWarning: true },
+      {
+        path,
+        message: `“${kind}” is short for ${name} and never matches; write ${name}`,
+        actual: kind,
+        isWarning: true,
+      },
     ];
   const wrong = Object.hasOwn(singular, word)
     ? "in the plural"
     : rest.length === 0
       ? "without its API group"
       : "with a group";
-  return [{ path, says: `“${kind}” ${wrong} never matches; write ${name}`, came: kind }];
+  return [{ path, message: `“${kind}” ${wrong} never matches; write ${name}`, actual: kind }];
 }
 
 /** Warns of a kind that does not exist in the built-in Kubernetes API group that it names. */
 export function unknownKind(kind: string, path: Path): readonly PolicyProblem[] {
   const known = suggestedKinds(kind);
-  return known === null ? [] : [{ path, says: `There is no kind “${kind}”`, came: kind, known, isWarning: true }];
+  return known === null ? [] : [{ path, message: `There is no kind “${kind}”`, actual: kind, known, isWarning: true }];
 }
 
 /** `deploy`, `deployments` and `deployment` are `deployment.apps`. */

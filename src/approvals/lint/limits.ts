@@ -7,13 +7,13 @@ export function limitProblems(rule: Rule, path: readonly (string | number)[]): r
   const given = Object.entries(rule.limits);
   if (rule.effect.kind === "deny")
     return [
-      { path: [...path, "limits"], says: "What is denied has no limits: leave them out, or write “allow: true”" },
+      { path: [...path, "limits"], message: "What is denied has no limits: leave them out, or write “allow: true”" },
     ];
   if (given.length === 0)
-    return [{ path: [...path, "limits"], says: "No limit is written; write one, or leave it out" }];
+    return [{ path: [...path, "limits"], message: "No limit is written; write one, or leave it out" }];
   return given.flatMap(([name, max]) => {
     if (Number.isInteger(max) && max >= 1) return [];
-    const says = `A limit of ${max} ${name} lets nothing through; write at least 1, or a rule that denies`;
-    return [{ path: [...path, "limits", name], says, came: String(max) }];
+    const message = `A limit of ${max} ${name} lets nothing through; write at least 1, or a rule that denies`;
+    return [{ path: [...path, "limits", name], message, actual: String(max) }];
   });
 }

@@ -1,7 +1,7 @@
 // Checks that a policy rule's `when` names only verbs, groups, clusters and other things that exist.
 import { accountPrefix } from "../../core/account.ts";
 import type { PolicyFacts, PolicyProblem } from "../../core/config/config.ts";
-import { subjectIn } from "../../core/person.ts";
+import { parseSubject } from "../../core/person.ts";
 import type { Match, PersonMatch } from "../../core/policy/match.ts";
 import type { Domain } from "../cel/types.ts";
 import { matchesWildcard } from "../policy/glob.ts";
@@ -58,7 +58,7 @@ function unknown(domain: Domain, given: readonly string[], { path, stars, facts 
     const exists =
       stars === "stars" ? known.some((candidate) => matchesWildcard(name, candidate)) : known.includes(name);
     if (exists) return [];
-    return [{ path: [...path, index], says: `There is no ${domainNames[domain]} “${name}”`, came: name, known }];
+    return [{ path: [...path, index], message: `There is no ${domainNames[domain]} “${name}”`, actual: name, known }];
   });
 }
 
@@ -68,15 +68,17 @@ function subjectProblems(subject: string, path: Path, facts: PolicyFacts): reado
   if (/^[UW][A-Z0-9]{2,}$/.test(subject)) return [];
   if (subject.startsWith(accountPrefix)) {
     const known = accounts.map((name) => `${accountPrefix}${name}`);
-    return known.includes(subject) ? [] : [{ path, says: `There is no “${subject}”`, came: subject, known }];
+    return known.includes(subject) ? [] : [{ path, message: `There is no “${subject}”`, actual: subject, known }];
   }
-  const of = /^https:\/\/[^#\s]+#.+$/.test(subject) ? subjectIn(subject) : null;
+  const of = /^https:\/\/[^#\s]+#.+$/.test(subject) ? parseSubject(subject) : null;
   if (of === null) {
-    const says = `“${subject}” is nobody: write the member id of Slack, such as U024BE7LH, or issuer#sub, such as https://login.example.com#1a2b`;
-    return [{ path, says, came: subject }];
+    const message = `“${subject}” is nobody: write the member id of Slack, such as U024BE7LH, or issuer#sub, such as https://login.example.com#1a2b`;
+    return [{ path, message, actual: subject }];
   }
   if (issuer === undefined || of.issuer === issuer) return [];
-  return [{ path, says: `“${subject}” is nobody's sign-in here, since people sign in at ${issuer}`, came: subject }];
+  return [
+    { path, message: `“${subject}” is nobody's sign-in here, since people sign in at ${issuer}`, actual: subject },
+  ];
 }
 
 function labelProblems({ labels, withoutLabels = [] }: Match, path: Path): readonly PolicyProblem[] {
@@ -85,7 +87,7 @@ function labelProblems({ labels, withoutLabels = [] }: Match, path: Path): reado
       ? [
           {
             path: [...path, "withoutLabels", index],
-            says: `Label “${label}” is asked for and forbidden: it never matches`,
+            message: `Label “${label}” is asked for and forbidden: it never matches`,
           },
         ]
       : [],
@@ -95,5 +97,7 @@ function labelProblems({ labels, withoutLabels = [] }: Match, path: Path): reado
 /** RFC 1123 label, with stars. */
 function namespaceProblems(name: string, path: Path): readonly PolicyProblem[] {
   if (/^[a-z0-9*]([a-z0-9*-]{0,61}[a-z0-9*])?$/.test(name)) return [];
-  return [{ path, says: `“${name}” is no namespace's name: small letters, digits and hyphens make one`, came: name }];
+  return [
+    { path, message: `“${name}” is no namespace's name: small letters, digits and hyphens make one`, actual: name },
+  ];
 }

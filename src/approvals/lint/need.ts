@@ -6,7 +6,7 @@ import { groupsAbove, groupsBelow } from "../../core/policy/groups.ts";
 import type { GroupConfig, Need, Requirement } from "../../core/policy/policy.ts";
 import { counted } from "../../core/text/plural.ts";
 import { isZone } from "../../core/time/zone.ts";
-import { couldEverMeet, countAlternatives, groupsOf, type Voter } from "../quorum/quorum.ts";
+import { couldEverMeet, countAlternatives, needGroups, type Voter } from "../quorum/quorum.ts";
 
 type Path = readonly (string | number)[];
 
@@ -24,15 +24,18 @@ export function needProblems(requirement: Requirement, path: Path, asked: NeedCo
   const problems = [
     ...countProblems(requirement.need, path),
     ...hoursProblems(requirement, path),
-    ...unknownGroups(groupsOf(requirement.need), path, groups),
+    ...unknownGroups(needGroups(requirement.need), path, groups),
     ...unknownGroups(requirement.vetoGroups, [...path, "veto"], groups),
     ...unknownGroups(requirement.escalateTo ?? [], [...path, "escalateTo"], groups),
     ...reminderProblems(requirement, path),
   ];
   if (!Number.isInteger(requirement.denyThreshold) || requirement.denyThreshold < 1)
-    problems.push({ path: [...path, "denials"], says: "The number of denials that end a request must be at least 1" });
+    problems.push({
+      path: [...path, "denials"],
+      message: "The number of denials that end a request must be at least 1",
+    });
   if (countAlternatives(requirement.need) > maxAlternatives)
-    problems.push({ path, says: `It can be met in more than ${maxAlternatives} ways; write several rules instead` });
+    problems.push({ path, message: `It can be met in more than ${maxAlternatives} ways; write several rules instead` });
   return problems.length > 0 ? problems : reachProblems(requirement.need, path, asked);
 }
 
@@ -41,7 +44,10 @@ function reminderProblems({ rings, expiresInMs }: Requirement, path: Path): read
   const [remind, escalate] = rings;
   if (remind < escalate && escalate < expiresInMs) return [];
   return [
-    { path: [...path, "rings"], says: "People are reminded first, then it is escalated, and both before it expires" },
+    {
+      path: [...path, "rings"],
+      message: "People are reminded first, then it is escalated, and both before it expires",
+    },
   ];
 }
 
@@ -52,8 +58,8 @@ function hoursProblems({ hours = [] }: Requirement, path: Path): readonly Policy
       : [
           {
             path: [...path, "hours", index, "timeZone"],
-            says: `“${zone}” is not an IANA time zone; write one such as Europe/Berlin or UTC`,
-            came: zone,
+            message: `“${zone}” is not an IANA time zone; write one such as Europe/Berlin or UTC`,
+            actual: zone,
           },
         ],
   );
@@ -62,10 +68,10 @@ function hoursProblems({ hours = [] }: Requirement, path: Path): readonly Policy
 function countProblems(need: Need, path: Path): readonly PolicyProblem[] {
   if (need.kind === "votes") {
     if (Number.isInteger(need.count) && need.count >= 1) return distinctProblems(need, path);
-    return [{ path, says: `${need.count} approvals are asked for; ask for at least 1, or write “allow: true”` }];
+    return [{ path, message: `${need.count} approvals are asked for; ask for at least 1, or write “allow: true”` }];
   }
   if (need.of.length === 0)
-    return [{ path: [...path, need.kind], says: `“${need.kind}” is empty; write what is needed` }];
+    return [{ path: [...path, need.kind], message: `“${need.kind}” is empty; write what is needed` }];
   return need.of.flatMap((part, index) => countProblems(part, [...path, need.kind, index]));
 }
 
@@ -74,11 +80,13 @@ function distinctProblems(need: Extract<Need, { kind: "votes" }>, path: Path): r
   if (distinctGroups <= 1) return [];
   const at = [...path, "distinctGroups"];
   if (distinctGroups > count)
-    return [{ path: at, says: `${count} approvals can't come from ${distinctGroups} different groups; raise “count”` }];
+    return [
+      { path: at, message: `${count} approvals can't come from ${distinctGroups} different groups; raise “count”` },
+    ];
   const named = new Set(groups).size;
   if (distinctGroups <= named) return [];
   const names = counted(named, "group");
-  return [{ path: at, says: `“from” names ${names}, so approvals can't come from ${distinctGroups} of them` }];
+  return [{ path: at, message: `“from” names ${names}, so approvals can't come from ${distinctGroups} of them` }];
 }
 
 function unknownGroups(
@@ -89,7 +97,7 @@ function unknownGroups(
   const known = groups.map((group) => group.name);
   return names
     .filter((name) => !known.includes(name))
-    .map((name) => ({ path, says: `There is no group “${name}”`, came: name, known }));
+    .map((name) => ({ path, message: `There is no group “${name}”`, actual: name, known }));
 }
 
 /**
@@ -97,9 +105,9 @@ function unknownGroups(
  * enough members. Then tries again without each possible requester, whose own vote does not count.
  */
 export function reachProblems(need: Need, path: Path, { groups, requesters }: NeedContext): readonly PolicyProblem[] {
-  const people = peopleOf(groups, need);
+  const people = groupVoters(groups, need);
   if (!couldEverMeet(need, people))
-    return [{ path, says: `Nobody could ever give these approvals: ${tooFew(groupsOf(need), groups)}` }];
+    return [{ path, message: `Nobody could ever give these approvals: ${tooFew(needGroups(need), groups)}` }];
   const mayAsk = ({ groups: own }: Voter): boolean =>
     requesters.length === 0 || requesters.some((group) => own.includes(group));
   const blocked = people.find(
@@ -115,12 +123,12 @@ export function reachProblems(need: Need, path: Path, { groups, requesters }: Ne
   return [
     {
       path,
-      says: `When ${who} asks, nobody could ever give these approvals, since one's own does not count: ${tooFew(groupsOf(need), groups)}`,
+      message: `When ${who} asks, nobody could ever give these approvals, since one's own does not count: ${tooFew(needGroups(need), groups)}`,
     },
   ];
 }
 
-function peopleOf(groups: readonly GroupConfig[], need: Need): readonly Voter[] {
+function groupVoters(groups: readonly GroupConfig[], need: Need): readonly Voter[] {
   const people = new Map<string, Set<GroupName>>();
   const join = (who: string, group: GroupName | null) => {
     const known = people.get(who) ?? new Set<GroupName>();

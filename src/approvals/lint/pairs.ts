@@ -8,19 +8,19 @@ import { wildcardCovers } from "../policy/glob.ts";
 /** A warning for each pair that may match one change, whose groups overlap and are not the same. */
 export function pairProblems(rules: readonly Rule[]): readonly PolicyProblem[] {
   return rules.flatMap((rule, index) => {
-    const other = rules.slice(0, index).find((before) => surprises(before, rule));
+    const other = rules.slice(0, index).find((before) => approversOverlap(before, rule));
     if (other === undefined) return [];
-    const says = `Where “${other.name}” and this rule both match, each needs people of its own: whoever could approve for both counts for one. Under “policy”, write “onePersonMeets: several-rules” if one person may count for both, else “one-rule”`;
-    return [{ path: ["policy", "rules", index, "approvals"], says, isWarning: true }];
+    const message = `Where “${other.name}” and this rule both match, each needs people of its own: whoever could approve for both counts for one. Under “policy”, write “onePersonMeets: several-rules” if one person may count for both, else “one-rule”`;
+    return [{ path: ["policy", "rules", index, "approvals"], message, isWarning: true }];
   });
 }
 
-function surprises(a: Rule, b: Rule): boolean {
+function approversOverlap(a: Rule, b: Rule): boolean {
   if (a.effect.kind !== "approvals" || b.effect.kind !== "approvals") return false;
-  if (a.replaces === b.name || b.replaces === a.name || !mayMeet(a.match, b.match)) return false;
+  if (a.replaces === b.name || b.replaces === a.name || !canBothMatch(a.match, b.match)) return false;
   const [one, other] = [a.effect.requirement, b.effect.requirement];
   if (one.onePersonMeets === "several-rules" && other.onePersonMeets === "several-rules") return false;
-  return asked(one.need).some((groups) => asked(other.need).some((more) => overlap(groups, more)));
+  return requiredGroups(one.need).some((groups) => requiredGroups(other.need).some((more) => overlap(groups, more)));
 }
 
 /** Votes from identical groups count for both rules. */
@@ -29,14 +29,14 @@ function overlap(a: readonly GroupName[], b: readonly GroupName[]): boolean {
   return !isSame && a.some((group) => b.includes(group));
 }
 
-function asked(need: Need): readonly (readonly GroupName[])[] {
-  return need.kind === "votes" ? [need.groups] : need.of.flatMap(asked);
+function requiredGroups(need: Need): readonly (readonly GroupName[])[] {
+  return need.kind === "votes" ? [need.groups] : need.of.flatMap(requiredGroups);
 }
 
 const lists = ["verbs", "verbKinds", "clusters", "environments", "namespaces", "kinds", "names"] as const;
 
 /** false only where it is certain that nothing matches both. */
-function mayMeet(a: Match, b: Match): boolean {
+function canBothMatch(a: Match, b: Match): boolean {
   if ([a.agent, b.agent].includes(false) && [a.agent, b.agent].some(Boolean)) return false;
   return lists.every((key) => {
     const [ours, theirs]: readonly (readonly string[])[] = [a[key], b[key]];

@@ -8,20 +8,20 @@ import type { Match, PersonMatch } from "../../core/policy/match.ts";
 import type { GroupConfig, Requirement, Rule } from "../../core/policy/policy.ts";
 import { requiresSignIn } from "../policy/match-who.ts";
 import { requiresLinkedAccount } from "../quorum/assurance.ts";
-import { groupsOf } from "../quorum/quorum.ts";
+import { needGroups } from "../quorum/quorum.ts";
 import { type NeedContext, reachProblems } from "./need.ts";
 
 type Path = readonly (string | number)[];
 
 /** Denials and freezes also apply to people who are not signed in, so an assurance there has no meaning. */
 export function assuranceProblems(match: Match, path: Path): readonly PolicyProblem[] {
-  const says = "What restricts holds for everybody, however well they are known; leave the assurance out";
+  const message = "What restricts holds for everybody, however well they are known; leave the assurance out";
   const { assurance, beneficiary } = match;
   return [
-    ...(assurance === undefined ? [] : [{ path: [...path, "assurance"], says, came: assurance }]),
+    ...(assurance === undefined ? [] : [{ path: [...path, "assurance"], message, actual: assurance }]),
     ...(beneficiary?.assurance === undefined
       ? []
-      : [{ path: [...path, "beneficiary", "assurance"], says, came: beneficiary.assurance }]),
+      : [{ path: [...path, "beneficiary", "assurance"], message, actual: beneficiary.assurance }]),
   ];
 }
 
@@ -33,10 +33,10 @@ export function tierProblems(requirement: Requirement, path: Path, asked: NeedCo
   const strong = groups.map((group) => ({ ...group, slackUserGroup: null }));
   if (reachProblems(need, path, asked).length > 0) return [];
   if (reachProblems(need, path, { groups: strong, requesters }).length === 0) return [];
-  const inSlack = groups.filter((group) => group.slackUserGroup !== null && groupsOf(need).includes(group.name));
+  const inSlack = groups.filter((group) => group.slackUserGroup !== null && needGroups(need).includes(group.name));
   const names = inSlack.map((group) => group.name).join(", ");
-  const says = `Only Slack's user groups could give these approvals (${names}), and at this tier they do not count, since Slack's admins edit them: write members, or groups of the identity provider`;
-  return [{ path, says }];
+  const message = `Only Slack's user groups could give these approvals (${names}), and at this tier they do not count, since Slack's admins edit them: write members, or groups of the identity provider`;
+  return [{ path, message }];
 }
 
 /** Warns where Slack user groups count differently than an admin may expect. */
@@ -49,13 +49,13 @@ export function slackGroupProblems(
   const isUnsaid = effect.kind === "approvals" && effect.requirement.assurance === undefined;
   const approving =
     isUnsaid && requiresSignIn(match) && !requiresLinkedAccount(effect.requirement)
-      ? groupsOf(effect.requirement.need).filter((name) => within(groups, name).some(hasSlackGroup))
+      ? needGroups(effect.requirement.need).filter((name) => within(groups, name).some(hasSlackGroup))
       : [];
-  const says = `Whoever Slack's admins add to the user group of ${approving.join(", ")} can approve this. Write “assurance: linked” here to prevent that, or “assurance: directory” to accept it`;
+  const message = `Whoever Slack's admins add to the user group of ${approving.join(", ")} can approve this. Write “assurance: linked” here to prevent that, or “assurance: directory” to accept it`;
   return [
     ...slackOnlyProblems(match, [...path, "when"], groups),
     ...slackOnlyProblems(match.beneficiary ?? { groups: [] }, [...path, "when", "beneficiary"], groups),
-    ...(approving.length === 0 ? [] : [{ path: [...path, "approvals"], says, isWarning: true } as const]),
+    ...(approving.length === 0 ? [] : [{ path: [...path, "approvals"], message, isWarning: true } as const]),
   ];
 }
 
@@ -68,8 +68,8 @@ export function slackOnlyProblems(
   const isOnlySlack = (all: readonly GroupConfig[]): boolean =>
     all.some(hasSlackGroup) && all.every(({ members, idpGroups = [] }) => members.length + idpGroups.length === 0);
   const unusable = requiresSignIn(wanted) ? wanted.groups.filter((name) => isOnlySlack(within(groups, name))) : [];
-  const says = `This rule requires sign-in, so it allows nothing to ${unusable.join(", ")}, which has only a Slack user group. Give the group “members” or “idpGroups”, or write “assurance: directory” here`;
-  return unusable.length === 0 ? [] : [{ path, says, isWarning: true }];
+  const message = `This rule requires sign-in, so it allows nothing to ${unusable.join(", ")}, which has only a Slack user group. Give the group “members” or “idpGroups”, or write “assurance: directory” here`;
+  return unusable.length === 0 ? [] : [{ path, message, isWarning: true }];
 }
 
 /** The group and all that it includes. */
@@ -89,6 +89,6 @@ export function notifyGroupProblems(
   return (requirement.tellGroups ?? []).flatMap((name, index) =>
     known.includes(name)
       ? []
-      : [{ path: [...path, "notifyGroups", index], says: `There is no group “${name}”`, came: name, known }],
+      : [{ path: [...path, "notifyGroups", index], message: `There is no group “${name}”`, actual: name, known }],
   );
 }

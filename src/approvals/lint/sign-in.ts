@@ -11,7 +11,7 @@ export const needsSignIn = ({ impersonation }: ClusterConfig): boolean => impers
 export function signInProblems({ issuer, clusters, policy }: PolicyFacts): readonly PolicyProblem[] {
   if (issuer !== undefined) return [];
   const warning = (path: PolicyProblem["path"], what: string, otherwise: string): readonly PolicyProblem[] => [
-    { path, says: `${what}, since nobody can sign in. Add “identity”, or ${otherwise}`, isWarning: true },
+    { path, message: `${what}, since nobody can sign in. Add “identity”, or ${otherwise}`, isWarning: true },
   ];
   const { breakGlass } = policy;
   return [

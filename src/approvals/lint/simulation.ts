@@ -24,7 +24,7 @@ export function simulationProblems(given: SimulatedRequest, facts: PolicyFacts):
     ...argNameProblems(named, ["args"], facts),
     ...Object.entries(args).flatMap(([name, value]) => {
       const problem = valueProblem(name, value, facts);
-      return problem === null ? [] : [{ path: ["args", name], came: value, ...problem }];
+      return problem === null ? [] : [{ path: ["args", name], actual: value, ...problem }];
     }),
     ...places.flatMap(({ kind }, index) => (kind === "" ? [] : unknownKind(spelledKind(kind), ["places", index]))),
   ];
@@ -34,7 +34,9 @@ export function simulationProblems(given: SimulatedRequest, facts: PolicyFacts):
 function waitingProblems(waiting: string | undefined, facts: PolicyFacts): readonly PolicyProblem[] {
   const known = facts.changing ?? facts.verbs;
   if (waiting === undefined || known.includes(waiting)) return [];
-  return [{ path: ["waiting"], says: `There is no verb “${waiting}” that waits for approvals`, came: waiting, known }];
+  return [
+    { path: ["waiting"], message: `There is no verb “${waiting}” that waits for approvals`, actual: waiting, known },
+  ];
 }
 
 function personProblems({ groups = [], onCall = [] }: SimulatedPerson, path: Path, facts: PolicyFacts) {
@@ -54,6 +56,6 @@ function unknownAmong(
   return words.flatMap((word, index) =>
     known === null || known.includes(word)
       ? []
-      : [{ path: [...path, index], says: `There is no ${domainNames[domain]} “${word}”`, came: word, known }],
+      : [{ path: [...path, index], message: `There is no ${domainNames[domain]} “${word}”`, actual: word, known }],
   );
 }

@@ -22,8 +22,8 @@ export function timeProblems(match: Match, path: Path, facts: PolicyFacts): read
     ...unknownCalendars(outsideCalendars, [...path, "outsideCalendars"], facts),
   ];
   if (zones.length > 0 || !neverComes(hours, outside)) return found;
-  const says = "These hours never come: “outside” takes all of them away";
-  return [...found, { path: [...path, "hours"], says }];
+  const message = "These hours never come: “outside” takes all of them away";
+  return [...found, { path: [...path, "hours"], message }];
 }
 
 export function windowProblems(window: Freeze["window"], path: Path, facts: PolicyFacts): readonly PolicyProblem[] {
@@ -42,27 +42,29 @@ export function windowProblems(window: Freeze["window"], path: Path, facts: Poli
 export function calendarProblems(calendar: Calendar, path: Path, now: number | undefined): readonly PolicyProblem[] {
   const zones = zoneProblems(calendar.zone, [...path, "timeZone"]);
   const backwards = calendar.days.flatMap(({ from, until }, index) =>
-    until < from ? [{ path: [...path, "days", index], says: `It ends (${until}) before it begins (${from})` }] : [],
+    until < from ? [{ path: [...path, "days", index], message: `It ends (${until}) before it begins (${from})` }] : [],
   );
   if (now === undefined || zones.length + backwards.length > 0) return [...zones, ...backwards];
   const last = calendar.days.reduce((latest, { until }) => (until > latest ? until : latest), "");
   // One day of grace, so the time zone does not matter.
   const today = new Date(now - dayMs).toISOString().slice(0, 10);
   if (last >= today) return [];
-  const says = `All days of calendar “${calendar.name}” are over, the last one on ${last}: write the next ones`;
-  return [{ path: [...path, "days"], says }];
+  const message = `All days of calendar “${calendar.name}” are over, the last one on ${last}: write the next ones`;
+  return [{ path: [...path, "days"], message }];
 }
 
 function zoneProblems(zone: string, path: Path): readonly PolicyProblem[] {
   if (isZone(zone)) return [];
-  const says = `“${zone}” is not an IANA time zone; write one such as Europe/Berlin or UTC`;
-  return [{ path, says, came: zone }];
+  const message = `“${zone}” is not an IANA time zone; write one such as Europe/Berlin or UTC`;
+  return [{ path, message, actual: zone }];
 }
 
 function unknownCalendars(given: readonly Calendar[], path: Path, facts: PolicyFacts): readonly PolicyProblem[] {
   const known = (facts.policy.calendars ?? []).map((calendar) => calendar.name);
   return given.flatMap(({ name }, index) =>
-    known.includes(name) ? [] : [{ path: [...path, index], says: `There is no calendar “${name}”`, came: name, known }],
+    known.includes(name)
+      ? []
+      : [{ path: [...path, index], message: `There is no calendar “${name}”`, actual: name, known }],
   );
 }
 

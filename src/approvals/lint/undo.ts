@@ -5,7 +5,7 @@ import type { Rule } from "../../core/policy/policy.ts";
 
 export function undoProblems(rule: Rule, path: readonly (string | number)[]): readonly PolicyProblem[] {
   if (rule.undoIfWorse !== true) return [];
-  const problem = (says: string): readonly PolicyProblem[] => [{ path: [...path, "undoIfWorse"], says }];
+  const problem = (message: string): readonly PolicyProblem[] => [{ path: [...path, "undoIfWorse"], message }];
   if (rule.effect.kind === "deny") return problem("What is denied needs no undo: leave it out, or write “allow: true”");
   if (rule.match.verbs.length > 0) return [];
   return problem(

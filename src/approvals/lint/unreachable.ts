@@ -15,8 +15,8 @@ export function unreachableRuleProblems(rules: readonly Rule[]): readonly Policy
     const winner = candidates.find((other) => other !== rule && beats(other, rule));
     if (winner === undefined) return [];
     const how = winner.replaces === rule.name ? "replaces it" : "denies";
-    const says = `Rule “${rule.name}” never counts: wherever it matches, “${winner.name}” ${how}`;
-    return [{ path: ["policy", "rules", index], says }];
+    const message = `Rule “${rule.name}” never counts: wherever it matches, “${winner.name}” ${how}`;
+    return [{ path: ["policy", "rules", index], message }];
   });
 }
 

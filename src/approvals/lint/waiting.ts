@@ -16,16 +16,18 @@ export function waitingProblems(rule: Rule, index: number, facts: PolicyFacts): 
     names.some((name) => matchesWildcard(verb, name));
   return [
     ...verbKinds.flatMap((kind, at) =>
-      kind === "change" ? [] : [{ path: [...path, "actions", at], says: says(rule, `“${kind}”`), came: kind }],
+      kind === "change"
+        ? []
+        : [{ path: [...path, "actions", at], message: formatRule(rule, `“${kind}”`), actual: kind }],
     ),
     ...verbs.flatMap((verb, at) =>
       fitsSome(verb, changing) || !fitsSome(verb, facts.verbs)
         ? []
-        : [{ path: [...path, "verbs", at], says: says(rule, `“${verb}”`), came: verb }],
+        : [{ path: [...path, "verbs", at], message: formatRule(rule, `“${verb}”`), actual: verb }],
     ),
   ];
 }
 
-function says({ name }: Rule, what: string): string {
+function formatRule({ name }: Rule, what: string): string {
   return `Rule “${name}” asks for approvals, and ${what} can't wait for them: it is shown or done at once. Write “allow: true” or “deny: …” for it, or leave it out here`;
 }

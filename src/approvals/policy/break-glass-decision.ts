@@ -33,7 +33,7 @@ export function withBreakGlass(rule: BreakGlass | undefined, question: Question,
     code: code === "groups-too-old" ? code : "breakglass-forbidden",
     rule: name,
     reason: `${message} ${hint}`,
-    because: [...because, { rule: name, says: `refused: ${message}`, holds: true, of: [] }],
+    because: [...because, { rule: name, message: `refused: ${message}`, holds: true, of: [] }],
     policy,
   };
 }
@@ -47,19 +47,19 @@ function refused(rule: BreakGlass | undefined, question: Question): Refusal | nu
   if (waiting === "policy apply") return noBreakGlassForPolicy();
   if (waiting === drillVerb) return noBreakGlassForDrills();
   if (waiting === statementVerb) return noBreakGlassForStatements();
-  const length = waiting === "grant" || waiting === "extend" ? lengthOf(args.for) : null;
+  const length = waiting === "grant" || waiting === "extend" ? parseLengthMs(args.for) : null;
   return (
     (length === null ? null : checkBreakGlassDuration(rule, `It gives access for ${args.for ?? "a time"}`, length)) ??
-    checkBreakGlassScope({ ...rule, match: asked(rule.match, question) }, waitingOf(question), "this")
+    checkBreakGlassScope({ ...rule, match: asked(rule.match, question) }, waitingQuestion(question), "this")
   );
 }
 
 /** Asks about the waiting request as the bot does: with its verb, as a change. */
-function waitingOf({ waiting, ...question }: Question): Question {
+function waitingQuestion({ waiting, ...question }: Question): Question {
   return waiting === undefined ? question : { ...question, verb: waiting, verbKind: "change" };
 }
 
-function lengthOf(text: string | undefined): number {
+function parseLengthMs(text: string | undefined): number {
   const read = text === undefined ? 0 : readDuration(text);
   return isRefusal(read) ? 0 : read;
 }
@@ -89,5 +89,5 @@ function asked(match: Match, { waiting, places, risks, beneficiary }: Question):
 
 function sectionNode({ match, exceptRisks }: BreakGlass): Because {
   const except = exceptRisks.length === 0 ? "" : `, except with the risks ${exceptRisks.join(", ")}`;
-  return { rule: name, says: `allows it, for ${formatFreezeScope(match)}${except}`, holds: true, of: [] };
+  return { rule: name, message: `allows it, for ${formatFreezeScope(match)}${except}`, holds: true, of: [] };
 }

@@ -1,19 +1,19 @@
 // Checks whether the policy lets a person run a request without its missing approvals (break-glass).
 
-import { placeOf } from "../../changes/object-places.ts";
+import { objectPlace } from "../../changes/object-places.ts";
 import { assurances, type Person } from "../../core/person.ts";
 import type { Match } from "../../core/policy/match.ts";
 import type { Place, Question } from "../../core/policy/policy.ts";
 import type { BreakGlass } from "../../core/records/break-glass.ts";
 import { helmUpgradeVerb, isEditViaHelm } from "../../core/records/helm.ts";
-import { objectChanges, type Plan, runbookChangeIn, settingChanges } from "../../core/records/plan.ts";
+import { findRunbookChange, objectChanges, type Plan, settingChanges } from "../../core/records/plan.ts";
 import type { Request } from "../../core/records/request.ts";
-import { statementIn } from "../../core/records/statement.ts";
+import { findStatementChange } from "../../core/records/statement.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
 import { formatDuration } from "../../core/time/duration.ts";
 import { matchQuestion } from "./match.ts";
 import { checkReason } from "./reason.ts";
-import { stepQuestionsOf } from "./steps.ts";
+import { stepQuestions } from "./steps.ts";
 
 export interface BreakGlassAttempt {
   readonly request: Request;
@@ -30,13 +30,13 @@ export function checkBreakGlass(
   if (rule === undefined) return breakGlassNotSetUp();
   if (request.requester.agent !== undefined) return noBreakGlassForAgents();
   // Its steps would count as approved for hours or months, and the review would see only the start.
-  if (runbookChangeIn(request.plan) !== undefined || request.under !== undefined)
+  if (findRunbookChange(request.plan) !== undefined || request.under !== undefined)
     return forbidden(
       "Break-glass can't start a runbook, a schedule or one of their steps.",
       "Type the urgent command itself, and use break-glass on that.",
     );
   if (request.plan.drill !== undefined) return noBreakGlassForDrills();
-  if (statementIn(request.plan) !== undefined) return noBreakGlassForStatements();
+  if (findStatementChange(request.plan) !== undefined) return noBreakGlassForStatements();
   const isPolicy = settingChanges(request.plan.changes).some(({ setting }) => setting === "policy");
   return (
     checkBreakGlassUser(rule, by) ??
@@ -67,7 +67,7 @@ function checkEditViaHelm(rule: BreakGlass, { typedAs, title }: Plan, question: 
 
 /** It must reach each command that nobody typed, as it would have to if that were a request of its own. */
 function checkSideEffects(rule: BreakGlass, question: Question): Refusal | null {
-  const beyond = stepQuestionsOf(question).find(
+  const beyond = stepQuestions(question).find(
     (step) =>
       step.sideEffect !== undefined && step.verb === step.typed && checkBreakGlassScope(rule, step, "") !== null,
   );
@@ -86,7 +86,7 @@ function checkSideEffects(rule: BreakGlass, question: Question): Refusal | null 
  */
 function asTypedRollback({ match }: BreakGlass, plan: Plan, question: Question): Question {
   if (plan.typedAs === undefined || matchesAllPlaces(match, question)) return question;
-  const apps = objectChanges(plan.changes).flatMap(({ object, deploys }) => (deploys ? [placeOf(object)] : []));
+  const apps = objectChanges(plan.changes).flatMap(({ object, deploys }) => (deploys ? [objectPlace(object)] : []));
   const changed = question.places.filter((place) => !apps.some((app) => isSameObject(app, place)));
   const { clusters, environments, namespaces } = match;
   const scope: Match = { ...anything, clusters, environments, namespaces };

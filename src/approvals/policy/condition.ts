@@ -4,7 +4,7 @@
 export type Holds = "yes" | "no" | "open" | "unlinked";
 
 export interface Condition {
-  readonly says: string;
+  readonly description: string;
   readonly holds: Holds;
 }
 
@@ -30,7 +30,7 @@ export function yesOrNo(holds: boolean): Holds {
 
 /** "verb: scale; the rule asks for rollback or restart" */
 export function makeCondition(what: string, given: string, wanted: readonly string[], holds: Holds): Condition {
-  return { says: `${what}: ${given}; the rule asks for ${wanted.join(" or ")}`, holds };
+  return { description: `${what}: ${given}; the rule asks for ${wanted.join(" or ")}`, holds };
 }
 
 /**

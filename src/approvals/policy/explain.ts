@@ -15,7 +15,7 @@ export interface ExplainOptions {
 export function explain(decision: Decision, options: ExplainOptions = { rules: "all" }): readonly string[] {
   const matching = decision.because.filter((node) => node.holds);
   const others = options.rules === "all" ? decision.because.filter((node) => !node.holds) : [];
-  return [headline(decision), ...[...matching, ...others.map(failing)].flatMap((node) => linesOf(node, 0))];
+  return [headline(decision), ...[...matching, ...others.map(failing)].flatMap((node) => explainLines(node, 0))];
 }
 
 /** Keeps only the failed conditions. A rule with none, such as a replaced one, keeps all of its conditions. */
@@ -41,9 +41,9 @@ export function formatRuleNames(rules: readonly string[]): string {
   return `${plural(rules.length, "rule")} ${rules.join(", ")}`;
 }
 
-function linesOf(node: Because, depth: number): readonly string[] {
+function explainLines(node: Because, depth: number): readonly string[] {
   const mark = node.holds ? "✓" : "✗";
   const name = depth === 0 ? `${node.rule} ` : "";
-  const line = `${"  ".repeat(depth)}${mark} ${name}${node.says}`;
-  return [line, ...node.of.flatMap((inner) => linesOf(inner, depth + 1))];
+  const line = `${"  ".repeat(depth)}${mark} ${name}${node.message}`;
+  return [line, ...node.of.flatMap((inner) => explainLines(inner, depth + 1))];
 }

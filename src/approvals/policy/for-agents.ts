@@ -4,8 +4,8 @@ import type { Because, Decision, Policy, Question } from "../../core/policy/poli
 import { agentsRule } from "../../core/records/agent-names.ts";
 import { traitsOf } from "../../core/verbs/verb-traits.ts";
 import { withoutAgent } from "./match-agent.ts";
-import { stepQuestionsOf, withStep } from "./steps.ts";
-import { meetingEach } from "./strictest.ts";
+import { stepQuestions, withStep } from "./steps.ts";
+import { requireEach } from "./strictest.ts";
 
 /** Decides by the rules alone, without the question's steps. */
 type Decide = (question: Question, step?: { readonly at?: number }) => Decision;
@@ -19,8 +19,8 @@ type Denial = Extract<Decision, { kind: "deny" }>;
 export function decideForAgent(policy: Policy, asked: Question, decide: Decide): Decision {
   const question = outsideIncident(asked);
   const both = (one: Question, step?: { readonly at?: number }) =>
-    neverForAgents(policy, one) ?? meetingBoth(decide(one, step), decide(withoutAgent(one), step));
-  const whole = stepQuestionsOf(question).reduce(
+    neverForAgents(policy, one) ?? combineDecisions(decide(one, step), decide(withoutAgent(one), step));
+  const whole = stepQuestions(question).reduce(
     (sum, step) => withWholeStep(sum, approvedAtLeast(policy, step, both(step, step)), step.step),
     both(question),
   );
@@ -50,14 +50,14 @@ function neverForAgents({ agents, digest, verbs }: Policy, { verb, verbKind, typ
 }
 
 /** Each requirement counts by itself, so that the agent's rules can't lengthen a time or raise the number of denials either. */
-function meetingBoth(agent: Decision, person: Decision): Decision {
-  const because = reasonsOf(agent, person);
+function combineDecisions(agent: Decision, person: Decision): Decision {
+  const because = agentReasons(agent, person);
   if (person.kind === "deny" && (agent.kind !== "deny" || weight(person) >= weight(agent)))
     return { ...person, because };
   if (agent.kind === "deny" || person.kind !== "approvals") return { ...agent, because };
   if (agent.kind === "allow") return { ...person, because };
   const rules = [...new Set([...agent.rules, ...person.rules])];
-  return { ...agent, rules, because, requirement: meetingEach(agent.requirement, person.requirement) };
+  return { ...agent, rules, because, requirement: requireEach(agent.requirement, person.requirement) };
 }
 
 /**
@@ -69,12 +69,12 @@ function weight({ code }: Denial): number {
 }
 
 /** The agent's reasons, and the rules that restrict only its person. */
-function reasonsOf(agent: Decision, person: Decision): readonly Because[] {
+function agentReasons(agent: Decision, person: Decision): readonly Because[] {
   const restricting = person.kind === "deny" ? [person.rule] : person.kind === "approvals" ? person.rules : [];
   const isCounted = (rule: string) => agent.because.some((node) => node.rule === rule && node.holds);
   const more = person.because
     .filter(({ rule, holds }) => holds && restricting.includes(rule) && !isCounted(rule))
-    .map((node) => ({ ...node, says: `counts for the person, and so for their agent: ${node.says}` }));
+    .map((node) => ({ ...node, message: `counts for the person, and so for their agent: ${node.message}` }));
   return [...agent.because.filter(({ rule }) => !more.some((node) => node.rule === rule)), ...more];
 }
 
@@ -82,12 +82,12 @@ function reasonsOf(agent: Decision, person: Decision): readonly Because[] {
 function withWholeStep(whole: Decision, step: Decision, name: string): Decision {
   const sum = withStep(whole, step, name);
   if (sum !== whole || whole.kind !== "approvals" || step.kind !== "approvals") return sum;
-  return { ...whole, requirement: meetingEach(whole.requirement, step.requirement) };
+  return { ...whole, requirement: requireEach(whole.requirement, step.requirement) };
 }
 
 function approvedAtLeast({ agents }: Policy, { verbKind }: Question, decision: Decision): Decision {
   if (decision.kind !== "allow" || verbKind !== "change" || agents === undefined) return decision;
-  const says = "asks for an approval: the rules allow it at once, and an agent changes nothing alone";
-  const because = [{ rule: agentsRule, says, holds: true, of: [] }, ...decision.because];
+  const message = "asks for an approval: the rules allow it at once, and an agent changes nothing alone";
+  const because = [{ rule: agentsRule, message, holds: true, of: [] }, ...decision.because];
   return { ...decision, kind: "approvals", rules: [agentsRule], requirement: agents.atLeast, because };
 }

@@ -2,21 +2,18 @@
 // They cover what a plan does under other verbs' names, the word that was typed, and what a read shows.
 import { singularOf } from "../../core/kube/kube.ts";
 import type { Match } from "../../core/policy/match.ts";
-import type { Implied, Place, Policy, Question } from "../../core/policy/policy.ts";
-import { typedWordOf, verbNamed } from "../../core/verbs/verb-aliases.ts";
+import type { ImpliedQuestion, Place, Policy, Question } from "../../core/policy/policy.ts";
+import { typedVerbWord, verbNamed } from "../../core/verbs/verb-aliases.ts";
 import { traitsOf, type VerbTraits } from "../../core/verbs/verb-traits.ts";
 import { readExpression } from "../cel/expression.ts";
 import { matchesAnyWildcard } from "./glob.ts";
-import { stepQuestionsOf } from "./steps.ts";
+import { stepQuestions } from "./steps.ts";
 
 type Verbs = Pick<Policy, "verbs">;
 
 /** The question, its steps, and all that they imply. */
 export function expandQuestion(policy: Verbs, question: Question): readonly Question[] {
-  return [question, ...stepQuestionsOf(question)].flatMap((one) => [
-    withIntent(policy, one),
-    ...impliedBy(policy, one),
-  ]);
+  return [question, ...stepQuestions(question)].flatMap((one) => [withIntent(policy, one), ...impliedBy(policy, one)]);
 }
 
 /** A verb that is also decided as its intent has a step for that, with the rules that relax it. */
@@ -31,8 +28,9 @@ export function impliedBy(policy: Verbs, question: Question): readonly Question[
   const shown = question.verbKind === "read" ? shownBy(traitsOf(policy.verbs, question.verb), question) : [];
   const typed = question.typed ?? question.verb;
   // People can't type the verbs that only runbooks have.
-  const isKnown = (one: Implied) => !one.isTypedWord || traitsOf(policy.verbs, verbNamed(one.verb)) !== undefined;
-  return [...implied.filter(isKnown), ...typedWordQuestions([typedWordOf(question.verb)], question), ...shown].map(
+  const isKnown = (one: ImpliedQuestion) =>
+    !one.isTypedWord || traitsOf(policy.verbs, verbNamed(one.verb)) !== undefined;
+  return [...implied.filter(isKnown), ...typedWordQuestions([typedVerbWord(question.verb)], question), ...shown].map(
     (one) => {
       const part = { ...shared, ...one, typed: one.isTypedWord ? one.verb : typed, impliedBy: question.verb };
       return one.verb === question.verb ? withIntent(policy, part) : part;
@@ -43,9 +41,9 @@ export function impliedBy(policy: Verbs, question: Question): readonly Question[
 /** Rules that restrict a typed word also apply to the command that it is decided as. `typedArgs` are the word's own arguments. */
 export function typedWordQuestions(
   words: readonly (string | undefined)[],
-  { verb, args, places }: Implied,
+  { verb, args, places }: ImpliedQuestion,
   typedArgs: Question["args"] = {},
-): readonly Implied[] {
+): readonly ImpliedQuestion[] {
   return words.flatMap((word) =>
     word === undefined || word === verb
       ? []
@@ -67,7 +65,7 @@ export function concerns(match: Match, { verb, impliedBy: origin, isTypedWord }:
   return read !== null && read.kind !== "bad" && ["verb", "args"].some((name) => read.expression.names.has(name));
 }
 
-function shownBy(traits: VerbTraits | undefined, { args, places }: Question): readonly Implied[] {
+function shownBy(traits: VerbTraits | undefined, { args, places }: Question): readonly ImpliedQuestion[] {
   const { shows = [], showsKinds = [] } = traits ?? {};
   // An outside system needs a rule of its own.
   const inClusters = places.filter(({ system }) => system === undefined);
@@ -80,7 +78,7 @@ function shownBy(traits: VerbTraits | undefined, { args, places }: Question): re
 }
 
 /** `get` lists a kind. One object is shown as `describe` shows it, too. */
-export function asGet(place: Place, resources: readonly string[]): readonly Implied[] {
+export function asGet(place: Place, resources: readonly string[]): readonly ImpliedQuestion[] {
   const { cluster, namespace, kind, name } = place;
   const where = { cluster, ...(namespace === null ? {} : { namespace }) };
   if (name !== "") {

@@ -15,7 +15,7 @@ export function withPowers(policy: Policy, question: Question, decide: (question
   const elsewhere = here === undefined ? decision : decide({ ...question, incidents: { open } });
   const tried = triedRules(policy, question, elsewhere);
   const unused = tried.find(({ isUsed }) => !isUsed);
-  const unusedNote = unused === undefined ? null : `Rule ${unused.rule} does not apply: ${unused.says}.`;
+  const unusedNote = unused === undefined ? null : `Rule ${unused.rule} does not apply: ${unused.message}.`;
   if (decision.kind === "deny")
     return unusedNote === null ? decision : { ...decision, reason: `${decision.reason} ${unusedNote}` };
   const used = tried.find(({ rule, isUsed }) => isUsed && decision.rules.includes(rule));
@@ -24,7 +24,7 @@ export function withPowers(policy: Policy, question: Question, decide: (question
   const powers: IncidentPowers = {
     incident,
     isUsed: true,
-    says: `Relaxed by rule ${used.rule}: ${used.says}.`,
+    says: `Relaxed by rule ${used.rule}: ${used.message}.`,
     ...(here?.setBy.kind === "person" ? { setBy: here.setBy.who.userId } : {}),
   };
   return { ...decision, powers };
@@ -43,8 +43,9 @@ function triedRules(policy: Policy, question: Question, elsewhere: Decision) {
     .flatMap((rule) =>
       changes
         .filter(
-          (one) => concerns(rule.match, one) && matchQuestion(rule.name, rule.match, "permits", one).surely.size > 0,
+          (change) =>
+            concerns(rule.match, change) && matchQuestion(rule.name, rule.match, "permits", change).surely.size > 0,
         )
-        .map((one) => ({ rule: rule.name, ...powersUnder(rule, one) })),
+        .map((change) => ({ rule: rule.name, ...powersUnder(rule, change) })),
     );
 }

@@ -26,7 +26,7 @@ export function checkLimits(rule: Rule, places: readonly Place[]): LimitCheck {
   const over = given.find(([name, max]) => numbers[name] > max);
   const because = given.map(([name, max]): Because => {
     const now = isPlanned ? `${numbers[name]}; ` : "";
-    return { rule: rule.name, says: `limit on ${name}: ${now}at most ${max}`, holds: numbers[name] <= max, of: [] };
+    return { rule: rule.name, message: `limit on ${name}: ${now}at most ${max}`, holds: numbers[name] <= max, of: [] };
   });
   if (over === undefined) return { because, exceeded: null };
   const [name, max] = over;

@@ -17,7 +17,7 @@ export function reachesChange({ verbs }: Match, { verb, verbKind, places }: Ques
 
 export function ciConditions(match: Match, question: Question): readonly Condition[] {
   if (match.ci === undefined) return [];
-  if (!reachesChange(match, question)) return [{ says: `ci: does not count for ${question.verb}`, holds: "no" }];
+  if (!reachesChange(match, question)) return [{ description: `ci: does not count for ${question.verb}`, holds: "no" }];
   const key = ciKey(match.ci);
   const result = question.ci?.[key];
   return [

@@ -19,7 +19,7 @@ function counts(match: Match, question: Question): boolean {
 
 export function gateConditions(match: Match, question: Question): readonly Condition[] {
   if (match.quality === undefined) return [];
-  if (!counts(match, question)) return [{ says: `quality: does not count for ${question.verb}`, holds: "no" }];
+  if (!counts(match, question)) return [{ description: `quality: does not count for ${question.verb}`, holds: "no" }];
   const { dataset, is } = match.quality;
   const result = question.gates?.[dataset];
   return [

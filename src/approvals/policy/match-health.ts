@@ -8,7 +8,7 @@ import { expandQuestion } from "./implied.ts";
 import { matchQuestion } from "./match.ts";
 import { bothWays } from "./match-agent.ts";
 
-export function healthKeysOf({ healthy, notHealthy }: Match) {
+export function healthKeys({ healthy, notHealthy }: Match) {
   return [
     ...(healthy === undefined ? [] : [{ ...healthy, key: "healthy" } as const]),
     ...(notHealthy === undefined ? [] : [{ ...notHealthy, key: "notHealthy" } as const]),
@@ -20,7 +20,7 @@ function healthyMsIn({ healthyMs = {} }: Question, environment: string): number 
 }
 
 export function healthConditions(match: Match, question: Question): readonly Condition[] {
-  return healthKeysOf(match).map(({ key, in: environment, forMs }) => {
+  return healthKeys(match).map(({ key, in: environment, forMs }) => {
     const ms = healthyMsIn(question, environment);
     return makeCondition(
       `healthy in ${environment}`,
@@ -34,7 +34,7 @@ export function healthConditions(match: Match, question: Question): readonly Con
 /** The environments whose health can change the decision. Other requests read no pods. */
 export function healthNeeded(policy: Policy, question: Question): readonly string[] {
   const needed = policy.rules.flatMap(({ name, match }) => {
-    const environments = healthKeysOf(match).map((one) => one.in);
+    const environments = healthKeys(match).map((one) => one.in);
     const mayMatch = (part: Question) => matchQuestion(name, match, "denies", part).places.size > 0;
     return environments.length > 0 && expandQuestion(policy, question).flatMap(bothWays).some(mayMatch)
       ? environments

@@ -2,7 +2,7 @@
 
 import type { Match } from "../../core/policy/match.ts";
 import type { PolicyRequester, Question } from "../../core/policy/policy.ts";
-import { nowValue, placeValue, valuesOf, whoValue } from "../cel/environment.ts";
+import { nowValue, placeValue, toCelValues, whoValue } from "../cel/environment.ts";
 import { type Expression, type Outcome, readExpression, type Values } from "../cel/expression.ts";
 import { groupsAskedIn, type PersonName, readsSubject, schedulesAskedIn } from "../cel/groups.ts";
 import { type Condition, yesOrNo } from "./condition.ts";
@@ -20,25 +20,25 @@ export function ifConditions(match: Match, question: Question): PerPlace {
   const asked = match.if;
   if (asked === undefined) return () => [];
   const read = readExpression(asked.expression);
-  if (read.kind === "bad") return always({ failed: read.says }, asked.expression);
+  if (read.kind === "bad") return always({ failed: read.message }, asked.expression);
   const { expression } = read;
   const isPerPlace = expression.names.has("place");
-  const steps = stepsOf(expression, question) * (isPerPlace ? Math.max(question.places.length, 1) : 1);
+  const steps = evaluationSteps(expression, question) * (isPerPlace ? Math.max(question.places.length, 1) : 1);
   if (steps > maxSteps)
     return always({ failed: `it would look at too much, with ${question.places.length} objects` }, asked.expression);
   const given = (): Values => ({
-    ...valuesOf(question),
+    ...toCelValues(question),
     ...withoutUnknownFields("who", question.who, asked.expression),
     ...withoutUnknownFields("beneficiary", question.beneficiary ?? question.who, asked.expression),
     now: nowValue(question.now, asked.zone),
   });
-  const values = tried(given);
+  const values = tryValues(given);
   if ("failed" in values) return always({ failed: String(values.failed) }, asked.expression);
   if (!isPerPlace) return always(expression.evaluate(values), asked.expression);
   return (index) => {
     const place = question.places[index];
     const here = place === undefined ? values : { ...values, place: placeValue(place) };
-    return [conditionOf(expression.evaluate(here), asked.expression)];
+    return [toCondition(expression.evaluate(here), asked.expression)];
   };
 }
 
@@ -59,7 +59,7 @@ function isAmong(unknown: readonly string[] | undefined, asked: () => readonly s
 }
 
 /** Estimates the cost: the node count, multiplied by the longest list once for each level of loop nesting. */
-function stepsOf({ nodes, loops, searches }: Expression, question: Question): number {
+function evaluationSteps({ nodes, loops, searches }: Expression, question: Question): number {
   const { places, risks, who, beneficiary = who, args } = question;
   const labels = places.map((place) => Object.keys(place.labels).length);
   const people = [who, beneficiary].flatMap(({ groups, onCall = [] }) => [groups.length, onCall.length]);
@@ -69,16 +69,16 @@ function stepsOf({ nodes, loops, searches }: Expression, question: Question): nu
 }
 
 function always(outcome: Outcome, expression: string): PerPlace {
-  const condition = [conditionOf(outcome, expression)];
+  const condition = [toCondition(outcome, expression)];
   return () => condition;
 }
 
-function conditionOf(outcome: Outcome, expression: string): Condition {
-  if (typeof outcome === "boolean") return { says: `if ${expression}`, holds: yesOrNo(outcome) };
-  return { says: `if ${expression}: cannot be decided, ${outcome.failed}`, holds: "open" };
+function toCondition(outcome: Outcome, expression: string): Condition {
+  if (typeof outcome === "boolean") return { description: `if ${expression}`, holds: yesOrNo(outcome) };
+  return { description: `if ${expression}: cannot be decided, ${outcome.failed}`, holds: "open" };
 }
 
-function tried(values: () => Values): Values | { readonly failed: string } {
+function tryValues(values: () => Values): Values | { readonly failed: string } {
   try {
     return values();
   } catch (error) {

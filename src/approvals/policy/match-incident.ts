@@ -27,17 +27,18 @@ export function incidentConditions(
 ): (place: Place) => readonly Condition[] {
   const { incident: wanted, verbs } = rule.match;
   if (wanted === undefined) return () => [];
-  if (question.verbKind !== "change") return () => [{ says: "incident: counts only for changes", holds: "no" }];
-  const { isUsed, says } = powersUnder(rule, question);
-  if (isUsed || relaxes(rule, rules)) return () => [{ says: `incident: ${says}`, holds: isUsed ? "yes" : "no" }];
+  if (question.verbKind !== "change") return () => [{ description: "incident: counts only for changes", holds: "no" }];
+  const { isUsed, message } = powersUnder(rule, question);
+  if (isUsed || relaxes(rule, rules))
+    return () => [{ description: `incident: ${message}`, holds: isUsed ? "yes" : "no" }];
   const { incidents, places } = question;
-  if (incidents === undefined) return () => [{ says: "incident: not known", holds: "open" }];
+  if (incidents === undefined) return () => [{ description: "incident: not known", holds: "open" }];
   const asked = `the rule asks for ${wanted.length === severities.length ? "an open one" : wanted.join(" or ")}`;
   return (place) => {
     // Declaring an incident must not block `halt` or `policy apply`, unless the rule names them.
-    const counts = (one: OpenIncident) => (places.length === 0 ? verbs.length > 0 : mayBeAbout(one, place));
+    const counts = (incident: OpenIncident) => (places.length === 0 ? verbs.length > 0 : mayBeAbout(incident, place));
     const found = incidents.open.find((one) => wanted.includes(one.severity) && counts(one));
-    return [{ says: `incident: ${found?.id ?? "none"}; ${asked}`, holds: found === undefined ? "no" : "open" }];
+    return [{ description: `incident: ${found?.id ?? "none"}; ${asked}`, holds: found === undefined ? "no" : "open" }];
   };
 }
 
@@ -51,14 +52,14 @@ export function mayBeAbout({ scope }: OpenIncident, { cluster, namespace }: Plac
 export function powersUnder(
   rule: Rule,
   { incidents, places }: Question,
-): { readonly isUsed: boolean; readonly says: string } {
+): { readonly isUsed: boolean; readonly message: string } {
   const here = incidents?.here;
-  if (here === undefined) return { isUsed: false, says: "it was not requested in the incident's channel" };
+  if (here === undefined) return { isUsed: false, message: "it was not requested in the incident's channel" };
   const { id, severity, setBy, isPrivate } = here;
   const why = checkIncidentScope(here, places) ?? checkIncidentRule(rule, here);
   const isUsed = why === null;
-  if (isPrivate) return { isUsed, says: `${id} is private, and ${isUsed ? "meets" : "does not meet"} the rule` };
-  return { isUsed, says: why ?? `${formatSetter(setBy)} set ${id} to ${severity}` };
+  if (isPrivate) return { isUsed, message: `${id} is private, and ${isUsed ? "meets" : "does not meet"} the rule` };
+  return { isUsed, message: why ?? `${formatSetter(setBy)} set ${id} to ${severity}` };
 }
 
 const outliving: ReadonlySet<string> = new Set([

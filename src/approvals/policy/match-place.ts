@@ -3,7 +3,7 @@
 
 import type { Match } from "../../core/policy/match.ts";
 import type { Place } from "../../core/policy/policy.ts";
-import { namesVerbsOf } from "../../core/policy/rule-verbs.ts";
+import { namesSystemVerbs } from "../../core/policy/rule-verbs.ts";
 import { approvalService } from "../../core/records/statement.ts";
 import { type Condition, makeCondition, yesOrNo } from "./condition.ts";
 import { matchesAnyWildcard, matchesWildcard } from "./glob.ts";
@@ -25,14 +25,17 @@ export function placeConditions(match: Match, place: Place): readonly Condition[
   ask("kind", match.kinds, place.kind);
   ask("name", match.names, place.name);
   for (const [label, value] of Object.entries(match.labels)) {
-    const given = labelOf(place, label);
+    const given = placeLabel(place, label);
     const holds = areOpen ? "open" : yesOrNo(given !== undefined && matchesWildcard(value, given));
     conditions.push(makeCondition(`label ${label}`, areOpen ? "any" : (given ?? "none"), [value], holds));
   }
   for (const label of match.withoutLabels ?? []) {
-    const given = labelOf(place, label);
+    const given = placeLabel(place, label);
     const holds = areOpen ? "open" : yesOrNo(given === undefined);
-    conditions.push({ says: `label ${label}: ${areOpen ? "any" : (given ?? "none")}; the rule asks for none`, holds });
+    conditions.push({
+      description: `label ${label}: ${areOpen ? "any" : (given ?? "none")}; the rule asks for none`,
+      holds,
+    });
   }
   return conditions;
 }
@@ -47,14 +50,14 @@ function systemConditions(
     return [makeCondition("system", keptIn, wanted, "open")];
   // A star in an older rule was not written with callers in mind.
   if (system === approvalService && matchesAnyWildcard(wanted ?? [], system) && !wanted?.includes(system))
-    return [{ says: `system: ${system}; the rule names it only by a star`, holds: "open" }];
+    return [{ description: `system: ${system}; the rule names it only by a star`, holds: "open" }];
   if (
     kind !== "membership" &&
     system !== undefined &&
     matchesAnyWildcard(wanted ?? [], system) &&
-    !namesVerbsOf(system, verbs)
+    !namesSystemVerbs(system, verbs)
   )
-    return [{ says: `system: ${system}; the rule names none of its verbs`, holds: "open" }];
+    return [{ description: `system: ${system}; the rule names none of its verbs`, holds: "open" }];
   if (wanted !== undefined)
     return [
       makeCondition(
@@ -64,9 +67,9 @@ function systemConditions(
         yesOrNo(given !== undefined && matchesAnyWildcard(wanted, given)),
       ),
     ];
-  return system === undefined ? [] : [{ says: `system: ${system}; the rule names none`, holds: "open" }];
+  return system === undefined ? [] : [{ description: `system: ${system}; the rule names none`, holds: "open" }];
 }
 
-function labelOf(place: Place, label: string): string | undefined {
+function placeLabel(place: Place, label: string): string | undefined {
   return Object.hasOwn(place.labels, label) ? place.labels[label] : undefined;
 }

@@ -7,7 +7,8 @@ import { type Condition, type Holds, yesOrNo } from "./condition.ts";
 export function timeConditions(match: Match, now: number): readonly Condition[] {
   const { hours = [], outside = [], calendars = [], outsideCalendars = [] } = match;
   const conditions: Condition[] = [];
-  const ask = (says: string, holds: () => boolean) => conditions.push({ says, holds: tried(holds) });
+  const ask = (description: string, holds: () => boolean) =>
+    conditions.push({ description, holds: evaluateOrUnknown(holds) });
   if (hours.length > 0) ask(`within ${formatApproverHours([hours])}`, () => hours.some((each) => isWithin(each, now)));
   if (outside.length > 0)
     ask(`outside ${formatApproverHours([outside])}`, () => !outside.some((each) => isWithin(each, now)));
@@ -20,7 +21,7 @@ export function timeConditions(match: Match, now: number): readonly Condition[] 
 }
 
 /** Loading refuses zones that do not exist; a policy that was stored may name one all the same. */
-function tried(holds: () => boolean): Holds {
+function evaluateOrUnknown(holds: () => boolean): Holds {
   try {
     return yesOrNo(holds());
   } catch {

@@ -1,6 +1,6 @@
 // Evaluates a rule's conditions on the requester, the beneficiary, the verb, its arguments and its risks.
 import type { GroupName } from "../../core/ids.ts";
-import { assurances, subjectIn } from "../../core/person.ts";
+import { assurances, parseSubject } from "../../core/person.ts";
 import type { Match, PersonMatch } from "../../core/policy/match.ts";
 import type { PolicyRequester, Question } from "../../core/policy/policy.ts";
 import { type Condition, type Holds, makeCondition, moreCertainMatch, yesOrNo } from "./condition.ts";
@@ -29,7 +29,7 @@ export function whatConditions(match: Match, question: Question): readonly Condi
   if (repositories !== undefined) {
     // Hosts ignore the case of a name.
     const given = question.repository?.toLowerCase();
-    const wanted = repositories.map((one) => one.toLowerCase());
+    const wanted = repositories.map((repository) => repository.toLowerCase());
     ask("repository", given ?? "none", repositories, given !== undefined && matchesAnyWildcard(wanted, given));
   }
   for (const [argument, values] of Object.entries(match.args)) {
@@ -64,9 +64,9 @@ export function peopleConditions(match: Match, { who, beneficiary }: Question, d
 export function withVerifiedGroups(match: Match, question: Question): Question {
   const { who, beneficiary } = question;
   const requester = sureAs(match, who);
-  const gainer = sureAs(match.beneficiary ?? {}, beneficiary ?? who);
-  if (gainer === (beneficiary ?? who)) return requester === who ? question : { ...question, who: requester };
-  return { ...question, who: requester, beneficiary: gainer };
+  const grantee = sureAs(match.beneficiary ?? {}, beneficiary ?? who);
+  if (grantee === (beneficiary ?? who)) return requester === who ? question : { ...question, who: requester };
+  return { ...question, who: requester, beneficiary: grantee };
 }
 
 function sureAs(match: Pick<PersonMatch, "assurance">, who: PolicyRequester): PolicyRequester {
@@ -83,16 +83,16 @@ export function requiresSignIn({ assurance = "none" }: Pick<PersonMatch, "assura
 function whoConditions(match: PersonMatch, who: PolicyRequester, whom: string): readonly Condition[] {
   const conditions: Condition[] = [];
   const { groups, subjects = [], onCall = [], assurance } = match;
-  const of = whom === "the asker" ? "" : `${whom}, `;
+  const prefix = whom === "the asker" ? "" : `${whom}, `;
   if (groups.length > 0) conditions.push(groupCondition(groups, who, whom));
   if (subjects.length > 0) conditions.push(subjectCondition(subjects, who, whom));
   if (onCall.length > 0) {
     const given = who.onCall === undefined ? "not known" : list(who.onCall);
-    conditions.push(makeCondition(`${of}on call for`, given, onCall, isOnCall(onCall, who)));
+    conditions.push(makeCondition(`${prefix}on call for`, given, onCall, isOnCall(onCall, who)));
   }
   if (assurance !== undefined && assurance !== "none")
     conditions.push({
-      says: `${of}known by: ${assuranceNames[who.assurance]}; the rule asks for ${assuranceNames[assurance]}`,
+      description: `${prefix}known by: ${assuranceNames[who.assurance]}; the rule asks for ${assuranceNames[assurance]}`,
       holds: assurances.indexOf(who.assurance) >= assurances.indexOf(assurance) ? "yes" : "unlinked",
     });
   return conditions;
@@ -128,7 +128,7 @@ function subjectCondition(subjects: readonly string[], who: PolicyRequester, who
 
 export function mayBeNamed(subjects: readonly string[], who: PolicyRequester): boolean {
   if (!isSubjectUnknown(who) || subjects.includes(who.userId)) return false;
-  return subjects.some((one) => subjectIn(one) !== null);
+  return subjects.some((subject) => parseSubject(subject) !== null);
 }
 
 export function isSubjectUnknown({ subject, assurance }: PolicyRequester): boolean {

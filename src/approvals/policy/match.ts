@@ -10,7 +10,7 @@ import { placeConditions } from "./match-place.ts";
 import { timeConditions } from "./match-time.ts";
 import { peopleConditions, whatConditions, withVerifiedGroups } from "./match-who.ts";
 
-export interface Matched {
+export interface MatchResult {
   /** Indexes of the places where the rule matches; `[0]` for a question without places that matches. */
   readonly places: ReadonlySet<number>;
   /** The places where every condition certainly holds. Only there does a rule allow, or replace another. */
@@ -21,7 +21,7 @@ export interface Matched {
   readonly possibly: ReadonlySet<number>;
   readonly because: readonly Because[];
   /** How it would match if each Rollout were a Deployment. Absent where that makes no difference. */
-  readonly ofDeployments?: Matched;
+  readonly ofDeployments?: MatchResult;
   /** The `places` that match only for that reason. */
   readonly onlyAsDeployment?: ReadonlySet<number>;
 }
@@ -34,7 +34,7 @@ export function matchQuestion(
   given: Question,
   /** Conditions that depend on more of the rule than its `when`. */
   more: (place: Place) => readonly Condition[] = () => [],
-): Matched {
+): MatchResult {
   const own = matchAsAsked({ name, match, stance, more }, given);
   const rewritten = asDeployments(match, given);
   if (rewritten === null) return own;
@@ -43,11 +43,11 @@ export function matchQuestion(
 }
 
 /** Adds the Rollouts that the rule would match as Deployments. It does not match them surely, so it allows nothing there. */
-export function withRollouts(name: string, matched: Matched): Matched {
+export function withRollouts(name: string, matched: MatchResult): MatchResult {
   const { ofDeployments: other } = matched;
   const added = new Set([...(other?.places ?? [])].filter((index) => !matched.places.has(index)));
   if (other === undefined || added.size === 0) return matched;
-  const note = { rule: name, says: "what restricts a Deployment also restricts a Rollout", holds: true, of: [] };
+  const note = { rule: name, message: "what restricts a Deployment also restricts a Rollout", holds: true, of: [] };
   return {
     ...matched,
     places: new Set([...matched.places, ...added]),
@@ -63,7 +63,7 @@ interface Matching {
   readonly more: (place: Place) => readonly Condition[];
 }
 
-function matchAsAsked({ name, match, stance, more }: Matching, given: Question): Matched {
+function matchAsAsked({ name, match, stance, more }: Matching, given: Question): MatchResult {
   const question = withVerifiedGroups(match, given);
   const general = [
     ...whatConditions(match, question),
@@ -105,9 +105,9 @@ export function describePlace(place: Place): string {
   return `${place.cluster}:${namespace}${object}`;
 }
 
-function because(rule: string, stance: Stance, { says, holds }: Condition): Because {
+function because(rule: string, stance: Stance, { description, holds }: Condition): Because {
   const taken = holds === "open" && stance !== "permits" ? "; taken to match, since this rule restricts" : "";
-  return { rule, says: `${says}${taken}`, holds: holdsAs(stance, holds), of: [] };
+  return { rule, message: `${description}${taken}`, holds: holdsAs(stance, holds), of: [] };
 }
 
 function perPlace(name: string, places: readonly Place[], tried: readonly (readonly Because[])[]): readonly Because[] {
@@ -115,6 +115,6 @@ function perPlace(name: string, places: readonly Place[], tried: readonly (reado
   if (tried.length === 1) return tried[0] ?? [];
   return tried.map((of, index) => {
     const place = places[index] ?? nowhere;
-    return { rule: name, says: describePlace(place), holds: of.every((condition) => condition.holds), of };
+    return { rule: name, message: describePlace(place), holds: of.every((condition) => condition.holds), of };
   });
 }

@@ -3,9 +3,9 @@
 import { assurances, type Person } from "../../core/person.ts";
 import type { Match } from "../../core/policy/match.ts";
 import type { Policy, Question, Rule } from "../../core/policy/policy.ts";
-import { namesVerbsOf } from "../../core/policy/rule-verbs.ts";
+import { namesSystemVerbs } from "../../core/policy/rule-verbs.ts";
 import type { AnyAction } from "../../core/verbs/action.ts";
-import { typedWordOf } from "../../core/verbs/verb-aliases.ts";
+import { typedVerbWord } from "../../core/verbs/verb-aliases.ts";
 import { traitsOf } from "../../core/verbs/verb-traits.ts";
 import { matchesAnyWildcard } from "./glob.ts";
 import { isOfAgent } from "./match-agent.ts";
@@ -24,12 +24,12 @@ export function mayEverUse(
   const { agent, ...self } = person;
   if (agent !== undefined && !mayEverUse(policy, verb, verbKind, self, system)) return false;
   const concerned = rulesAbout(policy, verb, verbKind).filter(({ match }) => isOneOf(match, person));
-  const deniedEverywhere = denialsOf(policy, verb, verbKind).some(
+  const deniedEverywhere = denyingRules(policy, verb, verbKind).some(
     ({ match }) => isOneOf(match, person) && asksNothingElse(match),
   );
   return (
     !deniedEverywhere &&
-    concerned.some((rule) => lets(rule, verb, verbKind) && isSure(rule, person) && mayBeIn(rule, verb, system))
+    concerned.some((rule) => allows(rule, verb, verbKind) && isSure(rule, person) && mayBeIn(rule, verb, system))
   );
 }
 
@@ -37,7 +37,7 @@ export function mayEverUse(
  * The rules that could let somebody run the verb in the cluster. Conditions that depend on the person, the object or the
  * time count as met. None if a rule denies the verb there to everybody and always.
  */
-export function rulesLettingIn(
+export function allowingRules(
   policy: Policy,
   { name, kind, system }: Pick<AnyAction, "name" | "kind" | "system">,
   cluster: { readonly name: string; readonly environment: string },
@@ -45,25 +45,25 @@ export function rulesLettingIn(
   const fits = (wanted: readonly string[], given: string) => wanted.length === 0 || matchesAnyWildcard(wanted, given);
   const isHere = ({ clusters, environments }: Match) =>
     fits(clusters, cluster.name) && fits(environments, cluster.environment);
-  const isDenied = denialsOf(policy, name, kind).some(
+  const isDenied = denyingRules(policy, name, kind).some(
     ({ match }) =>
       isHere(match) && isForEverybody(match) && asksNothingElse({ ...match, clusters: [], environments: [] }),
   );
   if (isDenied) return [];
   return rulesAbout(policy, name, kind).filter(
-    (rule) => lets(rule, name, kind) && isHere(rule.match) && mayBeIn(rule, name, system),
+    (rule) => allows(rule, name, kind) && isHere(rule.match) && mayBeIn(rule, name, system),
   );
 }
 
 /** The rules that deny the verb, its word, its intent or what it shows, and that no other rule replaces. */
-function denialsOf(policy: Policy, verb: string, verbKind: Question["verbKind"]): readonly Rule[] {
+function denyingRules(policy: Policy, verb: string, verbKind: Question["verbKind"]): readonly Rule[] {
   const { intent = verb, shows = [] } = traitsOf(policy.verbs, verb) ?? {};
-  return [...new Set([verb, typedWordOf(verb), intent === "other" ? verb : intent, ...shows])]
+  return [...new Set([verb, typedVerbWord(verb), intent === "other" ? verb : intent, ...shows])]
     .flatMap((one) => rulesAbout(policy, one, verbKind))
     .filter(({ effect, name }) => effect.kind === "deny" && !policy.rules.some(({ replaces }) => replaces === name));
 }
 
-function lets({ effect }: Rule, verb: string, verbKind: Question["verbKind"]): boolean {
+function allows({ effect }: Rule, verb: string, verbKind: Question["verbKind"]): boolean {
   const canWait = verbKind === "change" || onlyExplainsRules(verb);
   return effect.kind === "allow" || (effect.kind === "approvals" && canWait);
 }
@@ -91,7 +91,8 @@ const inSystems: ReadonlySet<string> = new Set(["grant", "extend", "revoke", "sh
 
 /** Whether the rule could be about where the verb works. */
 function mayBeIn({ match }: Rule, verb: string, system: string | undefined): boolean {
-  if (system !== undefined) return matchesAnyWildcard(match.system ?? [], system) && namesVerbsOf(system, match.verbs);
+  if (system !== undefined)
+    return matchesAnyWildcard(match.system ?? [], system) && namesSystemVerbs(system, match.verbs);
   return match.system === undefined || inSystems.has(verb);
 }
 

@@ -7,22 +7,22 @@ type NotificationSettings = Pick<Requirement, "ping" | "rings" | "escalateTo">;
 
 /** Leaves a setting out if neither rule has it. */
 export function mergeNotifications(a: Requirement, b: Requirement): NotificationSettings {
-  return { ...pingOf(a, b), ...reminderTimesOf(a, b), ...escalationOf(a, b) };
+  return { ...mergePing(a, b), ...mergeReminderTimes(a, b), ...mergeEscalation(a, b) };
 }
 
-function pingOf(a: Requirement, b: Requirement): Pick<Requirement, "ping"> {
-  const said = [a, b].flatMap(({ ping }) => ping ?? []);
-  const loudest = pings.findLast((ping) => said.includes(ping));
+function mergePing(a: Requirement, b: Requirement): Pick<Requirement, "ping"> {
+  const explicit = [a, b].flatMap(({ ping }) => ping ?? []);
+  const loudest = pings.findLast((ping) => explicit.includes(ping));
   return loudest === undefined ? {} : { ping: loudest };
 }
 
-function reminderTimesOf(a: Requirement, b: Requirement): Pick<Requirement, "rings"> {
+function mergeReminderTimes(a: Requirement, b: Requirement): Pick<Requirement, "rings"> {
   const [one, other] = [a.rings ?? b.rings, b.rings ?? a.rings];
   if (one === undefined || other === undefined) return {};
   return { rings: [Math.min(one[0], other[0]), Math.min(one[1], other[1])] };
 }
 
-function escalationOf(a: Requirement, b: Requirement): Pick<Requirement, "escalateTo"> {
+function mergeEscalation(a: Requirement, b: Requirement): Pick<Requirement, "escalateTo"> {
   if (a.escalateTo === undefined && b.escalateTo === undefined) return {};
   return { escalateTo: [...new Set([...(a.escalateTo ?? []), ...(b.escalateTo ?? [])])] };
 }

@@ -5,14 +5,14 @@ import type { PersonMatch } from "../../core/policy/match.ts";
 import type { Decision, Place, PolicyRequester, Question, Rule } from "../../core/policy/policy.ts";
 import { formatAllowingConditions } from "../../core/policy/rule-verbs.ts";
 import { plural } from "../../core/text/plural.ts";
-import { describePlace, type Matched } from "./match.ts";
+import { describePlace, type MatchResult } from "./match.ts";
 import { mayBeNamed, requiresSignIn, unknownAmong } from "./match-who.ts";
 
 type Denial = Pick<Extract<Decision, { kind: "deny" }>, "kind" | "code" | "rule" | "reason">;
 
 export interface MatchedRule {
   readonly rule: Rule;
-  readonly matched: Matched;
+  readonly matched: MatchResult;
 }
 
 /** If only a sign-in is missing, the refusal says whose, and names the rule that would allow it. */
@@ -38,12 +38,12 @@ export function noRule(tried: readonly MatchedRule[], question: Question, place:
     return { kind: "deny", code: "no-rule", rule: "", reason };
   }
   if (isKnown(match, who) && match.beneficiary !== undefined && beneficiary !== who) {
-    const missing = unknownOf(match.beneficiary, beneficiary, other) || " The person who gets the access is not.";
+    const missing = describeUnknown(match.beneficiary, beneficiary, other) || " The person who gets the access is not.";
     const reason = `${what} is only for giving access to ${formatPeople(match.beneficiary)}.${missing} Ask them to type \`/ops login\`.`;
     return { kind: "deny", code: "denied-by-policy", rule: name, reason };
   }
   const asked = isKnown(match, who) ? { ...match, ...match.beneficiary } : match;
-  const unknown = unknownOf(asked, who, you);
+  const unknown = describeUnknown(asked, who, you);
   const code = unknown !== "" && who.subject ? "groups-too-old" : "not-linked";
   const only = unknown === "" ? "only " : "";
   return { kind: "deny", code, rule: name, reason: `${what} is ${only}for ${formatPeople(asked, unknown)}.${unknown}` };
@@ -64,11 +64,11 @@ function notAllowed({ groups, agent }: PolicyRequester): string {
 
 /** Text to add to a denial that may not apply to these people; "" if it is known to apply. */
 export function formatUncertainDenial({ match }: Rule, { who, beneficiary }: Question): string {
-  const ofRequester = unknownOf(match, who, you);
+  const ofRequester = describeUnknown(match, who, you);
   if (ofRequester !== "")
     return `${ofRequester} If it is not about you, ${who.subject ? "sign in again:" : "type"} \`/ops login\`.`;
   if (beneficiary === undefined) return "";
-  const ofOther = unknownOf(match.beneficiary ?? match, beneficiary, other);
+  const ofOther = describeUnknown(match.beneficiary ?? match, beneficiary, other);
   return ofOther === "" ? "" : `${ofOther} If it is not about them, ask them to type \`/ops login\`.`;
 }
 
@@ -83,7 +83,7 @@ const you: Pronouns = { areNot: "You are", their: "your", are: "you are", them: 
 const other: Pronouns = { areNot: "The person who gets the access is", their: "their", are: "they are", them: "them" };
 
 /** Explains that the rule depends on groups or a sign-in that are unknown for this person; else "". */
-function unknownOf(match: PersonMatch, who: PolicyRequester, { areNot, their, are, them }: Pronouns): string {
+function describeUnknown(match: PersonMatch, who: PolicyRequester, { areNot, their, are, them }: Pronouns): string {
   const unknown = match.groups.some((group) => who.groups.includes(group)) ? [] : unknownAmong(match.groups, who);
   if (unknown.length > 0) {
     const why = who.subject ? `The groups of ${their} last sign-in expired` : `${areNot} not signed in`;
@@ -97,7 +97,7 @@ function unknownOf(match: PersonMatch, who: PolicyRequester, { areNot, their, ar
 /** Whether the rule can be decided for this person without a further sign-in. */
 function isKnown(match: PersonMatch, who: PolicyRequester): boolean {
   const isSureEnough = assurances.indexOf(who.assurance) >= assurances.indexOf(match.assurance ?? "none");
-  return isSureEnough && unknownOf(match, who, you) === "";
+  return isSureEnough && describeUnknown(match, who, you) === "";
 }
 
 function formatPeople(match: PersonMatch, unknown = ""): string {

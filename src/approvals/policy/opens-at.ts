@@ -3,7 +3,7 @@ import type { Decision, Policy, Question } from "../../core/policy/policy.ts";
 import { dayMs } from "../../core/time/duration.ts";
 import { localTime } from "../freezes/freeze.ts";
 import type { Span } from "../freezes/local-time.ts";
-import { type Edge, edgesOf, edgesOfWindow } from "../freezes/time-edges.ts";
+import { type Edge, edgesOfWindow, timeEdges } from "../freezes/time-edges.ts";
 import { formatTimeOfDay } from "../quorum/hours.ts";
 import { decidePolicy } from "./policy.ts";
 
@@ -19,7 +19,7 @@ export interface OpensAt extends Edge {
 export function opensAt(policy: Policy, question: Question): OpensAt | null {
   if (decidePolicy(policy, question).kind !== "deny") return null;
   const span = { from: question.now, days: daysAhead };
-  for (const { at, zone } of momentsOf(policy, span)) {
+  for (const { at, zone } of policyEdges(policy, span)) {
     const decision = decidePolicy(policy, { ...question, now: at });
     if (decision.kind !== "deny") return { at, zone, decision };
   }
@@ -36,10 +36,10 @@ export function formatOpensAt({ at, zone, decision }: OpensAt, now: number): str
 }
 
 /** Every beginning and end of a window, in order. */
-function momentsOf({ rules, freezes, breakGlass }: Policy, span: Span): readonly Edge[] {
+function policyEdges({ rules, freezes, breakGlass }: Policy, span: Span): readonly Edge[] {
   const matches = [...rules, ...freezes, ...(breakGlass === undefined ? [] : [breakGlass])].map(({ match }) => match);
   const moments = [
-    ...matches.flatMap((match) => edgesOf(match, span)),
+    ...matches.flatMap((match) => timeEdges(match, span)),
     ...freezes.flatMap(({ window }) => edgesOfWindow(window, span)),
   ];
   const last = span.from + span.days * dayMs;

@@ -20,7 +20,7 @@ export function planNumbers(places: readonly Place[]): PlanNumbers {
   }
   const all = [...objects.values()];
   const inNamespaces = all.filter((place) => place.namespace !== null);
-  const sum = (of: "before" | "after") => all.reduce((total, place) => total + (place.replicas?.[of] ?? 0), 0);
+  const sum = (side: "before" | "after") => all.reduce((total, place) => total + (place.replicas?.[side] ?? 0), 0);
   return {
     objects: all.length,
     namespaces: new Set(inNamespaces.map((place) => `${place.cluster}\n${place.namespace}`)).size,

@@ -11,14 +11,14 @@ import { decideForAgent } from "./for-agents.ts";
 import { concerns, impliedBy, withIntent } from "./implied.ts";
 import { withPowers } from "./incident-powers.ts";
 import { checkLimits, type LimitCheck } from "./limits.ts";
-import { type Matched, matchQuestion, withRollouts } from "./match.ts";
+import { type MatchResult, matchQuestion, withRollouts } from "./match.ts";
 import { bothWays } from "./match-agent.ts";
 import { ciConditions } from "./match-ci.ts";
 import { formatGateReason, gateConditions, isGate } from "./match-gate.ts";
 import { formatHealthDenial, healthConditions } from "./match-health.ts";
 import { incidentConditions } from "./match-incident.ts";
 import { formatUncertainDenial, type MatchedRule, noRule } from "./no-rule.ts";
-import { stepQuestionsOf, withPart, withStep } from "./steps.ts";
+import { stepQuestions, withPart, withStep } from "./steps.ts";
 import { stricterDecision } from "./stricter-decision.ts";
 import { stricter } from "./strictest.ts";
 
@@ -64,7 +64,7 @@ export function decidePolicy(policy: Policy, question: Question): Decision {
 function decideWithSteps(policy: Policy, question: Question): Decision {
   if (question.steps === undefined) return decideOne(policy, question);
   const unfrozen = { ...policy, freezes: [] };
-  return stepQuestionsOf(question).reduce(
+  return stepQuestions(question).reduce(
     (whole, step) => {
       const decision = decideOne(step.at === undefined ? policy : unfrozen, step);
       if (step.sideEffect !== undefined)
@@ -119,9 +119,9 @@ function decideByRules(policy: Policy, question: Question, origin?: Question): D
     .filter((rule) => rule.replaces !== null || concerns(rule.match, question))
     .map((rule) => ({ rule, matched: matchRule(rule, policy, question) }));
   const tried = all.filter(({ rule }) => concerns(rule.match, question));
-  const replacing = [...all, ...(origin === undefined ? [] : replacementsOf(policy, origin, question))];
+  const replacing = [...all, ...(origin === undefined ? [] : replacingRules(policy, origin, question))];
   const inForce = rulesInForce(tried, replacing, Math.max(question.places.length, 1));
-  const measured = new Map(tried.map(({ rule }) => [rule, checkLimits(rule, placesOf(rule, inForce, question))]));
+  const measured = new Map(tried.map(({ rule }) => [rule, checkLimits(rule, rulePlaces(rule, inForce, question))]));
   const because = [
     ...policy.freezes.filter((candidate) => candidate === freeze).map(freezeNode),
     ...tried.map((each) => ruleNode(each, inForce, measured.get(each.rule))),
@@ -173,7 +173,7 @@ function decideByRules(policy: Policy, question: Question, origin?: Question): D
   if (freeze !== undefined)
     return { kind: "deny", code: "frozen", rule: freeze.name, reason: freeze.reason, ...sharedBy(freeze) };
   const deciding = tried.filter(({ rule }) => inForce.some((rules) => rules.has(rule))).map(({ rule }) => rule);
-  const requirement = requirementOf(deciding);
+  const requirement = combinedRequirement(deciding);
   if (requirement === null && origin === undefined && alwaysNeedApproval.has(question.verb))
     return { kind: "deny", code: "denied-by-policy", rule: "", reason: neverAlone(question.verb), ...shared };
   if (requirement === null) return { kind: "allow", rules: deciding.map((rule) => rule.name), ...shared };
@@ -184,7 +184,7 @@ function decideByRules(policy: Policy, question: Question, origin?: Question): D
 }
 
 /** This lets a rule for `drain` replace one about `delete`, but only by naming it. */
-function replacementsOf(policy: Policy, origin: Question, part: Question): readonly MatchedRule[] {
+function replacingRules(policy: Policy, origin: Question, part: Question): readonly MatchedRule[] {
   const { verb, args, typed = verb } = origin;
   // Under the same verb the part has arguments of its own, and what the typed ones relax must not reach it.
   if (verb === part.verb) return [];
@@ -238,7 +238,7 @@ type Denial = Pick<Extract<Decision, { kind: "deny" }>, "kind" | "code" | "rule"
 
 const stances = { allow: "permits", deny: "denies", approvals: "restricts" } as const;
 
-function matchRule(rule: Rule, { rules }: Policy, question: Question): Matched {
+function matchRule(rule: Rule, { rules }: Policy, question: Question): MatchResult {
   const ofIncidents = incidentConditions(rule, rules, question);
   const matched = matchQuestion(rule.name, rule.match, stances[rule.effect.kind], question, (place) => [
     ...ofIncidents(place),
@@ -284,11 +284,11 @@ function uncoveredPlace(tried: readonly MatchedRule[], inForce: readonly Readonl
   );
 }
 
-function placesOf(rule: Rule, inForce: readonly ReadonlySet<Rule>[], question: Question) {
+function rulePlaces(rule: Rule, inForce: readonly ReadonlySet<Rule>[], question: Question) {
   return question.places.filter((_, place) => inForce[place]?.has(rule) === true);
 }
 
-function requirementOf(rules: readonly Rule[]): Requirement | null {
+function combinedRequirement(rules: readonly Rule[]): Requirement | null {
   let requirement: Requirement | null = null;
   for (const { effect } of rules) {
     if (effect.kind !== "approvals") continue;
@@ -303,13 +303,18 @@ function ruleNode(
   measured?: LimitCheck,
 ): Because {
   const stands = inForce.some((rules) => rules.has(rule));
-  const of = [...matched.because, ...(measured?.because ?? [])];
-  return { rule: rule.name, says: formatRuleStatus(rule, matched, { stands, measured }), holds: stands, of };
+  const reasons = [...matched.because, ...(measured?.because ?? [])];
+  return {
+    rule: rule.name,
+    message: formatRuleStatus(rule, matched, { stands, measured }),
+    holds: stands,
+    of: reasons,
+  };
 }
 
 function formatRuleStatus(
   rule: Rule,
-  matched: Matched,
+  matched: MatchResult,
   { stands, measured }: { readonly stands: boolean; readonly measured: LimitCheck | undefined },
 ): string {
   if (matched.places.size === 0)
@@ -322,7 +327,7 @@ function formatRuleStatus(
 }
 
 function freezeNode(freeze: Freeze): Because {
-  return { rule: freeze.name, says: `freezes changes now: ${freeze.reason}`, holds: true, of: [] };
+  return { rule: freeze.name, message: `freezes changes now: ${freeze.reason}`, holds: true, of: [] };
 }
 
 const effectLabels = {

@@ -8,10 +8,10 @@ export interface QuestionInput extends Omit<Question, "beneficiary" | "reason"> 
   readonly reason?: string | null | undefined;
 }
 
-export function questionOf({ beneficiary, reason, ...asked }: QuestionInput): Question {
+export function toQuestion({ beneficiary, reason, ...asked }: QuestionInput): Question {
   return {
     ...asked,
-    args: spelledOnce(asked.args),
+    args: normalizeArgs(asked.args),
     ...(beneficiary === null || isSame(asked.who, beneficiary) ? {} : { beneficiary }),
     risks: [...new Set(asked.risks)],
     ...(reason === undefined ? {} : { reason }),
@@ -19,7 +19,7 @@ export function questionOf({ beneficiary, reason, ...asked }: QuestionInput): Qu
 }
 
 /** The verb reads `--as TOKEN` as `--as token`, so expressions must see the same. */
-function spelledOnce(args: Question["args"]): Question["args"] {
+function normalizeArgs(args: Question["args"]): Question["args"] {
   return args.as === undefined ? args : { ...args, as: args.as.toLowerCase() };
 }
 

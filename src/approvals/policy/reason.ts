@@ -9,7 +9,7 @@ const maxReason = 3_000;
 
 export type Compiled =
   | { readonly kind: "pattern"; readonly isIn: (text: string) => boolean }
-  | { readonly kind: "bad"; readonly says: string };
+  | { readonly kind: "bad"; readonly message: string };
 
 /** RE2: time grows linearly with the text, whatever the pattern. */
 export function compilePattern(pattern: string): Compiled {
@@ -17,7 +17,7 @@ export function compilePattern(pattern: string): Compiled {
     const compiled = RE2JS.compile(pattern);
     return { kind: "pattern", isIn: (text) => compiled.matcher(text).find() };
   } catch (error) {
-    return { kind: "bad", says: error instanceof Error ? error.message : "it cannot be read" };
+    return { kind: "bad", message: error instanceof Error ? error.message : "it cannot be read" };
   }
 }
 
@@ -53,7 +53,7 @@ export function checkReasonToAsk(rule: ReasonRule, reason: string | null, verb: 
 }
 
 function exampleFor(rule: ReasonRule): string {
-  return rule.kind === "pattern" ? examplesOf(rule) : "it crashes since 14:00";
+  return rule.kind === "pattern" ? formatExamples(rule) : "it crashes since 14:00";
 }
 
 function isIn(pattern: string, text: string): boolean {
@@ -62,6 +62,6 @@ function isIn(pattern: string, text: string): boolean {
 }
 
 /** One reason that has a match of each pattern. */
-export function examplesOf(rule: Extract<ReasonRule, { kind: "pattern" }>): string {
+export function formatExamples(rule: Extract<ReasonRule, { kind: "pattern" }>): string {
   return [rule, ...(rule.also ?? [])].map(({ example }) => example).join(" ");
 }

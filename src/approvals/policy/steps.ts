@@ -5,9 +5,9 @@ import { agentsRule } from "../../core/records/agent-names.ts";
 import type { ParentRun } from "../../core/records/request.ts";
 import { impliesNeed } from "../quorum/each-need.ts";
 import { withVoteConditions } from "../quorum/vote-conditions.ts";
-import { meetingEach } from "./strictest.ts";
+import { requireEach } from "./strictest.ts";
 
-export function stepQuestionsOf({
+export function stepQuestions({
   steps = [],
   who,
   dryRun,
@@ -50,7 +50,7 @@ export function withPart(whole: Decision, step: Decision, prefix: string): Decis
     ...whole,
     rules: [...whole.rules, ...others],
     because: [...whole.because.filter((one) => !isOther(one)), ...step.because.filter(isOther)],
-    requirement: meetingEach(whole.requirement, step.requirement),
+    requirement: requireEach(whole.requirement, step.requirement),
   };
 }
 
@@ -68,7 +68,7 @@ export function isEnough(met: Requirement | null, decision: Exclude<Decision, { 
 }
 
 /** A step needs no votes of its own while those of its runbook are enough. */
-export function withVotesOf(under: ParentRun, decision: Decision): Decision {
+export function withParentVotes(under: ParentRun, decision: Decision): Decision {
   if (decision.kind !== "approvals" || !isEnough(under.met, decision)) return decision;
   const { rules, because, policy } = decision;
   return { kind: "allow", rules, because, policy };

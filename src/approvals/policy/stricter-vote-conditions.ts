@@ -27,7 +27,7 @@ function withoutAssurance({ assurance: _, ...others }: VoteConditions): VoteCond
 }
 
 /** The part that only concerns a rule's own votes. */
-export function stepUpConditionsOf({ assurance, stepUp }: VoteConditions): VoteConditions {
+export function mergeStepUpConditions({ assurance, stepUp }: VoteConditions): VoteConditions {
   return {
     ...(assurance === "linked-step-up" ? { assurance } : {}),
     ...(stepUp === undefined ? {} : { stepUp }),
@@ -35,7 +35,7 @@ export function stepUpConditionsOf({ assurance, stepUp }: VoteConditions): VoteC
 }
 
 /** The part that concerns every vote of the request: the assurance and the hours. */
-export function sharedConditionsOf({ assurance, hours }: VoteConditions): VoteConditions {
+export function mergeSharedConditions({ assurance, hours }: VoteConditions): VoteConditions {
   return {
     ...(assurance === undefined ? {} : { assurance: assurance === "linked-step-up" ? "linked" : assurance }),
     ...(hours === undefined ? {} : { hours }),

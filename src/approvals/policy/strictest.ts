@@ -14,8 +14,8 @@ import {
 import { mergeNotifications } from "./merge-notifications.ts";
 import {
   impliesConditions,
-  sharedConditionsOf,
-  stepUpConditionsOf,
+  mergeSharedConditions,
+  mergeStepUpConditions,
   stricterVoteConditions,
   union,
 } from "./stricter-vote-conditions.ts";
@@ -27,7 +27,7 @@ import {
 export function stricter(a: Requirement, b: Requirement): Requirement {
   if (isShared(a, b)) return each(a, b);
   const [ours, theirs] =
-    isPlain(a, b) && hasSameConditions(stepUpConditionsOf(a), stepUpConditionsOf(b))
+    isPlain(a, b) && hasSameConditions(mergeStepUpConditions(a), mergeStepUpConditions(b))
       ? [a.need, b.need]
       : [beside(a, b), beside(b, a)];
   return withoutRedundantConditions({ ...strictest(a, b), need: bothNeeds(ours, theirs) });
@@ -37,7 +37,7 @@ export function stricter(a: Requirement, b: Requirement): Requirement {
  * Merges a request's original requirement with the current one. Votes that meet each separately are enough, since no
  * policy ever required both at once.
  */
-export function meetingEach(before: Requirement, now: Requirement): Requirement {
+export function requireEach(before: Requirement, now: Requirement): Requirement {
   return each(withAllExplicit(before), withAllExplicit(now));
 }
 
@@ -70,7 +70,7 @@ function withoutRedundantConditions(requirement: Requirement): Requirement {
  * other conditions apply to every vote.
  */
 function beside(rule: Requirement, other: Requirement): Need {
-  return withVoteConditions(rule, (cast) => stricterVoteConditions(cast, sharedConditionsOf(other)));
+  return withVoteConditions(rule, (cast) => stricterVoteConditions(cast, mergeSharedConditions(other)));
 }
 
 function withAllExplicit({ said: _, ...requirement }: Requirement): Requirement {
@@ -81,7 +81,7 @@ function withAllExplicit({ said: _, ...requirement }: Requirement): Requirement 
 function strictest(a: Requirement, b: Requirement): Omit<Requirement, "need"> {
   return {
     ...(isShared(a, b) ? { onePersonMeets: "several-rules" } : {}),
-    ...explicitFieldsOf(a, b),
+    ...mergeExplicitFields(a, b),
     denyThreshold: minExplicit("denyThreshold", a, b),
     vetoGroups: union(a.vetoGroups, b.vetoGroups),
     expiresInMs: minExplicit("expiresInMs", a, b),
@@ -101,7 +101,7 @@ function minExplicit(field: Defaulted, a: Requirement, b: Requirement): number {
   return Math.min(...(saying.length === 0 ? [a, b] : saying).map((one) => one[field]));
 }
 
-function explicitFieldsOf(a: Requirement, b: Requirement): Pick<Requirement, "said"> {
+function mergeExplicitFields(a: Requirement, b: Requirement): Pick<Requirement, "said"> {
   return a.said === undefined || b.said === undefined ? {} : { said: [...new Set([...a.said, ...b.said])].sort() };
 }
 

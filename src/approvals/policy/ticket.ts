@@ -13,7 +13,7 @@ export function checkTickets(requirement: Pick<Requirement, "tickets">, reason: 
 }
 
 /** Returns the tickets that a reason names, in the policy's order. */
-export function ticketsIn(requirement: Pick<Requirement, "tickets">, reason: string | null): readonly Ticket[] {
+export function findTickets(requirement: Pick<Requirement, "tickets">, reason: string | null): readonly Ticket[] {
   return (requirement.tickets ?? []).flatMap(({ pattern, link }) => {
     const id = findPattern(pattern, reason ?? "");
     return id === null ? [] : [{ id, url: link === null ? null : ticketLink(link, id) }];

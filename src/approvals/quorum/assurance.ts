@@ -28,9 +28,9 @@ export function requiresLinkedAccount(demands: AssuranceDemands): boolean {
 /** The groups that count for a person's approval. Restrictions, such as the person's denial, use all their groups. */
 export function verifiedGroups(
   demands: AssuranceDemands,
-  standing: Pick<Eligibility, "groups" | "weakGroups">,
+  eligibility: Pick<Eligibility, "groups" | "weakGroups">,
 ): readonly GroupName[] {
-  const { groups, weakGroups } = standing;
+  const { groups, weakGroups } = eligibility;
   return requiresLinkedAccount(demands) ? groups.filter((group) => !weakGroups.includes(group)) : groups;
 }
 

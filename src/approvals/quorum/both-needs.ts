@@ -6,14 +6,14 @@ import { hasSameConditions, voteConditionsKey } from "./vote-conditions.ts";
 type Votes = Extract<Need, { kind: "votes" }>;
 
 /** Votes from the same groups, with the conditions on each vote, strictest first. */
-interface Counted {
+interface CountedNeed {
   readonly votes: Votes;
   readonly casts: readonly (VoteConditions | undefined)[];
 }
 
 /** A need split into plain vote counts, keyed by their groups, and all other parts. */
 interface Parts {
-  readonly counts: ReadonlyMap<string, Counted>;
+  readonly counts: ReadonlyMap<string, CountedNeed>;
   readonly others: readonly Need[];
 }
 
@@ -24,16 +24,16 @@ interface Parts {
  */
 export function bothNeeds(a: Need, b: Need): Need {
   if (needKey(a) === needKey(b)) return a;
-  const [ours, theirs] = [partsOf(a), partsOf(b)];
+  const [ours, theirs] = [splitNeed(a), splitNeed(b)];
   const counts = new Map(ours.counts);
   for (const [key, votes] of theirs.counts) counts.set(key, higher(counts.get(key) ?? votes, votes));
-  const of = [...[...counts.values()].flatMap(votesAs), ...ours.others, ...notYetIn(theirs.others, ours.others)];
-  const [only] = of;
-  return of.length === 1 && only !== undefined ? only : { kind: "all", of };
+  const needs = [...[...counts.values()].flatMap(votesAs), ...ours.others, ...notYetIn(theirs.others, ours.others)];
+  const [only] = needs;
+  return needs.length === 1 && only !== undefined ? only : { kind: "all", of: needs };
 }
 
-function higher({ votes: a, casts }: Counted, { votes: b, casts: others }: Counted): Counted {
-  const votes = votesOf(a, Math.max(a.count, b.count), Math.max(distinctOf(a), distinctOf(b)));
+function higher({ votes: a, casts }: CountedNeed, { votes: b, casts: others }: CountedNeed): CountedNeed {
+  const votes = toVotes(a, Math.max(a.count, b.count), Math.max(distinctGroupCount(a), distinctGroupCount(b)));
   const [more, fewer] = casts.length >= others.length ? [casts, others] : [others, casts];
   return { votes, casts: more.map((cast, index) => bothConditions(cast, fewer[index])) };
 }
@@ -44,15 +44,15 @@ function bothConditions(a: VoteConditions | undefined, b: VoteConditions | undef
 }
 
 /** Groups votes with equal conditions. Where distinct groups are required, each vote must meet all the conditions. */
-function votesAs({ votes, casts }: Counted): readonly Votes[] {
+function votesAs({ votes, casts }: CountedNeed): readonly Votes[] {
   if (casts.every((cast) => cast === undefined)) return [votes];
-  if (distinctOf(votes) > 1) return [withConditions(votes, casts.reduce(bothConditions))];
+  if (distinctGroupCount(votes) > 1) return [withConditions(votes, casts.reduce(bothConditions))];
   const runs: Votes[] = [];
   for (const cast of casts) {
     const last = runs.at(-1);
     if (last !== undefined && hasSameConditions(last.cast ?? {}, cast ?? {}))
       runs.splice(-1, 1, { ...last, count: last.count + 1 });
-    else runs.push(withConditions(votesOf(votes, 1, 1), cast));
+    else runs.push(withConditions(toVotes(votes, 1, 1), cast));
   }
   return runs;
 }
@@ -61,7 +61,7 @@ function withConditions(votes: Votes, cast: VoteConditions | undefined): Votes {
   return cast === undefined ? votes : { ...votes, cast };
 }
 
-function votesOf({ groups }: Votes, count: number, distinctGroups: number): Votes {
+function toVotes({ groups }: Votes, count: number, distinctGroups: number): Votes {
   return { kind: "votes", count, groups, ...(distinctGroups > 1 ? { distinctGroups } : {}) };
 }
 
@@ -69,40 +69,42 @@ function votesOf({ groups }: Votes, count: number, distinctGroups: number): Vote
  * Within one need, votes of the same groups add up, also with one part that asks for different groups. If several parts
  * ask for that, the largest is counted, whatever their order, and the others stay separate.
  */
-function partsOf(need: Need): Parts {
+function splitNeed(need: Need): Parts {
   const others: Need[] = [];
   const leaves: Votes[] = [];
   for (const part of flat(need)) {
     if (part.kind === "votes" && isMeetable(part)) leaves.push(part);
     else others.push(part);
   }
-  const counts = new Map<string, Counted>();
+  const counts = new Map<string, CountedNeed>();
   for (const [key, same] of Map.groupBy(leaves, groupKey)) {
     const [first, ...rest] = same.toSorted(bySize);
     if (first === undefined) continue;
-    const added = rest.filter((votes) => distinctOf(first) === 1 || distinctOf(votes) === 1);
+    const added = rest.filter((votes) => distinctGroupCount(first) === 1 || distinctGroupCount(votes) === 1);
     const casts = same
       .filter((votes) => votes === first || added.includes(votes))
       .flatMap(({ count, cast }) => Array.from({ length: count }, () => cast));
     counts.set(key, { votes: added.reduce(sum, first), casts });
-    others.push(...rest.filter((votes) => distinctOf(first) > 1 && distinctOf(votes) > 1));
+    others.push(...rest.filter((votes) => distinctGroupCount(first) > 1 && distinctGroupCount(votes) > 1));
   }
   return { counts, others };
 }
 
-function distinctOf({ distinctGroups = 1 }: Votes): number {
+function distinctGroupCount({ distinctGroups = 1 }: Votes): number {
   return distinctGroups;
 }
 
 /** Parts that ask for different groups come first, so that a sum has at most one of them. */
 function bySize(a: Votes, b: Votes): number {
   return (
-    Math.sign(distinctOf(b) - 1) - Math.sign(distinctOf(a) - 1) || b.count - a.count || distinctOf(b) - distinctOf(a)
+    Math.sign(distinctGroupCount(b) - 1) - Math.sign(distinctGroupCount(a) - 1) ||
+    b.count - a.count ||
+    distinctGroupCount(b) - distinctGroupCount(a)
   );
 }
 
 function sum(a: Votes, b: Votes): Votes {
-  return votesOf(a, a.count + b.count, Math.max(distinctOf(a), distinctOf(b)));
+  return toVotes(a, a.count + b.count, Math.max(distinctGroupCount(a), distinctGroupCount(b)));
 }
 
 /** Counts that nobody can meet, and an `all` of nothing, must not vanish in a sum. */

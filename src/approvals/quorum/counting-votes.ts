@@ -7,8 +7,8 @@ import { meetsAssurance, voteMeetsAssurance } from "./assurance.ts";
 import { formatRemainingNeed } from "./format-need.ts";
 import { isOpenAt } from "./hours.ts";
 import { isOwn } from "./own-request.ts";
-import { canFill, type Solved, solve, type Voter } from "./quorum.ts";
-import { voteModesOf } from "./vote-conditions.ts";
+import { canFill, type QuorumResult, solve, type Voter } from "./quorum.ts";
+import { listVoteModes } from "./vote-conditions.ts";
 import { approvingGroups, canonicalHumanId, rightsOn, slotsOn } from "./voting-rights.ts";
 
 type Eligibilities = ReadonlyMap<HumanId, Eligibility>;
@@ -40,15 +40,15 @@ export function countingVotes(request: Request, choice: Vote["choice"], eligibil
 
 /** Why a vote that was cast no longer counts, or null. */
 export function invalidVoteReason(request: Request, vote: Vote, eligibilities: Eligibilities): string | null {
-  const standing = eligibilities.get(vote.human);
-  if (isOwn(request, vote.human, standing?.alsoKnownAs)) return "can't approve their own change";
-  if (standing?.active !== true) return "is no longer an active member";
+  const eligibility = eligibilities.get(vote.human);
+  if (isOwn(request, vote.human, eligibility?.alsoKnownAs)) return "can't approve their own change";
+  if (eligibility?.active !== true) return "is no longer an active member";
   const { requirement } = request;
   if (requirement === null) return null;
-  const { all } = rightsOn(request, vote.human, standing);
+  const { all } = rightsOn(request, vote.human, eligibility);
   if (vote.choice === "deny") return mayStop(requirement, all) ? null : notInGroup;
-  const ways = voteModesOf(requirement).filter(({ asked }) => canFill(asked.need, all));
-  const whys = ways.map(({ asked }) => checkIsApproval({ ...request, requirement: asked }, vote, standing));
+  const ways = listVoteModes(requirement).filter(({ asked }) => canFill(asked.need, all));
+  const whys = ways.map(({ asked }) => checkIsApproval({ ...request, requirement: asked }, vote, eligibility));
   return whys.includes(null) ? null : (whys[0] ?? notInGroup);
 }
 
@@ -56,12 +56,12 @@ export const groupsExpired = "must sign in again, since their group membership e
 const notInGroup = "is no longer in a group that can approve it";
 
 /** For a requirement with the same conditions on all votes. */
-function checkIsApproval(request: RequestWithRequirement, vote: Vote, standing: Eligibility): string | null {
+function checkIsApproval(request: RequestWithRequirement, vote: Vote, eligibility: Eligibility): string | null {
   const { requirement } = request;
-  const rights = rightsOn(request, vote.human, standing);
-  if (!meetsAssurance(requirement, standing.assurance)) return "is no longer signed in";
+  const rights = rightsOn(request, vote.human, eligibility);
+  if (!meetsAssurance(requirement, eligibility.assurance)) return "is no longer signed in";
   if (!canFill(requirement.need, approvingGroups(rights)))
-    return (standing.lapsedGroups ?? standing.unconfirmedGroups) === undefined
+    return (eligibility.lapsedGroups ?? eligibility.unconfirmedGroups) === undefined
       ? "is in a group that can approve it only by Slack's user groups"
       : groupsExpired;
   if (!isOpenAt(requirement.hours ?? [], vote.at)) return "voted outside the hours that the policy now sets";
@@ -69,30 +69,32 @@ function checkIsApproval(request: RequestWithRequirement, vote: Vote, standing: 
 }
 
 /** Returns the voters whose approvals count now, each with the groups for which it counts. */
-export function approversOf(request: Request, eligibilities: Eligibilities): readonly Voter[] {
+export function approvingVoters(request: Request, eligibilities: Eligibilities): readonly Voter[] {
   const { requirement } = request;
   if (requirement === null) return [];
   return countingVotes(request, "approve", eligibilities).flatMap((vote) => {
     const { human } = vote;
-    const standing = eligibilities.get(human);
-    if (standing === undefined) return [];
-    const ways = voteModesOf(requirement).filter(
-      ({ asked }) => checkIsApproval({ ...request, requirement: asked }, vote, standing) === null,
+    const eligibility = eligibilities.get(human);
+    if (eligibility === undefined) return [];
+    const ways = listVoteModes(requirement).filter(
+      ({ asked }) => checkIsApproval({ ...request, requirement: asked }, vote, eligibility) === null,
     );
-    return [{ human: canonicalHumanId(human, standing.alsoKnownAs), ...slotsOn(request, { human, standing, ways }) }];
+    return [
+      { human: canonicalHumanId(human, eligibility.alsoKnownAs), ...slotsOn(request, { human, eligibility, ways }) },
+    ];
   });
 }
 
 /** Are the approvals enough now? A request that needs none is met. */
-export function quorumOf(request: Request, eligibilities: Eligibilities): Solved {
+export function solveQuorum(request: Request, eligibilities: Eligibilities): QuorumResult {
   if (request.requirement === null) return { met: true, missing: [] };
-  return solve(request.requirement.need, approversOf(request, eligibilities));
+  return solve(request.requirement.need, approvingVoters(request, eligibilities));
 }
 
 /** "1 of platform, then 1 of security" */
 export function stillNeeded(request: Request, eligibilities: Eligibilities): string {
   if (request.requirement === null) return "nothing more";
-  return formatRemainingNeed(request.requirement.need, approversOf(request, eligibilities));
+  return formatRemainingNeed(request.requirement.need, approvingVoters(request, eligibilities));
 }
 
 /** Enough denials, or one by somebody with a veto. */
@@ -102,7 +104,7 @@ export function isDenied(request: Request, eligibilities: Eligibilities): boolea
   const denials = countingVotes(request, "deny", eligibilities);
   if (denials.length >= requirement.denyThreshold) return true;
   return denials.some((vote) => {
-    const standing = eligibilities.get(vote.human);
-    return standing !== undefined && isVetoer(requirement, rightsOn(request, vote.human, standing).all);
+    const eligibility = eligibilities.get(vote.human);
+    return eligibility !== undefined && isVetoer(requirement, rightsOn(request, vote.human, eligibility).all);
   });
 }

@@ -6,7 +6,7 @@ import { formatDuration } from "../../core/time/duration.ts";
 import { formatApproverHours } from "./hours.ts";
 
 /** One string per demand, so two requirements can be compared demand by demand. */
-export function demandsOf(requirement: Requirement): readonly string[] {
+export function describeDemands(requirement: Requirement): readonly string[] {
   const { assurance = "none", stepUp, hours = [], tickets = [], vetoGroups } = requirement;
   return [
     ...(assurance === "none" ? [] : [`assurance ${assurance}`]),

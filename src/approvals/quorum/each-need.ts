@@ -8,12 +8,12 @@ type Votes = Extract<Need, { kind: "votes" }>;
 /** Drops a need that another one implies, so people see only what is really required. */
 export function eachNeed(a: Need, b: Need): Need {
   const parts = [a, b].flatMap((need) => (need.kind === "each" ? need.of : [need]));
-  const of = parts.filter(
+  const distinct = parts.filter(
     (part, index) =>
       !parts.some((other, at) => at !== index && impliesNeed(other, part) && (at < index || !impliesNeed(part, other))),
   );
-  const [only] = of;
-  return of.length === 1 && only !== undefined ? only : { kind: "each", of };
+  const [only] = distinct;
+  return distinct.length === 1 && only !== undefined ? only : { kind: "each", of: distinct };
 }
 
 /** Whether meeting `one` always meets `other`. Returns false if that is not easy to determine. */

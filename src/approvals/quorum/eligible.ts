@@ -6,12 +6,12 @@ import type { Need } from "../../core/policy/policy.ts";
 import type { Request } from "../../core/records/request.ts";
 import { counted } from "../../core/text/plural.ts";
 import type { Eligibility } from "../lifecycle/events.ts";
-import { approversOf, quorumOf } from "./counting-votes.ts";
+import { approvingVoters, solveQuorum } from "./counting-votes.ts";
 import { easiestWay } from "./easiest-way.ts";
 import { formatRemainingNeed } from "./format-need.ts";
 import { isOwn } from "./own-request.ts";
 import { canHelp, openPart, type Voter } from "./quorum.ts";
-import { voteModesOf } from "./vote-conditions.ts";
+import { listVoteModes } from "./vote-conditions.ts";
 import { bestSlotsOn, rightsOn } from "./voting-rights.ts";
 
 export interface Candidate extends Eligibility {
@@ -20,7 +20,7 @@ export interface Candidate extends Eligibility {
 
 export interface Waiting {
   /** "1 approval from payments-leads (4 people can approve)" */
-  readonly says: string;
+  readonly message: string;
   /** The first half of it: "1 approval from payments-leads". */
   readonly needed: string;
   /** Whether a person in no group can approve too. */
@@ -43,8 +43,8 @@ export interface Waiting {
 export function waitingFor(request: Request, candidates: readonly Candidate[]): Waiting {
   const eligibilities = new Map(candidates.map(({ person, ...standing }) => [person.human, standing]));
   const { requirement } = request;
-  if (requirement === null || quorumOf(request, eligibilities).met) return nothingMore;
-  const voters = approversOf(request, eligibilities);
+  if (requirement === null || solveQuorum(request, eligibilities).met) return nothingMore;
+  const voters = approvingVoters(request, eligibilities);
   const open = openPart(requirement.need, voters);
   const voted = new Set(voters.map((voter) => voter.human));
   const others = candidates.filter(
@@ -57,7 +57,7 @@ export function waitingFor(request: Request, candidates: readonly Candidate[]): 
   const placed = others.map((one) => ({ one, places: bestSlotsOn(withRequirement, one.person.human, one) }));
   const helps = cachedCanHelp(open, voters);
   const able = placed.filter(({ places }) => helps(places));
-  const ways = voteModesOf(requirement);
+  const ways = listVoteModes(requirement);
   const among = (groups: readonly GroupName[]) => ({ groups: ways.flatMap(({ as }) => as(groups)) });
   const once = onePerHuman(able.map(({ one }) => one));
   const helpingWith = (way: Need) => {
@@ -84,12 +84,12 @@ export function waitingFor(request: Request, candidates: readonly Candidate[]): 
   const lapsed = byName(onePerHuman(unsure.filter((one) => (one.lapsedGroups ?? one.unconfirmedGroups) !== undefined)));
   const needed = formatRemainingNeed(way, voters);
   const { isAnybody, unsure: later } = counts;
-  const says = `${needed} (${whoCan(counts)})`;
-  return { says, needed, isAnybody, unsure: later, eligible, easiest: byName(easiest), lapsed };
+  const message = `${needed} (${whoCan(counts)})`;
+  return { message, needed, isAnybody, unsure: later, eligible, easiest: byName(easiest), lapsed };
 }
 
 const nothingMore: Waiting = {
-  says: "nothing more",
+  message: "nothing more",
   needed: "nothing more",
   isAnybody: false,
   unsure: 0,
@@ -109,7 +109,7 @@ function cachedCanHelp(need: Need, voters: readonly Voter[]): (places: Places) =
   };
 }
 
-type Places = Pick<Voter, "groups" | "lent">;
+type Places = Pick<Voter, "groups" | "delegated">;
 
 function onePerHuman(candidates: readonly Candidate[]): ReadonlyMap<HumanId, PersonRef> {
   return new Map(candidates.map(({ person }) => [person.human, person]));

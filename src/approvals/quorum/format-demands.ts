@@ -4,12 +4,12 @@ import type { Requirement } from "../../core/policy/policy.ts";
 import { formatDurationInOneUnit } from "../../core/time/duration.ts";
 import { minAssurance } from "./assurance.ts";
 import { formatApproverHours } from "./hours.ts";
-import { groupsOf } from "./quorum.ts";
-import { type VoteMode, voteModesOf } from "./vote-conditions.ts";
+import { needGroups } from "./quorum.ts";
+import { listVoteModes, type VoteMode } from "./vote-conditions.ts";
 
 /** Describes what an approval needs in addition to the group, for cards and forms. Empty if it needs nothing more. */
 export function formatApprovalDemands(requirement: Requirement): readonly string[] {
-  const ways = voteModesOf(requirement);
+  const ways = listVoteModes(requirement);
   const words = ways.flatMap(({ asked }) =>
     formatVoteConditions(asked, ways.length === 1 ? "Each approval" : whose(asked)),
   );
@@ -18,7 +18,7 @@ export function formatApprovalDemands(requirement: Requirement): readonly string
 
 /** "An approval for security" */
 function whose({ need }: Requirement): string {
-  const groups = groupsOf(need);
+  const groups = needGroups(need);
   return groups.length === 0 ? "An approval" : `An approval for ${groups.join(" or ")}`;
 }
 

@@ -73,6 +73,6 @@ function formatLaterStages(need: Need, voters: readonly Voter[]): readonly strin
   });
 }
 
-function countMissing(of: readonly Need[], voters: readonly Voter[]): number {
-  return solve({ kind: "all", of }, voters).missing.reduce((sum, slot) => sum + slot.count, 0);
+function countMissing(needs: readonly Need[], voters: readonly Voter[]): number {
+  return solve({ kind: "all", of: needs }, voters).missing.reduce((sum, slot) => sum + slot.count, 0);
 }

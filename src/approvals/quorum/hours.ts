@@ -18,7 +18,7 @@ export function nextOpening(hours: readonly ApproverHours[], now: number): numbe
   while (at <= now + horizonMs) {
     const closed = hours.filter((windows) => !isOpenIn(windows, at));
     if (closed.length === 0) return at;
-    const openings = closed.map((windows) => nextOf(windows, at));
+    const openings = closed.map((windows) => findNextOpening(windows, at));
     if (openings.includes(null)) return null;
     at = Math.max(...openings.map(Number));
   }
@@ -53,7 +53,7 @@ function isOpenIn(windows: ApproverHours, at: number): boolean {
   return windows.some((window) => isWithin(window, at));
 }
 
-function nextOf(windows: ApproverHours, now: number): number | null {
+function findNextOpening(windows: ApproverHours, now: number): number | null {
   const openings = windows.flatMap((window) => hoursStatusAt(window, now).at ?? []);
   return openings.length === 0 ? null : Math.min(...openings);
 }

@@ -9,19 +9,19 @@ import { plural } from "../../core/text/plural.ts";
 import { formatDurationInOneUnit } from "../../core/time/duration.ts";
 import type { Eligibility, LifecycleContext } from "../lifecycle/events.ts";
 import { meetsAssurance } from "./assurance.ts";
-import { approversOf, mayStop } from "./counting-votes.ts";
+import { approvingVoters, mayStop } from "./counting-votes.ts";
 import { formatMissingApprovals } from "./format-need.ts";
 import { formatApproverHours, formatNextOpening, isOpenAt } from "./hours.ts";
 import { checkNotOwn } from "./own-request.ts";
 import { canFill, openPart, solve } from "./quorum.ts";
-import { type VoteMode, voteModesOf } from "./vote-conditions.ts";
+import { listVoteModes, type VoteMode } from "./vote-conditions.ts";
 import { approvingGroups, type Rights, rightsOn } from "./voting-rights.ts";
 
 export interface Ballot {
   readonly human: HumanId;
   readonly choice: Vote["choice"];
   /** The action, if it is not a vote but needs the same right: "shorten". */
-  readonly deed?: string;
+  readonly action?: string;
 }
 
 type Facts = Pick<LifecycleContext, "now" | "eligibilities">;
@@ -29,29 +29,29 @@ type Facts = Pick<LifecycleContext, "now" | "eligibilities">;
 /** Returns null if the person may cast this vote. The fresh sign-in is checked last, by `checkFreshSignIn`. */
 export function checkVote(request: Request, ballot: Ballot, { now, eligibilities }: Facts): Refusal | null {
   const { requirement } = request;
-  const { human, choice, deed = choice } = ballot;
-  const standing = eligibilities.get(human);
-  const cannot = `You can't ${deed} ${request.id}`;
+  const { human, choice, action = choice } = ballot;
+  const eligibility = eligibilities.get(human);
+  const cannot = `You can't ${action} ${request.id}`;
   const needed = `Still needed: ${request.says}.`;
-  const own = checkNotOwn(request, human, standing?.alsoKnownAs);
+  const own = checkNotOwn(request, human, eligibility?.alsoKnownAs);
   if (own !== null)
     return refuse(
       "own-request",
       `${cannot}: ${own}.`,
       choice === "deny" ? `To take it back: \`/ops cancel ${request.id}\`` : needed,
     );
-  if (standing?.active !== true)
+  if (eligibility?.active !== true)
     return refuse("not-a-member", `${cannot}: only full members of this workspace can vote.`, needed);
   if (requirement === null)
     return refuse("request-over", `${request.id} needs no approvals.`, `To stop it: \`/ops cancel ${request.id}\``);
-  const rights = rightsOn(request, human, standing);
+  const rights = rightsOn(request, human, eligibility);
   if (choice === "deny" && mayStop(requirement, rights.all)) return null;
   if (!canFill(requirement.need, rights.all))
     return refuse("not-eligible", `${cannot}: ${formatOwnGroups(rights.all)}, and it needs others.`, needed);
-  const ways = voteModesOf(requirement).filter(({ asked }) => canFill(asked.need, rights.all));
+  const ways = listVoteModes(requirement).filter(({ asked }) => canFill(asked.need, rights.all));
   const refusals = ways.map((way) => {
     const asked = { request, requirement: way.asked, now };
-    const voter = { standing, rights: rightsOn({ ...request, requirement: way.asked }, human, standing) };
+    const voter = { eligibility, rights: rightsOn({ ...request, requirement: way.asked }, human, eligibility) };
     return checkAssurance(asked, voter) ?? checkStage(asked, { ...voter, way, eligibilities }) ?? checkHours(asked);
   });
   return refusals.includes(null) ? null : (refusals[0] ?? null);
@@ -71,21 +71,21 @@ interface VoteContext {
 /** Groups known only from Slack do not count where sign-in is required. Expired groups count for no approval. */
 function checkAssurance(
   { request, requirement, now }: VoteContext,
-  { standing, rights }: { readonly standing: Eligibility; readonly rights: Rights },
+  { eligibility, rights }: { readonly eligibility: Eligibility; readonly rights: Rights },
 ): Refusal | null {
   const notYet = `You can't approve ${request.id} yet`;
   const hint = "Sign in, then open the card again: `/ops login`";
-  if (!meetsAssurance(requirement, standing.assurance))
+  if (!meetsAssurance(requirement, eligibility.assurance))
     return refuse("not-linked", `${notYet}: you are not signed in with your company account.`, hint);
   if (canFill(requirement.need, approvingGroups(rights))) return null;
   const among = (groups: readonly GroupName[] = []) =>
     groups.filter((group) => canFill(requirement.need, [group])).join(" and ");
-  const weak = among(standing.weakGroups);
-  const lapsed = among([...(standing.lapsedGroups ?? []), ...(standing.unconfirmedGroups ?? [])]);
+  const weak = among(eligibility.weakGroups);
+  const lapsed = among([...(eligibility.lapsedGroups ?? []), ...(eligibility.unconfirmedGroups ?? [])]);
   if (lapsed !== "")
     return refuse(
       "groups-too-old",
-      `${notYet}: your membership in ${lapsed} expired. You signed in ${formatDurationInOneUnit(now - (standing.heardAt ?? 0))} ago.`,
+      `${notYet}: your membership in ${lapsed} expired. You signed in ${formatDurationInOneUnit(now - (eligibility.heardAt ?? 0))} ago.`,
       `${signInAgainHint}. Then open the card again.`,
     );
   if (weak === "")
@@ -111,7 +111,7 @@ function checkStage(
   { request, requirement }: VoteContext,
   { rights, way, eligibilities }: VoterContext,
 ): Refusal | null {
-  const approvers = approversOf(request, eligibilities);
+  const approvers = approvingVoters(request, eligibilities);
   const open = openPart(request.requirement?.need ?? requirement.need, approvers);
   if (canFill(way.only(open), approvingGroups(rights))) return null;
   return refuse(

@@ -9,7 +9,7 @@ export interface Voter {
   readonly human: HumanId;
   readonly groups: readonly GroupName[];
   /** Delegated groups. With these the voter acts for the delegator, whose right fills one slot whoever uses it. */
-  readonly lent?: readonly { readonly by: HumanId; readonly groups: readonly GroupName[] }[];
+  readonly delegated?: readonly { readonly by: HumanId; readonly groups: readonly GroupName[] }[];
 }
 
 /** This many more people, each from one of these groups. No groups means anybody who may vote. */
@@ -18,7 +18,7 @@ export interface Missing {
   readonly groups: readonly GroupName[];
 }
 
-export interface Solved {
+export interface QuorumResult {
   readonly met: boolean;
   /** The votes that the closest alternative lacks. Empty if the need is met. */
   readonly missing: readonly Missing[];
@@ -30,7 +30,7 @@ interface Leaf extends Missing {
 }
 
 /** Several accounts of one human count once, with the groups of all of them. */
-export function solve(need: Need, voters: readonly Voter[]): Solved {
+export function solve(need: Need, voters: readonly Voter[]): QuorumResult {
   if (need.kind === "each" && need.of.length > 0) {
     const missing = need.of.flatMap((part) => solve(part, voters).missing);
     return { met: missing.length === 0, missing: withoutImplied(missing) };
@@ -77,7 +77,7 @@ export function withAnybody(need: Need, people: readonly Voter[]): readonly Vote
 }
 
 /** Whether one more vote from these groups brings any alternative closer to being met. Voters may change slots. */
-export function canHelp(need: Need, voters: readonly Voter[], one: Pick<Voter, "groups" | "lent">): boolean {
+export function canHelp(need: Need, voters: readonly Voter[], one: Pick<Voter, "groups" | "delegated">): boolean {
   if (need.kind === "each") return need.of.some((part) => canHelp(part, voters, one));
   const waysOf = (people: readonly Voter[]) => [...voteAssignments(onePerHuman(people))].map(onePerHuman);
   const [before, after] = [waysOf(voters), waysOf([...voters, { ...one, human: asHumanId("one more") }])];
@@ -133,8 +133,8 @@ function choose(all: number, some: number): number {
 }
 
 /** Every group that a need names. */
-export function groupsOf(need: Need): readonly GroupName[] {
-  return need.kind === "votes" ? need.groups : [...new Set(need.of.flatMap(groupsOf))];
+export function needGroups(need: Need): readonly GroupName[] {
+  return need.kind === "votes" ? need.groups : [...new Set(need.of.flatMap(needGroups))];
 }
 
 /** Whether somebody in these groups is among those whom the need names, however their vote must be cast. */
@@ -144,19 +144,19 @@ export function canFill(need: Need, groups: readonly GroupName[]): boolean {
 }
 
 function* alternatives(need: Need): Generator<readonly Leaf[]> {
-  if (need.kind === "votes") yield* leavesOf(need);
+  if (need.kind === "votes") yield* needLeaves(need);
   else if (need.kind === "any") for (const part of need.of) yield* alternatives(part);
   // An empty need has no alternative, rather than one that needs nobody.
   else if (need.of.length > 0) yield* product(need.of);
 }
 
 /** With `distinctGroups`: one vote from each group of a subset, and the rest from any of the groups. */
-function* leavesOf(need: Extract<Need, { kind: "votes" }>): Generator<readonly Leaf[]> {
+function* needLeaves(need: Extract<Need, { kind: "votes" }>): Generator<readonly Leaf[]> {
   const { count, groups, distinctGroups = 1 } = need;
-  const leaf = (many: number, of: readonly GroupName[]): Leaf => ({
+  const leaf = (many: number, groups: readonly GroupName[]): Leaf => ({
     count: many,
-    groups: of,
-    places: slotGroupsFor({ ...need, groups: of }),
+    groups,
+    places: slotGroupsFor({ ...need, groups }),
   });
   if (distinctGroups === 1) {
     yield [leaf(count, groups)];
@@ -232,9 +232,9 @@ function assignSlot(
 function onePerHuman(voters: readonly Voter[]): readonly Voter[] {
   const accounts = Map.groupBy(voters, (voter) => voter.human);
   const people = [...accounts].map(([human, all]) => {
-    const lent = all.flatMap((voter) => voter.lent ?? []);
+    const delegated = all.flatMap((voter) => voter.delegated ?? []);
     const groups = [...new Set(all.flatMap((voter) => voter.groups))];
-    return { human, groups, ...(lent.length === 0 ? {} : { lent }) };
+    return { human, groups, ...(delegated.length === 0 ? {} : { delegated }) };
   });
   return people.sort((a, b) => (a.human < b.human ? -1 : 1));
 }

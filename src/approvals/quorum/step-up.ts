@@ -7,9 +7,9 @@ import { formatDurationInOneUnit } from "../../core/time/duration.ts";
 import type { Eligibility } from "../lifecycle/events.ts";
 import { stricterVoteConditions } from "../policy/stricter-vote-conditions.ts";
 import { meetsStepUp, voteMeetsAssurance } from "./assurance.ts";
-import { approversOf } from "./counting-votes.ts";
+import { approvingVoters } from "./counting-votes.ts";
 import { canFill, canHelp, openPart } from "./quorum.ts";
-import { type VoteMode, voteModesOf } from "./vote-conditions.ts";
+import { listVoteModes, type VoteMode } from "./vote-conditions.ts";
 import { canonicalHumanId, rightsOn, slotsOn } from "./voting-rights.ts";
 
 type Eligibilities = ReadonlyMap<HumanId, Eligibility>;
@@ -22,7 +22,7 @@ export function checkFreshSignIn(
   eligibilities: Eligibilities,
 ): Refusal | null {
   if (vote.choice === "deny") return null;
-  const { lacking: ways, counts } = waysOf(request, vote, eligibilities);
+  const { lacking: ways, counts } = stepUpOptions(request, vote, eligibilities);
   // Signing in again would prove no more. If the vote counts for other rules, it is accepted for those.
   const [lacking] = counts && ways.every(({ asked }) => isFreshFor(asked, vote)) ? [] : ways;
   if (lacking === undefined) return null;
@@ -39,7 +39,7 @@ export function checkFreshSignIn(
  * for the first of any that exclude each other. A sign-in that meets only some rules counts for those.
  */
 export function stepUpFor(request: Request, vote: Cast, eligibilities: Eligibilities): StepUp | null {
-  const { lacking, counts } = waysOf(request, vote, eligibilities);
+  const { lacking, counts } = stepUpOptions(request, vote, eligibilities);
   const asked = lacking.flatMap((way) => way.asked.stepUp ?? []);
   const all = asked.reduce<StepUp | null>((before, stepUp) => {
     const both = before === null ? stepUp : stricterVoteConditions({ stepUp: before }, { stepUp }).stepUp;
@@ -50,26 +50,26 @@ export function stepUpFor(request: Request, vote: Cast, eligibilities: Eligibili
   return otherwise.length === 0 ? all : { ...all, otherwise };
 }
 
-interface Ways {
+interface StepUpOptions {
   /** The vote modes that need this vote, but in which it lacks the required sign-in. */
   readonly lacking: readonly VoteMode[];
   /** Whether some mode needs the vote and accepts it. */
   readonly counts: boolean;
 }
 
-function waysOf(request: Request, vote: Cast, eligibilities: Eligibilities): Ways {
+function stepUpOptions(request: Request, vote: Cast, eligibilities: Eligibilities): StepUpOptions {
   const { requirement } = request;
-  const standing = eligibilities.get(vote.human);
-  if (requirement === null || standing === undefined) return { lacking: [], counts: false };
-  const { all } = rightsOn(request, vote.human, standing);
-  const ways = voteModesOf(requirement).filter(({ asked }) => canFill(asked.need, all));
+  const eligibility = eligibilities.get(vote.human);
+  if (requirement === null || eligibility === undefined) return { lacking: [], counts: false };
+  const { all } = rightsOn(request, vote.human, eligibility);
+  const ways = listVoteModes(requirement).filter(({ asked }) => canFill(asked.need, all));
   const lacking = ways.filter(({ asked }) => !voteMeetsAssurance(asked, vote));
   if (lacking.length === ways.length) return { lacking, counts: false };
-  const self = canonicalHumanId(vote.human, standing.alsoKnownAs);
-  const others = approversOf(request, eligibilities).filter(({ human }) => human !== self);
+  const self = canonicalHumanId(vote.human, eligibility.alsoKnownAs);
+  const others = approvingVoters(request, eligibilities).filter(({ human }) => human !== self);
   const open = openPart(requirement.need, others);
   const helps = (way: VoteMode): boolean =>
-    canHelp(open, others, slotsOn({ ...request, requirement }, { human: vote.human, standing, ways: [way] }));
+    canHelp(open, others, slotsOn({ ...request, requirement }, { human: vote.human, eligibility, ways: [way] }));
   return { lacking: lacking.filter(helps), counts: ways.some((way) => !lacking.includes(way) && helps(way)) };
 }
 

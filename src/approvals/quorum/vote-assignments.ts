@@ -5,7 +5,7 @@ import type { GroupName, HumanId } from "../../core/ids.ts";
 export interface AssignableVoter {
   readonly human: HumanId;
   readonly groups: readonly GroupName[];
-  readonly lent?: readonly { readonly by: HumanId; readonly groups: readonly GroupName[] }[];
+  readonly delegated?: readonly { readonly by: HumanId; readonly groups: readonly GroupName[] }[];
 }
 
 interface VotingRight {
@@ -21,7 +21,7 @@ const maxAssignments = 4_096;
  * once together, and each voter counts once.
  */
 export function* voteAssignments(voters: readonly AssignableVoter[]): Generator<readonly VotingRight[]> {
-  const choices = voters.map(votingRightsOf);
+  const choices = voters.map(listVotingRights);
   const ways = choices.reduce((count, places) => Math.min(maxAssignments, count * places.length), 1);
   for (let way = 0; way < ways; way += 1) {
     let rest = way;
@@ -35,11 +35,11 @@ export function* voteAssignments(voters: readonly AssignableVoter[]): Generator<
 }
 
 /** The voter's own right comes first: most voters have no other. */
-function votingRightsOf({ human, groups, lent = [] }: AssignableVoter): readonly VotingRight[] {
-  const lenders = [...new Set(lent.map(({ by }) => by))];
+function listVotingRights({ human, groups, delegated = [] }: AssignableVoter): readonly VotingRight[] {
+  const lenders = [...new Set(delegated.map(({ by }) => by))];
   const others = lenders.map((by) => ({
     human: by,
-    groups: lent.filter((one) => one.by === by).flatMap((one) => one.groups),
+    groups: delegated.filter((one) => one.by === by).flatMap((one) => one.groups),
   }));
   return [{ human, groups }, ...others];
 }

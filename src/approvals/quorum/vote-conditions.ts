@@ -58,7 +58,7 @@ export interface VoteMode {
 }
 
 /** Lists each distinct set of conditions. If all votes share one, there is one entry and groups keep their names. */
-export function voteModesOf(requirement: Requirement): readonly VoteMode[] {
+export function listVoteModes(requirement: Requirement): readonly VoteMode[] {
   const casts = votesIn(requirement.need).flatMap(({ cast }) => cast ?? []);
   if (casts.length === 0) return [{ asked: requirement, only: (need) => need, as: (groups) => groups }];
   const { assurance: _, stepUp: __, hours: ___, ...others } = requirement;

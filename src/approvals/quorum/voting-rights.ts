@@ -1,58 +1,65 @@
 // Computes the groups that a person's vote on a request counts for: their own, and those delegated to them.
 
 import type { GroupName, HumanId } from "../../core/ids.ts";
-import type { Loan, Person } from "../../core/person.ts";
+import type { DelegatedRights, Person } from "../../core/person.ts";
 import type { Requirement } from "../../core/policy/policy.ts";
 import type { Request } from "../../core/records/request.ts";
 import type { Eligibility } from "../lifecycle/events.ts";
 import { type AssuranceDemands, meetsAssurance, verifiedGroups } from "./assurance.ts";
 import { isOwn } from "./own-request.ts";
 import type { Voter } from "./quorum.ts";
-import { type VoteMode, voteModesOf } from "./vote-conditions.ts";
+import { listVoteModes, type VoteMode } from "./vote-conditions.ts";
 
 export interface Rights {
   /** The person's own groups that count for an approval. */
   readonly groups: readonly GroupName[];
   /** Delegated groups that count for an approval, with their delegator. */
-  readonly lent: readonly { readonly by: HumanId; readonly groups: readonly GroupName[] }[];
+  readonly delegated: readonly { readonly by: HumanId; readonly groups: readonly GroupName[] }[];
   /** All groups, including unverified and expired ones. These count for denying. */
   readonly all: readonly GroupName[];
 }
 
-type Holding = Pick<Eligibility, "groups" | "weakGroups" | "lapsedGroups" | "lent" | "alsoKnownAs">;
+type Holding = Pick<Eligibility, "groups" | "weakGroups" | "lapsedGroups" | "delegated" | "alsoKnownAs">;
 type Own = Pick<Request, "requirement" | "requester" | "authors" | "beneficiary">;
 
 /**
  * Nobody's right is used on their own request, not even by a delegate. An unverified group stays unverified when
  * delegated.
  */
-export function rightsOn(request: Own, human: HumanId, standing: Holding): Rights {
+export function rightsOn(request: Own, human: HumanId, eligibility: Holding): Rights {
   const demands = request.requirement ?? {};
-  const self = canonicalHumanId(human, standing.alsoKnownAs);
-  const loans = (standing.lent ?? []).filter(
-    (loan) => idOf(loan) !== self && !isOwn(request, loan.by.human, loan.alsoKnownAs),
+  const self = canonicalHumanId(human, eligibility.alsoKnownAs);
+  const delegations = (eligibility.delegated ?? []).filter(
+    (delegation) => delegatorId(delegation) !== self && !isOwn(request, delegation.by.human, delegation.alsoKnownAs),
   );
-  const lent = loans.map((loan) => ({ by: idOf(loan), groups: countsFor(demands, loan) }));
+  const delegated = delegations.map((delegation) => ({
+    by: delegatorId(delegation),
+    groups: countsFor(demands, delegation),
+  }));
   return {
-    groups: verifiedGroups(demands, standing),
-    lent: lent.filter(({ groups }) => groups.length > 0),
-    all: [...new Set([standing, ...loans].flatMap(({ groups, lapsedGroups = [] }) => [...groups, ...lapsedGroups]))],
+    groups: verifiedGroups(demands, eligibility),
+    delegated: delegated.filter(({ groups }) => groups.length > 0),
+    all: [
+      ...new Set(
+        [eligibility, ...delegations].flatMap(({ groups, lapsedGroups = [] }) => [...groups, ...lapsedGroups]),
+      ),
+    ],
   };
 }
 
 /** The slots that a person's approval can fill in these vote modes, in the form that the quorum solver takes. */
-export function slotsOn(request: Own, { human, standing, ways }: Casts): Pick<Voter, "groups" | "lent"> {
+export function slotsOn(request: Own, { human, eligibility, ways }: Casts): Pick<Voter, "groups" | "delegated"> {
   const rights = ways.map(({ asked, as }) => {
-    const { groups, lent } = rightsOn({ ...request, requirement: asked }, human, standing);
-    return { groups: as(groups), lent: lent.map((one) => ({ by: one.by, groups: as(one.groups) })) };
+    const { groups, delegated } = rightsOn({ ...request, requirement: asked }, human, eligibility);
+    return { groups: as(groups), lent: delegated.map((one) => ({ by: one.by, groups: as(one.groups) })) };
   });
-  const lent = rights.flatMap((one) => one.lent);
-  return { groups: rights.flatMap((one) => one.groups), ...(lent.length === 0 ? {} : { lent }) };
+  const delegated = rights.flatMap((one) => one.lent);
+  return { groups: rights.flatMap((one) => one.groups), ...(delegated.length === 0 ? {} : { delegated }) };
 }
 
 interface Casts {
   readonly human: HumanId;
-  readonly standing: Holding;
+  readonly eligibility: Holding;
   readonly ways: readonly VoteMode[];
 }
 
@@ -60,19 +67,22 @@ interface Casts {
 export function bestSlotsOn(
   request: Own & { readonly requirement: Requirement },
   human: HumanId,
-  standing: Holding & Pick<Eligibility, "assurance">,
-): Pick<Voter, "groups" | "lent"> {
-  const ways = voteModesOf(request.requirement).filter(({ asked }) => meetsAssurance(asked, standing.assurance));
-  return slotsOn(request, { human, standing, ways });
+  eligibility: Holding & Pick<Eligibility, "assurance">,
+): Pick<Voter, "groups" | "delegated"> {
+  const ways = listVoteModes(request.requirement).filter(({ asked }) => meetsAssurance(asked, eligibility.assurance));
+  return slotsOn(request, { human, eligibility, ways });
 }
 
 /** All groups that count for an approval, own or delegated. */
-export function approvingGroups({ groups, lent }: Rights): readonly GroupName[] {
-  return [...new Set([...groups, ...lent.flatMap((one) => one.groups)])];
+export function approvingGroups({ groups, delegated }: Rights): readonly GroupName[] {
+  return [...new Set([...groups, ...delegated.flatMap((one) => one.groups)])];
 }
 
 /** Where sign-in is required, the delegator must be verified as well as a direct voter. */
-function countsFor(demands: AssuranceDemands, { groups, weakGroups, assurance }: Loan): readonly GroupName[] {
+function countsFor(
+  demands: AssuranceDemands,
+  { groups, weakGroups, assurance }: DelegatedRights,
+): readonly GroupName[] {
   return meetsAssurance(demands, assurance) ? verifiedGroups(demands, { groups, weakGroups }) : [];
 }
 
@@ -81,7 +91,7 @@ export function canonicalHumanId(human: HumanId, alsoKnownAs: readonly HumanId[]
   return [human, ...alsoKnownAs].reduce((first, id) => (id < first ? id : first));
 }
 
-function idOf({ by, alsoKnownAs }: Loan): HumanId {
+function delegatorId({ by, alsoKnownAs }: DelegatedRights): HumanId {
   return canonicalHumanId(by.human, alsoKnownAs);
 }
 
@@ -98,6 +108,6 @@ export function eligibilityOf(person: Person): Eligibility {
     assurance,
     heardAt: link?.seenAt ?? null,
     ...(alsoKnownAs === undefined ? {} : { alsoKnownAs: [person.human, ...alsoKnownAs] }),
-    ...(lent === undefined ? {} : { lent }),
+    ...(lent === undefined ? {} : { delegated: lent }),
   };
 }

@@ -1,6 +1,6 @@
 // Finds the risks of temporary access, from the RBAC rules that the role has in the cluster.
 
-import { ruleJson, streamsIn } from "../../core/kube/rights.ts";
+import { ruleJson, streamingResources } from "../../core/kube/rights.ts";
 import type { RiskFact } from "../../core/policy/risk.ts";
 import type { PlannedAccess } from "../../core/records/access.ts";
 import { escalations } from "./rbac.ts";
@@ -26,7 +26,7 @@ export function accessRisks(access: PlannedAccess | undefined): readonly RiskFac
       says: `${role} lets ${beneficiary.name} gain more than it says: ${powers.join("; ")}.`,
       object: "",
     });
-  const streams = streamsIn(access.rules);
+  const streams = streamingResources(access.rules);
   if (streams.length > 0)
     facts.push({
       kind: "open-streams",

@@ -9,10 +9,10 @@ export const availabilityRisks: RiskFamily = (change) =>
   change.operation === "delete"
     ? isEviction(change.call)
       ? []
-      : deletion(change)
-    : [...scaling(change), ...restart(change), ...cordoned(change)];
+      : deletionRisks(change)
+    : [...scalingRisks(change), ...restartRisks(change), ...cordonRisks(change)];
 
-function deletion(change: PreviewedChange): readonly RiskFact[] {
+function deletionRisks(change: PreviewedChange): readonly RiskFact[] {
   const facts = [fact("deletion", "high", `${nameOf(change)} is deleted.`, change)];
   const lost = lostWith(change);
   if (lost !== null) facts.unshift(fact("data-loss", "high", `With ${nameOf(change)}, ${lost}.`, change));
@@ -39,10 +39,10 @@ function retention({ before }: PreviewedChange, when: "whenDeleted" | "whenScale
 }
 
 /** Replicas of workloads, of their scale subresource, and of any other kind that has them. */
-function scaling(change: PreviewedChange): readonly RiskFact[] {
+function scalingRisks(change: PreviewedChange): readonly RiskFact[] {
   if (change.operation !== "update") return [];
-  const after = replicasOf(change.after);
-  const before = replicasOf(change.before) ?? 1;
+  const after = replicaCount(change.after);
+  const before = replicaCount(change.before) ?? 1;
   if (after === null || after >= before) return [];
   const facts: RiskFact[] = [];
   if (after === 0)
@@ -59,19 +59,19 @@ function scaling(change: PreviewedChange): readonly RiskFact[] {
  * null where an object has none: the API server's default is one. A Scale leaves them out when they are zero
  * (k8s.io/api/autoscaling/v1 ScaleSpec: `omitempty`).
  */
-function replicasOf(object: PreviewedChange["after"]): number | null {
+function replicaCount(object: PreviewedChange["after"]): number | null {
   const replicas = at(object ?? undefined, "spec", "replicas");
   if (typeof replicas === "number") return replicas;
   return textAt(object ?? undefined, "kind") === "Scale" ? 0 : null;
 }
 
-function cordoned(change: PreviewedChange): readonly RiskFact[] {
+function cordonRisks(change: PreviewedChange): readonly RiskFact[] {
   if (!isKind(change, "", "Node") || !changes(change, "spec", "unschedulable")) return [];
   if (at(change.after ?? undefined, "spec", "unschedulable") !== true) return [];
   return [fact("fewer-nodes", "low", `${nameOf(change)} takes no new pods.`, change)];
 }
 
-function restart(change: PreviewedChange): readonly RiskFact[] {
+function restartRisks(change: PreviewedChange): readonly RiskFact[] {
   if (change.operation !== "update" || !isKind(change, "apps", "Deployment", "StatefulSet", "DaemonSet")) return [];
   if (!changes(change, "spec", "template")) return [];
   const strategy = textAt(change.after ?? undefined, "spec", "updateStrategy", "type");

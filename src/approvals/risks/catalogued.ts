@@ -5,15 +5,15 @@ import { isJsonObject, type Json, type JsonObject } from "../../core/json/json.t
 import type { RiskFact, RiskKind } from "../../core/policy/risk.ts";
 import type { PreviewedChange } from "../../core/records/object-change.ts";
 import type { Effect } from "./catalogue/controller.ts";
-import { effectsOf, isCustom } from "./catalogue/index.ts";
+import { catalogueEffects, isCustom } from "./catalogue/index.ts";
 import { fact, nameOf, type RiskFamily, sameJson } from "./fact.ts";
-import { hostsOf } from "./hosts.ts";
+import { formatHosts } from "./hosts.ts";
 
 interface EffectRisk {
   readonly kind: RiskKind;
   readonly level: RiskFact["level"];
   /** Follows the object's name. */
-  readonly says: string;
+  readonly text: string;
   readonly on: readonly PreviewedChange["operation"][];
 }
 
@@ -21,42 +21,43 @@ const any = ["create", "update", "delete"] as const;
 const stays = ["create", "update"] as const;
 
 export const effectFacts: Readonly<Record<Exclude<Effect, "nothing">, EffectRisk>> = {
-  entrance: { kind: "network-exposure", level: "high", says: "lets traffic in from outside", on: stays },
-  traffic: { kind: "network-exposure", level: "high", says: "decides who may reach whom", on: any },
-  pods: { kind: "runs-code", level: "low", says: "runs code in pods", on: stays },
+  entrance: { kind: "network-exposure", level: "high", text: "lets traffic in from outside", on: stays },
+  traffic: { kind: "network-exposure", level: "high", text: "decides who may reach whom", on: any },
+  pods: { kind: "runs-code", level: "low", text: "runs code in pods", on: stays },
   elsewhere: {
     kind: "runs-code",
     level: "high",
     on: stays,
-    says: "brings what is kept elsewhere, which this plan does not show",
+    text: "brings what is kept elsewhere, which this plan does not show",
   },
-  nodes: { kind: "runs-code", level: "high", says: "decides what runs on nodes or in proxies", on: stays },
-  rights: { kind: "rbac-change", level: "high", says: "decides who may do what", on: any },
-  admission: { kind: "admission-webhook", level: "high", says: "decides what the cluster admits", on: any },
-  kinds: { kind: "api-extension", level: "high", says: "decides what kinds of object there are", on: any },
-  certificates: { kind: "certificate-approval", level: "high", says: "decides whose certificates count", on: any },
-  secrets: { kind: "secret-change", level: "medium", says: "writes Secrets or hands them on", on: stays },
-  data: { kind: "data-loss", level: "high", says: "may take its data with it", on: ["delete"] },
-  erases: { kind: "data-loss", level: "high", says: "deletes data", on: ["create"] },
+  nodes: { kind: "runs-code", level: "high", text: "decides what runs on nodes or in proxies", on: stays },
+  rights: { kind: "rbac-change", level: "high", text: "decides who may do what", on: any },
+  admission: { kind: "admission-webhook", level: "high", text: "decides what the cluster admits", on: any },
+  kinds: { kind: "api-extension", level: "high", text: "decides what kinds of object there are", on: any },
+  certificates: { kind: "certificate-approval", level: "high", text: "decides whose certificates count", on: any },
+  secrets: { kind: "secret-change", level: "medium", text: "writes Secrets or hands them on", on: stays },
+  data: { kind: "data-loss", level: "high", text: "may take its data with it", on: ["delete"] },
+  erases: { kind: "data-loss", level: "high", text: "deletes data", on: ["create"] },
 };
 
 export const cataloguedRisks: RiskFamily = (change) => {
   const { kind } = change.object;
   if (!isCustom(kind)) return [];
-  const effects = effectsOf(kind);
+  const effects = catalogueEffects(kind);
   if (effects === null) {
-    const says = `${nameOf(change)} is not classified: what the controller of ${kind.kind}.${kind.group} does with it is not known here.`;
-    return [{ ...fact("not-classified", "medium", says, change), catalogued: true }];
+    const message = `${nameOf(change)} is not classified: what the controller of ${kind.kind}.${kind.group} does with it is not known here.`;
+    return [{ ...fact("not-classified", "medium", message, change), catalogued: true }];
   }
-  if (change.operation === "update" && sameJson(contentOf(change.before), contentOf(change.after))) return [];
-  return effects.flatMap((effect) => (effect === "nothing" ? [] : factOf(effect, change)));
+  if (change.operation === "update" && sameJson(comparedContent(change.before), comparedContent(change.after)))
+    return [];
+  return effects.flatMap((effect) => (effect === "nothing" ? [] : toRiskFacts(effect, change)));
 };
 
-function factOf(effect: Exclude<Effect, "nothing">, change: PreviewedChange): readonly RiskFact[] {
-  const { kind, level, says, on } = effectFacts[effect];
+function toRiskFacts(effect: Exclude<Effect, "nothing">, change: PreviewedChange): readonly RiskFact[] {
+  const { kind, level, text, on } = effectFacts[effect];
   if (!on.includes(change.operation)) return [];
-  const hosts = effect === "entrance" ? hostsOf(change.after) : "";
-  const words = hosts === "" ? says : `opens ${hosts} to the outside`;
+  const hosts = effect === "entrance" ? formatHosts(change.after) : "";
+  const words = hosts === "" ? text : `opens ${hosts} to the outside`;
   // A suspension deploys nothing, so it should not look alarming. A rule on this risk still stops it.
   const isKnown = effect === "elsewhere" && onlyStopsSyncing(change.before, change.after);
   const known = isKnown ? ({ isKnown, countsAsNew: true } as const) : {};
@@ -64,7 +65,7 @@ function factOf(effect: Exclude<Effect, "nothing">, change: PreviewedChange): re
 }
 
 /** The object without its metadata, status and replica count. */
-function contentOf(object: JsonObject | null): Json {
+function comparedContent(object: JsonObject | null): Json {
   const { metadata: _metadata, status: _status, spec, ...others } = object ?? {};
   if (!isJsonObject(spec)) return { ...others, spec: spec ?? null };
   const { replicas: _replicas, ...kept } = spec;

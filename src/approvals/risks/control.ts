@@ -12,12 +12,12 @@ export const controlRisks: RiskFamily = (change) => {
   )
     return [];
   return [
-    ...admission(change),
-    ...extension(change),
-    ...certificate(change),
+    ...admissionRisks(change),
+    ...extensionRisks(change),
+    ...certificateRisks(change),
     ...namespaceSecurity(change),
     ...nodeVolume(change),
-    ...account(change),
+    ...accountRisks(change),
   ];
 };
 
@@ -31,7 +31,7 @@ const admissionGroups = [
   "constraints.gatekeeper.sh",
 ];
 
-function admission(change: PreviewedChange): readonly RiskFact[] {
+function admissionRisks(change: PreviewedChange): readonly RiskFact[] {
   if (!admissionGroups.includes(change.object.kind.group)) return [];
   return [
     fact(
@@ -43,7 +43,7 @@ function admission(change: PreviewedChange): readonly RiskFact[] {
   ];
 }
 
-function extension(change: PreviewedChange): readonly RiskFact[] {
+function extensionRisks(change: PreviewedChange): readonly RiskFact[] {
   const isCrd = isKind(change, "apiextensions.k8s.io", "CustomResourceDefinition");
   if (!isCrd && !isKind(change, "apiregistration.k8s.io", "APIService")) return [];
   const what = isCrd ? "a kind of object" : "who answers a part of the API";
@@ -54,13 +54,13 @@ function isApproval({ call }: PreviewedChange): boolean {
   return call.path.endsWith("/approval");
 }
 
-function certificate(change: PreviewedChange): readonly RiskFact[] {
+function certificateRisks(change: PreviewedChange): readonly RiskFact[] {
   if (isKind(change, "certificates.k8s.io", "CertificateSigningRequest")) {
     const signer = textAt(change.after ?? change.before ?? undefined, "spec", "signerName");
-    const says = isApproval(change)
+    const message = isApproval(change)
       ? `The certificate request ${change.object.name} for the signer ${signer || "unknown"} is decided.`
       : `The certificate request ${change.object.name} ${done[change.operation]}.`;
-    return [fact("certificate-approval", isApproval(change) ? "high" : "medium", says, change)];
+    return [fact("certificate-approval", isApproval(change) ? "high" : "medium", message, change)];
   }
   const isSigner =
     isKind(change, "certificates.k8s.io", "ClusterTrustBundle") ||
@@ -120,7 +120,7 @@ function nodeVolume(change: PreviewedChange): readonly RiskFact[] {
 }
 
 /** A service account's own settings, and Secrets that the cluster fills with a token that never ends. */
-function account(change: PreviewedChange): readonly RiskFact[] {
+function accountRisks(change: PreviewedChange): readonly RiskFact[] {
   if (isKind(change, "", "ServiceAccount") && at(change.after ?? undefined, "automountServiceAccountToken") === true)
     return [
       fact(

@@ -24,15 +24,15 @@ const ofContainers = ["command", "args", "script", "env", "ports", "volumeMounts
 /** Covers what `podRisks` misses: that one treats every map with a list of `containers` as a pod spec. */
 export const customPodRisks: RiskFamily = (change) => {
   if (!isCustom(change.object.kind)) return [];
-  const pods = podsIn(change.before);
+  const pods = findPodSpecs(change.before);
   const before = new Map(pods.map((pod) => [pod.path.join("/"), pod.spec]));
-  return podsIn(change.after)
+  return findPodSpecs(change.after)
     .filter(({ path, spec }) => !sameJson(before.get(path.join("/")), spec))
     .flatMap((pod) => risksOfPod(pod, change, pods))
     .map((one) => ({ ...one, catalogued: true }));
 };
 
-function podsIn(object: JsonObject | null): readonly PodSpec[] {
+function findPodSpecs(object: JsonObject | null): readonly PodSpec[] {
   const found: PodSpec[] = [];
   if (object !== null) collect(object.spec ?? null, ["spec"], { found, containers: new Set() });
   return found;
@@ -51,21 +51,21 @@ function collect(value: Json, path: readonly (string | number)[], search: Search
     return;
   }
   if (!isJsonObject(value) || listAt(value, "containers").some(isJsonObject)) return;
-  const spec = podOf(value);
+  const spec = toPodSpec(value);
   if (Object.keys(spec).length > 0) search.found.push({ path, spec, annotations: {} });
   for (const container of listAt(spec, "containers")) search.containers.add(container);
   for (const [key, item] of Object.entries(value)) collect(item, [...path, key], search);
 }
 
 /** Reads the map as a pod spec; empty if it has no pod fields. */
-function podOf(value: JsonObject): JsonObject {
+function toPodSpec(value: JsonObject): JsonObject {
   // Virtual machines and others have volume types that pods don't.
   const own = listAt(value, "volumes").filter((volume) =>
     ["hostPath", "projected"].some((type) => at(volume, type) !== undefined),
   );
   const patch = patched(textAt(value, "podSpecPatch"));
   const volumes = [...own, ...listAt(patch, "volumes")];
-  const containers = [...containersIn(value), ...listAt(patch, "containers")];
+  const containers = [...findContainers(value), ...listAt(patch, "containers")];
   return {
     ...picked(value, ofPods),
     ...patch,
@@ -86,7 +86,7 @@ function patched(patch: string): JsonObject {
   };
 }
 
-function containersIn(value: JsonObject): readonly Json[] {
+function findContainers(value: JsonObject): readonly Json[] {
   const listed = lists.flatMap((field) => listAt(value, field)).filter(isContainer);
   const all = [...single.map((field) => value[field] ?? null).filter(isJsonObject), ...listed];
   // An operator's settings next to an image, such as those of a collector, become its container.

@@ -10,20 +10,20 @@ const maxDepth = 12;
 const contents = ["metadata", "spec", "data", "rules", "roleRef"] as const;
 
 /** Returns each new or changed embedded object as a change of its own. */
-export function embeddedIn(change: PreviewedChange): readonly PreviewedChange[] {
+export function findEmbedded(change: PreviewedChange): readonly PreviewedChange[] {
   if (!isCustom(change.object.kind) || change.after === null) return [];
-  const before = new Map(objectsIn(change.before?.spec ?? null, ""));
-  return objectsIn(change.after.spec ?? null, "")
+  const before = new Map(findObjects(change.before?.spec ?? null, ""));
+  return findObjects(change.after.spec ?? null, "")
     .filter(([path, object]) => !sameJson(before.get(path), object))
     .map(([path, after]) => asChange(change, before.get(path) ?? null, after));
 }
 
 type Placed = readonly [path: string, object: JsonObject];
 
-function objectsIn(value: Json, path: string, depth = 0): readonly Placed[] {
+function findObjects(value: Json, path: string, depth = 0): readonly Placed[] {
   if (depth > maxDepth || typeof value !== "object" || value === null) return [];
   if (isJsonObject(value) && isObject(value)) return [[path, value]];
-  return Object.entries(value).flatMap(([key, item]: [string, Json]) => objectsIn(item, `${path}/${key}`, depth + 1));
+  return Object.entries(value).flatMap(([key, item]: [string, Json]) => findObjects(item, `${path}/${key}`, depth + 1));
 }
 
 function isObject(value: JsonObject): boolean {

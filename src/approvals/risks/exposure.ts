@@ -2,20 +2,20 @@
 import { at, type JsonObject, listAt, textAt } from "../../core/json/json.ts";
 import type { RiskFact } from "../../core/policy/risk.ts";
 import type { PreviewedChange } from "../../core/records/object-change.ts";
-import { changes, fact, isKind, nameOf, type RiskFamily, texts } from "./fact.ts";
-import { hostsOf } from "./hosts.ts";
+import { changes, fact, isKind, nameOf, type RiskFamily, readStrings } from "./fact.ts";
+import { formatHosts } from "./hosts.ts";
 
 export const exposureRisks: RiskFamily = (change) => {
-  if (isKind(change, "", "Service")) return service(change);
-  if (isPolicy(change)) return policy(change);
+  if (isKind(change, "", "Service")) return serviceRisks(change);
+  if (isPolicy(change)) return networkPolicyRisks(change);
   if (!isEntrance(change) || change.operation === "delete" || !changes(change, "spec")) return [];
   const hasDefault = at(change.after ?? undefined, "spec", "defaultBackend") !== undefined;
-  const hosts = (hasDefault ? "" : hostsOf(change.after)) || "every host";
+  const hosts = (hasDefault ? "" : formatHosts(change.after)) || "every host";
   return [fact("network-exposure", "high", `${nameOf(change)} opens ${hosts} to the outside.`, change)];
 };
 
 /** A Service that is already exposed is reported only if its exposure or its target changes. */
-function service(change: PreviewedChange): readonly RiskFact[] {
+function serviceRisks(change: PreviewedChange): readonly RiskFact[] {
   const ways = openings(change.after);
   const isSame = ["type", "externalIPs", "ports", "selector", "loadBalancerSourceRanges"].every(
     (field) => !changes(change, "spec", field),
@@ -26,7 +26,7 @@ function service(change: PreviewedChange): readonly RiskFact[] {
 
 function openings(service: JsonObject | null): readonly string[] {
   const type = textAt(service ?? undefined, "spec", "type");
-  const ips = texts(listAt(service ?? undefined, "spec", "externalIPs"));
+  const ips = readStrings(listAt(service ?? undefined, "spec", "externalIPs"));
   return [
     ...(type === "LoadBalancer" || type === "NodePort" || type === "ExternalName" ? [`type ${type}`] : []),
     ...ips.map((ip) => `external IP ${ip}`),
@@ -64,7 +64,7 @@ function isPolicy(change: PreviewedChange): boolean {
 }
 
 /** Any change counts: a new policy blocks something, unless it is the first that allows. */
-function policy(change: PreviewedChange): readonly RiskFact[] {
+function networkPolicyRisks(change: PreviewedChange): readonly RiskFact[] {
   if (change.operation === "update" && !changes(change, "spec")) return [];
   const done = { create: "is created", update: "changes", delete: "is deleted" }[change.operation];
   const level = change.operation === "create" ? "medium" : "high";

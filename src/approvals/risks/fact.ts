@@ -8,8 +8,8 @@ import type { PreviewedChange } from "../../core/records/object-change.ts";
 /** One family of risk facts. It reads the object before and after the dry run, never the submitted manifest. */
 export type RiskFamily = (change: PreviewedChange) => readonly RiskFact[];
 
-export function fact(kind: RiskKind, level: RiskFact["level"], says: string, change: PreviewedChange): RiskFact {
-  return { kind, level, says, object: fullName(change.object) };
+export function fact(kind: RiskKind, level: RiskFact["level"], message: string, change: PreviewedChange): RiskFact {
+  return { kind, level, says: message, object: fullName(change.object) };
 }
 
 export function nameOf({ object }: PreviewedChange): string {
@@ -30,6 +30,6 @@ export function sameJson(a: Json | undefined, b: Json | undefined): boolean {
   return canonicalJson(a) === canonicalJson(b);
 }
 
-export function texts(list: readonly Json[]): readonly string[] {
+export function readStrings(list: readonly Json[]): readonly string[] {
   return list.filter((item): item is string => typeof item === "string");
 }

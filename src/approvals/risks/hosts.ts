@@ -17,7 +17,7 @@ const places = [
 ].map((path) => path.split("."));
 
 /** "every host", names with commas between them, or "" where it names none. */
-export function hostsOf(object: JsonObject | null): string {
+export function formatHosts(object: JsonObject | null): string {
   const hosts = [...new Set(places.flatMap((path) => textsAt(object?.spec ?? null, path)).flatMap(named))];
   return hosts.includes("*") ? "every host" : hosts.join(", ");
 }

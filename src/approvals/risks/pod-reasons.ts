@@ -36,5 +36,5 @@ export function taggedImages(pod: PodSpec): readonly Tagged[] {
   ];
   return images
     .filter(({ image }) => image !== "" && !/@sha256:[0-9a-f]{64}$/.test(image))
-    .map((one) => ({ ...one, isLatest: !/:[^/:]+$/.test(one.image) || one.image.endsWith(":latest") }));
+    .map((image) => ({ ...image, isLatest: !/:[^/:]+$/.test(image.image) || image.image.endsWith(":latest") }));
 }

@@ -18,11 +18,11 @@ export const podRisks: RiskFamily = (change) => {
 /** `before`: the pods that the object had. */
 export function risksOfPod(pod: PodSpec, change: PreviewedChange, before: readonly PodSpec[]): readonly RiskFact[] {
   const was = before.find((old) => old.path.join("/") === pod.path.join("/"));
-  return factsOf(pod, change, was).map((one) => markPreexisting(one, pod, was));
+  return podSpecRisks(pod, change, was).map((one) => markPreexisting(one, pod, was));
 }
 
-function factsOf(pod: PodSpec, change: PreviewedChange, was: PodSpec | undefined): readonly RiskFact[] {
-  const facts = [...levelOf(pod, change, was)];
+function podSpecRisks(pod: PodSpec, change: PreviewedChange, was: PodSpec | undefined): readonly RiskFact[] {
+  const facts = [...securityLevelRisks(pod, change, was)];
   const name = nameOf(change);
   const paths = hostPaths(pod.spec);
   if (paths.length > 0)
@@ -33,18 +33,18 @@ function factsOf(pod: PodSpec, change: PreviewedChange, was: PodSpec | undefined
   return [...facts, ...accountRisks(pod, change), ...imageRisks(pod, change)];
 }
 
-function levelOf(pod: PodSpec, change: PreviewedChange, was: PodSpec | undefined): readonly RiskFact[] {
+function securityLevelRisks(pod: PodSpec, change: PreviewedChange, was: PodSpec | undefined): readonly RiskFact[] {
   const forbidden = baselineViolations(pod);
   if (forbidden.length > 0) {
-    const says = `Only the privileged Pod Security level admits ${nameOf(change)}: ${forbidden.join("; ")}.`;
-    return [fact("pod-privileged", "high", says, change)];
+    const message = `Only the privileged Pod Security level admits ${nameOf(change)}: ${forbidden.join("; ")}.`;
+    return [fact("pod-privileged", "high", message, change)];
   }
   const loose = restrictedViolations(pod);
   if (loose.length === 0) return [];
 
   const isNews = was !== undefined && [...baselineViolations(was), ...restrictedViolations(was)].length === 0;
-  const says = `The restricted Pod Security level does not admit ${nameOf(change)}: ${loose.join("; ")}.`;
-  return [fact("pod-baseline", isNews ? "medium" : "low", says, change)];
+  const message = `The restricted Pod Security level does not admit ${nameOf(change)}: ${loose.join("; ")}.`;
+  return [fact("pod-baseline", isNews ? "medium" : "low", message, change)];
 }
 
 function accountRisks(pod: PodSpec, change: PreviewedChange): readonly RiskFact[] {
@@ -57,6 +57,6 @@ function imageRisks(pod: PodSpec, change: PreviewedChange): readonly RiskFact[] 
   const tagged = taggedImages(pod);
   if (tagged.length === 0) return [];
   const images = [...new Set(tagged.map(({ image }) => image))];
-  const says = `Images are named by tags, which can change in the registry: ${images.join(", ")}.`;
-  return [fact("mutable-tag", tagged.some(({ isLatest }) => isLatest) ? "medium" : "low", says, change)];
+  const message = `Images are named by tags, which can change in the registry: ${images.join(", ")}.`;
+  return [fact("mutable-tag", tagged.some(({ isLatest }) => isLatest) ? "medium" : "low", message, change)];
 }

@@ -28,11 +28,11 @@ const powers: ReadonlySet<RiskKind> = new Set([
 
 /** A risk stays new if any of its reasons is new, or if there was no earlier pod. */
 export function markPreexisting(fact: RiskFact, pod: PodSpec, was: PodSpec | undefined): RiskFact {
-  const of = reasons[fact.kind];
-  if (was === undefined || of === undefined) return fact;
+  const reason = reasons[fact.kind];
+  if (was === undefined || reason === undefined) return fact;
   if (powers.has(fact.kind) && !sameJson(whatRuns(pod), whatRuns(was))) return fact;
-  const before = new Set(of(was));
-  return of(pod).every((reason) => before.has(reason)) ? { ...fact, isKnown: true } : fact;
+  const before = new Set(reason(was));
+  return reason(pod).every((reason) => before.has(reason)) ? { ...fact, isKnown: true } : fact;
 }
 
 function whatRuns(pod: PodSpec): Json {

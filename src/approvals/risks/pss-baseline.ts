@@ -2,7 +2,7 @@
 // Source: https://kubernetes.io/docs/concepts/security/pod-security-standards/ as of 1.34. What newer servers allow
 // (pods in user namespaces, two more sysctls in 1.37) is still reported.
 import { at, isJsonObject, type JsonObject, listAt, mapAt, textAt } from "../../core/json/json.ts";
-import { texts } from "./fact.ts";
+import { readStrings } from "./fact.ts";
 import { type Container, containersOf, type PodSpec } from "./pod-specs.ts";
 
 const capabilities = new Set(
@@ -56,7 +56,9 @@ function sysctls(spec: JsonObject): readonly string[] {
 
 function containerViolations({ name, container }: Container): readonly string[] {
   const context = mapAt(container, "securityContext");
-  const added = texts(listAt(context, "capabilities", "add")).filter((capability) => !capabilities.has(capability));
+  const added = readStrings(listAt(context, "capabilities", "add")).filter(
+    (capability) => !capabilities.has(capability),
+  );
   const ports = listAt(container, "ports")
     .map((port) => at(port, "hostPort"))
     .filter((port) => typeof port === "number" && port !== 0);

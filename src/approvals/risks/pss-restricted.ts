@@ -1,6 +1,6 @@
 // Checks a pod against what the restricted level of the Pod Security Standards adds to baseline.
 import { at, isJsonObject, type JsonObject, listAt, mapAt, textAt } from "../../core/json/json.ts";
-import { texts } from "./fact.ts";
+import { readStrings } from "./fact.ts";
 import { type Container, containersOf, type PodSpec } from "./pod-specs.ts";
 
 const volumeTypes = new Set(
@@ -47,8 +47,10 @@ function linuxOnly({ name, container }: Container, pod: JsonObject): readonly st
   if (at(own, "allowPrivilegeEscalation") !== false) violations.push(`container ${name} may escalate its privileges`);
   const seccomp = textAt(own, "seccompProfile", "type") || textAt(pod, "seccompProfile", "type");
   if (!seccompTypes.has(seccomp)) violations.push(`container ${name} has no seccomp profile`);
-  if (!texts(listAt(own, "capabilities", "drop")).includes("ALL"))
+  if (!readStrings(listAt(own, "capabilities", "drop")).includes("ALL"))
     violations.push(`container ${name} does not drop ALL capabilities`);
-  const added = texts(listAt(own, "capabilities", "add")).filter((capability) => capability !== "NET_BIND_SERVICE");
+  const added = readStrings(listAt(own, "capabilities", "add")).filter(
+    (capability) => capability !== "NET_BIND_SERVICE",
+  );
   return [...violations, ...added.map((capability) => `container ${name} adds the capability ${capability}`)];
 }

@@ -2,7 +2,7 @@
 // Source: https://kubernetes.io/docs/concepts/security/rbac-good-practices/
 import { at, type JsonObject, listAt, mapAt, textAt } from "../../core/json/json.ts";
 import type { PreviewedChange } from "../../core/records/object-change.ts";
-import { changes, fact, isKind, nameOf, type RiskFamily, texts } from "./fact.ts";
+import { changes, fact, isKind, nameOf, type RiskFamily, readStrings } from "./fact.ts";
 
 const group = "rbac.authorization.k8s.io";
 
@@ -57,81 +57,81 @@ interface Power {
   readonly group: string;
   readonly resources: readonly string[];
   readonly verbs: readonly string[];
-  readonly says: string;
+  readonly text: string;
 }
 
 const powers: readonly Power[] = [
-  { group, resources: ["roles", "clusterroles"], verbs: ["escalate"], says: "it may escalate roles" },
-  { group, resources: ["roles", "clusterroles"], verbs: ["bind"], says: "it may bind roles it does not have" },
+  { group, resources: ["roles", "clusterroles"], verbs: ["escalate"], text: "it may escalate roles" },
+  { group, resources: ["roles", "clusterroles"], verbs: ["bind"], text: "it may bind roles it does not have" },
   {
     group,
     resources: ["roles", "clusterroles", "rolebindings", "clusterrolebindings"],
     verbs: makes,
-    says: "it writes roles or bindings",
+    text: "it writes roles or bindings",
   },
-  { group: "", resources: ["secrets"], verbs: reads, says: "it reads Secrets" },
+  { group: "", resources: ["secrets"], verbs: reads, text: "it reads Secrets" },
   {
     group: "",
     resources: ["secrets"],
     verbs: makes,
-    says: "it writes Secrets, and so can make service account tokens",
+    text: "it writes Secrets, and so can make service account tokens",
   },
-  { group: "", resources: ["serviceaccounts/token"], verbs: ["create", "*"], says: "it makes service account tokens" },
+  { group: "", resources: ["serviceaccounts/token"], verbs: ["create", "*"], text: "it makes service account tokens" },
   {
     group: "",
     resources: ["nodes/proxy"],
     verbs: [...reads, ...writes],
-    says: "it reaches the kubelet by nodes/proxy",
+    text: "it reaches the kubelet by nodes/proxy",
   },
   {
     group: "",
     resources: ["pods/exec", "pods/attach"],
     verbs: ["create", "get", "*"],
-    says: "it runs commands in pods",
+    text: "it runs commands in pods",
   },
-  { group: "", resources: ["pods/ephemeralcontainers"], verbs: makes, says: "it adds containers to running pods" },
+  { group: "", resources: ["pods/ephemeralcontainers"], verbs: makes, text: "it adds containers to running pods" },
   {
     group: "",
     resources: ["pods", "replicationcontrollers", "podtemplates"],
     verbs: makes,
-    says: "it creates pods, under any service account",
+    text: "it creates pods, under any service account",
   },
   {
     group: "apps",
     resources: ["deployments", "daemonsets", "statefulsets", "replicasets"],
     verbs: makes,
-    says: "it creates workloads, under any service account",
+    text: "it creates workloads, under any service account",
   },
   {
     group: "argoproj.io",
     resources: ["rollouts", "experiments", "analysisruns"],
     verbs: makes,
-    says: "it creates workloads, under any service account",
+    text: "it creates workloads, under any service account",
   },
-  { group: "batch", resources: ["jobs", "cronjobs"], verbs: makes, says: "it creates jobs, under any service account" },
+  { group: "batch", resources: ["jobs", "cronjobs"], verbs: makes, text: "it creates jobs, under any service account" },
   {
     group: "",
     resources: ["persistentvolumes"],
     verbs: makes,
-    says: "it creates PersistentVolumes, also on a node's own paths",
+    text: "it creates PersistentVolumes, also on a node's own paths",
   },
   {
     group: "",
     resources: ["namespaces"],
     verbs: ["update", "patch", "*"],
-    says: "it changes namespaces and so their Pod Security labels",
+    text: "it changes namespaces and so their Pod Security labels",
   },
   {
     group: "certificates.k8s.io",
     resources: ["certificatesigningrequests/approval"],
     verbs: ["update", "patch", "*"],
-    says: "it approves certificates",
+    text: "it approves certificates",
   },
   {
     group: "certificates.k8s.io",
     resources: ["signers"],
     verbs: ["approve", "sign", "*"],
-    says: "it signs or approves certificates",
+    text: "it signs or approves certificates",
   },
   {
     group: "admissionregistration.k8s.io",
@@ -144,34 +144,34 @@ const powers: readonly Power[] = [
       "mutatingadmissionpolicybindings",
     ],
     verbs: writes,
-    says: "it changes admission webhooks or policies",
+    text: "it changes admission webhooks or policies",
   },
   {
     group: "apiextensions.k8s.io",
     resources: ["customresourcedefinitions"],
     verbs: writes,
-    says: "it changes what kinds there are",
+    text: "it changes what kinds there are",
   },
-  { group: "apiregistration.k8s.io", resources: ["apiservices"], verbs: writes, says: "it changes who serves the API" },
+  { group: "apiregistration.k8s.io", resources: ["apiservices"], verbs: writes, text: "it changes who serves the API" },
 ];
 
 function ruleEscalations(rule: JsonObject): string[] {
-  const verbs = texts(listAt(rule, "verbs"));
-  const resources = texts(listAt(rule, "resources"));
-  const groups = texts(listAt(rule, "apiGroups"));
+  const verbs = readStrings(listAt(rule, "verbs"));
+  const resources = readStrings(listAt(rule, "resources"));
+  const groups = readStrings(listAt(rule, "apiGroups"));
   const found: string[] = [];
   if (verbs.includes("*"))
-    found.push(`all verbs on ${[...resources, ...texts(listAt(rule, "nonResourceURLs"))].join(", ")}`);
+    found.push(`all verbs on ${[...resources, ...readStrings(listAt(rule, "nonResourceURLs"))].join(", ")}`);
   if (resources.some((resource) => resource === "*" || resource.startsWith("*/")))
     found.push(`${verbs.join(", ")} on all resources`);
   if (groups.includes("*")) found.push(`${verbs.join(", ")} in all API groups`);
-  if (texts(listAt(rule, "nonResourceURLs")).includes("*")) found.push(`${verbs.join(", ")} on all URLs`);
+  if (readStrings(listAt(rule, "nonResourceURLs")).includes("*")) found.push(`${verbs.join(", ")} on all URLs`);
   if (verbs.includes("impersonate")) found.push(`it impersonates ${resources.join(", ")}`);
   for (const power of powers) {
     const inGroup = groups.includes(power.group) || groups.includes("*");
     const onResource = power.resources.some((resource) => resources.some((given) => covers(given, resource)));
     if (inGroup && onResource && power.verbs.some((verb) => verbs.includes(verb) || verbs.includes("*")))
-      found.push(power.says);
+      found.push(power.text);
   }
   return found;
 }

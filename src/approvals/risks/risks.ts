@@ -11,7 +11,7 @@ import { availabilityRisks } from "./availability.ts";
 import { cataloguedRisks } from "./catalogued.ts";
 import { controlRisks } from "./control.ts";
 import { customPodRisks } from "./custom-pods.ts";
-import { embeddedIn } from "./embedded.ts";
+import { findEmbedded } from "./embedded.ts";
 import { exposureRisks } from "./exposure.ts";
 import { nameOf } from "./fact.ts";
 import { podRisks } from "./pods.ts";
@@ -27,13 +27,13 @@ const manyObjects = 10;
 
 /** Pure; each fact once, high ones first, in the order of the changes. */
 export function riskFactsOf(changes: readonly PlannedChange[], access?: PlannedAccess): readonly RiskFact[] {
-  const facts = changes.flatMap(factsOf);
-  return distinct([...facts, ...accessRisks(access), ...large(changes)]).sort(
+  const facts = changes.flatMap(changeRisks);
+  return distinct([...facts, ...accessRisks(access), ...sizeRisks(changes)]).sort(
     (a, b) => ranks[a.level] - ranks[b.level],
   );
 }
 
-function factsOf(change: PlannedChange): readonly RiskFact[] {
+function changeRisks(change: PlannedChange): readonly RiskFact[] {
   if (change.kind === "release") return riskFactsOf([...change.objects, ...change.hooks]);
   if (change.kind === "commit") return riskFactsOf(committedObjects(change));
   return [...changeView(change).risks(), ...objectChanges([change]).flatMap(objectRisks)];
@@ -41,25 +41,25 @@ function factsOf(change: PlannedChange): readonly RiskFact[] {
 
 /** Leaves out a catalogue fact if the object itself already gave one of that kind. */
 function objectRisks(change: PreviewedChange): readonly RiskFact[] {
-  const told = families.flatMap((family) => family(change));
-  const byKind = cataloguedRisks(change).filter((fact) => !told.some(({ kind }) => kind === fact.kind));
-  const own = withSparkRisks([...told, ...byKind, ...customPodRisks(change)], change);
+  const facts = families.flatMap((family) => family(change));
+  const byKind = cataloguedRisks(change).filter((fact) => !facts.some(({ kind }) => kind === fact.kind));
+  const own = withSparkRisks([...facts, ...byKind, ...customPodRisks(change)], change);
   return [...own, ...embeddedRisks(change).filter((fact) => !own.some(({ kind }) => kind === fact.kind))];
 }
 
 /** Risks of the objects embedded in a custom resource. */
 function embeddedRisks(change: PreviewedChange): readonly RiskFact[] {
-  return embeddedIn(change).flatMap((inner) =>
+  return findEmbedded(change).flatMap((inner) =>
     [...families, cataloguedRisks].flatMap((family) =>
       family(inner).map((fact): RiskFact => {
-        const says = `Within ${nameOf(change)}: ${fact.says}`;
-        return { ...fact, says, object: fullName(change.object), catalogued: true };
+        const message = `Within ${nameOf(change)}: ${fact.says}`;
+        return { ...fact, says: message, object: fullName(change.object), catalogued: true };
       }),
     ),
   );
 }
 
-function large(changes: readonly PlannedChange[]): readonly RiskFact[] {
+function sizeRisks(changes: readonly PlannedChange[]): readonly RiskFact[] {
   if (changes.length <= manyObjects) return [];
   return [{ kind: "large-change", level: "medium", says: `${changes.length} objects change at once.`, object: "" }];
 }

@@ -31,10 +31,10 @@ function sparkRisks(change: PreviewedChange): readonly RiskFact[] {
   if (before !== null && sameJson(was, is) && !isResumed) return [];
   const specOf = (one: JsonObject) =>
     mapAt(one, "spec", ...(object.kind.kind === "SparkApplication" ? [] : ["template"]));
-  const old = before === null ? [] : podsOf(specOf(before));
+  const old = before === null ? [] : sparkPodSpecs(specOf(before));
   const files = Object.keys(mapAt(specOf(after), "sparkConf")).filter((key) => key.endsWith(".podTemplateFile"));
   return [
-    ...podsOf(specOf(after)).flatMap((pod) => risksOfPod(pod, change, old)),
+    ...sparkPodSpecs(specOf(after)).flatMap((pod) => risksOfPod(pod, change, old)),
     ...files.map((key) =>
       fact(
         "runs-code",
@@ -46,9 +46,10 @@ function sparkRisks(change: PreviewedChange): readonly RiskFact[] {
   ];
 }
 
-const podsOf = (spec: JsonObject): readonly PodSpec[] => ["driver", "executor"].map((role) => podOf(spec, role));
+const sparkPodSpecs = (spec: JsonObject): readonly PodSpec[] =>
+  ["driver", "executor"].map((role) => toPodSpec(spec, role));
 
-function podOf(spec: JsonObject, role: string): PodSpec {
+function toPodSpec(spec: JsonObject, role: string): PodSpec {
   const own = mapAt(spec, role);
   const template = mapAt(own, "template", "spec");
   const conf = (key: string) => textAt(spec, "sparkConf", `spark.kubernetes.${key}`);

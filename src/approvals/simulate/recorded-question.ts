@@ -2,7 +2,7 @@
 import { type JsonObject, mapAt, textAt } from "../../core/json/json.ts";
 import type { Question } from "../../core/policy/policy.ts";
 
-/** Manifests are not part of a question (see `questionAbout`), so it holds no content that people submit. */
+/** Manifests are not part of a question (see `buildQuestion`), so it holds no content that people submit. */
 export function recordedQuestion(question: Question): JsonObject {
   return question as unknown as JsonObject;
 }

@@ -8,7 +8,7 @@ import type { AuditRecord } from "../../core/records/audit.ts";
 import { noIncidents } from "../../core/records/incident-powers.ts";
 import { headline } from "../policy/explain.ts";
 import { decidePolicy } from "../policy/policy.ts";
-import { demandsOf } from "../quorum/demands.ts";
+import { describeDemands } from "../quorum/demands.ts";
 import { formatNeed } from "../quorum/format-need.ts";
 import { questionFrom } from "./recorded-question.ts";
 
@@ -45,7 +45,7 @@ export class PolicyReplayer {
   }
 
   take(record: AuditRecord): void {
-    const was = recorded(record);
+    const was = recordedOutcome(record);
     if (was === null) return;
     const question = questionFrom(record.details);
     if (question === null) {
@@ -53,8 +53,8 @@ export class PolicyReplayer {
       return;
     }
     this.#asked += 1;
-    const decision = decidePolicy(this.#policy, underGroupsOf(this.#policy, question));
-    const now = decided(decision, was);
+    const decision = decidePolicy(this.#policy, withPolicyGroups(this.#policy, question));
+    const now = decidedOutcome(decision, was);
     if (formatOutcome(now) === formatOutcome(was)) return;
     this.#differing.push({
       record: { seq: record.seq, at: record.at, request: record.request },
@@ -74,17 +74,17 @@ export class PolicyReplayer {
 
 /** The outcome of a question: the approvals needed, and the further demands on them. */
 interface Outcome {
-  readonly says: string;
+  readonly description: string;
   /** null for old records without demands. Then only the needs are compared. */
   readonly demands: readonly string[] | null;
 }
 
 /** The recorded outcome; null for records that are not policy decisions, such as refusals by other components. */
-function recorded({ code, details }: AuditRecord): Outcome | null {
+function recordedOutcome({ code, details }: AuditRecord): Outcome | null {
   if (code === "request.created") {
     const needs = textAt(details, "needs");
     const demands = details.demands === undefined ? null : listAt(details, "demands").map(String);
-    return { says: needs === "" ? "allowed" : `needs ${needs}`, demands };
+    return { description: needs === "" ? "allowed" : `needs ${needs}`, demands };
   }
   const byPolicy = [
     "denied-by-policy",
@@ -96,21 +96,26 @@ function recorded({ code, details }: AuditRecord): Outcome | null {
     "groups-too-old",
     "cannot-wait",
   ].includes(textAt(details, "refusal"));
-  return code === "request.refused" && byPolicy ? { says: "refused", demands: [] } : null;
+  return code === "request.refused" && byPolicy ? { description: "refused", demands: [] } : null;
 }
 
-function decided(decision: Decision, was: Outcome): Outcome {
+function decidedOutcome(decision: Decision, was: Outcome): Outcome {
   if (decision.kind !== "approvals")
-    return { says: decision.kind === "allow" ? "allowed" : "refused", demands: was.demands === null ? null : [] };
+    return {
+      description: decision.kind === "allow" ? "allowed" : "refused",
+      demands: was.demands === null ? null : [],
+    };
   const { requirement } = decision;
   return {
-    says: `needs ${formatNeed(requirement.need)}`,
-    demands: was.demands === null ? null : demandsOf(requirement),
+    description: `needs ${formatNeed(requirement.need)}`,
+    demands: was.demands === null ? null : describeDemands(requirement),
   };
 }
 
-function formatOutcome({ says, demands }: Outcome): string {
-  return demands === null || demands.length === 0 ? says : `${says}, with ${demands.toSorted().join("; ")}`;
+function formatOutcome({ description, demands }: Outcome): string {
+  return demands === null || demands.length === 0
+    ? description
+    : `${description}, with ${demands.toSorted().join("; ")}`;
 }
 
 /**
@@ -118,9 +123,12 @@ function formatOutcome({ says, demands }: Outcome): string {
  * needs of equal size.
  */
 function isWeaker(was: Outcome, now: Outcome): boolean {
-  const [before, after] = [strength(was.says), strength(now.says)];
+  const [before, after] = [strength(was.description), strength(now.description)];
   if (after !== before) return after < before;
-  return people(now.says) < people(was.says) || (was.demands ?? []).some((one) => now.demands?.includes(one) === false);
+  return (
+    people(now.description) < people(was.description) ||
+    (was.demands ?? []).some((one) => now.demands?.includes(one) === false)
+  );
 }
 
 function strength(words: string): number {
@@ -135,7 +143,7 @@ function people(words: string): number {
  * Members that the new policy lists count as listed. Past Slack or IdP membership is known only for groups of the same
  * name.
  */
-function underGroupsOf(policy: Policy, question: Question): Question {
+function withPolicyGroups(policy: Policy, question: Question): Question {
   // A policy that asked nothing about incidents recorded none.
   const { who, incidents = noIncidents } = question;
   const asked = { ...question, who: regrouped(policy, who), incidents };

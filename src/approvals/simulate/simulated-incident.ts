@@ -20,10 +20,13 @@ export function simulatedIncidents(given: SimulatedIncident | undefined, around:
   const incident = { id: "inc-1", severity, scope, isPrivate: false };
   const open = isDrill ? [] : [incident];
   if (given.elsewhere === true) return { open };
-  return { open, here: { ...incident, state: "open", isDrill, verb: around.verb, setBy: setterOf(given, around) } };
+  return {
+    open,
+    here: { ...incident, state: "open", isDrill, verb: around.verb, setBy: simulatedSetter(given, around) },
+  };
 }
 
-function setterOf(
+function simulatedSetter(
   { severity, setBy, alert }: SimulatedIncident,
   { people, trusted, who, beneficiary }: SimulationContext,
 ): SeveritySetter {

@@ -2,7 +2,7 @@
 
 import type { Config } from "../../core/config/config.ts";
 import { asHumanId, type GroupName } from "../../core/ids.ts";
-import { subjectIn } from "../../core/person.ts";
+import { parseSubject } from "../../core/person.ts";
 import { groupsAbove } from "../../core/policy/groups.ts";
 import type { Match } from "../../core/policy/match.ts";
 import type { Decision, PolicyRequester, Requirement, Rule } from "../../core/policy/policy.ts";
@@ -12,7 +12,7 @@ import { decidePolicy } from "../policy/policy.ts";
 import { meetsAssurance, verifiedGroups } from "../quorum/assurance.ts";
 import { formatMissingApprovals } from "../quorum/format-need.ts";
 import { solve, withAnybody } from "../quorum/quorum.ts";
-import { voteModesOf, votesIn } from "../quorum/vote-conditions.ts";
+import { listVoteModes, votesIn } from "../quorum/vote-conditions.ts";
 
 type Settings = Pick<Config, "policy" | "identity" | "onCall">;
 
@@ -26,7 +26,10 @@ export type GroupMembers = ReadonlyMap<string, readonly string[]>;
 const outsider = "somebody in no group";
 
 /** Everybody counts as signed in where they can sign in, and a group of the identity provider as large enough. */
-export function peopleOf({ policy, identity, onCall }: Settings, members: GroupMembers): readonly PolicyRequester[] {
+export function knownRequesters(
+  { policy, identity, onCall }: Settings,
+  members: GroupMembers,
+): readonly PolicyRequester[] {
   const sure = new Map<string, GroupName[]>([[outsider, []]]);
   const all = new Map<string, GroupName[]>([[outsider, []]]);
   const join = (to: typeof all, who: string, group: GroupName) => to.set(who, [...(to.get(who) ?? []), group]);
@@ -46,7 +49,8 @@ export function peopleOf({ policy, identity, onCall }: Settings, members: GroupM
       groups,
       weakGroups: groups.filter((group) => !verified.includes(group)),
       assurance: identity === null ? "directory" : "linked-step-up",
-      subject: identity === null ? null : subjectIn(userId) === null ? `${identity.provider.issuer}#${userId}` : userId,
+      subject:
+        identity === null ? null : parseSubject(userId) === null ? `${identity.provider.issuer}#${userId}` : userId,
       onCall: onCall.schedules.map(({ name }) => name),
     };
   });
@@ -57,12 +61,12 @@ function votesAsked({ effect }: Rule): number {
 }
 
 /** Returns one person for each set of groups, because the others would get the same decision. */
-export function requestersOf(match: Match, people: readonly PolicyRequester[]): readonly PolicyRequester[] {
+export function matchingRequesters(match: Match, people: readonly PolicyRequester[]): readonly PolicyRequester[] {
   const { groups, subjects = [] } = match;
   return distinct(
     people.filter((who) => {
       if (requiresSignIn(match) && who.subject === null) return false;
-      const own = requiresSignIn(match) ? who.groups.filter((one) => !who.weakGroups?.includes(one)) : who.groups;
+      const own = requiresSignIn(match) ? who.groups.filter((group) => !who.weakGroups?.includes(group)) : who.groups;
       if (groups.length > 0 && !groups.some((group) => own.includes(group))) return false;
       return subjects.length === 0 || subjects.includes(who.userId);
     }),
@@ -88,10 +92,10 @@ export function missingApprovals(
     [...known].map(([human, { groups }]) => ({ human, groups })),
   );
   // All people have the same assurance here.
-  const ways = voteModesOf(requirement).filter(({ asked }) => meetsAssurance(asked, requester.assurance));
+  const ways = listVoteModes(requirement).filter(({ asked }) => meetsAssurance(asked, requester.assurance));
   const counted = (ways.length === 0 ? [] : voters).map(({ human, groups }) => {
-    const standing = { groups, weakGroups: known.get(human)?.weakGroups ?? [] };
-    return { human, groups: ways.flatMap(({ asked, as }) => as(verifiedGroups(asked, standing))) };
+    const eligibility = { groups, weakGroups: known.get(human)?.weakGroups ?? [] };
+    return { human, groups: ways.flatMap(({ asked, as }) => as(verifiedGroups(asked, eligibility))) };
   });
   const { met, missing } = solve(requirement.need, counted);
   return met ? null : formatMissingApprovals(missing);
@@ -99,7 +103,7 @@ export function missingApprovals(
 
 /** Returns why nobody could get a `policy apply` approved, in a sentence, or null if somebody could. */
 export function checkPolicyCanChange(config: Settings, members: GroupMembers, now: number): string | null {
-  const people = peopleOf(config, members);
+  const people = knownRequesters(config, members);
   const named = config.policy.rules.flatMap(({ match }) => match.subjects ?? []);
   const reasons: string[] = [];
   let denial = "";

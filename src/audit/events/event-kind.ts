@@ -62,14 +62,14 @@ export function byAccount(part: Part): AuditEvent {
 }
 
 /** An event by the bot about a request. */
-export function ofRequest(part: Part): AuditEvent {
+export function requestEvent(part: Part): AuditEvent {
   const request = "r-4k7m2qx" as RequestId;
   return byBot({ request, version: 1, digest: sampleDigest, channel: "C024BE91L", ...part });
 }
 
 /** An event by a person about a request. */
 export function byPerson(part: Part): AuditEvent {
-  return ofRequest({ actor: ada, ...part });
+  return requestEvent({ actor: ada, ...part });
 }
 
 /** An event by a person, without a request. */

@@ -12,7 +12,7 @@ import {
 } from "./event-kind.ts";
 
 const review = text("The access review's id.");
-const says = text("How it stands, in a sentence.");
+const message = text("How it stands, in a sentence.");
 const ofItem = {
   campaign: review,
   item: text("The item's id."),
@@ -22,7 +22,7 @@ const ofItem = {
   reviewer: textOrNull("Who answered, as a user id; null where the deadline decided."),
   reason: text("Why, in the reviewer's words."),
   revocation: text("The request that deletes the binding."),
-  says,
+  says: message,
 };
 const terms = {
   campaign: "ar-4a7c21",
@@ -41,7 +41,7 @@ export const accessReviewEvents = {
       until: count("The deadline, in ms since 1970."),
       unanswered: oneOf(["keep", "revoke"], "What happens without an answer."),
       gaps: texts("What could not be read, and so is not reviewed."),
-      says,
+      says: message,
     },
     required: ["campaign", "reviewers", "until", "unanswered"],
     success: byPersonAlone({ code: "campaign.started", details: { ...terms, gaps: [] } }),
@@ -71,7 +71,7 @@ export const accessReviewEvents = {
     }),
   },
   "campaign.ended": {
-    details: { campaign: review, says },
+    details: { campaign: review, says: message },
     required: ["campaign", "says"],
     success: byBot({
       code: "campaign.ended",

@@ -4,9 +4,9 @@ import {
   byPersonAlone,
   count,
   type EventKind,
-  ofRequest,
   oneOf,
   refusal,
+  requestEvent,
   sampleTime,
   says,
   text,
@@ -32,8 +32,8 @@ export const approverEvents = {
       says,
     },
     required: ["ring", "asked", "why"],
-    success: ofRequest({ code: "approvers.asked", details: { ring: 1, asked: ["U0G9QF9C6"], why: "on-shift" } }),
-    failure: ofRequest({
+    success: requestEvent({ code: "approvers.asked", details: { ring: 1, asked: ["U0G9QF9C6"], why: "on-shift" } }),
+    failure: requestEvent({
       code: "approvers.asked",
       outcome: "failed",
       details: { ring: 2, asked: [], why: "can", says: "Slack's directory does not answer." },

@@ -3,10 +3,10 @@ import {
   byPerson,
   count,
   type EventKind,
-  ofRequest,
   oneOf,
   privacy,
   refusal,
+  requestEvent,
   sampleTime,
   says,
   text,
@@ -77,7 +77,7 @@ export const breakGlassEvents = {
       says,
     },
     required: ["review", "state", "reviewers"],
-    success: ofRequest({
+    success: requestEvent({
       code: "review.done",
       details: { review: sampleReview, state: "ok", reviewers: ["U0G9QF9C6", "U1ZBX8JQ3"], usedBy: "U061F7AUR" },
     }),
@@ -93,7 +93,7 @@ export const breakGlassEvents = {
     },
     required: ["review", "usedBy"],
     success: "review.done",
-    failure: ofRequest({
+    failure: requestEvent({
       code: "review.overdue",
       outcome: "failed",
       details: {

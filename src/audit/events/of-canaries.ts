@@ -1,12 +1,12 @@
 // Audit events of a running canary. Its first step is recorded as its request's write, its rollback as an undo.
-import { type EventKind, ofRequest, text } from "./event-kind.ts";
+import { type EventKind, requestEvent, text } from "./event-kind.ts";
 
-const canaryEvent = (code: `canary.${"step" | "stopped" | "passed"}`, says: string) =>
+const canaryEvent = (code: `canary.${"step" | "stopped" | "passed"}`, message: string) =>
   ({
     details: { object: text("The full name of the route."), says: text("What happened, and why.") },
     required: ["object", "says"],
     failure: "request.refused",
-    success: ofRequest({ code, details: { object: "production:shop/httproute/web", says } }),
+    success: requestEvent({ code, details: { object: "production:shop/httproute/web", says: message } }),
   }) as const;
 
 export const canaryEvents = {

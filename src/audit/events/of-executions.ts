@@ -2,9 +2,9 @@
 import {
   count,
   type EventKind,
-  ofRequest,
   oneOf,
   refusal,
+  requestEvent,
   sampleDigest,
   sampleTime,
   says,
@@ -30,7 +30,7 @@ export const executionEvents = {
       expiresAt: count("When the statement expires, in ms since 1970."),
     },
     required: ["caller", "decision", "actionDigest", "statement", "voters", "expiresAt"],
-    success: ofRequest({
+    success: requestEvent({
       code: "statement.issued",
       details: {
         caller: "gateway",
@@ -46,14 +46,14 @@ export const executionEvents = {
   "execution.claimed": {
     details: { runner: text("The process that holds it."), fence, says },
     required: ["runner", "fence"],
-    success: ofRequest({ code: "execution.claimed", details: { runner: "bot-0:7f3a", fence: 1 } }),
+    success: requestEvent({ code: "execution.claimed", details: { runner: "bot-0:7f3a", fence: 1 } }),
     failure: "execution.refused",
   },
   "execution.refused": {
     details: { refusal, says },
     required: ["refusal", "says"],
     success: "execution.claimed",
-    failure: ofRequest({
+    failure: requestEvent({
       code: "execution.refused",
       outcome: "refused",
       details: { refusal: "frozen", says: "The freeze black-friday is in force." },
@@ -71,7 +71,7 @@ export const executionEvents = {
       says,
     },
     required: ["index", "object"],
-    success: ofRequest({
+    success: requestEvent({
       code: "write.intended",
       details: {
         index: 0,
@@ -83,7 +83,7 @@ export const executionEvents = {
         fence: 1,
       },
     }),
-    failure: ofRequest({
+    failure: requestEvent({
       code: "write.intended",
       outcome: "refused",
       details: { index: 0, object: target, fence: 1, says: "A newer claim holds the request: nothing was sent." },
@@ -98,7 +98,7 @@ export const executionEvents = {
       says,
     },
     required: ["index", "object"],
-    success: ofRequest({
+    success: requestEvent({
       code: "write.done",
       details: { index: 0, object: target, resourceVersion: "81240", auditId: "9c1f7a52-3d0e-4e55-8f53-0f7a3f2b6c10" },
     }),
@@ -115,7 +115,7 @@ export const executionEvents = {
     },
     required: ["index", "object", "says"],
     success: "write.done",
-    failure: ofRequest({
+    failure: requestEvent({
       code: "write.failed",
       outcome: "failed",
       details: { index: 0, object: target, known: "unknown", status: null, says: "The connection broke off." },
@@ -124,8 +124,8 @@ export const executionEvents = {
   "execution.verified": {
     details: { goal: text("What was looked for."), object, says },
     required: ["goal"],
-    success: ofRequest({ code: "execution.verified", details: { goal: "rollout", object: target } }),
-    failure: ofRequest({
+    success: requestEvent({ code: "execution.verified", details: { goal: "rollout", object: target } }),
+    failure: requestEvent({
       code: "execution.verified",
       outcome: "failed",
       details: { goal: "rollout", object: target, says: "The rollout made no progress for ten minutes." },
@@ -141,8 +141,8 @@ export const executionEvents = {
       says,
     },
     required: ["state"],
-    success: ofRequest({ code: "execution.ended", details: { state: "done", written: 1 } }),
-    failure: ofRequest({
+    success: requestEvent({ code: "execution.ended", details: { state: "done", written: 1 } }),
+    failure: requestEvent({
       code: "execution.ended",
       outcome: "failed",
       details: { state: "failed", written: 0, says: "The cluster's validation says no." },
@@ -151,11 +151,11 @@ export const executionEvents = {
   "execution.recovered": {
     details: { state: text("The request's state from now on."), evidence: text("What was found in the world."), says },
     required: ["state", "evidence"],
-    success: ofRequest({
+    success: requestEvent({
       code: "execution.recovered",
       details: { state: "verifying", evidence: "checkout carries the annotation of this request" },
     }),
-    failure: ofRequest({
+    failure: requestEvent({
       code: "execution.recovered",
       outcome: "failed",
       details: { state: "unknown", evidence: "none", says: "Interrupted while writing: a person must look." },

@@ -1,5 +1,15 @@
 // Audit events of temporary access: activated, extended, handed over, ending and ended.
-import { byPerson, count, type EventKind, ofRequest, oneOf, sampleTime, says, text, textOrNull } from "./event-kind.ts";
+import {
+  byPerson,
+  count,
+  type EventKind,
+  oneOf,
+  requestEvent,
+  sampleTime,
+  says,
+  text,
+  textOrNull,
+} from "./event-kind.ts";
 
 const role = text("The role, as the catalogue names it.");
 const where = text("Where it is held.");
@@ -16,11 +26,11 @@ export const grantEvents = {
   "grant.activated": {
     details: { role, where, holder, until, credential, says },
     required: ["role", "where", "holder", "until"],
-    success: ofRequest({
+    success: requestEvent({
       code: "grant.activated",
       details: { ...sample, until: sampleTime + 7_200_000, credential: "binding" },
     }),
-    failure: ofRequest({
+    failure: requestEvent({
       code: "grant.activated",
       outcome: "failed",
       details: { ...sample, until: sampleTime, says: "The cluster did not say that the holder may." },
@@ -29,11 +39,11 @@ export const grantEvents = {
   "grant.extended": {
     details: { role, where, holder, until, credential, says },
     required: ["role", "where", "holder", "until"],
-    success: ofRequest({
+    success: requestEvent({
       code: "grant.extended",
       details: { ...sample, until: sampleTime + 10_800_000, credential: "binding" },
     }),
-    failure: ofRequest({
+    failure: requestEvent({
       code: "grant.extended",
       outcome: "failed",
       details: { ...sample, until: sampleTime, says: "The grant ended before." },
@@ -73,11 +83,11 @@ export const grantEvents = {
   "grant.ended": {
     details: { role, where, holder, how, says },
     required: ["role", "where", "holder", "how"],
-    success: ofRequest({
+    success: requestEvent({
       code: "grant.ended",
       details: { ...sample, how: "expired", says: "Read back as gone." },
     }),
-    failure: ofRequest({
+    failure: requestEvent({
       code: "grant.ended",
       outcome: "failed",
       details: { ...sample, how: "expired", says: "The cluster dev did not answer." },

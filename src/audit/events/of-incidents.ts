@@ -14,7 +14,7 @@ const shape = {
   failure: "request.refused",
 } as const;
 
-const sample = (kind: string, says: string) => ({ incident: "inc-12", kind, says });
+const sample = (kind: string, message: string) => ({ incident: "inc-12", kind, says: message });
 
 export const incidentEvents = {
   "incident.declared": {

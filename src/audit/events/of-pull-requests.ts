@@ -1,13 +1,13 @@
 // Audit events of the pull request that carries a request's commit.
 import type { EventKind } from "./event-kind.ts";
-import { ofRequest, text } from "./event-kind.ts";
+import { requestEvent, text } from "./event-kind.ts";
 
-const pullRequestEvent = (code: `pull-request.${"opened" | "merged" | "closing" | "closed"}`, says: string) =>
+const pullRequestEvent = (code: `pull-request.${"opened" | "merged" | "closing" | "closed"}`, message: string) =>
   ({
     details: { object: text("The repository."), says: text("What happened.") },
     required: ["object", "says"],
     failure: "write.failed",
-    success: ofRequest({ code, details: { object: "Git repository acme/deploy", says } }),
+    success: requestEvent({ code, details: { object: "Git repository acme/deploy", says: message } }),
   }) as const;
 
 export const pullRequestEvents = {

@@ -3,9 +3,9 @@ import {
   byPerson,
   byPersonAlone,
   type EventKind,
-  ofRequest,
   privacy,
   refusal,
+  requestEvent,
   sampleDigest,
   says,
   text,
@@ -81,18 +81,18 @@ export const requestEvents = {
       says,
     },
     required: ["ts"],
-    success: ofRequest({ code: "request.posted", details: { ts: "1793000000.000100" } }),
-    failure: ofRequest({ code: "request.posted", outcome: "failed", details: { says: "Slack: channel_not_found" } }),
+    success: requestEvent({ code: "request.posted", details: { ts: "1793000000.000100" } }),
+    failure: requestEvent({ code: "request.posted", outcome: "failed", details: { says: "Slack: channel_not_found" } }),
   },
   "request.replanned": {
     details: { before: text("The digest until now."), lines: texts("The lines that changed."), says },
     required: ["before"],
-    success: ofRequest({
+    success: requestEvent({
       code: "request.replanned",
       version: 2,
       details: { before: sampleDigest, lines: ["-a", "+b"] },
     }),
-    failure: ofRequest({
+    failure: requestEvent({
       code: "request.replanned",
       outcome: "refused",
       details: { before: sampleDigest, says: "The target is gone." },
@@ -111,8 +111,8 @@ export const requestEvents = {
   "request.expired": {
     details: { waited: text("What it still waited for."), says },
     required: [],
-    success: ofRequest({ code: "request.expired", details: { waited: "1 of payments-leads" } }),
-    failure: ofRequest({
+    success: requestEvent({ code: "request.expired", details: { waited: "1 of payments-leads" } }),
+    failure: requestEvent({
       code: "request.expired",
       outcome: "failed",
       details: { says: "Its card could not be closed." },
@@ -129,7 +129,7 @@ export const requestEvents = {
       says,
     },
     required: ["approvers"],
-    success: ofRequest({
+    success: requestEvent({
       code: "request.approved",
       details: { approvers: ["U0G9QF9C6", "U1ZBX8JQ3"], rules: ["production changes"] },
     }),
@@ -139,7 +139,7 @@ export const requestEvents = {
     details: { deniers: texts("Who denied, as user ids."), reason: textOrNull("The last denial's reason."), says },
     required: [],
     success: "request.approved",
-    failure: ofRequest({
+    failure: requestEvent({
       code: "request.denied",
       outcome: "refused",
       details: { deniers: ["U0G9QF9C6"], reason: "not during the sale", says: "One denial ends it." },

@@ -1,13 +1,13 @@
 // Audit events of an Argo CD sync that the bot stops because its request has ended.
 import type { EventKind } from "./event-kind.ts";
-import { ofRequest, text } from "./event-kind.ts";
+import { requestEvent, text } from "./event-kind.ts";
 
-const terminationEvent = (code: `termination.${"intended" | "ended" | "delayed"}`, says: string) =>
+const terminationEvent = (code: `termination.${"intended" | "ended" | "delayed"}`, message: string) =>
   ({
     details: { object: text("The full name of the application."), says: text("What happened, and why.") },
     required: ["object", "says"],
     failure: "request.refused",
-    success: ofRequest({ code, details: { object: "production:argocd/application/website", says } }),
+    success: requestEvent({ code, details: { object: "production:argocd/application/website", says: message } }),
   }) as const;
 
 export const terminationEvents = {

@@ -1,8 +1,8 @@
 // Audit events of the undo that ends a temporary change, such as the fault of a drill.
 import type { EventKind } from "./event-kind.ts";
-import { ofRequest, text, yesOrNo } from "./event-kind.ts";
+import { requestEvent, text, yesOrNo } from "./event-kind.ts";
 
-const undoEvent = (code: `undo.${"intended" | "ended" | "delayed"}`, says: string) =>
+const undoEvent = (code: `undo.${"intended" | "ended" | "delayed"}`, message: string) =>
   ({
     details: {
       object: text("The full name of the changed object."),
@@ -11,7 +11,10 @@ const undoEvent = (code: `undo.${"intended" | "ended" | "delayed"}`, says: strin
     },
     required: ["object", "says", "isDrill"],
     failure: "request.refused",
-    success: ofRequest({ code, details: { object: "staging:shop/deployment/search", says, isDrill: true } }),
+    success: requestEvent({
+      code,
+      details: { object: "staging:shop/deployment/search", says: message, isDrill: true },
+    }),
   }) as const;
 
 export const undoEvents = {

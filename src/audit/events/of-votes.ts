@@ -5,9 +5,9 @@ import {
   count,
   type DetailSchema,
   type EventKind,
-  ofRequest,
   oneOf,
   refusal,
+  requestEvent,
   sampleTime,
   says,
   text,
@@ -66,11 +66,11 @@ export const voteEvents = {
   "vote.voided": {
     details: { votes: texts("Whose votes no longer count, as user ids."), why: text("What voided them."), says },
     required: ["votes", "why"],
-    success: ofRequest({
+    success: requestEvent({
       code: "vote.voided",
       details: { votes: ["U0G9QF9C6"], why: "what would be done changed its meaning" },
     }),
-    failure: ofRequest({
+    failure: requestEvent({
       code: "vote.voided",
       outcome: "failed",
       details: { votes: ["U0G9QF9C6"], why: "the voter left the group", says: "The voter could not be told." },

@@ -4,7 +4,7 @@ import { plainText } from "../../core/messages/plain-text.ts";
 import { type AuditCode, type AuditEvent, auditCodes } from "../../core/records/audit.ts";
 import { emptyChain, hashRecord } from "../chain.ts";
 import { Names } from "../sentences/phrases.ts";
-import { clauseOf, sentence } from "../sentences/sentence.ts";
+import { renderClause, sentence } from "../sentences/sentence.ts";
 import { type DetailSchema, type EventKind, sampleTime } from "./event-kind.ts";
 import { eventKinds, notRecorded } from "./index.ts";
 
@@ -47,11 +47,11 @@ ${form("When it went well", kind.success)}
 ${form("When it did not", kind.failure)}`;
 }
 
-function row(name: string, of: { readonly schema: DetailSchema; readonly always: boolean }): string {
-  return `| \`${name}\`${of.always ? "" : " (not always)"} | ${typeOf(of.schema)} | ${String(of.schema.description ?? "")} |`;
+function row(name: string, input: { readonly schema: DetailSchema; readonly always: boolean }): string {
+  return `| \`${name}\`${input.always ? "" : " (not always)"} | ${formatType(input.schema)} | ${String(input.schema.description ?? "")} |`;
 }
 
-function typeOf(schema: DetailSchema): string {
+function formatType(schema: DetailSchema): string {
   if (Array.isArray(schema.enum)) return schema.enum.map((value) => `\`${String(value)}\``).join(", ");
   if (schema.type === undefined) return "any";
   return Array.isArray(schema.type) ? schema.type.join(" or ") : String(schema.type);
@@ -62,5 +62,5 @@ function form(title: string, example: AuditEvent | AuditCode): string {
   const { line, record } = hashRecord(example, emptyChain, sampleTime);
   const names = new Names();
   names.learn([record]);
-  return `${title}: “${plainText(sentence(clauseOf(record, names)))}”\n\n\`\`\`json\n${JSON.stringify(JSON.parse(line), null, 2)}\n\`\`\`\n`;
+  return `${title}: “${plainText(sentence(renderClause(record, names)))}”\n\n\`\`\`json\n${JSON.stringify(JSON.parse(line), null, 2)}\n\`\`\`\n`;
 }

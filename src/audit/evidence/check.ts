@@ -8,17 +8,17 @@ import { readPruning } from "../pruning/record.ts";
 import { spanText, without } from "../pruning/spans.ts";
 import { leafHash } from "../tree.ts";
 import { Frontier } from "../tree-verify.ts";
-import { type BundleTerms, bundleFormat, derivedFiles, excerptOf, fileSums, type LogExcerpt } from "./contents.ts";
-import { unzipped } from "./zip.ts";
+import { type BundleTerms, buildExcerpt, bundleFormat, derivedFiles, fileSums, type LogExcerpt } from "./contents.ts";
+import { unzip } from "./zip.ts";
 
 const leafBytes = 32;
 
 export async function checkBundle(
   zip: Buffer,
   verifier: Verifier,
-): Promise<{ readonly ok: boolean; readonly says: string }> {
-  const bad = (why: string) => ({ ok: false, says: `The bundle is not intact: ${why}.\n` });
-  const packed = await unzipped(zip);
+): Promise<{ readonly ok: boolean; readonly message: string }> {
+  const bad = (why: string) => ({ ok: false, message: `The bundle is not intact: ${why}.\n` });
+  const packed = await unzip(zip);
   if (packed === null) return bad("it is no ZIP file, or one that is damaged, ambiguous or over 1 GiB when unpacked");
   const text = (name: string): string => packed.get(name)?.toString() ?? "";
   const manifest = openNote(text("manifest.txt"), verifier);
@@ -34,7 +34,7 @@ export async function checkBundle(
   const { size, root } = opened.checkpoint;
   const terms = JSON.parse(stated) as BundleTerms;
   const lines = text("records.jsonl").split("\n").slice(0, -1);
-  const excerpt = excerptOf(lines);
+  const excerpt = buildExcerpt(lines);
   const wrong =
     checkInLog(lines, packed.get("other-leaves.bin") ?? Buffer.of(), { ...terms, ...opened.checkpoint }) ??
     checkComplete(excerpt, terms, size);
@@ -43,7 +43,7 @@ export async function checkBundle(
     if (packed.get(name)?.equals(data) !== true) return bad(`${name} does not follow from the records`);
   return {
     ok: true,
-    says: `The bundle is intact.\n${text("summary.txt")}Checkpoint: ${size} records, root ${root.toString("base64")}\n`,
+    message: `The bundle is intact.\n${text("summary.txt")}Checkpoint: ${size} records, root ${root.toString("base64")}\n`,
   };
 }
 

@@ -12,13 +12,13 @@ import { evidenceControls } from "./tables.ts";
 
 export async function writeBundle(inputs: Inputs, flags: Flags, defaults: AuditCliDefaults): Promise<CliResult> {
   const { out, control = "all" } = flags;
-  const [from, until] = [dayOf("--from", flags.from), dayOf("--until", flags.until) + dayMs];
+  const [from, until] = [parseDay("--from", flags.from), parseDay("--until", flags.until) + dayMs];
   if (until <= from) throw new AuditUsageError(`--until ${flags.until} is before --from ${flags.from}`);
   if (!evidenceControls.has(control))
     throw new AuditUsageError(`there is no control "${control}": use ${[...evidenceControls.keys()].join(", ")}`);
   if (out === undefined) throw new AuditUsageError("bundle needs --out FILE, such as evidence.zip");
   if (existsSync(out)) throw new AuditUsageError(`${out} exists already: use another --out FILE`);
-  const signer = await signerOf(flags["signing-key"] ?? defaults.signingKey, await inputs.verifier());
+  const signer = await loadSigner(flags["signing-key"] ?? defaults.signingKey, await inputs.verifier());
   const made = await makeBundle({
     control,
     from,
@@ -29,22 +29,22 @@ export async function writeBundle(inputs: Inputs, flags: Flags, defaults: AuditC
   });
   if (typeof made === "string") return { output: `No bundle was written. ${made}\n`, exitCode: 1 };
   // The log was read twice, and may have been pruned in between.
-  const { ok, says } = await checkBundle(made, signer);
-  if (!ok) return { output: `No bundle was written. Try again. ${says}`, exitCode: 1 };
+  const { ok, message } = await checkBundle(made, signer);
+  if (!ok) return { output: `No bundle was written. Try again. ${message}`, exitCode: 1 };
   await writeFile(out, made, { mode: 0o600, flag: "wx" });
   return {
-    output: `${says}Written to ${out}. It holds every record of the period, also those of private incidents.\n`,
+    output: `${message}Written to ${out}. It holds every record of the period, also those of private incidents.\n`,
     exitCode: 0,
   };
 }
 
 export async function checkBundleFile(inputs: Inputs, [file]: readonly string[]): Promise<CliResult> {
   if (file === undefined) throw new AuditUsageError("check-bundle needs the bundle's FILE");
-  const { ok, says } = await checkBundle(await readFile(file), await inputs.verifier());
-  return { output: says, exitCode: ok ? 0 : 1 };
+  const { ok, message } = await checkBundle(await readFile(file), await inputs.verifier());
+  return { output: message, exitCode: ok ? 0 : 1 };
 }
 
-function dayOf(flag: string, text = ""): number {
+function parseDay(flag: string, text = ""): number {
   const ms = Date.parse(`${text}T00:00:00Z`);
   if (!Number.isNaN(ms) && new Date(ms).toISOString().slice(0, 10) === text) return ms;
   throw new AuditUsageError(
@@ -52,7 +52,7 @@ function dayOf(flag: string, text = ""): number {
   );
 }
 
-async function signerOf(file: string | undefined, verifier: Verifier): Promise<Signer> {
+async function loadSigner(file: string | undefined, verifier: Verifier): Promise<Signer> {
   if (file === undefined)
     throw new AuditUsageError("no private key: use --config FILE, or --signing-key with the bot's keys/audit.pem");
   const pem = await readFile(file);

@@ -3,7 +3,7 @@ import { hash } from "node:crypto";
 import { plainTime } from "../../core/messages/plain-text.ts";
 import type { AuditRecord } from "../../core/records/audit.ts";
 import { prunedSeq } from "../entry.ts";
-import { type Span, spansOf, spanText } from "../pruning/spans.ts";
+import { type Span, spanText, toSpans } from "../pruning/spans.ts";
 import { type EvidencePeriod, evidenceControls, evidenceTables } from "./tables.ts";
 import type { BundleFiles } from "./zip.ts";
 
@@ -22,10 +22,10 @@ export interface LogExcerpt {
   readonly pruned: readonly Span[];
 }
 
-export function excerptOf(lines: readonly string[]): LogExcerpt {
+export function buildExcerpt(lines: readonly string[]): LogExcerpt {
   return {
     records: lines.filter((line) => prunedSeq(line) === null).map((line) => JSON.parse(line) as AuditRecord),
-    pruned: spansOf(lines.flatMap((line) => prunedSeq(line) ?? [])),
+    pruned: toSpans(lines.flatMap((line) => prunedSeq(line) ?? [])),
   };
 }
 
@@ -46,7 +46,7 @@ export function derivedFiles({ records, pruned }: LogExcerpt, terms: BundleTerms
       : []),
   ];
   return new Map([
-    ...names.map((name) => [`${name}.csv`, csvOf(tables[name])] as const),
+    ...names.map((name) => [`${name}.csv`, toCsv(tables[name])] as const),
     ["summary.txt", Buffer.from(`${summary.join("\n")}\n`)],
   ]);
 }
@@ -62,7 +62,7 @@ export const bundleManifest = (terms: BundleTerms, files: BundleFiles): string =
  * Writes CSV (RFC 4180) in which no cell can be read as a formula (OWASP, CSV injection). The byte order mark makes
  * Excel read UTF-8.
  */
-export function csvOf(rows: readonly (readonly string[])[]): Buffer {
+export function toCsv(rows: readonly (readonly string[])[]): Buffer {
   return Buffer.from(`\ufeff${rows.map((row) => `${row.map(cell).join(",")}\r\n`).join("")}`);
 }
 

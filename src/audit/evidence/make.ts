@@ -6,9 +6,9 @@ import { prunedLeaf, prunedSeq } from "../entry.ts";
 import { type Signer, signNote } from "../note.ts";
 import { leafHash } from "../tree.ts";
 import { type Lines, verifyLog } from "../verify.ts";
-import { bundleManifest, derivedFiles, excerptOf } from "./contents.ts";
+import { buildExcerpt, bundleManifest, derivedFiles } from "./contents.ts";
 import { type EvidencePeriod, isInPeriod } from "./tables.ts";
-import { zipOf } from "./zip.ts";
+import { buildZip } from "./zip.ts";
 
 export interface BundleWanted extends EvidencePeriod {
   readonly control: string;
@@ -20,13 +20,13 @@ export interface BundleWanted extends EvidencePeriod {
 
 const maxMiB = 200;
 const leafBytes = 32;
-const sizeOf = (note: string): number => Number(note.split("\n")[1]);
+const checkpointSize = (note: string): number => Number(note.split("\n")[1]);
 
 /** The bundle, or why there is none. */
 export async function makeBundle(wanted: BundleWanted): Promise<Buffer | string> {
   const { control, from, until, checkpoints, signer } = wanted;
-  const [checkpoint = ""] = checkpoints.toSorted((a, b) => sizeOf(b) - sizeOf(a));
-  const size = sizeOf(checkpoint);
+  const [checkpoint = ""] = checkpoints.toSorted((a, b) => checkpointSize(b) - checkpointSize(a));
+  const size = checkpointSize(checkpoint);
   const found = await survey(wanted, size);
   if (typeof found === "string") return found;
   const lines: string[] = [];
@@ -44,12 +44,12 @@ export async function makeBundle(wanted: BundleWanted): Promise<Buffer | string>
   }
   const terms = { control, from, until, first: found.first, last: found.last };
   const files = new Map([
-    ...derivedFiles(excerptOf(lines), terms),
+    ...derivedFiles(buildExcerpt(lines), terms),
     ["records.jsonl", Buffer.from(lines.map((line) => `${line}\n`).join(""))],
     ["other-leaves.bin", leaves.subarray(0, filled)],
     ["checkpoint.txt", Buffer.from(checkpoint)],
   ]);
-  return zipOf(new Map([...files, ["manifest.txt", Buffer.from(signNote(bundleManifest(terms, files), signer))]]));
+  return buildZip(new Map([...files, ["manifest.txt", Buffer.from(signNote(bundleManifest(terms, files), signer))]]));
 }
 
 /** Verifies the log, and finds the period's edges and requests on the way. */
@@ -74,7 +74,7 @@ async function survey(wanted: BundleWanted, size: number) {
     }
   }
   const verdict = await verifyLog({ lines: noting(), checkpoints: wanted.checkpoints, verifier: wanted.signer });
-  if (!verdict.ok) return verdict.says;
+  if (!verdict.ok) return verdict.message;
   for (const [step, parent] of parents) if (requests.has(step)) requests.add(parent);
   return { first: edges.first, last: Math.min(edges.last, size - 1), requests };
 }

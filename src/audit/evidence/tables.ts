@@ -39,7 +39,7 @@ const acting: readonly AuditCode[] = [
   "undo.intended",
   "termination.intended",
 ];
-const iso = (ms: number): string => new Date(ms).toISOString();
+const toIso = (ms: number): string => new Date(ms).toISOString();
 const detail = (record: AuditRecord | undefined, key: string): string => textAt(record?.details, key);
 const listed = (record: AuditRecord | undefined, key: string): string[] => listAt(record?.details, key).map(String);
 
@@ -63,7 +63,7 @@ export function evidenceTables(records: readonly AuditRecord[], period: Evidence
         id,
         created,
         row: [
-          iso(first.at),
+          toIso(first.at),
           String(first.seq),
           id,
           who(created?.actor?.userId) + formatAgentSuffix(created?.actor ?? {}),
@@ -78,8 +78,8 @@ export function evidenceTables(records: readonly AuditRecord[], period: Evidence
   const events = (prefix: string, more: (record: AuditRecord) => string[]): Rows =>
     within
       .filter(({ code }) => code.startsWith(prefix))
-      .map((one) => [iso(one.at), String(one.seq), one.code, one.outcome, ...more(one)]);
-  const until = ({ details }: AuditRecord): string => (details.until ? iso(numberAt(details, 0, "until")) : "");
+      .map((one) => [toIso(one.at), String(one.seq), one.code, one.outcome, ...more(one)]);
+  const until = ({ details }: AuditRecord): string => (details.until ? toIso(numberAt(details, 0, "until")) : "");
   return {
     changes: [
       [...head, "objects", "reason", "rules", "approved in"],
@@ -93,7 +93,7 @@ export function evidenceTables(records: readonly AuditRecord[], period: Evidence
     ],
     exceptions: [
       [...head, "exception", "details", "review"],
-      ...changes.flatMap(({ id, row }) => exceptionsOf(id, last).map((one) => [...row, ...one])),
+      ...changes.flatMap(({ id, row }) => exceptionRows(id, last).map((one) => [...row, ...one])),
     ],
     grants: [
       [
@@ -154,17 +154,21 @@ type Last = (request: string, ...codes: AuditCode[]) => AuditRecord | undefined;
 /** A step of a run has the approvals, and the exceptions, of the run's request. */
 const approvedIn = (id: string, last: Last): string => detail(last(id, "request.approved"), "approvedIn") || id;
 
-function exceptionsOf(id: string, last: Last): Rows {
+function exceptionRows(id: string, last: Last): Rows {
   const parent = approvedIn(id, last);
   const approved = last(parent, "request.approved");
-  const glass = last(id, "breakglass.used") ?? last(parent, "breakglass.used");
+  const breakGlass = last(id, "breakglass.used") ?? last(parent, "breakglass.used");
   const incident = detail(last(id, "request.approved"), "relaxedIn") || detail(approved, "relaxedIn");
   const rows = incident === "" ? [] : [["relaxed in an incident", incident, ""]];
-  if (glass !== undefined) {
-    const review = detail(last(glass.request ?? id, "review.done", "breakglass.used"), "state") || "not reviewed";
+  if (breakGlass !== undefined) {
+    const review = detail(last(breakGlass.request ?? id, "review.done", "breakglass.used"), "state") || "not reviewed";
     return [
       ...rows,
-      ["break-glass", `${glass.actor?.name} skipped ${detail(glass, "skipped")}: ${detail(glass, "reason")}`, review],
+      [
+        "break-glass",
+        `${breakGlass.actor?.name} skipped ${detail(breakGlass, "skipped")}: ${detail(breakGlass, "reason")}`,
+        review,
+      ],
     ];
   }
   if (approved === undefined) return [...rows, ["approval not on record", "Its records may have been pruned.", ""]];

@@ -10,14 +10,14 @@ const maxBytes = 2 ** 30;
 /** Matches the files that macOS adds when it packs a folder. */
 const ofFinder = /^__MACOSX\/(.*\/)?\._[^/]*$|(^|\/)\.DS_Store$/;
 
-export async function zipOf(files: BundleFiles): Promise<Buffer> {
+export async function buildZip(files: BundleFiles): Promise<Buffer> {
   const writer = new ZipWriter(new Uint8ArrayWriter(), { useWebWorkers: false });
   for (const [name, data] of files) await writer.add(name, new Uint8ArrayReader(new Uint8Array(data)));
   return Buffer.from(await writer.close());
 }
 
 /** null if it is damaged, ambiguous or too large. The files may all lie in one folder. */
-export async function unzipped(zip: Buffer): Promise<BundleFiles | null> {
+export async function unzip(zip: Buffer): Promise<BundleFiles | null> {
   const reader = new ZipReader(new Uint8ArrayReader(new Uint8Array(zip)), {
     useWebWorkers: false,
     strictness: "strict",

@@ -5,7 +5,7 @@ import type { AuditRecord } from "../../core/records/audit.ts";
 import type { Verifier } from "../note.ts";
 import { Frontier } from "../tree-verify.ts";
 import { isSignedBy, type Pruning, readPruning, rootText } from "./record.ts";
-import { countOf, numbersIn, type Span, without } from "./spans.ts";
+import { countInSpans, numbersIn, type Span, without } from "./spans.ts";
 
 /** The first record that is wrong, and a sentence about it without its full stop. */
 export interface Uncovered {
@@ -40,12 +40,12 @@ export class Coverage {
   }
 
   get pruned(): number {
-    return countOf(this.#missing);
+    return countInSpans(this.#missing);
   }
 
   /** Returns the prunings that cover something that is missing. */
   get prunings(): readonly Pruning[] {
-    return this.#lawful.filter(({ spans }) => countOf(without(spans, this.#missing)) < countOf(spans));
+    return this.#lawful.filter(({ spans }) => countInSpans(without(spans, this.#missing)) < countInSpans(spans));
   }
 
   /** Notes that a record without content was read. */
@@ -60,7 +60,10 @@ export class Coverage {
     if (record.code === "setting.changed" && textAt(record.details, "setting") === "audit-log") this.#accept();
     const pruning = readPruning(record);
     if (pruning === null) return null;
-    const bad = (says: string): Uncovered => ({ seq: record.seq, why: `Entry ${record.seq}, a pruning, ${says}` });
+    const bad = (message: string): Uncovered => ({
+      seq: record.seq,
+      why: `Entry ${record.seq}, a pruning, ${message}`,
+    });
     if ("wrong" in pruning) return bad(pruning.wrong);
     const isAboutRead = (pruning.spans.at(-1)?.[1] ?? -1) >= this.#from;
     if (isAboutRead && (await this.#rootOver(pruning.spans)) !== pruning.root)

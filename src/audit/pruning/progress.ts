@@ -3,7 +3,7 @@
 import { type Json, type JsonObject, listAt, numberAt, textAt } from "../../core/json/json.ts";
 import { dayMs } from "../../core/time/duration.ts";
 import type { BlockTree } from "../block-tree.ts";
-import { parseSpans, type Span, spansOf, spanText } from "./spans.ts";
+import { parseSpans, type Span, spanText, toSpans } from "./spans.ts";
 
 /** `kept` lists the records before `to` that still have their content and may be pruned later. */
 export interface PruningProgress {
@@ -92,7 +92,7 @@ export class PruningScan {
   }
 
   reached(): PruningProgress {
-    const kept = spansOf(this.#kept.filter((seq) => seq < this.#to));
+    const kept = toSpans(this.#kept.filter((seq) => seq < this.#to));
     const [to = this.#to] = kept[maxSpans] ?? [];
     return { to, kept: kept.slice(0, maxSpans), wholeAt: this.#before?.wholeAt ?? this.#now };
   }

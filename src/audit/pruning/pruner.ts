@@ -16,7 +16,7 @@ import { type ProgressContext, PruningScan, parsePruningProgress, pruningProgres
 import { isSignedBy, pruningDetails, readPruning } from "./record.ts";
 import { remove } from "./remove.ts";
 import { countOthers, type PruningBatch, type PruningContext, type Retention, selectForPruning } from "./select.ts";
-import { spansOf } from "./spans.ts";
+import { toSpans } from "./spans.ts";
 
 export interface PrunerSettings {
   readonly store: Store;
@@ -64,7 +64,7 @@ export class Pruner {
     const choosing = await this.#choosing();
     if ("kind" in choosing) return choosing;
     let counted = nothing;
-    for await (const chosen of selectForPruning(choosing)) counted = added(counted, chosen);
+    for await (const chosen of selectForPruning(choosing)) counted = addCounts(counted, chosen);
     return { ...counted, under: [] };
   }
 
@@ -96,7 +96,7 @@ export class Pruner {
     for await (const chosen of selectForPruning(choosing)) {
       if (signal.aborted) break;
       const seq = await this.#record(chosen);
-      counted = added(counted, chosen);
+      counted = addCounts(counted, chosen);
       under.push(seq);
       await this.#finish(seq, signal);
     }
@@ -155,14 +155,14 @@ export class Pruner {
           ? `The content of ${lines.length} audit log entries and ${requests.length} requests is deleted, as set in retention.`
           : `${countOthers(others)} other expired rows are deleted, as set in retention.`,
     };
-    const spans = spansOf(lines.map(({ seq }) => seq));
+    const spans = toSpans(lines.map(({ seq }) => seq));
     const named = requests.map(({ id }) => id);
     // Each of them was checked against the tree when it was selected.
     const leaves = new Map(lines.map(({ seq, line }) => [seq, leafHash(line)]));
     const leafAt = (seq: number): Buffer => leaves.get(seq) ?? notChosen(seq);
     const details = pruningDetails({ spans, requests: named, leafAt, reasons }, signer);
     return store.transact(async (tx) => {
-      const record = await append(tx, eventOf(details));
+      const record = await append(tx, buildEvent(details));
       if (!isSignedBy(record, signer)) throw new Error("what was recorded of a pruning is not what was signed");
       await tx.prunings.begin(record.seq);
       return record.seq;
@@ -177,7 +177,7 @@ export class Pruner {
     } catch (error) {
       if (!(error instanceof Altered) && !(error instanceof ArchiveUnwritable)) throw error;
       const why = `${error.message.slice(0, 1).toUpperCase()}${error.message.slice(1)}.`;
-      if (why !== this.#said) await store.transact((tx) => append(tx, eventOf({ says: why }, "failed")));
+      if (why !== this.#said) await store.transact((tx) => append(tx, buildEvent({ says: why }, "failed")));
       this.#said = why;
       return { kind: "kept", why };
     }
@@ -218,7 +218,7 @@ type Counted = Omit<Pruned, "under">;
 
 const nothing: Counted = { kind: "pruned", records: 0, requests: 0, others: 0 };
 
-function added({ kind, records, requests, others }: Counted, chosen: PruningBatch): Counted {
+function addCounts({ kind, records, requests, others }: Counted, chosen: PruningBatch): Counted {
   return {
     kind,
     records: records + chosen.lines.length,
@@ -227,7 +227,7 @@ function added({ kind, records, requests, others }: Counted, chosen: PruningBatc
   };
 }
 
-function eventOf(details: JsonObject, outcome: AuditEvent["outcome"] = "ok"): AuditEvent {
+function buildEvent(details: JsonObject, outcome: AuditEvent["outcome"] = "ok"): AuditEvent {
   const nothing = { actor: null, request: null, version: null, digest: null, channel: null };
   return { code: "log.pruned", outcome, ...nothing, details };
 }

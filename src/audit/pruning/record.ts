@@ -6,7 +6,7 @@ import { type JsonObject, listAt, numberAt, textAt } from "../../core/json/json.
 import type { AuditRecord } from "../../core/records/audit.ts";
 import { openNote, type Signer, signNote, type Verifier } from "../note.ts";
 import { Frontier } from "../tree-verify.ts";
-import { countOf, numbersIn, parseSpans, type Span, spanText } from "./spans.ts";
+import { countInSpans, numbersIn, parseSpans, type Span, spanText } from "./spans.ts";
 
 export interface Pruning {
   /** The sequence number of the `log.pruned` record. */
@@ -26,7 +26,7 @@ export type PruningReasons = JsonObject;
 
 /** The details of a `log.pruned`. */
 export function pruningDetails(
-  of: {
+  input: {
     readonly spans: readonly Span[];
     readonly requests: readonly string[];
     readonly leafAt: (seq: number) => Buffer;
@@ -34,16 +34,16 @@ export function pruningDetails(
   },
   signer: Signer,
 ): JsonObject {
-  const { spans, requests, leafAt, reasons } = of;
+  const { spans, requests, leafAt, reasons } = input;
   const unsigned = {
     ...reasons,
     records: spans.map(spanText),
-    count: countOf(spans),
+    count: countInSpans(spans),
     root: rootOver(spans, leafAt),
     requests: [...requests],
     key: `${signer.name}+${signer.id}`,
   };
-  const note = signNote(textOf(unsigned, signer.name), signer);
+  const note = signNote(signedText(unsigned, signer.name), signer);
   return { ...unsigned, signature: note.trimEnd().slice(note.trimEnd().lastIndexOf(" ") + 1) };
 }
 
@@ -54,7 +54,7 @@ export function readPruning(record: AuditRecord): Pruning | { readonly wrong: st
   const spans = parseSpans(listAt(details, "records"));
   if (spans === null) return { wrong: "does not name the entries that it covers" };
   if ((spans.at(-1)?.[1] ?? -1) >= record.seq) return { wrong: "names entries newer than itself" };
-  if (numberAt(details, -1, "count") !== countOf(spans)) return { wrong: "has a wrong count" };
+  if (numberAt(details, -1, "count") !== countInSpans(spans)) return { wrong: "has a wrong count" };
   const requests = listAt(details, "requests").map(String);
   const before = numberAt(details, Number.NaN, "others", "before");
   const othersBefore = Number.isSafeInteger(before) ? before : null;
@@ -64,7 +64,7 @@ export function readPruning(record: AuditRecord): Pruning | { readonly wrong: st
 /** Whether the key signed exactly these details. */
 export function isSignedBy({ details }: AuditRecord, verifier: Verifier): boolean {
   const { signature, ...unsigned } = details;
-  const text = textOf(unsigned, verifier.name);
+  const text = signedText(unsigned, verifier.name);
   return openNote(`${text}\n— ${verifier.name} ${String(signature)}\n`, verifier).kind === "signed";
 }
 
@@ -79,6 +79,6 @@ export function rootText(frontier: Pick<Frontier, "root">): string {
 }
 
 /** The first line is not a log's name, so the text can't be mistaken for a checkpoint. */
-function textOf(unsigned: JsonObject, logName: string): string {
+function signedText(unsigned: JsonObject, logName: string): string {
   return `countersign.dev/pruning/v1\n${logName}\n${canonicalJson(unsigned)}\n`;
 }

@@ -26,11 +26,11 @@ export interface Removal {
 
 /** Returns false if aborted. Throws `Altered` before it deletes a record that differs from the logged one. */
 export async function remove(removal: Removal): Promise<boolean> {
-  for (const numbers of inBatches([...numbersIn(removal.spans)])) {
+  for (const numbers of toBatches([...numbersIn(removal.spans)])) {
     if (removal.signal.aborted) return false;
     await removeRecords(removal, numbers);
   }
-  for (const ids of inBatches(removal.requests)) {
+  for (const ids of toBatches(removal.requests)) {
     if (removal.signal.aborted) return false;
     await removeRequests(removal, ids as readonly RequestId[]);
   }
@@ -54,7 +54,7 @@ async function removeRecords({ store, tree }: Removal, numbers: readonly number[
     after = stored.at(-1)?.seq ?? last;
   }
   const pruned: StoredLine[] = [];
-  for (const one of lines) pruned.push({ seq: one.seq, line: prunedLine(one.seq, await mustBeLeaf(tree, one)) });
+  for (const line of lines) pruned.push({ seq: line.seq, line: prunedLine(line.seq, await mustBeLeaf(tree, line)) });
   if (pruned.length > 0) await store.transact((tx) => tx.audit.prune(pruned));
 }
 
@@ -62,7 +62,7 @@ async function removeRequests({ store, record }: Removal, ids: readonly RequestI
   const left: PrunedRequest[] = [];
   for (const id of ids) {
     const request = await store.requests.get(id);
-    if (request !== null) left.push(leftOf(request, record));
+    if (request !== null) left.push(toPrunedRequest(request, record));
   }
   if (left.length === 0) return;
   await store.transact(async (tx) => {
@@ -70,13 +70,13 @@ async function removeRequests({ store, record }: Removal, ids: readonly RequestI
   });
 }
 
-function leftOf({ id, plan, state, createdAt, endedAt }: Request, record: AuditRecord): PrunedRequest {
+function toPrunedRequest({ id, plan, state, createdAt, endedAt }: Request, record: AuditRecord): PrunedRequest {
   const files = listAt(record.details, "archive").map((one) => textAt(one, "file"));
   const archive = files.find((file) => file.endsWith(".requests.jsonl")) ?? null;
   return { id, verb: plan.verb, state, createdAt, endedAt, prunedAt: record.at, record: record.seq, archive };
 }
 
-function inBatches<T>(all: readonly T[]): readonly (readonly T[])[] {
+function toBatches<T>(all: readonly T[]): readonly (readonly T[])[] {
   return Array.from({ length: Math.ceil(all.length / batch) }, (_, index) =>
     all.slice(index * batch, (index + 1) * batch),
   );

@@ -18,14 +18,14 @@ interface File {
 
 /** Throws when the directory cannot be read. */
 export async function* withRestoredRecords(lines: Lines, directory: string): AsyncGenerator<string> {
-  const archive = new Archive(directory, await filesIn(directory));
+  const archive = new Archive(directory, await listFiles(directory));
   for await (const line of lines) {
     const seq = prunedSeq(line);
     yield seq === null ? line : ((await archive.lineOf(seq, line)) ?? line);
   }
 }
 
-async function filesIn(directory: string): Promise<readonly File[]> {
+async function listFiles(directory: string): Promise<readonly File[]> {
   return (await readdir(directory)).sort().flatMap((name) => {
     const [, first, last] = fileForm.exec(name) ?? [];
     return first === undefined || last === undefined ? [] : [{ name, first: Number(first), last: Number(last) }];

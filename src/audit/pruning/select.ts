@@ -44,16 +44,16 @@ const maxRecords = 5_000;
 const page = 500;
 
 /** Requests come first, because a stored request keeps its records. Throws `Altered`. */
-export async function* selectForPruning(of: PruningContext): AsyncGenerator<PruningBatch> {
-  const going = new Set<RequestId>();
-  for await (const requests of oldRequests(of)) {
-    for (const { id } of requests) going.add(id);
+export async function* selectForPruning(context: PruningContext): AsyncGenerator<PruningBatch> {
+  const toPrune = new Set<RequestId>();
+  for await (const requests of oldRequests(context)) {
+    for (const { id } of requests) toPrune.add(id);
     yield { ...none, requests };
   }
-  const before = of.now - of.retention.requestsMs;
-  const others = await of.store.leftovers.count(before);
+  const before = context.now - context.retention.requestsMs;
+  const others = await context.store.leftovers.count(before);
   if (countOthers(others) > 0) yield { ...none, others: { before, ...others } };
-  for await (const lines of oldRecords(of, going)) yield { ...none, lines };
+  for await (const lines of oldRecords(context, toPrune)) yield { ...none, lines };
 }
 
 export function countOthers({ links, delegations, digests, unsent, sent, incidents }: Leftovers): number {
@@ -76,13 +76,16 @@ async function* oldRequests({ store, retention, alive, now }: PruningContext): A
   }
 }
 
-async function* oldRecords(of: PruningContext, going: ReadonlySet<RequestId>): AsyncGenerator<readonly StoredLine[]> {
-  const { retention, now, reading } = of;
+async function* oldRecords(
+  context: PruningContext,
+  going: ReadonlySet<RequestId>,
+): AsyncGenerator<readonly StoredLine[]> {
+  const { retention, now, reading } = context;
   if (retention.recordsMs === null) return;
   const before = now - retention.recordsMs;
   let gathered: StoredLine[] = [];
   for (let after = reading.after(-1); ; ) {
-    const { chosen, last, isLast } = await readPage(of, after, { going, before });
+    const { chosen, last, isLast } = await readPage(context, after, { going, before });
     for (const one of chosen) gathered.push(one);
     if (gathered.length > 0 && (isLast || gathered.length >= maxRecords)) {
       yield gathered;
@@ -107,11 +110,11 @@ interface Going {
 }
 
 /** Reads the page after a record, and notes it in the scan. */
-async function readPage(of: PruningContext, after: number, { going, before }: Going): Promise<Page> {
-  const { store, vouched, reading } = of;
+async function readPage(context: PruningContext, after: number, { going, before }: Going): Promise<Page> {
+  const { store, vouched, reading } = context;
   const stored = await store.audit.lines({ afterSeq: after, limit: page });
   const whole = stored.filter(({ seq, line }) => seq < vouched && prunedSeq(line) === null).map(read);
-  const chosen = await among(of, whole, { going, before });
+  const chosen = await among(context, whole, { going, before });
   const last = stored.at(-1)?.seq ?? after;
   const gone = new Set(chosen.map(({ seq }) => seq));
   reading.keeps(
@@ -137,7 +140,7 @@ async function among(
   { going, before }: Going,
 ): Promise<readonly StoredLine[]> {
   const named = whole.flatMap(({ record: { request } }) => (request === null || going.has(request) ? [] : [request]));
-  const requests = await store.requests.standing([...new Set(named)]);
+  const requests = await store.requests.unpruned([...new Set(named)]);
   const chosen = whole.filter(({ record }) => mayPruneRecord(record, { ...alive, before, requests }));
   for (const { stored } of chosen) await mustBeLeaf(tree, stored);
   return chosen.map(({ stored }) => stored);

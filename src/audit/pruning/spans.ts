@@ -2,7 +2,7 @@
 export type Span = readonly [first: number, last: number];
 
 /** The numbers must be in ascending order. */
-export function spansOf(numbers: Iterable<number>): readonly Span[] {
+export function toSpans(numbers: Iterable<number>): readonly Span[] {
   const spans: [number, number][] = [];
   for (const number of numbers) {
     const open = spans.at(-1);
@@ -12,7 +12,7 @@ export function spansOf(numbers: Iterable<number>): readonly Span[] {
   return spans;
 }
 
-export function countOf(spans: readonly Span[]): number {
+export function countInSpans(spans: readonly Span[]): number {
   return spans.reduce((sum, [first, last]) => sum + last - first + 1, 0);
 }
 

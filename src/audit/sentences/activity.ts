@@ -5,9 +5,9 @@ import { textAt } from "../../core/json/json.ts";
 import type { Text } from "../../core/messages/message.ts";
 import type { AuditCode, AuditRecord } from "../../core/records/audit.ts";
 import type { RequestState } from "../../core/records/request.ts";
-import { stateOf, statePhrases } from "./of-executions.ts";
+import { recordedState, statePhrases } from "./of-executions.ts";
 import { listed, lowerFirst, type Names, quoted, recordedMessage, say } from "./phrases.ts";
-import { clauseOf } from "./sentence.ts";
+import { renderClause } from "./sentence.ts";
 
 /** Records that are not actions by themselves: intermediate steps and the bot's routine work. */
 const steps: ReadonlySet<AuditCode> = new Set<AuditCode>([
@@ -64,7 +64,7 @@ function after(record: AuditRecord): RequestState | null {
       return "executing";
     case "execution.ended":
     case "execution.recovered":
-      return stateOf(record);
+      return recordedState(record);
     default:
       return null;
   }
@@ -74,7 +74,7 @@ function after(record: AuditRecord): RequestState | null {
 export function activityClause({ request, records }: AuditActivity, names: Names): Text {
   const [first] = records;
   if (first === undefined) return [];
-  if (request === null || first.code !== "request.created") return clauseOf(first, names);
+  if (request === null || first.code !== "request.created") return renderClause(first, names);
   const { details } = first;
   const asked = say`${names.actor(first)} asked to ${lowerFirst(textAt(details, "title"))}${quoted(details.reason)}`;
   const middle = [...glass(records, names), ...approved(records, names)];
@@ -89,19 +89,21 @@ function listedWith(clauses: readonly Text[]): Text {
 }
 
 function approved(records: readonly AuditRecord[], names: Names): readonly Text[] {
-  const standing = new Map<string, AuditRecord>();
+  const activeVotes = new Map<string, AuditRecord>();
   for (const record of records) {
     const voter = record.actor?.userId ?? "";
-    if (record.code === "vote.cast" && record.details.choice === "approve") standing.set(voter, record);
-    if (record.code === "vote.withdrawn" && record.outcome === "ok") standing.delete(voter);
-    if (record.code === "request.replanned" && record.outcome === "ok") standing.clear();
+    if (record.code === "vote.cast" && record.details.choice === "approve") activeVotes.set(voter, record);
+    if (record.code === "vote.withdrawn" && record.outcome === "ok") activeVotes.delete(voter);
+    if (record.code === "request.replanned" && record.outcome === "ok") activeVotes.clear();
   }
-  return standing.size === 0 ? [] : [say`${listed([...standing.values()].map((vote) => names.actor(vote)))} approved`];
+  return activeVotes.size === 0
+    ? []
+    : [say`${listed([...activeVotes.values()].map((vote) => names.actor(vote)))} approved`];
 }
 
 function glass(records: readonly AuditRecord[], names: Names): readonly Text[] {
   const used = records.find((record) => record.code === "breakglass.used" && record.outcome === "ok");
-  return used === undefined ? [] : [clauseOf(used, names)];
+  return used === undefined ? [] : [renderClause(used, names)];
 }
 
 function ending(records: readonly AuditRecord[], names: Names): readonly Text[] {
@@ -110,8 +112,8 @@ function ending(records: readonly AuditRecord[], names: Names): readonly Text[] 
   if (state === null || last === undefined) return [];
   const gone = records.findLast((record) => record.code === "grant.ended" && record.outcome === "ok");
   const later = gone === undefined ? [] : [["the access is over"]];
-  if (last.code === "request.denied" || last.code === "request.cancelled") return [clauseOf(last, names)];
-  const says =
+  if (last.code === "request.denied" || last.code === "request.cancelled") return [renderClause(last, names)];
+  const message =
     state === "failed" || state === "unconfirmed" || state === "unknown" ? recordedMessage(last.details) : "";
-  return [[`it ${statePhrases[state]}${says === "" ? "" : `: ${says}`}`], ...later];
+  return [[`it ${statePhrases[state]}${message === "" ? "" : `: ${message}`}`], ...later];
 }

@@ -7,7 +7,7 @@ import { listed, type Names, quoted, recordedMessage, say } from "./phrases.ts";
 import type { SentenceTemplate } from "./template.ts";
 
 /** The first twelve digits, as everywhere that people read one. */
-const short = (digest: string) => digest.replace(/^sha256:/, "").slice(0, 12);
+const shortDigest = (digest: string) => digest.replace(/^sha256:/, "").slice(0, 12);
 
 function readsIn({ details }: AuditRecord, names: Names) {
   const verbs = new Map<string, Set<string>>();
@@ -38,13 +38,13 @@ export const botSentences = {
   "policy.loaded": {
     did: ({ details }) => {
       const by = textAt(details, "by");
-      return [`policy ${short(textAt(details, "policy"))} is in force${by === "" ? "" : `, by ${by}`}`];
+      return [`policy ${shortDigest(textAt(details, "policy"))} is in force${by === "" ? "" : `, by ${by}`}`];
     },
     not: "a policy was not put in force",
   },
   "policy.offered": {
     did: ({ details }) => [
-      `the configuration file holds policy ${short(textAt(details, "policy"))}, which takes effect once it is approved`,
+      `the configuration file holds policy ${shortDigest(textAt(details, "policy"))}, which takes effect once it is approved`,
     ],
     not: "the configuration file could not be applied",
   },

@@ -30,17 +30,17 @@ export const statePhrases: Readonly<Record<RequestState, string>> = {
   cancelled: "was cancelled",
 };
 
-export const stateOf = (record: AuditRecord): RequestState | null => {
+export const recordedState = (record: AuditRecord): RequestState | null => {
   const state = textAt(record.details, "state");
   return Object.hasOwn(statePhrases, state) ? (state as RequestState) : null;
 };
 
 function ended(record: AuditRecord): Text {
-  const state = stateOf(record);
-  const says = recordedMessage(record.details);
-  if (record.details.alreadyDoneBy !== undefined) return [`it was ${says}`];
+  const state = recordedState(record);
+  const message = recordedMessage(record.details);
+  if (record.details.alreadyDoneBy !== undefined) return [`it was ${message}`];
   const words = `it ${state === null ? "ended" : statePhrases[state]}`;
-  return [state === "done" || says === "" ? words : `${words}: ${says}`];
+  return [state === "done" || message === "" ? words : `${words}: ${message}`];
 }
 
 const object = (record: AuditRecord) => code(textAt(record.details, "object"));
@@ -77,9 +77,9 @@ export const executionSentences = {
   "pull-request.closed": ofPullRequest,
   "execution.verified": {
     did: ({ details }) => {
-      const said = recordedMessage(details);
-      if (textAt(details, "says").endsWith(notReadBack)) return [said];
-      return [said === "" ? "its result is as planned" : `its result was checked: ${said}`];
+      const recorded = recordedMessage(details);
+      if (textAt(details, "says").endsWith(notReadBack)) return [recorded];
+      return [recorded === "" ? "its result is as planned" : `its result was checked: ${recorded}`];
     },
     not: "its result is not as planned",
   },

@@ -25,7 +25,7 @@ const endings: Readonly<Record<string, (record: AuditRecord, names: Names) => Te
   "not-begun": () => ["it never began"],
 };
 
-function endingOf(record: AuditRecord, names: Names): Text {
+function endingText(record: AuditRecord, names: Names): Text {
   const why = endings[textAt(record.details, "how")];
   return say`${why?.(record, names) ?? "it ends"}${quoted(record.details.why)}`;
 }
@@ -35,7 +35,7 @@ const purposes: Readonly<Record<string, string>> = {
   vote: "for one vote",
   "hand-over": "for the credentials of a grant",
 };
-const purposeOf = ({ details }: AuditRecord) => purposes[textAt(details, "purpose")] ?? "for one action";
+const purposeText = ({ details }: AuditRecord) => purposes[textAt(details, "purpose")] ?? "for one action";
 
 export const peopleSentences = {
   "grant.activated": {
@@ -55,7 +55,7 @@ export const peopleSentences = {
       say`${holder(record, names)} got no credentials for ${held(record)}: ${recordedMessage(record.details)}`,
   },
   "grant.ending": {
-    did: (record, names) => say`${holder(record, names)} is to lose ${held(record)}: ${endingOf(record, names)}`,
+    did: (record, names) => say`${holder(record, names)} is to lose ${held(record)}: ${endingText(record, names)}`,
     not: (record, names) =>
       say`${names.actor(record)} could not end ${held(record)}: ${recordedMessage(record.details)}`,
   },
@@ -75,7 +75,7 @@ export const peopleSentences = {
     not: "lent groups were not taken back",
   },
   "identity.begun": {
-    did: (record, names) => say`${account(record, names)} asked for a link to sign in with, ${purposeOf(record)}`,
+    did: (record, names) => say`${account(record, names)} asked for a link to sign in with, ${purposeText(record)}`,
     not: "no sign-in link was made",
   },
   "identity.linked": {
@@ -107,7 +107,7 @@ export const peopleSentences = {
     not: "an account stayed linked",
   },
   "identity.proven": {
-    did: (record, names) => say`${account(record, names)} signed in freshly, ${purposeOf(record)}`,
+    did: (record, names) => say`${account(record, names)} signed in freshly, ${purposeText(record)}`,
     not: "a fresh sign-in did not count",
   },
   "identity.refused": {

@@ -48,7 +48,7 @@ const results: Readonly<Record<string, readonly string[]>> = {
 export const resultKeywords: readonly string[] = [...new Set(Object.values(results).flat()), "refused"].toSorted();
 
 /** Every name in small letters: of people, verbs, clusters, namespaces, objects, roles, settings, tickets and results. */
-export function namesIn(records: readonly AuditRecord[]): ReadonlySet<string> {
+export function collectNames(records: readonly AuditRecord[]): ReadonlySet<string> {
   const found = new Set<string>();
   const add = (name: string) => {
     if (name !== "") found.add(name.toLowerCase());

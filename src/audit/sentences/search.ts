@@ -8,8 +8,8 @@ import { type AuditCode, type AuditFilter, type AuditRecord, auditCodes } from "
 import { nearest } from "../../core/text/nearest.ts";
 import { type AuditActivity, activityClause, isActivity } from "./activity.ts";
 import { lowerFirst, Names, say } from "./phrases.ts";
-import { isAbout, namesIn, resultKeywords } from "./search-names.ts";
-import { clauseOf, sentence } from "./sentence.ts";
+import { collectNames, isAbout, resultKeywords } from "./search-names.ts";
+import { renderClause, sentence } from "./sentence.ts";
 
 export type ListRecords = (filter: AuditFilter) => Promise<readonly AuditRecord[]>;
 
@@ -61,10 +61,10 @@ async function story(list: ListRecords, request: RequestId, question: AuditQuest
   const records = (await question.shown?.(all)) ?? all;
   const names = new Names();
   names.learn(records);
-  const told = records.filter((record, index) => !isSaidLater(record, records.slice(index + 1)));
-  const rows = told.map((record) => ({ at: record.at, request, text: sentence(clauseOf(record, names)) }));
+  const shown = records.filter((record, index) => !isSaidLater(record, records.slice(index + 1)));
+  const rows = shown.map((record) => ({ at: record.at, request, text: sentence(renderClause(record, names)) }));
   return rows.length === 0
-    ? { kind: "nothing", says: `No entry is about ${request}.`, hint: searchHint }
+    ? { kind: "nothing", message: `No entry is about ${request}.`, hint: searchHint }
     : { kind: "story", rows, isMore: false, lookedBackTo: null };
 }
 
@@ -113,7 +113,7 @@ class Search {
     const without = isMore || lookedBackTo !== null ? [] : this.#without();
     return {
       kind: "found",
-      rows: shown.map((deed) => this.#row(deed)),
+      rows: shown.map((action) => this.#row(action)),
       isMore,
       lookedBackTo,
       ...(without.length === 0 ? {} : { without }),
@@ -160,7 +160,7 @@ class Search {
   }
 
   #keep(first: AuditRecord, records: readonly AuditRecord[]): void {
-    const names = namesIn(records);
+    const names = collectNames(records);
     for (const name of names) this.#known.add(name);
     if (!this.#wanted.names.every((word) => isAbout(names, word))) return;
     this.#found.push({ at: first.at, request: first.request, records });
@@ -173,21 +173,21 @@ class Search {
       return { at, request, text: sentence(activityClause({ at, request, records }, this.#names)) };
     const title = created === undefined || created.seq === first.seq ? "" : textAt(created.details, "title");
     const about: Text = title === "" ? [] : [`: ${lowerFirst(title)}`];
-    return { at, request, text: sentence(say`${clauseOf(first, this.#names)}${about}`) };
+    return { at, request, text: sentence(say`${renderClause(first, this.#names)}${about}`) };
   }
 
   #nothing(): AuditAnswer {
     const { names, codes, requests } = this.#wanted;
     const without = this.#without();
     if (without.length > 0)
-      return { kind: "nothing", says: `No entry is about ${without.join(" or ")}.`, hint: searchHint };
+      return { kind: "nothing", message: `No entry is about ${without.join(" or ")}.`, hint: searchHint };
     const what = codes.length > 0 || requests.length > 0 ? "No such entry" : "No entry";
     const isKnown = (word: string) => resultKeywords.includes(word.toLowerCase()) || isAbout(this.#known, word);
     const unknown = names.filter((word) => !isKnown(word));
     const near = unknown.flatMap((word) => nearest(word, [...this.#known, ...resultKeywords, "verify"], 2));
     const [word] = unknown;
-    const says = word !== undefined ? `${what} is about “${word}”.` : "No entry matches.";
-    return { kind: "nothing", says, hint: near.length > 0 ? `Did you mean ${near.join(" or ")}?` : searchHint };
+    const message = word !== undefined ? `${what} is about “${word}”.` : "No entry matches.";
+    return { kind: "nothing", message, hint: near.length > 0 ? `Did you mean ${near.join(" or ")}?` : searchHint };
   }
 }
 

@@ -33,14 +33,14 @@ const templates: Readonly<Record<AuditCode, SentenceTemplate>> = {
 };
 
 /** Returns the sentence without its full stop, so that it can be part of another. */
-export function clauseOf(record: AuditRecord, names: Names): Text {
+export function renderClause(record: AuditRecord, names: Names): Text {
   // An exported log may come from a newer version.
   if (!Object.hasOwn(templates, record.code)) return [record.code];
   const { did, not } = templates[record.code];
   if (record.outcome === "ok") return did(record, names);
   if (typeof not !== "string") return not(record, names);
-  const says = recordedMessage(record.details);
-  return [says === "" ? not : `${not}: ${says}`];
+  const message = recordedMessage(record.details);
+  return [message === "" ? not : `${not}: ${message}`];
 }
 
 /** Capitalizes and ends the clause. Control characters in other people's text can't hide or reorder anything. */

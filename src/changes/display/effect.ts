@@ -2,7 +2,7 @@
 
 import { isJsonObject } from "../../core/json/json.ts";
 import type { HeldMembership } from "../../core/records/access.ts";
-import { type MembershipTransition, membershipIn } from "../../core/records/membership.ts";
+import { findMembership, type MembershipTransition } from "../../core/records/membership.ts";
 import type { EffectChange } from "../../core/records/plan.ts";
 import { isStatement } from "../../core/records/statement.ts";
 import { visible } from "../../core/text/visible.ts";
@@ -13,7 +13,7 @@ import { briefValue, valueText } from "../format.ts";
 import { statementDisplay } from "./statement.ts";
 
 export function effectDisplay(change: EffectChange): ChangeDisplay {
-  const membership = membershipIn(change);
+  const membership = findMembership(change);
   if (membership !== null) return membershipDisplay(membership, effectView(change).name);
   const { unshown: _, ...shown } = change;
   const { input, before } = shown;

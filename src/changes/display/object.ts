@@ -1,22 +1,22 @@
 // Shows a change of one Kubernetes object.
 
 import type { PreviewedChange } from "../../core/records/object-change.ts";
-import { sidesOf } from "../../kubernetes/omitted-zeros.ts";
+import { changeSides } from "../../kubernetes/omitted-zeros.ts";
 import { exactDiff } from "../../kubernetes/text-diff.ts";
 import type { ChangeDisplay } from "../change-view.ts";
-import { operationLabelOf } from "../format.ts";
+import { operationLabel } from "../format.ts";
 import { changedFields, fieldLines, objectView } from "../object.ts";
 
 export function objectDisplay(change: PreviewedChange): ChangeDisplay {
   const { object, operation, call } = change;
   const { name, exactName } = objectView(change);
   const diff = () => {
-    const { before, after } = sidesOf(change);
+    const { before, after } = changeSides(change);
     return exactDiff(name, before, after);
   };
   return {
     diff,
-    card: () => ({ kind: "lines", title: `${operationLabelOf(change)} ${exactName}`, lines: fieldLines(change) }),
+    card: () => ({ kind: "lines", title: `${operationLabel(change)} ${exactName}`, lines: fieldLines(change) }),
     text: () => diff() || `${name}: no visible field changes`,
     json: () => ({
       kind: "object",

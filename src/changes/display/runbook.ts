@@ -1,6 +1,6 @@
 // Shows the start of a runbook or a schedule, with its steps and its next times.
 
-import { backAt } from "../../core/cron/times.ts";
+import { undoTime } from "../../core/cron/times.ts";
 import { clockText, weekdayOf } from "../../core/cron/wall-clock.ts";
 import type { Piece, Text } from "../../core/messages/message.ts";
 import { time } from "../../core/messages/message.ts";
@@ -9,9 +9,9 @@ import { visible } from "../../core/text/visible.ts";
 import { formatDuration } from "../../core/time/duration.ts";
 import type { Timing } from "../../core/time/timing.ts";
 import { weekdayNames } from "../../core/time/weekdays.ts";
-import { shownAt } from "../../core/time/zone.ts";
+import { wallTimeAt } from "../../core/time/zone.ts";
 import type { ChangeDisplay } from "../change-view.ts";
-import { approvedOf, headLines, stepTitle, withoutSecrets } from "../runbook.ts";
+import { approvedContent, headLines, stepTitle, withoutSecrets } from "../runbook.ts";
 
 /** The card shows as many steps as are readable on a phone. The attached file has all of them. */
 const maxStepsShown = 12;
@@ -23,7 +23,7 @@ export function runbookDisplay(change: RunbookChange): ChangeDisplay {
     card: () => ({ kind: "parts", parts: runbookCardParts(shown()) }),
     diff: text,
     text,
-    json: () => approvedOf(shown()),
+    json: () => approvedContent(shown()),
   };
 }
 
@@ -71,11 +71,11 @@ export function repeatText(
 
 /** People read “weekdays at 20:00 until 07:00” as lasting over the weekend. */
 function earlyBackText(timing: Timing, times: readonly number[]): string {
-  const dayOf = (ms: number): number => weekdayOf(shownAt(ms, timing.zone));
+  const dayOf = (ms: number): number => weekdayOf(wallTimeAt(ms, timing.zone));
   const startDays = new Set(times.map(dayOf));
-  const back = times.map((ms) => backAt(timing, ms)).find((ms) => ms !== null && !startDays.has(dayOf(ms)));
+  const back = times.map((ms) => undoTime(timing, ms)).find((ms) => ms !== null && !startDays.has(dayOf(ms)));
   if (back == null || timing.backOnDays !== undefined || !/ \* \* [^*]+$/.test(timing.cron) || times.length < 5)
     return "";
-  const clock = clockText(shownAt(back, timing.zone));
+  const clock = clockText(wallTimeAt(back, timing.zone));
   return ` It also goes back on ${weekdayNames[dayOf(back)]} at ${clock}. To choose the days, write for example “until weekdays at ${clock}”.`;
 }

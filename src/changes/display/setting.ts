@@ -16,7 +16,7 @@ export function settingDisplay(change: SettingChange): ChangeDisplay {
   const { name } = settingView(change);
   const isSwitch = isHalt(setting);
   return {
-    card: () => ({ kind: "parts", parts: partsOf(change) }),
+    card: () => ({ kind: "parts", parts: renderParts(change) }),
     diff: () => (isSwitch ? "" : settingDiff(change)),
     text: () => `${name}: ${after === null ? "off" : "on"}`,
     json: () => ({ ...change, before: shownSetting(before), after: shownSetting(after) }),
@@ -24,7 +24,7 @@ export function settingDisplay(change: SettingChange): ChangeDisplay {
 }
 
 /** The attached diff has the full change. */
-function partsOf(change: SettingChange): readonly Piece[] {
+function renderParts(change: SettingChange): readonly Piece[] {
   if (isHalt(change.setting))
     return [{ kind: "text", text: [`Setting ${change.setting}: ${change.after === null ? "off" : "on"}`] }];
   if (change.item !== undefined) return [itemPart(change)];
@@ -39,9 +39,9 @@ function partsOf(change: SettingChange): readonly Piece[] {
 
 /** The card's title names the subject. The end time appears in each reader's time zone. */
 function itemPart({ setting, item, after }: SettingChange): Piece {
-  const says = `Setting ${setting}/${item}: ${after === null ? "off" : "on"}`;
+  const message = `Setting ${setting}/${item}: ${after === null ? "off" : "on"}`;
   const until = numberAt(after, 0, "until");
-  return { kind: "text", text: until === 0 ? [says] : [says, " until ", time(until)] };
+  return { kind: "text", text: until === 0 ? [message] : [message, " until ", time(until)] };
 }
 
 const settingLinesShown = 40;

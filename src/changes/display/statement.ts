@@ -5,7 +5,7 @@ import { digestOf } from "../../core/json/digest.ts";
 import { isJsonObject, type Json, type JsonObject, mapAt, textAt } from "../../core/json/json.ts";
 import type { Piece } from "../../core/messages/message.ts";
 import type { EffectChange } from "../../core/records/plan.ts";
-import { escapeOf, visible } from "../../core/text/visible.ts";
+import { escapeCharacter, visible } from "../../core/text/visible.ts";
 import type { ChangeDisplay } from "../change-view.ts";
 import { effectView } from "../effect.ts";
 import { moreInDiff, valueText } from "../format.ts";
@@ -58,15 +58,18 @@ const misleading = /(?! )[\p{Zs}\p{Default_Ignorable_Code_Point}\u2800]|`(?=\/op
 
 export function parameterLines(parameters: JsonObject): readonly string[] {
   if (Object.keys(parameters).length === 0) return ["(no parameters)"];
-  return linesOf(parameters, "").map((line) => visible(line).replace(misleading, escapeOf));
+  return flattenValue(parameters, "").map((line) => visible(line).replace(misleading, escapeCharacter));
 }
 
 /** Values stay JSON, so that "1" is not 1. */
-function linesOf(value: Json, path: string): readonly string[] {
+function flattenValue(value: Json, path: string): readonly string[] {
   if (Array.isArray(value) && value.length > 0)
-    return value.flatMap((one: Json, index) => linesOf(one, `${path}[${index}]`));
+    return value.flatMap((one: Json, index) => flattenValue(one, `${path}[${index}]`));
   if (!isJsonObject(value) || Object.keys(value).length === 0) return [`${path}: ${JSON.stringify(value)}`];
   return Object.entries(value).flatMap(([key, one]) =>
-    linesOf(one, /^[\w-]+$/.test(key) ? `${path}${path === "" ? "" : "."}${key}` : `${path}[${JSON.stringify(key)}]`),
+    flattenValue(
+      one,
+      /^[\w-]+$/.test(key) ? `${path}${path === "" ? "" : "."}${key}` : `${path}[${JSON.stringify(key)}]`,
+    ),
   );
 }

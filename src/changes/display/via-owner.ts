@@ -17,8 +17,8 @@ export function releaseDisplay(change: ReleaseChange): ChangeDisplay {
     text: () => [exactName, ...chartLines(change), diff()].join("\n"),
     json: () => ({
       ...releaseMeaning(change),
-      objects: objects.map((one) => objectDisplay(one).json()),
-      hooks: hooks.map((one) => objectDisplay(one).json()),
+      objects: objects.map((object) => objectDisplay(object).json()),
+      hooks: hooks.map((hook) => objectDisplay(hook).json()),
     }),
   };
 }

@@ -29,8 +29,8 @@ export function equivalentVerb(verb: "resume" | "rollback", { ref }: Live, args:
 export const seeState = ({ ref }: Live): string => `Its state: \`/ops rollouts ${typedName(ref)}\``;
 
 export function refuseMovedOn(live: Live): Refusal {
-  const says = `${typedName(live.ref)} has changed since you looked. ${formatRolloutState(rolloutState(live.object))}`;
-  return refuse("plan-drifted", says, seeState(live));
+  const message = `${typedName(live.ref)} has changed since you looked. ${formatRolloutState(rolloutState(live.object))}`;
+  return refuse("plan-drifted", message, seeState(live));
 }
 
 /**

@@ -16,7 +16,7 @@ export const applyPatch = "application/apply-patch+yaml";
 export const rolloutWithinMs = 20 * minuteMs;
 
 /** A strategic merge patch of the live object, guarded by the uid and resourceVersion that were read. */
-export function patchOf(live: Live, body: JsonObject): ObjectChange {
+export function patchChange(live: Live, body: JsonObject): ObjectChange {
   return {
     kind: "object",
     object: live.ref,
@@ -35,16 +35,13 @@ export function patchOf(live: Live, body: JsonObject): ObjectChange {
 
 /** A merge patch, which custom kinds take too. It is sent only while these fields of the status stay as they are now. */
 export function mergePatchWhile(live: Live, body: JsonObject, statusFields: readonly string[]): ObjectChange {
-  const change = patchOf(live, body);
+  const change = patchChange(live, body);
   const call = { ...change.call, contentType: mergePatch };
   return { ...change, call, statusFields, before: normalizeForChange({ statusFields }, live.object) };
 }
 
-/**
- * Like `mergePatchWhile`, for the status subresource. The verb needs `get` and `patch` on it, and `patch` on the object
- * for recovery.
- */
-export function statusPatchOf(live: Live, status: JsonObject, unchanged: readonly string[] = []): ObjectChange {
+/** The same for the status subresource. The verb needs `get` and `patch` on it, and `patch` on the object for recovery. */
+export function statusPatchChange(live: Live, status: JsonObject, unchanged: readonly string[] = []): ObjectChange {
   const change = mergePatchWhile(live, { status }, [...new Set([...Object.keys(status), ...unchanged])]);
   return { ...change, call: { ...change.call, path: pathOf(live.ref, "status") } };
 }

@@ -4,7 +4,7 @@ import type { KubeObject, ObjectRef } from "../../core/kube/kube.ts";
 import type { Draft } from "../../core/records/plan.ts";
 
 /** Returns the goals, and notes for approvers if the change alone does not replace all pods. */
-export function rolloutOf(object: KubeObject, ref: ObjectRef): Pick<Draft, "goals" | "notes"> {
+export function rolloutGoalsAndNotes(object: KubeObject, ref: ObjectRef): Pick<Draft, "goals" | "notes"> {
   const why = rolloutBlocker(object);
   if (why === null) return { goals: [{ kind: "rollout", object: ref }], notes: stuckNotes(object) };
   return {

@@ -1,7 +1,7 @@
 // Looks up a configured access role, and reads the current rules of its role in the cluster.
 
 import { rulesOf, sameRules } from "../../core/kube/compare-rules.ts";
-import { type RightsRule, streamsIn } from "../../core/kube/rights.ts";
+import { type RightsRule, streamingResources } from "../../core/kube/rights.ts";
 import type { Cluster } from "../../core/ports/clusters.ts";
 import type { AccessConfig, RoleConfig } from "../../core/records/access.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
@@ -40,7 +40,7 @@ export async function boundRules(
   const place = role.bound.kind === "ClusterRole" ? null : namespace;
   const live = await cluster.read({ cluster: cluster.info.name, kind, namespace: place, name: role.bound.name });
   if (isRefusal(live)) return live;
-  if (live === null) return missing(cluster, role, namespace);
+  if (live === null) return refuseMissingRole(cluster, role, namespace);
   const rules = rulesOf(live);
   if (role.rules !== null && (!sameRules(rules, role.rules) || live.aggregationRule !== undefined))
     return refuse(
@@ -48,7 +48,7 @@ export async function boundRules(
       `${role.bound.kind} ${role.bound.name} on ${cluster.info.name} has other rights than access.roles lists for ${role.name}.`,
       "Somebody changed one of them. The bot's admin must apply the role's manifest again.",
     );
-  const streams = role.allowStreams ? [] : streamsIn(rules);
+  const streams = role.allowStreams ? [] : streamingResources(rules);
   if (streams.length === 0) return rules;
   return refuse(
     "open-streams",
@@ -57,7 +57,7 @@ export async function boundRules(
   );
 }
 
-function missing(cluster: Cluster, role: RoleConfig, namespace: string | null): Refusal {
+function refuseMissingRole(cluster: Cluster, role: RoleConfig, namespace: string | null): Refusal {
   const where = role.bound.kind === "Role" ? `${namespace} on ${cluster.info.name}` : cluster.info.name;
   const hint =
     role.rules === null

@@ -3,7 +3,7 @@
 import type { RequestId } from "../../core/ids.ts";
 import type { JsonObject } from "../../core/json/json.ts";
 import type { ClusterNames } from "../../core/kube/access.ts";
-import { grantLabelOf, type Installation } from "../../core/kube/installation.ts";
+import { grantLabelKey, type Installation } from "../../core/kube/installation.ts";
 import { apiVersionOf, collectionPath, fieldManager, type Kind, type ObjectRef } from "../../core/kube/kube.ts";
 import type { Cluster } from "../../core/ports/clusters.ts";
 import {
@@ -66,38 +66,38 @@ export function accountNames(id: RequestId, namespace: string): ClusterNames {
 
 /** Returns the changes in order of creation. The binding comes last, so no access exists until all objects do. */
 export function grantChanges(granting: GrantSpec): readonly ObjectChange[] {
-  const binding = bindingOf(granting);
+  const binding = bindingChange(granting);
   if (granting.credential === "binding") return [binding];
   const { kinds, accountNamespace } = granting;
   return [
-    creation(granting, kinds.serviceAccount, accountNamespace, { automountServiceAccountToken: false }),
-    creation(granting, kinds.secret, accountNamespace, { type: secretType }),
+    createChange(granting, kinds.serviceAccount, accountNamespace, { automountServiceAccountToken: false }),
+    createChange(granting, kinds.secret, accountNamespace, { type: secretType }),
     binding,
   ];
 }
 
-function bindingOf(granting: GrantSpec): ObjectChange {
+function bindingChange(granting: GrantSpec): ObjectChange {
   const { kinds, namespace, role } = granting;
-  return creation(granting, namespace === null ? kinds.clusterRoleBinding : kinds.roleBinding, namespace, {
+  return createChange(granting, namespace === null ? kinds.clusterRoleBinding : kinds.roleBinding, namespace, {
     roleRef: { apiGroup: rbac, kind: role.bound.kind, name: role.bound.name },
-    subjects: [subjectOf(granting)],
+    subjects: [bindingSubject(granting)],
   });
 }
 
-function subjectOf({ credential, id, accountNamespace, subject }: GrantSpec): JsonObject {
+function bindingSubject({ credential, id, accountNamespace, subject }: GrantSpec): JsonObject {
   return credential === "token"
     ? { kind: "ServiceAccount", name: grantName(id), namespace: accountNamespace }
     : { apiGroup: rbac, kind: "User", name: subject.user };
 }
 
 /** Uses POST, so an existing object of that name is never taken over. */
-function creation(granting: GrantSpec, kind: Kind, namespace: string | null, content: JsonObject): ObjectChange {
+function createChange(granting: GrantSpec, kind: Kind, namespace: string | null, content: JsonObject): ObjectChange {
   const { id, cluster, lengthMs, subject, reason } = granting;
   const name = grantName(id);
   const metadata = {
     name,
     ...(namespace === null ? {} : { namespace }),
-    labels: { [grantLabelOf(granting.installation)]: id },
+    labels: { [grantLabelKey(granting.installation)]: id },
     annotations: {
       [expiresAfterAnnotation]: expiresAfter(lengthMs),
       [grantedToAnnotation]: subject.user,

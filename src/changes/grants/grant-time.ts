@@ -39,7 +39,7 @@ export function credentialFor(role: RoleConfig, asked: string | undefined): Cred
   if (role.bound.kind === "membership" && asked === undefined) return "membership";
   const [usual = "binding"] = role.credentials;
   if (asked === undefined) return usual;
-  const found = role.credentials.find((one) => one === asked);
+  const found = role.credentials.find((credential) => credential === asked);
   if (found !== undefined) return found;
   return withFixes(
     role.credentials.map((as) => ({ as })),
@@ -65,18 +65,18 @@ export function parseGrantStart(
   if (moment <= here.now)
     return refuse(
       "bad-argument",
-      `“${text}” is in the past (${utc(moment)}).`,
+      `“${text}” is in the past (${formatUtc(moment)}).`,
       "Give a later time, or leave --from out to start at once.",
     );
   if (moment - here.now <= maxStartAheadMs) return moment;
   return refuse(
     "bad-argument",
-    `“${text}” is ${utc(moment)}, more than 14 days ahead.`,
+    `“${text}” is ${formatUtc(moment)}, more than 14 days ahead.`,
     "Give an earlier time, or send the request later.",
   );
 }
 
 /** `2026-12-23 17:00 UTC`, whatever was typed: titles are read in every zone. */
-export function utc(ms: number): string {
+export function formatUtc(ms: number): string {
   return `${new Date(ms).toISOString().slice(0, 16).replace("T", " ")} UTC`;
 }

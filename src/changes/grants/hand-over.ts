@@ -8,19 +8,19 @@ import { type Refusal, refuse } from "../../core/refusal.ts";
 export function alreadyHandedOver({ id }: Grant, at: number): Refusal {
   return refuse(
     "already-handed-over",
-    `You already got the kubeconfig of ${id} at ${utc(at)}. It is shown only once.`,
+    `You already got the kubeconfig of ${id} at ${formatUtc(at)}. It is shown only once.`,
     `If you lost it, end this access and request it again: \`/ops revoke ${id}\``,
   );
 }
 
 export function grantOverRefusal(grant: Grant): Refusal {
-  const at = grant.endedAt === null ? "" : ` at ${utc(grant.endedAt)}`;
+  const at = grant.endedAt === null ? "" : ` at ${formatUtc(grant.endedAt)}`;
   return refuse("grant-over", `${grant.id} ended${at}: ${grant.says}`, seeGrants);
 }
 
 export const seeGrants = "See what is active: `/ops grants`";
 
-function utc(ms: number): string {
+function formatUtc(ms: number): string {
   return `${new Date(ms).toISOString().slice(0, 16).replace("T", " ")} UTC`;
 }
 

@@ -44,10 +44,10 @@ export function autoUndoParts(request: Request): readonly Piece[] {
     // The check may find harm after the undo has expired.
     const isTooLate = autoUndo.says === expiredUnused && verdict?.kind === "worse";
     // The line above it has the verdict.
-    const says = isTooLate
+    const message = isTooLate
       ? "NOT undone: Its window has ended."
       : autoUndo.says.replace(verdict?.brief ?? "", "").trim();
-    return [{ kind: "text", icon: "undo", text: sentence(says) }];
+    return [{ kind: "text", icon: "undo", text: sentence(message) }];
   }
   if (endedAt === null || plan.undoIfWorse === undefined) return plannedUndoParts(plan);
   const { title, windowMs } = plan.undoIfWorse;

@@ -1,6 +1,6 @@
 // Renders what an answer could not read.
 
-import { folded } from "../../core/messages/folded.ts";
+import { foldParts } from "../../core/messages/folded.ts";
 import type { Part, Piece } from "../../core/messages/message.ts";
 import { notInAllNamespaces } from "../../kubernetes/live/list.ts";
 
@@ -15,7 +15,7 @@ export function gapParts(gaps: readonly string[]): readonly Piece[] {
   const { usual = [], others = [] } = Object.groupBy(gaps, (gap) =>
     gap.endsWith(notInAllNamespaces) ? "usual" : "others",
   );
-  return [...others.map(line), ...folded("Only the namespaces that you may read", usual.map(line))];
+  return [...others.map(line), ...foldParts("Only the namespaces that you may read", usual.map(line))];
 }
 
 export function notRead(gaps: readonly string[]): readonly Part[] {

@@ -3,7 +3,7 @@
 import { isEviction, kindTitle } from "../../core/kube/kube.ts";
 import type { Piece } from "../../core/messages/message.ts";
 import type { PreviewedChange } from "../../core/records/object-change.ts";
-import { operationLabelOf } from "../format.ts";
+import { operationLabel } from "../format.ts";
 
 /** Up to this many objects are listed one by one. */
 export const maxListedObjects = 20;
@@ -15,18 +15,18 @@ export function groupedParts(objects: readonly PreviewedChange[]): readonly Piec
   const lines = (["delete", "update", "create"] as const).flatMap((operation) => {
     const alike = Map.groupBy(
       objects.filter((change) => change.operation === operation),
-      (change) => `${operationLabelOf(change)} ${kindTitle(change.object.kind)}`,
+      (change) => `${operationLabel(change)} ${kindTitle(change.object.kind)}`,
     );
-    return [...alike].map(([done, all]) => `${done.replace(/^. \w+/, `$& ${all.length}`)}: ${names(all)}`);
+    return [...alike].map(([done, all]) => `${done.replace(/^. \w+/, `$& ${all.length}`)}: ${formatNames(all)}`);
   });
-  const says = `${objects.length} objects. The attached diff has them all: read it before you approve.`;
+  const message = `${objects.length} objects. The attached diff has them all: read it before you approve.`;
   return [
     { kind: "code", text: lines.join("\n") },
-    { kind: "text", icon: "warn", text: [says] },
+    { kind: "text", icon: "warn", text: [message] },
   ];
 }
 
-function names(all: readonly PreviewedChange[]): string {
+function formatNames(all: readonly PreviewedChange[]): string {
   // The approver of a drain decides about its pods, so more of them are named.
   const max = all.some(({ call }) => isEviction(call)) ? maxListedObjects : namesShown;
   const rest = all.length - max;

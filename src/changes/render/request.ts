@@ -17,7 +17,7 @@ import type { RiskFact } from "../../core/policy/risk.ts";
 import { isOnlyAnswered } from "../../core/ports/effects.ts";
 import type { Credential } from "../../core/records/access.ts";
 import { formatAgentSuffix } from "../../core/records/agent-names.ts";
-import { objectChanges, type Plan, type PlannedChange, runbookChangeIn } from "../../core/records/plan.ts";
+import { findRunbookChange, objectChanges, type Plan, type PlannedChange } from "../../core/records/plan.ts";
 import {
   activeVotes,
   awaitsMerge,
@@ -60,7 +60,7 @@ export function planParts(plan: Plan): readonly Piece[] {
 }
 
 export function notRestoredParts({ notRestored = [] }: Plan): readonly Piece[] {
-  return notRestored.map((says) => ({ kind: "text", icon: "warn", text: [says] }));
+  return notRestored.map((message) => ({ kind: "text", icon: "warn", text: [message] }));
 }
 
 export function highlightParts({ highlights = [] }: Plan): readonly Piece[] {
@@ -96,11 +96,13 @@ export function riskParts(risks: readonly RiskFact[]): readonly Piece[] {
             .map((risk) => risk.object)
             .join(", ")}${group.length > 30 ? " …" : ""}.`
         : "";
-    const says = group
+    const message = group
       .slice(0, 3)
       .map((risk) => visible(risk.says))
       .join(" ");
-    return [{ kind: "text", icon: levelIcons[first.level], text: [bold(first.kind), ...commands(` ${says}${more}`)] }];
+    return [
+      { kind: "text", icon: levelIcons[first.level], text: [bold(first.kind), ...commands(` ${message}${more}`)] },
+    ];
   });
 }
 
@@ -150,11 +152,11 @@ export function changeParts(
 ): readonly Piece[] {
   const objects = objectChanges(changes);
   const isMany = objects.length > maxListedObjects;
-  const told = changes.filter((change) => !isMany || change.kind !== "object").map((one) => contentOf(one));
+  const shown = changes.filter((change) => !isMany || change.kind !== "object").map((change) => contentOf(change));
   return [
     ...(isMany ? groupedParts(objects) : []),
-    ...linesParts(told.filter((one) => one.kind === "lines")),
-    ...told.flatMap((one) => (one.kind === "parts" ? one.parts : [])),
+    ...linesParts(shown.filter((one) => one.kind === "lines")),
+    ...shown.flatMap((one) => (one.kind === "parts" ? one.parts : [])),
   ];
 }
 
@@ -242,13 +244,15 @@ export function ticketSpan({ id, url }: Ticket): Span {
 }
 
 /** Shows who used break-glass, and why. It goes before the votes, because it replaces the missing ones. */
-function breakGlassParts({ brokenGlass: glass }: Request): readonly Piece[] {
-  if (glass === undefined) return [];
+function breakGlassParts({ brokenGlass: breakGlass }: Request): readonly Piece[] {
+  if (breakGlass === undefined) return [];
   const so =
-    glass.voidedAt === null
-      ? ` used break-glass, without ${glass.skipped}`
+    breakGlass.voidedAt === null
+      ? ` used break-glass, without ${breakGlass.skipped}`
       : " used break-glass, which no longer counts";
-  return [{ kind: "text", icon: "high", text: [person(glass.by.userId), so, `: “${visible(glass.reason)}”`] }];
+  return [
+    { kind: "text", icon: "high", text: [person(breakGlass.by.userId), so, `: “${visible(breakGlass.reason)}”`] },
+  ];
 }
 
 export function voteParts(request: Request): readonly Piece[] {
@@ -293,12 +297,12 @@ const stateLabels = {
 } as const satisfies Record<Request["state"], string>;
 
 /** Formats the state. A request that is approved for later, or is on hold, is not said to start now. */
-export function stateOf(request: Request): string {
+export function formatState(request: Request): string {
   const { alreadyDone } = request;
   if (alreadyDone !== undefined) return `was already done${alreadyDone.by === null ? "" : ` by ${alreadyDone.by}`}`;
   if (request.state === "done" && request.plan.changes.some(isOnlyAnswered)) return "was answered, not read back";
   if (request.state === "done" && request.statement !== undefined) return "is approved and signed";
-  if (request.state === "verifying" && runbookChangeIn(request.plan) !== undefined) return stateLabels.executing;
+  if (request.state === "verifying" && findRunbookChange(request.plan) !== undefined) return stateLabels.executing;
   if (request.state === "verifying" && awaitsMerge(request)) return "waits for its pull request";
   if (request.state !== "approved") return stateLabels[request.state];
   if (request.onHold === true) return "is approved but on hold";
@@ -306,9 +310,9 @@ export function stateOf(request: Request): string {
 }
 
 /** The notification text of a request: "Restart checkout waits to be approved (r-4k7m2qx)". */
-export function noticeOf(request: Request): string {
+export function formatNotice(request: Request): string {
   const kind = request.undoes === undefined ? "" : "Automatic undo: ";
-  return `${kind}${request.plan.title} ${stateOf(request)} (${request.id})`;
+  return `${kind}${request.plan.title} ${formatState(request)} (${request.id})`;
 }
 
 /** Formats " It starts at …" for a request that runs later, not on approval. */
@@ -351,13 +355,13 @@ export function deadlineText(request: Request): Text {
  * Capitalises a text and ends it with a full stop, which kubectl's messages lack. A leading name that is not a plain
  * word keeps its case.
  */
-export function sentence(says: string): string {
-  const large = /^[a-z]+[.,]?(?: |$)/.test(says) ? says.charAt(0).toUpperCase() + says.slice(1) : says;
+export function sentence(message: string): string {
+  const large = /^[a-z]+[.,]?(?: |$)/.test(message) ? message.charAt(0).toUpperCase() + message.slice(1) : message;
   return /[.!?…`]$/.test(large) ? large : `${large}.`;
 }
 
 /** Like `sentence`, with the commands in it formatted as code. */
-export const sentenceText = (says: string): Text => commands(sentence(says));
+export const sentenceText = (message: string): Text => commands(sentence(message));
 
 /** Shows the outcome for each object, including those not reached, when the state alone does not say enough. */
 export function stepParts(request: Request): readonly Piece[] {
@@ -378,8 +382,8 @@ export function stepParts(request: Request): readonly Piece[] {
     }
     const isGood = step.state === "written" || step.state === "found-done";
     const icon = isGood ? "ok" : step.state === "not-started" ? "info" : "warn";
-    const says = step.says === writtenAsApproved ? "" : ` ${step.says}`;
-    return { kind: "text", icon, text: [code(step.object), ...commands(` ${stepLabels[step.state]}.${says}`)] };
+    const message = step.says === writtenAsApproved ? "" : ` ${step.says}`;
+    return { kind: "text", icon, text: [code(step.object), ...commands(` ${stepLabels[step.state]}.${message}`)] };
   });
 }
 

@@ -1,7 +1,7 @@
 // Renders the controls of a waiting request wherever it is shown: the vote button, who was called, and Remind.
 
 import type { Button, Text } from "../../core/messages/message.ts";
-import type { Called, Request } from "../../core/records/request.ts";
+import type { NotifiedApprovers, Request } from "../../core/records/request.ts";
 
 /** The value grants nothing: dispatch checks the message that it was pressed on, and renders the form from the store. */
 export function reviewButton({ id, version }: Pick<Request, "id" | "version">): Button {
@@ -24,7 +24,7 @@ export function remindButtons(request: Request): readonly Button[] {
 /** Further people are only counted. */
 const maxNames = 5;
 
-const nobody: Readonly<Record<NonNullable<Called["skipReason"]>, string>> = {
+const nobody: Readonly<Record<NonNullable<NotifiedApprovers["skipReason"]>, string>> = {
   rule: "Nobody was called: the policy says not to.",
   hours: "Nobody was called yet: approvers are called when their hours begin.",
   unknown: "Nobody could be called. Ask somebody who can approve.",
@@ -39,7 +39,7 @@ export function calledText(request: Pick<Request, "state" | "called" | "reminded
 }
 
 /** "Ben, Chloe and Finn" */
-export function formatCalled(people: Called["people"]): string {
+export function formatCalled(people: NotifiedApprovers["people"]): string {
   const all = people.map(({ name }) => name).sort();
   const names = all.length <= maxNames + 1 ? all : [...all.slice(0, maxNames), `${all.length - maxNames} others`];
   return [names.slice(0, -1).join(", "), ...names.slice(-1)].filter((part) => part !== "").join(" and ");

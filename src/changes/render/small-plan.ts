@@ -2,7 +2,7 @@
 import type { Json } from "../../core/json/json.ts";
 import type { Plan } from "../../core/records/plan.ts";
 import { fieldDifferences } from "../../kubernetes/diff.ts";
-import { sidesOf } from "../../kubernetes/omitted-zeros.ts";
+import { changeSides } from "../../kubernetes/omitted-zeros.ts";
 
 const maxFields = 5;
 /** Values up to this length are shown whole. */
@@ -12,10 +12,12 @@ export function isSmallPlan({ changes, access }: Plan): boolean {
   const [change] = changes;
   if (access !== undefined || changes.length !== 1 || change?.kind !== "object" || change.operation !== "update")
     return false;
-  const { before, after } = sidesOf(change);
+  const { before, after } = changeSides(change);
   const fields = fieldDifferences(before, after);
   return (
-    fields.length > 0 && fields.length <= maxFields && fields.every((one) => isShort(one.before) && isShort(one.after))
+    fields.length > 0 &&
+    fields.length <= maxFields &&
+    fields.every((field) => isShort(field.before) && isShort(field.after))
   );
 }
 

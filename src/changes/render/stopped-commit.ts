@@ -1,7 +1,7 @@
 // Says what becomes of the commit of a request that has ended early, and how to make one that is missing.
 
 import type { Button, Part } from "../../core/messages/message.ts";
-import { commitIn } from "../../core/records/git.ts";
+import { findCommit } from "../../core/records/git.ts";
 import { isOver, type Request } from "../../core/records/request.ts";
 import { visible } from "../../core/text/visible.ts";
 
@@ -10,7 +10,7 @@ export const leavesCommit = (request: Request): boolean =>
   isOver(request) && request.state !== "done" && request.execution?.commit?.landed !== undefined;
 
 export function leftCommitParts(request: Request): readonly Part[] {
-  const change = commitIn(request.plan.changes);
+  const change = findCommit(request.plan.changes);
   const { landed, isSynced } = request.execution?.commit ?? {};
   if (change === undefined || landed === undefined || !leavesCommit(request)) return [];
   const commit = `Commit ${landed.id.slice(0, 7)} is in ${change.branch}`;
@@ -32,7 +32,7 @@ export function commitAgainButtons(request: Request): readonly Button[] {
   const isRolledBack = execution?.steps.some(
     ({ index, state }) => index === plan.changes.length - 2 && (state === "written" || state === "found-done"),
   );
-  const isMissing = plan.end !== undefined && commitIn(plan.changes) !== undefined && !execution?.commit?.landed;
+  const isMissing = plan.end !== undefined && findCommit(plan.changes) !== undefined && !execution?.commit?.landed;
   const isReplaced = request.says.startsWith("superseded");
   if (!isOver(request) || !isRolledBack || !isMissing || isReplaced || plan.undo.kind !== "command") return [];
   // The undo names the revision that was left, and a rollback gives its pods the next number.

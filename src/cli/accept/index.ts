@@ -9,7 +9,7 @@ import { parseOptions } from "../../core/text/cli-options.ts";
 import { hasStore, isInUse } from "../../store/offline.ts";
 import { hasLog } from "../../store/postgres/offline.ts";
 import { UsageError } from "../args.ts";
-import { wrongStoreOf } from "../audit.ts";
+import { checkStore } from "../audit.ts";
 import type { CliRun } from "../commands.ts";
 import { namedDatabase } from "../database.ts";
 import { configFile, readConfig } from "../settings.ts";
@@ -29,8 +29,9 @@ type Switches = Partial<Record<keyof typeof switches, boolean>>;
 
 export const accept: CliRun = async (argv, env) => {
   const answer = await answerAccept(argv, env);
-  if (answer.kind === "refused") process.stderr.write(redact(`${answer.says} Nothing was accepted.\n${answer.hint}\n`));
-  else process.stdout.write(redact(`${answer.says}\n`));
+  if (answer.kind === "refused")
+    process.stderr.write(redact(`${answer.message} Nothing was accepted.\n${answer.hint}\n`));
+  else process.stdout.write(redact(`${answer.message}\n`));
   return answer.kind === "refused" ? 1 : 0;
 };
 
@@ -41,7 +42,7 @@ export async function answerAccept(argv: readonly string[], given: NodeJS.Proces
     allowPositionals: true,
     strict: true,
   });
-  const run = commandOf(positionals, values);
+  const run = findCommand(positionals, values);
   const env = withPinFlags(given, values);
   const context = await openContext(configFile(values.config, env), env);
   return (positionals.length === 0 ? null : checkUser(context)) ?? run(context);
@@ -50,18 +51,19 @@ export async function answerAccept(argv: readonly string[], given: NodeJS.Proces
 /** Where no bot runs, this process makes the keys and the checkpoints' folders. */
 function checkUser({ config: { dataDirectory }, bot }: AcceptContext): Answer | null {
   if (bot !== null || !existsSync(dataDirectory) || !isRootInForeignDirectory(dataDirectory)) return null;
-  const says = `${dataDirectory} belongs to another user, who could not use the keys and checkpoints that root wrote.`;
-  return { kind: "refused", says, hint: "Run this command as the bot's user." };
+  const message = `${dataDirectory} belongs to another user, who could not use the keys and checkpoints that root wrote.`;
+  return { kind: "refused", message, hint: "Run this command as the bot's user." };
 }
 
 /** Throws a usage error before anything is read. */
-function commandOf(words: readonly string[], flags: Switches): (context: AcceptContext) => Promise<Answer> {
+function findCommand(words: readonly string[], flags: Switches): (context: AcceptContext) => Promise<Answer> {
   const [what, ...named] = words;
   const [first = "", second = ""] = named;
   const owners = { halt: "restore", "keep-policy": "restore", replace: "keys" } as const;
   for (const [flag, owner] of Object.entries(owners))
     if (flag in flags && what !== owner) throw new UsageError(`--${flag} belongs to accept ${owner}.`);
-  if (what === undefined) return async (context) => ({ kind: "done", says: formatWaiting(await findWaiting(context)) });
+  if (what === undefined)
+    return async (context) => ({ kind: "done", message: formatWaiting(await findWaiting(context)) });
   if (what === "restore" && named.length === 1)
     return (context) => acceptRestore(context, first, { halts: "halt" in flags, keepsPolicy: "keep-policy" in flags });
   if (what === "log" && named.length === 1) return (context) => acceptLog(context, first);
@@ -77,7 +79,7 @@ async function openContext(file: string, env: NodeJS.ProcessEnv): Promise<Accept
   const config = withPins(readConfig(file), env);
   const { dataDirectory } = config;
   const database = namedDatabase(config, env);
-  const elsewhere = await wrongStoreOf(config, database);
+  const elsewhere = await checkStore(config, database);
   if (elsewhere !== null) throw new Error(elsewhere);
   if (!(database === null ? hasStore(dataDirectory) : await hasLog(database)))
     throw new Error(

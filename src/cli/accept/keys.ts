@@ -52,7 +52,7 @@ interface Named {
 function checkNamed({ config, bot, isStarting }: AcceptContext, { names, waiting, replaces }: Named): Answer | null {
   if (replaces && (bot !== null || isStarting)) {
     const hint = "Stop the bot first. In the chart: maintenance.enabled=true";
-    return { kind: "refused", says: "A running bot would go on with the old keys.", hint };
+    return { kind: "refused", message: "A running bot would go on with the old keys.", hint };
   }
   const left = waiting.filter((name) => !names.includes(name));
   if (left.length > 0) return notWaiting(`The store also needs ${left.join(", ")}: put that back, or name it too.`);
@@ -61,7 +61,7 @@ function checkNamed({ config, bot, isStarting }: AcceptContext, { names, waiting
   const intact = names.filter((name) => !waiting.includes(name) && !missing.includes(name));
   if (replaces || intact.length === 0) return null;
   const hint = `To replace it all the same: ${acceptCommand(`keys ${names.join(" ")} --replace`)}`;
-  return { kind: "refused", says: `The store has no problem with ${intact.join(", ")}.`, hint };
+  return { kind: "refused", message: `The store has no problem with ${intact.join(", ")}.`, hint };
 }
 
 function setAside(file: string): readonly string[] {

@@ -6,7 +6,7 @@ import { acceptValue, storedAuditChannel } from "../../app/stored-policy.ts";
 import { acceptanceLine, acceptanceValueFor } from "../../audit/acceptance.ts";
 import type { LogMismatch } from "../../audit/continuity.ts";
 import { acceptCommand } from "../../core/files/accept-command.ts";
-import { formatLost, formatRestore, restoreIn, type StoreRestore } from "../../core/records/store-restore.ts";
+import { formatLost, formatRestore, parseRestore, type StoreRestore } from "../../core/records/store-restore.ts";
 import { readStoredSetting } from "../doctor/accepted.ts";
 import { keysToAccept } from "../doctor/keys.ts";
 import { policyDifferences } from "./settings.ts";
@@ -22,7 +22,7 @@ export interface LogState {
 }
 
 export async function findLogState(context: AcceptContext): Promise<LogState> {
-  const stored = restoreIn(await readStoredSetting(context, "restored"));
+  const stored = parseRestore(await readStoredSetting(context, "restored"));
   const restore = stored?.acceptedAt === undefined ? stored : null;
   if (context.bot !== null) return { restore, mismatch: context.bot.status.mismatch ?? null, isCompared: true };
   if ((await keysToAccept(context)).length > 0) return { restore, mismatch: null, isCompared: false };
@@ -84,7 +84,7 @@ export async function acceptRestore(
   if (differences.length > 0)
     return {
       kind: "refused",
-      says: `The backup's settings are in force, and the configuration file differs: ${differences.join("; ")}.`,
+      message: `The backup's settings are in force, and the configuration file differs: ${differences.join("; ")}.`,
       hint: `If the file is right, first run: ${acceptCommand(`policy ${acceptValue(context.config.policy.digest)}`)}\nIf the backup is right: ${acceptCommand(`restore ${id} --keep-policy`)}`,
     };
   const next = halts

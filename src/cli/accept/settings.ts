@@ -6,17 +6,17 @@ import { configDifferences } from "../../app/file-differs.ts";
 import { loadContext } from "../../app/load-context.ts";
 import { byAdmin } from "../../app/restores.ts";
 import {
-  acceptedOf,
   acceptFile,
   acceptLine,
   acceptValue,
   readAcceptFile,
   storedAuditChannel,
+  toAccepted,
   wholeSource,
 } from "../../app/stored-policy.ts";
 import { normalizeApprovedParts } from "../../config/approved-sections.ts";
-import { replacedBy } from "../../core/policy/replaced-cluster.ts";
-import { identitiesIn, type ReplacedCluster } from "../../core/records/cluster-identity.ts";
+import { findReplacedCluster } from "../../core/policy/replaced-cluster.ts";
+import { parseIdentities, type ReplacedCluster } from "../../core/records/cluster-identity.ts";
 import { appendAudit } from "../../dispatch/append-audit.ts";
 import { acceptCluster } from "../../dispatch/execute/accept-cluster.ts";
 import { readStoredSetting } from "../doctor/accepted.ts";
@@ -27,7 +27,7 @@ const later = "It takes effect, and is recorded, when the bot starts again. Rest
 /** Empty if the file matches the accepted settings, or none are accepted yet. */
 export async function policyDifferences(context: AcceptContext): Promise<readonly string[]> {
   const { file, policySource } = context.config;
-  const stored = acceptedOf(
+  const stored = toAccepted(
     await readStoredSetting(context, "policy"),
     await readStoredSetting(context, "adopted-settings"),
   );
@@ -41,7 +41,7 @@ export async function acceptPolicy(context: AcceptContext, typed: string): Promi
   if (typed.toLowerCase().replace(/^sha256:/, "") !== acceptValue(digest))
     return notWaiting(`${typed} is not the whole digest of the configuration file as it is now.`);
   const differences = await policyDifferences(context);
-  if (differences.length === 0) return { kind: "done", says: "The file matches the accepted settings already." };
+  if (differences.length === 0) return { kind: "done", message: "The file matches the accepted settings already." };
   const other = await checkNoOtherWaits(context, "policy");
   if (other !== null) return other;
   return take(context, {
@@ -57,11 +57,11 @@ export async function acceptPolicy(context: AcceptContext, typed: string): Promi
 }
 
 export async function replacedClusters(context: AcceptContext): Promise<readonly ReplacedCluster[]> {
-  const all = identitiesIn(await readStoredSetting(context, "cluster-identities"));
+  const all = parseIdentities(await readStoredSetting(context, "cluster-identities"));
   const names = context.config.clusters.map(({ name }) => name);
   return names.flatMap((cluster) => {
     const uid = all.get(cluster)?.other ?? "";
-    return uid === "" ? [] : [replacedBy(all, { cluster, uid }, names)];
+    return uid === "" ? [] : [findReplacedCluster(all, { cluster, uid }, names)];
   });
 }
 
@@ -69,9 +69,9 @@ export async function replacedClusters(context: AcceptContext): Promise<readonly
 export async function acceptClusterUid(context: AcceptContext, cluster: string, typed: string): Promise<Answer> {
   const { config } = context;
   const uid = typed.toLowerCase();
-  const known = identitiesIn(await readStoredSetting(context, "cluster-identities")).get(cluster);
+  const known = parseIdentities(await readStoredSetting(context, "cluster-identities")).get(cluster);
   if (known === undefined) return notWaiting(`The bot knows no cluster ${cluster}.`);
-  if (known.uid === uid) return { kind: "done", says: `That is the accepted cluster ${cluster} already.` };
+  if (known.uid === uid) return { kind: "done", message: `That is the accepted cluster ${cluster} already.` };
   if (uid !== known.other && !/^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/.test(uid))
     return notWaiting(`${typed} is not the uid of a namespace kube-system.`);
   const other = await checkNoOtherWaits(context, `cluster ${cluster}`);
@@ -101,7 +101,7 @@ async function checkNoOtherWaits({ config }: AcceptContext, subject: string): Pr
   if (waiting === undefined || waiting === subject) return null;
   return {
     kind: "refused",
-    says: `An earlier “accept ${waiting}” still waits for the bot to start.`,
+    message: `An earlier “accept ${waiting}” still waits for the bot to start.`,
     hint: `Restart the bot, and repeat this command. To drop the earlier one, delete ${acceptFile(config)}`,
   };
 }

@@ -23,7 +23,7 @@ export async function compareStoredLog(
   const note = await directoryCheckpointStore(config.audit.checkpoints).latest();
   const signedBy = typeof keyId === "string" ? keyId : null;
   const signer = openSigner({ folder: join(config.dataDirectory, "keys"), random: randomBytes, signedBy });
-  const audit = readsOf(context);
+  const audit = auditReads(context);
   const log = new LogTree({ audit }, signer);
   const cached = parseCachedTree(await readStoredSetting(context, "log-tree"), signer);
   if (cached !== null) log.goOnAfter(cached);
@@ -33,7 +33,7 @@ export async function compareStoredLog(
   return { mismatch: isLogMismatch(found) ? found : null, head: await audit.head() };
 }
 
-function readsOf({ config: { dataDirectory }, database }: AcceptContext): Pick<AuditReads, "lines" | "head"> {
+function auditReads({ config: { dataDirectory }, database }: AcceptContext): Pick<AuditReads, "lines" | "head"> {
   const lines: AuditReads["lines"] = async ({ afterSeq, limit }) =>
     database === null ? storedPage(dataDirectory, afterSeq, limit) : storedPageOn(database, afterSeq, limit);
   return {

@@ -26,12 +26,12 @@ export interface AcceptContext {
 }
 
 export type Answer =
-  | { readonly kind: "done"; readonly says: string }
-  | { readonly kind: "refused"; readonly says: string; readonly hint: string };
+  | { readonly kind: "done"; readonly message: string }
+  | { readonly kind: "refused"; readonly message: string; readonly hint: string };
 
-export const notWaiting = (says: string): Answer => ({
+export const notWaiting = (message: string): Answer => ({
   kind: "refused",
-  says,
+  message,
   hint: `To see what waits: ${acceptCommand("")}`,
 });
 
@@ -50,12 +50,12 @@ export async function take(context: AcceptContext, { file, line, apply, accepted
   if (context.bot !== null || context.isStarting) {
     // Accepted settings can restart the bot before it answers. The file tells.
     await context.bot?.takeAcceptances().catch(() => undefined);
-    return { kind: "done", says: existsSync(file) ? later : accepted };
+    return { kind: "done", message: existsSync(file) ? later : accepted };
   }
   try {
     await withStore(context, apply);
     if (existsSync(file)) throw new Error("The store changed meanwhile. Nothing was accepted: try again.");
-    return { kind: "done", says: accepted };
+    return { kind: "done", message: accepted };
   } finally {
     // Nothing may be accepted later by a command that has failed.
     await rm(file, { force: true });

@@ -11,7 +11,7 @@ import { policyDifferences, replacedClusters } from "./settings.ts";
 import type { AcceptContext } from "./take.ts";
 
 interface Waiting {
-  readonly says: string;
+  readonly message: string;
   /** The arguments of `countersign accept`, or null if nobody can accept it now. */
   readonly words: string | null;
 }
@@ -20,36 +20,36 @@ export async function findWaiting(context: AcceptContext): Promise<readonly Wait
   const keys = await keysToAccept(context);
   const differences = await policyDifferences(context);
   const ofKeys = {
-    says: `Missing, or not what the store was written with: ${keys.join(", ")}. Put back what you can; ${costOfNewKeys(keys)}.`,
+    message: `Missing, or not what the store was written with: ${keys.join(", ")}. Put back what you can; ${costOfNewKeys(keys)}.`,
     words: `keys ${keys.join(" ")}`,
   };
   const ofPolicy = {
-    says: `The configuration file differs from the accepted settings: ${differences.join("; ")}.\nPeople can approve it in Slack: /ops policy apply because …`,
+    message: `The configuration file differs from the accepted settings: ${differences.join("; ")}.\nPeople can approve it in Slack: /ops policy apply because …`,
     words: `policy ${acceptValue(context.config.policy.digest)}`,
   };
   return [
     ...(keys.length === 0 ? [] : [ofKeys]),
     ...(differences.length === 0 ? [] : [ofPolicy]),
     ...(await replacedClusters(context)).map((one) => ({
-      says: formatReplaced(one),
+      message: formatReplaced(one),
       words: `cluster ${one.cluster} ${one.answered}`,
     })),
-    ...ofLog(await findLogState(context)),
+    ...logAcceptances(await findLogState(context)),
   ];
 }
 
-function ofLog(state: LogState): readonly Waiting[] {
+function logAcceptances(state: LogState): readonly Waiting[] {
   const { restore, mismatch } = state;
-  const says = formatLogState(state);
-  if (mismatch !== null && mismatch.kind !== "forked") return [{ says, words: null }];
-  if (restore !== null) return [{ says, words: state.isCompared ? `restore ${restore.id}` : null }];
-  if (mismatch !== null) return [{ says, words: `log ${acceptanceValueFor(mismatch.why)}` }];
-  return state.isCompared ? [] : [{ says, words: null }];
+  const message = formatLogState(state);
+  if (mismatch !== null && mismatch.kind !== "forked") return [{ message, words: null }];
+  if (restore !== null) return [{ message, words: state.isCompared ? `restore ${restore.id}` : null }];
+  if (mismatch !== null) return [{ message, words: `log ${acceptanceValueFor(mismatch.why)}` }];
+  return state.isCompared ? [] : [{ message, words: null }];
 }
 
 export function formatWaiting(waiting: readonly Waiting[]): string {
   if (waiting.length === 0) return "Nothing waits to be accepted.";
   return waiting
-    .map(({ says, words }) => (words === null ? says : `${says}\nTo accept it:\n  ${acceptCommand(words)}`))
+    .map(({ message, words }) => (words === null ? message : `${message}\nTo accept it:\n  ${acceptCommand(words)}`))
     .join("\n\n");
 }

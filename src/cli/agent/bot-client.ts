@@ -1,10 +1,10 @@
 // Calls the bot over HTTP from a person's own machine, and reads its sign-in settings.
 
 import type { AgentScope } from "../../core/config/agent-oauth.ts";
-import { mcpPath, resourceMetadataPath, resourceOf } from "../../core/config/agent-oauth.ts";
+import { mcpPath, resourceMetadataPath, resourceUrl } from "../../core/config/agent-oauth.ts";
 import { type Json, numberAt, textAt } from "../../core/json/json.ts";
 import { jsonLimits, tryJson } from "../../core/json/read-json.ts";
-import { proxiedFetch, proxyErrorIn } from "../../integrations/https/proxy.ts";
+import { findProxyError, proxiedFetch } from "../../integrations/https/proxy.ts";
 import { addressProblem } from "../../integrations/oidc/address.ts";
 import { UsageError } from "../args.ts";
 
@@ -17,7 +17,7 @@ export class ActionableError extends Error {
  * Returns the bot's origin, from its address with or without `/mcp`. Throws a `UsageError` that repeats no password or
  * query.
  */
-export function originOf(typed: string): string {
+export function parseOrigin(typed: string): string {
   const address = typed.includes("://") ? typed.trim() : `https://${typed.trim()}`;
   const url = URL.parse(address);
   const isBare = url?.search === "" && ["", mcpPath].includes(url.pathname.replace(/\/$/, ""));
@@ -44,7 +44,7 @@ export async function callBot(
     return { status: answer.status, headers: answer.headers, text: await read(answer) };
   } catch (error) {
     const cause = error instanceof Error ? (error.cause as NodeJS.ErrnoException | undefined) : undefined;
-    const why = request.signal.aborted ? "timeout" : (proxyErrorIn(error)?.message ?? cause?.code ?? "no connection");
+    const why = request.signal.aborted ? "timeout" : (findProxyError(error)?.message ?? cause?.code ?? "no connection");
     const check = `curl ${new URL(resourceMetadataPath, url).href}`;
     throw new ActionableError(
       `The bot at ${new URL(url).origin} did not answer (${why}). To check the way to it, type: ${check}`,
@@ -52,7 +52,7 @@ export async function callBot(
   }
 }
 
-export function jsonIn(text: string): Json | undefined {
+export function parseJsonBody(text: string): Json | undefined {
   return tryJson(text, jsonLimits.outsideSystem);
 }
 
@@ -72,25 +72,25 @@ export interface SignInSettings {
 export async function fetchSignInSettings(origin: string): Promise<SignInSettings> {
   const address = `${origin}${resourceMetadataPath}${mcpPath}`;
   const { status, text } = await callBot(address, { signal: AbortSignal.timeout(15_000) });
-  const metadata = status === 200 ? jsonIn(text) : undefined;
+  const metadata = status === 200 ? parseJsonBody(text) : undefined;
   const [resource, issuer] = [textAt(metadata, "resource"), printable(textAt(metadata, "authorization_servers", 0))];
   if (resource === "" || issuer === "")
     throw new ActionableError(
       `${address} answered with HTTP ${status} and no sign-in settings. Check the address. If it is right, the bot's admin must add “agents” to its configuration and let this path through.`,
     );
   // RFC 9728, section 3.3: else this server would be handed a token that was made for another one.
-  if (resource !== resourceOf(origin)) {
+  if (resource !== resourceUrl(origin)) {
     const own = printable(URL.parse(resource)?.origin ?? "another address");
     throw new ActionableError(
       `The server at ${origin} says that it is ${own}. If that is your bot, type: countersign login ${own}`,
     );
   }
-  const said = (...path: readonly string[]): string => printable(textAt(metadata, "countersign_login", ...path));
+  const field = (...path: readonly string[]): string => printable(textAt(metadata, "countersign_login", ...path));
   return {
     issuer,
-    clientId: said("client_id"),
-    scopePrefix: said("scope_prefix"),
+    clientId: field("client_id"),
+    scopePrefix: field("scope_prefix"),
     port: numberAt(metadata, 0, "countersign_login", "port"),
-    scopes: { read: said("scopes", "read") || "read", propose: said("scopes", "propose") || "propose" },
+    scopes: { read: field("scopes", "read") || "read", propose: field("scopes", "propose") || "propose" },
   };
 }

@@ -2,14 +2,14 @@
 import { openNativeClient } from "../../integrations/oidc/native-client.ts";
 import { ProviderFailure } from "../../integrations/oidc/native-errors.ts";
 import { UsageError } from "../args.ts";
-import { ActionableError, originOf } from "./bot-client.ts";
+import { ActionableError, parseOrigin } from "./bot-client.ts";
 import {
-  clientOf,
+  clientSettings,
   type Login,
   loginsFolder,
   onlyOrigin,
   readLogin,
-  storedTokensOf,
+  toStoredTokens,
   withLoginLock,
   writeLogin,
 } from "./logins.ts";
@@ -18,7 +18,7 @@ export interface Credential {
   readonly origin: string;
   readonly token: string;
   /** A sentence that tells the person how to get a new token. */
-  readonly anew: string;
+  readonly renewalHint: string;
 }
 
 /** `current` and `after` reject with `ActionableError`. */
@@ -29,8 +29,8 @@ export interface Credentials {
 }
 
 /** Throws `UsageError`. */
-export function credentialsOf(typed: string | undefined, env: NodeJS.ProcessEnv): Credentials {
-  const [named, set] = [typed, env.COUNTERSIGN_URL].map((one) => (one ? originOf(one) : null));
+export function loadCredentials(typed: string | undefined, env: NodeJS.ProcessEnv): Credentials {
+  const [named, set] = [typed, env.COUNTERSIGN_URL].map((one) => (one ? parseOrigin(one) : null));
   const token = env.COUNTERSIGN_TOKEN?.trim() ?? "";
   const origin = named ?? set ?? null;
   if (token === "") return signedIn(loginsFolder(env), origin);
@@ -44,8 +44,8 @@ export function credentialsOf(typed: string | undefined, env: NodeJS.ProcessEnv)
     throw new UsageError(
       "COUNTERSIGN_TOKEN has a space or an unusual character. Set it to the token alone, without “Bearer”.",
     );
-  const anew = `Put a new token into COUNTERSIGN_TOKEN, or unset it and type: countersign login ${origin}`;
-  return { current: async () => ({ origin, token, anew }), after: async () => null };
+  const renewalHint = `Put a new token into COUNTERSIGN_TOKEN, or unset it and type: countersign login ${origin}`;
+  return { current: async () => ({ origin, token, renewalHint }), after: async () => null };
 }
 
 /** The file is read for each call, so a sign-in or sign-out counts at once; the bot stays the same for the whole process. */
@@ -64,20 +64,20 @@ function signedIn(folder: string, named: string | null): Credentials {
       const login = await loginAt(folder, origin);
       const isDue = login.refreshToken !== null && login.refreshAt !== null && Date.now() >= login.refreshAt;
       // If the refresh fails, the old token may still work. If the bot refuses it, `after` reports the cause.
-      return credentialOf(isDue ? await renewed(login).catch(() => login) : login);
+      return toCredential(isDue ? await renewed(login).catch(() => login) : login);
     },
     async after(refused) {
       const login = await renewed({ ...(await loginAt(folder, refused.origin)), accessToken: refused.token });
-      return login.accessToken === refused.token ? null : credentialOf(login);
+      return login.accessToken === refused.token ? null : toCredential(login);
     },
   };
 }
 
 const signInAgainHint = ({ command }: Login): string => `To sign in again, type: ${command}`;
-const credentialOf = (login: Login): Credential => ({
+const toCredential = (login: Login): Credential => ({
   origin: login.origin,
   token: login.accessToken,
-  anew: signInAgainHint(login),
+  renewalHint: signInAgainHint(login),
 });
 
 async function loginAt(folder: string, origin: string | null): Promise<Login> {
@@ -93,11 +93,11 @@ async function refreshLogin(folder: string, old: Login): Promise<Login> {
   const login = await loginAt(folder, old.origin);
   if (login.accessToken !== old.accessToken || login.refreshToken === null) return login;
   try {
-    const client = await openNativeClient(clientOf(login));
+    const client = await openNativeClient(clientSettings(login));
     const tokens = await client.refresh(login.refreshToken, login.refreshWith);
     const next = {
       ...login,
-      ...storedTokensOf(tokens, Date.now()),
+      ...toStoredTokens(tokens, Date.now()),
       refreshToken: tokens.refreshToken ?? login.refreshToken,
     };
     await writeLogin(folder, next);

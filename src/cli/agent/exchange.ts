@@ -1,7 +1,7 @@
 // Posts one JSON-RPC message to the bot's `/mcp` and reads the answer, using MCP's Streamable HTTP transport.
-import { resourceOf } from "../../core/config/agent-oauth.ts";
+import { resourceUrl } from "../../core/config/agent-oauth.ts";
 import { at, isJsonObject, type JsonObject, textAt } from "../../core/json/json.ts";
-import { type BotResponse, callBot, jsonIn } from "./bot-client.ts";
+import { type BotResponse, callBot, parseJsonBody } from "./bot-client.ts";
 import type { Credential } from "./credentials.ts";
 
 /** The values that a 2025 client sends once, in `initialize`. The bot keeps no session, so each call repeats them. */
@@ -19,7 +19,7 @@ const namedBy: ReadonlyMap<string, string> = new Map([
 
 const ascii = (text: string): string => text.replace(/[^\x20-\x7e]+/g, "-").slice(0, 200);
 
-export function headersOf(message: JsonObject, handshake: Handshake): Record<string, string> {
+export function requestHeaders(message: JsonObject, handshake: Handshake): Record<string, string> {
   const version = textAt(message, "params", "_meta", "io.modelcontextprotocol/protocolVersion");
   if (version === "") {
     return {
@@ -59,26 +59,26 @@ export function post(
   const limit = message.method === "subscriptions/listen" ? [] : [AbortSignal.timeout(answerWithinMs)];
   const request = {
     method: "POST",
-    headers: { ...headersOf(message, handshake), ...types, authorization: `Bearer ${token}` },
+    headers: { ...requestHeaders(message, handshake), ...types, authorization: `Bearer ${token}` },
     body: JSON.stringify(message),
     signal: AbortSignal.any([signal, ...limit]),
   };
   const hear = (text: string): string => {
-    const one = jsonIn(text);
+    const one = parseJsonBody(text);
     if (isJsonObject(one) && one.jsonrpc === "2.0") heard(one);
     return text;
   };
-  return callBot(resourceOf(origin), request, async (answer) => {
+  return callBot(resourceUrl(origin), request, async (answer) => {
     if (answer.status === 401) return answer.text();
     const isEvents = answer.headers.get("content-type")?.toLowerCase().startsWith("text/event-stream") === true;
     if (!isEvents || answer.body === null) return hear(await answer.text());
-    for await (const data of eventsOf(answer.body)) hear(data);
+    for await (const data of readEvents(answer.body)) hear(data);
     return "";
   });
 }
 
 /** The data of server-sent events (HTML, section 9.2.6). */
-async function* eventsOf(body: ReadableStream<Uint8Array>): AsyncGenerator<string> {
+async function* readEvents(body: ReadableStream<Uint8Array>): AsyncGenerator<string> {
   const decoder = new TextDecoder();
   let rest = "";
   for await (const chunk of body) {

@@ -7,7 +7,7 @@ import { setTimeout as wait } from "node:timers/promises";
 import { z } from "zod";
 import { writeFileAtomic } from "../../audit/write-atomic.ts";
 import type { NativeClientSettings, Tokens } from "../../integrations/oidc/native-client.ts";
-import { ActionableError, jsonIn } from "./bot-client.ts";
+import { ActionableError, parseJsonBody } from "./bot-client.ts";
 
 const loginSchema = z.object({
   origin: z.string(),
@@ -26,13 +26,15 @@ const loginSchema = z.object({
 export type Login = Readonly<z.infer<typeof loginSchema>>;
 
 /** Allows a provider over plain http only if the bot uses http too, which means that it runs on this machine. */
-export function clientOf(login: Pick<Login, "origin" | "issuer" | "clientId" | "resource">): NativeClientSettings {
+export function clientSettings(
+  login: Pick<Login, "origin" | "issuer" | "clientId" | "resource">,
+): NativeClientSettings {
   const { origin, issuer, clientId, resource } = login;
   return { issuer, clientId, resource, allowsLoopbackHttp: origin.startsWith("http://") };
 }
 
 /** Schedules the refresh shortly before the token expires, so that it does not expire in transit. */
-export function storedTokensOf({ accessToken, refreshToken, livesMs }: Tokens, now: number) {
+export function toStoredTokens({ accessToken, refreshToken, livesMs }: Tokens, now: number) {
   return {
     accessToken,
     refreshToken,
@@ -45,8 +47,8 @@ export function loginsFolder({ XDG_CONFIG_HOME: chosen = "", APPDATA, HOME }: No
   return join(isAbsolute(chosen) ? chosen : usual, "countersign", "logins");
 }
 
-const nameOf = (origin: string): string => `${encodeURIComponent(origin)}.json`;
-export const loginFile = (folder: string, origin: string): string => join(folder, nameOf(origin));
+const loginFileName = (origin: string): string => `${encodeURIComponent(origin)}.json`;
+export const loginFile = (folder: string, origin: string): string => join(folder, loginFileName(origin));
 
 /** Returns the one bot that this user is signed in at, or null for none. Throws `ActionableError` for several. */
 export async function onlyOrigin(folder: string, word: string): Promise<string | null> {
@@ -63,14 +65,18 @@ export async function readLogin(folder: string, origin: string): Promise<Login |
   const file = loginFile(folder, origin);
   const text = await readFile(file, "utf8").catch(unlessMissing);
   if (text === null) return null;
-  const { data } = loginSchema.safeParse(jsonIn(text));
+  const { data } = loginSchema.safeParse(parseJsonBody(text));
   // A file that was copied or renamed holds another bot's token.
   if (data?.origin === origin) return data;
   throw new ActionableError(`${file} holds no sign-in for ${origin}. Type: countersign login ${origin}`);
 }
 
 export const writeLogin = (folder: string, login: Login): Promise<void> =>
-  writeFileAtomic(folder, { name: nameOf(login.origin), text: `${JSON.stringify(login, null, 2)}\n`, mode: 0o600 });
+  writeFileAtomic(folder, {
+    name: loginFileName(login.origin),
+    text: `${JSON.stringify(login, null, 2)}\n`,
+    mode: 0o600,
+  });
 
 export const removeLogin = (folder: string, origin: string): Promise<void> =>
   rm(loginFile(folder, origin), { force: true });
@@ -91,7 +97,7 @@ const lockWithinMs = 50_000;
  */
 export async function withLoginLock<T>(folder: string, origin: string, work: () => Promise<T>): Promise<T> {
   await mkdir(folder, { recursive: true, mode: 0o700 });
-  const lock = new DatabaseSync(join(folder, `.${nameOf(origin)}.lock`));
+  const lock = new DatabaseSync(join(folder, `.${loginFileName(origin)}.lock`));
   try {
     for (const since = performance.now(); !tryLock(lock); await wait(10 + Math.random() * 30)) {
       if (performance.now() - since > lockWithinMs)

@@ -18,14 +18,15 @@ export async function relay(client: Transport, credentials: Credentials, tell: (
     const signal = AbortSignal.any([cancelled, gone.signal]);
     const isHandshake = message.method === "initialize";
     if (isHandshake) handshake = { name: textAt(message, "params", "clientInfo", "name") };
-    const heard = (answer: JsonObject): void => {
+    const onAnswer = (answer: JsonObject): void => {
       if (isHandshake) handshake = { ...handshake, version: textAt(answer, "result", "protocolVersion") };
       if (!signal.aborted) client.send(answer as JSONRPCMessage).catch(() => client.close());
     };
-    await exchange({ message, handshake, signal, heard }, credentials).catch((error: unknown) => {
-      const says = error instanceof ActionableError ? error.message : `countersign mcp failed: ${String(error)}`;
-      if (!signal.aborted) tell(says);
-      if (isRequest(message)) heard({ jsonrpc: "2.0", id: message.id, error: { code: INTERNAL_ERROR, message: says } });
+    await exchange({ message, handshake, signal, heard: onAnswer }, credentials).catch((error: unknown) => {
+      const text = error instanceof ActionableError ? error.message : `countersign mcp failed: ${String(error)}`;
+      if (!signal.aborted) tell(text);
+      if (isRequest(message))
+        onAnswer({ jsonrpc: "2.0", id: message.id, error: { code: INTERNAL_ERROR, message: text } });
     });
   };
 
@@ -60,10 +61,10 @@ const isRequest = (message: JsonObject): message is JsonObject & { readonly id: 
 async function exchange({ heard, ...sent }: McpCall, credentials: Credentials): Promise<void> {
   const { message } = sent;
   let isAnswered = false;
-  const hear = (one: JsonObject): void => {
+  const hear = (object: JsonObject): void => {
     if (!isRequest(message) || isAnswered) return;
     // An error for a request that was never read has no id, and the client would wait for ever.
-    const answer = isJsonObject(one.error) ? { ...one, id: one.id ?? message.id } : one;
+    const answer = isJsonObject(object.error) ? { ...object, id: object.id ?? message.id } : object;
     isAnswered = answer.method === undefined && answer.id === message.id;
     heard(answer);
   };

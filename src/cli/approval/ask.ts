@@ -13,7 +13,7 @@ import { UsageError } from "../args.ts";
 import type { CliRun } from "../commands.ts";
 import { printRefusal } from "../output.ts";
 import { type Answer, type Service, send } from "./client.ts";
-import { keysIn, parametersIn, reportVerdict, requireOptions, say } from "./inputs.ts";
+import { readKeys, readParameters, reportVerdict, requireOptions, say } from "./inputs.ts";
 
 const text = { type: "string" } as const;
 const texts = { type: "string", multiple: true } as const;
@@ -40,9 +40,9 @@ export const ask: CliRun = async (argv, env) => {
   const key = values["idempotency-key"] ?? randomUUID();
   const timeoutMs = checkIdempotencyKey(key) ?? readDuration(timeout);
   if (isRefusal(timeoutMs)) return printRefusal(timeoutMs, false, 2);
-  const parameters = await parametersIn(values.parameters);
+  const parameters = await readParameters(values.parameters);
   if (isRefusal(parameters)) return printRefusal(parameters, false, 1);
-  const pinned = await keysIn(values.keys ?? []);
+  const pinned = await readKeys(values.keys ?? []);
   if (isRefusal(pinned)) return printRefusal(pinned, false, 1);
   const body = JSON.stringify({ action, title, who, risk, parameters: parameters.value, digest, reason, authors });
   const parameters_digest = digestOf(parameters.value);

@@ -56,8 +56,8 @@ async function once(
     };
   const body = mapAt(tryJson(got.text));
   if (got.status < 300 && Object.keys(body).length > 0) return { answer: { body } };
-  const said = `${textAt(body, "refusal", "message")} ${textAt(body, "refusal", "hint")}`.trim();
-  const answer = { why: said || `The answer ${got.status} is not one of the approval service. Check --url.` };
+  const text = `${textAt(body, "refusal", "message")} ${textAt(body, "refusal", "hint")}`.trim();
+  const answer = { why: text || `The answer ${got.status} is not one of the approval service. Check --url.` };
   if (got.status !== 429 && got.status < 500) return { answer };
   return { answer, againInMs: Math.min(Number(got.retryAfter) * 1_000 || pauseMs, 60_000) };
 }

@@ -4,37 +4,39 @@ import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { visible } from "../../core/text/visible.ts";
 import type { Verdict } from "../../features/approval-service/model/check.ts";
 import { approvalBodyLimits } from "../../features/approval-service/model/request-body.ts";
-import { type Read, readStrictJson, wrong } from "../../features/approval-service/model/strict-json.ts";
+import { type Read, readStrictJson, refuseJson } from "../../features/approval-service/model/strict-json.ts";
 import { UsageError } from "../args.ts";
 import { readInput } from "../input.ts";
 
-export async function textIn(file: string): Promise<string | Refusal> {
+export async function readText(file: string): Promise<string | Refusal> {
   return readInput(file).catch((error: NodeJS.ErrnoException) =>
     refuse("unreadable-file", `${file} can't be read (${error.code}).`, "Check its path."),
   );
 }
 
-async function jsonIn(file: string): Promise<Read | Refusal> {
-  const text = await textIn(file);
+async function readJsonFile(file: string): Promise<Read | Refusal> {
+  const text = await readText(file);
   return isRefusal(text)
     ? text
     : readStrictJson(text, file === "-" ? "The standard input" : file, approvalBodyLimits.depth);
 }
 
-export async function parametersIn(file: string | undefined): Promise<{ readonly value: JsonObject } | Refusal> {
-  const read = file === undefined ? { value: {} } : await jsonIn(file);
+export async function readParameters(file: string | undefined): Promise<{ readonly value: JsonObject } | Refusal> {
+  const read = file === undefined ? { value: {} } : await readJsonFile(file);
   if (isRefusal(read)) return read;
   const { value } = read;
-  return isJsonObject(value) ? { value } : wrong(`${file} is not a JSON object.`, 'Write it like {"version": "2.4"}.');
+  return isJsonObject(value)
+    ? { value }
+    : refuseJson(`${file} is not a JSON object.`, 'Write it like {"version": "2.4"}.');
 }
 
-export async function keysIn(files: readonly string[]): Promise<readonly Json[] | Refusal> {
+export async function readKeys(files: readonly string[]): Promise<readonly Json[] | Refusal> {
   const keys: Json[] = [];
   for (const file of files) {
-    const read = await jsonIn(file);
+    const read = await readJsonFile(file);
     if (isRefusal(read)) return read;
     if (listAt(read.value, "keys").length === 0)
-      return wrong(`${file} holds no keys.`, "Save the answer of GET /approvals/jwks.json in it.");
+      return refuseJson(`${file} holds no keys.`, "Save the answer of GET /approvals/jwks.json in it.");
     keys.push(...listAt(read.value, "keys"));
   }
   return keys;

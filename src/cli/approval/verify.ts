@@ -8,7 +8,7 @@ import { checkStatement } from "../../features/approval-service/model/check.ts";
 import { UsageError } from "../args.ts";
 import type { CliRun } from "../commands.ts";
 import { printRefusal } from "../output.ts";
-import { keysIn, parametersIn, reportVerdict, requireOptions, textIn } from "./inputs.ts";
+import { readKeys, readParameters, readText, reportVerdict, requireOptions } from "./inputs.ts";
 
 const text = { type: "string" } as const;
 const options = {
@@ -31,12 +31,12 @@ export const verify: CliRun = async (argv) => {
   requireOptions(values, isBound ? ["keys", "caller", "action"] : ["keys"]);
   if (isBound && (values.parameters ?? values.digest) === undefined)
     throw new UsageError("It needs --parameters or --digest.");
-  const now = momentOf(values.at);
-  const jws = await textIn(file);
+  const now = parseMoment(values.at);
+  const jws = await readText(file);
   if (isRefusal(jws)) return printRefusal(jws, false, 1);
-  const keys = await keysIn(values.keys ?? []);
+  const keys = await readKeys(values.keys ?? []);
   if (isRefusal(keys)) return printRefusal(keys, false, 1);
-  const parameters = await parametersIn(values.parameters);
+  const parameters = await readParameters(values.parameters);
   if (isRefusal(parameters)) return printRefusal(parameters, false, 1);
   const claims = {
     iss: values.issuer,
@@ -50,7 +50,7 @@ export const verify: CliRun = async (argv) => {
   return reportVerdict(verdict);
 };
 
-function momentOf(typed: string | undefined): number {
+function parseMoment(typed: string | undefined): number {
   if (typed === undefined) return systemClock.now();
   const at = /T.*(?:Z|[+-]\d\d:\d\d)$/.test(typed) ? Date.parse(typed) : Number.NaN;
   if (Number.isNaN(at))

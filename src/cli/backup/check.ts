@@ -17,7 +17,7 @@ export interface Checked {
 }
 
 /** A log is known by the leaf of its first entry, which neither a pruning nor a new key changes. */
-export const logIdOf = (firstLine: string): string => (prunedLeaf(firstLine) ?? leafHash(firstLine)).toString("hex");
+export const parseLogId = (firstLine: string): string => (prunedLeaf(firstLine) ?? leafHash(firstLine)).toString("hex");
 
 export class BackupCheck {
   readonly #header: Header;
@@ -63,9 +63,9 @@ export class BackupCheck {
     } else if (item.table.name === "audit") {
       this.#lastLine = String(item.row.line);
       const bad = await this.#walk.step(this.#lastLine);
-      if (bad !== null) throw this.#refusal(bad.says);
+      if (bad !== null) throw this.#refusal(bad.message);
       if (item.row.seq !== this.#entries) throw this.#refusal(`Entry ${this.#entries} is stored under another number.`);
-      if (this.#entries === 0) this.#logId = logIdOf(this.#lastLine);
+      if (this.#entries === 0) this.#logId = parseLogId(this.#lastLine);
       this.#entries += 1;
     } else if (item.table.name === "audit_head") this.#head = item.row;
     else if (item.table.name === "settings") this.#settings.set(String(item.row.name), String(item.row.value));
@@ -73,7 +73,7 @@ export class BackupCheck {
 
   end(): Checked {
     const verdict = this.#walk.end();
-    if (!verdict.ok) throw this.#refusal(verdict.says);
+    if (!verdict.ok) throw this.#refusal(verdict.message);
     const header = this.#header;
     const endsThere = this.#entries === header.entries && this.#lastLine.includes(`"hash":"${header.head}","outcome"`);
     if (!endsThere || this.#head?.size !== header.entries || this.#head.hash !== header.head)

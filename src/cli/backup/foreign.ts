@@ -6,29 +6,29 @@ import { parseVkey } from "../../audit/note.ts";
 import { BackupRefused } from "../../store/backup/format.ts";
 import { storedFirstLine, storedSetting } from "../../store/offline.ts";
 import { storedFirstLineOn, storedSettingOn } from "../../store/postgres/offline.ts";
-import { type Checked, logIdOf } from "./check.ts";
-import { type Installation, placeOf } from "./take.ts";
+import { type Checked, parseLogId } from "./check.ts";
+import { describeStore, type Installation } from "./take.ts";
 
 /**
  * A bot that started on a lost volume has made a store and keys of its own, and signed nothing. So a store counts only
  * if it has signed, and keys count only where there are no checkpoints.
  */
-export async function requireOwnBackup(of: Installation, { verifier, logId }: Checked): Promise<void> {
-  const { dataDirectory, audit } = of.config;
+export async function requireOwnBackup(installation: Installation, { verifier, logId }: Checked): Promise<void> {
+  const { dataDirectory, audit } = installation.config;
   const keyId = `${verifier.name}+${verifier.id}`;
-  const store = await identityOfStore(of);
+  const store = await identityOfStore(installation);
   if (store.logId === logId) return;
   const foreign = (what: string, hint: string): BackupRefused =>
     new BackupRefused(`The backup is of another installation: its key is ${keyId}, and ${what}.`, hint);
   const elsewhere = "Check the file and the configuration. To move an installation, restore into empty volumes.";
-  const keys = publicKeysIn(join(dataDirectory, "keys"));
+  const keys = readPublicKeys(join(dataDirectory, "keys"));
   // The signing key was replaced after the backup was taken.
   const isFormer = keys.former.includes(keyId);
   if (store.keyId !== null && store.keyId !== keyId && !(isFormer && store.keyId === keys.current))
-    throw foreign(`the store in ${placeOf(of)} is signed with ${store.keyId}`, elsewhere);
+    throw foreign(`the store in ${describeStore(installation)} is signed with ${store.keyId}`, elsewhere);
   if (isFormer) return;
   const note = await directoryCheckpointStore(audit.checkpoints).latest();
-  const signer = note === null ? null : signerOf(note);
+  const signer = note === null ? null : signerName(note);
   if (signer !== null && signer !== keyId)
     throw foreign(`the checkpoints in ${audit.checkpoints} are signed with ${signer}`, elsewhere);
   if (signer === null && keys.current !== null && keys.current !== keyId)
@@ -45,27 +45,30 @@ interface Identity {
 
 async function identityOfStore({ config, database }: Installation): Promise<Identity> {
   if (database !== null)
-    return identityOf(await storedFirstLineOn(database), await storedSettingOn(database, "signing-key-id"));
+    return parseIdentity(await storedFirstLineOn(database), await storedSettingOn(database, "signing-key-id"));
   try {
-    return identityOf(storedFirstLine(config.dataDirectory), storedSetting(config.dataDirectory, "signing-key-id"));
+    return parseIdentity(storedFirstLine(config.dataDirectory), storedSetting(config.dataDirectory, "signing-key-id"));
   } catch (error) {
     // A damaged file does not identify its owner, but checkpoints and keys still do.
-    if ((error as NodeJS.ErrnoException).code === "ERR_SQLITE_ERROR") return identityOf(null, null);
+    if ((error as NodeJS.ErrnoException).code === "ERR_SQLITE_ERROR") return parseIdentity(null, null);
     throw error;
   }
 }
 
-function identityOf(firstLine: string | null, setting: string | null): Identity {
-  return { logId: firstLine === null ? null : logIdOf(firstLine), keyId: /^"(.+)"$/.exec(setting ?? "")?.[1] ?? null };
+function parseIdentity(firstLine: string | null, setting: string | null): Identity {
+  return {
+    logId: firstLine === null ? null : parseLogId(firstLine),
+    keyId: /^"(.+)"$/.exec(setting ?? "")?.[1] ?? null,
+  };
 }
 
 /** `NAME+ID` from the signature line; null for a file that is no signed note. */
-function signerOf(note: string): string | null {
+function signerName(note: string): string | null {
   const [, name, signature = ""] = /\n\n— (\S+) (\S+)\n/.exec(note) ?? [];
   return name === undefined ? null : `${name}+${Buffer.from(signature, "base64").toString("hex", 0, 4)}`;
 }
 
-function publicKeysIn(folder: string): { readonly current: string | null; readonly former: readonly string[] } {
+function readPublicKeys(folder: string): { readonly current: string | null; readonly former: readonly string[] } {
   const names = existsSync(folder) ? readdirSync(folder) : [];
   const idsOf = (pattern: RegExp): readonly string[] =>
     names

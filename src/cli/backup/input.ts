@@ -5,7 +5,7 @@ import { type FileHandle, open, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { BackupRefused } from "../../store/backup/format.ts";
 
-export function bytesOf(file: string): AsyncIterable<Uint8Array> {
+export function openBytes(file: string): AsyncIterable<Uint8Array> {
   if (file !== "-") {
     if (statSync(file, { throwIfNoEntry: false })?.isDirectory() !== false)
       throw new BackupRefused(`${file} is not a file.`, "Name a backup, or - for the standard input.");
@@ -28,7 +28,7 @@ export interface Rereadable {
 /** A pipe can be read only once, so it is copied into `directory`: /tmp is small in a container. */
 export async function openRereadable(file: string, directory: string): Promise<Rereadable> {
   const isFile = file !== "-" && statSync(file, { throwIfNoEntry: false })?.isFile() === true;
-  const handle = isFile ? await open(file, "r") : await copyOf(bytesOf(file), directory);
+  const handle = isFile ? await open(file, "r") : await copyToTempFile(openBytes(file), directory);
   const written = async (): Promise<string> => handle.stat().then(({ size, mtimeMs }) => `${size} ${mtimeMs}`);
   const atFirst = await written();
   return {
@@ -47,7 +47,7 @@ export async function openRereadable(file: string, directory: string): Promise<R
 }
 
 /** The copy loses its name at once, so it goes with the process, however that ends. */
-async function copyOf(bytes: AsyncIterable<Uint8Array>, directory: string): Promise<FileHandle> {
+async function copyToTempFile(bytes: AsyncIterable<Uint8Array>, directory: string): Promise<FileHandle> {
   const file = join(directory, `.restore-${randomBytes(6).toString("hex")}`);
   const handle = await open(file, "wx+", 0o600);
   try {

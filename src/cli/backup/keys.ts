@@ -4,7 +4,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { type KeyName, keyNames, lostText, missingKeys } from "../../core/files/lost-keys.ts";
 import { fingerprintOf } from "../../store/key-fingerprint.ts";
-import { keyIn } from "../../store/keys.ts";
+import { readKey } from "../../store/keys.ts";
 import type { Checked } from "./check.ts";
 
 export const keysSecretName = "countersign-keys";
@@ -32,16 +32,16 @@ export interface KeyProblems {
 
 export function keyProblems(directory: string, { verifier, settings }: Checked): KeyProblems {
   const missing = missingKeys(directory, keyNames);
-  const [key, known] = [keyIn(directory, "requests.key"), settings.get("requests-key")];
+  const [key, known] = [readKey(directory, "requests.key"), settings.get("requests-key")];
   const fits: Readonly<Record<KeyName, boolean>> = {
     "requests.key": key !== null && (known === undefined || known === fingerprintOf(key)),
-    "secret-tags.key": keyIn(directory, "secret-tags.key") !== null,
-    "audit.pem": publicKeyOf(join(directory, "keys", "audit.pem"))?.equals(verifier.publicKey) === true,
+    "secret-tags.key": readKey(directory, "secret-tags.key") !== null,
+    "audit.pem": readPublicKey(join(directory, "keys", "audit.pem"))?.equals(verifier.publicKey) === true,
   };
   return { missing, different: keyNames.filter((name) => !missing.includes(name) && !fits[name]) };
 }
 
-function publicKeyOf(file: string): ReturnType<typeof createPublicKey> | null {
+function readPublicKey(file: string): ReturnType<typeof createPublicKey> | null {
   try {
     return createPublicKey(createPrivateKey(readFileSync(file, "utf8")));
   } catch {

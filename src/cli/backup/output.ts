@@ -55,11 +55,11 @@ export async function toDirectory(directory: string, take: Take): Promise<Writte
   await mkdir(directory, { recursive: true, mode: 0o700 });
   return byDraft(directory, take, (checked) => {
     const time = new Date(checked.header.takenAt).toISOString().replaceAll(":", "-");
-    return join(directory, `countersign-${time}${endingOf(checked)}`);
+    return join(directory, `countersign-${time}${formatEnding(checked)}`);
   });
 }
 
-const endingOf = ({ logId }: Checked): string => `-${logId.slice(0, 8)}.backup`;
+const formatEnding = ({ logId }: Checked): string => `-${logId.slice(0, 8)}.backup`;
 
 /**
  * Deletes the oldest backups of the same log, and returns them. A bot that started over on a lost volume has another
@@ -68,7 +68,7 @@ const endingOf = ({ logId }: Checked): string => `-${logId.slice(0, 8)}.backup`;
 export async function keepNewest({ checked, file }: Written, keep: number): Promise<readonly string[]> {
   const directory = dirname(file);
   const others = (await readdir(directory))
-    .filter((name) => /^countersign-[0-9T.-]+Z-/.test(name) && name.endsWith(endingOf(checked)))
+    .filter((name) => /^countersign-[0-9T.-]+Z-/.test(name) && name.endsWith(formatEnding(checked)))
     .map((name) => join(directory, name))
     .filter((other) => other !== file);
   const old = others

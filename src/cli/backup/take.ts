@@ -4,7 +4,7 @@ import { findBot } from "../../app/server/control-client.ts";
 import { readVersion } from "../../app/version.ts";
 import { directoryCheckpointStore } from "../../audit/checkpoint-store.ts";
 import { verifierFrom } from "../../audit/files.ts";
-import { vkeyOf } from "../../audit/note.ts";
+import { formatVkey } from "../../audit/note.ts";
 import type { Config } from "../../core/config/config.ts";
 import { acceptCommand } from "../../core/files/accept-command.ts";
 import { systemClock } from "../../core/time/system-clock.ts";
@@ -14,7 +14,7 @@ import { type Snapshot, withSnapshot } from "../../store/backup/snapshot.ts";
 import { storedHead } from "../../store/offline.ts";
 import { storedHeadOn } from "../../store/postgres/offline.ts";
 import { withSnapshotOn } from "../../store/postgres/snapshot.ts";
-import { wrongStoreOf } from "../audit.ts";
+import { checkStore } from "../audit.ts";
 import type { NamedDatabase } from "../database.ts";
 import { BackupCheck, type Checked } from "./check.ts";
 import { checkpointCursor, claimedSize } from "./checkpoints.ts";
@@ -25,7 +25,7 @@ export interface Installation {
   readonly database: NamedDatabase | null;
 }
 
-export const placeOf = ({ config, database }: Installation): string =>
+export const describeStore = ({ config, database }: Installation): string =>
   database === null ? config.dataDirectory : `the database ${database.settings.address.where}`;
 
 export type WriteBytes = (bytes: AsyncIterable<Buffer>) => Promise<void>;
@@ -37,9 +37,9 @@ const unverified = (why: string): BackupRefused =>
     `For the details: countersign audit verify. After a restore, accept it first: ${acceptCommand("")}`,
   );
 
-export async function takeBackup(of: Installation, write: WriteBytes): Promise<Checked> {
-  const { config, database } = of;
-  await requireStore(of);
+export async function takeBackup(installation: Installation, write: WriteBytes): Promise<Checked> {
+  const { config, database } = installation;
+  await requireStore(installation);
   const key = await publicKeyIn(config.dataDirectory);
   await askForCheckpoint(config.dataDirectory);
   const checkpoints = directoryCheckpointStore(config.audit.checkpoints);
@@ -54,26 +54,26 @@ export async function takeBackup(of: Installation, write: WriteBytes): Promise<C
       throw unverified(`${config.audit.checkpoints} has no checkpoint. A new bot signs its first within a minute.`);
     const header = { program: readVersion(), takenAt, entries, head, key, checkpoint };
     const check = new BackupCheck(header, unverified);
-    const items = checking(itemsOf(snapshot, header, config.audit.checkpoints), check);
+    const items = verifyItems(snapshotItems(snapshot, header, config.audit.checkpoints), check);
     await write(backupBytes({ header, schema: snapshot.schema, items }));
     return check.end();
   };
   return database === null ? withSnapshot(config.dataDirectory, work) : withSnapshotOn(database, work);
 }
 
-async function requireStore(of: Installation): Promise<void> {
-  const { config, database } = of;
-  const wrong = await wrongStoreOf(config, database);
+async function requireStore(installation: Installation): Promise<void> {
+  const { config, database } = installation;
+  const wrong = await checkStore(config, database);
   if (wrong !== null) throw new Error(wrong);
   if ((await (database === null ? storedHead(config.dataDirectory) : storedHeadOn(database))) === null)
-    throw new Error(`No store found in ${placeOf(of)}: there is nothing to back up.`);
+    throw new Error(`No store found in ${describeStore(installation)}: there is nothing to back up.`);
 }
 
 async function publicKeyIn(directory: string): Promise<string> {
   const file = join(directory, "keys", "audit.vkey");
   const verifier = await verifierFrom(file);
   if (verifier === null) throw new Error(`${file} is missing, unreadable or not a public key. A backup needs it.`);
-  return vkeyOf(verifier);
+  return formatVkey(verifier);
 }
 
 /** Asks for a checkpoint, so that a signature covers the newest entries too. The backup continues if the bot does not answer. */
@@ -83,7 +83,7 @@ async function askForCheckpoint(directory: string): Promise<void> {
     .catch(() => undefined);
 }
 
-async function* itemsOf(snapshot: Snapshot, header: Header, directory: string): AsyncGenerator<Item> {
+async function* snapshotItems(snapshot: Snapshot, header: Header, directory: string): AsyncGenerator<Item> {
   const cursor = await checkpointCursor(directory);
   const newest = claimedSize(header.checkpoint);
   for (const table of snapshot.schema.tables.filter(isBackedUp))
@@ -96,7 +96,7 @@ async function* itemsOf(snapshot: Snapshot, header: Header, directory: string): 
 }
 
 /** Throws before its end, so that a stream with a bad log gets no checksum. */
-async function* checking(items: AsyncIterable<Item>, check: BackupCheck): AsyncGenerator<Item> {
+async function* verifyItems(items: AsyncIterable<Item>, check: BackupCheck): AsyncGenerator<Item> {
   for await (const item of items) {
     await check.take(item);
     yield item;

@@ -4,7 +4,7 @@
 import { configDifferences } from "../../app/file-differs.ts";
 import { loadContext } from "../../app/load-context.ts";
 import { checkOpenable } from "../../app/openable.ts";
-import { acceptedOf, acceptText, wholeSource } from "../../app/stored-policy.ts";
+import { acceptText, toAccepted, wholeSource } from "../../app/stored-policy.ts";
 import { normalizeApprovedParts } from "../../config/approved-sections.ts";
 import { isConfigErrors, withPolicy } from "../../config/load.ts";
 import { type ConfigErrors, renderConfigErrors } from "../../config/problem.ts";
@@ -39,7 +39,7 @@ export async function checkAccepted(
 ): Promise<AcceptedCheck> {
   const { config } = context;
   const policy = await readStoredSetting(context, "policy");
-  const stored = policy === null ? null : acceptedOf(policy, await readStoredSetting(context, "adopted-settings"));
+  const stored = policy === null ? null : toAccepted(policy, await readStoredSetting(context, "adopted-settings"));
   if (stored === null) return { findings: [], inForce: config };
   const source = wholeSource(stored, config.file);
   const fields = configDifferences(normalizeApprovedParts(source), normalizeApprovedParts(config.policySource));

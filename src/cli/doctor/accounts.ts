@@ -2,7 +2,7 @@
 
 import type { Config } from "../../core/config/config.ts";
 import type { InspectedCluster } from "../../integrations/kubernetes/inspect.ts";
-import { namesOf, writingAccounts } from "../../kubernetes/rbac-accounts.ts";
+import { accountNames, writingAccounts } from "../../kubernetes/rbac-accounts.ts";
 import { type Check, type Finding, fail, ok } from "./finding.ts";
 import { mayActAs } from "./impersonation.ts";
 import { applyRbac } from "./reviews.ts";
@@ -17,7 +17,7 @@ export const checkAccounts: Check = async ({ clusters, config }) => {
 
 async function checkCluster(cluster: InspectedCluster, config: Config): Promise<Finding> {
   const what = `accounts in ${cluster.name}`;
-  const as = namesOf(config.accounts);
+  const as = accountNames(config.accounts);
   const asked = [
     ...as.users.map((name) => ({ says: `user ${name}`, may: mayActAs(cluster, "users", name) })),
     ...as.groups.map((name) => ({ says: `group ${name}`, may: mayActAs(cluster, "groups", name) })),
@@ -25,8 +25,8 @@ async function checkCluster(cluster: InspectedCluster, config: Config): Promise<
       ? []
       : [{ says: `userextras/${requestKey}`, may: mayNameRequest(cluster) }]),
   ];
-  const told = await Promise.all(asked.map(async ({ says, may }) => ((await may) ? [] : [says])));
-  const missing = told.flat();
+  const results = await Promise.all(asked.map(async ({ says, may }) => ((await may) ? [] : [says])));
+  const missing = results.flat();
   if (missing.length === 0) return ok(what, "The bot may act as its accounts.");
   return fail(
     what,

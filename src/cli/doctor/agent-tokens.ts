@@ -2,7 +2,7 @@
 // Only a real sign-in shows audience and subject.
 import { randomBytes } from "node:crypto";
 import { agentProviderClient } from "../../app/agent-tokens.ts";
-import { type AgentOAuth, agentScopes, resourceOf } from "../../core/config/agent-oauth.ts";
+import { type AgentOAuth, agentScopes, resourceUrl } from "../../core/config/agent-oauth.ts";
 import { systemClock } from "../../core/time/system-clock.ts";
 import { introspect } from "../../integrations/oidc/access/introspection.ts";
 import { type ProviderClient, unanswered } from "../../integrations/oidc/access/provider-client.ts";
@@ -28,16 +28,16 @@ export async function checkAgentTokens({
   const wrong = await checkVerifiable(reach, oauth).catch((error: unknown) => unanswered(reach, error).why);
   if (wrong !== null) return [fail(what, wrong, `Until this is fixed, no agent is let in. ${page}`)];
   const how = oauth.introspect ? "by introspection at" : "with the keys of";
-  const audience = oauth.audience ?? resourceOf(identity.baseUrl);
+  const audience = oauth.audience ?? resourceUrl(identity.baseUrl);
   const saw = `Checked ${how} ${reach.settings.issuer}, for the audience ${audience}. To try one: countersign login ${identity.baseUrl}`;
   return [ok(what, saw), ...discoveryWarnings(await reach.discover(), oauth)];
 }
 
 async function checkVerifiable(reach: ProviderClient, oauth: AgentOAuth): Promise<string | null> {
   if (oauth.introspect) {
-    const said = await introspect(reach, randomBytes(32).toString("base64url"));
-    if (said.kind === "vouched") return `${reach.settings.title} calls a made-up token active.`;
-    return said.kind === "unknown" ? said.why : null;
+    const answer = await introspect(reach, randomBytes(32).toString("base64url"));
+    if (answer.kind === "vouched") return `${reach.settings.title} calls a made-up token active.`;
+    return answer.kind === "unknown" ? answer.why : null;
   }
   const { keys } = (await publishedKeys(reach)).jwks();
   const signs = keys.some(({ kty = "", use = "sig" }) => ["RSA", "EC", "OKP"].includes(kty) && use === "sig");

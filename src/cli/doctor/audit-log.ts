@@ -1,12 +1,12 @@
 // Checks that the audit log is intact and continues its last checkpoint.
 
 import { join } from "node:path";
-import { checkpointsIn, linesIn, verifierFrom } from "../../audit/files.ts";
+import { linesIn, readCheckpoints, verifierFrom } from "../../audit/files.ts";
 import { verifyLog } from "../../audit/verify.ts";
 import { acceptCommand } from "../../core/files/accept-command.ts";
 import { hasStore } from "../../store/offline.ts";
 import { hasLog } from "../../store/postgres/offline.ts";
-import { readStoredAuditLines, wrongStoreOf } from "../audit.ts";
+import { checkStore, readStoredAuditLines } from "../audit.ts";
 import type { NamedDatabase } from "../database.ts";
 import { type Check, fail, ok, warn } from "./finding.ts";
 
@@ -14,7 +14,7 @@ const what = "audit log";
 
 export const checkAuditLog: Check = async ({ config, bot, database, env }) => {
   const directory = config.dataDirectory;
-  const elsewhere = bot === null ? await wrongStoreOf(config, database) : null;
+  const elsewhere = bot === null ? await checkStore(config, database) : null;
   if (elsewhere !== null) return [fail(what, elsewhere, "The bot does not start until this is fixed.")];
   if (bot === null && !(await hasAuditLog(directory, database)))
     return [ok(what, "No audit log yet: the first start creates it.")];
@@ -28,16 +28,16 @@ export const checkAuditLog: Check = async ({ config, bot, database, env }) => {
     ];
   const verifier = await verifierFrom(join(directory, "keys", "audit.vkey"));
   if (verifier === null) return [fail(what, "keys/audit.vkey (the public key) is missing.", "See “keys” above.")];
-  const checkpoints = await checkpointsIn(config.audit.checkpoints).catch(() => []);
+  const checkpoints = await readCheckpoints(config.audit.checkpoints).catch(() => []);
   const lines = bot === null ? readStoredAuditLines(config, env) : linesIn(bot.auditLog());
   const verdict = await verifyLog({ lines, checkpoints, verifier });
-  if (verdict.ok) return [ok(what, verdict.says)];
+  if (verdict.ok) return [ok(what, verdict.message)];
   if (verdict.checkpoints === 0 && verdict.firstBad === null)
-    return [warn(what, verdict.says, "Start the bot: it signs a checkpoint every minute.")];
+    return [warn(what, verdict.message, "Start the bot: it signs a checkpoint every minute.")];
   return [
     fail(
       what,
-      verdict.says,
+      verdict.message,
       "Change nothing, keep the log and the checkpoints, and follow docs/security/audit-log.md, “When it does not verify”.",
     ),
   ];

@@ -1,12 +1,12 @@
 // Checks that each caller of the approval service has its own token. The bot does not start otherwise.
-import { checkedCallers } from "../../features/approval-service/callers.ts";
+import { loadCheckedCallers } from "../../features/approval-service/callers.ts";
 import { type Check, fail, ok } from "./finding.ts";
 
 const what = "approval service";
 
 export const checkCallers: Check = async ({ config, secrets }) => {
   try {
-    const names = checkedCallers(config, secrets).map(({ name }) => name);
+    const names = loadCheckedCallers(config, secrets).map(({ name }) => name);
     return names.length === 0 ? [] : [ok(what, `Each caller has its own token: ${names.join(", ")}.`)];
   } catch (error) {
     const hint = "Check “approval-service” in the configuration. To make a token: openssl rand -hex 24";

@@ -1,7 +1,7 @@
 // Checks whether the bot refuses changes, and names the runbook for each cause.
 
 import { acceptCommand } from "../../core/files/accept-command.ts";
-import { checkRestoreAccepted, restoreIn } from "../../core/records/store-restore.ts";
+import { checkRestoreAccepted, parseRestore } from "../../core/records/store-restore.ts";
 import { readStoredSetting } from "./accepted.ts";
 import { type Check, fail, ok, warn } from "./finding.ts";
 
@@ -10,7 +10,7 @@ const what = "changes";
 export const checkChanges: Check = async (context) => {
   const { bot } = context;
   if (bot === null) {
-    const restore = restoreIn(await readStoredSetting(context, "restored"));
+    const restore = parseRestore(await readStoredSetting(context, "restored"));
     const refusal = restore?.acceptedAt === undefined ? checkRestoreAccepted(restore) : null;
     return refusal === null ? [] : [fail(`${what}, restore`, refusal.message, refusal.hint)];
   }

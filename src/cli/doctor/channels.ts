@@ -65,12 +65,12 @@ function checkPosting(what: string, channel: Json | undefined, bot: string): Fin
   if (at(channel, "is_thread_only") === true) return fail(what, "The channel takes only replies in threads.", fix);
   if (at(channel, "is_non_threadable") === true) return fail(what, "The channel takes no replies in threads.", fix);
   const limits = { posting_restricted_to: "Posting", threads_restricted_to: "Replying in threads" };
-  for (const [key, deed] of Object.entries(limits)) {
+  for (const [key, action] of Object.entries(limits)) {
     const [types = [], users = []] = ["type", "user"].map((list) => listAt(channel, "properties", key, list));
     // Slack does not document the types, or whether they bind an app. So this only warns, and only of the narrow ones.
     const isNarrow = types.length + users.length > 0 && types.every((type) => type === "admin" || type === "owner");
     if (isNarrow && !users.includes(bot))
-      return warn(what, `${deed} is restricted to admins or chosen people, and the bot is not among them.`, fix);
+      return warn(what, `${action} is restricted to admins or chosen people, and the bot is not among them.`, fix);
   }
   return null;
 }

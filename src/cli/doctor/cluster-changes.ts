@@ -1,8 +1,8 @@
 // Reports what a renamed or removed cluster keeps and loses, even if no card has shown it.
-import { identitiesIn } from "../../core/records/cluster-identity.ts";
+import { parseIdentities } from "../../core/records/cluster-identity.ts";
 import { formatFrozenScope, type StoredFreeze } from "../../core/records/freezes.ts";
 import { type KnownCluster, selectsNoCluster } from "../../core/records/known-clusters.ts";
-import { configuredClusters, knownClustersIn } from "../../core/records/stored-clusters.ts";
+import { configuredClusters, parseKnownClusters } from "../../core/records/stored-clusters.ts";
 import { readStoredFreezes } from "../../core/records/stored-freezes.ts";
 import { dayMs } from "../../core/time/duration.ts";
 import { systemClock } from "../../core/time/system-clock.ts";
@@ -15,16 +15,16 @@ const page = "docs/operate/rename-a-cluster.md";
 
 export const checkClusterChanges: Check = async (context) => {
   const now = systemClock.now();
-  const known = knownClustersIn(await readStoredSetting(context, "known-clusters"));
+  const known = parseKnownClusters(await readStoredSetting(context, "known-clusters"));
   const stored = readStoredFreezes(await readStoredSetting(context, "freezes")) ?? [];
   const freezes = stored.filter(({ until }) => until > now);
   const source = context.config.file;
-  const inFile = configuredClusters(source, identitiesIn(await readStoredSetting(context, "cluster-identities")));
+  const inFile = configuredClusters(source, parseIdentities(await readStoredSetting(context, "cluster-identities")));
   const coming = compareClusters(known, inFile).flatMap((change) => {
     const description = describeChange(change, { freezes, records: [], source });
     if (description === null) return [];
     const fix = `The card of \`/ops policy apply\` and the audit log also name its grants, watches and requests. See ${page}`;
-    return [warn(`cluster ${change.from.name}`, `Once the bot runs with this file: ${description.says}`, fix)];
+    return [warn(`cluster ${change.from.name}`, `Once the bot runs with this file: ${description.message}`, fix)];
   });
   return [
     ...coming,

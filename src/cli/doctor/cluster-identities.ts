@@ -1,12 +1,12 @@
 // Checks that each cluster is the one that was accepted under its name.
-import { acceptClusterCommand, formatReplaced, replacedBy } from "../../core/policy/replaced-cluster.ts";
-import { identitiesIn } from "../../core/records/cluster-identity.ts";
+import { acceptClusterCommand, findReplacedCluster, formatReplaced } from "../../core/policy/replaced-cluster.ts";
+import { parseIdentities } from "../../core/records/cluster-identity.ts";
 import { readStoredSetting } from "./accepted.ts";
 import { type Check, fail, ok } from "./finding.ts";
 
 export const checkClusterIdentities: Check = async (context) => {
   const { config, clusters } = context;
-  const all = identitiesIn(await readStoredSetting(context, "cluster-identities"));
+  const all = parseIdentities(await readStoredSetting(context, "cluster-identities"));
   const names = config.clusters.map(({ name }) => name);
   return clusters.flatMap(({ name: cluster, uid, trouble }) => {
     const what = `identity of cluster ${cluster}`;
@@ -20,7 +20,7 @@ export const checkClusterIdentities: Check = async (context) => {
     // The bot may run with another kubeconfig than this command, or have started before it changed.
     const other = stored.uid !== "" && uid !== stored.uid ? uid : stored.other;
     if (other === "") return stored.uid === "" ? [] : [ok(what, `It is the accepted one, with the uid ${uid}.`)];
-    const replaced = replacedBy(all, { cluster, uid: other }, names);
+    const replaced = findReplacedCluster(all, { cluster, uid: other }, names);
     const fix = `Correct the kubeconfig and restart the bot. If the change is meant, type in Slack: \`/ops policy apply because …\`. If nobody can approve it, run \`${acceptClusterCommand(replaced)}\`.`;
     return [fail(what, `${formatReplaced(replaced)} The bot changes nothing there until that is approved.`, fix)];
   });

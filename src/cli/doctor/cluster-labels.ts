@@ -1,5 +1,5 @@
 // Checks that an outside system's data can be told apart by cluster.
-import { labelValues, mixedWarning, viewOf } from "../../core/config/cluster-scope.ts";
+import { labelValues, mixedWarning, narrowToCluster } from "../../core/config/cluster-scope.ts";
 import { defaultLabel } from "../../core/config/covered-clusters.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import type { OpenedInstance } from "../../integrations/system/open.ts";
@@ -11,7 +11,7 @@ import { type Finding, warn } from "./finding.ts";
 export async function checkClusterLabel(system: ListedSystem, opened: OpenedInstance): Promise<Finding | null> {
   if (!takesClusterLabel(system)) return null;
   const { called, title, clusterScope: scope, port } = opened;
-  const view = viewOf(scope, null);
+  const view = narrowToCluster(scope, null);
   if (mixedWarning(title, view) !== null)
     return warn(
       called,
@@ -32,7 +32,9 @@ export function checkLabelValues(
     const saw = `Its label ${defaultLabel} has several values (${seen}), and queries mix them.`;
     return values.length > 1 ? warn(called, saw, `If these are clusters, set clusterLabel: ${defaultLabel}.`) : null;
   }
-  const missing = scope.clusters.filter((one) => !labelValues(scope, one).some((value) => values.includes(value)));
+  const missing = scope.clusters.filter(
+    (cluster) => !labelValues(scope, cluster).some((value) => values.includes(value)),
+  );
   if (missing.length === 0) return null;
   return warn(
     called,

@@ -17,15 +17,16 @@ function reachability(cluster: InspectedCluster): Finding {
 }
 
 function duplicates(clusters: readonly InspectedCluster[], config: Config): readonly Finding[] {
-  const environmentOf = ({ name }: InspectedCluster) => config.clusters.find((one) => one.name === name)?.environment;
+  const environmentOf = ({ name }: InspectedCluster) =>
+    config.clusters.find((cluster) => cluster.name === name)?.environment;
   return clusters.flatMap((cluster) => {
     const first = clusters.find(({ uid }) => uid !== undefined && uid === cluster.uid) ?? cluster;
     if (environmentOf(first) === environmentOf(cluster)) return [];
-    const says = `It is the same cluster as ${first.name}, so people can choose between the rules of two environments.`;
+    const message = `It is the same cluster as ${first.name}, so people can choose between the rules of two environments.`;
     return [
       warn(
         `cluster ${cluster.name}`,
-        says,
+        message,
         "Check its context. If this is meant, limit the rules of each to its namespaces.",
       ),
     ];

@@ -14,8 +14,8 @@ export const checkDatabase: Check = async ({ database }) => {
   try {
     seen = await inspectDatabase(database);
   } catch (error) {
-    const says = errorMessage(error);
-    return [fail(what, says, "Fix this, then run countersign doctor again.")];
+    const message = errorMessage(error);
+    return [fail(what, message, "Fix this, then run countersign doctor again.")];
   }
   if (seen.refusal !== null) return [fail(what, seen.refusal, "Change this database, or use another one.")];
   const version = `${Math.floor(seen.version / 10_000)}.${seen.version % 10_000}`;

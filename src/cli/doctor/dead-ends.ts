@@ -2,14 +2,14 @@
 
 import { needsSignIn } from "../../approvals/lint/sign-in.ts";
 import { requiresSignIn } from "../../approvals/policy/match-who.ts";
-import { rulesLettingIn } from "../../approvals/policy/may-ever.ts";
+import { allowingRules } from "../../approvals/policy/may-ever.ts";
 import { requiresLinkedAccount } from "../../approvals/quorum/assurance.ts";
 import {
   checkPolicyCanChange,
   type GroupMembers,
+  knownRequesters,
+  matchingRequesters,
   missingApprovals,
-  peopleOf,
-  requestersOf,
 } from "../../approvals/simulate/who-could-act.ts";
 import { verbs } from "../../commands/index.ts";
 import type { Config } from "../../core/config/config.ts";
@@ -22,12 +22,12 @@ const addSignIn = "Add “identity” (docs/operate/sign-in.md)";
 
 export const checkDeadEnds: Check = async (context) => {
   const { config } = context;
-  const members = await membersOf(context);
+  const members = await readMembers(context);
   return [...signInFindings(config), ...(members === null ? [] : peopleFindings(config, members))];
 };
 
 /** null if a group can't be read. The check of the groups reports that. */
-async function membersOf({ config, slack }: CheckContext): Promise<GroupMembers | null> {
+async function readMembers({ config, slack }: CheckContext): Promise<GroupMembers | null> {
   const open = slack?.open ?? null;
   if (open === null) return null;
   const members = new Map<string, readonly string[]>();
@@ -55,12 +55,12 @@ function signInFindings({ identity, clusters, policy }: Config): readonly Findin
     );
   const letting = policy.rules.filter(({ effect }) => effect.kind !== "deny");
   if (letting.length === 0 || !letting.every(({ match }) => requiresSignIn(match))) return findings;
-  const says = "Nobody can do anything: every rule needs a sign-in, and none is configured.";
-  return [...findings, fail("rules", says, `${addSignIn}, or remove “assurance” from the rules.`)];
+  const message = "Nobody can do anything: every rule needs a sign-in, and none is configured.";
+  return [...findings, fail("rules", message, `${addSignIn}, or remove “assurance” from the rules.`)];
 }
 
 function peopleFindings(config: Config, members: GroupMembers): readonly Finding[] {
-  const people = peopleOf(config, members);
+  const people = knownRequesters(config, members);
   const stuck = checkPolicyCanChange(config, members, systemClock.now());
   return [
     ...requesterFindings(config, people),
@@ -82,9 +82,11 @@ function requesterFindings(
 ): readonly Finding[] {
   const inClusters = [...verbs.values()].filter(({ needs }) => needs.includes("clusters"));
   return (["read", "change"] as const).flatMap((kind) => {
-    const some = inClusters.filter((verb) => verb.kind === kind);
-    const rules = [...new Set(clusters.flatMap((one) => some.flatMap((verb) => rulesLettingIn(policy, verb, one))))];
-    if (rules.length === 0 || rules.some(({ match }) => requestersOf(match, people).length > 0)) return [];
+    const ofKind = inClusters.filter((verb) => verb.kind === kind);
+    const rules = [
+      ...new Set(clusters.flatMap((cluster) => ofKind.flatMap((verb) => allowingRules(policy, verb, cluster)))),
+    ];
+    if (rules.length === 0 || rules.some(({ match }) => matchingRequesters(match, people).length > 0)) return [];
     const lacksSignIn = identity === null && rules.some(({ match }) => requiresSignIn(match));
     const why = lacksSignIn ? "need a sign-in, and none is configured" : "are for groups in which nobody counts";
     return [
@@ -111,7 +113,7 @@ function approvalFindings({ identity }: Config, rule: Rule, people: readonly Pol
         `${addSignIn}, or remove “assurance” and “stepUp” from its approvals.`,
       ),
     ];
-  const tried = requestersOf(rule.match, people).map((who) => missingApprovals(requirement, who, people));
+  const tried = matchingRequesters(rule.match, people).map((who) => missingApprovals(requirement, who, people));
   const missing = tried.find((one) => one !== null);
   if (missing === undefined) return [];
   const fix = "Add people to these groups, or ask for fewer approvals. A requester's own approval never counts.";

@@ -35,8 +35,8 @@ function neededFor(access: AccessConfig): readonly Access[] {
 async function checkCluster(cluster: InspectedCluster, access: AccessConfig): Promise<Finding> {
   const what = `ends of grants in ${cluster.name}`;
   const asked = neededFor(access);
-  const told = await Promise.all(asked.map(async (one) => ({ one, may: await cluster.may(one) })));
-  const lacking = told.filter(({ may }) => may !== true).map(({ one }) => formatAccess(one));
+  const results = await Promise.all(asked.map(async (one) => ({ one, may: await cluster.may(one) })));
+  const lacking = results.filter(({ may }) => may !== true).map(({ one }) => formatAccess(one));
   if (lacking.length === 0) return ok(what, "The bot can end grants there.");
   return fail(
     what,

@@ -3,14 +3,14 @@ import type { GroupConfig, Need } from "../../core/policy/policy.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import type { Api } from "../../integrations/slack/clients.ts";
 import { isAboutSlowListing } from "../../integrations/slack/directory-rules.ts";
-import { failureOf } from "../../integrations/slack/failure.ts";
+import { toFailure } from "../../integrations/slack/failure.ts";
 import { type Check, type CheckContext, type Finding, fail, ok, warn } from "./finding.ts";
 
 export const checkGroups: Check = async (context) => {
   const { rules, breakGlass } = context.config.policy;
   const approving = new Set(
     rules.flatMap(({ effect }) =>
-      effect.kind === "approvals" ? [...groupsOf(effect.requirement.need), ...effect.requirement.vetoGroups] : [],
+      effect.kind === "approvals" ? [...needGroups(effect.requirement.need), ...effect.requirement.vetoGroups] : [],
     ),
   );
   if (breakGlass !== undefined) approving.add(breakGlass.review.group);
@@ -21,8 +21,8 @@ export const checkGroups: Check = async (context) => {
   );
 };
 
-function groupsOf(need: Need): readonly string[] {
-  return need.kind === "votes" ? need.groups : need.of.flatMap(groupsOf);
+function needGroups(need: Need): readonly string[] {
+  return need.kind === "votes" ? need.groups : need.of.flatMap(needGroups);
 }
 
 async function checkGroup({ slack }: CheckContext, group: GroupConfig, approves: boolean): Promise<Finding> {
@@ -44,7 +44,7 @@ async function checkGroup({ slack }: CheckContext, group: GroupConfig, approves:
     );
   const ids = new Set(members.map((member) => member.userId));
   const lost = group.members.filter((id) => !ids.has(id));
-  const nobody = await unknownOf(slack.open.api, lost);
+  const nobody = await findUnknown(slack.open.api, lost);
   if (nobody.length > 0)
     return fail(
       what,
@@ -73,14 +73,14 @@ async function checkGroup({ slack }: CheckContext, group: GroupConfig, approves:
   return ok(what, `${active} ${active === 1 ? "person" : "people"} can approve.`);
 }
 
-async function unknownOf(api: Api, ids: readonly string[]): Promise<readonly string[]> {
+async function findUnknown(api: Api, ids: readonly string[]): Promise<readonly string[]> {
   const asked = await Promise.all(
     ids.map(async (user) => {
       try {
         await api.call("users.info", { user });
         return null;
       } catch (error) {
-        const failure = failureOf(error);
+        const failure = toFailure(error);
         return failure.kind === "refused" && failure.code === "user_not_found" ? user : null;
       }
     }),

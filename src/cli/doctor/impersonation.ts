@@ -1,7 +1,7 @@
 // Checks that the bot can impersonate the configured people and groups in each cluster, and nobody else.
 
 import type { Access } from "../../core/kube/access.ts";
-import { approvedGroup, approvedPrefixOf } from "../../core/kube/approved-group.ts";
+import { approvedGroup, approvedGroupPrefix } from "../../core/kube/approved-group.ts";
 import { isBuiltInGroup } from "../../core/policy/built-in-groups.ts";
 import type { AccessRule } from "../../core/verbs/action.ts";
 import type { InspectedCluster } from "../../integrations/kubernetes/inspect.ts";
@@ -25,7 +25,7 @@ export const checkImpersonation: Check = async ({ clusters, config }) => {
 
 async function checkCluster(cluster: InspectedCluster, rights: Rights): Promise<readonly Finding[]> {
   const what = `impersonation in ${cluster.name}`;
-  const { usual, optional } = approvedGroupsOf(rights);
+  const { usual, optional } = approvedGroups(rights);
   const [above, anybody, missing, unusable] = await Promise.all([
     excessiveRights(cluster),
     mayActAs(cluster, "users"),
@@ -49,7 +49,7 @@ async function checkCluster(cluster: InspectedCluster, rights: Rights): Promise<
         `People's commands are refused. ${applyRbac(cluster)}`,
       ),
     );
-  const refused = unusable.flat().map((group) => group.slice(approvedPrefixOf(rights.installation).length));
+  const refused = unusable.flat().map((group) => group.slice(approvedGroupPrefix(rights.installation).length));
   if (missing.length === 0 && refused.length > 0)
     findings.push(
       warn(what, `The policy allows verbs that the cluster would refuse: ${briefly(refused)}.`, applyRbac(cluster)),
@@ -90,10 +90,14 @@ async function excessiveRights(cluster: InspectedCluster): Promise<readonly stri
     ["impersonate group system:masters", mayActAs(cluster, "groups", "system:masters")],
     ["impersonate every service account", mayActAs(cluster, "serviceaccounts")],
   ];
-  const told = await Promise.all(asked.map(async ([says, allowed]) => ({ says, allowed: await allowed })));
-  const found = told.filter(({ allowed }) => allowed).map(({ says }) => says);
+  const results = await Promise.all(
+    asked.map(async ([message, allowed]) => ({ says: message, allowed: await allowed })),
+  );
+  const found = results.filter(({ allowed }) => allowed).map(({ says }) => says);
   // "Every group" includes system:masters.
-  return found.includes("impersonate every group") ? found.filter((says) => !says.endsWith("system:masters")) : found;
+  return found.includes("impersonate every group")
+    ? found.filter((message) => !message.endsWith("system:masters"))
+    : found;
 }
 
 async function missingRights(
@@ -115,8 +119,10 @@ async function missingRights(
     ...(!rights.hasUid ? [] : [["impersonate uids", mayActAs(cluster, "uids")] as const]),
     ...rights.extraKeys.map((key) => [`impersonate userextras/${key}`, extra(cluster, key)] as const),
   ];
-  const told = await Promise.all(asked.map(async ([says, allowed]) => ({ says, allowed: await allowed })));
-  return told.filter(({ allowed }) => !allowed).map(({ says }) => says);
+  const results = await Promise.all(
+    asked.map(async ([message, allowed]) => ({ says: message, allowed: await allowed })),
+  );
+  return results.filter(({ allowed }) => !allowed).map(({ says }) => says);
 }
 
 function extra(cluster: InspectedCluster, subresource: string): Promise<boolean> {
@@ -137,13 +143,16 @@ async function actsOn(cluster: InspectedCluster, [name]: readonly string[]): Pro
 }
 
 /** The approved groups of `countersign rbac`. Those of verbs for custom resources are of use only in some clusters. */
-function approvedGroupsOf(rights: Rights): Record<"usual" | "optional", readonly string[]> {
+function approvedGroups(rights: Rights): Record<"usual" | "optional", readonly string[]> {
   const roles = approvedRoles(rights).map(({ name }) => name);
   const usual = rights.verbs.flatMap(({ name, role, access }) =>
     // An installation without blue-green needs no right to patch Services.
     name !== "switch" && isOfEveryCluster(access) ? [approvedGroup(role, rights.installation)] : [],
   );
-  return { usual: roles.filter((one) => usual.includes(one)), optional: roles.filter((one) => !usual.includes(one)) };
+  return {
+    usual: roles.filter((role) => usual.includes(role)),
+    optional: roles.filter((role) => !usual.includes(role)),
+  };
 }
 
 function isOfEveryCluster(access: readonly AccessRule[]): boolean {

@@ -1,12 +1,12 @@
 // Gives the command that runs `doctor` in the bot's pod.
 import type { Config } from "../../core/config/config.ts";
-import { botNamespaceOf } from "../../core/kube/installation.ts";
+import { botNamespaceName } from "../../core/kube/installation.ts";
 import { shellWord } from "../output.ts";
 import { rbacFileBeside, readSavedRbac } from "../rbac/saved.ts";
 
 export function doctorInPod(file: string, config: Config | null): string {
   const home = config?.clusters.find(({ access }) => access.kind === "in-cluster")?.name ?? "";
-  const namespace = savedNamespace(rbacFileBeside(file, home)) ?? botNamespaceOf(config?.installation);
+  const namespace = savedNamespace(rbacFileBeside(file, home)) ?? botNamespaceName(config?.installation);
   return `kubectl -n ${shellWord(namespace)} exec deployment/countersign -- node /app/dist/src/cli.js doctor`;
 }
 

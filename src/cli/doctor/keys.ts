@@ -13,7 +13,7 @@ import {
   putBackText,
 } from "../../core/files/lost-keys.ts";
 import { anotherKeyText, fingerprintOf } from "../../store/key-fingerprint.ts";
-import { keyIn } from "../../store/keys.ts";
+import { readKey } from "../../store/keys.ts";
 import { hasRequests, storedHead, storedSetting } from "../../store/offline.ts";
 import { hasRequestsOn, storedHeadOn, storedSettingOn } from "../../store/postgres/offline.ts";
 import { type Check, type CheckContext, type Finding, fail, ok } from "./finding.ts";
@@ -22,17 +22,17 @@ const what = "keys";
 
 export const checkKeys: Check = async (context) => {
   const { config, database } = context;
-  const of: KeyLocation = { directory: config.dataDirectory, isShared: database !== null };
-  const store = storeOf(context);
+  const location: KeyLocation = { directory: config.dataDirectory, isShared: database !== null };
+  const store = inspectStore(context);
   if (!(await store.isBegun())) return [];
   const needed = (await store.isAsked()) ? keyNames : firstKeys;
-  const missing = missingKeys(of.directory, needed);
+  const missing = missingKeys(location.directory, needed);
   const there = needed.filter((name) => !missing.includes(name));
   const findings = [
-    ...(missing.length === 0 ? [] : [fail(what, lostText(of, missing), formatFix(context, of, missing))]),
-    ...there.flatMap((name) => checkKeyFile(of, name)),
-    ...(there.includes("requests.key") ? checkEncryptionKey(of, await store.setting("requests-key")) : []),
-    ...(there.includes("audit.pem") ? checkSigningKey(of, await store.setting("signing-key-id")) : []),
+    ...(missing.length === 0 ? [] : [fail(what, lostText(location, missing), formatFix(context, location, missing))]),
+    ...there.flatMap((name) => checkKeyFile(location, name)),
+    ...(there.includes("requests.key") ? checkEncryptionKey(location, await store.setting("requests-key")) : []),
+    ...(there.includes("audit.pem") ? checkSigningKey(location, await store.setting("signing-key-id")) : []),
   ];
   if (findings.length > 0) return findings;
   return [ok(what, `${[...needed, "audit.vkey"].join(", ")} exist and match the store.`)];
@@ -41,7 +41,7 @@ export const checkKeys: Check = async (context) => {
 /** The keys without which the bot does not start: missing ones, and an encryption key that is not the store's. */
 export async function keysToAccept(context: Pick<CheckContext, "config" | "database">): Promise<readonly KeyName[]> {
   const directory = context.config.dataDirectory;
-  const store = storeOf(context);
+  const store = inspectStore(context);
   const missing = missingKeys(directory, (await store.isAsked()) ? keyNames : firstKeys);
   const isOther = checkEncryptionKey({ directory, isShared: false }, await store.setting("requests-key")).length > 0;
   return isOther ? ["requests.key", ...missing] : missing;
@@ -53,7 +53,7 @@ interface StoreAtRest {
   setting(name: string): string | null | Promise<string | null>;
 }
 
-function storeOf({ config: { dataDirectory }, database }: Pick<CheckContext, "config" | "database">): StoreAtRest {
+function inspectStore({ config: { dataDirectory }, database }: Pick<CheckContext, "config" | "database">): StoreAtRest {
   if (database === null)
     return {
       isBegun: () => storedHead(dataDirectory) !== null,
@@ -68,24 +68,24 @@ function storeOf({ config: { dataDirectory }, database }: Pick<CheckContext, "co
 }
 
 /** A running bot read its keys at start-up, so pending requests can still finish while it runs. */
-function formatFix({ bot }: CheckContext, of: KeyLocation, missing: readonly KeyName[]): string {
+function formatFix({ bot }: CheckContext, location: KeyLocation, missing: readonly KeyName[]): string {
   const first = bot === null ? "" : "The bot still runs with the keys in memory: do not stop it yet. ";
-  return `${first}${putBackText(of, missing)} Each step: docs/operate/rotate-tokens.md, “A key that is missing”.`;
+  return `${first}${putBackText(location, missing)} Each step: docs/operate/rotate-tokens.md, “A key that is missing”.`;
 }
 
-function checkKeyFile(of: KeyLocation, name: KeyName): readonly Finding[] {
-  const file = join(of.directory, "keys", name);
+function checkKeyFile(location: KeyLocation, name: KeyName): readonly Finding[] {
+  const file = join(location.directory, "keys", name);
   const mode = statSync(file).mode & 0o777;
   if ((mode & 0o007) !== 0)
     return [fail(what, `${file} is readable by every user (mode ${mode.toString(8)}).`, `chmod 600 ${file}`)];
-  if (name === "audit.pem" || keyIn(of.directory, name) !== null) return [];
-  return [fail(what, `${file} is not a key file.`, putBackText(of, [name]))];
+  if (name === "audit.pem" || readKey(location.directory, name) !== null) return [];
+  return [fail(what, `${file} is not a key file.`, putBackText(location, [name]))];
 }
 
-function checkEncryptionKey(of: KeyLocation, known: string | null): readonly Finding[] {
-  const key = keyIn(of.directory, "requests.key");
+function checkEncryptionKey(location: KeyLocation, known: string | null): readonly Finding[] {
+  const key = readKey(location.directory, "requests.key");
   if (key === null || known === null || known === fingerprintOf(key)) return [];
-  return [fail(what, anotherKeyText(of), putBackText(of, ["requests.key"]))];
+  return [fail(what, anotherKeyText(location), putBackText(location, ["requests.key"]))];
 }
 
 /** `known`: the JSON of `NAME+ID`. */
@@ -97,13 +97,13 @@ function checkSigningKey({ directory }: KeyLocation, known: string | null): read
     return [fail(what, `${open} is missing.`, "Start the bot: it creates the file from audit.pem.")];
   const listed = parseVkey(readFileSync(open, "utf8"));
   if (listed === null) return [fail(what, `${open} is not a vkey.`, fix)];
-  if (!isPublicKeyOf(listed, secret)) return [fail(what, `${open} is not the public key of ${secret}.`, fix)];
+  if (!matchesKey(listed, secret)) return [fail(what, `${open} is not the public key of ${secret}.`, fix)];
   const mine = `${listed.name}+${listed.id}`;
   if (signedBy === null || signedBy === mine) return [];
   return [fail(what, `The audit log was signed with key ${signedBy}, but ${secret} is ${mine}.`, fix)];
 }
 
-function isPublicKeyOf({ publicKey }: Verifier, secret: string): boolean {
+function matchesKey({ publicKey }: Verifier, secret: string): boolean {
   try {
     return createPublicKey(createPrivateKey(readFileSync(secret, "utf8"))).equals(publicKey);
   } catch {

@@ -59,12 +59,12 @@ export function listingFindings(timed: readonly Timed[]): readonly Finding[] {
   const times = timed.map(
     ({ method, ms }) => `${method} ${ms === null ? "no answer" : `${(ms / 1_000).toFixed(1)} s`}`,
   );
-  const says = `One page takes: ${times.join(", ")}. The bot waits ${listingMs / 1_000} s for each.`;
+  const message = `One page takes: ${times.join(", ")}. The bot waits ${listingMs / 1_000} s for each.`;
   const slow = timed.filter(({ ms }) => ms === null || ms > listingMs / 2);
-  if (slow.length === 0) return [ok(what, says)];
+  if (slow.length === 0) return [ok(what, message)];
   const groups = slow.find(({ method }) => method === "usergroups.list");
   const fix = "Check the network and any proxy between this machine and Slack.";
-  if (groups === undefined) return [warn(what, says, fix)];
+  if (groups === undefined) return [warn(what, message, fix)];
   const ofGroups = `${fix} If usergroups.list stays slow, replace “slackUserGroup” with “members”.`;
-  return [(groups.ms === null ? fail : warn)(what, says, ofGroups)];
+  return [(groups.ms === null ? fail : warn)(what, message, ofGroups)];
 }

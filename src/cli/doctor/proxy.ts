@@ -3,7 +3,7 @@ import { isIP } from "node:net";
 import { errorMessage } from "../../core/text/error-message.ts";
 import { checkIpAddress } from "../../integrations/https/addresses.ts";
 import { namedProxies, proxyFor } from "../../integrations/https/proxy.ts";
-import { hostOf } from "../../integrations/https/tunnel.ts";
+import { urlHost } from "../../integrations/https/tunnel.ts";
 import { type Finding, fail, ok } from "./finding.ts";
 
 /** No finding where no proxy is set. */
@@ -24,7 +24,7 @@ export function proxyHint(address: string, mayBePrivate: boolean): string | null
   const url = URL.parse(address.replaceAll(/\$\{\w+\}/g, "1"));
   const proxy = url === null ? null : proxyFor(url);
   if (url === null || proxy === null) return null;
-  const host = hostOf(url);
+  const host = urlHost(url);
   const way = `It is called through the proxy ${proxy.origin} of ${proxy.source}.`;
   return mayBePrivate || looksInternal(host)
     ? `${way} It is probably in your own network: add ${host} to NO_PROXY.`

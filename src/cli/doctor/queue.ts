@@ -1,10 +1,10 @@
 // Checks that the job queue that replicas share (Redis or PostgreSQL) is usable and does not evict jobs.
 
-import { queueDatabaseOf } from "../../app/database.ts";
+import { queueOptions } from "../../app/database.ts";
 import { errorMessage } from "../../core/text/error-message.ts";
 import type { QueueSchemaInfo } from "../../jobs/bullmq/inspect-postgres.ts";
 import type { RedisInfo } from "../../jobs/bullmq/inspect-redis.ts";
-import { type RedisAddress, redisAddressIn } from "../../jobs/bullmq/redis-address.ts";
+import { parseRedisAddress, type RedisAddress } from "../../jobs/bullmq/redis-address.ts";
 import { type Check, type CheckContext, type Finding, fail, ok, warn } from "./finding.ts";
 
 const what = "queue";
@@ -16,7 +16,7 @@ export const checkQueue: Check = async ({ config, secrets, database }) => {
   if (url === "") return [ok(what, `Redis is not used (${redisUrlEnv} is not set).`)];
   let address: RedisAddress;
   try {
-    address = redisAddressIn(url, redisUrlEnv, redisCaFile);
+    address = parseRedisAddress(url, redisUrlEnv, redisCaFile);
   } catch (error) {
     return [fail(what, errorMessage(error), `Set ${redisUrlEnv} to the address of your Redis, or unset it.`)];
   }
@@ -37,7 +37,7 @@ export const checkQueue: Check = async ({ config, secrets, database }) => {
 /** The database check reports whether the database is reachable and accepts the user. */
 async function inDatabase(database: NonNullable<CheckContext["database"]>): Promise<readonly Finding[]> {
   const { inspectPostgresQueue, fits } = await import("../../jobs/bullmq/inspect-postgres.ts");
-  const seen = await inspectPostgresQueue(queueDatabaseOf(database));
+  const seen = await inspectPostgresQueue(queueOptions(database));
   return [schemaFinding(seen, seen.kind === "there" ? fits(seen) : "yes")];
 }
 

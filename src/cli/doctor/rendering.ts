@@ -2,7 +2,7 @@
 
 import { systems } from "../../integrations/index.ts";
 import { findProgram } from "../../integrations/rendering/program.ts";
-import { configuredOf } from "../../integrations/system/open.ts";
+import { configuredServers } from "../../integrations/system/open.ts";
 import { isOverHttps } from "../../integrations/system/over-nats.ts";
 import { type Check, ok, warn } from "./finding.ts";
 
@@ -11,7 +11,7 @@ const needs = { kustomize: "Kustomize apps and Flux Kustomizations", helm: "apps
 
 export const checkRendering: Check = async ({ config, env }) => {
   const hosts = systems.filter(isOverHttps).filter((system) => system.repositories !== undefined);
-  if (hosts.every((host) => configuredOf(host, config).length === 0)) return [];
+  if (hosts.every((host) => configuredServers(host, config).length === 0)) return [];
   return (["kustomize", "helm"] as const).map((program) => {
     const path = findProgram(program, env.PATH ?? "");
     if (path !== null) return ok(what, `The bot renders ${needs[program]} with ${path}.`);

@@ -15,7 +15,7 @@ export interface Reviews {
 const atOnce = 8;
 
 /** Asks about each right once. */
-export function reviewsOf(cluster: InspectedCluster): Reviews {
+export function createReviews(cluster: InspectedCluster): Reviews {
   const known = new Map<string, Promise<boolean | null>>();
   const lanes: Promise<unknown>[] = [];
   const may = (access: Access): Promise<boolean | null> => {
@@ -35,7 +35,7 @@ export function reviewsOf(cluster: InspectedCluster): Reviews {
   return { allowed: (accesses) => those(accesses, true), denied: (accesses) => those(accesses, false) };
 }
 
-export function accessesOf(rules: readonly Rule[], namespace: string | null): readonly Access[] {
+export function expandRules(rules: readonly Rule[], namespace: string | null): readonly Access[] {
   return rules.flatMap(({ apiGroups, resources, verbs, resourceNames = [""] }) =>
     apiGroups.flatMap((group) =>
       resources.flatMap((path) => {

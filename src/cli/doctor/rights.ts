@@ -11,7 +11,7 @@ import { withClusters } from "../clusters.ts";
 import { narrowestRights } from "../rbac/manifest.ts";
 import { basicReads } from "../rbac/verbs.ts";
 import { type Check, type Finding, fail, ok, warn } from "./finding.ts";
-import { accessesOf, applyRbac, briefly, formatAccess, type Reviews, reviewsOf } from "./reviews.ts";
+import { applyRbac, briefly, createReviews, expandRules, formatAccess, type Reviews } from "./reviews.ts";
 
 export const checkRights: Check = async ({ clusters, config }) => {
   const found = clusters.map((cluster) => {
@@ -29,12 +29,12 @@ const rule = (group: string, resources: readonly string[], verbs: readonly strin
 });
 
 /** Without ConfigMaps, Certificates and Rollouts the bot works, and says what it can't see. */
-const watched = accessesOf(cacheRules({ watchesSecrets: false }), null).filter(
+const watched = expandRules(cacheRules({ watchesSecrets: false }), null).filter(
   ({ resource }) => !["configmaps", "certificates", "rollouts"].includes(resource),
 );
 
 /** Rights that an impersonating bot does not need, and that would help a thief of its token. */
-const excessive = accessesOf(
+const excessive = expandRules(
   [
     rule("", ["secrets"], ["get", "list", "delete"]),
     rule("", ["serviceaccounts/token"], ["create"]),
@@ -45,13 +45,13 @@ const excessive = accessesOf(
 );
 
 /** These are checked without a name, so an allowed answer covers every name. */
-const impersonated = accessesOf([rule("", ["users", "groups", "serviceaccounts"], ["impersonate"])], null);
+const impersonated = expandRules([rule("", ["users", "groups", "serviceaccounts"], ["impersonate"])], null);
 
 const named = (accesses: readonly Access[]): readonly string[] => [...new Set(accesses.map(formatAccess))];
 
 /** Where people act with their own rights, the bot needs only what its caches hold. `impersonation.ts` checks the rest. */
 async function watchRights(cluster: InspectedCluster): Promise<readonly Finding[]> {
-  const reviews = reviewsOf(cluster);
+  const reviews = createReviews(cluster);
   const [needed, beyond] = await Promise.all([reviews.denied(watched), reviews.allowed(excessive).then(named)]);
   const what = `rights in ${cluster.name}`;
   const findings = needed.length === 0 ? [] : [cannotWork(cluster, needed)];
@@ -71,7 +71,7 @@ async function watchRights(cluster: InspectedCluster): Promise<readonly Finding[
 /** `countersign rbac --watch-secrets` grants exactly list and watch, so that pair is deliberate. */
 async function watchesSecrets(reviews: Reviews, beyond: readonly string[]): Promise<boolean> {
   if (beyond.join() !== "list secrets") return false;
-  return (await reviews.allowed(accessesOf([rule("", ["secrets"], ["watch"])], null))).length > 0;
+  return (await reviews.allowed(expandRules([rule("", ["secrets"], ["watch"])], null))).length > 0;
 }
 
 function cannotWork(cluster: InspectedCluster, missing: readonly Access[]): Finding {
@@ -83,21 +83,21 @@ function cannotWork(cluster: InspectedCluster, missing: readonly Access[]): Find
 }
 
 async function ownRights(config: Config, settings: ClusterConfig, cluster: InspectedCluster): Promise<Finding[]> {
-  const reviews = reviewsOf(cluster);
+  const reviews = createReviews(cluster);
   const rights = narrowestRights(config, settings);
-  const namespaces = await namespacesOf(config, settings, reviews);
+  const namespaces = await configuredNamespaces(config, settings, reviews);
   // One manifest binds the same role in each of its namespaces.
   const [namespace = null] = namespaces;
   const ofReads = (reads: typeof basicReads) =>
-    reads.flatMap((one) => accessesOf([one], one.isClusterScoped ? null : namespace));
+    reads.flatMap((one) => expandRules([one], one.isClusterScoped ? null : namespace));
   const needed = await reviews.denied([...watched, ...ofReads(basicReads).filter(isBasic)]);
   const lacking = await Promise.all(
     rights.verbs.map(async ({ name, reads, access }) => {
       const writes = writeRules(access, { ...rights, clusterScoped: namespace === null });
       const missing = await reviews.denied([
-        ...accessesOf(writes.namespaces, namespace),
-        ...accessesOf(writes.accounts, rights.granted.accounts),
-        ...accessesOf(writes.cluster, null),
+        ...expandRules(writes.namespaces, namespace),
+        ...expandRules(writes.accounts, rights.granted.accounts),
+        ...expandRules(writes.cluster, null),
         ...ofReads(reads),
       ]);
       return { name, missing };
@@ -136,8 +136,12 @@ function isBasic({ verb, resource }: Access): boolean {
 }
 
 /** The namespaces to which `--namespaces` has limited the bot. Empty if it may read in all of them, or in none. */
-async function namespacesOf(config: Config, settings: ClusterConfig, reviews: Reviews): Promise<readonly string[]> {
-  const probe = (namespace: string | null) => accessesOf([rule("apps", ["deployments"], ["get"])], namespace);
+async function configuredNamespaces(
+  config: Config,
+  settings: ClusterConfig,
+  reviews: Reviews,
+): Promise<readonly string[]> {
+  const probe = (namespace: string | null) => expandRules([rule("apps", ["deployments"], ["get"])], namespace);
   if ((await reviews.denied(probe(null))).length === 0) return [];
   const all = await withClusters({ ...config, clusters: [settings] }, async ({ clusters }) =>
     clusters.get(settings.name)?.namespaces(),

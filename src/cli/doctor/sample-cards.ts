@@ -9,7 +9,7 @@ import { digestOf } from "../../core/json/digest.ts";
 import type { Kind } from "../../core/kube/kube.ts";
 import { bold, code, type Message, message, person, time } from "../../core/messages/message.ts";
 import type { Person } from "../../core/person.ts";
-import { policyRequesterOf } from "../../core/policy/question.ts";
+import { toPolicyRequester } from "../../core/policy/question.ts";
 import type { Form } from "../../core/ports/surface.ts";
 import type { Plan } from "../../core/records/plan.ts";
 import type { Request } from "../../core/records/request.ts";
@@ -42,17 +42,17 @@ const thread = { channelId: place.channelId, ts: null };
 
 export function samplePayloads(config: Config): readonly Sample[] {
   const request = sampleRequest(config);
-  const standing = { missing: "1 approval", eligible: [{ userId, name: "Ben" }], because: "rule changes" };
+  const approvalStatus = { missing: "1 approval", eligible: [{ userId, name: "Ben" }], because: "rule changes" };
   const vote = { request: request.id, version: 1, choice: "approve", token: "sample" } as const;
   const isMatched = (): boolean => false;
   const body = formBody(request, "approve", { isMatched });
-  const asMessage = (said: Message) =>
-    inBothForms(fit(sanitizeMessage(said), messageBudget).blocks, "message", (blocks) => ({ message: { blocks } }));
+  const asMessage = (message: Message) =>
+    inBothForms(fit(sanitizeMessage(message), messageBudget).blocks, "message", (blocks) => ({ message: { blocks } }));
   const home = homeView(answer).blocks as Blocks;
   return [
     {
       name: "card of a request",
-      ...asMessage(requestCard({ request, standing, progress: null, undoCommand: null, isMatched })),
+      ...asMessage(requestCard({ request, approvalStatus, progress: null, undoCommand: null, isMatched })),
     },
     {
       name: "approval form",
@@ -184,7 +184,7 @@ function sampleRequest({ policy }: Config): Request {
     groups: [],
   };
   const [invocation, optional] = [{ verb: "rollback", args: {} }, { kind: "optional" } as const];
-  const who = policyRequesterOf(requester);
+  const who = toPolicyRequester(requester);
   const opened = openRequest({
     id: newRequestId(randomBytes),
     nonce: newNonce(randomBytes),

@@ -1,5 +1,5 @@
 // Runs a real query on each source of logs, traces, metrics and alerts, and says which setting keeps the bot from its data.
-import { type ClusterMatcher, viewOf } from "../../core/config/cluster-scope.ts";
+import { type ClusterMatcher, narrowToCluster } from "../../core/config/cluster-scope.ts";
 import type { ClusterScope } from "../../core/config/covered-clusters.ts";
 import { defaultLabel } from "../../core/config/covered-clusters.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
@@ -44,7 +44,7 @@ async function valuesWithQuiet(
   hasData: (matcher: ClusterMatcher) => Promise<boolean>,
 ): Promise<readonly string[]> {
   const quiet = scope.clusters.map(async (cluster) => {
-    const { matcher } = viewOf(scope, cluster);
+    const { matcher } = narrowToCluster(scope, cluster);
     const isMissing = matcher !== null && !matcher.values.some((value) => sampled.includes(value));
     return isMissing && (await hasData(matcher)) ? matcher.values.slice(0, 1) : [];
   });
@@ -92,9 +92,9 @@ async function checkTraces(opened: OpenedInstance, traces: Traces, range: Range)
   if (isRefusal(all)) return failed(opened, all);
   const services = all.slice(0, sampledServices);
   const samples = await Promise.all(services.map((service) => traces.sample(service, range)));
-  const refusal = samples.find((one) => isRefusal(one));
+  const refusal = samples.find((sample) => isRefusal(sample));
   if (refusal !== undefined) return failed(opened, refusal);
-  const spans = samples.flatMap((one) => (isRefusal(one) ? [] : one));
+  const spans = samples.flatMap((sample) => (isRefusal(sample) ? [] : sample));
   if (spans.length === 0) {
     const saw = `It has no trace of the last hour${all.length > services.length ? ` of ${services.join(", ")}` : ""}.`;
     return warn(called, saw, `${checkWhere(opened)}, and that traces are sent there.`);

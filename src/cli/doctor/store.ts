@@ -23,7 +23,7 @@ export const checkStore: Check = async (context) => {
         `Run this command as the bot's user, or chown the directory to that user.`,
       ),
     ];
-  return [modeOf(directory), spaceIn(directory), useOf(context, directory)];
+  return [checkMode(directory), checkSpace(directory), checkUse(context, directory)];
 };
 
 export function isWritable(directory: string): boolean {
@@ -47,14 +47,14 @@ function willBeMade(directory: string): Finding {
   );
 }
 
-function modeOf(directory: string): Finding {
+function checkMode(directory: string): Finding {
   const what = "data directory mode";
   const mode = statSync(directory).mode & 0o777;
   if ((mode & 0o077) === 0) return ok(what, `Only the bot's user can open ${directory} (mode ${mode.toString(8)}).`);
   return fail(what, `Other users can open ${directory} (mode ${mode.toString(8)}).`, `chmod 700 ${directory}`);
 }
 
-function spaceIn(directory: string): Finding {
+function checkSpace(directory: string): Finding {
   const what = "free space";
   const { bavail, bsize } = statfsSync(directory);
   const free = bavail * bsize;
@@ -65,7 +65,7 @@ function spaceIn(directory: string): Finding {
   return ok(what, shown);
 }
 
-function useOf({ bot }: CheckContext, directory: string): Finding {
+function checkUse({ bot }: CheckContext, directory: string): Finding {
   const what = "store";
   if (bot !== null) {
     const { version, records, backlog } = bot.status;

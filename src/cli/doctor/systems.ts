@@ -1,14 +1,14 @@
 // Checks that every outside system is reachable, accepts its credential and has what the configuration names.
 
 import type { Rule } from "../../core/policy/policy.ts";
-import { formatAllowingConditions, namesVerbsOf } from "../../core/policy/rule-verbs.ts";
+import { formatAllowingConditions, namesSystemVerbs } from "../../core/policy/rule-verbs.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { errorMessage } from "../../core/text/error-message.ts";
 import { matchesAnyWildcard } from "../../core/text/glob.ts";
 import { systemClock } from "../../core/time/system-clock.ts";
 import { systems } from "../../integrations/index.ts";
-import type { Configured } from "../../integrations/system/define.ts";
-import { configuredOf, type OpenedInstance, openInstance } from "../../integrations/system/open.ts";
+import type { ConfiguredServer } from "../../integrations/system/define.ts";
+import { configuredServers, type OpenedInstance, openInstance } from "../../integrations/system/open.ts";
 import type { ListedSystem } from "../../integrations/system/over-nats.ts";
 import { checkClusterLabel } from "./cluster-labels.ts";
 import { type Check, type CheckContext, type Finding, fail, ok, warn } from "./finding.ts";
@@ -17,7 +17,7 @@ import { checkSource } from "./sources.ts";
 
 export const checkSystems: Check = async ({ config, secrets }) => {
   const configured = systems.flatMap((system) =>
-    configuredOf(system, config, secrets.named).map((one) => ({ system, one })),
+    configuredServers(system, config, secrets.named).map((one) => ({ system, one })),
   );
   const found = await Promise.all(configured.map(({ system, one }) => checkInstance(system, one, secrets)));
   return found.flat();
@@ -25,7 +25,7 @@ export const checkSystems: Check = async ({ config, secrets }) => {
 
 export const checkSystemRules: Check = async ({ config }) =>
   systems
-    .filter((system) => configuredOf(system, config).length > 0)
+    .filter((system) => configuredServers(system, config).length > 0)
     .flatMap((system) => missingRuleFindings(system, config.policy.rules));
 
 /** Nobody can use a system that no rule names. Suggests the missing rules, ready to copy. */
@@ -37,7 +37,7 @@ function missingRuleFindings(
   const isAsked = verbs.length > 0 || traces !== undefined;
   if (
     !isAsked ||
-    lets.some(({ match }) => matchesAnyWildcard(match.system ?? [], name) && namesVerbsOf(name, match.verbs))
+    lets.some(({ match }) => matchesAnyWildcard(match.system ?? [], name) && namesSystemVerbs(name, match.verbs))
   )
     return [];
   const when = (actions: "read" | "change"): string => {
@@ -73,7 +73,7 @@ function among(key: string, groups: readonly string[] = []): string {
 /** Opens each instance separately, so that a missing token does not hide the status of the others. */
 async function checkInstance(
   system: ListedSystem,
-  configured: Configured<unknown>,
+  configured: ConfiguredServer<unknown>,
   { named = () => undefined }: CheckContext["secrets"],
 ): Promise<readonly Finding[]> {
   const what = configured.called;
@@ -85,7 +85,7 @@ async function checkInstance(
     }
     if (!opened.isExamined) return [ok(what, "It is configured, and not checked: it has no checkPath.")];
     const wrong = await opened.examine().finally(opened.close);
-    if (wrong !== null) return [fail(what, wrong.message, fixOf(wrong, configured))];
+    if (wrong !== null) return [fail(what, wrong.message, formatFix(wrong, configured))];
     const problem = (await checkOnCallMapping(opened)) ?? (await checkClusterLabel(system, opened));
     const source = await checkSource(system, opened, systemClock.now());
     const found = [source, problem].flatMap((one) => (one === null || one.level === "ok" ? [] : [one]));
@@ -97,7 +97,7 @@ async function checkInstance(
 }
 
 /** The proxy matters only if the server did not answer. */
-function fixOf({ message, hint }: Refusal, { url, auth, privateAddresses }: Configured<unknown>): string {
+function formatFix({ message, hint }: Refusal, { url, auth, privateAddresses }: ConfiguredServer<unknown>): string {
   if (/is not understood|has no \/api|address has no API|with a redirect|no handler found/.test(message))
     return "Check url. It must have the path under which the server's API lies, if any, and no part of the API's own paths.";
   const address = (message.includes("its token endpoint") ? auth?.oauth2?.tokenUrl : undefined) ?? url;

@@ -1,9 +1,9 @@
 // Checks that watches can work: their account, the rules for it and for `watch`, and the rights in each cluster.
 
-import { mayEverUse, rulesLettingIn } from "../../approvals/policy/may-ever.ts";
+import { allowingRules, mayEverUse } from "../../approvals/policy/may-ever.ts";
 import { accountPerson } from "../../core/account.ts";
 import type { AccountConfig, Config } from "../../core/config/config.ts";
-import { watchesUserOf } from "../../core/kube/installation.ts";
+import { watchesUserName } from "../../core/kube/installation.ts";
 import type { Cluster, Clusters } from "../../core/ports/clusters.ts";
 import { watchRule } from "../../core/records/watch.ts";
 import { isRefusal } from "../../core/refusal.ts";
@@ -13,21 +13,21 @@ import type { InspectedCluster } from "../../integrations/kubernetes/inspect.ts"
 import { annotationRules } from "../../kubernetes/rbac-watches.ts";
 import { withClusters } from "../clusters.ts";
 import { type Check, type Finding, ok, warn } from "./finding.ts";
-import { accessesOf, applyRbac, briefly, formatAccess, reviewsOf } from "./reviews.ts";
+import { applyRbac, briefly, createReviews, expandRules, formatAccess } from "./reviews.ts";
 
 /** An account that is bound only in later ones gets a warning. */
 const maxNamespacesTried = 100;
 
-function accountsOf({ accounts, watches }: Config): readonly AccountConfig[] {
+function watchAccounts({ accounts, watches }: Config): readonly AccountConfig[] {
   return accounts.filter(
-    ({ name }) => name === watches.account || watches.channels.some((one) => one.account === name),
+    ({ name }) => name === watches.account || watches.channels.some((channel) => channel.account === name),
   );
 }
 
 export const checkWatchRules: Check = async ({ config }) => {
-  const accounts = accountsOf(config);
+  const accounts = watchAccounts(config);
   const mayWatch = config.clusters.some(
-    (one) => rulesLettingIn(config.policy, { name: "watch", kind: "own" }, one).length > 0,
+    (cluster) => allowingRules(config.policy, { name: "watch", kind: "own" }, cluster).length > 0,
   );
   if (accounts.length === 0) return [];
   return [
@@ -35,13 +35,13 @@ export const checkWatchRules: Check = async ({ config }) => {
       ? []
       : [warn("watches", "No rule names the verb watch, so nobody can begin one.", `Add the rule ${watchRule}`)]),
     ...accounts
-      .filter((one) => !mayEverUse(config.policy, "diagnose", "read", accountPerson(one, "UTC")))
+      .filter((account) => !mayEverUse(config.policy, "diagnose", "read", accountPerson(account, "UTC")))
       .map(({ name }) => warn("watches", `No rule lets the account ${name} read.`, `Add the rule ${readRule(name)}`)),
   ];
 };
 
 export const checkWatches: Check = async ({ clusters, config }) => {
-  const accounts = accountsOf(config);
+  const accounts = watchAccounts(config);
   const reached = clusters.filter(({ trouble }) => trouble === null);
   if (accounts.length === 0 || reached.length < clusters.length || reached.length === 0) return [];
   const ofClusters = await withClusters(config, async ({ clusters: open }) => [
@@ -52,7 +52,7 @@ export const checkWatches: Check = async ({ clusters, config }) => {
         const found =
           cluster === null
             ? []
-            : await Promise.all(accounts.map((one) => checkAccount(cluster, inspected, one, config)));
+            : await Promise.all(accounts.map((account) => checkAccount(cluster, inspected, account, config)));
         return [...found, ...(await checkAnnotations(inspected, config))];
       }),
     )),
@@ -78,7 +78,7 @@ async function checkAccount(
     if (await mayList(namespace)) readable.push(namespace);
   if (readable.length > 0) return ok(what, `The account ${account.name} may read in ${briefly(readable)}.`);
   const bind = `Bind a role to it: kubectl -n NAMESPACE create rolebinding watches --clusterrole view --user ${account.user}`;
-  const fix = account.user === watchesUserOf(installation) ? applyRbac(inspected) : bind;
+  const fix = account.user === watchesUserName(installation) ? applyRbac(inspected) : bind;
   return warn(what, `The account ${account.name} may list no pods, so its watches show nothing.`, fix);
 }
 
@@ -99,7 +99,7 @@ async function checkNamespaces(clusters: Clusters, { watches }: Config): Promise
 
 async function checkAnnotations(cluster: InspectedCluster, { watches }: Config): Promise<readonly Finding[]> {
   const missing =
-    watches.channels.length === 0 ? [] : await reviewsOf(cluster).denied(accessesOf(annotationRules, null));
+    watches.channels.length === 0 ? [] : await createReviews(cluster).denied(expandRules(annotationRules, null));
   if (missing.length === 0) return [];
   const saw = `The bot may not ${missing.map(formatAccess).join(", ")}, so their annotations begin no watch.`;
   return [warn(`annotations in ${cluster.name}`, saw, applyRbac(cluster))];

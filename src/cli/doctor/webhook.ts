@@ -4,7 +4,7 @@ import type { Config } from "../../core/config/config.ts";
 import { webhookSenders } from "../../core/config/covered-clusters.ts";
 import { webhookToken } from "../../features/incidents/webhook-token.ts";
 import { alertmanager } from "../../integrations/alertmanager/index.ts";
-import { configuredOf } from "../../integrations/system/open.ts";
+import { configuredServers } from "../../integrations/system/open.ts";
 import { type Check, fail, ok } from "./finding.ts";
 
 const what = "alert webhook";
@@ -13,7 +13,7 @@ const what = "alert webhook";
 function formatUnlabelled(config: Config): string {
   const known = config.clusters.map(({ name }) => name);
   if (known.length < 2) return "";
-  const servers = configuredOf(alertmanager, config).flatMap(({ clusterScope }) => clusterScope ?? []);
+  const servers = configuredServers(alertmanager, config).flatMap(({ clusterScope }) => clusterScope ?? []);
   const found = clusterOfLabels(webhookSenders(config.incidents.alerts ?? {}, servers, known), {});
   return typeof found === "string"
     ? ` An alert without a cluster label belongs to ${found}.`

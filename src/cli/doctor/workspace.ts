@@ -16,8 +16,8 @@ export const checkCards: Check = async ({ slack, config }) => {
   for (const { name, payload } of samples) {
     const verdict = await validate(api, payload);
     if (verdict.kind === "unknown") {
-      const says = `Slack did not judge the samples (blocks.validate: ${failureText(verdict.failure)}).`;
-      return [...findings, warn(what, says, `To see whether they work, type ${config.command} status in Slack.`)];
+      const message = `Slack did not judge the samples (blocks.validate: ${failureText(verdict.failure)}).`;
+      return [...findings, warn(what, message, `To see whether they work, type ${config.command} status in Slack.`)];
     }
     if (verdict.kind === "invalid")
       findings.push(
@@ -94,14 +94,16 @@ export const checkPlan: Check = async ({ slack, config }) => {
 async function userGroupFindings(api: Api, using: readonly string[]): Promise<readonly Finding[]> {
   const code = await userGroupsRefusal(api);
   if (code === null) return [];
-  const [what, says] = ["user groups", `The workspace's plan has none (${code}).`];
-  if (using.length === 0) return [ok(what, `${says} The configuration uses none.`)];
-  return [fail(what, `${says} These groups name one: ${briefly(using)}.`, "Replace “slackUserGroup” with “members”.")];
+  const [what, message] = ["user groups", `The workspace's plan has none (${code}).`];
+  if (using.length === 0) return [ok(what, `${message} The configuration uses none.`)];
+  return [
+    fail(what, `${message} These groups name one: ${briefly(using)}.`, "Replace “slackUserGroup” with “members”."),
+  ];
 }
 
 async function canvasFindings(api: Api): Promise<readonly Finding[]> {
   const code = await canvasesRefusal(api);
   if (code === null) return [];
-  const says = `They are off in this workspace (${code}), so an incident's report can't be edited in its channel.`;
-  return [warn("canvases", says, "A Slack admin can turn them on. Everything else works without them.")];
+  const message = `They are off in this workspace (${code}), so an incident's report can't be edited in its channel.`;
+  return [warn("canvases", message, "A Slack admin can turn them on. Everything else works without them.")];
 }

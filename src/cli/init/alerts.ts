@@ -4,13 +4,13 @@ import { randomBytes } from "node:crypto";
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import { at, listAt, textAt } from "../../core/json/json.ts";
-import { alertsUserOf, objectNameOf } from "../../core/kube/installation.ts";
+import { alertsUserName, botObjectName } from "../../core/kube/installation.ts";
 import { systemClock } from "../../core/time/system-clock.ts";
 import { UsageError } from "../args.ts";
 import { envFileBeside } from "../env-file.ts";
 import { shellWord } from "../output.ts";
 import { checkHttpUrl } from "./answers.ts";
-import { applySecret, commandFor, namespaceOf } from "./cluster-setup.ts";
+import { applySecret, botNamespace, commandFor } from "./cluster-setup.ts";
 import { addSecret, beside, type Draft, installationOf } from "./draft.ts";
 import type { Questions } from "./questions.ts";
 import { askPeople, type Workspace } from "./slack.ts";
@@ -19,8 +19,8 @@ const tokenEnv = "ALERT_WEBHOOK_TOKEN";
 export const tokenFileName = "countersign-alerts.token";
 
 /** Two bots may share an Alertmanager. Its operator makes a volume's name from this one, which can't have a dot. */
-const receiverOf = (draft: Draft): string => objectNameOf(installationOf(draft)).replace(".", "-");
-const tokenSecretOf = (draft: Draft): string => receiverOf(draft).replace("countersign", "countersign-alerts");
+const formatReceiver = (draft: Draft): string => botObjectName(installationOf(draft)).replace(".", "-");
+const formatTokenSecret = (draft: Draft): string => formatReceiver(draft).replace("countersign", "countersign-alerts");
 
 export async function addAlerts(questions: Questions, draft: Draft, workspace: Workspace): Promise<void> {
   const { config, values } = draft;
@@ -30,13 +30,13 @@ export async function addAlerts(questions: Questions, draft: Draft, workspace: W
   const url = await questions.text({
     flag: "url",
     message: "Under which address does Alertmanager reach the bot?",
-    initial: values === null ? "http://127.0.0.1:8080" : `http://countersign.${namespaceOf(draft, "countersign")}.svc`,
+    initial: values === null ? "http://127.0.0.1:8080" : `http://countersign.${botNamespace(draft, "countersign")}.svc`,
     check: checkHttpUrl,
   });
   config.addNamed(["accounts"], {
     name: "alerts",
     title: "Alertmanager",
-    user: alertsUserOf(installationOf(draft)),
+    user: alertsUserName(installationOf(draft)),
   });
   config.set(["incidents", "alerts"], { account: "alerts", tokenEnv });
   const when = { actions: "read", subjects: "account:alerts", assurance: "none" };
@@ -52,7 +52,7 @@ export async function addAlerts(questions: Questions, draft: Draft, workspace: W
   const file = beside(draft, "alertmanager-receiver.yaml");
   const tokenFile = isLocal
     ? resolve(beside(draft, tokenFileName))
-    : `/etc/alertmanager/secrets/${tokenSecretOf(draft)}/token`;
+    : `/etc/alertmanager/secrets/${formatTokenSecret(draft)}/token`;
   draft.otherFiles.set(file, receiverText(draft, url, tokenFile));
   draft.manualSteps.push(
     alertTokenStep(draft, isLocal),
@@ -78,7 +78,7 @@ function createSecret(draft: Draft): string {
   const cluster = textAt(json, "alertmanager", 0, "clusters", 0) || textAt(json, "clusters", 0, "name");
   const namespace = /\.([a-z0-9-]+)\.svc\b/.exec(textAt(json, "alertmanager", 0, "url"))?.[1] ?? "monitoring";
   const kubectl = `${commandFor("kubectl", draft, cluster)} -n ${namespace}`;
-  return applySecret(kubectl, tokenSecretOf(draft), "--from-file=token=/dev/stdin");
+  return applySecret(kubectl, formatTokenSecret(draft), "--from-file=token=/dev/stdin");
 }
 
 /** Without a schedule an incident invites nobody. */
@@ -114,15 +114,15 @@ function receiverText(draft: Draft, url: string, tokenFile: string): string {
   return `# Merge this into Alertmanager's configuration. Each critical alert then opens an incident, and still goes where it goes today.
 # To check that: amtool config routes test --config.file FILE severity=critical
 # With kube-prometheus-stack: Helm replaces whole lists, so keep all your routes and receivers under alertmanager.config, also
-# the chart's "null" receiver and its route for Watchdog. Set alertmanager.alertmanagerSpec.secrets to [${tokenSecretOf(draft)}].
+# the chart's "null" receiver and its route for Watchdog. Set alertmanager.alertmanagerSpec.secrets to [${formatTokenSecret(draft)}].
 route:
   routes:
     # First:
-    - { receiver: ${receiverOf(draft)}, matchers: ['severity="critical"'], continue: true }
+    - { receiver: ${formatReceiver(draft)}, matchers: ['severity="critical"'], continue: true }
     # Here your own routes. Last, or else your default receiver would no longer get critical alerts:
     - { matchers: ['severity="critical"'] }
 receivers:
-  - name: ${receiverOf(draft)}
+  - name: ${formatReceiver(draft)}
     webhook_configs:
       - url: ${JSON.stringify(`${url.replace(/\/+$/, "")}/alertmanager`)}
         max_alerts: 20000

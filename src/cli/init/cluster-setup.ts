@@ -9,13 +9,13 @@ import { shellWord } from "../output.ts";
 import { initMarker, rbacFileName } from "../rbac/saved.ts";
 import { beside, type ClusterSetup, type Draft, readText } from "./draft.ts";
 
-export const rbacFileOf = (draft: Draft, cluster: string): string => beside(draft, rbacFileName(cluster));
+export const clusterRbacFile = (draft: Draft, cluster: string): string => beside(draft, rbacFileName(cluster));
 
 /** Null for a cluster that `init` did not add. */
-export function setupOf(draft: Draft, cluster: string): ClusterSetup | null {
+export function clusterSetup(draft: Draft, cluster: string): ClusterSetup | null {
   const added = draft.addedClusters.get(cluster);
   if (added !== undefined) return added;
-  const line = (readText(rbacFileOf(draft, cluster)) ?? "").split("\n").find((one) => one.startsWith(initMarker));
+  const line = (readText(clusterRbacFile(draft, cluster)) ?? "").split("\n").find((one) => one.startsWith(initMarker));
   const saved = tryJson(line?.slice(initMarker.length) ?? "");
   const [name, namespace] = [textAt(saved, "bot", "name"), textAt(saved, "bot", "namespace")];
   if (name === "") return null;
@@ -30,18 +30,19 @@ export function setupOf(draft: Draft, cluster: string): ClusterSetup | null {
 }
 
 /** The name of the cluster that the bot runs in, or "". */
-export function homeOf({ config }: Draft): string {
+export function homeCluster({ config }: Draft): string {
   return textAt(
     listAt(config.json, "clusters").find((one) => at(one, "inCluster") === true),
     "name",
   );
 }
 
-export const homeSurveyOf = (draft: Draft): Survey | undefined => draft.knownClusters.get(homeOf(draft))?.admin?.survey;
+export const homeSurvey = (draft: Draft): Survey | undefined =>
+  draft.knownClusters.get(homeCluster(draft))?.admin?.survey;
 
 /** The bot's own. A guess could replace another bot's Secret. */
-export function namespaceOf(draft: Draft, unknown = "BOT_NAMESPACE"): string {
-  const bot = setupOf(draft, homeOf(draft))?.bot;
+export function botNamespace(draft: Draft, unknown = "BOT_NAMESPACE"): string {
+  const bot = clusterSetup(draft, homeCluster(draft))?.bot;
   return bot?.kind === "ServiceAccount" ? bot.namespace : unknown;
 }
 

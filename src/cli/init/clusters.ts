@@ -7,7 +7,7 @@ import { UsageError } from "../args.ts";
 import { envFileName } from "../env-file.ts";
 import { checkHttpUrl } from "./answers.ts";
 import { adminPlaceholder } from "./cluster-setup.ts";
-import { onlyFileOf, shortName } from "./contexts.ts";
+import { onlyKubeconfigFile, shortName } from "./contexts.ts";
 import { ownContextHint, warnOfEnd } from "./credential-end.ts";
 import type { Draft } from "./draft.ts";
 import { execKey } from "./exec-key.ts";
@@ -19,7 +19,7 @@ import { type Approvals, addClusterRules } from "./policies.ts";
 import type { Questions } from "./questions.ts";
 import type { Run } from "./run.ts";
 import { askStorageClass } from "./storage.ts";
-import { type Tool, toolsIn } from "./tools.ts";
+import { detectTools, type Tool } from "./tools.ts";
 
 /** Without `approvals`, the rules are left alone. */
 export async function addCluster(run: Run, approvals: Approvals | undefined): Promise<void> {
@@ -111,7 +111,7 @@ function reachFromMachine({ questions, kubeconfig }: Run, { context, survey, plu
     );
   const user = questions.take("bot-user") ?? survey.user;
   if (user === "") throw new UsageError("The cluster does not say who the context's user is. Add --bot-user NAME.");
-  const file = onlyFileOf(context, kubeconfig);
+  const file = onlyKubeconfigFile(context, kubeconfig);
   return {
     access: {
       ...(file !== null && { kubeconfig: file }),
@@ -123,7 +123,7 @@ function reachFromMachine({ questions, kubeconfig }: Run, { context, survey, plu
 }
 
 async function askTools(questions: Questions, survey: Survey, isHome: boolean): Promise<readonly Tool[]> {
-  const tools = toolsIn(survey).toSorted((a, b) => Number(b.isFound) - Number(a.isFound));
+  const tools = detectTools(survey).toSorted((a, b) => Number(b.isFound) - Number(a.isFound));
   const found = tools.filter(({ isFound }) => isFound).map(({ title }) => title);
   questions.say(`Kubernetes ${survey.version}${found.length === 0 ? "" : `, with ${found.join(", ")}`}.`);
   if (survey.services === null)
@@ -158,7 +158,7 @@ async function addSystem(
     ...(first !== undefined && { initial: first }),
   });
   const servers = listAt(config.json, tool.name);
-  const shared = servers.findIndex((one) => textAt(one, "url") === url);
+  const shared = servers.findIndex((server) => textAt(server, "url") === url);
   if (shared >= 0) {
     if (at(servers[shared], "clusters") !== undefined) config.add([tool.name, shared, "clusters"], name);
     return;

@@ -9,7 +9,7 @@ import { type Survey, surveyCluster } from "../../integrations/kubernetes/survey
 import type { Visit } from "../../integrations/kubernetes/survey/visit.ts";
 import type { Run } from "./run.ts";
 
-export function contextsIn(kubeconfig: string | null): readonly KubeContext[] {
+export function readContexts(kubeconfig: string | null): readonly KubeContext[] {
   try {
     return listContexts(kubeconfig);
   } catch (cause) {
@@ -32,11 +32,11 @@ export function shortName(context: string): string {
 }
 
 /** Null if KUBECONFIG lists several files: the context's user or cluster may then be in another one. */
-export function onlyFileOf({ file }: KubeContext, given: string | null): string | null {
+export function onlyKubeconfigFile({ file }: KubeContext, given: string | null): string | null {
   return given === null && (process.env.KUBECONFIG ?? "").includes(delimiter) ? null : file;
 }
 
-export function visitOf({ name }: KubeContext, login: ShellLogin | null, file: string | null): Visit {
+export function toVisit({ name }: KubeContext, login: ShellLogin | null, file: string | null): Visit {
   const access = { kind: "kubeconfig", file, context: name } as const;
   return { name, access, login, clock: systemClock, version: readVersion() };
 }
@@ -44,7 +44,7 @@ export function visitOf({ name }: KubeContext, login: ShellLogin | null, file: s
 /** Only for a context of the admin's own kubeconfig: it runs whichever plugin that names. */
 export async function surveyAsKubectl({ questions, kubeconfig, shell }: Run, context: KubeContext): Promise<Survey> {
   try {
-    return await surveyCluster(visitOf(context, { env: shell.env, hasTerminal: questions.isInteractive }, kubeconfig));
+    return await surveyCluster(toVisit(context, { env: shell.env, hasTerminal: questions.isInteractive }, kubeconfig));
   } catch (cause) {
     if (!(cause instanceof CredentialError) || shell.hidden.length === 0) throw cause;
     const hidden = `It got all variables of your shell except the bot's own: ${shell.hidden.toSorted().join(", ")}.`;
@@ -54,4 +54,4 @@ export async function surveyAsKubectl({ questions, kubeconfig, shell }: Run, con
 
 /** With the credentials of the kubeconfig, or the built-in sign-in for a cloud. */
 export const surveyWithoutPlugin = (context: KubeContext, file: string | null): Promise<Survey> =>
-  surveyCluster(visitOf(context, null, file));
+  surveyCluster(toVisit(context, null, file));

@@ -1,17 +1,17 @@
 // Warns of a credential for the bot that will stop working.
 import { at, type JsonObject, numberAt, textAt } from "../../core/json/json.ts";
 import { tryJson } from "../../core/json/read-json.ts";
-import { certificateIn } from "../../integrations/kubernetes/certificate.ts";
+import { parseCertificate } from "../../integrations/kubernetes/certificate.ts";
 import type { KubeContext } from "../../integrations/kubernetes/contexts.ts";
-import { entriesOf, tokenFileOf, withFilesInline } from "./kubeconfig-entries.ts";
+import { kubeconfigEntries, userTokenFile, withFilesInline } from "./kubeconfig-entries.ts";
 import type { Run } from "./run.ts";
 
 export const ownContextHint =
   "To give the bot a context that lasts, see docs/operate/cluster-credentials.md#a-context-for-the-bot-without-a-cloud.";
 
 export function warnOfEnd({ questions, draft, kubeconfig }: Run, context: KubeContext): void {
-  const { user } = entriesOf(context, kubeconfig);
-  const [file, end] = [tokenFileOf(user?.written ?? {}), endOf(withFilesInline(user))];
+  const { user } = kubeconfigEntries(context, kubeconfig);
+  const [file, end] = [userTokenFile(user?.written ?? {}), credentialExpiry(withFilesInline(user))];
   const isCopied = draft.values !== null;
   if (file !== "" && isCopied)
     questions.warn(`The pod gets the token that is in ${file} now, and none that replaces it. ${ownContextHint}`);
@@ -24,12 +24,12 @@ export function warnOfEnd({ questions, draft, kubeconfig }: Run, context: KubeCo
 }
 
 /** `kubectl create token` gives a token for an hour, and kubeadm a certificate for a year. */
-function endOf(user: JsonObject): { readonly what: string; readonly atMs: number } | null {
+function credentialExpiry(user: JsonObject): { readonly what: string; readonly atMs: number } | null {
   const provider = at(user, "auth-provider", "config");
   const token = textAt(user, "token") || (textAt(provider, "refresh-token") === "" ? textAt(provider, "id-token") : "");
   const [, claims = ""] = token.split(".");
   const seconds = numberAt(tryJson(Buffer.from(claims, "base64url").toString()), 0, "exp");
   if (seconds > 0) return { what: "token", atMs: seconds * 1000 };
-  const certificate = certificateIn(textAt(user, "client-certificate-data"));
+  const certificate = parseCertificate(textAt(user, "client-certificate-data"));
   return certificate && { what: "certificate", atMs: certificate.notAfter };
 }

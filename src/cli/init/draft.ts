@@ -145,7 +145,7 @@ export interface Draft {
 /** The path of a file in the configuration's folder. */
 export const beside = ({ config }: Pick<Draft, "config">, name: string): string => join(dirname(config.file), name);
 
-export const casesFileOf = (configFile: string): string =>
+export const casesFileName = (configFile: string): string =>
   join(dirname(configFile), `${basename(configFile).replace(/\.ya?ml$/i, "")}.test.yaml`);
 
 export const installationOf = ({ config }: Draft): Installation => textAt(config.json, "installation") || undefined;

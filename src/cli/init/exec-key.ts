@@ -18,7 +18,7 @@ export interface BotPlugin extends ContextPlugin {
 }
 
 /** Any other variable is only named, and keeps its value in the kubeconfig or the environment. */
-function execOf({ command, args, env, variables }: BotPlugin): ExecConfig {
+function toExecConfig({ command, args, env, variables }: BotPlugin): ExecConfig {
   if (command === null) throw new Error("the program that it signs in with is not installed");
   const passEnv = Object.keys(env).filter((name) => !harmless.test(name) || hasSecret(`${name}=${env[name]}`));
   const plain = Object.entries(env).filter(([name]) => !passEnv.includes(name));
@@ -26,7 +26,7 @@ function execOf({ command, args, env, variables }: BotPlugin): ExecConfig {
 }
 
 export function execKey(plugin: BotPlugin): JsonObject {
-  const { command, args, env, passEnv } = execOf(plugin);
+  const { command, args, env, passEnv } = toExecConfig(plugin);
   if (hasSecret(args.join(" ")) || args.slice(0, -1).includes("-p"))
     throw new UsageError(
       "An argument of this context's plugin seems to be a secret, and the configuration must name them all. Let the plugin read it from a file or a variable.",

@@ -24,7 +24,7 @@ export async function writeFiles(
   mayOverwrite: boolean,
 ): Promise<readonly string[]> {
   const changed = files
-    .map((one) => ({ ...one, before: readText(one.file) }))
+    .map((file) => ({ ...file, before: readText(file.file) }))
     .filter(({ text, before }) => text !== before);
   const existing = changed.filter(({ before }) => before !== null);
   if (existing.length > 0 && !mayOverwrite) {

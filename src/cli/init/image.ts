@@ -5,7 +5,7 @@ import { packageFile, type Release, readCommit, readImageTag, readRelease, readV
 import { mapAt, textAt } from "../../core/json/json.ts";
 import { UsageError } from "../args.ts";
 import { shellWord } from "../output.ts";
-import { homeSurveyOf } from "./cluster-setup.ts";
+import { homeSurvey } from "./cluster-setup.ts";
 import type { Draft } from "./draft.ts";
 import type { Questions } from "./questions.ts";
 
@@ -61,7 +61,7 @@ export async function chooseImage(questions: Questions, draft: Draft, build: Bui
 }
 
 /** Returns the chart as an argument for Helm. */
-export function chartOf({ release, version }: Build): string {
+export function chartReference({ release, version }: Build): string {
   return release === null ? pathTo("deploy/helm/countersign") : `${shellWord(release.chart)} --version ${version}`;
 }
 
@@ -69,9 +69,9 @@ export function chartOf({ release, version }: Build): string {
 const usualPlatforms = ["linux/amd64", "linux/arm64"];
 
 /** Returns the platforms of the nodes that the pod may run on. Empty if no node was seen. */
-function platformsOf(draft: Draft): readonly string[] {
+function imagePlatforms(draft: Draft): readonly string[] {
   const selector = Object.entries({ ...mapAt(draft.values?.json, "nodeSelector"), "kubernetes.io/os": "linux" });
-  const nodes = (homeSurveyOf(draft)?.nodeLabels ?? []).filter((labels) =>
+  const nodes = (homeSurvey(draft)?.nodeLabels ?? []).filter((labels) =>
     selector.every(([name, value]) => labels[name] === value),
   );
   const architectures = nodes.map((labels) => textAt(labels, "kubernetes.io/arch")).filter((one) => /^\w+$/.test(one));
@@ -79,7 +79,7 @@ function platformsOf(draft: Draft): readonly string[] {
 }
 
 export function imageSteps(draft: Draft, { commit, imageTag, release }: Build): readonly string[] {
-  const [repository, seen] = [textAt(draft.values?.json, "image", "repository"), platformsOf(draft)];
+  const [repository, seen] = [textAt(draft.values?.json, "image", "repository"), imagePlatforms(draft)];
   const lacking = seen.filter((one) => !usualPlatforms.includes(one));
   if (release !== null && repository === "" && lacking.length > 0)
     return [

@@ -2,8 +2,8 @@
 import { at, type Json, textAt } from "../../core/json/json.ts";
 import type { KubeContext } from "../../integrations/kubernetes/contexts.ts";
 import { type Fingerprint, isSameCluster } from "../../integrations/kubernetes/survey/fingerprint.ts";
-import { adminPlaceholder, rbacFileOf, setupOf } from "./cluster-setup.ts";
-import { contextsIn, onlyFileOf, surveyAsKubectl, surveyWithoutPlugin } from "./contexts.ts";
+import { adminPlaceholder, clusterRbacFile, clusterSetup } from "./cluster-setup.ts";
+import { onlyKubeconfigFile, readContexts, surveyAsKubectl, surveyWithoutPlugin } from "./contexts.ts";
 import { type Admin, beside, type ClusterSetup, type Draft, type KnownCluster } from "./draft.ts";
 import { otherBotIn } from "./other-bots.ts";
 import { podKubeconfigName } from "./pod-access.ts";
@@ -27,7 +27,7 @@ export async function findAdmin(
     const survey = await surveyAsKubectl(run, context).catch(() => null);
     if (survey === null || isSameCluster(survey.fingerprint, fingerprint) !== true) continue;
     if (survey.isAdmin || context.name === likely.name)
-      return { context: context.name, kubeconfig: onlyFileOf(context, run.kubeconfig), survey };
+      return { context: context.name, kubeconfig: onlyKubeconfigFile(context, run.kubeconfig), survey };
   }
   return null;
 }
@@ -40,7 +40,8 @@ export function checkIsNew({ questions, draft }: Run, context: KubeContext, fing
   const answers = [...draft.knownClusters].map(([name, known]) => ({
     name,
     isSame: known.fingerprint && isSameCluster(known.fingerprint, fingerprint),
-    hasRoute: known.route === null ? setupOf(draft, name)?.server === context.server : known.route === context.route,
+    hasRoute:
+      known.route === null ? clusterSetup(draft, name)?.server === context.server : known.route === context.route,
   }));
   const same = answers.find(({ isSame }) => isSame === true);
   if (same !== undefined) return `it leads to the cluster ${same.name}, which is configured already`;
@@ -59,7 +60,7 @@ export function checkIsNew({ questions, draft }: Run, context: KubeContext, fing
 export async function recallCluster(run: Run, cluster: Json): Promise<void> {
   const { questions, draft } = run;
   const name = textAt(cluster, "name");
-  const setup = setupOf(draft, name);
+  const setup = clusterSetup(draft, name);
   const known = await askAgain(run, cluster, setup);
   const other = setup && known.admin && otherBotIn(draft, known.admin.survey, setup.bot);
   draft.knownClusters.set(name, other ? { ...known, admin: null } : known);
@@ -77,7 +78,7 @@ export function warnOfPlaceholder({ questions }: Run, cluster: string): void {
 }
 
 async function askAgain(run: Run, cluster: Json, setup: ClusterSetup | null): Promise<KnownCluster> {
-  const own = ownContextOf(run.draft, cluster);
+  const own = ownContext(run.draft, cluster);
   const saved = setup?.uid === undefined ? null : { uid: setup.uid, flowSchema: null, allFlowSchemas: null };
   const isAdminsOwn = at(cluster, "inCluster") === true || (run.draft.values !== null && own?.signIn.kind === "cloud");
   // Without a saved uid, only the context that was picked can say which cluster is meant.
@@ -94,7 +95,7 @@ async function askAgain(run: Run, cluster: Json, setup: ClusterSetup | null): Pr
   const isOther = ofFile !== null && answered !== null && isSameCluster(ofFile, answered) === false;
   if (isOther)
     run.questions.warn(
-      `${rbacFileOf(run.draft, textAt(cluster, "name"))} was written for another cluster than the one that has this name now. If you renamed clusters, rename their files too, and run init again.`,
+      `${clusterRbacFile(run.draft, textAt(cluster, "name"))} was written for another cluster than the one that has this name now. If you renamed clusters, rename their files too, and run init again.`,
     );
   const admin = isOther ? null : found;
   return {
@@ -106,7 +107,7 @@ async function askAgain(run: Run, cluster: Json, setup: ClusterSetup | null): Pr
 }
 
 /** The bot's context for a configured cluster, if this machine has it. */
-function ownContextOf(draft: Draft, cluster: Json): KubeContext | null {
+function ownContext(draft: Draft, cluster: Json): KubeContext | null {
   if (at(cluster, "inCluster") === true) return null;
   const file = draft.values === null ? textAt(cluster, "kubeconfig") || null : beside(draft, podKubeconfigName);
   const name = textAt(cluster, "context");
@@ -116,7 +117,7 @@ function ownContextOf(draft: Draft, cluster: Json): KubeContext | null {
 /** Adding alerts or replacing a token needs no kubeconfig. */
 function readableContexts(file: string | null): readonly KubeContext[] {
   try {
-    return contextsIn(file);
+    return readContexts(file);
   } catch {
     return [];
   }

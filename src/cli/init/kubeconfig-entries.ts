@@ -5,7 +5,7 @@ import { type Json, type JsonObject, textAt } from "../../core/json/json.ts";
 import type { KubeContext } from "../../integrations/kubernetes/contexts.ts";
 import { type Entry, loadKubeconfig } from "../../integrations/kubernetes/kubeconfig.ts";
 
-export function entriesOf(
+export function kubeconfigEntries(
   { name }: KubeContext,
   kubeconfig: string | null,
 ): Readonly<Record<"cluster" | "user", Entry | null>> {
@@ -18,7 +18,7 @@ export function entriesOf(
 }
 
 /** "" if the user has none. */
-export const tokenFileOf = (user: JsonObject): string =>
+export const userTokenFile = (user: JsonObject): string =>
   textAt(user, "tokenFile") || textAt(user, "auth-provider", "config", "tokenFile");
 
 /** The pod has none of this machine's files. A `tokenFile` wins over a `token`, as in kubectl. */
@@ -30,7 +30,7 @@ export function withFilesInline(entry: Entry | null): JsonObject {
       ? [`${key}-data`, read(textAt(value)).toString("base64")]
       : [key, value],
   );
-  const tokenFile = tokenFileOf(entry.written);
+  const tokenFile = userTokenFile(entry.written);
   if (tokenFile === "") return Object.fromEntries(keys);
   const others = keys.filter(([key]) => key !== "tokenFile" && key !== "auth-provider");
   return { ...Object.fromEntries(others), token: read(tokenFile).toString().trim() };

@@ -39,7 +39,7 @@ export async function confirmApprovable(
   const inSlack = (name: string | null): readonly string[] =>
     userGroups.find(({ id, handle }) => name === id || name?.replace(/^@/, "") === handle)?.members ?? [];
   const members = new Map(
-    config.policy.groups.map((one) => [one.name, [...one.members, ...inSlack(one.slackUserGroup)]]),
+    config.policy.groups.map((group) => [group.name, [...group.members, ...inSlack(group.slackUserGroup)]]),
   );
   const problem = checkPolicyCanChange(config, members, systemClock.now());
   if (problem === null) return;

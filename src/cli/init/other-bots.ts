@@ -1,6 +1,6 @@
 // Keeps an additional bot in a cluster from using the first bot's namespace and role names.
 import { type Json, listAt, textAt } from "../../core/json/json.ts";
-import { botNamespaceOf, checkInstallation, objectNameOf, watchesUserOf } from "../../core/kube/installation.ts";
+import { botNamespaceName, botObjectName, checkInstallation, watchesUserName } from "../../core/kube/installation.ts";
 import type { Survey } from "../../integrations/kubernetes/survey/survey.ts";
 import type { BotAccount } from "../../kubernetes/rbac.ts";
 import { UsageError } from "../args.ts";
@@ -12,7 +12,7 @@ export function askNamespace({ questions, draft }: Run, { botNamespaces }: Surve
   return questions.text({
     flag: "namespace",
     message: "In which namespace will the bot run?",
-    initial: botNamespaceOf(installationOf(draft)),
+    initial: botNamespaceName(installationOf(draft)),
     check: (answer) => {
       if (!/^[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?$/.test(answer))
         return "Use at most 63 lower-case letters, digits and dashes.";
@@ -31,7 +31,7 @@ export async function askInstallation({ questions, draft }: Run, why = ""): Prom
   });
   draft.config.set(["installation"], installation);
   const watches = draft.config.find(["accounts"], "watches");
-  if (watches !== null) draft.config.set([...watches, "user"], watchesUserOf(installation));
+  if (watches !== null) draft.config.set([...watches, "user"], watchesUserName(installation));
 }
 
 /** Applying RBAC replaces the roles and bindings of the same names, so another bot would lose its rights. */
@@ -58,22 +58,24 @@ function checkNamesFree(draft: Draft): string | null {
     const survey = draft.knownClusters.get(name)?.admin?.survey;
     const other = survey && otherBotIn(draft, survey, bot);
     if (other)
-      return `Another bot, ${other}, has the ClusterRoleBinding ${objectNameOf(installationOf(draft))} in ${name}. If that bot is gone, remove its RBAC first.`;
+      return `Another bot, ${other}, has the ClusterRoleBinding ${botObjectName(installationOf(draft))} in ${name}. If that bot is gone, remove its RBAC first.`;
   }
   return null;
 }
 
 /** The user name of whoever else is bound to the role that this bot would get, or null. */
 export function otherBotIn(draft: Draft, survey: Survey, bot: BotAccount): string | null {
-  const users = listAt(bindingIn(draft, survey), "subjects").map(userNameOf);
-  return users.find((user) => user !== userNameOf({ ...bot })) ?? null;
+  const users = listAt(bindingIn(draft, survey), "subjects").map(subjectUserName);
+  return users.find((user) => user !== subjectUserName({ ...bot })) ?? null;
 }
 
 function bindingIn(draft: Draft, { clusterRoleBindings }: Survey): Json | undefined {
-  return clusterRoleBindings?.find((one) => textAt(one, "metadata", "name") === objectNameOf(installationOf(draft)));
+  return clusterRoleBindings?.find(
+    (binding) => textAt(binding, "metadata", "name") === botObjectName(installationOf(draft)),
+  );
 }
 
-function userNameOf(subject: Json): string {
+function subjectUserName(subject: Json): string {
   const [namespace, name] = [textAt(subject, "namespace"), textAt(subject, "name")];
   return textAt(subject, "kind") === "ServiceAccount" ? `system:serviceaccount:${namespace}:${name}` : name;
 }

@@ -4,7 +4,7 @@ import { errorMessage } from "../../core/text/error-message.ts";
 import type { KubeContext } from "../../integrations/kubernetes/contexts.ts";
 import type { Survey } from "../../integrations/kubernetes/survey/survey.ts";
 import { UsageError } from "../args.ts";
-import { contextsIn, onlyFileOf, surveyAsKubectl, surveyWithoutPlugin } from "./contexts.ts";
+import { onlyKubeconfigFile, readContexts, surveyAsKubectl, surveyWithoutPlugin } from "./contexts.ts";
 import { ownContextHint } from "./credential-end.ts";
 import type { Admin } from "./draft.ts";
 import type { BotPlugin } from "./exec-key.ts";
@@ -25,7 +25,7 @@ export interface Picked {
 /** In a terminal, a context that does not work leads back to the list. Null if the admin picks none. */
 export async function pickContext(run: Run): Promise<Picked | null> {
   const { questions, draft, kubeconfig } = run;
-  const contexts = contextsIn(kubeconfig);
+  const contexts = readContexts(kubeconfig);
   if (contexts.length === 0)
     throw new UsageError("There is no kubeconfig with a context. Get one as for kubectl, or add --kubeconfig FILE.");
   const isFirst = draft.knownClusters.size === 0;
@@ -36,7 +36,7 @@ export async function pickContext(run: Run): Promise<Picked | null> {
     ...contexts.flatMap(({ name, server }) => (used.includes(name) ? [] : { value: name, label: name, hint: server })),
     ...(isFirst || !questions.isInteractive ? [] : [{ value: "", label: "None of these" }]),
   ];
-  const initial = isFirst ? contexts.find((one) => one.isCurrent)?.name : undefined;
+  const initial = isFirst ? contexts.find((context) => context.isCurrent)?.name : undefined;
   for (;;) {
     const picked = await questions.select({ flag: "context", message }, choices, initial);
     const context = contexts.find(({ name }) => name === picked);
@@ -56,7 +56,7 @@ async function reach(run: Run, context: KubeContext, isBots: boolean): Promise<P
   const admin =
     isBots && !survey.isAdmin
       ? await findAdmin(run, survey.fingerprint, { server: context.server, route: context.route })
-      : { context: context.name, kubeconfig: onlyFileOf(context, run.kubeconfig), survey };
+      : { context: context.name, kubeconfig: onlyKubeconfigFile(context, run.kubeconfig), survey };
   const known = checkIsNew(run, context, (admin?.survey ?? survey).fingerprint);
   if (known !== null) throw new Error(known);
   if (isBots && survey.isAdmin && run.draft.values !== null)

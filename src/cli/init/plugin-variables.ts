@@ -4,7 +4,7 @@ import type { KubeContext } from "../../integrations/kubernetes/contexts.ts";
 import { isInherited } from "../../integrations/kubernetes/credentials/approved-plugin.ts";
 import { isSameCluster } from "../../integrations/kubernetes/survey/fingerprint.ts";
 import { askCaller, type Caller } from "../../integrations/kubernetes/survey/survey.ts";
-import { visitOf } from "./contexts.ts";
+import { toVisit } from "./contexts.ts";
 import type { Run } from "./run.ts";
 
 /**
@@ -15,7 +15,7 @@ export async function neededVariables(run: Run, context: KubeContext, wanted: Ca
   const shell = Object.entries(run.shell.env);
   const signIn = (names: readonly string[]): Promise<Caller> => {
     const env = Object.fromEntries(shell.filter(([name, value]) => isInherited(name, value) || names.includes(name)));
-    return askCaller(visitOf(context, { env, hasTerminal: false }, run.kubeconfig));
+    return askCaller(toVisit(context, { env, hasTerminal: false }, run.kubeconfig));
   };
   const gives = async (names: readonly string[], user: string | null): Promise<boolean> => {
     const got = await signIn(names).catch(() => null);

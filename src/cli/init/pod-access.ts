@@ -8,7 +8,7 @@ import { UsageError } from "../args.ts";
 import { checkLine } from "./answers.ts";
 import { beside, type Draft, YamlFile } from "./draft.ts";
 import { type BotPlugin, execKey } from "./exec-key.ts";
-import { entriesOf, withFilesInline } from "./kubeconfig-entries.ts";
+import { kubeconfigEntries, withFilesInline } from "./kubeconfig-entries.ts";
 import type { Questions } from "./questions.ts";
 
 export const podKubeconfigName = "countersign.kubeconfig";
@@ -61,7 +61,7 @@ export async function reachFromPod(
       : (questions.take("bot-user") ?? survey.user);
   if (user === "") throw new UsageError("The cluster does not say who the context's user is. Add --bot-user NAME.");
   copyContext(draft, further);
-  allowPortOf(context.server, draft);
+  allowServerPort(context.server, draft);
   draft.values?.addNamed(["files"], { name: "kubeconfig", secret: podKubeconfigSecret });
   return {
     access: { kubeconfig: pathInPod, context: name, ...(plugin && { exec: execKey(plugin) }) },
@@ -70,7 +70,7 @@ export async function reachFromPod(
 }
 
 /** The chart can't see into the kubeconfig, and allows these two ports by default. */
-function allowPortOf(server: string, { values }: Draft): void {
+function allowServerPort(server: string, { values }: Draft): void {
   const port = Number(URL.parse(server)?.port || 443);
   if (values === null || [443, 6443].includes(port)) return;
   const path = ["networkPolicy", "egressPorts"];
@@ -108,7 +108,7 @@ async function askCloudIdentity(
 }
 
 function copyContext(draft: Draft, { context, name, kubeconfig }: Further): void {
-  const entries = entriesOf(context, kubeconfig);
+  const entries = kubeconfigEntries(context, kubeconfig);
   const [cluster, user] = [withFilesInline(entries.cluster), withFilesInline(entries.user)];
   const file = beside(draft, podKubeconfigName);
   const copy = draft.podKubeconfig ?? new YamlFile(file, exactYaml({ apiVersion: "v1", kind: "Config" }));

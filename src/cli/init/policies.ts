@@ -48,7 +48,7 @@ export function addBaseRules(draft: Draft, approvals: Approvals): void {
 }
 
 /** The starting policy of an existing configuration; undefined if its rules are no longer those of `init`. */
-export function startingPolicyOf({ config }: Draft): Approvals | undefined {
+export function startingPolicy({ config }: Draft): Approvals | undefined {
   const found = config.find(rules, "policy-changes");
   if (found === null || everybody.some((group) => config.find(["groups"], group) === null)) return undefined;
   if (config.find(rules, "halt-and-freeze") === null) return null;

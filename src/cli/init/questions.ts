@@ -75,7 +75,7 @@ export class Questions {
   ): Promise<T> {
     const given = this.take(flag) ?? (this.isInteractive ? null : (initial ?? missing(flag, message, choices)));
     if (given !== null) return chosen(flag, given, choices);
-    const asked = { message, options: optionsOf(choices), ...(initial !== undefined && { initialValue: initial }) };
+    const asked = { message, options: toOptions(choices), ...(initial !== undefined && { initialValue: initial }) };
     const answer = await (choices.length > maxPlainChoices
       ? prompts.autocomplete({
           ...asked,
@@ -95,13 +95,13 @@ export class Questions {
     const given = this.take(flag);
     if (given !== null) return given === "none" ? [] : given.split(",").map((one) => chosen(flag, one.trim(), choices));
     if (!this.isInteractive) return initial;
-    const asked = { message, options: optionsOf(choices), initialValues: [...initial], required: false };
+    const asked = { message, options: toOptions(choices), initialValues: [...initial], required: false };
     return answered(await prompts.multiselect<string>(asked)).map((one) => chosen(flag, one, choices));
   }
 
   /** Only in a terminal. */
   async search(message: string, choices: readonly Choice[]): Promise<readonly string[]> {
-    const asked = { message, options: optionsOf(choices), maxItems: maxPlainChoices, required: true };
+    const asked = { message, options: toOptions(choices), maxItems: maxPlainChoices, required: true };
     return answered(await prompts.autocompleteMultiselect(asked));
   }
 
@@ -134,7 +134,7 @@ export class Questions {
 }
 
 /** Labels come from Slack and from clusters, and must not steer the terminal. */
-function optionsOf(choices: readonly Choice[]): { value: string; label: string; hint?: string }[] {
+function toOptions(choices: readonly Choice[]): { value: string; label: string; hint?: string }[] {
   return choices.map(({ value, label, hint }) => ({
     value,
     label: visible(label),

@@ -1,20 +1,20 @@
 // Makes one RBAC manifest for each cluster.
 import type { Config } from "../../core/config/config.ts";
-import { alertsUserOf } from "../../core/kube/installation.ts";
+import { alertsUserName } from "../../core/kube/installation.ts";
 import { rbacManifest } from "../rbac/manifest.ts";
 import { formatSavedRbac, readSavedRbac } from "../rbac/saved.ts";
-import { rbacFileOf, setupOf } from "./cluster-setup.ts";
+import { clusterRbacFile, clusterSetup } from "./cluster-setup.ts";
 import type { Draft } from "./draft.ts";
 import type { OutputFile } from "./files.ts";
 
 /** A cluster that `init` did not add gets a manual step instead: the flags of its RBAC are unknown. */
 export function rbacFiles(draft: Draft, config: Config): readonly OutputFile[] {
-  const alertsUser = alertsUserOf(config.installation);
+  const alertsUser = alertsUserName(config.installation);
   const hasAlerts = config.accounts.some(({ user }) => user === alertsUser);
   const view = hasAlerts ? ` Also bind the ClusterRole view to the user ${alertsUser} there.` : "";
   return config.clusters.flatMap((cluster) => {
     const { name } = cluster;
-    const [file, setup] = [rbacFileOf(draft, name), setupOf(draft, name)];
+    const [file, setup] = [clusterRbacFile(draft, name), clusterSetup(draft, name)];
     if (setup !== null) {
       const { bot, constrained } = setup;
       const options = { ...(draft.config.isNew ? {} : readSavedRbac(file).options), bot, constrained, isOfInit: true };

@@ -1,6 +1,6 @@
 // Adds company sign-in: the provider, the groups that it knows, and impersonation in each cluster.
 import { at, type Json, type JsonObject, listAt, textAt } from "../../core/json/json.ts";
-import { objectNameOf } from "../../core/kube/installation.ts";
+import { botObjectName } from "../../core/kube/installation.ts";
 import { UsageError } from "../args.ts";
 import { checkEnvValue } from "../env-file.ts";
 import { shellWord } from "../output.ts";
@@ -59,7 +59,7 @@ export async function addSignIn(questions: Questions, draft: Draft, env: NodeJS.
   else addIngress(draft, new URL(baseUrl).hostname);
   const groups = idpGroups.map((group) => ` --group ${shellWord(prefix + group)}`).join("") || " --user NAME";
   const bind = (cluster: Json): string =>
-    `\n  ${commandFor("kubectl", draft, textAt(cluster, "name"))} create clusterrolebinding ${objectNameOf(installationOf(draft))}-people --clusterrole view${groups}`;
+    `\n  ${commandFor("kubectl", draft, textAt(cluster, "name"))} create clusterrolebinding ${botObjectName(installationOf(draft))}-people --clusterrole view${groups}`;
   draft.manualSteps.push(
     `People will read with their own rights. Where they have none:${listAt(config.json, "clusters").map(bind).join("")}`,
   );

@@ -10,7 +10,7 @@ import { minuteMs } from "../../core/time/duration.ts";
 import { systemClock } from "../../core/time/system-clock.ts";
 import { withAgentView } from "../../integrations/slack/agent-view.ts";
 import { type Api, makeClients } from "../../integrations/slack/clients.ts";
-import { failureOf, failureText } from "../../integrations/slack/failure.ts";
+import { failureText, toFailure } from "../../integrations/slack/failure.ts";
 import { probeSlack, type SlackProbeResult } from "../../integrations/slack/probe.ts";
 import { retryingApi } from "../../integrations/slack/retrying-api.ts";
 import * as slack from "../../integrations/slack/setup.ts";
@@ -136,7 +136,7 @@ export async function askChannels(
         .map(({ name, isPrivate }) => ({ value: name, label: `#${name}`, hint: isPrivate ? "private" : "" })),
     ];
     const name = flagged ?? (await questions.select({ flag, message }, choices, usual));
-    const existing = channels.find((one) => one.name === name) ?? null;
+    const existing = channels.find((channel) => channel.name === name) ?? null;
     if (existing?.isShared === true)
       throw new UsageError(`--${flag}: other organisations can read #${name}. Pick another.`);
     if (existing === null && name !== usual)
@@ -162,7 +162,7 @@ export async function prepareChannels(
     try {
       await (existing === null ? slack.createChannel(api, name, invited) : slack.joinChannel(api, existing));
     } catch (error) {
-      const why = failureText(failureOf(error));
+      const why = failureText(toFailure(error));
       questions.warn(`The bot could not set up #${name} (${why}). Create it, and type there: /invite @countersign`);
     }
   }

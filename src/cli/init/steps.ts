@@ -4,9 +4,9 @@ import type { Config } from "../../core/config/config.ts";
 import { textAt } from "../../core/json/json.ts";
 import { envFileName } from "../env-file.ts";
 import { shellWord } from "../output.ts";
-import { applySecret, commandFor, homeOf, namespaceOf, rbacFileOf } from "./cluster-setup.ts";
+import { applySecret, botNamespace, clusterRbacFile, commandFor, homeCluster } from "./cluster-setup.ts";
 import { beside, type Draft, secretName } from "./draft.ts";
-import { type Build, chartOf, imageSteps } from "./image.ts";
+import { type Build, chartReference, imageSteps } from "./image.ts";
 import { podKubeconfigName, podKubeconfigSecret } from "./pod-access.ts";
 import { storageSteps } from "./storage.ts";
 
@@ -33,14 +33,14 @@ function changesOnlySecrets({ draft, changed, build }: Written): boolean {
 export function rbacSteps(written: Written): readonly string[] {
   const { draft, config } = written;
   const commands = config.clusters.flatMap(({ name }) => {
-    const file = rbacFileOf(draft, name);
+    const file = clusterRbacFile(draft, name);
     if (!isDue(written, file)) return [];
-    if (name !== homeOf(draft)) return [`${commandFor("kubectl", draft, name)} apply -f ${shellWord(file)}`];
+    if (name !== homeCluster(draft)) return [`${commandFor("kubectl", draft, name)} apply -f ${shellWord(file)}`];
     return draft.addsSignIn ? [helmCommand(written, true)] : [];
   });
-  const says = "Read the summary at the top of the RBAC, and apply it as the cluster's admin";
+  const message = "Read the summary at the top of the RBAC, and apply it as the cluster's admin";
   if (commands.length === 0) return [];
-  return [step(draft.addsSignIn ? `${says}, right after the approval:` : `${says}:`, commands)];
+  return [step(draft.addsSignIn ? `${message}, right after the approval:` : `${message}:`, commands)];
 }
 
 export function startSteps(written: Written, env: NodeJS.ProcessEnv): readonly string[] {
@@ -58,10 +58,10 @@ export function firstCommand(written: Written): string {
 
 /** Without RBAC, an upgrade keeps the release's own. */
 function helmCommand({ draft, build }: Written, hasRbac: boolean): string {
-  const rbac = rbacFileOf(draft, homeOf(draft));
+  const rbac = clusterRbacFile(draft, homeCluster(draft));
   const action = draft.config.isNew ? "install --create-namespace" : "upgrade --reset-then-reuse-values";
   return [
-    `${commandFor("helm", draft, homeOf(draft))} ${action} -n ${shellWord(namespaceOf(draft))} countersign ${chartOf(build)}`,
+    `${commandFor("helm", draft, homeCluster(draft))} ${action} -n ${shellWord(botNamespace(draft))} countersign ${chartReference(build)}`,
     `-f ${shellWord(draft.values?.file ?? "")} --set-file config=${shellWord(draft.config.file)}`,
     ...(hasRbac && existsSync(rbac) ? [`--set-file rbac.objects=${shellWord(rbac)}`] : []),
   ].join(" ");
@@ -69,7 +69,7 @@ function helmCommand({ draft, build }: Written, hasRbac: boolean): string {
 
 function chartSteps(written: Written): readonly string[] {
   const { draft, build, changed } = written;
-  const kubectl = `${commandFor("kubectl", draft, homeOf(draft))} -n ${shellWord(namespaceOf(draft))}`;
+  const kubectl = `${commandFor("kubectl", draft, homeCluster(draft))} -n ${shellWord(botNamespace(draft))}`;
   const secret = (name: string, fileName: string, from: string): readonly string[] => {
     const file = beside(draft, fileName);
     const isReplaced = draft.isRotation ? existsSync(file) : isDue(written, file);
@@ -88,11 +88,11 @@ function chartSteps(written: Written): readonly string[] {
   const isReleased = build.release !== null && textAt(draft.values?.json, "image", "repository") === "";
   const image = isReleased ? `, with the image ${build.release?.image}` : "";
   if (!draft.config.isNew) return [...before, step(`Update the bot${image}:`, [...secrets, helm, ...restart])];
-  const says = `Read the summary at the top of ${rbacFileOf(draft, homeOf(draft))}, and install the bot${image}:`;
-  return [...before, step(says, [helm, ...secrets])];
+  const message = `Read the summary at the top of ${clusterRbacFile(draft, homeCluster(draft))}, and install the bot${image}:`;
+  return [...before, step(message, [helm, ...secrets])];
 }
 
-const step = (says: string, commands: readonly string[]): string => [says, ...commands].join("\n  ");
+const step = (message: string, commands: readonly string[]): string => [message, ...commands].join("\n  ");
 
 /** A command of this program, as the admin started `init`. In the wrong folder, a plain npx would fetch a stranger's package. */
 export function ownCommand(command: string, configFile: string, env: NodeJS.ProcessEnv): string {

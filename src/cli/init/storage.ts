@@ -1,11 +1,11 @@
 // Sees to it that the chart's volumes get a StorageClass. Without one the pod stays Pending.
 import { type Json, textAt } from "../../core/json/json.ts";
 import type { Survey } from "../../integrations/kubernetes/survey/survey.ts";
-import { homeSurveyOf } from "./cluster-setup.ts";
+import { homeSurvey } from "./cluster-setup.ts";
 import type { Draft } from "./draft.ts";
 import type { Run } from "./run.ts";
 
-const nameOf = (storageClass: Json): string => textAt(storageClass, "metadata", "name");
+const className = (storageClass: Json): string => textAt(storageClass, "metadata", "name");
 
 const isDefault = (storageClass: Json): boolean =>
   ["storageclass.kubernetes.io", "storageclass.beta.kubernetes.io"].some(
@@ -15,8 +15,8 @@ const isDefault = (storageClass: Json): boolean =>
 /** The keys of the chart's volumes that depend on the default class. */
 function volumesWithoutClass({ values }: Draft): readonly string[] {
   const volumes = textAt(values?.json, "database", "secret") === "" ? ["data", "checkpoints"] : ["checkpoints"];
-  return volumes.filter((one) =>
-    ["storageClass", "existingClaim"].every((key) => textAt(values?.json, one, key) === ""),
+  return volumes.filter((volume) =>
+    ["storageClass", "existingClaim"].every((key) => textAt(values?.json, volume, key) === ""),
   );
 }
 
@@ -32,19 +32,19 @@ export async function askStorageClass({ questions, draft }: Run, { storageClasse
             flag: "storage-class",
             message: "The cluster has no default StorageClass. Which one do the bot's volumes get?",
           },
-          storageClasses.map((one) => ({ value: nameOf(one), label: nameOf(one) })),
+          storageClasses.map((one) => ({ value: className(one), label: className(one) })),
         );
   for (const volume of volumes) draft.values?.set([volume, "storageClass"], name);
 }
 
 export function storageSteps(draft: Draft): readonly string[] {
-  const [classes, volumes] = [homeSurveyOf(draft)?.storageClasses ?? null, volumesWithoutClass(draft)];
+  const [classes, volumes] = [homeSurvey(draft)?.storageClasses ?? null, volumesWithoutClass(draft)];
   if (!draft.config.isNew || classes === null || classes.some(isDefault) || volumes.length === 0) return [];
   const set = (key: string): string =>
-    `${volumes.map((one) => `${one}.${key}`).join(" and ")} in ${draft.values?.file}`;
+    `${volumes.map((volume) => `${volume}.${key}`).join(" and ")} in ${draft.values?.file}`;
   const wayOut =
     classes.length === 0
       ? `Install a CSI driver with a default class. Or make the claims yourself, and set ${set("existingClaim")}.`
-      : `Set ${set("storageClass")} to one of: ${classes.map(nameOf).join(", ")}.`;
+      : `Set ${set("storageClass")} to one of: ${classes.map(className).join(", ")}.`;
   return [`The cluster has no default StorageClass, so the pod would stay Pending. ${wayOut}`];
 }

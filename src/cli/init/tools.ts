@@ -57,9 +57,9 @@ const inCluster: readonly (Tool & { readonly isIn: (survey: Survey) => boolean }
 ];
 
 /** Every tool, each with whether the cluster has it. */
-export function toolsIn(survey: Survey): readonly (Tool & { readonly isFound: boolean })[] {
+export function detectTools(survey: Survey): readonly (Tool & { readonly isFound: boolean })[] {
   const systems = outsideSystems.map(({ ports, ...system }) => {
-    const urls = urlsOf(system.name, ports, survey.services ?? []);
+    const urls = toolUrls(system.name, ports, survey.services ?? []);
     return { ...system, verbs: [], urls, isFound: urls.length > 0 };
   });
   return [...systems, ...inCluster.map(({ isIn, ...tool }) => ({ ...tool, isFound: isIn(survey) }))];
@@ -69,7 +69,7 @@ export function toolsIn(survey: Survey): readonly (Tool & { readonly isFound: bo
 const backEnds = /^(write|backend|ingester|distributor|compactor|ruler|index-gateway|query-scheduler|canary|memcached)/;
 
 /** A Service's own name and labels also fit exporters and operators. The pods that it selects tell what it is. */
-function urlsOf(name: string, ports: readonly number[], services: readonly Json[]): readonly string[] {
+function toolUrls(name: string, ports: readonly number[], services: readonly Json[]): readonly string[] {
   const found = services.flatMap((service) => {
     const selects = (label: string): string => textAt(service, "spec", "selector", label);
     if ((selects("app.kubernetes.io/name") || selects("app")) !== name) return [];

@@ -1,7 +1,7 @@
 // Lets channels watch their services: the account that reads, and the rules for it and for `watch`.
 
 import { at, listAt, textAt } from "../../core/json/json.ts";
-import { watchesUserOf } from "../../core/kube/installation.ts";
+import { watchesUserName } from "../../core/kube/installation.ts";
 import type { Draft } from "./draft.ts";
 
 const rules = ["policy", "rules"];
@@ -11,7 +11,7 @@ export function addWatches({ config }: Draft, groups: readonly string[]): void {
   config.addNamed(["accounts"], {
     name: "watches",
     title: "Watches",
-    user: watchesUserOf(textAt(config.json, "installation") || undefined),
+    user: watchesUserName(textAt(config.json, "installation") || undefined),
   });
   config.set(["watches"], { account: "watches" });
   config.addNamed(rules, { name: "watch", when: { verbs: "watch", groups }, allow: true });

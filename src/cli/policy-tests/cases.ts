@@ -4,10 +4,10 @@ import { prefixProblemPaths } from "../../config/checks.ts";
 import { compileSchema } from "../../config/compile-schema.ts";
 import { parseConfigText } from "../../config/document.ts";
 import { type ConfigErrors, errorsAt, errorText, type Path, type Problem } from "../../config/problem.ts";
-import { slipsIn, withCauses } from "../../config/slips.ts";
+import { findSlips, withCauses } from "../../config/slips.ts";
 import { unlessKnown, withSuggestion } from "../../config/suggestion.ts";
 import { shapeProblems } from "../../config/validate.ts";
-import { problemsIn } from "../../config/walk-schema.ts";
+import { findProblems } from "../../config/walk-schema.ts";
 import type { PolicyProblem } from "../../core/config/config.ts";
 import { readSetting } from "../../core/config/settings.ts";
 import type { Policy } from "../../core/policy/policy.ts";
@@ -39,11 +39,11 @@ export interface CasesFile {
 export function loadCases(text: string | Uint8Array, fileName: string): CasesFile | ConfigErrors {
   const document = parseConfigText(text);
   if (document.problems.length > 0) return errorsAt(document.lineOf, fileName, document.problems);
-  const slips = slipsIn(document.source, casesSchema);
+  const slips = findSlips(document.source, casesSchema);
   const errors = (all: readonly Problem[]) => errorsAt(document.lineOf, fileName, withCauses(all, slips));
   const misshapen = shapeProblems(compileSchema(casesSchema), document.value);
   if (misshapen.length > 0) return errors(misshapen);
-  const wrong = problemsIn(cases, document.value);
+  const wrong = findProblems(cases, document.value);
   const file = readSetting(cases, document.value);
   return {
     policy: file.policy ?? null,
@@ -69,7 +69,7 @@ function readCase({ name, given, expect }: Case, path: Path, context: CasesConte
   const strange = context.check(read.given).map((one) => withSuggestion(one, [...path, "given"]));
   const expected = prefixProblemPaths([...path, "expect"], expectProblems(expect, context));
   return {
-    made: { name, given: read.given, expect: expectationOf(expect) },
+    made: { name, given: read.given, expect: toExpectation(expect) },
     problems: [...read.problems, ...strange, ...expected],
     warnings: read.warnings,
   };
@@ -102,7 +102,7 @@ const denialCodes = [
   "breakglass-forbidden",
 ];
 
-function expectationOf(expect: Expected): Expectation {
+function toExpectation(expect: Expected): Expectation {
   if (typeof expect === "string") return expect === "deny" ? { kind: "deny", by: null } : { kind: expect };
   if (expect.deny !== undefined) return { kind: "deny", by: expect.deny };
   return expect.approvals === undefined ? { kind: "allow" } : { kind: "approvals", ...expect.approvals };

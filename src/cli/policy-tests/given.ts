@@ -22,7 +22,7 @@ export interface ReadCommand {
 export interface GivenContext extends PlaceContext {
   readonly verbs: readonly string[];
   readonly channels: readonly { readonly channel: string; readonly cluster?: string; readonly namespace?: string }[];
-  readonly readCommand: (text: string) => ReadCommand | { readonly says: string };
+  readonly readCommand: (text: string) => ReadCommand | { readonly message: string };
   /** The parameters of a verb that are places, such as a grant's `on`. */
   readonly targetsOf: (verb: string) => readonly { readonly name: string; readonly spec: Typed["spec"] }[];
 }
@@ -39,7 +39,7 @@ export interface ReadGiven {
 
 export function readGiven(given: Given, path: Path, context: GivenContext): ReadGiven {
   const read = commandIn(given, path, context);
-  const parsedCommand = "says" in read ? emptyCommand : read;
+  const parsedCommand = "message" in read ? emptyCommand : read;
   const people = (["who", "beneficiary"] as const).flatMap((one) => personProblems(given[one], [...path, one]));
   const { places, warnings } = placesIn(given, parsedCommand, { path, context });
   const { beneficiary, waiting } = given;
@@ -49,11 +49,11 @@ export function readGiven(given: Given, path: Path, context: GivenContext): Read
       verb: parsedCommand.verb,
       args: parsedCommand.args,
       ...(parsedCommand.typedWord !== undefined && { typedWord: parsedCommand.typedWord }),
-      who: personOf(given.who ?? {}),
+      who: toSimulatedPerson(given.who ?? {}),
       ...(given.agent === undefined ? {} : { agent: given.agent }),
-      ...(beneficiary === undefined ? {} : { beneficiary: personOf(beneficiary) }),
-      places: places.flatMap((place) => ("says" in place ? [] : [place])),
-      ...(incident === null || "says" in incident ? {} : { incident }),
+      ...(beneficiary === undefined ? {} : { beneficiary: toSimulatedPerson(beneficiary) }),
+      places: places.flatMap((place) => ("message" in place ? [] : [place])),
+      ...(incident === null || "message" in incident ? {} : { incident }),
       ...(given.ci === undefined ? {} : { ci: given.ci }),
       ...(given.quality === undefined ? {} : { gates: given.quality }),
       ...(given.repository === undefined ? {} : { repository: given.repository }),
@@ -66,7 +66,7 @@ export function readGiven(given: Given, path: Path, context: GivenContext): Read
       ...(waiting === undefined ? {} : { waiting }),
     },
     problems: [
-      ...("says" in read ? [read] : []),
+      ...("message" in read ? [read] : []),
       ...people,
       ...(given.channel === undefined
         ? []
@@ -76,8 +76,8 @@ export function readGiven(given: Given, path: Path, context: GivenContext): Read
             given.channel,
             context.channels.map(({ channel }) => channel),
           )),
-      ...(incident !== null && "says" in incident ? [incident] : []),
-      ...places.flatMap((place) => ("says" in place ? [place] : [])),
+      ...(incident !== null && "message" in incident ? [incident] : []),
+      ...places.flatMap((place) => ("message" in place ? [place] : [])),
     ],
     warnings,
   };
@@ -92,8 +92,8 @@ function commandIn(given: Given, path: Path, { verbs, readCommand }: GivenContex
   if (wrong !== undefined) return { ...wrong, path };
   if (command !== undefined) {
     const read = readCommand(command);
-    return "says" in read
-      ? { path: [...path, "command"], says: read.says, came: command }
+    return "message" in read
+      ? { path: [...path, "command"], message: read.message, actual: command }
       : { ...read, args: { ...read.args, ...args } };
   }
   // Spell it as can-i takes it: set-image.
@@ -116,7 +116,7 @@ interface ReadPlaces {
 function placesIn(given: Given, command: ReadCommand, { path, context }: Here): ReadPlaces {
   if (given.places !== undefined) {
     const places = given.places.flatMap((place, index) =>
-      placesOf(typeof place === "string" ? { on: place } : place, { path: [...path, "places", index], context }),
+      parsePlaces(typeof place === "string" ? { on: place } : place, { path: [...path, "places", index], context }),
     );
     return { places, warnings: [] };
   }
@@ -136,15 +136,15 @@ function placesIn(given: Given, command: ReadCommand, { path, context }: Here): 
     ...readTypedPlace(args[name] ?? "", { spec, flags: flagsFor(spec), channel }, context),
   }));
   return {
-    places: read.map((one) => ("says" in one ? one : one.place)),
-    warnings: read.flatMap((one) => ("warning" in one ? [{ path: one.path, says: one.warning }] : [])),
+    places: read.map((one) => ("message" in one ? one : one.place)),
+    warnings: read.flatMap((one) => ("warning" in one ? [{ path: one.path, message: one.warning }] : [])),
   };
 }
 
-function placesOf(written: Exclude<GivenPlace, string>, { path, context }: Here): readonly (Place | Problem)[] {
+function parsePlaces(written: Exclude<GivenPlace, string>, { path, context }: Here): readonly (Place | Problem)[] {
   const { on, labels = {}, count = 1, ...change } = written;
   const read = readPlace(on, context);
-  if ("says" in read) return [{ path, says: read.says, came: on }];
+  if ("message" in read) return [{ path, message: read.message, actual: on }];
   const place: Place = { ...read, labels, ...change };
   if (count === 1) return [place];
   return Array.from({ length: count }, (_, index) => ({ ...place, name: `${place.name}-${index + 1}` }));
@@ -153,13 +153,13 @@ function placesOf(written: Exclude<GivenPlace, string>, { path, context }: Here)
 function incidentIn({ incident }: Given, { path, context }: Here): SimulatedIncident | Problem | null {
   if (incident === undefined) return null;
   const { on: typed, setBy, ...rest } = incident;
-  const [on] = typed === undefined ? [] : placesOf({ on: typed }, { path: [...path, "on"], context });
-  if (on !== undefined && "says" in on) return on;
+  const [on] = typed === undefined ? [] : parsePlaces({ on: typed }, { path: [...path, "on"], context });
+  if (on !== undefined && "message" in on) return on;
   return (
     personProblems(setBy, [...path, "setBy"])[0] ?? {
       ...rest,
       ...(on && { on }),
-      ...(setBy && { setBy: personOf(setBy) }),
+      ...(setBy && { setBy: toSimulatedPerson(setBy) }),
     }
   );
 }
@@ -168,11 +168,11 @@ function personProblems(person: GivenPerson | undefined, path: Path): readonly P
   const { signedIn, assurance = "" } = person ?? {};
   const isLinked = assurance.startsWith("linked");
   if (signedIn === undefined || assurance === "" || signedIn === isLinked) return [];
-  const says = `A person with the assurance ${assurance} has ${isLinked ? "" : "not "}signed in. Remove signedIn or assurance.`;
-  return [{ path: [...path, "signedIn"], says, came: String(signedIn) }];
+  const message = `A person with the assurance ${assurance} has ${isLinked ? "" : "not "}signed in. Remove signedIn or assurance.`;
+  return [{ path: [...path, "signedIn"], message, actual: String(signedIn) }];
 }
 
-function personOf({ signedIn, assurance, ...person }: GivenPerson): SimulatedPerson {
+function toSimulatedPerson({ signedIn, assurance, ...person }: GivenPerson): SimulatedPerson {
   const known = assurance ?? (signedIn === false ? "directory" : undefined);
   return { ...person, ...(known !== undefined && { assurance: known }) };
 }

@@ -12,17 +12,17 @@ export interface PlaceContext {
  * `production:payments/deployment.apps/api`; `production:/namespace/shop` is in no namespace; `production:shop/` is all of shop. As in
  * Slack, the default cluster may be left out: `shop/`.
  */
-export function readPlace(text: string, context: PlaceContext): Place | { readonly says: string } {
+export function readPlace(text: string, context: PlaceContext): Place | { readonly message: string } {
   const colon = text.indexOf(":");
   const [cluster, path] = colon === -1 ? withoutCluster(text, context) : [text.slice(0, colon), text.slice(colon + 1)];
   const known = context.clusters.find((one) => one.name === cluster);
   if (known === undefined) {
     const names = context.clusters.map((one) => one.name);
-    return { says: `“${text}” names no cluster that is configured; ${suggestion(cluster, names)}` };
+    return { message: `“${text}” names no cluster that is configured; ${suggestion(cluster, names)}` };
   }
   const [namespace = "", kind = "", name = "", ...more] = path.split("/");
   if (more.length > 0 || (kind === "" && name !== "") || (kind !== "" && name === ""))
-    return { says: `“${text}” is no place; write cluster:namespace/kind/name, cluster:namespace/ or cluster:.` };
+    return { message: `“${text}” is no place; write cluster:namespace/kind/name, cluster:namespace/ or cluster:.` };
   return {
     cluster,
     environment: known.environment,
@@ -34,6 +34,6 @@ export function readPlace(text: string, context: PlaceContext): Place | { readon
 }
 
 function withoutCluster(text: string, { clusters }: PlaceContext): readonly [string, string] {
-  const usual = clusters.find((one) => one.isDefault === true);
-  return usual === undefined || clusters.some((one) => one.name === text) ? [text, ""] : [usual.name, text];
+  const usual = clusters.find((cluster) => cluster.isDefault === true);
+  return usual === undefined || clusters.some((cluster) => cluster.name === text) ? [text, ""] : [usual.name, text];
 }

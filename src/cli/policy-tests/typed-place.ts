@@ -21,7 +21,7 @@ export interface Typed {
   readonly channel: Scope;
 }
 
-export type TypedPlace = { readonly place: Place; readonly warning?: string } | { readonly says: string };
+export type TypedPlace = { readonly place: Place; readonly warning?: string } | { readonly message: string };
 
 /** `text` is "" for a command without a target, which is then about its namespace or cluster. */
 export function readTypedPlace(text: string, { spec, flags, channel }: Typed, context: PlaceContext): TypedPlace {
@@ -47,13 +47,14 @@ export function readTypedPlace(text: string, { spec, flags, channel }: Typed, co
   const kind = written === undefined ? usualKind : (ownKind(written) ?? spelledKind(written));
   if (kind !== undefined && isClusterWide(kind)) return at(`${parts.namespace ?? ""}/${kind}/${parts.name}`);
   if (kind !== undefined && namespace !== null) return at(`${namespace}/${kind}/${parts.name}`);
-  const says = `“${text}” names no ${namespace === null ? "namespace" : "kind"}, and no cluster is asked here. Write it as NAMESPACE/KIND/NAME.`;
+  const message = `“${text}” names no ${namespace === null ? "namespace" : "kind"}, and no cluster is asked here. Write it as NAMESPACE/KIND/NAME.`;
   // Such a case has always loaded, as a question about the namespace of that name.
-  const asNamespace = isWord && namespace === null ? at(`${parts.name}/`) : { says };
-  return "says" in asNamespace ? asNamespace : { ...asNamespace, warning: `${says} It is read as a namespace.` };
+  const asNamespace = isWord && namespace === null ? at(`${parts.name}/`) : { message };
+  return "message" in asNamespace ? asNamespace : { ...asNamespace, warning: `${message} It is read as a namespace.` };
 }
 
-const wrapped = (read: Place | { readonly says: string }): TypedPlace => ("says" in read ? read : { place: read });
+const wrapped = (read: Place | { readonly message: string }): TypedPlace =>
+  "message" in read ? read : { place: read };
 
 const isClusterWide = (kind: string): boolean =>
   /^(node|namespace|persistentvolume|storageclass|clusterrole|clusterrolebinding|customresourcedefinition)(\.|$)/.test(

@@ -2,7 +2,7 @@
 
 import type { ClusterConfig, Config } from "../../core/config/config.ts";
 import { readLimited } from "../../core/files/read-limited.ts";
-import { objectNameOf } from "../../core/kube/installation.ts";
+import { botObjectName } from "../../core/kube/installation.ts";
 import type { Enforcement } from "../../kubernetes/enforcement.ts";
 import type { ListedKind } from "../../kubernetes/rbac.ts";
 import { writingAccounts } from "../../kubernetes/rbac-accounts.ts";
@@ -28,16 +28,18 @@ interface EnforceFlags {
 const splitList = (words: readonly string[] = []): readonly string[] => [
   ...new Set(
     words
-      .flatMap((one) => one.split(","))
+      .flatMap((word) => word.split(","))
       .map((one) => one.trim())
       .filter((one) => one !== ""),
   ),
 ];
 
-export function enforcementOf(config: Config, { name: cluster }: ClusterConfig, words: EnforceFlags): Enforcement {
+export function buildEnforcement(config: Config, { name: cluster }: ClusterConfig, words: EnforceFlags): Enforcement {
   const namespaces = splitList(words.enforce);
   const wrong =
-    namespaces.length === 0 ? "" : namespaces.find((one) => !/^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$/.test(one));
+    namespaces.length === 0
+      ? ""
+      : namespaces.find((namespace) => !/^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$/.test(namespace));
   if (wrong !== undefined)
     throw new UsageError(`--enforce “${wrong}” is not the name of a namespace. Example: --enforce shop payments`);
   if (namespaces.includes("kube-system"))
@@ -51,11 +53,11 @@ export function enforcementOf(config: Config, { name: cluster }: ClusterConfig, 
     exempt: splitList(words.exempt),
     onlyWarns: words.warn === true,
     accounts: writingAccounts(config).map(({ user }) => user),
-    webhook: webhookOf(config, cluster, words),
+    webhook: webhookSettings(config, cluster, words),
   };
 }
 
-function webhookOf(
+function webhookSettings(
   { http }: Config,
   cluster: string,
   { webhook, warn, "webhook-ca": ca }: EnforceFlags,
@@ -86,7 +88,7 @@ export function enforcementHeading({ cluster, namespaces, onlyWarns, installatio
   return [
     `# Cluster ${cluster} ${onlyWarns ? "warns of" : "refuses"} changes in ${namespaces.join(", ")} that did not come through Countersign.`,
     "# Printed by countersign rbac --enforce; apply with kubectl apply -f -. It replaces the earlier list of namespaces.",
-    `# To turn it off: kubectl delete --ignore-not-found validatingadmissionpolicybinding,validatingwebhookconfiguration ${objectNameOf(installation)}`,
+    `# To turn it off: kubectl delete --ignore-not-found validatingadmissionpolicybinding,validatingwebhookconfiguration ${botObjectName(installation)}`,
     "",
   ].join("\n");
 }

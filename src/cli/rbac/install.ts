@@ -2,10 +2,10 @@
 
 import type { ClusterConfig } from "../../core/config/config.ts";
 import { textAt } from "../../core/json/json.ts";
-import { botNamespaceOf } from "../../core/kube/installation.ts";
+import { botNamespaceName } from "../../core/kube/installation.ts";
 import type { RbacInput } from "../../kubernetes/rbac.ts";
 import { adminPlaceholder } from "../init/cluster-setup.ts";
-import { chartOf, readBuild } from "../init/image.ts";
+import { chartReference, readBuild } from "../init/image.ts";
 import { shellWord } from "../output.ts";
 import type { RbacOptions } from "./options.ts";
 import { rbacFileName, type SavedRbac } from "./saved.ts";
@@ -39,11 +39,11 @@ export function installCommand(
   const kubeconfig = textAt(known, "kubeconfig");
   const from = kubeconfig === "" ? "" : `--kubeconfig ${shellWord(kubeconfig)} `;
   return isForChart(cluster, install)
-    ? `helm ${from}--kube-context ${context} ${upgrade(install, chartOf(readBuild()), file)}`
+    ? `helm ${from}--kube-context ${context} ${upgrade(install, chartReference(readBuild()), file)}`
     : `kubectl ${from}--context ${context} apply -f ${shellWord(file)}`;
 }
 
 function upgrade({ bot, installation }: Install, chart: string, file: string): string {
-  const namespace = bot.kind === "User" ? botNamespaceOf(installation) : bot.namespace;
+  const namespace = bot.kind === "User" ? botNamespaceName(installation) : bot.namespace;
   return `upgrade countersign ${chart} -n ${shellWord(namespace)} --reset-then-reuse-values --set-file rbac.objects=${shellWord(file)}`;
 }

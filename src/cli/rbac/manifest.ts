@@ -3,15 +3,15 @@
 import type { ClusterConfig, Config, ImpersonationConfig } from "../../core/config/config.ts";
 import { type JsonObject, listAt, mapAt } from "../../core/json/json.ts";
 import {
-  alertsUserOf,
+  alertsUserName,
+  botObjectName,
   type Installation,
-  objectNameOf,
-  rbacManagerOf,
-  watchesUserOf,
+  rbacManagerName,
+  watchesUserName,
 } from "../../core/kube/installation.ts";
 import { catalogueManifests, grantedRoles } from "../../features/access/model/manifests.ts";
 import { systems } from "../../integrations/index.ts";
-import { type ListedKind, rbacObjects, subjectOf } from "../../kubernetes/rbac.ts";
+import { botSubject, type ListedKind, rbacObjects } from "../../kubernetes/rbac.ts";
 import { accountObjects } from "../../kubernetes/rbac-accounts.ts";
 import { bindings } from "../../kubernetes/rbac-objects.ts";
 import { ownRbacObjects } from "../../kubernetes/rbac-own.ts";
@@ -24,13 +24,13 @@ import { basicReads, verbRightsIn, watchReads } from "./verbs.ts";
 
 /** YAML for `kubectl apply` or the chart's `rbac.objects`. Throws a `UsageError` for a wrong kind or unlisted groups. */
 export function rbacManifest(config: Config, cluster: ClusterConfig, options: RbacOptions): string {
-  const rights = rightsOf(config, cluster, options);
+  const rights = computeRights(config, cluster, options);
   const hasChannels = config.watches.channels.length > 0;
   const objects = [
     ...catalogueManifests(config.access),
     ...(cluster.impersonation === undefined ? ownRbacObjects(rights) : rbacObjects(rights)),
     ...accountObjects(config, rights),
-    ...(config.accounts.some(({ user }) => user === watchesUserOf(config.installation))
+    ...(config.accounts.some(({ user }) => user === watchesUserName(config.installation))
       ? watchAccountObjects(watchReads(), rights.namespaces, config.installation)
       : []),
     ...(hasChannels || config.watches.account !== undefined
@@ -40,33 +40,38 @@ export function rbacManifest(config: Config, cluster: ClusterConfig, options: Rb
   ];
   return (
     rbacSummary(config, cluster, rights) +
-    objects.map((one) => compactYaml(labelled(one, config.installation))).join("---\n")
+    objects.map((object) => compactYaml(withLabels(object, config.installation))).join("---\n")
   );
 }
 
 /** The role `view` has no Secrets. */
 function alertsObjects({ accounts, installation }: Config, namespaces: Rights["namespaces"]): readonly JsonObject[] {
-  const name = alertsUserOf(installation);
+  const name = alertsUserName(installation);
   if (!accounts.some(({ user }) => user === name)) return [];
-  const subject = subjectOf({ kind: "User", name });
-  return bindings(objectNameOf(installation, "alerts-view"), "view", { namespaces, subject });
+  const subject = botSubject({ kind: "User", name });
+  return bindings(botObjectName(installation, "alerts-view"), "view", { namespaces, subject });
 }
 
 /** Each bot has its own value, so that deleting by this label leaves the rights of other bots. */
-function labelled(object: JsonObject, installation: Installation): JsonObject {
-  const labels = { "app.kubernetes.io/managed-by": rbacManagerOf(installation) };
+function withLabels(object: JsonObject, installation: Installation): JsonObject {
+  const labels = { "app.kubernetes.io/managed-by": rbacManagerName(installation) };
   return { ...object, metadata: { ...mapAt(object, "metadata"), labels } };
 }
 
 /** Returns the rights that every output for this configuration gives, whatever its flags. `doctor` checks them in the cluster. */
 export function narrowestRights(config: Config, cluster: ClusterConfig): Rights {
-  return rightsOf(config, cluster, { bot: { kind: "User", name: "" }, constrained: false, namespaces: [], groups: [] });
+  return computeRights(config, cluster, {
+    bot: { kind: "User", name: "" },
+    constrained: false,
+    namespaces: [],
+    groups: [],
+  });
 }
 
-function rightsOf(config: Config, cluster: ClusterConfig, options: RbacOptions): Rights {
+function computeRights(config: Config, cluster: ClusterConfig, options: RbacOptions): Rights {
   checkGroupsListed(cluster, options.groups);
   const mapping = cluster.impersonation;
-  const listed = (options.kinds ?? []).map(kindOf);
+  const listed = (options.kinds ?? []).map(parseKind);
   const allVerbs = options.allVerbs === true;
   const verbs = verbRightsIn(config, cluster, { listed, allVerbs });
   const unlinked = mapping?.unlinked ?? null;
@@ -87,7 +92,7 @@ function rightsOf(config: Config, cluster: ClusterConfig, options: RbacOptions):
     standing: options.standing === true,
     watchesSecrets: options.watchSecrets === true || cluster.watchTlsSecrets === true,
     watchesApps: options.watchApps === true,
-    commits: systems.some((one) => one.repositories !== undefined && listAt(config.file, one.name).length > 0),
+    commits: systems.some((system) => system.repositories !== undefined && listAt(config.file, system.name).length > 0),
     hasUid: (mapping?.uidClaim ?? null) !== null,
     extraKeys: Object.keys(mapping?.extra ?? {}),
     constrained: options.constrained,
@@ -95,7 +100,7 @@ function rightsOf(config: Config, cluster: ClusterConfig, options: RbacOptions):
 }
 
 /** `configmaps`, `deployments.apps` */
-export function kindOf(word: string): ListedKind {
+export function parseKind(word: string): ListedKind {
   const [resource = "", ...group] = word.split(".");
   if (!/^[a-z0-9-]+$/.test(resource))
     throw new UsageError(

@@ -5,7 +5,7 @@ import { parseAllDocuments } from "yaml";
 import { packageFile } from "../../app/version.ts";
 import type { ClusterConfig, Config } from "../../core/config/config.ts";
 import { type JsonObject, listAt, mapAt, textAt } from "../../core/json/json.ts";
-import { botNamespaceOf, reaperNameOf } from "../../core/kube/installation.ts";
+import { botNamespaceName, reaperObjectName } from "../../core/kube/installation.ts";
 import { type GrantResource, grantResources } from "../../core/records/access.ts";
 import { grantedRoles } from "../../features/access/model/manifests.ts";
 import { exactYaml } from "../../kubernetes/yaml-text.ts";
@@ -14,7 +14,7 @@ import { UsageError } from "../args.ts";
 export function reaperManifest(config: Config, cluster: ClusterConfig, image: string): string {
   if (!/^[\w][\w.:/@-]*$/.test(image))
     throw new UsageError(`--reaper “${image}” is not an image. Example: --reaper registry.example/countersign:TAG`);
-  const resources = resourcesOf(config);
+  const resources = reaperResources(config);
   if (resources.length === 0) throw new UsageError("access.roles has no role in Kubernetes, so no reaper is needed.");
   const { installation, access } = config;
   const flags = [
@@ -22,9 +22,9 @@ export function reaperManifest(config: Config, cluster: ClusterConfig, image: st
     ...(resources.length === grantResources.length ? [] : [`--resources, "${resources}", `]),
   ];
   const names: Readonly<Record<string, string>> = {
-    countersign: botNamespaceOf(installation),
+    countersign: botNamespaceName(installation),
     "countersign-grants": access.namespace,
-    "countersign-reaper": reaperNameOf(installation),
+    "countersign-reaper": reaperObjectName(installation),
   };
   const text = readFileSync(packageFile("deploy/reaper.yaml"), "utf8")
     .replace(/(?<= )countersign(-grants|-reaper)?(?=[\s,])/g, (name) => JSON.stringify(names[name]))
@@ -35,7 +35,7 @@ export function reaperManifest(config: Config, cluster: ClusterConfig, image: st
   return heading + objects.map(exactYaml).join("---\n");
 }
 
-function resourcesOf({ access }: Config): readonly GrantResource[] {
+function reaperResources({ access }: Config): readonly GrantResource[] {
   const { clusterRoles, roles, wide, accounts } = grantedRoles(access);
   const isUsed = {
     rolebindings: clusterRoles.length + roles.length > 0,

@@ -43,7 +43,7 @@ export function readSavedRbac(file: string): SavedRbac {
   const wrong = Object.entries(options).find(([key, value]) => !isOption(key, value));
   if (wrong !== undefined) throw damaged(`the saved option “${wrong[0]}”`);
   if (bot !== undefined && textAt(bot, "name") === "") throw damaged("the saved option “bot”");
-  return { options: { ...options, ...(bot !== undefined && { bot: botOf(bot) }) }, setup };
+  return { options: { ...options, ...(bot !== undefined && { bot: savedBotAccount(bot) }) }, setup };
 }
 
 function isOption(key: string, value: Json): boolean {
@@ -51,7 +51,7 @@ function isOption(key: string, value: Json): boolean {
   return lists.includes(key) && Array.isArray(value) && value.every((one) => typeof one === "string");
 }
 
-function botOf(saved: Json): BotAccount {
+function savedBotAccount(saved: Json): BotAccount {
   const [name, namespace] = [textAt(saved, "name"), textAt(saved, "namespace")];
   return namespace === "" ? { kind: "User", name } : { kind: "ServiceAccount", namespace, name };
 }

@@ -2,9 +2,9 @@
 
 import type { ClusterConfig, Config } from "../../core/config/config.ts";
 import { approvedGroup } from "../../core/kube/approved-group.ts";
-import { alertsUserOf, watchesUserOf } from "../../core/kube/installation.ts";
+import { alertsUserName, watchesUserName } from "../../core/kube/installation.ts";
 import { counted } from "../../core/text/plural.ts";
-import { catalogueRules, endRules, merged, writeRules } from "../../kubernetes/rbac.ts";
+import { catalogueRules, endRules, mergeRules, writeRules } from "../../kubernetes/rbac.ts";
 import type { Rule } from "../../kubernetes/rbac-objects.ts";
 import { headingLines, isForChart } from "./install.ts";
 import type { Rights } from "./options.ts";
@@ -15,8 +15,8 @@ const reading: readonly string[] = ["get", "list", "watch"];
 export function rbacSummary(config: Config, cluster: ClusterConfig, rights: Rights): string {
   const isOwn = cluster.impersonation === undefined;
   const { bot, listed } = rights;
-  const writing = rights.verbs.filter((verb) => writesOf(verb, rights).length > 0);
-  const written = resourcesOf(writing.flatMap((verb) => writesOf(verb, rights)));
+  const writing = rights.verbs.filter((verb) => verbWriteRules(verb, rights).length > 0);
+  const written = resourceNames(writing.flatMap((verb) => verbWriteRules(verb, rights)));
   const reviews = !isOwn || config.accounts.length > 0 || catalogueRules(rights).length > 0;
   const ofReviews = reviews ? " The bot may ask what others may do (subjectaccessreviews)." : "";
   const lines = [
@@ -36,15 +36,15 @@ export function rbacSummary(config: Config, cluster: ClusterConfig, rights: Righ
   return lines.map((line) => `# ${line.replace(/[\r\n\u0085\u2028\u2029]/g, " ")}\n`).join("");
 }
 
-function writesOf({ access }: VerbRights, rights: Rights): readonly Rule[] {
+function verbWriteRules({ access }: VerbRights, rights: Rights): readonly Rule[] {
   const { namespaces, accounts, cluster } = writeRules(access, rights);
   return [...namespaces, ...accounts, ...cluster].filter(
     ({ verbs }) => !verbs.includes("bind") && verbs.some((verb) => !reading.includes(verb)),
   );
 }
 
-function resourcesOf(rules: readonly Rule[]): readonly string[] {
-  const all = merged(rules).flatMap(({ resources }) => resources);
+function resourceNames(rules: readonly Rule[]): readonly string[] {
+  const all = mergeRules(rules).flatMap(({ resources }) => resources);
   return [
     ...new Set(all.filter((one) => !all.some((other) => one.startsWith(`${other}/`) && !one.endsWith("/token")))),
   ];
@@ -69,7 +69,7 @@ function alsoListed({ watches }: Config, { commits }: Rights): string {
 }
 
 function ownReads({ reads }: Rights): string {
-  const all = resourcesOf(reads);
+  const all = resourceNames(reads);
   const has = (resource: string) => reads.some(({ resources }) => resources.includes(resource));
   const notable = [
     "workloads",
@@ -96,7 +96,7 @@ function secrets({ impersonation, watchTlsSecrets }: ClusterConfig, rights: Righ
   const writers =
     rights.standing && !isOwn ? [] : names(({ access }) => hasSecrets(writeRules(access, rights).namespaces));
   const { accounts } = rights.granted;
-  const said = [
+  const clauses = [
     ...(readers.length === 0 ? [] : [`reads them for ${readers.join(", ")}`]),
     ...(writers.length === 0 ? [] : [`writes them for ${writers.join(", ")}`]),
     ...(rights.watchesSecrets
@@ -106,7 +106,7 @@ function secrets({ impersonation, watchTlsSecrets }: ClusterConfig, rights: Righ
       : []),
     ...(accounts === null ? [] : [`manages the tokens of grants in ${accounts}`]),
   ];
-  if (said.length > 0) return `the bot ${said.join("; ")}.`;
+  if (clauses.length > 0) return `the bot ${clauses.join("; ")}.`;
   return isOwn
     ? 'none. Helm releases are in Secrets: for those, name the verbs in a rule, as in verbs: ["helm *"].'
     : "none, except what the person who asks may read.";
@@ -131,7 +131,7 @@ function impersonation(
 
 function accountRights({ accounts, installation }: Config, { isOfInit }: Rights): string {
   const has = (name: string) => accounts.some(({ user }) => user === name);
-  const [watches, alerts] = [watchesUserOf(installation), alertsUserOf(installation)];
+  const [watches, alerts] = [watchesUserName(installation), alertsUserName(installation)];
   return [
     has(watches) ? ` ${watches} may read what diagnose reads, logs included, and no Secrets.` : "",
     has(alerts) && isOfInit ? ` ${alerts} has the ClusterRole view, which reads logs and no Secrets.` : "",

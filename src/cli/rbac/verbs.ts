@@ -1,12 +1,19 @@
 // Picks the verbs that can run in a cluster, with the rights that each needs. `countersign rbac` and `doctor` both use it.
 
 import { matchesWildcard } from "../../approvals/policy/glob.ts";
-import { rulesLettingIn } from "../../approvals/policy/may-ever.ts";
+import { allowingRules } from "../../approvals/policy/may-ever.ts";
 import { verbs } from "../../commands/index.ts";
-import { alwaysRead, isClusterScoped, isHelmVerb, readByWatches, readsListed, readsOf } from "../../commands/reads.ts";
+import {
+  alwaysRead,
+  isClusterScoped,
+  isHelmVerb,
+  readByWatches,
+  readsListed,
+  verbReads,
+} from "../../commands/reads.ts";
 import type { ClusterConfig, Config } from "../../core/config/config.ts";
 import { listAt } from "../../core/json/json.ts";
-import { roleOf } from "../../core/kube/role.ts";
+import { roleForVerb } from "../../core/kube/role.ts";
 import type { Rule as PolicyRule } from "../../core/policy/policy.ts";
 import { promotionVerb } from "../../core/records/promotion.ts";
 import type { AccessRule, AnyAction } from "../../core/verbs/action.ts";
@@ -31,14 +38,14 @@ export function verbRightsIn(config: Config, cluster: ClusterConfig, choice: Ver
   return [...verbs.values()].flatMap((verb) => {
     const rules = isConfigured(config, verb) ? rulesFor(config, cluster, verb) : [];
     const isNeeded = rules.length > 0 || choice.allVerbs || isReadForRules(config, verb);
-    return isNeeded ? [rightsOf(verb, choice.listed, isNamed(verb, rules))] : [];
+    return isNeeded ? [verbRights(verb, choice.listed, isNamed(verb, rules))] : [];
   });
 }
 
 function rulesFor({ policy }: Config, cluster: ClusterConfig, verb: AnyAction): readonly PolicyRule[] {
   // An extension is decided as the grant that it extends.
   const names = verb.name === "extend" ? ["extend", "grant"] : [verb.name];
-  return names.flatMap((name) => rulesLettingIn(policy, { ...verb, name }, cluster));
+  return names.flatMap((name) => allowingRules(policy, { ...verb, name }, cluster));
 }
 
 /** A rule with a quality gate reads the dataset as `quality` does. */
@@ -56,7 +63,7 @@ function isConfigured({ file, runbooks }: Config, { name, system, asks }: AnyAct
 
 /** `actions: read` and `verbs: "*"` were not written with Secrets in mind, so only a name gives a right on them. */
 function isNamed({ name }: AnyAction, rules: readonly PolicyRule[]): boolean {
-  return rules.some(({ match }) => match.verbs.some((one) => !one.startsWith("*") && matchesWildcard(one, name)));
+  return rules.some(({ match }) => match.verbs.some((verb) => !verb.startsWith("*") && matchesWildcard(verb, name)));
 }
 
 /** The kinds that a release can hold while the admin lists none. */
@@ -65,17 +72,17 @@ const chartKinds: readonly ListedKind[] = [
   ...["daemonsets", "deployments", "statefulsets"].map((resource) => ({ group: "apps", resource })),
 ];
 
-function rightsOf(verb: AnyAction, listed: readonly ListedKind[], isNamed: boolean): VerbRights {
+function verbRights(verb: AnyAction, listed: readonly ListedKind[], isNamed: boolean): VerbRights {
   const ofHelm =
     isNamed && isHelmVerb(verb) ? [{ group: "", resource: "secrets" }, ...(listed.length > 0 ? [] : chartKinds)] : [];
   const access = (verb.access ?? []).flatMap((rule): readonly AccessRule[] =>
     "listed" in rule ? [rule, ...ofHelm.map((kind) => ({ ...kind, verbs: rule.verbs }))] : [rule],
   );
   const resources = [
-    ...readsOf(verb).filter((resource) => isNamed || resource !== "secrets"),
+    ...verbReads(verb).filter((resource) => isNamed || resource !== "secrets"),
     ...(readsListed(verb) ? listed.map(kindText) : []),
   ];
-  return { name: verb.name, role: roleOf(verb.name), access, reads: resources.map(readRule) };
+  return { name: verb.name, role: roleForVerb(verb.name), access, reads: resources.map(readRule) };
 }
 
 export const kindText = ({ group, resource }: ListedKind): string => (group === "" ? resource : `${resource}.${group}`);

@@ -6,7 +6,7 @@ import { isRefusal } from "../../core/refusal.ts";
 import { visible } from "../../core/text/visible.ts";
 import { defineOwn } from "../../core/verbs/action.ts";
 import { optionalRest, word } from "../../core/verbs/params.ts";
-import { reasonIn } from "../../core/verbs/reason.ts";
+import { parseReason } from "../../core/verbs/reason.ts";
 
 const defineAnswerVerb = (choice: KeepOrRevoke, summary: string) =>
   defineOwn({
@@ -23,7 +23,7 @@ const defineAnswerVerb = (choice: KeepOrRevoke, summary: string) =>
       const item = await accessReviews.answer(args.item, {
         choice,
         by: person,
-        reason: reasonIn(args.reason) ?? "",
+        reason: parseReason(args.reason) ?? "",
         isPressed,
       });
       if (isRefusal(item)) return item;

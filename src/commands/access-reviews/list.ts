@@ -5,7 +5,7 @@ import { type AccessReviewItem, formatUnansweredRule, needsAnswer } from "../../
 import { refuse } from "../../core/refusal.ts";
 import { visible } from "../../core/text/visible.ts";
 import { defineRead } from "../../core/verbs/action.ts";
-import { flagOf, wholeNumber } from "../../core/verbs/params.ts";
+import { parsedFlag, wholeNumber } from "../../core/verbs/params.ts";
 
 const pageSize = 10;
 const pages = { usage: "N", summary: "which page", min: 1, max: 100 };
@@ -16,7 +16,7 @@ export const listAccessReview = defineRead({
   shows: [],
   summary: "List the access that waits for your review",
   examples: ["access review", "access review --page 2"],
-  params: { page: flagOf(pages, wholeNumber(pages)) },
+  params: { page: parsedFlag(pages, wholeNumber(pages)) },
   needs: ["accessReviews"],
   observe: async ({ accessReviews }, _args, { person, isShared }) =>
     isShared === true
@@ -27,19 +27,19 @@ export const listAccessReview = defineRead({
         )
       : accessReviews.waitingFor(person),
   answer: ({ campaign, items }, { page = 1 }) => {
-    const says = `Access review ${campaign.id}: ${items.length} for you to answer.`;
+    const text = `Access review ${campaign.id}: ${items.length} for you to answer.`;
     const start = (Math.min(page, Math.ceil(items.length / pageSize)) - 1) * pageSize;
     const shown = items.slice(start, start + pageSize);
     const own = campaign.items.filter(needsAnswer).length - items.length;
-    return message(says, [
+    return message(text, [
       {
         kind: "text",
         icon: "info",
-        text: [says, " It ends ", time(campaign.until), `. ${formatUnansweredRule(campaign)}`],
+        text: [text, " It ends ", time(campaign.until), `. ${formatUnansweredRule(campaign)}`],
       },
       {
         kind: "list",
-        rows: shown.map(rowOf),
+        rows: shown.map(renderRow),
         others: items.length - shown.length,
         toSee: `Answer these and list again, or add --page ${page + 1}.`,
       },
@@ -55,7 +55,7 @@ export const listAccessReview = defineRead({
   },
 });
 
-function rowOf({ id, what, says }: AccessReviewItem): readonly Piece[] {
+function renderRow({ id, what, says }: AccessReviewItem): readonly Piece[] {
   return [
     { kind: "text", text: [code(id), visible(` ${what}${says === undefined ? "" : `. Not revoked: ${says}`}`)] },
     {

@@ -15,13 +15,13 @@ import { signInAgainHint } from "../../core/sign-in-again.ts";
 import { dayMs, hourMs } from "../../core/time/duration.ts";
 import { defineChange } from "../../core/verbs/action.ts";
 import { checkNeeds } from "../../core/verbs/check.ts";
-import { flag, flagOf, withKeyword, word } from "../../core/verbs/params.ts";
+import { flag, parsedFlag, withKeyword, word } from "../../core/verbs/params.ts";
 import { readDuration } from "../../core/verbs/read-args.ts";
 import { gatherAccess } from "../../features/access-reviews/model/gather.ts";
 import { acrossParams, targetsAcross } from "../../kubernetes/live/across-clusters.ts";
 
 const example = "access review start platform -n shop for 7d --unanswered keep";
-const badArgument = (says: string): Refusal => refuse("bad-argument", says, `Example: \`/ops ${example}\``);
+const badArgument = (message: string): Refusal => refuse("bad-argument", message, `Example: \`/ops ${example}\``);
 
 export const startAccessReview = defineChange({
   name: "access review start",
@@ -35,7 +35,7 @@ export const startAccessReview = defineChange({
     reviewers: word({ usage: "GROUP", summary: "the group that reviews" }),
     for: withKeyword(
       "for",
-      flagOf({ usage: "DURATION", summary: "time to answer, from 1h to 31d; 7d if left out" }, readDuration),
+      parsedFlag({ usage: "DURATION", summary: "time to answer, from 1h to 31d; 7d if left out" }, readDuration),
     ),
     unanswered: flag({ usage: "keep|revoke", summary: "what happens to access without an answer; required" }),
     ...acrossParams,

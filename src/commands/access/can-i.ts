@@ -2,7 +2,7 @@
 // It answers only those who may request the change, so that people who are not signed in can't learn the policy.
 
 import { eligibleParts } from "../../changes/render/request.ts";
-import { folded } from "../../core/messages/folded.ts";
+import { foldParts } from "../../core/messages/folded.ts";
 import { bold, message, type Part, type Text } from "../../core/messages/message.ts";
 import type { Decision, Question } from "../../core/policy/policy.ts";
 import { asDiff } from "../../core/policy/question.ts";
@@ -12,7 +12,7 @@ import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { nearest } from "../../core/text/nearest.ts";
 import { defineRead } from "../../core/verbs/action.ts";
 import { sentence } from "../../core/verbs/command-text.ts";
-import { clusterIn, flag, scope, type Target, withKeyword, word } from "../../core/verbs/params.ts";
+import { flag, scope, type Target, targetCluster, withKeyword, word } from "../../core/verbs/params.ts";
 import { verbNamed as withoutAlias } from "../../core/verbs/verb-aliases.ts";
 import { canIExtraArgs, canIExtraParams, isPersonFirst } from "../../features/access/model/can-i-args.ts";
 
@@ -89,8 +89,15 @@ export const canI = defineRead({
     const isOfAnyKind = decision.kind === "deny" && args.kind === undefined && args.target.kind !== "object";
     const narrower = isOfAnyKind ? await simulate({ ...command, kind: commonKind }) : null;
     const other = narrower === null || isRefusal(narrower) ? null : await policy.decide(narrower);
-    const ofCommonKind = other === null || isRefusal(other) || other.kind === "deny" ? null : other;
-    return { verb: verb.name, decision, lines, opens: policy.opens(question), eligible, ofCommonKind };
+    const decideForCommonKind = other === null || isRefusal(other) || other.kind === "deny" ? null : other;
+    return {
+      verb: verb.name,
+      decision,
+      lines,
+      opens: policy.opens(question),
+      eligible,
+      ofCommonKind: decideForCommonKind,
+    };
   },
   answer: ({ verb, decision, lines, opens, eligible, ofCommonKind }, { target }) => {
     const parts: Part[] = [
@@ -107,7 +114,7 @@ export const canI = defineRead({
       // The first line of the other decisions repeats the answer.
       ...(decision.kind === "approvals" ? [{ kind: "text", text: lines.slice(0, 1) } as const] : []),
       ...eligibleParts(eligible),
-      ...folded("Rule by rule", lines.length > 1 ? [{ kind: "code", text: lines.slice(1).join("\n") }] : []),
+      ...foldParts("Rule by rule", lines.length > 1 ? [{ kind: "code", text: lines.slice(1).join("\n") }] : []),
       {
         kind: "small",
         text: [
@@ -136,7 +143,7 @@ function byKindParts(
   { all, common }: Record<"all" | "common", Decision>,
 ): readonly Part[] {
   const namespace = target.kind === "namespace" ? ` -n ${target.namespace}` : "";
-  const cluster = clusterIn(target);
+  const cluster = targetCluster(target);
   const example = `can-i ${verb.replaceAll(" ", "-")} KIND${namespace}${cluster === null ? "" : ` --cluster ${cluster}`}`;
   return [
     { kind: "text", icon: "info", text: ["It depends on the kind."] },
@@ -168,7 +175,7 @@ function formatDecision(decision: Decision, verb: string): Text {
 }
 
 function verbNamed({ verbs }: Catalogue, typed: string): VerbEntry | Refusal {
-  const names = verbs.map((one) => one.name.replaceAll(" ", "-"));
+  const names = verbs.map((verb) => verb.name.replaceAll(" ", "-"));
   const found = verbs[names.indexOf(withoutAlias(typed.toLowerCase()))];
   if (found !== undefined) return found;
   const [near] = nearest(typed.toLowerCase(), names, 1);

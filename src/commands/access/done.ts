@@ -3,7 +3,7 @@
 import { endedMessage } from "../../changes/render/grant.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { defineOwn } from "../../core/verbs/action.ts";
-import { wordOf } from "../../core/verbs/params.ts";
+import { parsedWord } from "../../core/verbs/params.ts";
 import { grantParam, readGrantId } from "../../features/access/model/find-grant.ts";
 
 export const done = defineOwn({
@@ -11,7 +11,7 @@ export const done = defineOwn({
   stops: false,
   summary: "End access that you no longer need",
   examples: ["done r-4k7m2qx"],
-  params: { grant: wordOf(grantParam, readGrantId) },
+  params: { grant: parsedWord(grantParam, readGrantId) },
   needs: ["grants"],
   run: async ({ grants }, args, commandContext) => {
     const ended = await grants.end(args.grant, commandContext.person, { how: "done", reason: null });

@@ -5,7 +5,7 @@ import { draft, mergePatch } from "../../changes/drafts/change.ts";
 import { boundRules, roleNamed } from "../../changes/grants/catalogue-role.ts";
 import { expiresAfter } from "../../changes/grants/grant-objects.ts";
 import { type JsonObject, textAt } from "../../core/json/json.ts";
-import { accessesOf } from "../../core/kube/compare-rules.ts";
+import { expandRules } from "../../core/kube/compare-rules.ts";
 import { fieldManager, fullName, type ObjectRef, pathOf } from "../../core/kube/kube.ts";
 import type { RightsRule } from "../../core/kube/rights.ts";
 import type { Clusters } from "../../core/ports/clusters.ts";
@@ -23,11 +23,11 @@ import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { formatDuration, formatDurationArg } from "../../core/time/duration.ts";
 import { defineChange } from "../../core/verbs/action.ts";
 import { findRequest } from "../../core/verbs/find-request.ts";
-import { withKeyword, wordOf } from "../../core/verbs/params.ts";
+import { parsedWord, withKeyword } from "../../core/verbs/params.ts";
 import { readDuration } from "../../core/verbs/read-args.ts";
 import { findGrant, formatRegrantHint, grantParam, readGrantId } from "../../features/access/model/find-grant.ts";
 import { rightsLines } from "../../features/access/model/rights.ts";
-import { clusterOf, type Live } from "../../kubernetes/live/live.ts";
+import { type Live, requireCluster } from "../../kubernetes/live/live.ts";
 import { normalizeObject } from "../../kubernetes/normalise.ts";
 import { patchGrants } from "../cluster/rights/access.ts";
 
@@ -51,8 +51,8 @@ export const extend = defineChange({
   summary: "Request more time for active access",
   examples: ["extend r-4k7m2qx for 1h because the migration takes longer"],
   params: {
-    grant: wordOf(grantParam, readGrantId),
-    for: withKeyword("for", wordOf(forParam, readDuration)),
+    grant: parsedWord(grantParam, readGrantId),
+    for: withKeyword("for", parsedWord(forParam, readDuration)),
   },
   needs: ["clusters", "grants", "requests"],
   observe: async ({ clusters, grants, requests }, args): Promise<Facts | Refusal> => {
@@ -100,7 +100,7 @@ export const extend = defineChange({
       where: grant.where,
       rules,
       probe: null,
-      gains: grant.membership === undefined ? rightsLines(accessesOf(rules, namespaceOf(grant))) : [grant.role],
+      gains: grant.membership === undefined ? rightsLines(expandRules(rules, grantNamespace(grant))) : [grant.role],
     };
     const { membership } = grant;
     return draft({
@@ -129,7 +129,7 @@ export const extend = defineChange({
 
 /** Reads with the rights of an approved request, because the holder of a grant may be unable to see its objects. */
 async function readGrantObject(clusters: Clusters, own: ObjectRef): Promise<Live | Refusal> {
-  const cluster = clusterOf(clusters, own.cluster);
+  const cluster = requireCluster(clusters, own.cluster);
   if (isRefusal(cluster)) return cluster;
   const object = await cluster.readToWrite(own);
   if (isRefusal(object)) return object;
@@ -142,11 +142,11 @@ async function readGrantObject(clusters: Clusters, own: ObjectRef): Promise<Live
 }
 
 async function rulesNow(clusters: Clusters, grant: Grant, role: RoleConfig): Promise<readonly RightsRule[] | Refusal> {
-  const cluster = clusterOf(clusters, grant.objects.at(-1)?.cluster ?? "");
-  return isRefusal(cluster) ? cluster : boundRules(cluster, role, namespaceOf(grant));
+  const cluster = requireCluster(clusters, grant.objects.at(-1)?.cluster ?? "");
+  return isRefusal(cluster) ? cluster : boundRules(cluster, role, grantNamespace(grant));
 }
 
-function namespaceOf(grant: Grant): string | null {
+function grantNamespace(grant: Grant): string | null {
   return grant.objects.at(-1)?.namespace ?? null;
 }
 

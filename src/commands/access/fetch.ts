@@ -4,7 +4,7 @@
 import { code, message, time } from "../../core/messages/message.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { defineOwn } from "../../core/verbs/action.ts";
-import { wordOf } from "../../core/verbs/params.ts";
+import { parsedWord } from "../../core/verbs/params.ts";
 import { grantParam, readGrantId } from "../../features/access/model/find-grant.ts";
 
 export const fetchKubeconfig = defineOwn({
@@ -12,7 +12,7 @@ export const fetchKubeconfig = defineOwn({
   stops: false,
   summary: "Get the kubeconfig of your temporary access (shown once)",
   examples: ["kubeconfig r-4k7m2qx"],
-  params: { grant: wordOf(grantParam, readGrantId) },
+  params: { grant: parsedWord(grantParam, readGrantId) },
   needs: ["identity"],
   run: async ({ identity }, args, commandContext) => {
     const offer = await identity.handOver(commandContext.person, args.grant);

@@ -5,13 +5,13 @@ import { draft } from "../../changes/drafts/change.ts";
 import { boundRules, roleNamed } from "../../changes/grants/catalogue-role.ts";
 import { grantKinds } from "../../changes/grants/grant-objects.ts";
 import { checkGrantLength, credentialFor, parseGrantStart } from "../../changes/grants/grant-time.ts";
-import { type Person, refOf } from "../../core/person.ts";
+import { type Person, toPersonRef } from "../../core/person.ts";
 import type { RoleConfig } from "../../core/records/access.ts";
 import type { Draft } from "../../core/records/plan.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { formatDurationArg } from "../../core/time/duration.ts";
 import { defineChange } from "../../core/verbs/action.ts";
-import { flag, flagOf, place, type Target, withKeyword, word, wordOf } from "../../core/verbs/params.ts";
+import { flag, parsedFlag, parsedWord, place, type Target, withKeyword, word } from "../../core/verbs/params.ts";
 import { readDuration } from "../../core/verbs/read-args.ts";
 import { type GrantFacts, grantDraft, whereText } from "../../features/access/model/grant-draft.ts";
 import {
@@ -21,12 +21,12 @@ import {
 } from "../../features/access/model/grant-membership.ts";
 import {
   findOverlappingGrants,
-  isBindingGrantOf,
+  isSameBindingGrant,
   refuseAlreadyHeld,
 } from "../../features/access/model/grant-overlap.ts";
-import { granteeClusterNames, granteeOf, readPerson } from "../../features/access/model/grantee.ts";
+import { granteeClusterNames, lookUpGrantee, readPerson } from "../../features/access/model/grantee.ts";
 import { findGainedRights } from "../../features/access/model/rights.ts";
-import { clusterOf } from "../../kubernetes/live/live.ts";
+import { requireCluster } from "../../kubernetes/live/live.ts";
 import { createGrants } from "../cluster/rights/access.ts";
 
 const forParam = { usage: "DURATION", summary: "how long: 30m, 2h" };
@@ -47,12 +47,12 @@ export const grant = defineChange({
     "grant me read-logs on shop for 1h --from 18:00 because of tonight's release",
   ],
   params: {
-    person: wordOf({ usage: "PERSON", summary: "@somebody, or me" }, readPerson),
+    person: parsedWord({ usage: "PERSON", summary: "@somebody, or me" }, readPerson),
     role: word({ usage: "ROLE", summary: "one of the configured roles" }),
     on: withKeyword("on", place({ summary: "a namespace or a cluster; left out for roles of other systems" })),
-    for: withKeyword("for", wordOf(forParam, readDuration)),
+    for: withKeyword("for", parsedWord(forParam, readDuration)),
     from: flag(fromParam),
-    as: flagOf(asParam, (text) => text.toLowerCase()),
+    as: parsedFlag(asParam, (text) => text.toLowerCase()),
   },
   needs: ["clusters", "people", "grants"],
   observe: async (
@@ -63,14 +63,14 @@ export const grant = defineChange({
     const role = roleNamed(grants.catalogue, args.role);
     if (isRefusal(role)) return role;
     const isElsewhere = role.bound.kind === "membership";
-    const place = isElsewhere ? null : placeOf(role, args);
+    const place = isElsewhere ? null : grantPlace(role, args);
     if (isRefusal(place)) return place;
     const credential = credentialFor(role, args.as);
     if (isRefusal(credential)) return credential;
     const commandFor = (lengthMs: number) => formatGrantCommand(role, { ...args, for: lengthMs }, placeText(args.on));
     const tooLongOrShort = checkGrantLength(role, { credential, lengthMs: args.for, commandFor });
     if (tooLongOrShort !== null) return tooLongOrShort;
-    const grantee = await granteeOf(people, args.person, commandContext);
+    const grantee = await lookUpGrantee(people, args.person, commandContext);
     if (isRefusal(grantee)) return grantee;
     const start = await startFor(people, args.from, commandContext);
     if (isRefusal(start)) return start;
@@ -78,14 +78,14 @@ export const grant = defineChange({
     if (place === null) return observeMembership(grants, role, { grantee, notBefore: start, held });
     const names = granteeClusterNames(grants, grantee, place.cluster, commandContext);
     if (isRefusal(names)) return names;
-    const cluster = clusterOf(clusters, place.cluster);
+    const cluster = requireCluster(clusters, place.cluster);
     if (isRefusal(cluster)) return cluster;
     const kinds = await grantKinds(cluster);
     if (isRefusal(kinds)) return kinds;
     const rules = await boundRules(cluster, role, place.namespace);
     if (isRefusal(rules)) return rules;
     const where = whereText(place.cluster, place.namespace);
-    const same = held.lasting.find((one) => isBindingGrantOf(one, { role: role.name, where })) ?? null;
+    const same = held.lasting.find((one) => isSameBindingGrant(one, { role: role.name, where })) ?? null;
     const gained = await findGainedRights(cluster, names, {
       rules,
       namespace: place.namespace,
@@ -110,17 +110,17 @@ export const grant = defineChange({
     };
   },
   decide: (facts, args, commandContext): Draft | Refusal => {
-    const wanted = { lengthMs: args.for, commandContext, beneficiary: refOf(facts.grantee) };
+    const wanted = { lengthMs: args.for, commandContext, beneficiary: toPersonRef(facts.grantee) };
     if (facts.kind === "membership") {
       const made = membershipDraft(facts, wanted);
       return isRefusal(made) ? made : draft(made);
     }
     if (facts.gained.lines.length === 0) {
-      const says = `${facts.grantee.name} can already do everything that ${facts.role.name} gives there`;
+      const message = `${facts.grantee.name} can already do everything that ${facts.role.name} gives there`;
       const { heldBy } = facts.gained;
       return heldBy === null
-        ? refuse("already-so", `${says}.`, "No access is needed.")
-        : refuseAlreadyHeld(says, heldBy);
+        ? refuse("already-so", `${message}.`, "No access is needed.")
+        : refuseAlreadyHeld(message, heldBy);
     }
     return draft(grantDraft(facts, wanted));
   },
@@ -146,7 +146,7 @@ interface GrantArgs {
   readonly from?: string | undefined;
 }
 
-function placeOf(role: RoleConfig, wanted: GrantArgs): { cluster: string; namespace: string | null } | Refusal {
+function grantPlace(role: RoleConfig, wanted: GrantArgs): { cluster: string; namespace: string | null } | Refusal {
   const target = wanted.on;
   if (role.scope === "namespace" && target.kind === "namespace")
     return { cluster: target.cluster, namespace: target.namespace };

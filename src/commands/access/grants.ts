@@ -6,8 +6,8 @@ import type { Grant } from "../../core/records/access.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { plural } from "../../core/text/plural.ts";
 import { defineRead } from "../../core/verbs/action.ts";
-import { optionalWordOf } from "../../core/verbs/params.ts";
-import { granteeOf, readPerson } from "../../features/access/model/grantee.ts";
+import { optionalParsedWord } from "../../core/verbs/params.ts";
+import { lookUpGrantee, readPerson } from "../../features/access/model/grantee.ts";
 
 const maxGrants = 100;
 
@@ -17,10 +17,10 @@ export const grants = defineRead({
   shows: [],
   summary: "List temporary access: who has what, until when",
   examples: ["grants", "grants me", "grants @U0BEN0001"],
-  params: { person: optionalWordOf({ usage: "PERSON", summary: "@somebody, or me" }, readPerson) },
+  params: { person: optionalParsedWord({ usage: "PERSON", summary: "@somebody, or me" }, readPerson) },
   needs: ["grants", "people"],
   observe: async ({ grants: port, people }, args, commandContext): Promise<readonly Grant[] | Refusal> => {
-    const who = args.person === undefined ? null : await granteeOf(people, args.person, commandContext);
+    const who = args.person === undefined ? null : await lookUpGrantee(people, args.person, commandContext);
     if (isRefusal(who)) return who;
     return port.list({
       states: ["planned", "active", "ending"],

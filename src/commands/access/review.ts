@@ -4,8 +4,8 @@ import { code, message } from "../../core/messages/message.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { defineOwn } from "../../core/verbs/action.ts";
 import { readRequestId } from "../../core/verbs/find-request.ts";
-import { optionalRest, wordOf } from "../../core/verbs/params.ts";
-import { reasonIn } from "../../core/verbs/reason.ts";
+import { optionalRest, parsedWord } from "../../core/verbs/params.ts";
+import { parseReason } from "../../core/verbs/reason.ts";
 
 export const review = defineOwn({
   name: "review",
@@ -16,22 +16,22 @@ export const review = defineOwn({
     "review r-4k7m2qx not-ok because payments was on call and answered within a minute",
   ],
   params: {
-    request: wordOf({ usage: "REQUEST", summary: "the request that used break-glass" }, readRequestId),
-    verdict: wordOf({ usage: "ok|not-ok", summary: "whether the use was right" }, readVerdict),
+    request: parsedWord({ usage: "REQUEST", summary: "the request that used break-glass" }, readRequestId),
+    verdict: parsedWord({ usage: "ok|not-ok", summary: "whether the use was right" }, readVerdict),
     reason: optionalRest({ usage: "REASON", summary: "why" }),
   },
   needs: ["breakGlass"],
   run: async ({ breakGlass }, args, commandContext) => {
-    const given = { by: commandContext.person, ok: args.verdict === "ok", reason: reasonIn(args.reason) ?? "" };
+    const given = { by: commandContext.person, ok: args.verdict === "ok", reason: parseReason(args.reason) ?? "" };
     const done = await breakGlass.review(args.request, given);
     if (isRefusal(done)) return done;
     const missing = done.rule.count - done.verdicts.length;
-    const says =
+    const text =
       done.state === "open"
         ? `${missing} more ${missing === 1 ? "is" : "are"} needed.`
         : `The review is complete: ${done.state}.`;
     return message(`Your review of ${done.request} is recorded.`, [
-      { kind: "text", icon: "ok", text: ["Your review of ", code(done.request), ` is recorded. ${says}`] },
+      { kind: "text", icon: "ok", text: ["Your review of ", code(done.request), ` is recorded. ${text}`] },
     ]);
   },
 });

@@ -23,9 +23,9 @@ export const reviews = defineRead({
       ]);
     const open = all.filter((one) => one.state === "open");
     const done = all.filter((one) => one.state !== "open");
-    const listOf = (some: readonly Review[]): Part => ({
+    const listOf = (reviews: readonly Review[]): Part => ({
       kind: "list",
-      rows: some.map((one) => reviewParts(one, now)),
+      rows: reviews.map((review) => reviewParts(review, now)),
       toSee: "To see every use: `/ops audit breakglass.used`",
     });
     const parts: Part[] = [];

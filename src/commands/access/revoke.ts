@@ -3,8 +3,8 @@
 import { endedMessage } from "../../changes/render/grant.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { defineOwn } from "../../core/verbs/action.ts";
-import { optionalRest, wordOf } from "../../core/verbs/params.ts";
-import { reasonIn } from "../../core/verbs/reason.ts";
+import { optionalRest, parsedWord } from "../../core/verbs/params.ts";
+import { parseReason } from "../../core/verbs/reason.ts";
 import { grantParam, readGrantId } from "../../features/access/model/find-grant.ts";
 
 export const revoke = defineOwn({
@@ -13,14 +13,14 @@ export const revoke = defineOwn({
   summary: "End temporary access now, yours or somebody's",
   examples: ["revoke r-4k7m2qx", "revoke r-4k7m2qx because the incident is over"],
   params: {
-    grant: wordOf(grantParam, readGrantId),
+    grant: parsedWord(grantParam, readGrantId),
     reason: optionalRest({ usage: "REASON", summary: "why" }),
   },
   needs: ["grants"],
   run: async ({ grants }, args, commandContext) => {
     const ended = await grants.end(args.grant, commandContext.person, {
       how: "revoked",
-      reason: reasonIn(args.reason),
+      reason: parseReason(args.reason),
     });
     return isRefusal(ended) ? ended : endedMessage(ended);
   },

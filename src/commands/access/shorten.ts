@@ -5,7 +5,7 @@ import { isRefusal } from "../../core/refusal.ts";
 import { formatDuration } from "../../core/time/duration.ts";
 import { defineOwn } from "../../core/verbs/action.ts";
 import { readRequestId } from "../../core/verbs/find-request.ts";
-import { withKeyword, wordOf } from "../../core/verbs/params.ts";
+import { parsedWord, withKeyword } from "../../core/verbs/params.ts";
 import { readDuration } from "../../core/verbs/read-args.ts";
 
 const requestParam = { usage: "REQUEST", summary: "the id of the waiting request" };
@@ -17,8 +17,8 @@ export const shorten = defineOwn({
   summary: "Shorten a requested grant before approving it",
   examples: ["shorten r-4k7m2qx to 30m"],
   params: {
-    request: wordOf(requestParam, readRequestId),
-    to: withKeyword("to", wordOf(lengthParam, readDuration)),
+    request: parsedWord(requestParam, readRequestId),
+    to: withKeyword("to", parsedWord(lengthParam, readDuration)),
   },
   needs: ["grants"],
   run: async ({ grants }, args, commandContext) => {

@@ -10,7 +10,7 @@ import type { CommandContext } from "../../core/verbs/context.ts";
 import { target } from "../../core/verbs/params.ts";
 import { checkNotHeld } from "../../features/quality/model/holds.ts";
 import { postgresBackup } from "../../kubernetes/backups/cloudnative-pg.ts";
-import { backupLabel, sourceKinds, systemLabelOf } from "../../kubernetes/backups/system.ts";
+import { backupLabel, sourceKinds, systemLabel } from "../../kubernetes/backups/system.ts";
 import { veleroBackup } from "../../kubernetes/backups/velero.ts";
 import { creationFrom, type Origin, readOrigin, runsWithinMs } from "../../kubernetes/live/made-from.ts";
 
@@ -44,7 +44,7 @@ export const backup = defineChange({
 });
 
 function byJob(origin: Origin, commandContext: CommandContext): Draft | Refusal {
-  if (systemLabelOf(origin) === "")
+  if (systemLabel(origin) === "")
     return refuse(
       "bad-argument",
       `${fullName(origin.ref)} is not a backup: it has no label ${backupLabel}.`,

@@ -4,13 +4,13 @@ import { fullName } from "../../core/kube/kube.ts";
 import type { Clusters } from "../../core/ports/clusters.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { defineRead } from "../../core/verbs/action.ts";
-import { clusterIn, scope, type Target } from "../../core/verbs/params.ts";
+import { scope, type Target, targetCluster } from "../../core/verbs/params.ts";
 import { postgresSystems } from "../../kubernetes/backups/cloudnative-pg.ts";
 import { jobSystems } from "../../kubernetes/backups/jobs.ts";
 import { type FoundBackups, sourceKinds } from "../../kubernetes/backups/system.ts";
 import { veleroSystems } from "../../kubernetes/backups/velero.ts";
-import { listerOf } from "../../kubernetes/live/list.ts";
-import { clusterOf } from "../../kubernetes/live/live.ts";
+import { createLister } from "../../kubernetes/live/list.ts";
+import { requireCluster } from "../../kubernetes/live/live.ts";
 import { render } from "./render.ts";
 
 const tools = [
@@ -30,7 +30,7 @@ export const backups = defineRead({
   },
   needs: ["clusters", "clock"],
   async observe({ clusters, clock }, { target }) {
-    const only = clusterIn(target);
+    const only = targetCluster(target);
     const names = only === null ? clusters.all().map(({ name }) => name) : [only];
     const found = (await Promise.all(names.map((name) => readClusterBackups(clusters, name, target)))).flat();
     const systems = found
@@ -51,8 +51,8 @@ export async function readClusterBackups(
 ): Promise<readonly FoundBackups[]> {
   const object = target.kind === "object" ? target.object : null;
   const namespace = target.kind === "namespace" ? target.namespace : (object?.namespace ?? null);
-  const cluster = clusterOf(clusters, name);
-  const list = isRefusal(cluster) ? cluster : await listerOf(cluster, namespace);
+  const cluster = requireCluster(clusters, name);
+  const list = isRefusal(cluster) ? cluster : await createLister(cluster, namespace);
   if (isRefusal(list)) return [{ systems: [], gaps: [`${list.message} ${list.hint}`] }];
   return Promise.all(
     tools.filter(([group]) => object === null || object.kind.group === group).map(([, read]) => read(list)),

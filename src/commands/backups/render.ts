@@ -20,12 +20,12 @@ import {
   type FoundBackups,
 } from "../../kubernetes/backups/system.ts";
 import {
-  annotationOf,
   type BackupState,
   type BackupStatus,
   backupStates,
-  backupStatusOf,
+  backupStatus,
   defaultRpo,
+  readAnnotation,
   rpoAnnotation,
 } from "./status.ts";
 
@@ -44,18 +44,18 @@ const icons: Readonly<Record<BackupState, Icon>> = {
 
 export function render({ systems, gaps }: FoundBackups, now: number): Message {
   const statuses = systems
-    .map((system) => backupStatusOf(system, now))
+    .map((system) => backupStatus(system, now))
     .sort(
       (a, b) => backupStates.indexOf(a.state) - backupStates.indexOf(b.state) || (a.good?.at ?? 0) - (b.good?.at ?? 0),
     );
-  const summary = summaryOf(statuses, gaps);
+  const summary = renderSummary(statuses, gaps);
   const isWell = gaps.length === 0 && statuses[0]?.state === "within RPO";
   const parts: Part[] = [{ kind: "heading", icon: isWell ? "ok" : "warn", text: summary }];
   parts.push(...gapParts(gaps.slice(0, maxGaps)));
   const toSee = "To see them, name a namespace: `/ops backups NAMESPACE`";
   if (gaps.length > maxGaps)
     parts.push({ kind: "small", text: [`and ${gaps.length - maxGaps} more that were not read. ${toSee}`] });
-  if (statuses.length > 0) parts.push({ kind: "list", rows: statuses.map((one) => rowOf(one, now)), toSee });
+  if (statuses.length > 0) parts.push({ kind: "list", rows: statuses.map((status) => renderRow(status, now)), toSee });
   else if (gaps.length === 0)
     parts.push({
       kind: "text",
@@ -68,16 +68,16 @@ export function render({ systems, gaps }: FoundBackups, now: number): Message {
   return message(summary, parts);
 }
 
-function summaryOf(statuses: readonly BackupStatus[], gaps: readonly string[]): string {
+function renderSummary(statuses: readonly BackupStatus[], gaps: readonly string[]): string {
   if (statuses.length === 0) return gaps.length === 0 ? "No backups found" : "Backups: unknown";
   const counts = [...Map.groupBy(statuses, ({ state }) => state)].map(([state, some]) => `${some.length} ${state}`);
   return `Backups${gaps.length === 0 ? "" : " (incomplete)"}: ${counts.join(", ")}`;
 }
 
-function rowOf(status: BackupStatus, now: number): readonly Piece[] {
+function renderRow(status: BackupStatus, now: number): readonly Piece[] {
   const { system, state } = status;
-  const lines = [[ageLine(status, now)], ...remarksOf(status, now), [code(fullName(system.sources[0].ref))]];
-  const buttons = buttonsOf(system);
+  const lines = [[ageLine(status, now)], ...renderRemarks(status, now), [code(fullName(system.sources[0].ref))]];
+  const buttons = renderButtons(system);
   return [
     {
       kind: "text",
@@ -92,30 +92,30 @@ export function ageLine({ system, good, rpoMs, isAhead }: BackupStatus, now: num
   const last =
     good === undefined
       ? "No good backup found."
-      : `Last good backup ${isAhead ? "is dated in the future" : ago(good, now)}.`;
-  const rpo = annotationOf(system, rpoAnnotation) ?? `${defaultRpo} (default)`;
+      : `Last good backup ${isAhead ? "is dated in the future" : formatAgo(good, now)}.`;
+  const rpo = readAnnotation(system, rpoAnnotation) ?? `${defaultRpo} (default)`;
   if (rpoMs !== null) return `${last} RPO ${rpo}.`;
   return `${last} ${rpoAnnotation} is ${quoted(rpo)}, not a duration like 90m, 6h or 7d.`;
 }
 
-function remarksOf({ system, failed, running }: BackupStatus, now: number): readonly Text[] {
+function renderRemarks({ system, failed, running }: BackupStatus, now: number): readonly Text[] {
   const lines: Text[] = [];
   if (failed !== undefined) {
     const verb = failed.ref.kind.kind === "Job" ? "logs" : "describe";
-    lines.push([`A backup failed ${ago(failed, now)}: `, code(`/ops ${verb} ${typedName(failed.ref)}`)]);
+    lines.push([`A backup failed ${formatAgo(failed, now)}: `, code(`/ops ${verb} ${typedName(failed.ref)}`)]);
   }
-  if (running !== undefined) lines.push([`${running.ref.name} from ${ago(running, now)} has not finished.`]);
+  if (running !== undefined) lines.push([`${running.ref.name} from ${formatAgo(running, now)} has not finished.`]);
   if (system.trouble !== undefined) lines.push([system.trouble]);
   if (system.isPaused) lines.push(["Its schedule is paused."]);
   if (!system.isWhole) lines.push(["Not everything about it could be read."]);
-  const runbook = annotationOf(system, verifyAnnotation);
+  const runbook = readAnnotation(system, verifyAnnotation);
   if (runbook !== undefined && !plainName.test(runbook))
     lines.push([`${verifyAnnotation} is ${quoted(runbook)}, not a runbook's name.`]);
   return lines;
 }
 
-function buttonsOf(system: BackupSystem): readonly Button[] {
-  const runbook = annotationOf(system, verifyAnnotation) ?? "";
+function renderButtons(system: BackupSystem): readonly Button[] {
+  const runbook = readAnnotation(system, verifyAnnotation) ?? "";
   const button = (label: string, value: string): Button => ({ action: "run-command", label, value });
   return [
     ...(system.start === null ? [] : [button("Back up now", `backup ${typedName(system.start)}`)]),
@@ -123,7 +123,7 @@ function buttonsOf(system: BackupSystem): readonly Button[] {
   ];
 }
 
-const ago = ({ at }: BackupAttempt, now: number): string => `${formatKubectlAge(Math.max(0, now - at))} ago`;
+const formatAgo = ({ at }: BackupAttempt, now: number): string => `${formatKubectlAge(Math.max(0, now - at))} ago`;
 
 /** Shortens the text to one line, so that an annotation can't pass for a row or a command. */
 const quoted = (text: string): string => `“${text.slice(0, 40).replace(/[\s`]+/g, " ")}${text.length > 40 ? "…" : ""}”`;

@@ -27,20 +27,20 @@ export interface BackupStatus {
   readonly isAhead: boolean;
 }
 
-export function annotationOf({ sources }: BackupSystem, name: string): string | undefined {
+export function readAnnotation({ sources }: BackupSystem, name: string): string | undefined {
   return sources
     .map(({ object }) => at(object, "metadata", "annotations", name))
     .find((one) => typeof one === "string");
 }
 
-export function backupStatusOf(system: BackupSystem, now: number): BackupStatus {
+export function backupStatus(system: BackupSystem, now: number): BackupStatus {
   const attempts = system.attempts.toSorted((a, b) => b.at - a.at);
   const good = attempts.find(
     ({ outcome, expiresAt }) => outcome === "succeeded" && (expiresAt === undefined || expiresAt > now),
   );
   const since = (outcome: BackupAttempt["outcome"]) =>
     attempts.find((one) => one.outcome === outcome && one.at >= (good?.at ?? 0));
-  const rpo = readDuration(annotationOf(system, rpoAnnotation) ?? defaultRpo);
+  const rpo = readDuration(readAnnotation(system, rpoAnnotation) ?? defaultRpo);
   const facts = {
     system,
     good,
@@ -49,10 +49,10 @@ export function backupStatusOf(system: BackupSystem, now: number): BackupStatus 
     rpoMs: isRefusal(rpo) ? null : rpo,
     isAhead: good !== undefined && good.at > now + skewMs,
   };
-  return { ...facts, state: stateOf(facts, now) };
+  return { ...facts, state: backupState(facts, now) };
 }
 
-function stateOf({ system, good, failed, rpoMs, isAhead }: Omit<BackupStatus, "state">, now: number): BackupState {
+function backupState({ system, good, failed, rpoMs, isAhead }: Omit<BackupStatus, "state">, now: number): BackupState {
   if (system.isWhole && (good === undefined || (rpoMs !== null && now - good.at > rpoMs))) return "overdue";
   if (failed !== undefined || system.trouble !== undefined) return "failing";
   if (!system.isWhole || rpoMs === null || isAhead) return "unknown";

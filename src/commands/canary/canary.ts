@@ -7,20 +7,20 @@ import { canaryTerms, missingDataTimeoutMs } from "../../core/records/canary.ts"
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { minuteMs } from "../../core/time/duration.ts";
 import { defineChange } from "../../core/verbs/action.ts";
-import { clusterOf, type Live, readLive } from "../../kubernetes/live/live.ts";
+import { type Live, readLive, requireCluster } from "../../kubernetes/live/live.ts";
 import { workloadBehind } from "../../kubernetes/live/workload-behind.ts";
 import { checkRouteConfirms } from "../../kubernetes/route-status.ts";
 import {
   type Backend,
-  backendsIn,
-  percentOf,
   routeResources,
-  rulesIn,
+  routeRules,
+  routeSplit,
+  ruleBackends,
   rulesPath,
   splitAt,
-  splitOf,
   splitPatch,
   splitsWith,
+  weightPercent,
 } from "../../kubernetes/routes.ts";
 import { checkNotControlled, routingChange } from "../traffic/routing/routing-change.ts";
 import { canaryParams } from "./params.ts";
@@ -50,7 +50,7 @@ export const canary = defineChange({
     const backend =
       checkNotControlled(live) ?? (await canaries.checkRouteFree(target, requestId)) ?? backendMeant(live, typed);
     if (isRefusal(backend)) return backend;
-    const cluster = clusterOf(clusters, target.cluster);
+    const cluster = requireCluster(clusters, target.cluster);
     const workload = isRefusal(cluster) ? cluster : await workloadBehind(cluster, target, backend);
     if (isRefusal(workload)) return workload;
     const server = canaries.serverFor(target.cluster, instance);
@@ -84,7 +84,7 @@ export const canary = defineChange({
       goals: [{ kind: "canary", object: ref }],
       undo: { kind: "none", because: "The bot puts the weights back unless every step passes its check." },
       notes: canaryTerms(planned),
-      end: { afterMs, field: rulesPath(object), before: splitOf(object, to), during, canary: planned },
+      end: { afterMs, field: rulesPath(object), before: routeSplit(object, to), during, canary: planned },
       verifyWithinMs: afterMs + undoWithinMs,
     });
   },
@@ -94,12 +94,12 @@ const seeWeights = ({ ref }: Live): string => `See its backends: \`/ops traffic 
 
 /** Finds the backend that was typed, with its highest share in any rule. */
 function backendMeant(live: Live, typed: string): (Backend & { readonly percent: number }) | Refusal {
-  const unfit = (says: string) => refuse("bad-argument", `${fullName(live.ref)} ${says}`, seeWeights(live));
-  const rules = rulesIn(live.object)
-    .map((rule) => backendsIn(live.object, rule))
+  const unfit = (message: string) => refuse("bad-argument", `${fullName(live.ref)} ${message}`, seeWeights(live));
+  const rules = routeRules(live.object)
+    .map((rule) => ruleBackends(live.object, rule))
     .filter((all) => all.length > 1);
   const named = rules
-    .flatMap((all) => all.map((one) => ({ ...one, percent: percentOf(one, all) })))
+    .flatMap((all) => all.map((one) => ({ ...one, percent: weightPercent(one, all) })))
     .filter(({ id, subset }) => typed === id || typed === subset)
     .toSorted((a, b) => b.percent - a.percent);
   const [backend] = named;

@@ -2,12 +2,12 @@
 
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { hourMs } from "../../core/time/duration.ts";
-import { flag, flagOf, target, wholeNumber, word } from "../../core/verbs/params.ts";
+import { flag, parsedFlag, target, wholeNumber, word } from "../../core/verbs/params.ts";
 import { readDuration } from "../../core/verbs/read-args.ts";
 import { routeKinds } from "../../kubernetes/routes.ts";
 
-const badArgument = (says: string, example: string): Refusal =>
-  refuse("bad-argument", says, `Example: \`/ops canary ROUTE BACKEND ${example}\``);
+const badArgument = (message: string, example: string): Refusal =>
+  refuse("bad-argument", message, `Example: \`/ops canary ROUTE BACKEND ${example}\``);
 
 function readSteps(text: string): readonly number[] | Refusal {
   const steps = text.split(",").map((one) => (/^[1-9]\d{0,2}$/.test(one) ? Number(one) : Number.NaN));
@@ -32,9 +32,9 @@ const requests = { usage: "N", summary: "the fewest requests in a step; 100 if l
 export const canaryParams = {
   target: target({ kinds: routeKinds, scope: "object", summary: "an HTTPRoute or a VirtualService" }),
   backend: word({ usage: "BACKEND", summary: "the Service or Istio subset of the new version" }),
-  steps: flagOf({ usage: "PERCENTS", summary: "its share at each step; 10,25,50,100 if left out" }, readSteps),
-  every: flagOf({ usage: "DURATION", summary: "how long each step is checked; 5m if left out" }, readEvery),
-  maxErrors: flagOf({ usage: "PERCENT", summary: "the highest error rate; 1% if left out" }, readPercent),
-  minRequests: flagOf(requests, wholeNumber(requests)),
+  steps: parsedFlag({ usage: "PERCENTS", summary: "its share at each step; 10,25,50,100 if left out" }, readSteps),
+  every: parsedFlag({ usage: "DURATION", summary: "how long each step is checked; 5m if left out" }, readEvery),
+  maxErrors: parsedFlag({ usage: "PERCENT", summary: "the highest error rate; 1% if left out" }, readPercent),
+  minRequests: parsedFlag(requests, wholeNumber(requests)),
   instance: flag({ usage: "NAME", summary: "which Prometheus, if the cluster has several" }),
 };

@@ -12,7 +12,7 @@ export const stopCanary = defineOwn({
   params: { id: word({ usage: "REQUEST", summary: "the canary's request" }) },
   needs: ["canaries"],
   async run({ canaries }, { id }) {
-    const says = `The canary ${id} is stopped. The bot now puts the weights back.`;
-    return (await canaries.stop(id)) ?? message(says, [{ kind: "text", icon: "undo", text: [says] }]);
+    const text = `The canary ${id} is stopped. The bot now puts the weights back.`;
+    return (await canaries.stop(id)) ?? message(text, [{ kind: "text", icon: "undo", text: [text] }]);
   },
 });

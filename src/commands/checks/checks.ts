@@ -5,8 +5,8 @@ import { type Refusal, refuse } from "../../core/refusal.ts";
 import { defineRead } from "../../core/verbs/action.ts";
 import { type Check, checkNeeds, checkSets } from "../../core/verbs/check.ts";
 import type { CommandContext } from "../../core/verbs/context.ts";
-import { flag, flagOf, optionalWordOf, scope, wholeNumber } from "../../core/verbs/params.ts";
-import { digestOf, shortHash } from "./findings/digest.ts";
+import { flag, optionalParsedWord, parsedFlag, scope, wholeNumber } from "../../core/verbs/params.ts";
+import { buildDigest, shortHash } from "./findings/digest.ts";
 import { placeText } from "./findings/fixes.ts";
 import { render, type Shown } from "./findings/render.ts";
 import { allChecks } from "./topics/index.ts";
@@ -27,10 +27,10 @@ export const checks = defineRead({
     "checks daily --show known",
   ],
   params: {
-    set: optionalWordOf({ usage: "SET", summary: `${names}; daily by default` }, readSet),
+    set: optionalParsedWord({ usage: "SET", summary: `${names}; daily by default` }, readSet),
     target: scope({ summary: "a cluster or a namespace; all if left out" }),
-    show: flagOf({ usage: "new|known", summary: "list these findings of the last digest" }, readShown),
-    page: flagOf(pages, wholeNumber(pages)),
+    show: parsedFlag({ usage: "new|known", summary: "list these findings of the last digest" }, readShown),
+    page: parsedFlag(pages, wholeNumber(pages)),
     digest: flag({ usage: "ID", summary: "the digest that --show means, as its buttons name it; yours by default" }),
   },
   needs: checkNeeds,
@@ -47,15 +47,15 @@ export const checks = defineRead({
     const { person } = commandContext;
     const checking = { ports, target, person, now: ports.clock.now() };
     const place = placeText(target);
-    const id = digest ?? shortHash(`${readerOf(commandContext)} ${set} ${place}`, 20);
+    const id = digest ?? shortHash(`${readerKey(commandContext)} ${set} ${place}`, 20);
     const results = await Promise.all(
-      checksOf(set).map(async ({ name, run }) => ({ name, verdicts: await run(checking) })),
+      selectChecks(set).map(async ({ name, run }) => ({ name, verdicts: await run(checking) })),
     );
     const before = await ports.checks.memory(id);
     // Paging changes nothing, and nobody writes to another reader's digest.
     const isRun = show === undefined && page === undefined && digest === undefined;
     const at = isRun ? Math.max(checking.now, (before?.at ?? 0) + 1) : (before?.at ?? checking.now);
-    const found = digestOf(results, before?.findings ?? {}, at);
+    const found = buildDigest(results, before?.findings ?? {}, at);
     const reader = person.runsAs === undefined ? "person" : "account";
     const remember = { id, reader, at, findings: found.remembered } as const;
     return { found, view: { set, place, id, show: show ?? "new", page: page ?? 1 }, kept: isRun ? { remember } : {} };
@@ -64,16 +64,16 @@ export const checks = defineRead({
 });
 
 /** A service account's digest is posted to a channel, and each channel must be told of a finding once. */
-const readerOf = ({ person, channelId, stepOf }: CommandContext): string =>
+const readerKey = ({ person, channelId, stepOf }: CommandContext): string =>
   person.runsAs === undefined ? person.account.userId : `${person.account.userId} ${channelId} ${stepOf ?? "report"}`;
 
-function checksOf(word: string): readonly Check[] {
+function selectChecks(word: string): readonly Check[] {
   const sets: readonly string[] = checkSets;
   return allChecks.filter(({ name, set }) => name === word || sets.indexOf(set) <= sets.indexOf(word));
 }
 
 function readSet(text: string): string | Refusal {
-  if (checksOf(text).length > 0) return text;
+  if (selectChecks(text).length > 0) return text;
   const place = /^[a-z0-9][a-z0-9-]*(:[a-z0-9-]*)?$/.test(text) ? text : "shop";
   return refuse(
     "bad-argument",

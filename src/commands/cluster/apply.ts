@@ -1,14 +1,14 @@
 // `apply`: plans a server-side apply of manifests of any kind, with a diff for each object.
 
 import { draft } from "../../changes/drafts/change.ts";
-import { rolloutOf } from "../../changes/drafts/rollout.ts";
+import { rolloutGoalsAndNotes } from "../../changes/drafts/rollout.ts";
 import { fullName, kindTitle } from "../../core/kube/kube.ts";
 import type { RiskFact } from "../../core/policy/risk.ts";
 import type { ObjectChange } from "../../core/records/object-change.ts";
 import type { Draft } from "../../core/records/plan.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { defineChange } from "../../core/verbs/action.ts";
-import { document, flag, flagOf, onOff } from "../../core/verbs/params.ts";
+import { document, flag, onOff, parsedFlag } from "../../core/verbs/params.ts";
 import { clusterFor } from "../../kubernetes/live/cluster-scope.ts";
 import { ownershipFacts } from "../../kubernetes/ownership.ts";
 import { isSpark } from "../../kubernetes/spark/application.ts";
@@ -60,7 +60,7 @@ export const apply = defineChange({
     manifest: document("YAML or JSON of one or several objects"),
     cluster: flag({ usage: "CLUSTER", summary: "which cluster" }),
     namespace: flag({ usage: "NAMESPACE", summary: "for objects without a namespace" }),
-    conflicts: flagOf(conflictsParam, readConflicts),
+    conflicts: parsedFlag(conflictsParam, readConflicts),
     forceConflicts: onOff("the same as --conflicts take"),
   },
   needs: ["clusters", "manifests"],
@@ -82,11 +82,11 @@ export const apply = defineChange({
     return { cluster: cluster.info.name, objects, readAs, later: stages.laterText, laterCount: stages.laterCount };
   },
   decide: ({ cluster, objects, readAs, later, laterCount }, args): Draft | Refusal => {
-    const changed = objects.filter((one) => !one.unchanged);
+    const changed = objects.filter((object) => !object.unchanged);
     if (changed.length === 0) return nothingToDo(cluster, objects.length, laterCount);
     const changes: ObjectChange[] = changed.map(applyChange);
     const same = objects.length - changed.length;
-    const read = changed.map(goalOf);
+    const read = changed.map(applyGoals);
     const notes = [
       ...readAs,
       ...read.flatMap((one) => one.notes),
@@ -105,7 +105,7 @@ export const apply = defineChange({
       changes,
       goals: read.flatMap((one) => one.goals),
       undo: { kind: "none", because: "apply the old manifests again; the diff shows them." },
-      risks: changed.flatMap(risksOf),
+      risks: changed.flatMap(applyRisks),
       notes,
       followUp:
         later === null
@@ -132,21 +132,21 @@ function nothingToDo(cluster: string, count: number, laterCount: number): Refusa
       "Try again in a minute. If it lasts: `/ops get crd`",
     );
   }
-  const says = count === 1 ? "The object is" : `All ${count} objects are`;
-  return refuse("already-so", `Nothing to change: ${says} already like this on ${cluster}.`, "");
+  const message = count === 1 ? "The object is" : `All ${count} objects are`;
+  return refuse("already-so", `Nothing to change: ${message} already like this on ${cluster}.`, "");
 }
 
 const rolling: ReadonlySet<string> = new Set(["Deployment", "StatefulSet", "DaemonSet"]);
 
 /** Uses the object as it will be stored, because a manifest may pause a rollout. */
-function goalOf({ ref, live, after }: PreparedDocument): Pick<Draft, "goals" | "notes"> {
+function applyGoals({ ref, live, after }: PreparedDocument): Pick<Draft, "goals" | "notes"> {
   if (after !== null && isSpark(ref.kind)) return appliedGoal(ref, live, after);
   if (after === null || ref.kind.group !== "apps" || !rolling.has(ref.kind.kind))
     return { goals: [{ kind: "present", object: ref }], notes: [] };
-  return rolloutOf(after, ref);
+  return rolloutGoalsAndNotes(after, ref);
 }
 
-function risksOf(one: PreparedDocument): readonly RiskFact[] {
+function applyRisks(one: PreparedDocument): readonly RiskFact[] {
   const owners = one.live === null ? [] : ownershipFacts(one.live, fullName(one.ref), one.neighbours);
   const taken = one.takes.map(
     (conflict): RiskFact => ({

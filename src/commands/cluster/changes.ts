@@ -4,7 +4,7 @@ import { recentChangesRetentionMs } from "../../core/ports/recent-changes.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { hourMs } from "../../core/time/duration.ts";
 import { defineRead } from "../../core/verbs/action.ts";
-import { flagOf, scope, withExample } from "../../core/verbs/params.ts";
+import { parsedFlag, scope, withExample } from "../../core/verbs/params.ts";
 import { readDuration } from "../../core/verbs/read-args.ts";
 import { listBotChanges } from "./changes/bot-changes.ts";
 import { completeSince } from "./changes/coverage.ts";
@@ -12,7 +12,7 @@ import type { Facts } from "./changes/facts.ts";
 import { withPastImages } from "./changes/past-images.ts";
 import { pastReleases } from "./changes/past-releases.ts";
 import { render } from "./changes/render.ts";
-import { changesScopeOf } from "./changes/scope.ts";
+import { resolveChangesScope } from "./changes/scope.ts";
 
 const defaultSinceMs = 2 * hourMs;
 const since = { usage: "DURATION", summary: "how far back: 2h by default; beyond 24h, only releases and requests" };
@@ -25,11 +25,11 @@ export const changes = defineRead({
   examples: ["changes checkout", "changes shop --since 6h", "changes production:", "changes node/node-1"],
   params: {
     target: scope({ otherwise: ["nodes"], summary: "a workload, a namespace, a node or a cluster" }),
-    since: flagOf(since, withExample("changes shop --since 2h", readDuration)),
+    since: parsedFlag(since, withExample("changes shop --since 2h", readDuration)),
   },
   needs: ["clusters", "requests", "clock"],
   observe: async ({ clusters, requests, clock }, args, { person }): Promise<Facts | Refusal> => {
-    const place = await changesScopeOf(clusters, args.target);
+    const place = await resolveChangesScope(clusters, args.target);
     if (isRefusal(place)) return place;
     const { cluster, namespace, about, where } = place;
     const until = clock.now();

@@ -1,12 +1,12 @@
 // `cordon`: marks a node unschedulable, as kubectl does. Its pods keep running.
 
-import { draft, formatObjectInProse, patchOf } from "../../changes/drafts/change.ts";
+import { draft, formatObjectInProse, patchChange } from "../../changes/drafts/change.ts";
 import { at } from "../../core/json/json.ts";
 import { fullName } from "../../core/kube/kube.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { defineChange } from "../../core/verbs/action.ts";
 import { target } from "../../core/verbs/params.ts";
-import { clusterOf, type Live, readLive } from "../../kubernetes/live/live.ts";
+import { type Live, readLive, requireCluster } from "../../kubernetes/live/live.ts";
 import { countOtherSchedulableNodes, noNodesLeftRisks, otherNodesNotes } from "./nodes/other-nodes.ts";
 
 interface Facts {
@@ -29,7 +29,7 @@ export const cordon = defineChange({
   observe: async ({ clusters }, args): Promise<Facts | Refusal> => {
     const live = await readLive(clusters, args.target);
     if (isRefusal(live)) return live;
-    const cluster = clusterOf(clusters, args.target.cluster);
+    const cluster = requireCluster(clusters, args.target.cluster);
     if (isRefusal(cluster)) return cluster;
     const others = await countOtherSchedulableNodes(cluster, live);
     return isRefusal(others) ? others : { live, others };
@@ -40,7 +40,7 @@ export const cordon = defineChange({
       return refuse("already-so", `${name} is already cordoned.`, `To allow new pods on it: \`/ops uncordon ${name}\``);
     return draft({
       title: `Cordon node ${formatObjectInProse(live.ref)}`,
-      changes: [patchOf(live, { spec: { unschedulable: true } })],
+      changes: [patchChange(live, { spec: { unschedulable: true } })],
       goals: [{ kind: "present", object: live.ref }],
       undo: { kind: "command", invocation: { verb: "uncordon", args: { target: name } }, says: "Uncordon it" },
       risks: noNodesLeftRisks(others, name),

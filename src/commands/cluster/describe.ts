@@ -3,15 +3,15 @@
 import { randomBytes } from "node:crypto";
 import { type Json, listAt, mapAt, textAt } from "../../core/json/json.ts";
 import { fullName, type KubeObject } from "../../core/kube/kube.ts";
-import { folded } from "../../core/messages/folded.ts";
+import { foldParts } from "../../core/messages/folded.ts";
 import { bold, code, message, type Part, type Piece } from "../../core/messages/message.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { defineRead } from "../../core/verbs/action.ts";
 import { onOff, target } from "../../core/verbs/params.ts";
-import { clusterOf, type Live, readLive } from "../../kubernetes/live/live.ts";
+import { type Live, readLive, requireCluster } from "../../kubernetes/live/live.ts";
 import { redactObject } from "../../kubernetes/redact.ts";
 import { yamlText } from "../../kubernetes/yaml-text.ts";
-import { pageOf } from "./pages/index.ts";
+import { renderPage } from "./pages/index.ts";
 import { type Events, eventParts, eventTable, listEvents } from "./workloads/events.ts";
 
 interface Facts {
@@ -35,25 +35,25 @@ export const describe = defineRead({
   observe: async ({ clusters }, args): Promise<Facts | Refusal> => {
     const live = await readLive(clusters, args.target);
     if (isRefusal(live)) return live;
-    const cluster = clusterOf(clusters, args.target.cluster);
+    const cluster = requireCluster(clusters, args.target.cluster);
     if (isRefusal(cluster)) return cluster;
     const events = await listEvents(cluster, { namespace: live.ref.namespace, involved: live.ref });
     if (isRefusal(events)) return events;
     const lines = events.lines.map((line) => ({ ...line, text: cluster.hide(line.text) }));
     // The key is random, so a tag in this answer reveals nothing about the value.
     const object = redactObject(withoutManagers(cluster.hide(live.object)), randomBytes(32));
-    const page = args.yaml ? null : await pageOf(cluster, live.ref, object);
+    const page = args.yaml ? null : await renderPage(cluster, live.ref, object);
     return { live: { ...live, object }, events: { ...events, lines }, page };
   },
   answer: ({ live, events, page }, { yaml }, { isForProgram = false }) => {
     const { lines } = events;
-    const told: readonly Piece[] =
+    const lineParts: readonly Piece[] =
       lines.length === 0
         ? [{ kind: "small", text: ["No events in the last hour."] }]
         : (isForProgram ? eventTable : eventParts)(lines.slice(0, 15), false);
     const parts: Part[] = [
       { kind: "heading", icon: "info", text: fullName(live.ref) },
-      ...(page === null ? withYaml(live.object, told, yaml || isForProgram) : [...page, ...told]),
+      ...(page === null ? withYaml(live.object, lineParts, yaml || isForProgram) : [...page, ...lineParts]),
     ];
     if (lines.length > 15 || events.remaining > 0)
       parts.push({ kind: "small", text: ["Older events: ", code(`/ops events ${fullName(live.ref)}`)] });
@@ -71,7 +71,7 @@ function withYaml(object: KubeObject, events: readonly Piece[], isAskedFor: bool
   const text = yamlText(object);
   const conditions = isAskedFor || text.split("\n").length <= longYaml ? [] : conditionLines(object);
   if (conditions.length === 0) return [{ kind: "code", text }, ...events];
-  return [...conditions, ...events, ...folded("YAML", [{ kind: "code", text }])];
+  return [...conditions, ...events, ...foldParts("YAML", [{ kind: "code", text }])];
 }
 
 function withoutManagers(object: KubeObject): KubeObject {

@@ -1,7 +1,7 @@
 // `diagnose`: finds what is wrong with a workload, namespace, node or cluster, since when, and how to fix it.
 
 import { yieldToEventLoop } from "../../core/async/event-loop.ts";
-import { waitingFor } from "../../core/async/waiting.ts";
+import { trackWait } from "../../core/async/waiting.ts";
 import { listAt, mapAt, textAt } from "../../core/json/json.ts";
 import type { Attachment } from "../../core/messages/message.ts";
 import type { Picture } from "../../core/messages/picture.ts";
@@ -12,10 +12,10 @@ import { defineRead } from "../../core/verbs/action.ts";
 import { onOff, scope, type Target } from "../../core/verbs/params.ts";
 import { momentAt } from "../../kubernetes/health/times.ts";
 import { clusterFor } from "../../kubernetes/live/cluster-scope.ts";
-import { clusterOf } from "../../kubernetes/live/live.ts";
+import { requireCluster } from "../../kubernetes/live/live.ts";
 import { linksTo, type Page, pagesAbout } from "../../kubernetes/live/related-pages.ts";
 import { signalsAbout } from "../../kubernetes/live/signals.ts";
-import { firstRevisionOf } from "../../kubernetes/revisions/undo-target.ts";
+import { firstRevision } from "../../kubernetes/revisions/undo-target.ts";
 import { applications, schedules } from "../../kubernetes/spark/application.ts";
 import type { Diagnosis } from "../diagnose/diagnose.ts";
 import type { Facts } from "../diagnose/facts.ts";
@@ -65,8 +65,8 @@ export const diagnose = defineRead({
   observe: async (ports, { target }, { person }) =>
     runDiagnosis({ ...ports, clusters: await withinPolicy(ports, target, person) }, target, person.zone, gatherShared),
   answer: ({ cluster, diagnosis, pictures, releases, symptoms, pages }, { why }, { isForProgram = false }) => {
-    const said = render(diagnosis, { cluster, isWhole: why, withWeights: isForProgram });
-    const cause = diagnosis.causes[0]?.says ?? null;
+    const rendered = render(diagnosis, { cluster, isWhole: why, withWeights: isForProgram });
+    const cause = diagnosis.causes[0]?.message ?? null;
     const namespaces = [...new Set(diagnosis.causes.flatMap(({ object, on }) => [object.namespace, on.namespace]))];
     const causes = causesForRequests(diagnosis, cluster);
     const gist = {
@@ -76,9 +76,9 @@ export const diagnose = defineRead({
       since: diagnosis.since,
       symptoms,
       releases,
-      namespaces: namespaces.filter((one) => one !== ""),
+      namespaces: namespaces.filter((namespace) => namespace !== ""),
     };
-    return { ...said, gist, parts: [...said.parts, ...linksTo(pages)], attachments: pictures.map(plotOf) };
+    return { ...rendered, gist, parts: [...rendered.parts, ...linksTo(pages)], attachments: pictures.map(toPlot) };
   },
 });
 
@@ -91,44 +91,44 @@ export async function runDiagnosis(
   const cluster =
     target.kind === "everything"
       ? clusterFor(clusters, undefined)
-      : clusterOf(clusters, target.kind === "object" ? target.object.cluster : target.cluster);
+      : requireCluster(clusters, target.kind === "object" ? target.object.cluster : target.cluster);
   if (isRefusal(cluster)) return cluster;
   const { name } = cluster.info;
   const [read, told] = await Promise.all([
-    waitingFor(`the cluster ${name}`, gather(cluster, clock, target)),
+    trackWait(`the cluster ${name}`, gather(cluster, clock, target)),
     signalsAbout({ systems, clock }, target, { cluster: name, zone }),
   ]);
   if (isRefusal(read)) return read;
   await yieldToEventLoop();
   const diagnosis = judge(read, told);
   const shown = diagnosis.causes.length === 0 ? [] : told.signals.flatMap(({ picture }) => picture ?? []);
-  const releases = target.kind === "object" ? releasesIn(read, target.object.name) : [];
+  const releases = target.kind === "object" ? releaseMarkers(read, target.object.name) : [];
   const pictures = shown
     .slice(0, 1)
-    .map((one) => ({ ...one, moments: [...one.moments, ...momentsIn(read, one, releases)] }));
+    .map((one) => ({ ...one, moments: [...one.moments, ...plotMarkers(read, one, releases)] }));
   const pages = pagesAbout(systems, target, { cluster: name, since: diagnosis.since, at: diagnosis.at });
-  const symptoms = told.signals.filter(({ kind }) => kind === "symptom").map(({ says }) => says);
+  const symptoms = told.signals.filter(({ kind }) => kind === "symptom").map(({ message }) => message);
   return { cluster: name, diagnosis, pictures, releases, symptoms, pages };
 }
 
-const plotOf = (picture: Picture): Attachment => plotFile(picture, `The plot of ${picture.title} can't be drawn.`);
+const toPlot = (picture: Picture): Attachment => plotFile(picture, `The plot of ${picture.title} can't be drawn.`);
 
 type Moments = Picture["moments"];
 
 /** For a plot to mark, oldest first. The facts also hold the ReplicaSets of other workloads, which `owner` leaves out. */
-function releasesIn({ objects }: Pick<Facts, "objects">, owner?: string): Moments {
+function releaseMarkers({ objects }: Pick<Facts, "objects">, owner?: string): Moments {
   return objects
     .filter(({ kind }) => kind === "ReplicaSet")
     .filter((set) => owner === undefined || owner === textAt(listAt(set, "metadata", "ownerReferences")[0], "name"))
     .flatMap((set) => {
       const atMs = momentAt(set, "metadata", "creationTimestamp") ?? 0;
-      const revision = firstRevisionOf(mapAt(set, "metadata", "annotations"));
+      const revision = firstRevision(mapAt(set, "metadata", "annotations"));
       return revision === "" ? [] : [{ atMs, says: `release ${revision}` }];
     })
     .toSorted((a, b) => a.atMs - b.atMs);
 }
 
 /** The releases of the plotted workload. For another target, such as a Service, those of all that was read. */
-export function momentsIn(facts: Pick<Facts, "objects">, { fromMs, untilMs }: Picture, own: Moments = []): Moments {
-  return (own.length > 0 ? own : releasesIn(facts)).filter(({ atMs }) => atMs >= fromMs && atMs <= untilMs);
+export function plotMarkers(facts: Pick<Facts, "objects">, { fromMs, untilMs }: Picture, own: Moments = []): Moments {
+  return (own.length > 0 ? own : releaseMarkers(facts)).filter(({ atMs }) => atMs >= fromMs && atMs <= untilMs);
 }

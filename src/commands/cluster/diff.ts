@@ -45,7 +45,7 @@ export const diff = defineRead({
     const cluster = clusterFor(clusters, args.cluster);
     if (isRefusal(cluster)) return cluster;
     const documents = await manifests.read(args.manifest);
-    return isRefusal(documents) ? documents : objectsIn(cluster, documents, args.namespace ?? null);
+    return isRefusal(documents) ? documents : documentTargets(cluster, documents, args.namespace ?? null);
   },
   observe: async ({ clusters, manifests }, args): Promise<Facts | Refusal> => {
     const cluster = clusterFor(clusters, args.cluster);
@@ -113,7 +113,7 @@ const meaningOrNull = (object: KubeObject | null): KubeObject | null =>
  * Returns the objects that the documents name. A kind that is only being defined has no known scope, so the whole
  * cluster counts.
  */
-async function objectsIn(
+async function documentTargets(
   cluster: Cluster,
   documents: readonly ManifestDocument[],
   namespace: string | null,

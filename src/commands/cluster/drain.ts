@@ -1,6 +1,6 @@
 // `drain`: cordons a node and evicts its pods one after another, as kubectl does.
 
-import { draft, formatObjectInProse, patchOf } from "../../changes/drafts/change.ts";
+import { draft, formatObjectInProse, patchChange } from "../../changes/drafts/change.ts";
 import { at, numberAt } from "../../core/json/json.ts";
 import { fullName, isEviction, type KubeObject } from "../../core/kube/kube.ts";
 import { objectChanges } from "../../core/records/plan.ts";
@@ -9,18 +9,18 @@ import { counted } from "../../core/text/plural.ts";
 import { minuteMs } from "../../core/time/duration.ts";
 import { defineChange } from "../../core/verbs/action.ts";
 import { onOff, target } from "../../core/verbs/params.ts";
-import { type Drained, type DrainOutcome, drainOutcomeOf, evictionWithinMs } from "../../kubernetes/drain.ts";
-import { clusterOf, type Live, readLive } from "../../kubernetes/live/live.ts";
+import { classifyForDrain, type Drained, type DrainOutcome, evictionWithinMs } from "../../kubernetes/drain.ts";
+import { type Live, readLive, requireCluster } from "../../kubernetes/live/live.ts";
 import {
   blockedRisks,
   checkOverlappingBudgets,
-  evictionOf,
   evictionRisks,
-  guardedLast,
   type PodToEvict,
+  planEviction,
+  sortGuardedLast,
 } from "./nodes/evictions.ts";
 import { countOtherSchedulableNodes, noNodesLeftRisks, otherNodesNotes } from "./nodes/other-nodes.ts";
-import { budgetsOf, namespacedNameOf, type PodsOnNode, podsOnNode } from "./nodes/pods-on-node.ts";
+import { listBudgets, namespacedName, type PodsOnNode, podsOnNode } from "./nodes/pods-on-node.ts";
 
 interface Facts extends PodsOnNode {
   readonly live: Live;
@@ -55,23 +55,23 @@ export const drain = defineChange({
   observe: async ({ clusters }, args): Promise<Facts | Refusal> => {
     const live = await readLive(clusters, args.target);
     if (isRefusal(live)) return live;
-    const cluster = clusterOf(clusters, args.target.cluster);
+    const cluster = requireCluster(clusters, args.target.cluster);
     if (isRefusal(cluster)) return cluster;
     const others = await countOtherSchedulableNodes(cluster, live);
     if (isRefusal(others)) return others;
     const pods = await podsOnNode(cluster, live.ref.name);
     if (isRefusal(pods)) return pods;
-    const budgets = await budgetsOf(cluster);
+    const budgets = await listBudgets(cluster);
     return isRefusal(budgets) ? budgets : { ...pods, live, others, budgets };
   },
   decide: ({ live, others, budgets, kind, pods, missingSets }, args, { approved }) => {
     const name = fullName(live.ref);
-    const fates = pods.map((pod) => ({
+    const outcomes = pods.map((pod) => ({
       pod,
-      fate: drainOutcomeOf(pod, (namespace, set) => !missingSets.has(`${namespace}/${set}`)),
+      outcome: classifyForDrain(pod, (namespace, set) => !missingSets.has(`${namespace}/${set}`)),
     }));
-    const leaving = guardedLast(
-      fates.filter((one): one is PodToEvict => one.fate.kind === "evicted"),
+    const leaving = sortGuardedLast(
+      outcomes.filter((outcome): outcome is PodToEvict => outcome.outcome.kind === "evicted"),
       budgets,
     );
     // Pods come and go on a busy node. The approval covers the evictions of these pods, and that list stays fixed.
@@ -88,8 +88,8 @@ export const drain = defineChange({
         `${name} is cordoned and has no pods to evict.`,
         `To allow new pods on it: \`/ops uncordon ${name}\``,
       );
-    const cordon = isCordoned ? [] : [patchOf(live, { spec: { unschedulable: true } })];
-    const evictions = known ?? leaving.map((one) => evictionOf(one, { cluster: live.ref.cluster, kind }));
+    const cordon = isCordoned ? [] : [patchChange(live, { spec: { unschedulable: true } })];
+    const evictions = known ?? leaving.map((one) => planEviction(one, { cluster: live.ref.cluster, kind }));
     const longest = Math.max(
       0,
       ...leaving.map(({ pod }) => numberAt(pod, 30, "spec", "terminationGracePeriodSeconds")),
@@ -101,7 +101,7 @@ export const drain = defineChange({
       undo: { kind: "command", invocation: { verb: "uncordon", args: { target: name } }, says: "Uncordon it" },
       risks: [...noNodesLeftRisks(others, name), ...evictionRisks(evictions, name), ...blockedRisks(leaving, budgets)],
       notes: [
-        ...stayNotes(fates.map(({ fate }) => fate)),
+        ...stayNotes(outcomes.map(({ outcome }) => outcome)),
         ...otherNodesNotes(others),
         `If a PodDisruptionBudget blocks an eviction, it is tried again for ${evictionWithinMs / minuteMs} minutes.`,
         "Only these pods are evicted. Pods that come to the node later are named at the end.",
@@ -123,10 +123,10 @@ function checkLossAllowed(
   leaving: readonly PodToEvict[],
   { name, deleteEmptydirData, force }: DrainArgs,
 ): Refusal | null {
-  const losing = deleteEmptydirData ? [] : leaving.filter(({ fate }) => fate.loses.length > 0);
-  const alone = force ? [] : leaving.filter(({ fate }) => fate.isUnmanaged);
+  const losing = deleteEmptydirData ? [] : leaving.filter(({ outcome }) => outcome.loses.length > 0);
+  const alone = force ? [] : leaving.filter(({ outcome }) => outcome.isUnmanaged);
   if (losing.length + alone.length === 0) return null;
-  const says = [
+  const message = [
     ...(losing.length === 0 ? [] : [`These pods would lose their emptyDir data: ${list(losing, losses)}.`]),
     ...(alone.length === 0 ? [] : [`No controller would create these pods again: ${list(alone, () => "")}.`]),
   ];
@@ -134,7 +134,7 @@ function checkLossAllowed(
     ...(deleteEmptydirData || losing.length > 0 ? [" --delete-emptydir-data"] : []),
     ...(force || alone.length > 0 ? [" --force"] : []),
   ].join("");
-  return refuse("missing-argument", says.join(" "), `To evict them too: \`/ops drain ${name}${flags}\``);
+  return refuse("missing-argument", message.join(" "), `To evict them too: \`/ops drain ${name}${flags}\``);
 }
 
 const losses = ({ loses }: Drained): string => ` (${loses.join(", ")})`;
@@ -142,18 +142,18 @@ const losses = ({ loses }: Drained): string => ` (${loses.join(", ")})`;
 const namesShown = 10;
 
 function list(leaving: readonly PodToEvict[], more: (fate: Drained) => string): string {
-  const names = leaving.slice(0, namesShown).map(({ pod, fate }) => `${namespacedNameOf(pod)}${more(fate)}`);
+  const names = leaving.slice(0, namesShown).map(({ pod, outcome }) => `${namespacedName(pod)}${more(outcome)}`);
   const rest = leaving.length - names.length;
   return `${names.join(", ")}${rest > 0 ? ` and ${rest} more` : ""}`;
 }
 
 const staying = { leaving: "being deleted already", daemon: "of DaemonSets", static: "static" } as const;
 
-function stayNotes(fates: readonly DrainOutcome[]): readonly string[] {
+function stayNotes(outcomes: readonly DrainOutcome[]): readonly string[] {
   const counts = (["daemon", "static", "leaving"] as const).map((kind) => {
-    const count = fates.filter((fate) => fate.kind === kind).length;
+    const count = outcomes.filter((fate) => fate.kind === kind).length;
     return count === 0 ? "" : `${count} ${staying[kind]}`;
   });
-  const told = counts.filter((one) => one !== "");
-  return told.length === 0 ? [] : [`Pods that are not evicted: ${told.join(", ")}.`];
+  const nonEmpty = counts.filter((one) => one !== "");
+  return nonEmpty.length === 0 ? [] : [`Pods that are not evicted: ${nonEmpty.join(", ")}.`];
 }

@@ -7,10 +7,10 @@ import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { plural } from "../../core/text/plural.ts";
 import { formatDuration, hourMs } from "../../core/time/duration.ts";
 import { defineRead } from "../../core/verbs/action.ts";
-import { flagOf, onOff, scope, type Target, withExample } from "../../core/verbs/params.ts";
+import { onOff, parsedFlag, scope, type Target, withExample } from "../../core/verbs/params.ts";
 import { readDuration } from "../../core/verbs/read-args.ts";
 import { clusterFor } from "../../kubernetes/live/cluster-scope.ts";
-import { clusterOf } from "../../kubernetes/live/live.ts";
+import { requireCluster } from "../../kubernetes/live/live.ts";
 import { type Events, eventParts, eventTable, listEvents } from "./workloads/events.ts";
 
 const since = { usage: "DURATION", summary: "how far back, for example 15m; Kubernetes keeps an hour" };
@@ -30,12 +30,12 @@ export const events = defineRead({
   examples: ["events checkout", "events shop --warnings", "events production: --since 15m"],
   params: {
     target: scope({ otherwise: ["nodes", "pods"], summary: "a cluster, a namespace or an object" }),
-    since: flagOf(since, withExample("events checkout --since 30m", readDuration)),
+    since: parsedFlag(since, withExample("events checkout --since 30m", readDuration)),
     warnings: onOff("only warnings"),
   },
   needs: ["clusters", "clock"],
   observe: async ({ clusters, clock: now }, args): Promise<Facts | Refusal> => {
-    const place = placeOf(clusters, args.target);
+    const place = resolvePlace(clusters, args.target);
     if (isRefusal(place)) return place;
     const found = await listEvents(place.cluster, {
       namespace: place.namespace,
@@ -45,7 +45,11 @@ export const events = defineRead({
     if (isRefusal(found)) return found;
     const from = args.since === undefined ? 0 : now.now() - args.since;
     const lines = found.lines.filter((event) => event.at >= from);
-    return { events: { ...found, lines }, where: place.where, gaps: gapsOf(found, { from, askedMs: args.since }) };
+    return {
+      events: { ...found, lines },
+      where: place.where,
+      gaps: coverageGaps(found, { from, askedMs: args.since }),
+    };
   },
   answer: ({ events: { lines, remaining }, where, gaps }, args, { isForProgram }) => {
     const what = `${plural(lines.length, args.warnings ? "warning" : "event")} for ${where}`;
@@ -73,7 +77,7 @@ export const events = defineRead({
 /** The default of the API server's --event-ttl. An event older than the period proves that the server keeps enough. */
 const keptMs = hourMs;
 
-function gapsOf(
+function coverageGaps(
   { lines, remaining }: Events,
   { from, askedMs }: { readonly from: number; readonly askedMs: number | undefined },
 ): readonly string[] {
@@ -86,16 +90,16 @@ function gapsOf(
   ];
 }
 
-function placeOf(clusters: Clusters, target: Target) {
+function resolvePlace(clusters: Clusters, target: Target) {
   switch (target.kind) {
     case "object": {
-      const cluster = clusterOf(clusters, target.object.cluster);
+      const cluster = requireCluster(clusters, target.object.cluster);
       return isRefusal(cluster)
         ? cluster
         : { cluster, namespace: target.object.namespace, involved: target.object, where: target.object.name };
     }
     case "namespace": {
-      const cluster = clusterOf(clusters, target.cluster);
+      const cluster = requireCluster(clusters, target.cluster);
       return isRefusal(cluster)
         ? cluster
         : { cluster, namespace: target.namespace, involved: undefined, where: `${target.cluster}:${target.namespace}` };

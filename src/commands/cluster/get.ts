@@ -8,10 +8,18 @@ import { phoneTable } from "../../core/messages/phone-table.ts";
 import type { KubeTable } from "../../core/ports/clusters.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { defineRead } from "../../core/verbs/action.ts";
-import { flag, flagOf, listFlagOf, onOff, optionalWord, wholeNumber, wordOf } from "../../core/verbs/params.ts";
+import {
+  flag,
+  onOff,
+  optionalWord,
+  parsedFlag,
+  parsedListFlag,
+  parsedWord,
+  wholeNumber,
+} from "../../core/verbs/params.ts";
 import { withKindChoices } from "../../kubernetes/kind-choices.ts";
 import { checkNamespace, clusterFor, scopeIn } from "../../kubernetes/live/cluster-scope.ts";
-import { layoutOf, podLines } from "./workloads/table-layout.ts";
+import { podLines, tableLayout } from "./workloads/table-layout.ts";
 
 const limitParam = { usage: "N", summary: "how many rows at most; 100 by default", min: 1, max: 1000 };
 const kindParam = { usage: "KIND[/NAME]", summary: "any kind the cluster knows, with kubectl's short names" };
@@ -40,27 +48,29 @@ export const get = defineRead({
     "get pods -l team=payments -A",
   ],
   params: {
-    kind: wordOf(kindParam, readKind),
+    kind: parsedWord(kindParam, readKind),
     name: optionalWord({ usage: "NAME", summary: "one object" }),
     cluster: flag({ usage: "CLUSTER", summary: "which cluster" }),
     allNamespaces: onOff("in all namespaces; short: -A"),
     namespace: flag({ usage: "NAMESPACE", summary: "which namespace; all if left out" }),
-    selector: listFlagOf({ usage: "SELECTOR", summary: "labels, as app=checkout,tier!=cache" }, readSelector),
+    selector: parsedListFlag({ usage: "SELECTOR", summary: "labels, as app=checkout,tier!=cache" }, readSelector),
     wide: onOff("all columns"),
-    limit: flagOf(limitParam, wholeNumber(limitParam)),
+    limit: parsedFlag(limitParam, wholeNumber(limitParam)),
   },
   needs: ["clusters"],
   looksAt: async ({ clusters }, args) => {
     const cluster = clusterFor(clusters, args.cluster);
     if (isRefusal(cluster)) return cluster;
     const kind = await cluster.kindOf(args.kind.kind);
-    return isRefusal(kind) ? withKindChoices(kind, commandOf(args)) : [scopeIn(cluster, namespaceOf(kind, args))];
+    return isRefusal(kind)
+      ? withKindChoices(kind, formatCommand(args))
+      : [scopeIn(cluster, chooseNamespace(kind, args))];
   },
   observe: async ({ clusters }, args): Promise<Facts | Refusal> => {
     const cluster = clusterFor(clusters, args.cluster);
     if (isRefusal(cluster)) return cluster;
     const kind = await cluster.kindOf(args.kind.kind);
-    if (isRefusal(kind)) return withKindChoices(kind, commandOf(args));
+    if (isRefusal(kind)) return withKindChoices(kind, formatCommand(args));
     if (!kind.verbs.includes("list")) {
       return refuse(
         "wrong-kind",
@@ -69,7 +79,7 @@ export const get = defineRead({
       );
     }
     const name = args.kind.name ?? args.name;
-    const namespace = namespaceOf(kind, args);
+    const namespace = chooseNamespace(kind, args);
     const table = await cluster.table({
       kind,
       namespace,
@@ -101,7 +111,7 @@ export const get = defineRead({
     const columns = [...(showNamespace ? ["NAMESPACE"] : []), ...shown.map((column) => column.name.toUpperCase())];
     const parts: Part[] = isForProgram
       ? [{ kind: "table", columns, rows }]
-      : [...podLines(columns, rows), phoneTable({ caption: what, columns, rows }, layoutOf(columns))];
+      : [...podLines(columns, rows), phoneTable({ caption: what, columns, rows }, tableLayout(columns))];
     if (table.remaining > 0)
       parts.push({
         kind: "small",
@@ -117,7 +127,7 @@ interface Place {
 }
 
 /** Formats the same command for another kind. */
-function commandOf({
+function formatCommand({
   kind: { name },
   ...args
 }: Place & { readonly kind: KindName; readonly cluster?: string | undefined }) {
@@ -127,7 +137,7 @@ function commandOf({
 }
 
 /** Returns null for all namespaces, and for cluster-scoped kinds. */
-function namespaceOf(kind: Kind, args: Place) {
+function chooseNamespace(kind: Kind, args: Place) {
   return kind.namespaced && !args.allNamespaces ? (args.namespace ?? null) : null;
 }
 

@@ -15,7 +15,7 @@ import { shortImage } from "../../kubernetes/images.ts";
 import { readLive } from "../../kubernetes/live/live.ts";
 import { readReferred } from "../../kubernetes/live/rollouts.ts";
 import { listMarkedRevisions } from "./workloads/bad-revisions.ts";
-import { clock } from "./workloads/events.ts";
+import { formatClock } from "./workloads/events.ts";
 import { workloads } from "./workloads/workloads.ts";
 
 export const history = defineRead({
@@ -38,18 +38,22 @@ export const history = defineRead({
   revisions: ({ revisions }, now) =>
     revisions
       .toReversed()
-      .map((one, index) => revisionOption({ ...one, runs: one.images.map(shortImage), isCurrent: index === 0 }, now)),
+      .map((revision, index) =>
+        revisionOption({ ...revision, runs: revision.images.map(shortImage), isCurrent: index === 0 }, now),
+      ),
   answer: ({ ref, revisions }, _args, { isForProgram }) => {
     const name = fullName(ref);
     if (revisions.length === 0)
       return refuse("no-history", `${name} has no revision history.`, `Its events: \`/ops events ${name}\``);
     const parts: Part[] = [
       { kind: "heading", icon: "info", text: `History of ${isForProgram ? name : formatObjectInProse(ref)}` },
-      (isForProgram ? tableOf : listOf)(revisions.toReversed()),
+      (isForProgram ? renderTable : renderList)(revisions.toReversed()),
       ...riskParts(
         revisions
           .toReversed()
-          .flatMap((one) => badRevisionRisks(`revision ${one.revision}`, one.revision, one.problem)),
+          .flatMap((revision) =>
+            badRevisionRisks(`revision ${revision.revision}`, revision.revision, revision.problem),
+          ),
       ),
     ];
     if (revisions.length > 1)
@@ -61,19 +65,24 @@ export const history = defineRead({
   },
 });
 
-const numberOf = ({ revision, problem }: Revision, index: number): string =>
+const formatNumber = ({ revision, problem }: Revision, index: number): string =>
   `${revision}${index === 0 ? " (current)" : ""}${problem === undefined ? "" : " (bad)"}`;
-const imagesOf = ({ images }: Revision): string => images.map(shortImage).join(", ");
+const formatImages = ({ images }: Revision): string => images.map(shortImage).join(", ");
 
-function listOf(newestFirst: readonly Revision[]): Part {
+function renderList(newestFirst: readonly Revision[]): Part {
   const rows = newestFirst.map((one, index): readonly Piece[] => [
-    { kind: "text", text: [bold(numberOf(one, index)), ` ${imagesOf(one)}`] },
+    { kind: "text", text: [bold(formatNumber(one, index)), ` ${formatImages(one)}`] },
     { kind: "small", text: [time(one.createdAt), one.changeCause === "" ? "" : ` · ${one.changeCause}`] },
   ]);
   return { kind: "list", rows, toSee: "They are older." };
 }
 
-function tableOf(newestFirst: readonly Revision[]): Part {
-  const rows = newestFirst.map((one, at) => [numberOf(one, at), clock(one.createdAt), imagesOf(one), one.changeCause]);
+function renderTable(newestFirst: readonly Revision[]): Part {
+  const rows = newestFirst.map((one, at) => [
+    formatNumber(one, at),
+    formatClock(one.createdAt),
+    formatImages(one),
+    one.changeCause,
+  ]);
   return { kind: "table", columns: ["REVISION", "CREATED", "IMAGES", "CHANGE-CAUSE"], rows };
 }

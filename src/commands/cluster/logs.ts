@@ -10,7 +10,7 @@ import { counted } from "../../core/text/plural.ts";
 import { withoutColours } from "../../core/text/without-colours.ts";
 import { formatDuration } from "../../core/time/duration.ts";
 import { defineRead } from "../../core/verbs/action.ts";
-import { flag, flagOf, onOff, target, wholeNumber, withExample } from "../../core/verbs/params.ts";
+import { flag, onOff, parsedFlag, target, wholeNumber, withExample } from "../../core/verbs/params.ts";
 import { readDuration } from "../../core/verbs/read-args.ts";
 import { defaultTail, type LiveLog, readLiveLog } from "./logs/live-log.ts";
 import { readStoredLog } from "./logs/stored-log.ts";
@@ -36,11 +36,11 @@ export const logs = defineRead({
       summary: "a pod or a workload",
       mayBeGone: true,
     }),
-    since: flagOf(sinceParam, withExample("logs checkout --since 15m", readDuration)),
+    since: parsedFlag(sinceParam, withExample("logs checkout --since 15m", readDuration)),
     grep: flag({ usage: "PATTERN", summary: "only lines that match (RE2 syntax)" }),
     previous: onOff("the log before the last restart"),
     container: flag({ usage: "CONTAINER", summary: "which container" }),
-    tail: flagOf(tailParam, wholeNumber(tailParam)),
+    tail: parsedFlag(tailParam, wholeNumber(tailParam)),
   },
   needs: ["clusters", "systems", "policy"],
   observe: async ({ clusters, systems, policy }, args, { person, requestedAt }): Promise<Facts | Refusal> => {
@@ -62,11 +62,11 @@ export const logs = defineRead({
   },
   answer: (facts, args, { requestedAt: now }) => {
     const { pod, others, log, kept, hasFailed } = facts;
-    const lines = matching(log.text, args.grep);
+    const lines = matchingLines(log.text, args.grep);
     if (isRefusal(lines)) return lines;
     const focus = hasFailed && args.grep === undefined ? "error" : "end";
     const shown = lines.slice(-(args.tail ?? (focus === "error" ? tailWithError(lines) : defaultTail)));
-    const counts = { read: linesOf(log.text).length, matching: lines.length, shown: shown.length };
+    const counts = { read: splitLines(log.text).length, matching: lines.length, shown: shown.length };
     const gaps = logGaps({ ...facts, now, counts }, args.since);
     if (shown.length === 0) {
       const isAll = args.grep === undefined && args.since === undefined;
@@ -74,7 +74,7 @@ export const logs = defineRead({
         isAll && args.previous ? [] : [isAll ? { previous: "" } : { since: null, grep: null }],
         refuse(
           "no-logs",
-          `${gaps.map((gap) => `${gap} `).join("")}${pod}${log.container === "" ? "" : ` (container ${log.container})`} has ${isAll ? "logged nothing yet" : "no matching lines"}.${unsearched(log, args.grep)}`,
+          `${gaps.map((gap) => `${gap} `).join("")}${pod}${log.container === "" ? "" : ` (container ${log.container})`} has ${isAll ? "logged nothing yet" : "no matching lines"}.${unsearchedNote(log, args.grep)}`,
           "Try a longer --since, another --grep, or --previous for the log before the last restart.",
         ),
       );
@@ -88,7 +88,7 @@ export const logs = defineRead({
             ? [code(pod), ` container ${log.container}`, args.previous ? ", before its last restart" : ""]
             : [`${kept.why} ${kept.server} has kept these lines of `, code(pod), "."],
       },
-      ...(kept?.warnings ?? []).map((says): Part => ({ kind: "text", icon: "warn", text: [says] })),
+      ...(kept?.warnings ?? []).map((message): Part => ({ kind: "text", icon: "warn", text: [message] })),
       { kind: "code", text: shown.join("\n"), focus },
     ];
     if (others > 0)
@@ -119,20 +119,20 @@ function tailWithError(lines: readonly string[]): number {
 const shortenedNote = (count: number): string => `Of ${counted(count, "very long line")}, only the start was read.`;
 
 /** “No matching lines” is true only of the part that was read. */
-function unsearched({ text, more, shortened }: LogText, pattern: string | undefined): string {
+function unsearchedNote({ text, more, shortened }: LogText, pattern: string | undefined): string {
   if (pattern === undefined) return "";
-  const older = more ? ` Only its last ${counted(linesOf(text).length, "line")} could be searched.` : "";
+  const older = more ? ` Only its last ${counted(splitLines(text).length, "line")} could be searched.` : "";
   return shortened === undefined ? older : `${older} ${shortenedNote(shortened)}`;
 }
 
 /** Strips colour codes, which programs put even inside words and nobody searches for. */
-function linesOf(text: string): readonly string[] {
+function splitLines(text: string): readonly string[] {
   const plain = withoutColours(text);
   return plain.split(/\r*\n/).filter((line) => line !== "");
 }
 
-function matching(text: string, pattern: string | undefined): readonly string[] | Refusal {
-  const lines = linesOf(text);
+function matchingLines(text: string, pattern: string | undefined): readonly string[] | Refusal {
+  const lines = splitLines(text);
   if (pattern === undefined) return lines;
   try {
     const compiled = RE2JS.compile(pattern);

@@ -3,7 +3,7 @@
 // backups.
 
 import { patchRollouts } from "../../changes/drafts/argo-rollout.ts";
-import { draft, formatObjectInProse, patchOf } from "../../changes/drafts/change.ts";
+import { draft, formatObjectInProse, patchChange } from "../../changes/drafts/change.ts";
 import { at } from "../../core/json/json.ts";
 import { fullName } from "../../core/kube/kube.ts";
 import { refuse } from "../../core/refusal.ts";
@@ -48,7 +48,7 @@ export const pause = defineChange({
     }
     const usual = draft({
       title: `Pause the rollout of ${formatObjectInProse(live.ref)}`,
-      changes: [patchOf(live, { spec: { paused: true } })],
+      changes: [patchChange(live, { spec: { paused: true } })],
       goals: [{ kind: "present", object: live.ref }],
       undo: { kind: "command", invocation: { verb: "resume", args: { target: name } }, says: "Resume the rollout" },
       ...factsOfPause(live),

@@ -1,8 +1,8 @@
 // `restart`: replaces every pod of a workload, by setting kubectl's annotation on the pod template.
 
 import { patchRollouts } from "../../changes/drafts/argo-rollout.ts";
-import { draft, formatObjectInProse, patchOf } from "../../changes/drafts/change.ts";
-import { rolloutBlocker, rolloutOf } from "../../changes/drafts/rollout.ts";
+import { draft, formatObjectInProse, patchChange } from "../../changes/drafts/change.ts";
+import { rolloutBlocker, rolloutGoalsAndNotes } from "../../changes/drafts/rollout.ts";
 import { at, textAt } from "../../core/json/json.ts";
 import { fullName } from "../../core/kube/kube.ts";
 import { refuse } from "../../core/refusal.ts";
@@ -10,7 +10,7 @@ import { defineChange } from "../../core/verbs/action.ts";
 import { target } from "../../core/verbs/params.ts";
 import { isRollout } from "../../kubernetes/live/rollouts.ts";
 import { readWithRollouts, withPodTemplate } from "../../kubernetes/live/with-rollouts.ts";
-import { restartAtOf, restartRollout } from "../rollouts/argo/restarting.ts";
+import { restartAtValue, restartRollout } from "../rollouts/argo/restarting.ts";
 import { redirectToRollout } from "../rollouts/argo/use-rollout.ts";
 import { patchWorkloads } from "./rights/access.ts";
 import { templateFacts } from "./workloads/template-facts.ts";
@@ -57,7 +57,7 @@ export const restart = defineChange({
       );
     }
     const last = isRollout(live.ref)
-      ? restartAtOf(live)
+      ? restartAtValue(live)
       : textAt(live.object, "spec", "template", "metadata", "annotations", annotation);
     // kubectl refuses this too: the second patch would change nothing. A step that is planned ahead gets a later time.
     if (commandContext.isAhead !== true && last === restartedAt) {
@@ -70,11 +70,13 @@ export const restart = defineChange({
     const facts = templateFacts(withPodTemplate(live));
     const usual = draft({
       title: `Restart ${formatObjectInProse(live.ref)}`,
-      changes: [patchOf(live, { spec: { template: { metadata: { annotations: { [annotation]: restartedAt } } } } })],
+      changes: [
+        patchChange(live, { spec: { template: { metadata: { annotations: { [annotation]: restartedAt } } } } }),
+      ],
       goals: [{ kind: "rollout", object: live.ref }],
       undo: { kind: "none", because: "not possible." },
       ...facts,
-      notes: [...rolloutOf(live.object, live.ref).notes, ...facts.notes],
+      notes: [...rolloutGoalsAndNotes(live.object, live.ref).notes, ...facts.notes],
     });
     return isRollout(live.ref) ? restartRollout(live, usual, restartedAt) : usual;
   },

@@ -1,14 +1,14 @@
 // `resume`: continues the paused rollout of a Deployment or an Argo Rollout, or a suspended CronJob.
 
 import { patchRollouts } from "../../changes/drafts/argo-rollout.ts";
-import { boundTo, draft, formatObjectInProse, patchOf } from "../../changes/drafts/change.ts";
+import { boundTo, draft, formatObjectInProse, patchChange } from "../../changes/drafts/change.ts";
 import { at } from "../../core/json/json.ts";
 import { fullName } from "../../core/kube/kube.ts";
 import { refuse } from "../../core/refusal.ts";
 import { defineChange } from "../../core/verbs/action.ts";
 import { target } from "../../core/verbs/params.ts";
 import { patchCronJobs } from "../../features/quality/model/holds.ts";
-import { claimsOf } from "../../kubernetes/gitops/claimed-owners.ts";
+import { ownerClaims } from "../../kubernetes/gitops/claimed-owners.ts";
 import { isRollout } from "../../kubernetes/live/rollouts.ts";
 import { readWithRollouts, withPodTemplate } from "../../kubernetes/live/with-rollouts.ts";
 import { resumeRollout } from "../rollouts/argo/pausing.ts";
@@ -50,7 +50,7 @@ export const resume = defineChange({
           `To go past a pause step: \`/ops promote ${name}\``,
         );
       // Argo CD's and Flux's users say “resume” for the end of a suspension.
-      const app = claimsOf(live.object, live.ref).find(({ otherwise }) => otherwise === undefined);
+      const app = ownerClaims(live.object, live.ref).find(({ otherwise }) => otherwise === undefined);
       const place = `${live.ref.cluster}:${app?.namespace ? `${app.namespace}/` : ""}`;
       const hint =
         app === undefined
@@ -60,7 +60,7 @@ export const resume = defineChange({
     }
     const usual = draft({
       title: `Resume the rollout of ${formatObjectInProse(live.ref)}`,
-      changes: [boundTo(patchOf(live, { spec: { paused: false } }), "spec.template")],
+      changes: [boundTo(patchChange(live, { spec: { paused: false } }), "spec.template")],
       goals: [{ kind: "rollout", object: live.ref }],
       undo: { kind: "command", invocation: { verb: "pause", args: { target: name } }, says: "Pause again" },
       ...templateFacts(withPodTemplate(live)),

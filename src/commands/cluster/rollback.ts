@@ -3,7 +3,7 @@
 import { patchRollouts } from "../../changes/drafts/argo-rollout.ts";
 import { badRevisionRisks } from "../../changes/drafts/bad-revision.ts";
 import { draft, formatObjectInProse, jsonPatch, strategicMerge } from "../../changes/drafts/change.ts";
-import { rolloutOf } from "../../changes/drafts/rollout.ts";
+import { rolloutGoalsAndNotes } from "../../changes/drafts/rollout.ts";
 import { at, type Json, listAt, mapAt } from "../../core/json/json.ts";
 import { exactName, fieldManager, fullName, type KubeObject, type ObjectRef, pathOf } from "../../core/kube/kube.ts";
 import { podSpecPath } from "../../core/records/edit.ts";
@@ -12,8 +12,8 @@ import { type Draft, objectChanges } from "../../core/records/plan.ts";
 import { onlyTemplateNote } from "../../core/records/restored.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { defineChange } from "../../core/verbs/action.ts";
-import { flagOf, onOff, target, wholeNumber } from "../../core/verbs/params.ts";
-import { imagesOf, type Revision, withoutHash } from "../../kubernetes/history.ts";
+import { onOff, parsedFlag, target, wholeNumber } from "../../core/verbs/params.ts";
+import { type Revision, templateImages, withoutHash } from "../../kubernetes/history.ts";
 import { shortImage } from "../../kubernetes/images.ts";
 import type { Workload } from "../../kubernetes/live/neighbours.ts";
 import { isRollout } from "../../kubernetes/live/rollouts.ts";
@@ -59,7 +59,7 @@ export const rollback = defineChange({
   ],
   params: {
     target: target({ kinds: workloads, scope: "object", summary: "the workload or Rollout" }),
-    to: flagOf(revision, wholeNumber(revision)),
+    to: parsedFlag(revision, wholeNumber(revision)),
     now: onOff("with Git: suspend the app and roll back first, then commit"),
   },
   needs: ["clusters", "manifests", "pastChanges"],
@@ -87,7 +87,7 @@ export const rollback = defineChange({
     const isPrevious = asked === undefined && args.to === undefined;
     const running = isPrevious && declared !== undefined ? findRunningBefore(revisions, declared) : undefined;
     const wanted =
-      running ?? (asked === undefined ? undoTarget(revisions, args.to) : revisionAskedFor(asked, revisions));
+      running ?? (asked === undefined ? undoTarget(revisions, args.to) : findRequestedRevision(asked, revisions));
     // The owner may have a release that the cluster's history does not know.
     const forOwner = isPrevious ? { edits: { object: live.ref, fields: [] } } : {};
     if (isRefusal(wanted)) {
@@ -115,7 +115,7 @@ export const rollback = defineChange({
     if (isPrevious && better !== null && isOnlyRestarted(live, wanted))
       return { ...onlyRestarted(name, wanted, better), ...forOwner };
     const facts = templateFacts(live);
-    const read = rolloutOf(live.object, live.ref);
+    const read = rolloutGoalsAndNotes(live.object, live.ref);
     const from = current === undefined ? "" : ` from revision ${current.revision}`;
     return draft({
       title: `Roll back ${formatObjectInProse(live.ref)}${from} to ${wanted.revision} (${wanted.images.map(shortImage).join(", ")})`,
@@ -154,7 +154,7 @@ function toRunning(live: WorkloadWithRollouts, running: Revision, left: Revision
   return draft({
     ...formatReturnToRunning({ verb: "rollback", live, name }, running, left),
     changes: [changeTo(live, running)],
-    goals: rolloutOf(live.object, live.ref).goals,
+    goals: rolloutGoalsAndNotes(live.object, live.ref).goals,
     restores: { object: live.ref, revision, name: running.name, template },
     ...facts,
     risks: [...badRevisionRisks(name, revision, running.problem), ...facts.risks],
@@ -172,7 +172,7 @@ function asUndo(plan: Draft | Refusal, args: { target: ObjectRef; to: number | u
 /**
  * A replan finds the revision by its template: "the previous one" may be the broken one by then, and numbers change.
  */
-function revisionAskedFor({ call: { body } }: ObjectChange, revisions: readonly Revision[]): Revision | Refusal {
+function findRequestedRevision({ call: { body } }: ObjectChange, revisions: readonly Revision[]): Revision | Refusal {
   const template = mapAt(listAt(body)[0], "value");
   return (
     revisions.findLast((one) =>
@@ -197,27 +197,30 @@ const isOnlyRestarted = ({ object }: Workload, { template }: Revision): boolean 
   startsTheSame(mapAt(object, "spec", "template"), template);
 
 function onlyRestarted(name: string, wanted: Revision, better: Revision): Refusal {
-  const says = `Revision ${wanted.revision} of ${name} has the same images as now (${imagesIn(wanted)}). It only differs by a restart.`;
+  const message = `Revision ${wanted.revision} of ${name} has the same images as now (${formatImages(wanted)}). It only differs by a restart.`;
   const command = `rollback ${name} --to ${better.revision}`;
-  const label = `Roll back to ${better.revision} (${imagesIn(better)})`.slice(0, 70);
-  return refuse("already-so", says, `${formatBetterRevision(better)}. Type \`/ops ${command}\``, [{ label, command }]);
+  const label = `Roll back to ${better.revision} (${formatImages(better)})`.slice(0, 70);
+  return refuse("already-so", message, `${formatBetterRevision(better)}. Type \`/ops ${command}\``, [
+    { label, command },
+  ]);
 }
 
 /** Notes what differs if the images are the same, and names a healthier revision if there is one. */
 function imageNotes(live: Workload, wanted: Revision, better: Revision | null): readonly string[] {
   const now = mapAt(live.object, "spec", "template");
   const differs = isOnlyRestarted(live, wanted) ? "it only differs by a restart" : "other fields change";
-  const same = imagesOf(now).join() === imagesOf(wanted.template).join() ? [`Same images as now: ${differs}.`] : [];
+  const same =
+    templateImages(now).join() === templateImages(wanted.template).join() ? [`Same images as now: ${differs}.`] : [];
   const isBetter = better !== null && better !== wanted && (better.readyPods ?? 0) > 0 && wanted.readyPods === 0;
   return isBetter
     ? [...same, `${formatBetterRevision(better)}: \`/ops rollback ${fullName(live.ref)} --to ${better.revision}\``]
     : same;
 }
 
-const imagesIn = (revision: Revision): string => revision.images.map(shortImage).join(", ");
+const formatImages = (revision: Revision): string => revision.images.map(shortImage).join(", ");
 
 const formatBetterRevision = (better: Revision): string =>
-  `${(better.readyPods ?? 0) > 0 ? "The last healthy revision is" : "The last different revision is"} ${better.revision} (${imagesIn(better)})`;
+  `${(better.readyPods ?? 0) > 0 ? "The last healthy revision is" : "The last different revision is"} ${better.revision} (${formatImages(better)})`;
 
 function changeTo(live: Workload, wanted: Revision): ObjectChange {
   const byTemplate = wanted.data === null;

@@ -13,12 +13,12 @@ import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { counted } from "../../core/text/plural.ts";
 import { defineChange } from "../../core/verbs/action.ts";
 import { undoIfWorseFlag, viaFlag } from "../../core/verbs/edit-flags.ts";
-import { target, wholeNumber, wordOf } from "../../core/verbs/params.ts";
+import { parsedWord, target, wholeNumber } from "../../core/verbs/params.ts";
 import { controllerNotes } from "../../kubernetes/gitops/claimed-owners.ts";
-import { imagesOf } from "../../kubernetes/history.ts";
-import { goalOf } from "../../kubernetes/judges/argo-rollout.ts";
-import { clusterOf, gone } from "../../kubernetes/live/live.ts";
-import { observationsOf, type Workload } from "../../kubernetes/live/neighbours.ts";
+import { templateImages } from "../../kubernetes/history.ts";
+import { rolloutGoal } from "../../kubernetes/judges/argo-rollout.ts";
+import { refuseGone, requireCluster } from "../../kubernetes/live/live.ts";
+import { toObservations, type Workload } from "../../kubernetes/live/neighbours.ts";
 import { isRollout } from "../../kubernetes/live/rollouts.ts";
 import type { WorkloadWithRollouts } from "../../kubernetes/live/with-rollouts.ts";
 import { readWithRollouts, withPodTemplate } from "../../kubernetes/live/with-rollouts.ts";
@@ -49,7 +49,7 @@ export const scale = defineChange({
   examples: ["scale checkout 5", "scale shop/sts/cart 3 because of the sale"],
   params: {
     target: target({ kinds: scalable, scope: "object", summary: "the workload or Rollout" }),
-    replicas: wordOf(replicas, wholeNumber(replicas)),
+    replicas: parsedWord(replicas, wholeNumber(replicas)),
     undoIfWorse: undoIfWorseFlag,
     via: viaFlag,
   },
@@ -59,11 +59,11 @@ export const scale = defineChange({
     if (isRefusal(live)) return live;
     if (isRollout(live.ref))
       return { live, scale: { ...live.object, spec: { replicas: 1, ...mapAt(live.object, "spec") } } };
-    const cluster = clusterOf(clusters, args.target.cluster);
+    const cluster = requireCluster(clusters, args.target.cluster);
     if (isRefusal(cluster)) return cluster;
     const scaleObject = await cluster.readSub(live.ref, "scale");
     if (isRefusal(scaleObject)) return scaleObject;
-    return scaleObject === null ? gone(live.ref) : { live, scale: scaleObject };
+    return scaleObject === null ? refuseGone(live.ref) : { live, scale: scaleObject };
   },
   decide: ({ live, scale: current }, args, { isAhead, declared }) => {
     const now = numberAt(current, 0, "spec", "replicas");
@@ -84,7 +84,7 @@ export const scale = defineChange({
       return { ...refuse("already-so", `${name} already has ${counted(now, "replica")}.`, hint), ...forOwner };
     }
     const body: JsonObject = { spec: { replicas: args.replicas } };
-    const bound = now === 0 ? { bound: templateOf(whole) } : {};
+    const bound = now === 0 ? { bound: boundTemplate(whole) } : {};
     const usual = draft({
       title: `Scale ${formatObjectInProse(live.ref)} from ${from} to ${counted(args.replicas, "replica")}`,
       changes: [
@@ -115,21 +115,21 @@ export const scale = defineChange({
       risks,
       // The Scale in the plan has no owner references.
       notes: controllerNotes(live.object, "update"),
-      observations: observationsOf(live.neighbours),
+      observations: toObservations(live.neighbours),
     });
     if (live.rollouts.length > 0) return ownPodsOnly(live, usual);
     if (!isRollout(live.ref)) return usual;
-    const goals = [goalOf(live, { after: "scale", hash: "", replicas: args.replicas })];
+    const goals = [rolloutGoal(live, { after: "scale", hash: "", replicas: args.replicas })];
     return { ...usual, changes: [{ ...mergePatchWhile(live, body, []), ...bound }], goals };
   },
 });
 
 /** Scaling up from zero starts a template that no pod runs yet. The Scale object does not show it. */
-function templateOf({ object }: Workload): Bound {
+function boundTemplate({ object }: Workload): Bound {
   const template = mapAt(object, "spec", "template");
   return {
     fields: [],
-    facts: { "pod template": `${imagesOf(template).join(", ")} (${shortDigest(digestOf(template))})` },
+    facts: { "pod template": `${templateImages(template).join(", ")} (${shortDigest(digestOf(template))})` },
   };
 }
 
@@ -154,6 +154,6 @@ function ownerFacts({ object, ref, neighbours }: Workload, { from, to }: { from:
 function lostClaims({ object, ref }: Workload, isDown: boolean): readonly RiskFact[] {
   const policy = textAt(object, "spec", "persistentVolumeClaimRetentionPolicy", "whenScaled");
   if (!isDown || policy !== "Delete") return [];
-  const says = `${ref.kind.kind} ${ref.name} deletes the volumes of the removed pods, with their data.`;
-  return [{ kind: "data-loss", level: "high", says, object: fullName(ref) }];
+  const message = `${ref.kind.kind} ${ref.name} deletes the volumes of the removed pods, with their data.`;
+  return [{ kind: "data-loss", level: "high", says: message, object: fullName(ref) }];
 }

@@ -1,12 +1,12 @@
 // `search`: searches pod logs, including those of deleted pods, in the configured log system.
 
-import { waitingFor } from "../../core/async/waiting.ts";
+import { trackWait } from "../../core/async/waiting.ts";
 import {
   type ClusterView,
   formatClusters,
   hasOtherCluster,
   mixedWarning,
-  viewOf,
+  narrowToCluster,
 } from "../../core/config/cluster-scope.ts";
 import { fullName } from "../../core/kube/kube.ts";
 import { logLevels } from "../../core/ports/log-search.ts";
@@ -14,13 +14,21 @@ import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { dayMs, hourMs } from "../../core/time/duration.ts";
 import { defineRead } from "../../core/verbs/action.ts";
 import type { SystemPlace } from "../../core/verbs/context.ts";
-import { clusterIn, flag, flagOf, optionalAsTyped, scope, type Target, withExample } from "../../core/verbs/params.ts";
+import {
+  flag,
+  optionalAsTyped,
+  parsedFlag,
+  scope,
+  type Target,
+  targetCluster,
+  withExample,
+} from "../../core/verbs/params.ts";
 import { readDuration } from "../../core/verbs/read-args.ts";
-import { podPatternOf } from "../../kubernetes/live/with-rollouts.ts";
+import { readPodPattern } from "../../kubernetes/live/with-rollouts.ts";
 import type { FoundLogs } from "./logs/found-logs.ts";
 import { logMessage } from "./logs/log-answer.ts";
-import { checkLogAccess, clustersOf, logServerFor } from "./logs/log-server.ts";
-import { emptyStartGap, startOf } from "./logs/period-start.ts";
+import { checkLogAccess, logServerFor, serverClusters } from "./logs/log-server.ts";
+import { emptyStartGap, firstTenth } from "./logs/period-start.ts";
 import { hasLinesIn, recentRange, searchLogs } from "./logs/search-logs.ts";
 
 const since = { usage: "DURATION", summary: "how far to look back, 1h by default" };
@@ -50,8 +58,8 @@ export const search = defineRead({
       ],
       endsText: "text",
     }),
-    since: flagOf(since, withExample("search timeout checkout --since 2h", readSince)),
-    level: flagOf(level, (typed) => {
+    since: parsedFlag(since, withExample("search timeout checkout --since 2h", readSince)),
+    level: parsedFlag(level, (typed) => {
       const found = logLevels.find((one) => one === typed.toLowerCase().replace(/^warning$/, "warn"));
       return found ?? refuse("bad-argument", `There is no level “${typed}”.`, `Levels are ${logLevels.join(", ")}.`);
     }),
@@ -59,42 +67,42 @@ export const search = defineRead({
   },
   needs: ["clusters", "systems"],
   looksAt: async ({ clusters, systems }, { target, system: named }) => {
-    const server = logServerFor(systems, { cluster: clusterIn(target), named });
+    const server = logServerFor(systems, { cluster: targetCluster(target), named });
     if (isRefusal(server)) return server;
-    const namespace = namespaceIn(target);
+    const namespace = targetNamespace(target);
     const { system } = server;
     if (namespace === null) {
       const known = server.clusters.length === 0 ? [null] : server.clusters;
       return known.map((cluster): SystemPlace => ({ kind: "system", system, cluster }));
     }
-    const others = clustersOf(viewOf(server.clusterScope, clusterIn(target)), clusters).filter(
-      (cluster) => cluster !== clusterIn(target),
+    const others = serverClusters(narrowToCluster(server.clusterScope, targetCluster(target)), clusters).filter(
+      (cluster) => cluster !== targetCluster(target),
     );
     const all = [target, ...others.map((cluster): Target => ({ kind: "namespace", cluster, namespace }))];
-    return all.map((of): SystemPlace => ({ kind: "system", system, cluster: clusterIn(of), of }));
+    return all.map((of): SystemPlace => ({ kind: "system", system, cluster: targetCluster(of), of }));
   },
   observe: async ({ clusters, systems }, args, { person, requestedAt }) => {
     const { target, text = "", level = null, since: time = defaultSinceMs } = args;
-    const server = logServerFor(systems, { cluster: clusterIn(target), named: args.system });
+    const server = logServerFor(systems, { cluster: targetCluster(target), named: args.system });
     if (isRefusal(server)) return server;
-    const namespace = namespaceIn(target);
-    const view = viewOf(server.clusterScope, clusterIn(target));
+    const namespace = targetNamespace(target);
+    const view = narrowToCluster(server.clusterScope, targetCluster(target));
     const refused = await checkLogAccess(clusters, view, { person, namespace });
     if (refused !== null) return refused;
-    const pods = target.kind === "object" ? await podPatternOf(clusters, target.object) : null;
-    const sought = { text, level, namespace, cluster: view.matcher, pods, ...recentRange(time, requestedAt) };
-    const found = await waitingFor(server.title, searchLogs(server.logs, sought));
+    const pods = target.kind === "object" ? await readPodPattern(clusters, target.object) : null;
+    const query = { text, level, namespace, cluster: view.matcher, pods, ...recentRange(time, requestedAt) };
+    const found = await trackWait(server.title, searchLogs(server.logs, query));
     if (isRefusal(found)) return found;
     const warnings = [...found.warnings, mixedWarning(server.title, view) ?? []].flat();
     const where = formatWhere(target, view);
-    const start = startOf(sought);
-    const isKept = start === null || (await waitingFor(server.title, hasLinesIn(server.logs, { ...sought, ...start })));
+    const start = firstTenth(query);
+    const isKept = start === null || (await trackWait(server.title, hasLinesIn(server.logs, { ...query, ...start })));
     const empty = isKept ? [] : [emptyStartGap(`${server.title} has no line of ${where}`, start, time)];
     return {
       ...found,
       warnings,
       gaps: [...found.warnings, ...empty],
-      sought,
+      query,
       where,
       server: server.title,
       zone: person.zone,
@@ -103,14 +111,14 @@ export const search = defineRead({
   answer: (found) => logMessage(found),
 });
 
-function namespaceIn(target: Target): string | null {
+function targetNamespace(target: Target): string | null {
   if (target.kind === "object") return target.object.namespace;
   return target.kind === "namespace" ? target.namespace : null;
 }
 
 /** Names the clusters that the lines are of, which need not be the target's alone. */
 function formatWhere(target: Target, view: ClusterView): string {
-  const cluster = clusterIn(target);
+  const cluster = targetCluster(target);
   if (cluster === null || !hasOtherCluster(view, cluster)) return whereText(target);
   if (target.kind === "cluster") return formatClusters(view);
   return `${whereText(target).replace(`${cluster}:`, "")} of ${formatClusters(view)}`;

@@ -16,14 +16,14 @@ import { valueAt } from "../../kubernetes/edits.ts";
 import type { WorkloadWithRollouts } from "../../kubernetes/live/with-rollouts.ts";
 import { readWithRollouts } from "../../kubernetes/live/with-rollouts.ts";
 import { markFailedInHelm } from "../helm/releases/failed-templates.ts";
-import { holderOf } from "../rollouts/argo/template.ts";
+import { findTemplateHolder } from "../rollouts/argo/template.ts";
 import { editDraft } from "./edits/draft.ts";
 import { patchWorkloads } from "./rights/access.ts";
 import { badImageRisks } from "./workloads/bad-images.ts";
 import { checkRevisionNotBad, listMarkedRevisions } from "./workloads/bad-revisions.ts";
 import { workloads } from "./workloads/workloads.ts";
 
-type Seen = WorkloadWithRollouts & { readonly past?: readonly PastChange[] };
+type ObservedWorkload = WorkloadWithRollouts & { readonly past?: readonly PastChange[] };
 
 export const setImage = defineChange({
   name: "set image",
@@ -49,11 +49,11 @@ export const setImage = defineChange({
     via: viaFlag,
   },
   needs: ["clusters", "manifests", "pastChanges"],
-  observe: async (ports, args): Promise<Seen | Refusal> => {
+  observe: async (ports, args): Promise<ObservedWorkload | Refusal> => {
     const live = await readWithRollouts(ports.clusters, args.target);
     if (isRefusal(live)) return live;
-    const holder = holderOf(live);
-    const seen = { ...live, past: isRefusal(holder) ? [] : await ports.pastChanges.of(fullName(holder.ref)) };
+    const holder = findTemplateHolder(live);
+    const seen = { ...live, past: isRefusal(holder) ? [] : await ports.pastChanges.list(fullName(holder.ref)) };
     if (!args.undoIfWorse) return seen;
     const revisions = await listMarkedRevisions(ports, live);
     if (isRefusal(revisions)) return revisions;
@@ -61,9 +61,9 @@ export const setImage = defineChange({
   },
   decide: (live, args, context) => {
     const name = fullName(live.ref);
-    const holder = holderOf(live);
+    const holder = findTemplateHolder(live);
     if (isRefusal(holder)) return holder;
-    const wanted = imagesOf(args.images, { containers: containersOf(holder.object), name });
+    const wanted = parseImages(args.images, { containers: containersOf(holder.object), name });
     if (isRefusal(wanted)) return wanted;
     const planned = editDraft(
       {
@@ -121,7 +121,7 @@ interface WorkloadContainers {
 }
 
 /** As in kubectl (pkg/cmd/set/set_image.go), `*` also covers init containers, and can't be combined with names. */
-function imagesOf(text: string, { containers, name: workload }: WorkloadContainers): readonly Container[] | Refusal {
+function parseImages(text: string, { containers, name: workload }: WorkloadContainers): readonly Container[] | Refusal {
   const wanted = new Map<string, Container>();
   const pairs = text.split(" ").filter((pair) => pair !== "");
   for (const pair of pairs) {
@@ -146,12 +146,12 @@ function imagesOf(text: string, { containers, name: workload }: WorkloadContaine
       );
     if (name === "*" && pairs.length > 1)
       return refuse("bad-argument", "* already means every container.", "Leave out the * or the others.");
-    const named = name === "*" ? containers : containers.filter((one) => one.name === name);
+    const named = name === "*" ? containers : containers.filter((container) => container.name === name);
     if (named.length === 0) {
       return refuse(
         "bad-argument",
         `${workload} has no container “${name}”.`,
-        `Its containers: ${containers.map((one) => one.name).join(", ")}`,
+        `Its containers: ${containers.map((container) => container.name).join(", ")}`,
       );
     }
     const earlier = [...wanted.values()].find((one) => one.name === name && one.image !== image);

@@ -10,10 +10,10 @@ import { sentence } from "../../core/verbs/command-text.ts";
 import type { CommandContext } from "../../core/verbs/context.ts";
 import { scope, type Target } from "../../core/verbs/params.ts";
 import { rolloutResource } from "../../kubernetes/argo-rollout.ts";
-import { clusterOf } from "../../kubernetes/live/live.ts";
+import { requireCluster } from "../../kubernetes/live/live.ts";
 import { expiriesToShow, withExpiries } from "./workloads/expiries.ts";
 import { type ClusterStatus, render } from "./workloads/status-message.ts";
-import { type Completed, completed, completedNow } from "./workloads/status-unwatched.ts";
+import { type CompletedStatus, completeFromCache, completeStatus } from "./workloads/status-unwatched.ts";
 import { workloads } from "./workloads/workloads.ts";
 
 export const status = defineRead({
@@ -31,7 +31,7 @@ export const status = defineRead({
   },
   needs: ["clusters", "health", "checks", "clock"],
   async observe({ clusters, health, checks, clock }, args, context) {
-    const seen = await lookOver({ clusters, checks, clock }, args.target, context);
+    const seen = await readStatuses({ clusters, checks, clock }, args.target, context);
     return isRefusal(seen)
       ? seen
       : { ...withComponentHealth(seen, health.parts()), expiries: expiriesToShow(seen, checks) };
@@ -39,11 +39,14 @@ export const status = defineRead({
   answer: ({ seen, away, expiries }, _args, { isForProgram }) =>
     withOutageWarnings(withExpiries(render(seen, isForProgram), seen, expiries), away),
   ready: ({ clusters, health, checks }, args, context) => {
-    const places = placesOf(clusters, args.target);
+    const places = clusterScopes(clusters, args.target);
     if (isRefusal(places)) return places;
     const seen = places.map((place) => {
       const overview = place.on.overview(place.scope);
-      return seenOf(place, overview && completedNow({ cluster: place.on, scope: place.scope, overview, context }));
+      return toClusterStatus(
+        place,
+        overview && completeFromCache({ cluster: place.on, scope: place.scope, overview, context }),
+      );
     });
     if (seen.some(({ overview }) => overview === null)) return null;
     const { away } = withComponentHealth(seen, health.parts());
@@ -80,48 +83,51 @@ interface ClusterScope extends Omit<ClusterStatus, "overview" | "isLoading"> {
   readonly on: Cluster;
 }
 
-async function lookOver(
+async function readStatuses(
   ports: Pick<Ports, "clusters" | "checks" | "clock">,
   target: Target,
   context: CommandContext,
 ): Promise<readonly ClusterStatus[] | Refusal> {
-  const places = placesOf(ports.clusters, target);
+  const places = clusterScopes(ports.clusters, target);
   if (isRefusal(places)) return places;
   const looked = await Promise.all(
     places.map(async (place) => {
-      const overview = await place.on.lookOver(place.scope);
+      const overview = await place.on.loadOverview(place.scope);
       if (overview === null || isRefusal(overview)) return { place, overview };
-      return { place, overview: await completed(ports, { cluster: place.on, scope: place.scope, overview, context }) };
+      return {
+        place,
+        overview: await completeStatus(ports, { cluster: place.on, scope: place.scope, overview, context }),
+      };
     }),
   );
   const refused = looked.map(({ overview }) => overview).find((overview) => isRefusal(overview));
-  const seen = looked.flatMap(({ place, overview }) => (isRefusal(overview) ? [] : [seenOf(place, overview)]));
+  const seen = looked.flatMap(({ place, overview }) => (isRefusal(overview) ? [] : [toClusterStatus(place, overview)]));
   // With several clusters, show those that the person may see.
   return seen.length === 0 && refused !== undefined ? refused : seen;
 }
 
-const seenOf = ({ on: _, ...place }: ClusterScope, read: Completed | null): ClusterStatus => ({
+const toClusterStatus = ({ on: _, ...place }: ClusterScope, read: CompletedStatus | null): ClusterStatus => ({
   ...place,
   ...(read ?? { overview: null }),
   isLoading: false,
 });
 
-function placesOf(clusters: Clusters, target: Target): readonly ClusterScope[] | Refusal {
-  const names = target.kind === "everything" ? clusters.all().map((info) => info.name) : [clusterNameOf(target)];
+function clusterScopes(clusters: Clusters, target: Target): readonly ClusterScope[] | Refusal {
+  const names = target.kind === "everything" ? clusters.all().map((info) => info.name) : [targetClusterName(target)];
   const places: ClusterScope[] = [];
   for (const name of names) {
-    const on = clusterOf(clusters, name);
+    const on = requireCluster(clusters, name);
     if (isRefusal(on)) return on;
-    places.push({ on, cluster: name, environment: on.info.environment, scope: scopeOf(target) });
+    places.push({ on, cluster: name, environment: on.info.environment, scope: overviewScope(target) });
   }
   return places;
 }
 
-function clusterNameOf(target: Exclude<Target, { kind: "everything" }>): string {
+function targetClusterName(target: Exclude<Target, { kind: "everything" }>): string {
   return target.kind === "object" ? target.object.cluster : target.cluster;
 }
 
-function scopeOf(target: Target): OverviewScope {
+function overviewScope(target: Target): OverviewScope {
   switch (target.kind) {
     case "object":
       return { kind: "workload", object: target.object };
@@ -138,17 +144,17 @@ function scopeOf(target: Target): OverviewScope {
  * components work.
  */
 function withOutageWarnings(answer: Message, parts: readonly ComponentHealth[]): Message {
-  const away = parts.filter((part) => part.says !== null);
+  const away = parts.filter((part) => part.problem !== null);
   if (away.length === 0) return answer;
   const summary = away.map((part) => `${part.title} ${componentCatalog[part.kind].state}.`).join(" ");
   return {
     ...answer,
     summary: `${summary} ${answer.summary}`,
-    parts: [...away.map(lineOf), { kind: "line" }, ...answer.parts],
+    parts: [...away.map(renderLine), { kind: "line" }, ...answer.parts],
   };
 }
 
-function lineOf({ kind, title, since, says }: ComponentHealth): Part {
-  const text = [bold(title), ` ${componentCatalog[kind].state} since `, time(since), ". ", ...sentence(says ?? "")];
+function renderLine({ kind, title, since, problem }: ComponentHealth): Part {
+  const text = [bold(title), ` ${componentCatalog[kind].state} since `, time(since), ". ", ...sentence(problem ?? "")];
   return { kind: "text", icon: "warn", text };
 }

@@ -6,9 +6,9 @@ import type { Usage } from "../../core/ports/clusters.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { counted } from "../../core/text/plural.ts";
 import { defineRead } from "../../core/verbs/action.ts";
-import { flag, onOff, wordOf } from "../../core/verbs/params.ts";
+import { flag, onOff, parsedWord } from "../../core/verbs/params.ts";
 import { checkNamespace, clusterFor, scopeIn } from "../../kubernetes/live/cluster-scope.ts";
-import { mebibytes } from "../../kubernetes/quantity.ts";
+import { formatMebibytes } from "../../kubernetes/quantity.ts";
 
 const what = { usage: "pods|nodes", summary: "what to show" };
 
@@ -19,7 +19,7 @@ export const top = defineRead({
   summary: "Show CPU and memory use",
   examples: ["top pods -n shop", "top pods -A", "top nodes --cluster production"],
   params: {
-    what: wordOf(what, (text): "pods" | "nodes" | Refusal => {
+    what: parsedWord(what, (text): "pods" | "nodes" | Refusal => {
       const word = text.toLowerCase();
       if (["pods", "pod", "po"].includes(word)) return "pods";
       if (["nodes", "node", "no"].includes(word)) return "nodes";
@@ -36,12 +36,12 @@ export const top = defineRead({
   needs: ["clusters"],
   looksAt: async ({ clusters }, args) => {
     const cluster = clusterFor(clusters, args.cluster);
-    return isRefusal(cluster) ? cluster : [scopeIn(cluster, namespaceOf(args))];
+    return isRefusal(cluster) ? cluster : [scopeIn(cluster, chooseNamespace(args))];
   },
   observe: async ({ clusters }, args): Promise<{ usage: readonly Usage[]; cluster: string } | Refusal> => {
     const cluster = clusterFor(clusters, args.cluster);
     if (isRefusal(cluster)) return cluster;
-    const namespace = namespaceOf(args);
+    const namespace = chooseNamespace(args);
     const usage = await cluster.usage(args.what, namespace);
     if (isRefusal(usage)) return usage;
     const missing = usage.length === 0 && namespace !== null ? await checkNamespace(cluster, namespace) : null;
@@ -64,10 +64,10 @@ export const top = defineRead({
         ...(one.namespace === null ? [] : [one.namespace]),
         one.name,
         `${one.cpu}m`,
-        mebibytes(one.memory),
+        formatMebibytes(one.memory),
       ]);
     const columns = [...(args.what === "pods" ? ["NAMESPACE"] : []), "NAME", "CPU", "MEMORY"];
-    const namespace = namespaceOf(args);
+    const namespace = chooseNamespace(args);
     const place = namespace === null ? cluster : `${cluster} in ${namespace}`;
     const caption = `${counted(rows.length, args.what === "pods" ? "pod" : "node")} on ${place}`;
     const layout = { name: "NAME", verdict: ["CPU", "MEMORY"], ...(args.what === "pods" ? { shortName: "POD" } : {}) };
@@ -76,7 +76,7 @@ export const top = defineRead({
 });
 
 /** Returns null for all namespaces, and for nodes. */
-function namespaceOf(args: {
+function chooseNamespace(args: {
   readonly what: "pods" | "nodes";
   readonly allNamespaces: boolean;
   readonly namespace?: string | undefined;

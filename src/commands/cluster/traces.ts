@@ -1,7 +1,7 @@
 // `traces`: shows a service's failed traces, then its slowest, from the configured trace system.
 
-import { waitingFor } from "../../core/async/waiting.ts";
-import { formatServer, mixedWarning, viewOf } from "../../core/config/cluster-scope.ts";
+import { trackWait } from "../../core/async/waiting.ts";
+import { formatServer, mixedWarning, narrowToCluster } from "../../core/config/cluster-scope.ts";
 import { withGapsFirst } from "../../core/messages/partial-period.ts";
 import type { Systems, TraceServer } from "../../core/ports/systems.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
@@ -10,10 +10,10 @@ import { dayMs, hourMs } from "../../core/time/duration.ts";
 import { defineRead } from "../../core/verbs/action.ts";
 import { orCommands } from "../../core/verbs/command-text.ts";
 import type { SystemPlace } from "../../core/verbs/context.ts";
-import { flag, flagOf, withExample, word } from "../../core/verbs/params.ts";
+import { flag, parsedFlag, withExample, word } from "../../core/verbs/params.ts";
 import { readDuration } from "../../core/verbs/read-args.ts";
-import { checkLogAccess, clustersOf } from "./logs/log-server.ts";
-import { emptyStartGap, startOf } from "./logs/period-start.ts";
+import { checkLogAccess, serverClusters } from "./logs/log-server.ts";
+import { emptyStartGap, firstTenth } from "./logs/period-start.ts";
 import { serverFor } from "./logs/server-for.ts";
 import { tracesMessage } from "./logs/trace-answer.ts";
 
@@ -32,7 +32,7 @@ export const traces = defineRead({
   examples: ["traces checkout", 'traces checkout --since 6h --operation "POST /orders"', "traces checkout -n shop"],
   params: {
     service: word({ usage: "SERVICE", summary: "the service, as the trace system names it" }),
-    since: flagOf(since, withExample("traces checkout --since 1h", readSince)),
+    since: parsedFlag(since, withExample("traces checkout --since 1h", readSince)),
     operation: flag({ usage: "NAME", summary: "only this operation of the service" }),
     // The channel's default namespace would hide traces that name no namespace.
     namespace: { ...flag({ usage: "NAMESPACE", summary: "only what ran in this namespace" }), isTypedOnly: true },
@@ -45,9 +45,11 @@ export const traces = defineRead({
     const server = traceServerFor(systems, asked);
     if (isRefusal(server)) return server;
     if (namespace !== undefined)
-      return clustersOf(viewOf(server.clusterScope, asked.cluster ?? null), clusters).map((cluster): SystemPlace => {
-        return { kind: "system", system: server.system, cluster, of: { kind: "namespace", cluster, namespace } };
-      });
+      return serverClusters(narrowToCluster(server.clusterScope, asked.cluster ?? null), clusters).map(
+        (cluster): SystemPlace => {
+          return { kind: "system", system: server.system, cluster, of: { kind: "namespace", cluster, namespace } };
+        },
+      );
     const known = server.clusters.length === 0 ? [null] : server.clusters;
     return known.map((cluster): SystemPlace => ({ kind: "system", system: server.system, cluster }));
   },
@@ -58,20 +60,20 @@ export const traces = defineRead({
     const range = { fromMs: requestedAt - time, untilMs: requestedAt };
     const service = namespace === null ? await serviceNamed(server, args.service, range) : args.service;
     if (isRefusal(service)) return service;
-    const view = viewOf(server.clusterScope, args.cluster ?? null);
+    const view = narrowToCluster(server.clusterScope, args.cluster ?? null);
     const refused = namespace === null ? null : await checkLogAccess(clusters, view, { person, namespace });
     if (refused !== null) return refused;
-    const sought = {
+    const query = {
       service,
       operation,
       namespace,
       cluster: view.matcher,
       ...range,
     };
-    const found = await waitingFor(server.title, server.traces.find(sought, maxRows));
+    const found = await trackWait(server.title, server.traces.find(query, maxRows));
     if (isRefusal(found)) return found;
-    const start = startOf(range);
-    const early = start && (await waitingFor(server.title, server.traces.find({ ...sought, ...start }, 1)));
+    const start = firstTenth(range);
+    const early = start && (await trackWait(server.title, server.traces.find({ ...query, ...start }, 1)));
     const isEmpty = start && early && !isRefusal(early) && early.failed.length + early.slow.length === 0;
     const empty = isEmpty ? [emptyStartGap(`${server.title} has no such trace`, start, time)] : [];
     const warnings = [mixedWarning(server.title, view) ?? []].flat();
@@ -79,7 +81,7 @@ export const traces = defineRead({
       ...found,
       warnings,
       gaps: [...found.warnings, ...empty],
-      sought,
+      query,
       server: formatServer(server.title, view),
     };
   },
@@ -92,21 +94,21 @@ async function serviceNamed(
   typed: string,
   range: { readonly fromMs: number; readonly untilMs: number },
 ): Promise<string | Refusal> {
-  const known = await waitingFor(title, kept.services(range));
+  const known = await trackWait(title, kept.services(range));
   if (isRefusal(known)) return known;
   const same = known.find((name) => name === typed) ?? known.find((name) => name.toLowerCase() === typed.toLowerCase());
   if (same !== undefined) return same;
   const near = nearest(typed, known);
   const commands = near.map((name) => `traces ${/\s/.test(name) ? `"${name}"` : name}`);
-  const some = known.slice(0, 5).join(", ");
+  const examples = known.slice(0, 5).join(", ");
   return refuse(
     "no-such-target",
     `${title} knows no service “${typed}”.`,
     near.length > 0
       ? `Type ${orCommands(commands)}.`
-      : some === ""
+      : examples === ""
         ? "It has no traces of any service in that time. Look further back with --since."
-        : `It knows for example: ${some}. For a service that has been down, look further back with --since.`,
+        : `It knows for example: ${examples}. For a service that has been down, look further back with --since.`,
   );
 }
 
@@ -116,7 +118,7 @@ function readSince(text: string): number | Refusal {
   return refuse("bad-argument", `“${text}” can't be shown.`, "Give a time up to 30d.");
 }
 
-interface Asked {
+interface ServerQuery {
   readonly cluster?: string | null | undefined;
   /** Selects a server by its name alone. */
   readonly instance?: string | undefined;
@@ -127,7 +129,7 @@ interface Asked {
 /** Chooses which configured trace server a command should ask. */
 function traceServerFor(
   systems: Pick<Systems, "traces">,
-  { cluster = null, instance, system }: Asked,
+  { cluster = null, instance, system }: ServerQuery,
 ): TraceServer | Refusal {
   const all = systems.traces();
   const ofSort = all.filter((one) => one.system === system);

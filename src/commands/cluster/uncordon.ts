@@ -1,6 +1,6 @@
 // `uncordon`: marks a node schedulable again, as kubectl does.
 
-import { draft, formatObjectInProse, patchOf } from "../../changes/drafts/change.ts";
+import { draft, formatObjectInProse, patchChange } from "../../changes/drafts/change.ts";
 import { at } from "../../core/json/json.ts";
 import { fullName } from "../../core/kube/kube.ts";
 import { refuse } from "../../core/refusal.ts";
@@ -26,7 +26,7 @@ export const uncordon = defineChange({
       return refuse("already-so", `${name} is not cordoned.`, `Details: \`/ops describe ${name}\``);
     return draft({
       title: `Uncordon node ${formatObjectInProse(live.ref)}`,
-      changes: [patchOf(live, { spec: { unschedulable: null } })],
+      changes: [patchChange(live, { spec: { unschedulable: null } })],
       goals: [{ kind: "present", object: live.ref }],
       undo: { kind: "command", invocation: { verb: "cordon", args: { target: name } }, says: "Cordon it again" },
     });

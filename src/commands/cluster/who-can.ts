@@ -6,21 +6,21 @@ import { message, type Part } from "../../core/messages/message.ts";
 import { phoneTable } from "../../core/messages/phone-table.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { defineRead } from "../../core/verbs/action.ts";
-import { flag, word, wordOf } from "../../core/verbs/params.ts";
+import { flag, parsedWord, word } from "../../core/verbs/params.ts";
 import { withKindChoices } from "../../kubernetes/kind-choices.ts";
 import { checkNamespace, clusterFor, scopeIn } from "../../kubernetes/live/cluster-scope.ts";
-import { type Held, type Holder, holdersOf } from "../../kubernetes/who-can.ts";
+import { findHolders, type Holder, type Holders } from "../../kubernetes/who-can.ts";
 import { readRbac } from "./rights/read-rbac.ts";
 
 const kindParam = { usage: "KIND[/NAME]", summary: "the kind, with a name or a subresource: secrets/db, pods/exec" };
 
-interface Facts extends Held {
+interface Facts extends Holders {
   /** `delete pods in shop on production` */
   readonly what: string;
   readonly unread: readonly string[];
 }
 
-interface Named {
+interface NamedResource {
   readonly kind: string;
   readonly part: string | undefined;
 }
@@ -34,7 +34,7 @@ export const whoCan = defineRead({
   examples: ["who-can delete pods -n shop", "who-can create pods/exec -n shop", "who-can patch nodes"],
   params: {
     verb: word({ usage: "VERB", summary: "as in RBAC: get, list, create, patch, delete, …" }),
-    kind: wordOf(kindParam, readNamed),
+    kind: parsedWord(kindParam, readNamed),
     cluster: flag({ usage: "CLUSTER", summary: "which cluster" }),
     namespace: flag({ usage: "NAMESPACE", summary: "which namespace; all if left out" }),
   },
@@ -61,12 +61,12 @@ export const whoCan = defineRead({
     const access = accessTo(kind, args.kind.part, { verb: verb.toLowerCase(), namespace: place });
     const inside = place === null ? "" : ` in ${place}`;
     const what = `${access.verb} ${args.kind.part === undefined ? kind.resource : `${kind.resource}/${args.kind.part}`}${inside} on ${cluster.info.name}`;
-    return { ...holdersOf(access, read.bindings, read.roles), what, unread: read.unread };
+    return { ...findHolders(access, read.bindings, read.roles), what, unread: read.unread };
   },
   answer: ({ holders, what, unread, unknownRoles }) => {
     const title = holders.length === 0 ? `No binding lets anybody ${what}.` : `Who can ${what}`;
     const parts: Part[] = [{ kind: "text", icon: "info", text: [title] }];
-    const rows = holders.toSorted(byPlace).map(rowOf);
+    const rows = holders.toSorted(byPlace).map(renderRow);
     if (rows.length > 0)
       parts.push(phoneTable({ caption: title, columns: ["WHO", "WHERE", "BINDING"], rows }, { verdict: ["WHO"] }));
     if (unread.length > 0)
@@ -84,7 +84,7 @@ export const whoCan = defineRead({
 /** Cluster-wide holders come first, because their right covers this place too. */
 const byPlace = (a: Holder, b: Holder): number => (a.namespace ?? "").localeCompare(b.namespace ?? "");
 
-function rowOf({ kind, name, namespace, binding, role }: Holder): readonly string[] {
+function renderRow({ kind, name, namespace, binding, role }: Holder): readonly string[] {
   const by = binding === role ? binding : `${binding} (role ${role})`;
   return [`${kind} ${name}`, namespace ?? "whole cluster", by];
 }
@@ -99,7 +99,7 @@ function accessTo(
   return { group, resource, ...named, ...asked };
 }
 
-function readNamed(text: string): Named | Refusal {
+function readNamed(text: string): NamedResource | Refusal {
   const [kind = "", part, ...others] = text.split("/");
   if (kind !== "" && part !== "" && others.length === 0) return { kind, part };
   return refuse(

@@ -23,9 +23,9 @@ export function isAwaited(job: KubeObject, pod: KubeObject): boolean {
   const [{ namespace, name }, init] = [nameOf(job), waitingInit(pod)];
   if (init === undefined || nameOf(pod).namespace !== namespace) return false;
   if (JSON.stringify([at(init, "command"), at(init, "args"), at(init, "env")]).includes(name)) return true;
-  const ours = listAt(pod, "spec", "containers").map(programOf);
-  return listAt(job, "spec", "template", "spec", "containers").some((one) => ours.includes(programOf(one)));
+  const ours = listAt(pod, "spec", "containers").map(containerCommand);
+  return listAt(job, "spec", "template", "spec", "containers").some((one) => ours.includes(containerCommand(one)));
 }
 
 /** An image without its tag and digest. */
-const programOf = (container: Json): string => textAt(container, "image").replace(/@.*$|:[^:/]*$/, "");
+const containerCommand = (container: Json): string => textAt(container, "image").replace(/@.*$|:[^:/]*$/, "");

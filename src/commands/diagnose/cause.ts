@@ -1,6 +1,6 @@
 // Defines a diagnosis cause: a pure check over the cluster's facts, and its entry in the docs.
 import type { Finding } from "./finding.ts";
-import type { World } from "./world.ts";
+import type { Snapshot } from "./snapshot.ts";
 
 /** In the order in which problems spread: a finding can explain findings in later layers, never in earlier ones. */
 export const layers = [
@@ -38,5 +38,5 @@ export interface Cause {
   readonly means: string;
   readonly shownBy: string;
   readonly fix: string;
-  readonly find: (world: World) => readonly Omit<Finding, "cause">[];
+  readonly find: (snapshot: Snapshot) => readonly Omit<Finding, "cause">[];
 }

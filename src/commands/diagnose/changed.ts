@@ -17,7 +17,7 @@ export function recentChangeEvidence(object: KubeObject, since: number | null): 
   // An object's creator is its first manager. The two times are whole seconds, and may differ by one.
   if (last === undefined || last.at <= (momentAt(object, "metadata", "creationTimestamp") ?? 0) + 1_000) return [];
   const before = minutesBefore(last.at, since);
-  return before === null ? [] : [{ says: `${last.by} changed it ${before}.`, weight: 10 }];
+  return before === null ? [] : [{ message: `${last.by} changed it ${before}.`, weight: 10 }];
 }
 
 /** “4 minutes before”; null where it was later, or too long ago. */

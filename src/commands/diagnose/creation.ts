@@ -6,14 +6,14 @@ import { conditionIn } from "../../kubernetes/health/conditions.ts";
 import { firstSeen, lastSeen } from "../../kubernetes/health/events.ts";
 import { earliest, momentAt } from "../../kubernetes/health/times.ts";
 import { nameOf } from "./named.ts";
-import { type DependsOn, type Release, releaseOf } from "./release.ts";
-import type { World } from "./world.ts";
+import { type DependsOn, type Release, replicaSetRelease } from "./release.ts";
+import type { Snapshot } from "./snapshot.ts";
 
-export interface Uncreated {
+export interface UncreatedPods {
   /** The top-level workload: the Deployment, not its ReplicaSet. */
   readonly workload: KubeObject;
   /** The API server's error message. */
-  readonly said: string;
+  readonly reported: string;
   readonly since: number | null;
   readonly missing: number;
   /** The release whose pods are refused, if it began with it and changed what the refusal depends on. */
@@ -23,27 +23,27 @@ export interface Uncreated {
 /** Controllers back off to one retry every 17 minutes (client-go's default rate limiter). */
 const retryMs = 20 * minuteMs;
 
-export function uncreated(world: World): readonly Uncreated[] {
+export function findUncreated(snapshot: Snapshot): readonly UncreatedPods[] {
   const found = ["ReplicaSet", "StatefulSet", "DaemonSet", "Job", "CronJob"]
-    .flatMap(world.all)
+    .flatMap(snapshot.all)
     .flatMap((controller) => {
-      const missing = missingOf(controller);
-      const told = missing > 0 ? refusalOf(world, controller) : null;
-      if (told === null) return [];
-      const release = (dependsOn?: DependsOn) => releaseOf(world, controller, told.since, dependsOn);
-      return [{ ...told, missing, workload: world.workload(controller), release }];
+      const missing = missingPodCount(controller);
+      const refusal = missing > 0 ? findRefusal(snapshot, controller) : null;
+      if (refusal === null) return [];
+      const release = (dependsOn?: DependsOn) => replicaSetRelease(snapshot, controller, refusal.since, dependsOn);
+      return [{ ...refusal, missing, workload: snapshot.workload(controller), release }];
     });
   const known = new Set(found.map(({ workload }) => workload));
   // A Deployment repeats what its ReplicaSets say, which may not have been read.
-  const alone = world.all("Deployment").flatMap((workload): readonly Uncreated[] => {
+  const alone = snapshot.all("Deployment").flatMap((workload): readonly UncreatedPods[] => {
     const failure = known.has(workload) ? null : conditionIn(workload, "ReplicaFailure");
     if (failure?.isTrue !== true || failure.message === "") return [];
-    return [{ workload, said: failure.message, since: failure.since, missing: 1, release: () => null }];
+    return [{ workload, reported: failure.message, since: failure.since, missing: 1, release: () => null }];
   });
   return [...found, ...alone];
 }
 
-function missingOf(controller: KubeObject): number {
+function missingPodCount(controller: KubeObject): number {
   switch (textAt(controller, "kind")) {
     case "DaemonSet": {
       const [wanted, there] = [
@@ -67,12 +67,12 @@ function missingOf(controller: KubeObject): number {
   }
 }
 
-function refusalOf(world: World, controller: KubeObject): Pick<Uncreated, "said" | "since"> | null {
+function findRefusal(snapshot: Snapshot, controller: KubeObject): Pick<UncreatedPods, "reported" | "since"> | null {
   const failure = conditionIn(controller, "ReplicaFailure");
   const scheduled = momentAt(controller, "status", "lastScheduleTime") ?? 0;
-  const told = world
+  const told = snapshot
     .events(nameOf(controller))
-    .filter((event) => textAt(event, "reason") === "FailedCreate" && world.at - lastSeen(event) < retryMs)
+    .filter((event) => textAt(event, "reason") === "FailedCreate" && snapshot.at - lastSeen(event) < retryMs)
     // The problem is over if the CronJob has started a Job since. A CronJob that finds its Job already there has
     // started it.
     .filter(
@@ -80,13 +80,13 @@ function refusalOf(world: World, controller: KubeObject): Pick<Uncreated, "said"
         lastSeen(event) > scheduled && !/^Error creating job: .* already exists/.test(textAt(event, "message")),
     );
   const since = earliest([...told.map(firstSeen), failure?.since ?? null]);
-  if (failure?.isTrue === true && failure.message !== "") return { said: failure.message, since };
+  if (failure?.isTrue === true && failure.message !== "") return { reported: failure.message, since };
   const [last] = told;
-  return last === undefined ? null : { said: bare(textAt(last, "message")), since };
+  return last === undefined ? null : { reported: stripControllerPrefix(textAt(last, "message")), since };
 }
 
 /** Strips the controller's prefix: “Error creating: ”, “create Pod web-0 in StatefulSet web failed error: ”. */
-const bare = (message: string): string =>
+const stripControllerPrefix = (message: string): string =>
   message.replace(
     /^(?:Error creating(?: job)?: |create (?:Claim \S+ for )?Pod \S+ in StatefulSet \S+ failed error: )/i,
     "",

@@ -3,23 +3,23 @@
 import { formatRolloutState, rolloutState } from "../../kubernetes/argo-rollout.ts";
 import { earliest } from "../../kubernetes/health/times.ts";
 import { workloadState } from "../../kubernetes/health/workload-status.ts";
-import { workloadOf } from "../../kubernetes/pod-workload.ts";
+import { podWorkloadKey } from "../../kubernetes/pod-workload.ts";
 import { causes as known } from "./causes/index.ts";
 import { withConsequence } from "./consequence.ts";
 import { isArgoRollout } from "./custom.ts";
 import type { Facts } from "./facts.ts";
 import type { Finding } from "./finding.ts";
-import { type Harm, harmsOf, isRecovering } from "./health.ts";
-import { keyOf, type Named } from "./named.ts";
+import { findHarms, type Harm, isRecovering } from "./health.ts";
+import { type ObjectName, objectKey } from "./named.ts";
 import { isPastable } from "./pastable.ts";
-import { type Ranked, ranked, reachOf } from "./rank.ts";
+import { affectedKeys, type RankedFinding, rankFindings } from "./rank.ts";
+import { buildSnapshot, type Snapshot } from "./snapshot.ts";
 import { isAbout } from "./target.ts";
-import { unaffected } from "./unaffected.ts";
+import { listUnaffected } from "./unaffected.ts";
 import { withUpstream } from "./upstream.ts";
 import { withChanges } from "./used-changes.ts";
-import { type World, worldOf } from "./world.ts";
 
-export type RootCause = Ranked & Affected & { readonly harms: readonly Harm[] };
+export type RootCause = RankedFinding & Affected & { readonly harms: readonly Harm[] };
 
 export interface Diagnosis extends Pick<Facts, "at" | "target" | "unread"> {
   /** `unsure`: something fails, and no single cause is proven. `incomplete`: nothing was found, but not all was read. */
@@ -35,7 +35,7 @@ export interface Diagnosis extends Pick<Facts, "at" | "target" | "unread"> {
   /** The likeliest first. */
   readonly causes: readonly RootCause[];
   /** Things that may fail later. */
-  readonly risks: readonly Ranked[];
+  readonly risks: readonly RankedFinding[];
   /** The healthy things around a failing workload that were inspected. */
   readonly unaffected: readonly string[];
   /** What the target's rollout still waits for, or null if none is running. */
@@ -50,25 +50,26 @@ const minProvenWeight = 70;
 const rivalMargin = 15;
 
 export function diagnose(facts: Facts, causes = known): Diagnosis {
-  const world = worldOf(facts);
+  const snapshot = buildSnapshot(facts);
   const all = causes.flatMap((cause) =>
-    cause.find(world).map((finding) => {
+    cause.find(snapshot).map((finding) => {
       const next = finding.next.filter(isPastable);
-      return [cause, { ...withChanges(world, facts, finding), next, cause: cause.slug }] as const;
+      return [cause, { ...withChanges(snapshot, facts, finding), next, cause: cause.slug }] as const;
     }),
   );
   const harmed = all.flatMap(([{ isRisk, isFallback }, one]) => (isRisk || isFallback ? [] : one.harmed));
-  const reached = all.some(([{ isFallback }]) => isFallback) ? reachOf(world, { harmed }) : null;
-  const found = all.filter(([{ isFallback }, { object }]) => !isFallback || reached?.has(keyOf(object)) !== true);
+  const reached = all.some(([{ isFallback }]) => isFallback) ? affectedKeys(snapshot, { harmed }) : null;
+  const found = all.filter(([{ isFallback }, { object }]) => !isFallback || reached?.has(objectKey(object)) !== true);
   // Findings that are unrelated to the target are dropped, however severe.
-  const isRelevant = (one: Finding): boolean => isAbout(world, { ...one, reach: reachOf(world, one) });
-  const about = withUpstream(world, ranked(world, found))
+  const isRelevant = (finding: Finding): boolean =>
+    isAbout(snapshot, { ...finding, reach: affectedKeys(snapshot, finding) });
+  const about = withUpstream(snapshot, rankFindings(snapshot, found))
     .map((one) => ({ ...one, explains: one.explains.filter(isRelevant), isRisk: one.isRisk || isSilenced(facts, one) }))
     .filter((one) => isRelevant(one) || one.explains.length > 0)
-    .map((one) => withConsequence(world, causes, one));
+    .map((one) => withConsequence(snapshot, causes, one));
   const roots = about
     .filter(({ isRisk }) => !isRisk)
-    .map((one) => ({ ...one, ...affectedBy(world, one), harms: harmsOf(world, withEffects(one)) }));
+    .map((one) => ({ ...one, ...findAffected(snapshot, one), harms: findHarms(snapshot, withEffects(one)) }));
   const [first, second] = roots;
   const isSure =
     first !== undefined && first.weight >= minProvenWeight && (second === undefined || !isRival(first, second));
@@ -82,28 +83,28 @@ export function diagnose(facts: Facts, causes = known): Diagnosis {
     causes: roots,
     isRecovering: roots.length > 0 && roots.every(({ harms }) => isRecovering(harms)),
     risks: about.filter(({ isRisk }) => isRisk).toSorted((a, b) => b.weight - a.weight),
-    unaffected: first === undefined ? [] : unaffected(world, facts.neighbours, about.flatMap(withEffects)),
-    rollout: rolloutOf(world),
-    lookedAt: counted(facts),
+    unaffected: first === undefined ? [] : listUnaffected(snapshot, facts.neighbours, about.flatMap(withEffects)),
+    rollout: rolloutStatusText(snapshot),
+    lookedAt: countByKind(facts),
   };
 }
 
 /** Somebody silenced the alert and so decided that it can wait: it counts as a risk, not a cause. */
-const isSilenced = ({ signals }: Facts, { says }: Finding): boolean =>
-  signals.some((signal) => signal.isSilenced === true && signal.says === says);
+const isSilenced = ({ signals }: Facts, { message }: Finding): boolean =>
+  signals.some((signal) => signal.isSilenced === true && signal.message === message);
 
 /** A risk that weighs less is shown only on request. */
 const minShownRiskWeight = 50;
 const maxRisks = { short: 2, whole: 8 };
 
-export const risksToShow = ({ risks }: Diagnosis, isWhole: boolean): readonly Ranked[] =>
+export const risksToShow = ({ risks }: Diagnosis, isWhole: boolean): readonly RankedFinding[] =>
   isWhole
     ? risks.slice(0, maxRisks.whole)
     : risks.filter(({ weight }) => weight >= minShownRiskWeight).slice(0, maxRisks.short);
 
-const withEffects = (one: Ranked): readonly Finding[] => [one, ...one.explains];
+const withEffects = (finding: RankedFinding): readonly Finding[] => [finding, ...finding.explains];
 
-function rolloutOf({ target, get }: World): string | null {
+function rolloutStatusText({ target, get }: Snapshot): string | null {
   const workload = target === null ? undefined : get(target);
   if (workload !== undefined && isArgoRollout(workload)) {
     const state = rolloutState(workload);
@@ -113,15 +114,15 @@ function rolloutOf({ target, get }: World): string | null {
   }
   if (workload === undefined || !["Deployment", "StatefulSet", "DaemonSet"].includes(String(workload.kind)))
     return null;
-  const { health, says } = workloadState(workload);
-  return health === "progressing" ? says : null;
+  const { health, statusText } = workloadState(workload);
+  return health === "progressing" ? statusText : null;
 }
 
 /** Two proven causes may both be true; two weak ones compete. */
-const isRival = (first: Ranked, second: Ranked): boolean =>
+const isRival = (first: RankedFinding, second: RankedFinding): boolean =>
   second.weight < minProvenWeight && first.weight - second.weight < rivalMargin;
 
-function counted({ objects }: Facts): Readonly<Record<string, number>> {
+function countByKind({ objects }: Facts): Readonly<Record<string, number>> {
   const kinds = objects.map((object) => String(object.kind)).filter((kind) => kind !== "Event");
   return Object.fromEntries(
     [...new Set(kinds)].sort().map((kind) => [kind, kinds.filter((one) => one === kind).length]),
@@ -130,20 +131,20 @@ function counted({ objects }: Facts): Readonly<Record<string, number>> {
 
 interface Affected {
   /** The object to fix. A pod is represented by its workload. */
-  readonly subject: Named;
+  readonly subject: ObjectName;
   /** Also pods without a controller. */
-  readonly workloads: readonly Named[];
-  readonly entrances: readonly Named[];
+  readonly workloads: readonly ObjectName[];
+  readonly entrances: readonly ObjectName[];
 }
 
 const workloadKinds = ["Pod", "Deployment", "StatefulSet", "DaemonSet", "Rollout", "ReplicaSet"];
 const entranceKinds = /^(?:Service|Ingress|\w+Route)$/;
 
 /** Lists the workloads and entrances that a root cause takes down, with names that outlast their pods. */
-function affectedBy(world: World, root: Ranked): Affected {
-  const lasting = (named: Named): Named => {
-    const pod = named.kind === "Pod" ? world.get(named) : undefined;
-    const [kind = "", name] = pod === undefined ? [] : workloadOf(pod).split("/");
+function findAffected(snapshot: Snapshot, root: RankedFinding): Affected {
+  const lasting = (named: ObjectName): ObjectName => {
+    const pod = named.kind === "Pod" ? snapshot.get(named) : undefined;
+    const [kind = "", name] = pod === undefined ? [] : podWorkloadKey(pod).split("/");
     return name === undefined ? named : { kind, namespace: named.namespace, name };
   };
   const harmed = [root, ...root.explains].flatMap((one) => one.harmed);
@@ -154,5 +155,5 @@ function affectedBy(world: World, root: Ranked): Affected {
   };
 }
 
-const unique = (all: readonly Named[]): readonly Named[] =>
-  [...new Map(all.map((one) => [keyOf(one), one]))].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, one]) => one);
+const unique = (all: readonly ObjectName[]): readonly ObjectName[] =>
+  [...new Map(all.map((one) => [objectKey(one), one]))].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, one]) => one);

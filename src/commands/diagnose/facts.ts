@@ -1,24 +1,24 @@
 // Types for the facts that are read about a target: the only input of a diagnosis.
 import type { KubeObject } from "../../core/kube/kube.ts";
 import type { PodPast } from "../../core/kube/pod-past.ts";
-import type { Signalled } from "../../core/ports/signals.ts";
-import type { Named } from "./named.ts";
+import type { SignalResult } from "../../core/ports/signals.ts";
+import type { ObjectName } from "./named.ts";
 
 export interface Facts {
   /** When they were read, in ms. */
   readonly at: number;
   /** The subject of the diagnosis; null for the whole cluster. A `Namespace` means everything in it. */
-  readonly target: Named | null;
+  readonly target: ObjectName | null;
   /** Whole objects with apiVersion and kind, Kubernetes events among them; their order never matters. */
   readonly objects: readonly KubeObject[];
   /** Objects that others refer to, and that were looked up and do not exist. */
-  readonly absent: readonly Named[];
+  readonly absent: readonly ObjectName[];
   readonly logs: readonly LogEnd[];
   readonly certificates: readonly Certificate[];
   readonly helmReleases: readonly HelmRelease[];
   /** The other workloads of its namespace, as the watch caches know them. */
   readonly neighbours: readonly Neighbour[];
-  readonly signals: readonly Signalled[];
+  readonly signals: readonly SignalResult[];
   /** What the watch caches saw happen to pods. */
   readonly watched?: readonly PodPast[];
   /** Newest first; absent if changes were not watched. */
@@ -44,31 +44,31 @@ export interface HelmRelease {
 }
 
 export interface Neighbour {
-  readonly named: Named;
+  readonly named: ObjectName;
   readonly isWell: boolean;
 }
 
 /** The last lines of a container's log, from its previous run if it has restarted. */
 export interface LogEnd {
-  readonly pod: Named;
+  readonly pod: ObjectName;
   readonly container: string;
   readonly text: string;
 }
 
 /** A change of a ConfigMap or Secret, and the pods that use it. */
 export interface UsedChange {
-  readonly object: Named;
+  readonly object: ObjectName;
   readonly isDeletion: boolean;
   /** In ms. */
   readonly at: number;
   /** null if unknown. */
   readonly by: string | null;
-  readonly pods: readonly Named[];
+  readonly pods: readonly ObjectName[];
 }
 
 /** The public fields of a certificate in a Secret; its key is never read. */
 export interface Certificate {
-  readonly secret: Named;
+  readonly secret: ObjectName;
   /** DNS names that it is for. */
   readonly names: readonly string[];
   /** In ms. */

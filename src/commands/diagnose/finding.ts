@@ -1,16 +1,16 @@
 // Types for a diagnosis finding: its cause, its evidence and the next steps.
 import type { BlamedRelease } from "../../core/messages/message.ts";
-import type { Named } from "./named.ts";
+import type { ObjectName } from "./named.ts";
 
 export interface Evidence {
   /** A whole sentence. */
-  readonly says: string;
+  readonly message: string;
   /** How strongly it supports the cause: 100 proves it, and under 50 is a hint. */
   readonly weight: number;
   /** The finding's own sentence already says this. */
-  readonly isSaid?: true;
+  readonly isInSummary?: true;
   /** The release that it blames. */
-  readonly release?: Omit<BlamedRelease, "workload"> & { readonly workload: Named };
+  readonly release?: Omit<BlamedRelease, "workload"> & { readonly workload: ObjectName };
 }
 
 export type Next =
@@ -19,26 +19,26 @@ export type Next =
       readonly kind: "run";
       readonly label: string;
       readonly verb: string;
-      readonly on: Named;
+      readonly on: ObjectName;
       /** Typed in place of the object, for a verb of an outside system. */
       readonly words?: string;
       readonly flags?: string;
     }
   /** A manual change: the instruction, and optional text to paste. */
-  | { readonly kind: "edit"; readonly says: string; readonly paste?: string };
+  | { readonly kind: "edit"; readonly message: string; readonly paste?: string };
 
 export interface Finding {
   /** The slug of its cause. */
   readonly cause: string;
   /** The object to fix. */
-  readonly object: Named;
+  readonly object: ObjectName;
   /** In ms; null if unknown. */
   readonly since: number | null;
   /** One sentence for a phone, without a full stop. */
-  readonly says: string;
+  readonly message: string;
   readonly evidence: readonly Evidence[];
   /** The directly affected objects, such as the pods that can't start. Their dependents are affected too. */
-  readonly harmed: readonly Named[];
+  readonly harmed: readonly ObjectName[];
   readonly next: readonly Next[];
   /** What findings about several workloads have in common, if that is not an object, such as a registry that is down. */
   readonly origin?: string;
@@ -46,7 +46,7 @@ export interface Finding {
   readonly mayBeRoutine?: true;
 }
 
-export const weightOf = ({ evidence }: Pick<Finding, "evidence">): number =>
+export const totalWeight = ({ evidence }: Pick<Finding, "evidence">): number =>
   Math.min(
     100,
     evidence.reduce((sum, { weight }) => sum + weight, 0),

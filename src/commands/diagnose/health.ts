@@ -4,33 +4,33 @@ import type { KubeObject } from "../../core/kube/kube.ts";
 import { judgeIn } from "../../kubernetes/health/judge.ts";
 import type { Health, Symptom } from "../../kubernetes/health/symptom.ts";
 import type { Finding } from "./finding.ts";
-import { keyOf, type Named, nameOf } from "./named.ts";
-import type { World } from "./world.ts";
+import { nameOf, type ObjectName, objectKey } from "./named.ts";
+import type { Snapshot } from "./snapshot.ts";
 
 /** Their pods are meant to keep running. Jobs and single runs have causes of their own. */
 const servingKinds = ["Deployment", "StatefulSet", "DaemonSet", "Rollout"];
 
-export const servingWorkloads = (world: World): readonly KubeObject[] => servingKinds.flatMap(world.all);
+export const servingWorkloads = (snapshot: Snapshot): readonly KubeObject[] => servingKinds.flatMap(snapshot.all);
 
-const judgeOf = memoizeWeak((world: World) => {
-  const evictions = world.all("Event").filter(({ reason }) => reason === "Evicted");
+const judgeOf = memoizeWeak((snapshot: Snapshot) => {
+  const evictions = snapshot.all("Event").filter(({ reason }) => reason === "Evicted");
   const events = Map.groupBy(evictions, (event) => nameOf(event).namespace);
-  const watched = Map.groupBy(world.watched, ({ namespace }) => namespace);
+  const watched = Map.groupBy(snapshot.watched, ({ namespace }) => namespace);
   return memoizeWeak((workload: KubeObject): Health => {
     const { namespace } = nameOf(workload);
     const past = { events: events.get(namespace) ?? [], watched: watched.get(namespace) ?? [] };
-    return judgeIn(world, { workload, pods: world.pods(workload), ...past, now: world.at });
+    return judgeIn(snapshot, { workload, pods: snapshot.pods(workload), ...past, now: snapshot.at });
   });
 });
 
-export const healthOf = (world: World, workload: KubeObject): Health => judgeOf(world)(workload);
+export const workloadHealth = (snapshot: Snapshot, workload: KubeObject): Health => judgeOf(snapshot)(workload);
 
 const symptomsByPod = memoizeWeak(({ symptoms }: Health) => Map.groupBy(symptoms, ({ pod }) => pod));
 
-export const symptomsOf = (world: World, pod: KubeObject): readonly Symptom[] =>
-  symptomsByPod(healthOf(world, world.workload(pod))).get(nameOf(pod).name) ?? [];
+export const workloadSymptoms = (snapshot: Snapshot, pod: KubeObject): readonly Symptom[] =>
+  symptomsByPod(workloadHealth(snapshot, snapshot.workload(pod))).get(nameOf(pod).name) ?? [];
 
-export const podOf = (workload: KubeObject, { pod }: Symptom): Named => ({
+export const workloadPod = (workload: KubeObject, { pod }: Symptom): ObjectName => ({
   ...nameOf(workload),
   kind: "Pod",
   name: pod,
@@ -38,22 +38,24 @@ export const podOf = (workload: KubeObject, { pod }: Symptom): Named => ({
 
 /** The effect of findings on one workload. */
 export interface Harm {
-  readonly workload: Named;
+  readonly workload: ObjectName;
   readonly health: Health;
   /** The symptoms of the harmed pods, without past ones that are only noted. */
   readonly symptoms: readonly Symptom[];
 }
 
-export function harmsOf(world: World, findings: readonly Pick<Finding, "harmed">[]): readonly Harm[] {
-  const named = new Map(findings.flatMap(({ harmed }) => harmed).map((one) => [keyOf(one), one]));
+export function findHarms(snapshot: Snapshot, findings: readonly Pick<Finding, "harmed">[]): readonly Harm[] {
+  const named = new Map(findings.flatMap(({ harmed }) => harmed).map((one) => [objectKey(one), one]));
   const objects = [...named.values()]
     .filter(({ kind }) => kind === "Pod" || servingKinds.includes(kind))
-    .map(world.get)
+    .map(snapshot.get)
     .filter((one) => one !== undefined);
-  const counts = (one: Symptom): boolean => one.isPresent || one.level !== "noted";
-  return [...new Set(objects.map(world.workload))].map((workload) => {
-    const health = healthOf(world, workload);
-    const symptoms = health.symptoms.filter((one) => counts(one) && named.has(keyOf(podOf(workload, one))));
+  const counts = (symptom: Symptom): boolean => symptom.isPresent || symptom.level !== "noted";
+  return [...new Set(objects.map(snapshot.workload))].map((workload) => {
+    const health = workloadHealth(snapshot, workload);
+    const symptoms = health.symptoms.filter(
+      (symptom) => counts(symptom) && named.has(objectKey(workloadPod(workload, symptom))),
+    );
     return { workload: nameOf(workload), health, symptoms };
   });
 }

@@ -17,5 +17,5 @@ export const isLasting = (reason: string): boolean => lasting.some((pattern) => 
 
 export const correctFirst: Next = {
   kind: "edit",
-  says: "Running it again as it is won't help. Correct the program, its settings or its input first.",
+  message: "Running it again as it is won't help. Correct the program, its settings or its input first.",
 };

@@ -31,19 +31,19 @@ const wrapper = new RegExp(
 );
 
 /** Returns "" if no line gives a reason. */
-export function reasonIn(log: string): string {
+export function findExitReason(log: string): string {
   const found = findLogError(withoutColours(log).trimEnd().split(/\r?\n/));
-  return found === null ? "" : shortened(found.text);
+  return found === null ? "" : shorten(found.text);
 }
 
 /** The last line, whatever it says; "" for an empty log. */
-export function lastLineOf(log: string): string {
+export function lastLogLine(log: string): string {
   const last = withoutColours(log).trimEnd().split("\n").at(-1) ?? "";
-  return shortened(readLogLine(last).text || last);
+  return shorten(readLogLine(last).text || last);
 }
 
 /** Redacts first, because the dropped part may be what identifies a secret. */
-function shortened(line: string): string {
+function shorten(line: string): string {
   let text = redact(line.replaceAll(/\s+/g, " ").trim().slice(0, redactedLength));
   for (let count = 0; count < maxWrappers; count += 1) text = text.replace(wrapper, "");
   return brief(text.replace(/ SQLSTATE: \w{5}\b.*$/, ""), maxReasonLength);

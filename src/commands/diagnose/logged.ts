@@ -1,10 +1,10 @@
 // Reads the last log lines of a pod's containers, and recognizes DNS errors in them.
 import type { KubeObject } from "../../core/kube/kube.ts";
 import { containersOf } from "../../kubernetes/health/containers.ts";
-import type { World } from "./world.ts";
+import type { Snapshot } from "./snapshot.ts";
 
-export const linesOf = (world: World, pod: KubeObject): readonly string[] =>
-  containersOf(pod).flatMap(({ name }) => world.log(pod, name).split(/\r?\n/));
+export const logLines = (snapshot: Snapshot, pod: KubeObject): readonly string[] =>
+  containersOf(pod).flatMap(({ name }) => snapshot.log(pod, name).split(/\r?\n/));
 
 const lookupErrors = [
   // glibc and musl, which most languages quote
@@ -29,8 +29,8 @@ const lookupErrors = [
 export const unresolved = new RegExp(lookupErrors.map(({ source }) => source).join("|"), "i");
 
 /** Returns the lines about failed DNS lookups. A program may write its last output only to the termination message. */
-export const failedLookupsOf = (world: World, pod: KubeObject): readonly string[] =>
+export const failedLookupLines = (snapshot: Snapshot, pod: KubeObject): readonly string[] =>
   [
     ...containersOf(pod).flatMap(({ end, isReady }) => (end === null || isReady ? [] : end.message.split(/\r?\n/))),
-    ...linesOf(world, pod),
+    ...logLines(snapshot, pod),
   ].filter((line) => unresolved.test(line));

@@ -4,7 +4,7 @@ import { memoizeWeak } from "../../core/async/memoize.ts";
 import { textAt } from "../../core/json/json.ts";
 import type { KubeObject } from "../../core/kube/kube.ts";
 
-export interface Named {
+export interface ObjectName {
   readonly kind: string;
   /** "" for kinds that are in no namespace. */
   readonly namespace: string;
@@ -12,7 +12,7 @@ export interface Named {
 }
 
 export const nameOf = memoizeWeak(
-  (object: KubeObject): Named => ({
+  (object: KubeObject): ObjectName => ({
     kind: textAt(object, "kind"),
     namespace: textAt(object, "metadata", "namespace"),
     name: textAt(object, "metadata", "name"),
@@ -20,10 +20,10 @@ export const nameOf = memoizeWeak(
 );
 
 /** `Pod shop/checkout-abc`: the same for the same object. */
-export const keyOf = ({ kind, namespace, name }: Named): string =>
+export const objectKey = ({ kind, namespace, name }: ObjectName): string =>
   `${kind} ${namespace === "" ? name : `${namespace}/${name}`}`;
 
 /** Also distinguishes objects that had the same name one after the other. */
-export const identityOf = memoizeWeak(
-  (object: KubeObject): string => `${keyOf(nameOf(object))} ${textAt(object, "metadata", "uid")}`,
+export const objectIdentity = memoizeWeak(
+  (object: KubeObject): string => `${objectKey(nameOf(object))} ${textAt(object, "metadata", "uid")}`,
 );

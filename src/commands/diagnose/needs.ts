@@ -2,17 +2,17 @@
 import { at, listAt, textAt } from "../../core/json/json.ts";
 import { listContainers } from "../../core/kube/containers.ts";
 import type { KubeObject } from "../../core/kube/kube.ts";
-import type { Named } from "./named.ts";
+import type { ObjectName } from "./named.ts";
 
 export type NeededKind = "ConfigMap" | "Secret" | "PersistentVolumeClaim";
-export type Needed = Named & { readonly kind: NeededKind };
+export type PodDependency = ObjectName & { readonly kind: NeededKind };
 
-export function needsOf(pod: KubeObject): readonly Needed[] {
+export function podDependencies(pod: KubeObject): readonly PodDependency[] {
   const spec = pod.spec;
   const containers = listContainers(spec, "init-first");
   const from = [
-    ...containers.flatMap((one) => listAt(one, "envFrom")),
-    ...containers.flatMap((one) => listAt(one, "env")).map((one) => at(one, "valueFrom") ?? null),
+    ...containers.flatMap((container) => listAt(container, "envFrom")),
+    ...containers.flatMap((container) => listAt(container, "env")).map((one) => at(one, "valueFrom") ?? null),
   ];
   const volumes = listAt(spec, "volumes");
   const found: readonly (readonly [NeededKind, string])[] = [
@@ -20,10 +20,10 @@ export function needsOf(pod: KubeObject): readonly Needed[] {
       ["ConfigMap", textAt(one, "configMapRef", "name") || textAt(one, "configMapKeyRef", "name")] as const,
       ["Secret", textAt(one, "secretRef", "name") || textAt(one, "secretKeyRef", "name")] as const,
     ]),
-    ...volumes.flatMap((one) => [
-      ["ConfigMap", textAt(one, "configMap", "name")] as const,
-      ["Secret", textAt(one, "secret", "secretName")] as const,
-      ["PersistentVolumeClaim", textAt(one, "persistentVolumeClaim", "claimName")] as const,
+    ...volumes.flatMap((volume) => [
+      ["ConfigMap", textAt(volume, "configMap", "name")] as const,
+      ["Secret", textAt(volume, "secret", "secretName")] as const,
+      ["PersistentVolumeClaim", textAt(volume, "persistentVolumeClaim", "claimName")] as const,
     ]),
     ...listAt(spec, "imagePullSecrets").map((one) => ["Secret", textAt(one, "name")] as const),
   ];
@@ -32,7 +32,7 @@ export function needsOf(pod: KubeObject): readonly Needed[] {
 }
 
 /** The ConfigMaps and Secrets whose changes affect a pod, at once or after a restart. */
-export function settingsUsedBy(pod: KubeObject): readonly Needed[] {
+export function settingsUsedBy(pod: KubeObject): readonly PodDependency[] {
   const namespace = textAt(pod, "metadata", "namespace");
   const projected = listAt(pod, "spec", "volumes")
     .flatMap((volume) => listAt(volume, "projected", "sources"))
@@ -40,7 +40,7 @@ export function settingsUsedBy(pod: KubeObject): readonly Needed[] {
       { kind: "ConfigMap" as const, namespace, name: textAt(source, "configMap", "name") },
       { kind: "Secret" as const, namespace, name: textAt(source, "secret", "name") },
     ]);
-  return [...needsOf(pod), ...projected].filter(({ kind, name }) => isSetting.has(kind) && name !== "");
+  return [...podDependencies(pod), ...projected].filter(({ kind, name }) => isSetting.has(kind) && name !== "");
 }
 
 const isSetting: ReadonlySet<string> = new Set(["ConfigMap", "Secret"]);
@@ -48,5 +48,5 @@ const isSetting: ReadonlySet<string> = new Set(["ConfigMap", "Secret"]);
 /** The cluster mounts these into every pod, with its service account's token. */
 const ofCluster: readonly string[] = ["kube-root-ca.crt", "openshift-service-ca.crt"];
 
-export const ownSettingsOf = (pod: KubeObject): readonly Needed[] =>
+export const podSettings = (pod: KubeObject): readonly PodDependency[] =>
   settingsUsedBy(pod).filter(({ name }) => !ofCluster.includes(name));

@@ -22,7 +22,7 @@ export function selectsNode(pod: KubeObject, node: KubeObject): boolean {
 }
 
 /** Taints that keep the pod away, without that of a cordon. */
-export const untolerated = (pod: KubeObject, node: KubeObject): readonly Json[] =>
+export const untoleratedTaints = (pod: KubeObject, node: KubeObject): readonly Json[] =>
   listAt(node, "spec", "taints").filter(
     (taint) =>
       /^No(Schedule|Execute)$/.test(textAt(taint, "effect")) &&

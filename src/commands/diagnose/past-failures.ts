@@ -5,15 +5,16 @@ import { dayMs, minuteMs } from "../../core/time/duration.ts";
 import { changedAt, isTrue } from "../../kubernetes/health/conditions.ts";
 import { containersOf } from "../../kubernetes/health/containers.ts";
 import { momentAt } from "../../kubernetes/health/times.ts";
-import { keyOf, nameOf } from "./named.ts";
-import type { World } from "./world.ts";
+import { nameOf, objectKey } from "./named.ts";
+import type { Snapshot } from "./snapshot.ts";
 
 /** True if a later run of the same CronJob succeeded, or if the failure is over a day old and not of the target. */
-export function isLongOver(world: World, work: KubeObject, endedAt: number): boolean {
-  if ((momentAt(world.controller(work), "status", "lastSuccessfulTime") ?? 0) > endedAt) return true;
-  const { target } = world;
-  const isAsked = target !== null && [work, world.workload(work)].some((one) => keyOf(nameOf(one)) === keyOf(target));
-  return world.at - endedAt > dayMs && !isAsked;
+export function isLongOver(snapshot: Snapshot, work: KubeObject, endedAt: number): boolean {
+  if ((momentAt(snapshot.controller(work), "status", "lastSuccessfulTime") ?? 0) > endedAt) return true;
+  const { target } = snapshot;
+  const isAsked =
+    target !== null && [work, snapshot.workload(work)].some((one) => objectKey(nameOf(one)) === objectKey(target));
+  return snapshot.at - endedAt > dayMs && !isAsked;
 }
 
 /** Exit code 130: somebody pressed Ctrl+C. */
@@ -22,30 +23,30 @@ const interrupted = 130;
 /**
  * True for a finished pod that is no problem: an attempt of a completed Job, an interrupted shell, or an old failure.
  */
-export function isOverAndDone(world: World, pod: KubeObject): boolean {
-  const above = world.controller(pod);
+export function isOverAndDone(snapshot: Snapshot, pod: KubeObject): boolean {
+  const above = snapshot.controller(pod);
   if (textAt(above, "kind") === "Job" && isTrue(above, "Complete")) return true;
   if (textAt(pod, "status", "phase") !== "Failed") return false;
   const ends = containersOf(pod).flatMap(({ end }) => end ?? []);
   const isAlone = textAt(pod, "metadata", "ownerReferences", 0, "kind") === "";
   if (isAlone && ends.length > 0 && ends.every(({ exitCode }) => exitCode === interrupted)) return true;
   const endedAt = Math.max(0, ...ends.map(({ finishedAt }) => finishedAt ?? 0)) || changedAt(pod, "Ready");
-  return endedAt !== null && (isLongOver(world, above ?? pod, endedAt) || isRetried(world, pod, endedAt));
+  return endedAt !== null && (isLongOver(snapshot, above ?? pod, endedAt) || isRetried(snapshot, pod, endedAt));
 }
 
 /** A retry that has run this much longer than the failed run has passed the point of failure. */
 const pastMs = 2 * minuteMs;
 
 /** True for a failed pod of a Job whose next try runs, and has already lasted longer. */
-function isRetried(world: World, pod: KubeObject, endedAt: number): boolean {
-  const job = world.controller(pod);
+function isRetried(snapshot: Snapshot, pod: KubeObject, endedAt: number): boolean {
+  const job = snapshot.controller(pod);
   if (job?.kind !== "Job" || isTrue(job, "Failed") || numberAt(job, 0, "status", "failed") > 2) return false;
   // A pod that lost its node did not fail by itself.
   const isDisrupted = isTrue(pod, "DisruptionTarget");
   const lastedMs = isDisrupted ? 0 : endedAt - (momentAt(pod, "status", "startTime") ?? 0);
-  return world.pods(world.workload(job)).some((other) => {
+  return snapshot.pods(snapshot.workload(job)).some((other) => {
     const start = momentAt(other, "status", "startTime") ?? 0;
-    const runs = world.controller(other) === job && isTrue(other, "Ready");
-    return runs && start >= endedAt && world.at - start > lastedMs + pastMs;
+    const runs = snapshot.controller(other) === job && isTrue(other, "Ready");
+    return runs && start >= endedAt && snapshot.at - start > lastedMs + pastMs;
   });
 }

@@ -3,15 +3,15 @@
 import { memoizeWeak } from "../../core/async/memoize.ts";
 import { textAt } from "../../core/json/json.ts";
 import type { KubeObject } from "../../core/kube/kube.ts";
-import { conditionOf } from "../../kubernetes/health/conditions.ts";
+import { findCondition } from "../../kubernetes/health/conditions.ts";
 import { isWanted } from "../../kubernetes/health/containers.ts";
 import { firstSeen } from "../../kubernetes/health/events.ts";
 import { earliest, momentAt } from "../../kubernetes/health/times.ts";
 import { workloadState } from "../../kubernetes/health/workload-status.ts";
 import type { Finding } from "./finding.ts";
-import { type Named, nameOf } from "./named.ts";
+import { nameOf, type ObjectName } from "./named.ts";
 import { isOverAndDone } from "./past-failures.ts";
-import type { World } from "./world.ts";
+import type { Snapshot } from "./snapshot.ts";
 
 /** Pods of one workload whose symptoms have the same `key`. */
 export interface Group<S> {
@@ -28,14 +28,14 @@ interface Symptom {
 }
 
 export function groupPodsBySymptom<S extends Symptom>(
-  world: World,
+  snapshot: Snapshot,
   sign: (pod: KubeObject) => S | null,
 ): readonly Group<S>[] {
   const groups = new Map<string, { workload: KubeObject; pods: KubeObject[]; signs: S[] }>();
-  for (const pod of podsThatCount(world)) {
+  for (const pod of podsThatCount(snapshot)) {
     const shown = sign(pod);
     if (shown === null) continue;
-    const workload = world.workload(pod);
+    const workload = snapshot.workload(pod);
     const key = `${textAt(workload, "metadata", "uid")} ${shown.key}`;
     const group = groups.get(key) ?? { workload, pods: [], signs: [] };
     group.pods.push(pod);
@@ -62,13 +62,15 @@ export const onWorkload = ({
 });
 
 /** “2 of 4 pods” or “its pod”. */
-export function formatPodCount(world: World, { workload, pods }: Group<Symptom>): string {
-  const all = world.pods(workload).filter(isWanted).length;
+export function formatPodCount(snapshot: Snapshot, { workload, pods }: Group<Symptom>): string {
+  const all = snapshot.pods(workload).filter(isWanted).length;
   if (all <= 1) return "its pod";
   return pods.length >= all ? `all ${all} pods` : `${pods.length} of ${all} pods`;
 }
 
-const podsThatCount = memoizeWeak((world: World) => world.all("Pod").filter((pod) => !isOverAndDone(world, pod)));
+const podsThatCount = memoizeWeak((snapshot: Snapshot) =>
+  snapshot.all("Pod").filter((pod) => !isOverAndDone(snapshot, pod)),
+);
 
 /** True if the workload has fewer ready pods than it wants. Always true for other kinds, such as a bare pod. */
 export function lacksReadyPods(workload: KubeObject): boolean {
@@ -81,16 +83,16 @@ export function lacksReadyPods(workload: KubeObject): boolean {
  * Returns when a pod's problem began: the earliest of its events with these reasons and the time it stopped being
  * ready.
  */
-export function problemSince(world: World, pod: KubeObject, reasons: readonly string[]): number | null {
-  const told = world.events(nameOf(pod)).filter((event) => reasons.includes(textAt(event, "reason")));
-  const ready = conditionOf(pod, "Ready");
+export function problemSince(snapshot: Snapshot, pod: KubeObject, reasons: readonly string[]): number | null {
+  const events = snapshot.events(nameOf(pod)).filter((event) => reasons.includes(textAt(event, "reason")));
+  const ready = findCondition(pod, "Ready");
   return earliest([
-    ...told.map(firstSeen),
+    ...events.map(firstSeen),
     textAt(ready, "status") === "True" ? null : momentAt(ready, "lastTransitionTime"),
   ]);
 }
 
-export const namedIn = (object: KubeObject, kind: string, name: string): Named => ({
+export const namedIn = (object: KubeObject, kind: string, name: string): ObjectName => ({
   kind,
   name,
   namespace: textAt(object, "metadata", "namespace"),

@@ -2,19 +2,19 @@
 
 import { minuteMs } from "../../core/time/duration.ts";
 import { type Cause, layers } from "./cause.ts";
-import { type Finding, type Next, weightOf } from "./finding.ts";
-import { keyOf, type Named, nameOf } from "./named.ts";
+import { type Finding, type Next, totalWeight } from "./finding.ts";
+import { nameOf, type ObjectName, objectKey } from "./named.ts";
+import type { Snapshot } from "./snapshot.ts";
 import { isAbout } from "./target.ts";
-import type { World } from "./world.ts";
 
-export interface Ranked extends Finding {
+export interface RankedFinding extends Finding {
   /** The weight of its evidence, out of 100. */
   readonly weight: number;
   /** Findings that would not be there without this one. */
   readonly explains: readonly Finding[];
   readonly isRisk: boolean;
   /** The object that people see failing: the harmed workload, or else the object itself. */
-  readonly on: Named;
+  readonly on: ObjectName;
 }
 
 /** Less than this is a hint. */
@@ -27,15 +27,18 @@ const slackMs = 2 * minuteMs;
  * Returns the root causes, each with the findings that it explains nested under it. Sorted by weight, then by how much
  * they explain, then by name, so that the order of the facts never matters.
  */
-export function ranked(world: World, found: readonly (readonly [Cause, Finding])[]): readonly Ranked[] {
+export function rankFindings(
+  snapshot: Snapshot,
+  found: readonly (readonly [Cause, Finding])[],
+): readonly RankedFinding[] {
   const spread: readonly Spread[] = found.map(([cause, finding]) => ({
     cause,
     finding,
-    weight: weightOf(finding),
-    reach: reachOf(world, finding),
+    weight: totalWeight(finding),
+    reach: affectedKeys(snapshot, finding),
   }));
   const harming = Map.groupBy(
-    spread.flatMap((one) => one.finding.harmed.map((harmed) => ({ one, key: keyOf(harmed) }))),
+    spread.flatMap((one) => one.finding.harmed.map((harmed) => ({ one, key: objectKey(harmed) }))),
     ({ key }) => key,
   );
   const explainedBy = (one: Spread): readonly Spread[] => {
@@ -48,13 +51,13 @@ export function ranked(world: World, found: readonly (readonly [Cause, Finding])
     .filter((one) => !effects.has(one))
     .map((one) => {
       const own = (explained.get(one) ?? []).toSorted((a, b) => byId(a.finding, b.finding));
-      const finding = withLasting(world, one.finding, own);
+      const finding = withLasting(snapshot, one.finding, own);
       return {
         ...finding,
-        weight: weightOf(finding),
+        weight: totalWeight(finding),
         explains: own.map(({ finding }) => finding),
         isRisk: one.cause.isRisk === true,
-        on: seenFailing(world, one.finding),
+        on: seenFailing(snapshot, one.finding),
       };
     })
     .toSorted(byRank);
@@ -65,19 +68,19 @@ const maxLasting = 2;
 export const resultPreface = "As a result, ";
 
 /** Adds to a root the sentences and steps of those effects that stay when the root is fixed, such as a failed Job. */
-function withLasting(world: World, root: Finding, effects: readonly Spread[]): Finding {
+function withLasting(snapshot: Snapshot, root: Finding, effects: readonly Spread[]): Finding {
   const lasting = effects
-    .filter(({ cause, finding, reach }) => cause.outlastsCause === true && isAbout(world, { ...finding, reach }))
+    .filter(({ cause, finding, reach }) => cause.outlastsCause === true && isAbout(snapshot, { ...finding, reach }))
     .map(({ finding }) => finding)
     .slice(0, maxLasting);
   if (lasting.length === 0) return root;
-  const said = lasting.map(({ says }) => ({ says: `${resultPreface}${says}.`, weight: 15 }));
+  const evidence = lasting.map(({ message }) => ({ message: `${resultPreface}${message}.`, weight: 15 }));
   const steps = [root, ...lasting].flatMap(({ next }) => next);
-  const textOf = (next: Next): string => (next.kind === "run" ? next.label : next.says);
+  const textOf = (next: Next): string => (next.kind === "run" ? next.label : next.message);
   return {
     ...root,
-    evidence: root.evidence.toSpliced(1, 0, ...said),
-    next: steps.filter((next, index) => steps.findIndex((one) => textOf(one) === textOf(next)) === index),
+    evidence: root.evidence.toSpliced(1, 0, ...evidence),
+    next: steps.filter((next, index) => steps.findIndex((step) => textOf(step) === textOf(next)) === index),
   };
 }
 
@@ -98,14 +101,14 @@ const comesBefore = (one: Spread, other: Spread): boolean =>
   (one.weight >= hintBelow || other.weight < hintBelow) &&
   (one.finding.since === null || other.finding.since === null || one.finding.since <= other.finding.since + slackMs);
 
-const byId = (a: Finding, b: Finding): number => (idOf(a) < idOf(b) ? -1 : 1);
+const byId = (a: Finding, b: Finding): number => (findingId(a) < findingId(b) ? -1 : 1);
 
-export function seenFailing(world: World, { object, harmed: [first] }: Finding): Named {
-  const harmed = first === undefined ? undefined : world.get(first);
-  return harmed === undefined ? object : nameOf(world.workload(harmed));
+export function seenFailing(snapshot: Snapshot, { object, harmed: [first] }: Finding): ObjectName {
+  const harmed = first === undefined ? undefined : snapshot.get(first);
+  return harmed === undefined ? object : nameOf(snapshot.workload(harmed));
 }
 
-function byRank(a: Ranked, b: Ranked): number {
+function byRank(a: RankedFinding, b: RankedFinding): number {
   return (
     Number(a.isRisk) - Number(b.isRisk) ||
     b.weight - a.weight ||
@@ -115,16 +118,16 @@ function byRank(a: Ranked, b: Ranked): number {
   );
 }
 
-const idOf = ({ cause, object, says }: Finding): string => `${keyOf(object)} ${cause} ${says}`;
+const findingId = ({ cause, object, message }: Finding): string => `${objectKey(object)} ${cause} ${message}`;
 
 /** Returns the directly affected objects and everything that depends on them. */
-export function reachOf(world: World, { harmed }: Pick<Finding, "harmed">): ReadonlySet<string> {
+export function affectedKeys(snapshot: Snapshot, { harmed }: Pick<Finding, "harmed">): ReadonlySet<string> {
   const reached = new Set<string>();
-  const open: Named[] = [...harmed];
+  const open: ObjectName[] = [...harmed];
   for (let next = open.pop(); next !== undefined; next = open.pop()) {
-    if (reached.has(keyOf(next))) continue;
-    reached.add(keyOf(next));
-    open.push(...world.dependents(next));
+    if (reached.has(objectKey(next))) continue;
+    reached.add(objectKey(next));
+    open.push(...snapshot.dependents(next));
   }
   return reached;
 }

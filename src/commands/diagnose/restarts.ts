@@ -4,38 +4,39 @@ import type { KubeObject } from "../../core/kube/kube.ts";
 import { counted } from "../../core/text/plural.ts";
 import { minuteMs } from "../../core/time/duration.ts";
 import { formatMinutesToDays } from "../../core/time/format-age.ts";
-import { type Container, firstEndOf, isWanted, lengthOf } from "../../kubernetes/health/containers.ts";
+import { type Container, firstEndTime, isWanted, runLengthMs } from "../../kubernetes/health/containers.ts";
 import { earliest } from "../../kubernetes/health/times.ts";
 import type { Evidence } from "./finding.ts";
 import { problemSince } from "./pod-groups.ts";
 import { isReady } from "./release.ts";
-import type { World } from "./world.ts";
+import type { Snapshot } from "./snapshot.ts";
 
 /** When a container began to end, by its pod's events with these reasons and by its restarts. */
-export const endingSince = (world: World, pod: KubeObject, container: Container, reasons: readonly string[]) =>
-  earliest([problemSince(world, pod, reasons) ?? container.lastEnd?.finishedAt ?? null, firstEndOf(container)]);
+export const endingSince = (snapshot: Snapshot, pod: KubeObject, container: Container, reasons: readonly string[]) =>
+  earliest([problemSince(snapshot, pod, reasons) ?? container.lastEnd?.finishedAt ?? null, firstEndTime(container)]);
 
 /** Says why a container counts as failing although it is ready; nothing for one that is not. */
-export function readyNowEvidence({ at }: World, { isReady, restarts, lastEnd }: Container): readonly Evidence[] {
+export function readyNowEvidence({ at }: Snapshot, { isReady, restarts, lastEnd }: Container): readonly Evidence[] {
   if (!isReady || lastEnd === null) return [];
   const ago = formatMinutesToDays(at - (lastEnd.finishedAt ?? at));
-  const ran = lengthOf(lastEnd) < 2 * minuteMs ? "" : `, after running for ${formatMinutesToDays(lengthOf(lastEnd))}`;
-  const says = `It is ready now, but restarted ${counted(restarts, "time")}, the last time ${ago} ago${ran}.`;
-  return [{ says, weight: 10 }];
+  const ran =
+    runLengthMs(lastEnd) < 2 * minuteMs ? "" : `, after running for ${formatMinutesToDays(runLengthMs(lastEnd))}`;
+  const message = `It is ready now, but restarted ${counted(restarts, "time")}, the last time ${ago} ago${ran}.`;
+  return [{ message, weight: 10 }];
 }
 
 /** Points to the node if several pods fail there while the others, all elsewhere, are ready. */
 export function oneNodeEvidence(
-  world: World,
+  snapshot: Snapshot,
   { workload, pods }: { readonly workload: KubeObject; readonly pods: readonly KubeObject[] },
 ): readonly Evidence[] {
   const nodeOf = (pod: KubeObject | undefined): string => textAt(pod, "spec", "nodeName");
   const node = nodeOf(pods[0]);
-  const others = world.pods(workload).filter((pod) => isWanted(pod) && !pods.includes(pod));
+  const others = snapshot.pods(workload).filter((pod) => isWanted(pod) && !pods.includes(pod));
   const isTelling = (pods.length > 1 || workload.kind === "DaemonSet") && others.length > 0 && node !== "";
   return isTelling &&
     pods.every((pod) => nodeOf(pod) === node) &&
     others.every((pod) => isReady(pod) && nodeOf(pod) !== node)
-    ? [{ says: `It fails only on node ${node}: the pods on other nodes are ready.`, weight: 0 }]
+    ? [{ message: `It fails only on node ${node}: the pods on other nodes are ready.`, weight: 0 }]
     : [];
 }

@@ -5,25 +5,25 @@ import { isTrue } from "../../kubernetes/health/conditions.ts";
 import { containersOf } from "../../kubernetes/health/containers.ts";
 import type { Next } from "./finding.ts";
 import { correctFirst, isLasting } from "./lasting-errors.ts";
-import { reasonIn } from "./log-reason.ts";
+import { findExitReason } from "./log-reason.ts";
 import { nameOf } from "./named.ts";
-import type { World } from "./world.ts";
+import type { Snapshot } from "./snapshot.ts";
 
 /** Suggests nothing while one of its Jobs runs: a load must not run twice at once. */
-export function runAgain(world: World, workload: KubeObject, pod: KubeObject | undefined): readonly Next[] {
+export function runAgain(snapshot: Snapshot, workload: KubeObject, pod: KubeObject | undefined): readonly Next[] {
   if (textAt(workload, "kind") !== "CronJob") return [];
-  const jobs = world.all("Job").filter((job) => world.controller(job) === workload);
+  const jobs = snapshot.all("Job").filter((job) => snapshot.controller(job) === workload);
   if (jobs.some((job) => !isTrue(job, "Complete") && !isTrue(job, "Failed"))) return [];
-  if (pod !== undefined && wouldFailAgain(world, workload, pod)) return [correctFirst];
+  if (pod !== undefined && wouldFailAgain(snapshot, workload, pod)) return [correctFirst];
   return [{ kind: "run", label: "Run again", verb: "run", on: nameOf(workload) }];
 }
 
 /** Once the CronJob has another image, the error may have been corrected. */
-function wouldFailAgain(world: World, cron: KubeObject, pod: KubeObject): boolean {
+function wouldFailAgain(snapshot: Snapshot, cron: KubeObject, pod: KubeObject): boolean {
   const planned = listAt(cron, "spec", "jobTemplate", "spec", "template", "spec", "containers");
   return containersOf(pod).some(
     ({ name, spec }) =>
       planned.some((one) => textAt(one, "name") === name && textAt(one, "image") === textAt(spec, "image")) &&
-      isLasting(reasonIn(world.log(pod, name))),
+      isLasting(findExitReason(snapshot.log(pod, name))),
   );
 }

@@ -44,7 +44,7 @@ const obstacles = {
 } as const;
 export type Obstacle = keyof typeof obstacles | "other";
 
-export const obstacleOf = ({ reason }: Exclusion): Obstacle =>
+export const toObstacle = ({ reason }: Exclusion): Obstacle =>
   (Object.keys(obstacles) as readonly (keyof typeof obstacles)[]).find((one) => obstacles[one].test(reason)) ?? "other";
 
 const order: readonly Obstacle[] = ["other", ...(Object.keys(obstacles) as readonly Obstacle[])];
@@ -53,7 +53,7 @@ const order: readonly Obstacle[] = ["other", ...(Object.keys(obstacles) as reado
 export function closestExclusion(exclusions: readonly Exclusion[]): Exclusion | undefined {
   return exclusions.toSorted(
     (a, b) =>
-      order.indexOf(obstacleOf(b)) - order.indexOf(obstacleOf(a)) ||
+      order.indexOf(toObstacle(b)) - order.indexOf(toObstacle(a)) ||
       b.nodes - a.nodes ||
       Number(b.reason.includes("/")) - Number(a.reason.includes("/")) ||
       (a.reason < b.reason ? -1 : 1),

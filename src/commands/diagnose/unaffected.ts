@@ -3,61 +3,63 @@ import { mapAt, textAt } from "../../core/json/json.ts";
 import type { KubeObject } from "../../core/kube/kube.ts";
 import { counted } from "../../core/text/plural.ts";
 import { isTrue } from "../../kubernetes/health/conditions.ts";
-import { quantity } from "../../kubernetes/quantity.ts";
+import { parseQuantity } from "../../kubernetes/quantity.ts";
 import type { Neighbour } from "./facts.ts";
 import type { Finding } from "./finding.ts";
-import { keyOf, nameOf } from "./named.ts";
-import type { World } from "./world.ts";
+import { nameOf, objectKey } from "./named.ts";
+import type { Snapshot } from "./snapshot.ts";
 
 /** A longer list of names is not read. */
 const maxNames = 3;
 
-export function unaffected(
-  world: World,
+export function listUnaffected(
+  snapshot: Snapshot,
   neighbours: readonly Neighbour[],
   found: readonly Finding[],
 ): readonly string[] {
-  const touched = new Set(found.flatMap(({ object, harmed }) => [object, ...harmed]).map(keyOf));
+  const touched = new Set(found.flatMap(({ object, harmed }) => [object, ...harmed]).map(objectKey));
   const well = neighbours
-    .filter(({ named, isWell }) => isWell && !touched.has(keyOf(named)) && keyOf(named) !== keyOfTarget(world))
+    .filter(
+      ({ named, isWell }) => isWell && !touched.has(objectKey(named)) && objectKey(named) !== keyOfTarget(snapshot),
+    )
     .map(({ named }) => named.name)
     .sort();
   const more = well.length - maxNames;
-  const nodes = world.all("Node");
+  const nodes = snapshot.all("Node");
   const words = new Set(
     found
-      .flatMap(({ says, evidence }) => [says, ...evidence.map((one) => one.says)])
-      .flatMap((says) => says.match(/[\w-]+(?:\.[\w-]+)*/g) ?? []),
+      .flatMap(({ message, evidence }) => [message, ...evidence.map((one) => one.message)])
+      .flatMap((message) => message.match(/[\w-]+(?:\.[\w-]+)*/g) ?? []),
   );
   // A node reports Ready although its network plugin, its runtime or a mount fails.
-  const isSuspect = (node: KubeObject): boolean => touched.has(keyOf(nameOf(node))) || words.has(nameOf(node).name);
-  const quotas = world.all("ResourceQuota");
+  const isSuspect = (node: KubeObject): boolean => touched.has(objectKey(nameOf(node))) || words.has(nameOf(node).name);
+  const quotas = snapshot.all("ResourceQuota");
   return [
     ...well.slice(0, maxNames),
     ...(more > 0 ? [counted(more, "more workload")] : []),
     // For a workload, only the nodes of its pods are read.
     ...(nodes.length > 0 && nodes.every((node) => isWellNode(node) && !isSuspect(node))
-      ? [world.isListed("Node", null) ? "nodes" : "its nodes"]
+      ? [snapshot.isListed("Node", null) ? "nodes" : "its nodes"]
       : []),
     // A quota also refuses a pod that is larger than what is left of it.
     ...(quotas.length > 0 &&
     !found.some(({ cause }) => cause.includes("quota")) &&
-    quotas.map(fullest).every(({ name, share }) => name !== "" && share < 1)
+    quotas.map(fullestResource).every(({ name, share }) => name !== "" && share < 1)
       ? ["quota"]
       : []),
   ];
 }
 
-const keyOfTarget = ({ target }: World): string => (target === null ? "" : keyOf(target));
+const keyOfTarget = ({ target }: Snapshot): string => (target === null ? "" : objectKey(target));
 
 const pressures = ["MemoryPressure", "DiskPressure", "PIDPressure", "NetworkUnavailable"];
 const isWellNode = (node: KubeObject): boolean => isTrue(node, "Ready") && !pressures.some((one) => isTrue(node, one));
 
 /** Returns the quota's most used resource, and the share of it that is used. */
-export function fullest(quota: KubeObject): { readonly name: string; readonly share: number } {
+export function fullestResource(quota: KubeObject): { readonly name: string; readonly share: number } {
   const hard = mapAt(quota, "status", "hard");
   const shares = Object.keys(hard).map((name) => {
-    const [used, max] = [quantity(textAt(quota, "status", "used", name)), quantity(textAt(hard, name))];
+    const [used, max] = [parseQuantity(textAt(quota, "status", "used", name)), parseQuantity(textAt(hard, name))];
     // A limit of 0 forbids a thing on purpose.
     return { name, share: used === null || max === null || max === 0 ? 0 : used / max };
   });

@@ -3,16 +3,16 @@ import { textAt } from "../../core/json/json.ts";
 import type { KubeObject } from "../../core/kube/kube.ts";
 import { minuteMs } from "../../core/time/duration.ts";
 import { createdAt } from "../../kubernetes/revisions/last-write.ts";
-import { secondsAt, writesOf } from "../../kubernetes/writers.ts";
+import { managedWrites, secondsAt } from "../../kubernetes/writers.ts";
 import { minutesBefore } from "./changed.ts";
 import type { Facts } from "./facts.ts";
 import type { Finding } from "./finding.ts";
-import { keyOf, type Named, nameOf } from "./named.ts";
-import { ownSettingsOf } from "./needs.ts";
-import type { World } from "./world.ts";
+import { nameOf, type ObjectName, objectKey } from "./named.ts";
+import { podSettings } from "./needs.ts";
+import type { Snapshot } from "./snapshot.ts";
 
 interface Write {
-  readonly object: Named;
+  readonly object: ObjectName;
   readonly done: "changed" | "created" | "deleted";
   readonly at: number;
   readonly by: string | null;
@@ -22,24 +22,25 @@ const maxNamed = 2;
 
 /** Returns the finding with those changes as evidence. Changes that no failing pod uses are ignored. */
 export function withChanges<F extends Omit<Finding, "cause">>(
-  world: World,
+  snapshot: Snapshot,
   { changes = [] }: Pick<Facts, "changes">,
   finding: F,
 ): F {
-  const harmed = new Set(finding.harmed.map(keyOf));
+  const harmed = new Set(finding.harmed.map(objectKey));
   const watched = changes
-    .filter(({ pods }) => pods.some((pod) => harmed.has(keyOf(pod))))
-    .map((one): Write => ({ ...one, done: one.isDeletion ? "deleted" : "changed" }));
+    .filter(({ pods }) => pods.some((pod) => harmed.has(objectKey(pod))))
+    .map((change): Write => ({ ...change, done: change.isDeletion ? "deleted" : "changed" }));
   const mayBeCause = ({ object, done, at }: Write): boolean =>
-    (done === "deleted" || keyOf(object) !== keyOf(finding.object)) && minutesBefore(at, finding.since) !== null;
+    (done === "deleted" || objectKey(object) !== objectKey(finding.object)) &&
+    minutesBefore(at, finding.since) !== null;
   // A watch knows more, such as the request. The objects' own metadata also covers times when nothing was watching.
-  const all = [...watched, ...writesIn(world, finding.harmed)].filter(mayBeCause);
+  const all = [...watched, ...findWrites(snapshot, finding.harmed)].filter(mayBeCause);
   const evidence = all
-    .filter((one, index) => all.findIndex(({ object }) => keyOf(object) === keyOf(one.object)) === index)
+    .filter((one, index) => all.findIndex(({ object }) => objectKey(object) === objectKey(one.object)) === index)
     .toSorted((a, b) => b.at - a.at)
     .slice(0, maxNamed)
     .map(({ object: { kind, name }, done, at, by }) => ({
-      says: `${by === null ? `${kind} ${name} was ${done}` : `${by} ${done} ${kind} ${name}`} ${minutesBefore(at, finding.since)}.`,
+      message: `${by === null ? `${kind} ${name} was ${done}` : `${by} ${done} ${kind} ${name}`} ${minutesBefore(at, finding.since)}.`,
       weight: 10,
     }));
   const [first, ...others] = finding.evidence;
@@ -52,13 +53,13 @@ export function withChanges<F extends Omit<Finding, "cause">>(
 const installedWithinMs = 2 * minuteMs;
 
 /** The newest first. Only metadata is looked at. */
-function writesIn(world: World, harmed: readonly Named[]): readonly Write[] {
+function findWrites(snapshot: Snapshot, harmed: readonly ObjectName[]): readonly Write[] {
   const pods = harmed
     .filter(({ kind }) => kind === "Pod")
-    .map(world.get)
+    .map(snapshot.get)
     .filter((one) => one !== undefined);
-  const installedAt = 1_000 * Math.min(...pods.map((pod) => createdAt(world.workload(pod))));
-  return [...new Set(pods.flatMap(ownSettingsOf).map(world.get))]
+  const installedAt = 1_000 * Math.min(...pods.map((pod) => createdAt(snapshot.workload(pod))));
+  return [...new Set(pods.flatMap(podSettings).map(snapshot.get))]
     .filter((one) => one !== undefined)
     .flatMap(writesTo)
     .filter(({ done, at }) => done !== "created" || at > installedAt + installedWithinMs)
@@ -68,7 +69,7 @@ function writesIn(world: World, harmed: readonly Named[]): readonly Write[] {
 /** Each manager has the time of its last write. That and the creation are whole seconds, and may differ by one. */
 function writesTo(settings: KubeObject): readonly Write[] {
   const [object, created] = [nameOf(settings), createdAt(settings)];
-  const writes = writesOf(settings).map((one): Write => {
+  const writes = managedWrites(settings).map((one): Write => {
     const seconds = secondsAt(one, "time");
     const done = seconds > created + 1 ? "changed" : "created";
     return { object, done, at: 1_000 * seconds, by: textAt(one, "manager") || null };

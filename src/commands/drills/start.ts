@@ -8,7 +8,7 @@ import { drillVerb } from "../../core/records/drill.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { formatDuration, formatDurationArg } from "../../core/time/duration.ts";
 import { defineChange } from "../../core/verbs/action.ts";
-import { flagOf, target, withKeyword, wordOf } from "../../core/verbs/params.ts";
+import { parsedFlag, parsedWord, target, withKeyword } from "../../core/verbs/params.ts";
 import { readDuration } from "../../core/verbs/read-args.ts";
 import { patchScales } from "../cluster/rights/access.ts";
 import { scale } from "../cluster/scale.ts";
@@ -46,11 +46,11 @@ export const startDrill = defineChange({
   summary: "Practise an incident with a fault that the bot undoes",
   examples: ["drill start service-down shop/search", "drill start low-capacity shop/payments for 10m"],
   params: {
-    fault: wordOf({ usage: "FAULT", summary: faultNames }, readFault),
+    fault: parsedWord({ usage: "FAULT", summary: faultNames }, readFault),
     target: target({ kinds: scalable, scope: "object", mayBeginWithCluster: true, summary: "the workload" }),
     for: withKeyword(
       "for",
-      flagOf({ usage: "DURATION", summary: "when the fault is undone at the latest" }, readDuration),
+      parsedFlag({ usage: "DURATION", summary: "when the fault is undone at the latest" }, readDuration),
     ),
   },
   needs: ["clusters", "drills"],

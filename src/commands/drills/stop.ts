@@ -1,6 +1,6 @@
 // `drill stop`: ends a drill. Its undo was approved with its start, so it needs no votes.
 import { defineOwn } from "../../core/verbs/action.ts";
-import { confirmed, incidentParam } from "../incidents/params.ts";
+import { confirmationReply, incidentParam } from "../incidents/params.ts";
 
 export const stopDrill = defineOwn({
   name: "drill stop",
@@ -10,7 +10,7 @@ export const stopDrill = defineOwn({
   params: { incident: incidentParam },
   needs: ["drills"],
   run: async ({ drills }, { incident }, commandContext) =>
-    confirmed(
+    confirmationReply(
       await drills.stop(incident, commandContext),
       ({ id }) => `The drill ${id} has ended. The bot undoes what is left of its fault and reports in its channel.`,
     ),

@@ -5,8 +5,8 @@ import { code, message } from "../../core/messages/message.ts";
 import { isRefusal, refuse } from "../../core/refusal.ts";
 import { defineOwn } from "../../core/verbs/action.ts";
 import { readRequestId } from "../../core/verbs/find-request.ts";
-import { field, optionalRest, wordOf } from "../../core/verbs/params.ts";
-import { reasonIn } from "../../core/verbs/reason.ts";
+import { field, optionalRest, parsedWord } from "../../core/verbs/params.ts";
+import { parseReason } from "../../core/verbs/reason.ts";
 
 /** The longest reason that the form carries with it. Slack's private_metadata holds 3,000 characters. */
 const maxCarriedReasonLength = 500;
@@ -17,7 +17,7 @@ export const breakglass = defineOwn({
   summary: "Run a waiting request without its missing approvals",
   examples: ["breakglass r-4k7m2qx because checkout is down and nobody of payments answers"],
   params: {
-    request: wordOf({ usage: "REQUEST", summary: "the request's id" }, readRequestId),
+    request: parsedWord({ usage: "REQUEST", summary: "the request's id" }, readRequestId),
     because: optionalRest({ usage: "REASON", summary: "why it can't wait" }),
     id: field("the request's id, typed once more"),
     target: field("the target's name"),
@@ -28,7 +28,7 @@ export const breakglass = defineOwn({
   form: async ({ breakGlass }, args, commandContext) => {
     const offer = await breakGlass.offer(args.request, commandContext.person);
     if (isRefusal(offer)) return offer;
-    const reason = reasonIn(args.because) ?? "";
+    const reason = parseReason(args.because) ?? "";
     const because = reason === "" || reason.length > maxCarriedReasonLength ? "" : ` because ${reason}`;
     const field = { kind: "text", optional: false, choices: [] } as const;
     return {
@@ -58,7 +58,7 @@ export const breakglass = defineOwn({
         "Break-glass was not confirmed.",
         `Open its form again: \`/ops breakglass ${args.request}\``,
       );
-    const reason = (args.why ?? reasonIn(args.because) ?? "").trim();
+    const reason = (args.why ?? parseReason(args.because) ?? "").trim();
     const used = await breakGlass.use({
       id: args.request,
       by: commandContext.person,
@@ -67,7 +67,7 @@ export const breakglass = defineOwn({
       reason,
     });
     if (isRefusal(used)) return used;
-    const { request: opened, untold } = used;
+    const { request: opened, notNotified } = used;
     const skipped = opened.brokenGlass?.skipped ?? "its approvals";
     return message(`${opened.id} starts without ${skipped}.`, [
       {
@@ -78,7 +78,9 @@ export const breakglass = defineOwn({
           ` starts without ${skipped}: ${opened.plan.title}. The skipped approvers are notified.`,
         ],
       },
-      ...(untold.length === 0 ? [] : [{ kind: "text", icon: "warn", text: [formatNotNotified(untold)] } as const]),
+      ...(notNotified.length === 0
+        ? []
+        : [{ kind: "text", icon: "warn", text: [formatNotNotified(notNotified)] } as const]),
       {
         kind: "small",
         text: ["Others will review this. Until then you can't use break-glass again. Reviews: ", code("/ops reviews")],

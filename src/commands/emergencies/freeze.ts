@@ -10,7 +10,7 @@ import { type FreezeScope, formatFreezeScope, type StoredFreeze } from "../../co
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { momentText } from "../../core/time/zone.ts";
 import { defineChange } from "../../core/verbs/action.ts";
-import { flag, flagOf, listFlagOf, rest } from "../../core/verbs/params.ts";
+import { flag, parsedFlag, parsedListFlag, rest } from "../../core/verbs/params.ts";
 import { checkFreezeWindow, readList, settleFreeze } from "./restrictions/freeze-args.ts";
 import { readScope } from "./restrictions/freeze-scope.ts";
 
@@ -43,9 +43,9 @@ export const freeze = defineChange({
     }),
     until: flag({ usage: "TIME", summary: "until when: 18:00, or 2026-11-24T08:00, in your time zone" }),
     calendar: flag({ usage: "CALENDAR", summary: "on the next days of a calendar from the policy" }),
-    verbs: listFlagOf({ usage: "VERBS", summary: "only these commands, with commas between" }, readList),
-    kinds: listFlagOf({ usage: "KINDS", summary: "only these kinds, with commas between" }, readList),
-    name: flagOf({ usage: "NAME", summary: "a name for the freeze; made up if left out" }, readName),
+    verbs: parsedListFlag({ usage: "VERBS", summary: "only these commands, with commas between" }, readList),
+    kinds: parsedListFlag({ usage: "KINDS", summary: "only these kinds, with commas between" }, readList),
+    name: parsedFlag({ usage: "NAME", summary: "a name for the freeze; made up if left out" }, readName),
   },
   needs: ["freezes", "clusters", "catalogue"],
   settle: settleFreeze,
@@ -77,7 +77,13 @@ export const freeze = defineChange({
     return draft({
       title: `Freeze ${formatFreezeScope(scope)}${days === null ? ` until ${plainTime(until)}` : daysText(days, args.calendar)} (${name})`,
       changes: [
-        { kind: "setting", setting: "freezes", item: name, before, after: { name, scope: json(scope), from, until } },
+        {
+          kind: "setting",
+          setting: "freezes",
+          item: name,
+          before,
+          after: { name, scope: scopeJson(scope), from, until },
+        },
       ],
       goals: [{ kind: "setting", setting: "freezes", item: name, value: true }],
       undo: { kind: "command", invocation: { verb: "unfreeze", args: { name } }, says: `\`/ops unfreeze ${name}\`` },
@@ -99,12 +105,12 @@ function daysText({ from, until, zone }: CalendarWindow, calendar = ""): string 
   return ` on ${calendar}, from ${momentText(from, zone)} until ${momentText(until, zone)} ${zone}`;
 }
 
-const json = (scope: FreezeScope): Json => ({ ...scope });
+const scopeJson = (scope: FreezeScope): Json => ({ ...scope });
 
 /** Derives the freeze's name from its scope and time, so that every replan gives the same name. */
 function generateFreezeName(scope: FreezeScope, at: number): string {
   const letters = "0123456789abcdefghjkmnpqrstvwxyz";
-  const hex = digestOf({ scope: json(scope), at }).slice("sha256:".length);
+  const hex = digestOf({ scope: scopeJson(scope), at }).slice("sha256:".length);
   const draw = [0, 2, 4, 6].map((from) => letters[Number.parseInt(hex.slice(from, from + 2), 16) & 31] ?? "0");
   return `fz-${draw.join("")}`;
 }

@@ -23,14 +23,14 @@ export const freezes = defineRead({
   // The full list has no scope: a person who may read it may read all of it.
   looksAt: async (_ports, { target }) => (target.kind === "everything" ? [] : [target]),
   observe: ({ freezes: port, clock }, { target }, { person }) =>
-    target.kind === "everything" ? port.overview(clock.now()) : port.overviewOf(clock.now(), { target, person }),
+    target.kind === "everything" ? port.overview(clock.now()) : port.overviewFor(clock.now(), { target, person }),
   answer: (all, { target }) => {
-    const where = target.kind === "everything" ? "" : ` for ${nameOf(target)}`;
+    const where = target.kind === "everything" ? "" : ` for ${formatTarget(target)}`;
     if (all.length === 0)
       return message(`Nothing is frozen${where}.`, [
         { kind: "text", icon: "ok", text: [`Nothing is frozen${where}, and no freeze is planned.`] },
       ]);
-    const rows = all.map((freeze) => ({ freeze, parts: lines(freeze) }));
+    const rows = all.map((freeze) => ({ freeze, parts: renderFreeze(freeze) }));
     const {
       now = [],
       next = [],
@@ -57,23 +57,23 @@ const howToEnd: Part = {
   text: ["To end a freeze early: ", code("/ops unfreeze NAME because REASON")],
 };
 
-function nameOf(target: Exclude<Target, { kind: "everything" }>): string {
+function formatTarget(target: Exclude<Target, { kind: "everything" }>): string {
   if (target.kind === "object") return fullName(target.object);
   return target.kind === "cluster" ? target.cluster : `${target.namespace} on ${target.cluster}`;
 }
 
 /** Shows the times in the reader's zone, then in a named zone that can be quoted to others. */
-function lines(freeze: FreezeTimes): readonly Part[] {
+function renderFreeze(freeze: FreezeTimes): readonly Part[] {
   const { zone, windows, begins, ends } = freeze;
   const clock = (ms: number): string => momentText(ms, zone);
   const until = ends === null ? "" : `until ${clock(ends)}`;
   const one = begins === null ? until : `${clock(begins)} ${until}`;
   const each =
     windows.length === 0 ? one : windows.map(({ from, until }) => `${clock(from)} until ${clock(until)}`).join("; ");
-  return [line(freeze), ...(each === "" ? [] : [{ kind: "small", text: [`${zone}: ${each}`] } as const])];
+  return [renderTimes(freeze), ...(each === "" ? [] : [{ kind: "small", text: [`${zone}: ${each}`] } as const])];
 }
 
-function line({ name, scope, stops, reason, by, begins, ends }: FreezeTimes): Part {
+function renderTimes({ name, scope, stops, reason, by, begins, ends }: FreezeTimes): Part {
   const from: Text = begins === null ? [] : [" from ", time(begins)];
   const until: Text = ends === null ? [] : [" until ", time(ends)];
   const who: Text = by === null ? [" (policy)"] : [" by ", personName(by.userId)];

@@ -8,7 +8,7 @@ import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { nearest } from "../../core/text/nearest.ts";
 import { defineChange } from "../../core/verbs/action.ts";
 import { orCommands } from "../../core/verbs/command-text.ts";
-import { wordOf } from "../../core/verbs/params.ts";
+import { parsedWord } from "../../core/verbs/params.ts";
 
 interface Facts {
   readonly found: StoredFreeze | null;
@@ -24,7 +24,7 @@ export const unfreeze = defineChange({
   schema: 1,
   summary: "End a freeze early",
   examples: ["unfreeze fz-4k7m because the migration is done"],
-  params: { name: wordOf({ usage: "NAME", summary: "the freeze's name, such as fz-4k7m" }, (text) => text) },
+  params: { name: parsedWord({ usage: "NAME", summary: "the freeze's name, such as fz-4k7m" }, (text) => text) },
   needs: ["freezes", "clock"],
   observe: async ({ freezes, clock }, args): Promise<Facts | Refusal> => {
     const set = await freezes.set();
@@ -58,14 +58,14 @@ export const unfreeze = defineChange({
   },
 });
 
-function noSuchFreeze(name: string, of: Pick<Facts, "known" | "configured">): Refusal {
-  if (of.configured)
+function noSuchFreeze(name: string, facts: Pick<Facts, "known" | "configured">): Refusal {
+  if (facts.configured)
     return refuse(
       "no-such-freeze",
       `“${name}” is a freeze from the policy, so no command can end it.`,
       "Wait for its end (`/ops freezes`), or change the policy.",
     );
-  const near = nearest(name, of.known);
+  const near = nearest(name, facts.known);
   const hint =
     near.length > 0 ? `Did you mean ${orCommands(near.map((one) => `unfreeze ${one}`))}?` : "List them: `/ops freezes`";
   return refuse("no-such-freeze", `There is no freeze “${name}”. Maybe it has ended.`, hint);
@@ -76,7 +76,7 @@ function refreezeCommand({ name, scope, until }: StoredFreeze): Invocation {
   const wide = [...scope.environments, ...scope.clusters];
   const places = wide.length === 0 ? ["everything"] : wide;
   const within =
-    scope.namespaces.length === 0 ? places : places.flatMap((one) => scope.namespaces.map((ns) => `${one}/${ns}`));
+    scope.namespaces.length === 0 ? places : places.flatMap((place) => scope.namespaces.map((ns) => `${place}/${ns}`));
   return {
     verb: "freeze",
     args: {

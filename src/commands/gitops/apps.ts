@@ -9,8 +9,8 @@ import { defineRead } from "../../core/verbs/action.ts";
 import { scope } from "../../core/verbs/params.ts";
 import { appRow, appTitle, isArgo } from "../../kubernetes/gitops/app.ts";
 import { readChildren } from "../../kubernetes/live/child-apps.ts";
-import { listerOf } from "../../kubernetes/live/list.ts";
-import { clusterOf, readLive } from "../../kubernetes/live/live.ts";
+import { createLister } from "../../kubernetes/live/list.ts";
+import { readLive, requireCluster } from "../../kubernetes/live/live.ts";
 import { readWindows } from "../../kubernetes/live/sync-windows.ts";
 import { readDetails } from "./apps/details.ts";
 import { type AppDetails, type AppList, appParts, listMessage } from "./apps/render.ts";
@@ -35,7 +35,7 @@ export const apps = defineRead({
   needs: ["clusters", "clock", "pastChanges"],
   async observe({ clusters, clock, pastChanges }, { target }, { person }): Promise<Facts | Refusal> {
     if (target.kind === "object") {
-      const cluster = clusterOf(clusters, target.object.cluster);
+      const cluster = requireCluster(clusters, target.object.cluster);
       if (isRefusal(cluster)) return cluster;
       const app = await readLive(clusters, target.object);
       if (isRefusal(app)) return app;
@@ -49,7 +49,7 @@ export const apps = defineRead({
     const names = target.kind === "everything" ? clusters.all().map(({ name }) => name) : [target.cluster];
     const namespace = target.kind === "namespace" ? target.namespace : null;
     const lists = await Promise.all(
-      names.flatMap((name) => clusters.get(name) ?? []).map((cluster) => appsIn(cluster, namespace)),
+      names.flatMap((name) => clusters.get(name) ?? []).map((cluster) => listApps(cluster, namespace)),
     );
     const suspended = new Set(
       (await pastChanges.held()).filter(removesAutomated).map(({ object }) => fullName(object)),
@@ -62,11 +62,11 @@ export const apps = defineRead({
       : message(`${appTitle(facts.app.object)}: ${appRow(facts.app.object).state}`, appParts(facts)),
 });
 
-async function appsIn(cluster: Cluster, namespace: string | null): Promise<readonly AppList[]> {
+async function listApps(cluster: Cluster, namespace: string | null): Promise<readonly AppList[]> {
   const kinds = await cluster.kinds();
-  if (isRefusal(kinds)) return [unread(kinds)];
+  if (isRefusal(kinds)) return [unreadableList(kinds)];
   const installed = kinds.filter(({ resource, group }) => appResources.includes(`${resource}.${group}`));
-  return Promise.all(installed.map((kind) => appsOf(cluster, kind, namespace)));
+  return Promise.all(installed.map((kind) => listClusterApps(cluster, kind, namespace)));
 }
 
 /** An app whose `automated` the bot has removed does not show that it is suspended. */
@@ -79,14 +79,14 @@ function withSuspended(list: AppList, names: ReadonlySet<string>): AppList {
   };
 }
 
-const unread = (refusal: Refusal): AppList => ({ of: null, rows: [], gaps: [refusal.message] });
+const unreadableList = (refusal: Refusal): AppList => ({ of: null, rows: [], gaps: [refusal.message] });
 
-async function appsOf(cluster: Cluster, kind: Kind, namespace: string | null): Promise<AppList> {
-  const of = { cluster: cluster.info.name, kind };
+async function listClusterApps(cluster: Cluster, kind: Kind, namespace: string | null): Promise<AppList> {
+  const place = { cluster: cluster.info.name, kind };
   const watched = await cluster.watchedApps(kind, namespace);
-  if (watched !== null) return { of, rows: watched, gaps: [] };
-  const list = await listerOf(cluster, namespace, { maxPages: maxApps / 500, keep: appRow });
-  if (isRefusal(list)) return unread(list);
+  if (watched !== null) return { of: place, rows: watched, gaps: [] };
+  const list = await createLister(cluster, namespace, { maxPages: maxApps / 500, keep: appRow });
+  if (isRefusal(list)) return unreadableList(list);
   const { items, gaps } = await list(`${kind.resource}.${kind.group}`);
-  return { of, rows: items.map(({ object }) => object).filter((row): row is AppRow => "state" in row), gaps };
+  return { of: place, rows: items.map(({ object }) => object).filter((row): row is AppRow => "state" in row), gaps };
 }

@@ -9,10 +9,15 @@ import { isRefusal } from "../../core/refusal.ts";
 import { defineRead } from "../../core/verbs/action.ts";
 import { target } from "../../core/verbs/params.ts";
 import { appTitle } from "../../kubernetes/gitops/app.ts";
-import { type Claim, claimsOf, controllerOf, helmReleaseOf } from "../../kubernetes/gitops/claimed-owners.ts";
-import { clusterOf, type Live, readLive } from "../../kubernetes/live/live.ts";
+import {
+  type Claim,
+  claimedHelmRelease,
+  controllerReference,
+  ownerClaims,
+} from "../../kubernetes/gitops/claimed-owners.ts";
+import { type Live, readLive, requireCluster } from "../../kubernetes/live/live.ts";
 import { provenOwner, readIfPossible } from "../../kubernetes/live/owners.ts";
-import { type Reading, readDetails } from "./apps/details.ts";
+import { type ReadContext, readDetails } from "./apps/details.ts";
 import { type AppDetails, appParts } from "./apps/render.ts";
 
 /** Owner references can form a circle. */
@@ -38,21 +43,21 @@ export const owner = defineRead({
   needs: ["clusters", "checks", "pastChanges"],
   async observe(ports, args, { person }) {
     const { clusters } = ports;
-    const cluster = clusterOf(clusters, args.target.cluster);
+    const cluster = requireCluster(clusters, args.target.cluster);
     if (isRefusal(cluster)) return cluster;
     const live = await readLive(clusters, args.target);
     if (isRefusal(live)) return live;
     const chain = await withControllers(cluster, live);
     const owners = chain.flatMap(({ object, ref }) =>
-      claimsOf(object, ref).map((claim) => lookUp({ ...ports, cluster, person }, claim, ref)),
+      ownerClaims(object, ref).map((claim) => lookUp({ ...ports, cluster, person }, claim, ref)),
     );
     return { live, chain, owners: await Promise.all(owners) };
   },
   answer({ live, chain, owners }) {
     const controllers = chain
-      .flatMap(({ object }) => controllerOf(object) ?? [])
+      .flatMap(({ object }) => controllerReference(object) ?? [])
       .map((one) => `${textAt(one, "kind")} ${textAt(one, "name")}`);
-    const release = chain.flatMap(({ object }) => helmReleaseOf(object) ?? []).at(-1);
+    const release = chain.flatMap(({ object }) => claimedHelmRelease(object) ?? []).at(-1);
     const helm = release && `Helm release ${release.namespace}/${release.name}`;
     const managers = new Set(
       listAt(live.object, "metadata", "managedFields")
@@ -74,7 +79,7 @@ export const owner = defineRead({
 const line = (text: string): Part => ({ kind: "text", text: [text] });
 
 async function withControllers(cluster: Cluster, live: Live, left = maxControllers): Promise<readonly Live[]> {
-  const named = controllerOf(live.object);
+  const named = controllerReference(live.object);
   if (named === undefined || left === 0) return [live];
   const group = textAt(named, "apiVersion").split("/").at(-2) ?? "";
   const parent = await readIfPossible(cluster, {
@@ -89,7 +94,7 @@ async function withControllers(cluster: Cluster, live: Live, left = maxControlle
 }
 
 async function lookUp(
-  { checks, ...reading }: Pick<Ports, "checks"> & Reading,
+  { checks, ...reading }: Pick<Ports, "checks"> & ReadContext,
   claim: Claim,
   ref: Locator,
 ): Promise<Owner> {

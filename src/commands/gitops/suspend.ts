@@ -5,9 +5,9 @@ import { fullName } from "../../core/kube/kube.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { formatDuration, hourMs } from "../../core/time/duration.ts";
 import { defineChange } from "../../core/verbs/action.ts";
-import { flagOf, withKeyword } from "../../core/verbs/params.ts";
+import { parsedFlag, withKeyword } from "../../core/verbs/params.ts";
 import { isSyncing } from "../../kubernetes/gitops/app.ts";
-import { clusterOf } from "../../kubernetes/live/live.ts";
+import { requireCluster } from "../../kubernetes/live/live.ts";
 import {
   appPatch,
   asApply,
@@ -35,11 +35,11 @@ export const suspend = defineChange({
   examples: ["suspend website for 1h", "suspend argocd/application/website for 30m because of a hotfix"],
   params: {
     target: suspendableParam,
-    for: withKeyword("for", flagOf({ usage: "DURATION", summary: "how long; 1h if left out" }, readLength)),
+    for: withKeyword("for", parsedFlag({ usage: "DURATION", summary: "how long; 1h if left out" }, readLength)),
   },
   needs: ["clusters", "pastChanges"],
   async observe({ clusters, pastChanges }, { target }) {
-    const [app, cluster] = [await readApp(clusters, target), clusterOf(clusters, target.cluster)];
+    const [app, cluster] = [await readApp(clusters, target), requireCluster(clusters, target.cluster)];
     if (isRefusal(app)) return app;
     if (isRefusal(cluster)) return cluster;
     return { app, suspendable: await readSuspendable(cluster, app, await pastChanges.held()) };

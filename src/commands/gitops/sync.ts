@@ -4,9 +4,9 @@ import { appKinds } from "../../core/kube/gitops-app.ts";
 import { fullName } from "../../core/kube/kube.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { defineChange } from "../../core/verbs/action.ts";
-import { flag, flagOf, onOff, withKeyword } from "../../core/verbs/params.ts";
+import { flag, onOff, parsedFlag, withKeyword } from "../../core/verbs/params.ts";
 import { isArgo } from "../../kubernetes/gitops/app.ts";
-import { clusterOf } from "../../kubernetes/live/live.ts";
+import { requireCluster } from "../../kubernetes/live/live.ts";
 import { readWindows } from "../../kubernetes/live/sync-windows.ts";
 import { appAccessRules, appParam, readApp, readLength } from "./apps/app-change.ts";
 import { checkSyncedSince, withBadRevision } from "./apps/argo-revisions.ts";
@@ -39,13 +39,13 @@ export const sync = defineChange({
     terminate: onOff("Argo CD: end the sync that is running instead"),
     for: withKeyword(
       "for",
-      flagOf({ usage: "DURATION", summary: "Argo CD: also suspend the automatic sync for so long" }, readLength),
+      parsedFlag({ usage: "DURATION", summary: "Argo CD: also suspend the automatic sync for so long" }, readLength),
     ),
     noFetch: onOff("Flux: apply the revision that it has last fetched"),
   },
   needs: ["clusters", "clock", "pastChanges"],
   async observe({ clusters, clock, pastChanges }, { target, noFetch, to, for: length }, commandContext) {
-    const [app, cluster] = [await readApp(clusters, target), clusterOf(clusters, target.cluster)];
+    const [app, cluster] = [await readApp(clusters, target), requireCluster(clusters, target.cluster)];
     if (isRefusal(app)) return app;
     if (isRefusal(cluster)) return cluster;
     // Use the current time, because the plan is made again right before the write.
@@ -55,7 +55,7 @@ export const sync = defineChange({
     if (isRefusal(fetch)) return fetch;
     const maySuspend = windows !== null && (to ?? length) !== undefined;
     const suspendable = maySuspend ? await readSuspendable(cluster, app, await pastChanges.held()) : null;
-    const past = await pastChanges.of(fullName(app.ref));
+    const past = await pastChanges.list(fullName(app.ref));
     return { app: { ...app, suspendable, past }, windows, fetch, environment: cluster.info.environment };
   },
   decide: ({ app, windows, fetch, environment }, args, commandContext) => {

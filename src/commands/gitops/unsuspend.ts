@@ -19,7 +19,7 @@ import {
   suspendAccessRules,
   suspendableParam,
 } from "./apps/app-change.ts";
-import { heldOn, removesAutomated } from "./apps/suspension.ts";
+import { findSuspension, removesAutomated } from "./apps/suspension.ts";
 
 export const unsuspend = defineChange({
   name: "unsuspend",
@@ -35,7 +35,7 @@ export const unsuspend = defineChange({
   needs: ["clusters", "pastChanges"],
   async observe({ clusters, pastChanges }, { target }) {
     const app = await readApp(clusters, target);
-    return isRefusal(app) ? app : { app, held: heldOn(app, await pastChanges.held()) };
+    return isRefusal(app) ? app : { app, held: findSuspension(app, await pastChanges.held()) };
   },
   decide: ({ app, held }, _args, { isAhead }) => {
     const [name, isSet] = [fullName(app.ref), isApplicationSet(app.object)];

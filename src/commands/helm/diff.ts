@@ -5,8 +5,8 @@ import type { KubeObject } from "../../core/kube/kube.ts";
 import type { Helm, ReleaseContent } from "../../core/ports/helm.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { defineRead } from "../../core/verbs/action.ts";
-import { optionalWordOf } from "../../core/verbs/params.ts";
-import { readRevision, releaseParams, revisionOf } from "../../features/helm/model/release.ts";
+import { optionalParsedWord } from "../../core/verbs/params.ts";
+import { findRevision, readRevision, releaseParams } from "../../features/helm/model/release.ts";
 import { textDiff } from "../../kubernetes/text-diff.ts";
 import { findReadable, looksAtRelease, readNeeds, textMessage } from "./releases/reading.ts";
 
@@ -18,17 +18,17 @@ export const helmDiff = defineRead({
   examples: ["helm diff blog -n web", "helm diff blog 2 1 -n web"],
   params: {
     ...releaseParams,
-    from: optionalWordOf({ usage: "FROM", summary: "default: the revision deployed before" }, readRevision),
-    to: optionalWordOf({ usage: "TO", summary: "default: the newest revision" }, readRevision),
+    from: optionalParsedWord({ usage: "FROM", summary: "default: the revision deployed before" }, readRevision),
+    to: optionalParsedWord({ usage: "TO", summary: "default: the newest revision" }, readRevision),
   },
   needs: readNeeds,
   looksAt: looksAtRelease,
   observe: async (ports, args) => {
     const found = await findReadable(ports, args);
     if (isRefusal(found)) return found;
-    const from = revisionOf(found, args.from);
+    const from = findRevision(found, args.from);
     if (isRefusal(from)) return from;
-    const to = revisionOf(found, args.to ?? found.newest.revision);
+    const to = findRevision(found, args.to ?? found.newest.revision);
     if (isRefusal(to)) return to;
     const old = await found.helm.content(from);
     if (isRefusal(old)) return old;
@@ -53,17 +53,17 @@ async function difference(helm: Helm, old: ReleaseContent, next: ReleaseContent)
 }
 
 function byName({ objects, hooks }: ReleaseContent): ReadonlyMap<string, KubeObject> {
-  const nameOf = (one: KubeObject): string =>
+  const nameOf = (object: KubeObject): string =>
     [
-      textAt(one, "apiVersion"),
-      textAt(one, "kind"),
-      textAt(one, "metadata", "namespace"),
-      textAt(one, "metadata", "name"),
+      textAt(object, "apiVersion"),
+      textAt(object, "kind"),
+      textAt(object, "metadata", "namespace"),
+      textAt(object, "metadata", "name"),
     ]
       .filter((part) => part !== "")
       .join(" ");
   return new Map([
-    ...objects.map((one) => [nameOf(one), one] as const),
+    ...objects.map((object) => [nameOf(object), object] as const),
     ...hooks.map(({ object }) => [`hook ${nameOf(object)}`, object] as const),
   ]);
 }

@@ -9,8 +9,8 @@ import { formatKubectlAge } from "../../core/time/format-age.ts";
 import { defineRead } from "../../core/verbs/action.ts";
 import { revisionOption } from "../../core/verbs/revision-option.ts";
 import { releaseParams } from "../../features/helm/model/release.ts";
-import { problemOf } from "./releases/bad-revisions.ts";
-import { findReadable, looksAtRelease, readNeeds, summariesOf } from "./releases/reading.ts";
+import { findProblem } from "./releases/bad-revisions.ts";
+import { findReadable, looksAtRelease, readNeeds, readSummaries } from "./releases/reading.ts";
 
 const detailsRead = 10;
 
@@ -27,12 +27,12 @@ export const helmHistory = defineRead({
     const found = await findReadable(ports, args);
     if (isRefusal(found)) return found;
     const newest = found.history.slice(0, detailsRead);
-    const summaries = await summariesOf(found.helm, newest);
+    const summaries = await readSummaries(found.helm, newest);
     const known = {
       history: newest,
       helm: { summary: async (head: RevisionHead) => summaries[newest.indexOf(head)] ?? found.helm.summary(head) },
     };
-    const problems = await Promise.all(newest.map((head) => problemOf(known, head, ports.pastChanges)));
+    const problems = await Promise.all(newest.map((head) => findProblem(known, head, ports.pastChanges)));
     return { ...found, summaries, problems };
   },
   revisions: ({ history, summaries, problems }, now) =>

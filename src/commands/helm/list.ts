@@ -8,12 +8,12 @@ import { defineRead } from "../../core/verbs/action.ts";
 import { onOff } from "../../core/verbs/params.ts";
 import { placeParams } from "../../features/helm/model/release.ts";
 import { clusterFor, scopeIn } from "../../kubernetes/live/cluster-scope.ts";
-import { checkSecretAccess, readNeeds, summariesOf } from "./releases/reading.ts";
+import { checkSecretAccess, readNeeds, readSummaries } from "./releases/reading.ts";
 
 /** The name of a chart is only inside the packed release. */
 const chartsRead = 30;
 
-const namespaceOf = (args: { readonly namespace: string | undefined; readonly allNamespaces: boolean }) =>
+const chooseNamespace = (args: { readonly namespace: string | undefined; readonly allNamespaces: boolean }) =>
   args.allNamespaces ? null : (args.namespace ?? null);
 
 export const helmList = defineRead({
@@ -26,12 +26,12 @@ export const helmList = defineRead({
   needs: readNeeds,
   looksAt: async ({ clusters }, args) => {
     const cluster = clusterFor(clusters, args.cluster);
-    return isRefusal(cluster) ? cluster : [scopeIn(cluster, namespaceOf(args))];
+    return isRefusal(cluster) ? cluster : [scopeIn(cluster, chooseNamespace(args))];
   },
   observe: async (ports, args) => {
     const cluster = clusterFor(ports.clusters, args.cluster);
     if (isRefusal(cluster)) return cluster;
-    const namespace = namespaceOf(args);
+    const namespace = chooseNamespace(args);
     const helm = await cluster.helm(ports.manifests);
     const all = checkSecretAccess(ports, cluster, namespace) ?? (await helm.releases(namespace));
     if (isRefusal(all) && all.code === "cluster-forbids" && namespace === null)
@@ -43,7 +43,7 @@ export const helmList = defineRead({
     if (isRefusal(all)) return all;
     const heads = all.toSorted((a, b) => Number(a.status === "deployed") - Number(b.status === "deployed"));
     const where = `${namespace === null ? "" : `in ${namespace} `}on ${cluster.info.name}`;
-    return { where, heads, summaries: await summariesOf(helm, heads.slice(0, chartsRead)) };
+    return { where, heads, summaries: await readSummaries(helm, heads.slice(0, chartsRead)) };
   },
   answer: ({ where, heads, summaries }, _args, { requestedAt }) => {
     const title = `${heads.length === 0 ? "No " : ""}Helm releases ${where}`;

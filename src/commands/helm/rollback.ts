@@ -5,10 +5,10 @@ import { releaseIn } from "../../core/records/helm.ts";
 import type { Draft } from "../../core/records/plan.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { defineChange } from "../../core/verbs/action.ts";
-import { optionalWordOf } from "../../core/verbs/params.ts";
+import { optionalParsedWord } from "../../core/verbs/params.ts";
 import { findChangeable, helmAccess, planRelease } from "../../features/helm/model/plan.ts";
-import { readRevision, releaseParams, revisionOf } from "../../features/helm/model/release.ts";
-import { problemOf } from "./releases/bad-revisions.ts";
+import { findRevision, readRevision, releaseParams } from "../../features/helm/model/release.ts";
+import { findProblem } from "./releases/bad-revisions.ts";
 
 export const helmRollback = defineChange({
   name: "helm rollback",
@@ -22,7 +22,7 @@ export const helmRollback = defineChange({
   examples: ["helm rollback blog -n web", "helm rollback blog 1 -n web"],
   params: {
     ...releaseParams,
-    revision: optionalWordOf({ usage: "REVISION", summary: "default: the one deployed before" }, readRevision),
+    revision: optionalParsedWord({ usage: "REVISION", summary: "default: the one deployed before" }, readRevision),
   },
   needs: ["clusters", "manifests", "pastChanges"],
   observe: async (ports, args, { approved = [] }): Promise<Draft | Refusal> => {
@@ -30,7 +30,7 @@ export const helmRollback = defineChange({
     if (isRefusal(found)) return found;
     // A new plan keeps the revision: "the one deployed before" may be the broken one by now.
     const asked = releaseIn(approved);
-    const to = revisionOf(found, asked?.base ?? args.revision);
+    const to = findRevision(found, asked?.base ?? args.revision);
     if (isRefusal(to)) return to;
     if (to === found.newest)
       return refuse(
@@ -57,7 +57,7 @@ export const helmRollback = defineChange({
         `Revision ${found.newest.revision} of ${found.title} is the same as revision ${to.revision}, so a rollback would change nothing.`,
         `To choose another one: \`/ops helm history ${found.words}\``,
       );
-    const bad = badRevisionRisks("", to.revision, await problemOf(found, to, ports.pastChanges));
+    const bad = badRevisionRisks("", to.revision, await findProblem(found, to, ports.pastChanges));
     return { ...planned, risks: [...bad, ...planned.risks] };
   },
   decide: (planned) => planned,

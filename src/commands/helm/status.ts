@@ -8,7 +8,7 @@ import { phoneTable } from "../../core/messages/phone-table.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { counted } from "../../core/text/plural.ts";
 import { defineRead } from "../../core/verbs/action.ts";
-import { refOf } from "../../features/helm/model/objects.ts";
+import { toObjectRef } from "../../features/helm/model/objects.ts";
 import { checkNotOwnedByFlux, checkNotPending } from "../../features/helm/model/obstacles.ts";
 import { type FoundRelease, releaseParams } from "../../features/helm/model/release.ts";
 import { formatRolloutState, rolloutState } from "../../kubernetes/argo-rollout.ts";
@@ -33,12 +33,12 @@ export const helmStatus = defineRead({
     if (isRefusal(found)) return found;
     const content = await found.helm.content(found.newest);
     if (isRefusal(content)) return content;
-    const workloads = content.objects.filter((one) =>
-      /^(Deployment|StatefulSet|DaemonSet|Rollout)$/.test(textAt(one, "kind")),
+    const workloads = content.objects.filter((object) =>
+      /^(Deployment|StatefulSet|DaemonSet|Rollout)$/.test(textAt(object, "kind")),
     );
     const states = await mapConcurrently(workloads.slice(0, workloadsRead), 8, async (one) => [
-      nameOf(one),
-      await stateOf(found, one),
+      formatName(one),
+      await formatState(found, one),
     ]);
     return { found, content, states, others: workloads.length - states.length };
   },
@@ -61,7 +61,7 @@ export const helmStatus = defineRead({
     const obstacle = checkNotPending(found) ?? checkNotOwnedByFlux(found, content);
     if (obstacle !== null) parts.push({ kind: "text", icon: "warn", text: [obstacle.message] });
     const hooks = content.hooks.map(({ object, events, phase }) => [
-      nameOf(object),
+      formatName(object),
       `${events.join(", ")} hook: ${phase || "not run"}`,
     ]);
     const rows = [...states, ...hooks];
@@ -72,10 +72,10 @@ export const helmStatus = defineRead({
   },
 });
 
-const nameOf = (object: KubeObject): string => `${textAt(object, "kind")} ${textAt(object, "metadata", "name")}`;
+const formatName = (object: KubeObject): string => `${textAt(object, "kind")} ${textAt(object, "metadata", "name")}`;
 
-async function stateOf(found: FoundRelease, workload: KubeObject): Promise<string> {
-  const ref = await refOf(found, workload);
+async function formatState(found: FoundRelease, workload: KubeObject): Promise<string> {
+  const ref = await toObjectRef(found, workload);
   if (isRefusal(ref)) return ref.message;
   // The policy was asked about the release's namespace only.
   if (ref.namespace !== found.newest.namespace) return `in namespace ${ref.namespace}, not read`;
@@ -85,5 +85,5 @@ async function stateOf(found: FoundRelease, workload: KubeObject): Promise<strin
     return `run by Rollout ${rollout.ref.name}: ${formatRolloutState(rolloutState(rollout.object))}`;
   const live = await found.cluster.read(ref);
   if (live === null || isRefusal(live)) return live?.message ?? "missing";
-  return isRollout(ref) ? formatRolloutState(rolloutState(live)) : rolloutStatus(live).says;
+  return isRollout(ref) ? formatRolloutState(rolloutState(live)) : rolloutStatus(live).message;
 }

@@ -4,7 +4,7 @@ import { helmUpgradeVerb, releaseIn } from "../../core/records/helm.ts";
 import type { Draft } from "../../core/records/plan.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { defineChange } from "../../core/verbs/action.ts";
-import { flagOf, listFlagOf, type Param } from "../../core/verbs/params.ts";
+import { type Param, parsedFlag, parsedListFlag } from "../../core/verbs/params.ts";
 import { readVersion } from "../../features/helm/model/chart-version.ts";
 import { findChangeable, helmAccess } from "../../features/helm/model/plan.ts";
 import { releaseParams } from "../../features/helm/model/release.ts";
@@ -19,7 +19,7 @@ import {
 import { planUpgrade, repositoriesFor } from "../../features/helm/model/upgrade.ts";
 
 const valuesFlag = (summary: string, read: typeof readSet): Param<readonly Setting[] | undefined> => ({
-  ...listFlagOf({ usage: "KEY=VALUE", summary }, read),
+  ...parsedListFlag({ usage: "KEY=VALUE", summary }, read),
   hide: hideUnchecked,
 });
 
@@ -41,7 +41,10 @@ export const helmUpgrade = defineChange({
     ...releaseParams,
     set: valuesFlag("the values, with commas between", readSet),
     setString: valuesFlag("values that stay text, such as 123 or true", readSetString),
-    version: flagOf({ usage: "VERSION", summary: "another version of the chart, from its repository" }, readVersion),
+    version: parsedFlag(
+      { usage: "VERSION", summary: "another version of the chart, from its repository" },
+      readVersion,
+    ),
   },
   needs: ["clusters", "manifests", "systems"],
   observe: async (ports, { set = [], setString = [], ...args }, { approved = [] }): Promise<Draft | Refusal> => {

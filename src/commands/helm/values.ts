@@ -3,8 +3,8 @@
 import { yieldToEventLoop } from "../../core/async/event-loop.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { defineRead } from "../../core/verbs/action.ts";
-import { onOff, optionalWordOf } from "../../core/verbs/params.ts";
-import { readRevision, releaseParams, revisionOf } from "../../features/helm/model/release.ts";
+import { onOff, optionalParsedWord } from "../../core/verbs/params.ts";
+import { findRevision, readRevision, releaseParams } from "../../features/helm/model/release.ts";
 import { mergedValues } from "../../kubernetes/merge-patch.ts";
 import { exactYaml } from "../../kubernetes/yaml-text.ts";
 import { findReadable, looksAtRelease, readNeeds, textMessage } from "./releases/reading.ts";
@@ -17,7 +17,7 @@ export const helmValues = defineRead({
   examples: ["helm values blog -n web", "helm values blog 1 -n web --all"],
   params: {
     ...releaseParams,
-    revision: optionalWordOf({ usage: "REVISION", summary: "default: the newest" }, readRevision),
+    revision: optionalParsedWord({ usage: "REVISION", summary: "default: the newest" }, readRevision),
     all: onOff("with the chart's defaults"),
   },
   needs: readNeeds,
@@ -25,7 +25,7 @@ export const helmValues = defineRead({
   observe: async (ports, args) => {
     const found = await findReadable(ports, args);
     if (isRefusal(found)) return found;
-    const head = revisionOf(found, args.revision ?? found.newest.revision);
+    const head = findRevision(found, args.revision ?? found.newest.revision);
     if (isRefusal(head)) return head;
     const content = await found.helm.content(head);
     if (isRefusal(content)) return content;

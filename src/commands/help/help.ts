@@ -7,7 +7,7 @@ import { defineRead } from "../../core/verbs/action.ts";
 import { optionalRest } from "../../core/verbs/params.ts";
 import { isReplaced } from "../../core/verbs/verb-aliases.ts";
 import { detail, everything, list, overview, topic } from "./pages.ts";
-import { topicOf } from "./topics.ts";
+import { groupTopic } from "./topics.ts";
 
 export const help = defineRead({
   name: "help",
@@ -24,7 +24,7 @@ export const help = defineRead({
     });
     if (args.verb === undefined) return overview(verbs);
     const asked = args.verb.toLowerCase().replace(/^(?:(?:me|with|on|about|for|to) )+/, "");
-    const page = pageOf(verbs, asked);
+    const page = renderPage(verbs, asked);
     if (page !== null) return page;
     if (catalogue.verbs.some((verb) => isCalled(verb, asked) && !isReplaced(verb.name)))
       return refuse("no-such-verb", `There is no command “${args.verb}” that you may use here.`, toList);
@@ -43,13 +43,13 @@ const isCalled = ({ name, word, system, asks = [] }: VerbEntry, asked: string): 
   [name, word, `${system} ${name}`, ...asks.flatMap((it) => [it, `${it} ${name}`])].includes(asked);
 
 /** A word may be a verb, a topic and the first word of other verbs at once. Its page then has all of that. */
-function pageOf(verbs: readonly VerbEntry[], asked: string): Message | null {
+function renderPage(verbs: readonly VerbEntry[], asked: string): Message | null {
   if (asked === "all") return message("All commands", everything(verbs));
   const one = verbs.find((verb) => isCalled(verb, asked));
   const own = one === undefined ? [] : detail(one);
-  const titles = verbs.flatMap(({ group }) => [topicOf(group), group]);
+  const titles = verbs.flatMap(({ group }) => [groupTopic(group), group]);
   const title = titles.find((some) => some.toLowerCase() === asked && some !== "Help");
-  const inTopic = verbs.filter(({ group }) => group === title || topicOf(group) === title);
+  const inTopic = verbs.filter(({ group }) => group === title || groupTopic(group) === title);
   if (title !== undefined) return message(title, [...topic(title, inTopic), ...own]);
   const family = verbs.filter(({ word }) => word.startsWith(`${asked} `));
   const parts = [...own, ...(family.length === 0 ? [] : list(`Commands that begin with ${asked}`, family))];

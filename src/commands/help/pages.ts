@@ -2,14 +2,14 @@
 
 import { code, type Message, message, type Part, type Piece } from "../../core/messages/message.ts";
 import type { VerbEntry } from "../../core/ports/requests.ts";
-import { firstVerbs, mainGroupOf, topicOf } from "./topics.ts";
+import { firstVerbs, groupTopic, mainGroup } from "./topics.ts";
 
 export function overview(verbs: readonly VerbEntry[]): Message {
   const parts = Object.entries(firstVerbs).flatMap(([title, names]): readonly Part[] => {
-    const some = names.flatMap((name) => verbs.filter((verb) => verb.name === name));
-    return some.length === 0 ? [] : [{ kind: "heading", text: title }, ...some.map(example)];
+    const named = names.flatMap((name) => verbs.filter((verb) => verb.name === name));
+    return named.length === 0 ? [] : [{ kind: "heading", text: title }, ...named.map(example)];
   });
-  const topics = new Set(verbs.flatMap(({ name, group }) => (name === "help" ? [] : [topicOf(group)])));
+  const topics = new Set(verbs.flatMap(({ name, group }) => (name === "help" ? [] : [groupTopic(group)])));
   return message("What you can do here", [
     {
       kind: "text",
@@ -58,7 +58,7 @@ const byGroup = (verbs: readonly VerbEntry[]): readonly (readonly [string, reado
 export function topic(title: string, verbs: readonly VerbEntry[]): readonly Part[] {
   const open =
     verbs.find(({ group }) => group === title)?.group ??
-    mainGroupOf(
+    mainGroup(
       title,
       verbs.map(({ group }) => group),
     );

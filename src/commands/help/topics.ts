@@ -19,9 +19,9 @@ const tasks: Readonly<Record<string, readonly string[]>> = {
   Access: ["Temporary access", "Access reviews", "People"],
 };
 
-export const topicOf = (group: string): string =>
+export const groupTopic = (group: string): string =>
   Object.entries(tasks).find(([, groups]) => groups.includes(group))?.[0] ?? group;
 
 /** The first of a task's groups that the person has verbs of. */
-export const mainGroupOf = (topic: string, groups: readonly string[]): string | undefined =>
+export const mainGroup = (topic: string, groups: readonly string[]): string | undefined =>
   tasks[topic]?.find((group) => groups.includes(group));

@@ -1,8 +1,8 @@
 // `incident checklist` and `incident tick`: choose an incident's checklist and tick its items.
 
 import { defineOwn } from "../../core/verbs/action.ts";
-import { rest, wholeNumber, wordOf } from "../../core/verbs/params.ts";
-import { confirmed, incidentParam } from "./params.ts";
+import { parsedWord, rest, wholeNumber } from "../../core/verbs/params.ts";
+import { confirmationReply, incidentParam } from "./params.ts";
 
 export const chooseChecklist = defineOwn({
   name: "incident checklist",
@@ -15,7 +15,7 @@ export const chooseChecklist = defineOwn({
   },
   needs: ["incidents"],
   run: async ({ incidents }, { incident, name }, commandContext) =>
-    confirmed(
+    confirmationReply(
       await incidents.act(incident, { kind: "checklist", name }, commandContext),
       ({ checklist }) => `The checklist at the top of the channel is now ${checklist?.name}.`,
     ),
@@ -28,10 +28,10 @@ export const tickItem = defineOwn({
   stops: false,
   summary: "Tick an item of the checklist",
   examples: ["incident tick 5"],
-  params: { item: wordOf(number, wholeNumber({ ...number, min: 1, max: 99 })), incident: incidentParam },
+  params: { item: parsedWord(number, wholeNumber({ ...number, min: 1, max: 99 })), incident: incidentParam },
   needs: ["incidents"],
   run: async ({ incidents }, { incident, item }, commandContext) =>
-    confirmed(
+    confirmationReply(
       await incidents.act(incident, { kind: "tick", item }, commandContext),
       ({ checklist }) => `Ticked: ${checklist?.items[item - 1]?.title}`,
     ),

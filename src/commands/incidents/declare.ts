@@ -10,7 +10,7 @@ import { oneLine } from "../../core/text/one-line.ts";
 import { defineOwn } from "../../core/verbs/action.ts";
 import { escapedText } from "../../core/verbs/command-text.ts";
 import type { ArgsOf } from "../../core/verbs/params.ts";
-import { flag, flagOf, onOff } from "../../core/verbs/params.ts";
+import { flag, onOff, parsedFlag } from "../../core/verbs/params.ts";
 import {
   commandButton,
   headline,
@@ -23,7 +23,7 @@ import { prose, proseField, readSeverity, textField } from "./params.ts";
 const params = {
   title: prose("what is wrong; a workload that it names becomes the incident's service", maxIncidentTitleLength),
   on: flag({ usage: "TARGET", summary: "the service, where the title does not name it" }),
-  severity: flagOf({ usage: "P0..P3", summary: "default: what an alert proposes, or P2" }, readSeverity),
+  severity: parsedFlag({ usage: "P0..P3", summary: "default: what an alert proposes, or P2" }, readSeverity),
   private: onOff("only invited people see it"),
   new: onOff("even though an open incident is about the same"),
   what: proseField("what is wrong", maxIncidentTitleLength),
@@ -52,8 +52,8 @@ export const declare = defineOwn({
       title: "Declare an incident",
       submit: "Declare",
       intro,
-      text: `incident${flagsOf({ ...args, on: undefined, severity: undefined })}`,
-      reopen: escapedText(`incident${flagsOf(args)}`),
+      text: `incident${formatFlags({ ...args, on: undefined, severity: undefined })}`,
+      reopen: escapedText(`incident${formatFlags(args)}`),
       byParams: true,
       fields: [
         textField("what", "What is wrong?", initial),
@@ -75,7 +75,7 @@ export const declare = defineOwn({
   },
   run: async ({ incidents, catalogue }, args, commandContext) => {
     const title = args.title || args.what;
-    const again = `incident "${title.replaceAll(/["`]/g, "'")}"${flagsOf({ ...args, new: true })}`;
+    const again = `incident "${title.replaceAll(/["`]/g, "'")}"${formatFlags({ ...args, new: true })}`;
     if (
       !args.new &&
       looksLikeCommand(
@@ -116,7 +116,7 @@ export const declare = defineOwn({
   },
 });
 
-function flagsOf({ on, severity, private: isPrivate, new: isNew }: ArgsOf<typeof params>): string {
+function formatFlags({ on, severity, private: isPrivate, new: isNew }: ArgsOf<typeof params>): string {
   return [on && ` --on ${on}`, severity && ` --severity ${severity}`, isPrivate && " --private", isNew && " --new"]
     .filter(Boolean)
     .join("");

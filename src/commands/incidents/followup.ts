@@ -2,14 +2,21 @@
 
 import type { Message } from "../../core/messages/message.ts";
 import { notice } from "../../core/messages/notice.ts";
-import { type PersonRef, refOf } from "../../core/person.ts";
+import { type PersonRef, toPersonRef } from "../../core/person.ts";
 import type { Ports } from "../../core/ports/index.ts";
 import type { FollowUpId } from "../../core/records/follow-up.ts";
 import type { IncidentFollowUp } from "../../core/records/follow-up-listing.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { defineOwn } from "../../core/verbs/action.ts";
 import type { CommandContext } from "../../core/verbs/context.ts";
-import { flag, flagOf, optionalWord, optionalWordOf, withKeyword, wordOf } from "../../core/verbs/params.ts";
+import {
+  flag,
+  optionalParsedWord,
+  optionalWord,
+  parsedFlag,
+  parsedWord,
+  withKeyword,
+} from "../../core/verbs/params.ts";
 import { dueText, readDue } from "../../features/incidents/model/follow-ups/dates.ts";
 import { followUpId, followUpLine } from "../../features/incidents/model/follow-ups/format.ts";
 import type { FollowUpAct } from "../../features/incidents/model/follow-ups-port.ts";
@@ -18,7 +25,7 @@ import { readMention } from "./role.ts";
 
 const maxTextLength = 500;
 const needs = ["followUps", "incidents", "people"] as const;
-type Needed = Pick<Ports, (typeof needs)[number]>;
+type NeededPorts = Pick<Ports, (typeof needs)[number]>;
 
 function readId(text: string): FollowUpId | Refusal {
   const [, incident, number] = /^(?:(?:inc-)?([1-9]\d{0,8})\.)?([1-9]\d{0,2})$/i.exec(text) ?? [];
@@ -31,20 +38,20 @@ function readId(text: string): FollowUpId | Refusal {
     : { incident: incident && `inc-${incident}`, number: Number(number) };
 }
 
-const id = wordOf({ usage: "ID", summary: "such as inc-12.3; in the incident's channel, 3" }, readId);
+const id = parsedWord({ usage: "ID", summary: "such as inc-12.3; in the incident's channel, 3" }, readId);
 const who = { usage: "@PERSON", summary: "default: you" };
 
-async function ownerOf(
-  { people }: Needed,
+async function findOwner(
+  { people }: NeededPorts,
   userId: string | undefined,
   commandContext: CommandContext,
 ): Promise<PersonRef | Refusal> {
   const found = userId === undefined ? commandContext.person : await people.person(userId);
-  return isRefusal(found) ? found : refOf(found);
+  return isRefusal(found) ? found : toPersonRef(found);
 }
 
 function answer(
-  { incidents }: Needed,
+  { incidents }: NeededPorts,
   placed: IncidentFollowUp | Refusal,
   commandContext: CommandContext,
 ): Message | Refusal {
@@ -60,7 +67,7 @@ function answer(
 }
 
 async function change(
-  ports: Needed,
+  ports: NeededPorts,
   which: FollowUpId,
   act: FollowUpAct,
   commandContext: CommandContext,
@@ -81,7 +88,7 @@ const add = defineOwn({
   examples: ["followup alert on missing keys", "followup inc-12 test the restore --owner @U024BE7LH --due friday"],
   params: {
     text: prose("what is to be done; default: a form", maxTextLength),
-    owner: flagOf(who, readMention),
+    owner: parsedFlag(who, readMention),
     due: flag({ usage: "DATE", summary: "friday, 3d, 2w or YYYY-MM-DD; default: 2w" }),
     incident: incidentParam,
     what: proseField("what is to be done", maxTextLength),
@@ -91,7 +98,7 @@ const add = defineOwn({
     if (args.text !== "" && commandContext.isPressed !== true) return null;
     const incident = await ports.incidents.find(args.incident, commandContext);
     if (isRefusal(incident)) return incident;
-    const owner = await ownerOf(ports, args.owner, commandContext);
+    const owner = await findOwner(ports, args.owner, commandContext);
     if (isRefusal(owner)) return owner;
     const config = ports.incidents.config();
     const dueAt = readDue(args.due ?? "2w", { now: commandContext.requestedAt, config });
@@ -122,7 +129,7 @@ const add = defineOwn({
         `There is no command “followup ${text}”.`,
         "There are followup done, assign, postpone and ticket. To list them: `/ops followups`",
       );
-    const owner = await ownerOf(ports, args.owner, commandContext);
+    const owner = await findOwner(ports, args.owner, commandContext);
     return isRefusal(owner)
       ? owner
       : answer(
@@ -149,10 +156,10 @@ const assign = defineOwn({
   stops: false,
   summary: "Give a follow-up to another owner",
   examples: ["followup assign inc-12.3 to @U024BE7LH"],
-  params: { id, to: withKeyword("to", optionalWordOf(who, readMention)) },
+  params: { id, to: withKeyword("to", optionalParsedWord(who, readMention)) },
   needs,
   run: async (ports, args, commandContext) => {
-    const owner = await ownerOf(ports, args.to, commandContext);
+    const owner = await findOwner(ports, args.to, commandContext);
     return isRefusal(owner) ? owner : change(ports, args.id, { kind: "assign", owner }, commandContext);
   },
 });

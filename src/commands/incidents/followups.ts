@@ -6,7 +6,7 @@ import { readIncidentId } from "../../core/records/incident.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { defineRead } from "../../core/verbs/action.ts";
 import { sentence } from "../../core/verbs/command-text.ts";
-import { optionalWordOf } from "../../core/verbs/params.ts";
+import { optionalParsedWord } from "../../core/verbs/params.ts";
 import { followUpId, followUpLine } from "../../features/incidents/model/follow-ups/format.ts";
 
 const maxShown = 15;
@@ -26,7 +26,7 @@ export const listFollowUps = defineRead({
   summary: "List follow-ups",
   examples: ["followups", "followups open", "followups inc-12"],
   params: {
-    which: optionalWordOf(
+    which: optionalParsedWord(
       { usage: "WHICH", summary: "mine, open or an incident; default: the channel's incident, else mine" },
       readWhich,
     ),

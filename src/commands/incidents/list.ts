@@ -1,6 +1,6 @@
 // `incidents`: lists open incidents, then the times to acknowledge and to resolve.
 
-import { keptGaps, lastOf, type Period } from "../../core/messages/kept-period.ts";
+import { formatLastPeriod, keptGaps, type Period } from "../../core/messages/kept-period.ts";
 import type { Attachment, Part, Piece } from "../../core/messages/message.ts";
 import { bold, message } from "../../core/messages/message.ts";
 import { withGapsFirst } from "../../core/messages/partial-period.ts";
@@ -10,9 +10,9 @@ import { isOngoing, serviceText } from "../../core/records/incident-status.ts";
 import { plural } from "../../core/text/plural.ts";
 import { dayMs, formatDuration } from "../../core/time/duration.ts";
 import { defineRead } from "../../core/verbs/action.ts";
-import { flagOf, optionalWord, withExample } from "../../core/verbs/params.ts";
+import { optionalWord, parsedFlag, withExample } from "../../core/verbs/params.ts";
 import { readDuration } from "../../core/verbs/read-args.ts";
-import { figuresOf, figuresPicture, isCounted, timesOf } from "../../features/incidents/model/figures.ts";
+import { figuresPicture, isCounted, monthlyFigures, responseTimes } from "../../features/incidents/model/figures.ts";
 import {
   headline,
   incidentChannelSpan,
@@ -33,7 +33,7 @@ export const listIncidents = defineRead({
   examples: ["incidents", "incidents checkout --since 365d"],
   params: {
     service: optionalWord({ usage: "SERVICE", summary: "a service, a namespace or a cluster" }),
-    since: flagOf(
+    since: parsedFlag(
       { usage: "DURATION", summary: "how far back; 180d by default" },
       withExample("incidents --since 90d", readDuration),
     ),
@@ -45,13 +45,13 @@ export const listIncidents = defineRead({
   }),
   answer: ({ ongoing, declared, kept, zone }, { service, since: typed }, { requestedAt }) => {
     const since = typed ?? defaultSinceMs;
-    const fits = (one: Incident) => service === undefined || isAbout(one, service.toLowerCase());
-    const open = ongoing.filter(fits).sort((a, b) => rankOf(a).localeCompare(rankOf(b)));
+    const fits = (incident: Incident) => service === undefined || isAbout(incident, service.toLowerCase());
+    const open = ongoing.filter(fits).sort((a, b) => sortKey(a).localeCompare(sortKey(b)));
     const ended = declared.filter((one) => fits(one) && !isOngoing(one)).slice(0, maxEndedShown);
     const title = `${open.length || "No"} open ${plural(open.length, "incident")}${service === undefined ? "" : ` of ${service}`}`;
     const span = declared.length < maxCounted ? `Last ${formatDuration(since)}` : `Of the newest ${maxCounted}`;
     const { parts, plots } = figureParts(declared.filter(fits).filter(isCounted), span, zone);
-    const rows = open.slice(0, maxOpenShown).map((one) => [rowOf(one, requestedAt)]);
+    const rows = open.slice(0, maxOpenShown).map((one) => [renderRow(one, requestedAt)]);
     const listed = message(
       title,
       [
@@ -59,24 +59,24 @@ export const listIncidents = defineRead({
         { kind: "list", rows, others: open.length - rows.length, toSee: "Name a service: `/ops incidents SERVICE`" },
         ...parts,
         ...(ended.length === 0 ? [] : [{ kind: "text", text: [bold("Newest that have ended")] } as const]),
-        ...ended.map((one) => rowOf(one, requestedAt)),
+        ...ended.map((one) => renderRow(one, requestedAt)),
       ],
       plots,
     );
     // Without a period, the default is the time since the bot was installed.
     const missed = typed === undefined && kept?.why === "began" ? undefined : kept;
-    return withGapsFirst(listed, gapsOf(declared, missed, { now: requestedAt, askedMs: since }));
+    return withGapsFirst(listed, coverageGaps(declared, missed, { now: requestedAt, askedMs: since }));
   },
 });
 
-function gapsOf(declared: readonly Incident[], kept: KeptSince | undefined, period: Period): readonly string[] {
+function coverageGaps(declared: readonly Incident[], kept: KeptSince | undefined, period: Period): readonly string[] {
   const oldest = declared.length < maxCounted ? undefined : declared.at(-1);
   if (oldest === undefined) return keptGaps(kept, "incidents", period);
-  return [`This covers ${lastOf(oldest.openedAt, period)}: the newest ${maxCounted} incidents.`];
+  return [`This covers ${formatLastPeriod(oldest.openedAt, period)}: the newest ${maxCounted} incidents.`];
 }
 
 /** A private incident's position in the list must not reveal its severity. */
-const rankOf = ({ isPrivate, severity }: Incident): string => (isPrivate ? "private" : severity);
+const sortKey = ({ isPrivate, severity }: Incident): string => (isPrivate ? "private" : severity);
 
 /** A private incident matches no filter, because a match would reveal its service. */
 function isAbout({ service, isPrivate }: Incident, typed: string): boolean {
@@ -94,7 +94,7 @@ function isAbout({ service, isPrivate }: Incident, typed: string): boolean {
   return names.some((one) => one?.toLowerCase() === typed.replace(/[:/]$/, ""));
 }
 
-function rowOf(incident: Incident, now: number): Piece {
+function renderRow(incident: Incident, now: number): Piece {
   const { id, isPrivate, endedAt, openedAt, roles, room } = incident;
   if (isPrivate) return { kind: "text", icon: "lock", text: [`${id} is private.`] };
   const facts =
@@ -107,7 +107,7 @@ function rowOf(incident: Incident, now: number): Piece {
   return { kind: "text", icon: incidentIcon(incident), text: [bold(id), ` ${headline(incident)}`, ...facts] };
 }
 
-const shown = (ms: number | null): string => (ms === null ? "–" : lengthText(ms));
+const formatTime = (ms: number | null): string => (ms === null ? "–" : lengthText(ms));
 
 function figureParts(
   counted: readonly Incident[],
@@ -117,13 +117,13 @@ function figureParts(
   const leftOut = "Drills, merged and private incidents do not count.";
   if (counted.length === 0)
     return { parts: [{ kind: "small", text: [`${span}: no incidents. ${leftOut}`] }], plots: [] };
-  const figures = figuresOf(counted, zone);
-  const { count, acknowledgeMs, resolveMs } = timesOf(counted);
+  const figures = monthlyFigures(counted, zone);
+  const { count, acknowledgeMs, resolveMs } = responseTimes(counted);
   // Five columns are wider than a phone, and the times would be cut off.
   const rows = figures.map((one) => [
     `${one.month} ${one.service} (${one.count})`,
-    shown(one.acknowledgeMs),
-    shown(one.resolveMs),
+    formatTime(one.acknowledgeMs),
+    formatTime(one.resolveMs),
   ]);
   const times = [
     acknowledgeMs === null ? "none acknowledged" : `acknowledged in ${lengthText(acknowledgeMs)}`,
@@ -140,7 +140,7 @@ function figureParts(
     ],
     plots: (["acknowledge", "resolve"] as const).flatMap((what) => {
       const picture = figuresPicture(figures, what, zone);
-      const text = figures.map((one) => `${one.month} ${one.service}: ${shown(one[`${what}Ms`])}\n`).join("");
+      const text = figures.map((one) => `${one.month} ${one.service}: ${formatTime(one[`${what}Ms`])}\n`).join("");
       return picture === null ? [] : [{ name: `time-to-${what}.png`, title: picture.title, text, picture }];
     }),
   };

@@ -4,10 +4,10 @@ import type { Incident } from "../../core/records/incident.ts";
 import type { Refusal } from "../../core/refusal.ts";
 import { refuse } from "../../core/refusal.ts";
 import { defineOwn } from "../../core/verbs/action.ts";
-import { wordOf } from "../../core/verbs/params.ts";
-import { confirmed, incidentParam, prose } from "./params.ts";
+import { parsedWord } from "../../core/verbs/params.ts";
+import { confirmationReply, incidentParam, prose } from "./params.ts";
 
-const added = ({ id }: Incident): string => `It is in the timeline of ${id}.`;
+const addedText = ({ id }: Incident): string => `It is in the timeline of ${id}.`;
 
 export const note = defineOwn({
   name: "note",
@@ -19,7 +19,7 @@ export const note = defineOwn({
   run: async ({ incidents }, { incident, text }, commandContext) =>
     text === ""
       ? refuse("missing-argument", "The note has no text.", "Example: `/ops note the cache was flushed at 13:55`")
-      : confirmed(await incidents.note(incident, { text }, commandContext), added),
+      : confirmationReply(await incidents.note(incident, { text }, commandContext), addedText),
 });
 
 const readTs = (text: string): string | Refusal =>
@@ -37,10 +37,10 @@ export const markMessage = defineOwn({
   summary: "Add a message to the timeline, as 📌 does",
   examples: ["incident mark 1798000000.000100"],
   params: {
-    ts: wordOf({ usage: "TS", summary: "Slack's timestamp of a message in this channel" }, readTs),
+    ts: parsedWord({ usage: "TS", summary: "Slack's timestamp of a message in this channel" }, readTs),
     incident: incidentParam,
   },
   needs: ["incidents"],
   run: async ({ incidents }, { incident, ts }, commandContext) =>
-    confirmed(await incidents.note(incident, { ts }, commandContext), added),
+    confirmationReply(await incidents.note(incident, { ts }, commandContext), addedText),
 });

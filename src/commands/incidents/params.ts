@@ -11,10 +11,10 @@ import type { Refusal } from "../../core/refusal.ts";
 import { isRefusal, refuse } from "../../core/refusal.ts";
 import { oneLine } from "../../core/text/one-line.ts";
 import type { Param } from "../../core/verbs/params.ts";
-import { flagOf } from "../../core/verbs/params.ts";
+import { parsedFlag } from "../../core/verbs/params.ts";
 
 export const incidentParam: Param<string | undefined> = {
-  ...flagOf({ usage: "ID", summary: "default: the channel's; the id alone may follow the verb" }, readIncidentId),
+  ...parsedFlag({ usage: "ID", summary: "default: the channel's; the id alone may follow the verb" }, readIncidentId),
   bare: incidentIdPattern,
 };
 
@@ -49,11 +49,17 @@ export function textField(name: string, label: string, initial: string): FormFie
 }
 
 /** Confirms a change of an incident to the person who made it. */
-export function confirmed(changed: Incident | Refusal, says: (incident: Incident) => string): Message | Refusal {
-  return isRefusal(changed) ? changed : notice("ok", [says(changed)]);
+export function confirmationReply(
+  changed: Incident | Refusal,
+  describe: (incident: Incident) => string,
+): Message | Refusal {
+  return isRefusal(changed) ? changed : notice("ok", [describe(changed)]);
 }
 
 /** Like `confirmed`, for a change that is also announced in the incident's channel. */
-export function announced(changed: Incident | Refusal, says: (incident: Incident) => string): Message | Refusal {
-  return isRefusal(changed) ? changed : { ...notice("ok", [says(changed)]), repeats: changed.room.channelId };
+export function announcedReply(
+  changed: Incident | Refusal,
+  describe: (incident: Incident) => string,
+): Message | Refusal {
+  return isRefusal(changed) ? changed : { ...notice("ok", [describe(changed)]), repeats: changed.room.channelId };
 }

@@ -2,7 +2,7 @@
 
 import { refuse } from "../../core/refusal.ts";
 import { defineOwn } from "../../core/verbs/action.ts";
-import { confirmed, incidentParam } from "./params.ts";
+import { confirmationReply, incidentParam } from "./params.ts";
 
 export const makePrivate = defineOwn({
   name: "incident private",
@@ -18,7 +18,7 @@ export const makePrivate = defineOwn({
           "A button can't make an incident private.",
           "Type `/ops incident private` in its channel.",
         )
-      : confirmed(
+      : confirmationReply(
           await incidents.makePrivate(incident, commandContext),
           ({ id, room }) => `${id} is private. The bot creates #${room.name} and invites its people.`,
         ),

@@ -4,7 +4,7 @@ import { bold, code, message, time } from "../../core/messages/message.ts";
 import { notice } from "../../core/messages/notice.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { defineOwn, defineRead } from "../../core/verbs/action.ts";
-import { document, flagOf, wholeNumber } from "../../core/verbs/params.ts";
+import { document, parsedFlag, wholeNumber } from "../../core/verbs/params.ts";
 import { originText, reportMessage } from "../../features/incidents/model/report/messages.ts";
 import { incidentParam, textField } from "./params.ts";
 
@@ -16,7 +16,7 @@ export const showReport = defineRead({
   shows: [],
   summary: "Get an incident's report as a Markdown file",
   examples: ["incident report", "incident report inc-12 --version 1"],
-  params: { incident: incidentParam, version: flagOf(versionParam, wholeNumber(versionParam)) },
+  params: { incident: incidentParam, version: parsedFlag(versionParam, wholeNumber(versionParam)) },
   needs: ["incidentReports"],
   observe: ({ incidentReports }, { incident, version }, commandContext) =>
     incidentReports.get(incident, version, commandContext),
@@ -37,7 +37,9 @@ export const reportVersions = defineRead({
     const title = `Versions of the report of ${id}`;
     const rows = versions
       .toReversed()
-      .map((one) => [{ kind: "text", text: [`Version ${one.version}, ${originText(one)} · `, time(one.at)] } as const]);
+      .map((version) => [
+        { kind: "text", text: [`Version ${version.version}, ${originText(version)} · `, time(version.at)] } as const,
+      ]);
     return message(title, [
       { kind: "text", text: [bold(title)] },
       { kind: "list", rows, toSee: "Get an older one by its number." },

@@ -1,15 +1,15 @@
 // `incident role` and `incident join`: assign a role in an incident, and invite a person to its channel.
 
 import { notice } from "../../core/messages/notice.ts";
-import { refOf } from "../../core/person.ts";
+import { toPersonRef } from "../../core/person.ts";
 import type { IncidentRole } from "../../core/records/incident.ts";
 import { incidentRoles } from "../../core/records/incident.ts";
 import type { Refusal } from "../../core/refusal.ts";
 import { isRefusal, refuse } from "../../core/refusal.ts";
 import { defineOwn } from "../../core/verbs/action.ts";
-import { optionalWordOf, withKeyword, wordOf } from "../../core/verbs/params.ts";
+import { optionalParsedWord, parsedWord, withKeyword } from "../../core/verbs/params.ts";
 import { incidentChannelSpan } from "../../features/incidents/model/message-parts.ts";
-import { announced, incidentParam } from "./params.ts";
+import { announcedReply, incidentParam } from "./params.ts";
 
 function readRole(text: string): IncidentRole | Refusal {
   const word = text
@@ -39,16 +39,16 @@ export const giveRole = defineOwn({
   summary: "Take a role in an incident, or hand it over",
   examples: ["incident role lead", "incident role inc-12 communications @U024BE7LH"],
   params: {
-    role: wordOf({ usage: "ROLE", summary: "lead, communications or scribe" }, readRole),
-    to: withKeyword("to", optionalWordOf({ usage: "@PERSON", summary: "default: you" }, readMention)),
+    role: parsedWord({ usage: "ROLE", summary: "lead, communications or scribe" }, readRole),
+    to: withKeyword("to", optionalParsedWord({ usage: "@PERSON", summary: "default: you" }, readMention)),
     incident: incidentParam,
   },
   needs: ["incidents", "people"],
   run: async ({ incidents, people }, { incident, role, to: userId }, commandContext) => {
     const to = userId === undefined ? commandContext.person : await people.person(userId);
     if (isRefusal(to)) return to;
-    const changed = await incidents.act(incident, { kind: "role", role, to: refOf(to) }, commandContext);
-    return announced(
+    const changed = await incidents.act(incident, { kind: "role", role, to: toPersonRef(to) }, commandContext);
+    return announcedReply(
       changed,
       ({ id }) => `${userId === undefined ? "You have" : `${to.name} has`} the role ${role} in ${id}.`,
     );

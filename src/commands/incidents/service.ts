@@ -4,7 +4,7 @@ import { serviceText } from "../../core/records/incident-status.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { defineOwn } from "../../core/verbs/action.ts";
 import { word } from "../../core/verbs/params.ts";
-import { announced, incidentParam } from "./params.ts";
+import { announcedReply, incidentParam } from "./params.ts";
 
 export const setService = defineOwn({
   name: "incident service",
@@ -19,7 +19,7 @@ export const setService = defineOwn({
   run: async ({ incidents }, args, commandContext) => {
     const service = await incidents.serviceOf(args.service, commandContext);
     if (isRefusal(service)) return service;
-    return announced(
+    return announcedReply(
       await incidents.act(args.incident, { kind: "service", service }, commandContext),
       ({ id }) => `${id} is about ${serviceText(service)}.`,
     );

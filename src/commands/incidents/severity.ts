@@ -4,9 +4,9 @@
 import { severities } from "../../core/records/incident-status.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { defineOwn } from "../../core/verbs/action.ts";
-import { optionalWordOf } from "../../core/verbs/params.ts";
+import { optionalParsedWord } from "../../core/verbs/params.ts";
 import { headline } from "../../features/incidents/model/message-parts.ts";
-import { announced, incidentParam, readSeverity, textField } from "./params.ts";
+import { announcedReply, incidentParam, readSeverity, textField } from "./params.ts";
 
 export const setSeverity = defineOwn({
   name: "incident severity",
@@ -14,7 +14,7 @@ export const setSeverity = defineOwn({
   summary: "Set an incident's severity",
   examples: ["incident severity P0", "incident severity inc-12 P2"],
   params: {
-    severity: optionalWordOf({ usage: "P0..P3", summary: "P0 is the worst" }, readSeverity),
+    severity: optionalParsedWord({ usage: "P0..P3", summary: "P0 is the worst" }, readSeverity),
     incident: incidentParam,
   },
   needs: ["incidents"],
@@ -38,7 +38,7 @@ export const setSeverity = defineOwn({
   },
   run: async ({ incidents }, { incident, severity }, commandContext) => {
     if (severity === undefined) throw new Error("the form asks for a missing severity");
-    return announced(
+    return announcedReply(
       await incidents.act(incident, { kind: "severity", severity }, commandContext),
       ({ id }) => `${id} is ${severity}.`,
     );

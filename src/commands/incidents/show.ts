@@ -19,8 +19,11 @@ export const showIncident = defineRead({
     return isRefusal(incident) ? incident : { incident, config: incidents.config() };
   },
   answer: ({ incident, config }, _, { channelId }) => {
-    const said = summaryMessage(incident, config);
-    if ((incident.room.channelId ?? channelId) === channelId) return said;
-    return { ...said, parts: [...said.parts, { kind: "text", text: ["Channel: ", incidentChannelSpan(incident)] }] };
+    const summary = summaryMessage(incident, config);
+    if ((incident.room.channelId ?? channelId) === channelId) return summary;
+    return {
+      ...summary,
+      parts: [...summary.parts, { kind: "text", text: ["Channel: ", incidentChannelSpan(incident)] }],
+    };
   },
 });

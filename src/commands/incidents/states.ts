@@ -3,8 +3,8 @@
 import { readIncidentId } from "../../core/records/incident.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { defineOwn } from "../../core/verbs/action.ts";
-import { withKeyword, wordOf } from "../../core/verbs/params.ts";
-import { announced, incidentParam, prose } from "./params.ts";
+import { parsedWord, withKeyword } from "../../core/verbs/params.ts";
+import { announcedReply, incidentParam, prose } from "./params.ts";
 
 const stateVerb = (kind: "mitigate" | "resolve" | "reopen", summary: string, example: string) =>
   defineOwn({
@@ -15,7 +15,10 @@ const stateVerb = (kind: "mitigate" | "resolve" | "reopen", summary: string, exa
     params: { text: prose("for the timeline"), incident: incidentParam },
     needs: ["incidents"],
     run: async ({ incidents }, { incident, text }, commandContext) =>
-      announced(await incidents.act(incident, { kind, text }, commandContext), ({ id, state }) => `${id} is ${state}.`),
+      announcedReply(
+        await incidents.act(incident, { kind, text }, commandContext),
+        ({ id, state }) => `${id} is ${state}.`,
+      ),
   });
 
 export const mitigate = stateVerb("mitigate", "Say that the harm has stopped", "rolled back to 41");
@@ -28,18 +31,18 @@ export const mergeIncident = defineOwn({
   summary: "Merge a duplicate into another incident",
   examples: ["incident merge into inc-12", "incident merge inc-13 into inc-12"],
   params: {
-    into: withKeyword("into", wordOf({ usage: "ID", summary: "the incident that goes on" }, readIncidentId)),
+    into: withKeyword("into", parsedWord({ usage: "ID", summary: "the incident that goes on" }, readIncidentId)),
     incident: incidentParam,
   },
   needs: ["incidents"],
   run: async ({ incidents }, { incident, into }, commandContext) => {
-    const said = announced(
+    const reply = announcedReply(
       await incidents.merge(incident, into, commandContext),
       ({ id }) => `Merged. Go on in ${id}.`,
     );
     // The channel of the duplicate is told too.
     const here = commandContext.incident?.id;
     const isInDuplicate = here !== undefined && here === (incident ?? here);
-    return isRefusal(said) || !isInDuplicate ? said : { ...said, repeats: commandContext.channelId };
+    return isRefusal(reply) || !isInDuplicate ? reply : { ...reply, repeats: commandContext.channelId };
   },
 });

@@ -4,7 +4,7 @@ import { asGroupName, type GroupName } from "../../core/ids.ts";
 import { bold, code, message, person, time } from "../../core/messages/message.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { defineOwn } from "../../core/verbs/action.ts";
-import { rest, wordOf } from "../../core/verbs/params.ts";
+import { parsedWord, rest } from "../../core/verbs/params.ts";
 import { readDuration } from "../../core/verbs/read-args.ts";
 import { reasonAfter } from "../../core/verbs/reason.ts";
 import { readPerson } from "../../features/access/model/grantee.ts";
@@ -19,7 +19,7 @@ export const delegate = defineOwn({
     "delegate @U024BE7LH payments-leads for 4h because I am in a flight",
   ],
   params: {
-    to: wordOf({ usage: "@PERSON", summary: "who approves for you" }, readPerson),
+    to: parsedWord({ usage: "@PERSON", summary: "who approves for you" }, readPerson),
     terms: rest({
       usage: "[GROUPS] for DURATION because REASON",
       summary: "for which of your groups (all if left out), how long, and why",
@@ -32,20 +32,20 @@ export const delegate = defineOwn({
     const from = commandContext.person;
     const toUserId = to === "me" ? from.account.userId : to;
     const groups = read.groups.length === 0 ? from.groups : read.groups;
-    const lent = await delegations.lend({ from, toUserId, groups, forMs: read.forMs, reason: read.reason });
-    if (isRefusal(lent)) return lent;
-    return message(`${lent.to.name} can approve for you in ${lent.groups.join(", ")}.`, [
+    const delegation = await delegations.delegate({ from, toUserId, groups, forMs: read.forMs, reason: read.reason });
+    if (isRefusal(delegation)) return delegation;
+    return message(`${delegation.to.name} can approve for you in ${delegation.groups.join(", ")}.`, [
       {
         kind: "text",
         icon: "ok",
         text: [
           person(to),
           " can approve for you in ",
-          bold(lent.groups.join(", ")),
+          bold(delegation.groups.join(", ")),
           " until ",
-          time(lent.until),
+          time(delegation.until),
           " (",
-          code(lent.id),
+          code(delegation.id),
           ").",
         ],
       },
@@ -53,7 +53,7 @@ export const delegate = defineOwn({
         kind: "small",
         text: [
           "Only one of you counts for each request, and nobody can approve what either of you requested. To end it early: ",
-          code(`/ops undelegate ${lent.id}`),
+          code(`/ops undelegate ${delegation.id}`),
         ],
       },
     ]);

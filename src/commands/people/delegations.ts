@@ -16,7 +16,7 @@ export const delegations = defineRead({
   needs: ["delegations"],
   observe: ({ delegations: port }) => port.inForce(),
   answer: (inForce, _args, commandContext) => {
-    const says = counted(inForce.length, "delegation");
+    const text = counted(inForce.length, "delegation");
     if (inForce.length === 0)
       return message("There are no delegations.", [
         {
@@ -31,7 +31,7 @@ export const delegations = defineRead({
     const me = commandContext.person.account.userId;
     const isMine = ({ from, to }: Delegation): boolean => from.userId === me || to.userId === me;
     const sorted = [...inForce.filter(isMine), ...inForce.filter((one) => !isMine(one))];
-    return message(says, [
+    return message(text, [
       { kind: "list", rows: sorted.map((one) => [delegationPart(one)]), toSee: "Your own stand first." },
     ]);
   },

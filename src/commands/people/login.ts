@@ -17,7 +17,7 @@ export const login = defineOwn({
     const offer = await identity.begin(person);
     if (isRefusal(offer)) return offer;
     const provider = identity.provider ?? "the company's sign-in";
-    const { tooOld } = identity.standing(person);
+    const { tooOld } = identity.groupSources(person);
     const parts: Part[] = [];
     if (person.link !== undefined)
       parts.push({

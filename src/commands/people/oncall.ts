@@ -53,7 +53,7 @@ function scheduleParts({ schedule, shifts }: Known): readonly Part[] {
       ? ["; nobody is scheduled next."]
       : [
           "; next ",
-          ...next.flatMap((shift, index) => separated(index, next.length, who(shift))),
+          ...next.flatMap((shift, index) => separator(index, next.length, renderPerson(shift))),
           " from ",
           time(soonest.from),
           ".",
@@ -63,15 +63,15 @@ function scheduleParts({ schedule, shifts }: Known): readonly Part[] {
 
 function shiftList(shifts: readonly Shift[]): Text {
   return shifts.flatMap((shift, index) =>
-    separated(index, shifts.length, [...who(shift), " until ", time(shift.until)]),
+    separator(index, shifts.length, [...renderPerson(shift), " until ", time(shift.until)]),
   );
 }
 
-function separated(index: number, count: number, text: Text): Text {
+function separator(index: number, count: number, text: Text): Text {
   if (index === 0) return text;
   return [index === count - 1 ? " and " : ", ", ...text];
 }
 
-function who({ userId, label }: Shift): Text {
+function renderPerson({ userId, label }: Shift): Text {
   return userId === null ? [`“${label}” (no Slack account known)`] : [personName(userId)];
 }

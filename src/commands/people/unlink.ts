@@ -3,8 +3,8 @@
 import { code, message, personName } from "../../core/messages/message.ts";
 import { isRefusal, refuse } from "../../core/refusal.ts";
 import { defineOwn } from "../../core/verbs/action.ts";
-import { optionalRest, wordOf } from "../../core/verbs/params.ts";
-import { reasonIn } from "../../core/verbs/reason.ts";
+import { optionalRest, parsedWord } from "../../core/verbs/params.ts";
+import { parseReason } from "../../core/verbs/reason.ts";
 
 export const unlink = defineOwn({
   name: "unlink",
@@ -12,7 +12,7 @@ export const unlink = defineOwn({
   summary: "Sign somebody out",
   examples: ["unlink @U012AB3CD", "unlink @U012AB3CD because the phone was stolen"],
   params: {
-    account: wordOf({ usage: "@PERSON", summary: "whom, as a mention" }, (text) => {
+    account: parsedWord({ usage: "@PERSON", summary: "whom, as a mention" }, (text) => {
       const userId = /^@?([UW][A-Z0-9]{2,})$/.exec(text)?.[1];
       return (
         userId ??
@@ -27,7 +27,7 @@ export const unlink = defineOwn({
   },
   needs: ["identity"],
   run: async ({ identity }, args, commandContext) => {
-    const ended = await identity.unlink(args.account, commandContext.person, reasonIn(args.reason));
+    const ended = await identity.unlink(args.account, commandContext.person, parseReason(args.reason));
     if (isRefusal(ended)) return ended;
     return message("They are signed out.", [
       {

@@ -27,7 +27,7 @@ export const whoami = defineRead({
   needs: ["identity"],
   observe: async ({ identity }, _args, commandContext): Promise<Facts> => ({
     provider: identity.provider,
-    ...identity.standing(commandContext.person),
+    ...identity.groupSources(commandContext.person),
   }),
   answer: (facts, _args, { person }) => {
     const parts: Part[] = [
@@ -55,7 +55,7 @@ export const whoami = defineRead({
           { label: "Time zone", value: [person.zone] },
         ],
       },
-      ...facts.groups.map((one): Part => ({ kind: "small", text: [formatGroup(one)] })),
+      ...facts.groups.map((group): Part => ({ kind: "small", text: [formatGroup(group)] })),
     ];
     if (facts.tooOld !== null) parts.push({ kind: "text", icon: "warn", text: sentence(facts.tooOld) });
     return message(`You are ${person.name}`, parts);

@@ -8,8 +8,8 @@ import { formatDuration } from "../../core/time/duration.ts";
 import type { Build } from "../../features/promotion/model/port.ts";
 import { readRunning } from "../../features/promotion/model/running.ts";
 import { readSource, type Source } from "../../features/promotion/model/source.ts";
+import { imagesOfWorkload } from "../../kubernetes/find-images.ts";
 import { formatVersion, fullRepository, isSameImage, parseImage } from "../../kubernetes/images.ts";
-import { imagesOfWorkload } from "../../kubernetes/images-in.ts";
 import type { Live } from "../../kubernetes/live/live.ts";
 import type { WorkloadWithRollouts } from "../../kubernetes/live/with-rollouts.ts";
 
@@ -65,19 +65,22 @@ export async function chooseImages(
   // Annotations speak of the workload's own program, which is in its first container.
   const [main] = now.keys();
   const commits = [...images].map(([container, image]) => {
-    const build = (of: Live, one: string): Build => ({
+    const build = (workload: Live, one: string): Build => ({
       image: one,
-      annotations: container === main ? annotationsOf(of) : {},
+      annotations: container === main ? buildAnnotations(workload) : {},
     });
     return promotions.commitLines(live.ref, {
       from: build(holder, now.get(container) ?? ""),
       to: build(source.holder, image),
     });
   });
-  return { images, highlights: [health, ...warningsOf(source, now, images), ...(await Promise.all(commits)).flat()] };
+  return {
+    images,
+    highlights: [health, ...sourceWarnings(source, now, images), ...(await Promise.all(commits)).flat()],
+  };
 }
 
-function annotationsOf({ object }: Live): Build["annotations"] {
+function buildAnnotations({ object }: Live): Build["annotations"] {
   const all = {
     ...mapAt(object, "metadata", "annotations"),
     ...mapAt(object, "spec", "template", "metadata", "annotations"),
@@ -91,7 +94,7 @@ function formatHealth({ names, healthySince }: Source, { from, now }: { from: st
   return `Healthy in ${where} for ${formatDuration(now - healthySince).replace(/(?<=[dhm])\d+s$/, "")} when requested.`;
 }
 
-function warningsOf(source: Source, now: Chosen["images"], images: Chosen["images"]): readonly string[] {
+function sourceWarnings(source: Source, now: Chosen["images"], images: Chosen["images"]): readonly string[] {
   return [...source.images].flatMap(([name, image]) => {
     const old = now.get(name);
     if (old === undefined) return [`The container ${name} is not promoted: the destination has none of that name.`];

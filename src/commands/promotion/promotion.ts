@@ -10,12 +10,12 @@ import { environmentBefore, promotionVerb } from "../../core/records/promotion.t
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { defineChange } from "../../core/verbs/action.ts";
 import { flag, target, withKeyword, word } from "../../core/verbs/params.ts";
+import { changedImages, imagesOfWorkload } from "../../kubernetes/find-images.ts";
 import { formatVersion } from "../../kubernetes/images.ts";
-import { changedImages, imagesOfWorkload } from "../../kubernetes/images-in.ts";
 import type { Live } from "../../kubernetes/live/live.ts";
 import { setImage } from "../cluster/set-image.ts";
 import { workloads } from "../cluster/workloads/workloads.ts";
-import { holderOf } from "../rollouts/argo/template.ts";
+import { findTemplateHolder } from "../rollouts/argo/template.ts";
 import { type Chosen, chooseImages } from "./choose-images.ts";
 
 export const promotion = defineChange({
@@ -46,7 +46,7 @@ export const promotion = defineChange({
     const plain = { target: args.target, undoIfWorse: false, via: undefined };
     const live = await setImage.observe(ports, { ...plain, images: "" }, context);
     if (isRefusal(live)) return live;
-    const holder = holderOf(live);
+    const holder = findTemplateHolder(live);
     if (isRefusal(holder)) return holder;
     const { approved } = context;
     const chosen = approved ? asApproved(approved, holder, from) : await chooseImages(ports, { live, holder, from });

@@ -21,7 +21,7 @@ import {
   editsDraft,
   heldByAnnotation,
   heldNames,
-  holdersOf,
+  holdingDatasets,
   holdsAnnotation,
   isSuspended,
   listText,
@@ -48,14 +48,16 @@ export const quarantine = defineChange({
 });
 
 /** Somebody else suspended it, so ending the quarantine must not resume it. */
-const isSuspendedByOthers = (consumer: Live): boolean => isSuspended(consumer) && holdersOf(consumer).length === 0;
-const namesOf = (some: readonly Live[]): string => some.map(({ ref }) => shortName(ref)).join(", ");
+const isSuspendedByOthers = (consumer: Live): boolean =>
+  isSuspended(consumer) && holdingDatasets(consumer).length === 0;
+const formatNames = (jobs: readonly Live[]): string => jobs.map(({ ref }) => shortName(ref)).join(", ");
 
 function decide(consumed: DatasetConsumers, { requestId, requestedAt }: CommandContext): Draft | Refusal {
   const { dataset, consumers } = consumed;
   const [name, isNew] = [shortName(dataset.ref), !isQuarantined(dataset)];
   const loose = consumers.filter(
-    (one) => !isSuspendedByOthers(one) && !(isSuspended(one) && holdersOf(one).includes(name)),
+    (consumer) =>
+      !isSuspendedByOthers(consumer) && !(isSuspended(consumer) && holdingDatasets(consumer).includes(name)),
   );
   const release = `/ops unquarantine ${typedName(dataset.ref)}`;
   if (!isNew && loose.length === 0)
@@ -72,7 +74,7 @@ function decide(consumed: DatasetConsumers, { requestId, requestedAt }: CommandC
     ...loose.map((live) => ({
       live,
       suspend: true,
-      annotations: { [heldByAnnotation]: listText([...holdersOf(live), name]) },
+      annotations: { [heldByAnnotation]: listText([...holdingDatasets(live), name]) },
     })),
   ];
   const count = `${loose.length} ${isNew ? "" : "more "}${plural(loose.length, "CronJob")}`;
@@ -83,7 +85,7 @@ function decide(consumed: DatasetConsumers, { requestId, requestedAt }: CommandC
     undo: isNew
       ? { kind: "command", invocation, says: `Release ${name}` }
       : { kind: "none", because: `only with the whole quarantine: \`${release}\`` },
-    notes: notesOf(consumed),
+    notes: quarantineNotes(consumed),
     highlights: notHeld(consumed),
   });
 }
@@ -95,15 +97,15 @@ function notHeld({ dataset, consumers, notes }: DatasetConsumers): readonly stri
     ...(consumers.length === 0
       ? [`No CronJob has the label ${consumerLabel(dataset.ref)}: ${dataset.ref.namespace}.`]
       : []),
-    ...(running.length === 0 ? [] : [`Jobs that run now go on: those of ${namesOf(running)}.`]),
+    ...(running.length === 0 ? [] : [`Jobs that run now go on: those of ${formatNames(running)}.`]),
     ...notes,
   ];
 }
 
-function notesOf({ consumers }: DatasetConsumers): readonly string[] {
+function quarantineNotes({ consumers }: DatasetConsumers): readonly string[] {
   const off = consumers.filter(isSuspendedByOthers);
   return [
     "The data stays as it is, and people can still query it.",
-    ...(off.length === 0 ? [] : [`Suspended already, and left so by a release: ${namesOf(off)}.`]),
+    ...(off.length === 0 ? [] : [`Suspended already, and left so by a release: ${formatNames(off)}.`]),
   ];
 }

@@ -6,7 +6,7 @@ import { isRefusal, refuse } from "../../core/refusal.ts";
 import { defineChange } from "../../core/verbs/action.ts";
 import { readConsumers, readHeld } from "../../features/quality/model/consumers.ts";
 import {
-  annotationOf,
+  datasetAnnotation,
   datasetTarget,
   isQuarantined,
   quarantinedAnnotation,
@@ -16,7 +16,7 @@ import {
   type Edit,
   editsDraft,
   heldByAnnotation,
-  holdersOf,
+  holdingDatasets,
   holdsAnnotation,
   listText,
   patchCronJobs,
@@ -44,11 +44,11 @@ export const unquarantine = defineChange({
     if (isRefusal(labelled) && listed.length === 0 && !isQuarantined(dataset)) return labelled;
     const all = [...listed, ...(isRefusal(labelled) ? [] : labelled.consumers)];
     const held = [...new Map(all.map((one) => [one.ref.uid, one])).values()];
-    return { dataset, held: held.filter((one) => holdersOf(one).includes(shortName(dataset.ref))) };
+    return { dataset, held: held.filter((one) => holdingDatasets(one).includes(shortName(dataset.ref))) };
   },
   decide({ dataset, held }) {
     const name = shortName(dataset.ref);
-    const isMarked = isQuarantined(dataset) || annotationOf(dataset, holdsAnnotation) !== "";
+    const isMarked = isQuarantined(dataset) || datasetAnnotation(dataset, holdsAnnotation) !== "";
     if (!isMarked && held.length === 0)
       return refuse(
         "already-so",
@@ -56,7 +56,7 @@ export const unquarantine = defineChange({
         `To see its gate: \`/ops quality ${typedName(dataset.ref)}\``,
       );
     const freed = held.map((live): Edit => {
-      const others = listText(holdersOf(live).filter((one) => one !== name));
+      const others = listText(holdingDatasets(live).filter((one) => one !== name));
       return { live, annotations: { [heldByAnnotation]: others }, ...(others === null ? { suspend: false } : {}) };
     });
     const unmark = { live: dataset, annotations: { [quarantinedAnnotation]: null, [holdsAnnotation]: null } };

@@ -5,7 +5,7 @@ import { jobDraft } from "../../changes/drafts/job-from.ts";
 import { objectChanges } from "../../core/records/plan.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { defineChange } from "../../core/verbs/action.ts";
-import { datasetTarget, formatOf } from "../../features/quality/model/dataset.ts";
+import { datasetTarget, resultFormat } from "../../features/quality/model/dataset.ts";
 import { checkNotHeld } from "../../features/quality/model/holds.ts";
 import { creationFrom, readOrigin } from "../../kubernetes/live/made-from.ts";
 
@@ -23,7 +23,7 @@ export const validate = defineChange({
   async observe({ clusters, datasets }, { target }, commandContext) {
     const origin = await readOrigin(clusters, target, "Job");
     if (isRefusal(origin)) return origin;
-    const format = formatOf(origin);
+    const format = resultFormat(origin);
     if (isRefusal(format)) return format;
     const job = creationFrom(origin, { metadata: {}, spec: {} }, commandContext).object.name;
     return checkNotHeld(origin, commandContext) ?? (await datasets.checkReadable(origin.ref, job)) ?? origin;

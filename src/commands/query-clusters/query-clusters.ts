@@ -3,11 +3,11 @@
 import { fullName, type ObjectRef } from "../../core/kube/kube.ts";
 import type { Clusters } from "../../core/ports/clusters.ts";
 import type { Systems } from "../../core/ports/systems.ts";
-import { type EngineServer, enginesIn } from "../../core/ports/systems.ts";
+import { type EngineServer, listEngines } from "../../core/ports/systems.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { defineRead } from "../../core/verbs/action.ts";
 import { scope, type Target } from "../../core/verbs/params.ts";
-import { clusterOf, readLive } from "../../kubernetes/live/live.ts";
+import { readLive, requireCluster } from "../../kubernetes/live/live.ts";
 import { scalable } from "../cluster/workloads/workloads.ts";
 import { loadFor, runsOn } from "./workers/engine.ts";
 import { type QueryCluster, render } from "./workers/render.ts";
@@ -27,14 +27,14 @@ export const queryClusters = defineRead({
   },
   needs: ["clusters", "systems", "policy", "prices"],
   async looksAt({ clusters, systems }, { target }) {
-    const servers = serversIn(systems, target);
-    return isRefusal(servers) ? servers : Promise.all(servers.map((server) => placeOf(clusters, server)));
+    const servers = findServers(systems, target);
+    return isRefusal(servers) ? servers : Promise.all(servers.map((server) => policyTarget(clusters, server)));
   },
   async observe({ clusters, systems, policy, prices }, { target }, { person }) {
-    const servers = serversIn(systems, target);
+    const servers = findServers(systems, target);
     if (isRefusal(servers)) return servers;
     const read = async (server: EngineServer): Promise<QueryCluster> => {
-      const ref = await workloadOf(clusters, server);
+      const ref = await workersWorkload(clusters, server);
       const live = isRefusal(ref) ? ref : await readLive(clusters, ref);
       const load = isRefusal(live) ? "" : await loadFor(policy, server, person);
       return { server, live, load, prices: prices(server.cluster) };
@@ -44,8 +44,8 @@ export const queryClusters = defineRead({
   answer: (found: readonly QueryCluster[]) => render(found),
 });
 
-function serversIn(systems: Systems, target: Target): readonly EngineServer[] | Refusal {
-  const all = enginesIn(systems);
+function findServers(systems: Systems, target: Target): readonly EngineServer[] | Refusal {
+  const all = listEngines(systems);
   const found = all.filter((server) => isIn(server, target));
   if (found.length > 0) return found;
   if (all.length === 0 || target.kind === "everything")
@@ -54,11 +54,11 @@ function serversIn(systems: Systems, target: Target): readonly EngineServer[] | 
       "No query cluster is configured.",
       "The bot's admin adds it to the configuration, as “query-engine” with its url and its workers.",
     );
-  const says =
+  const message =
     target.kind === "object"
       ? `${fullName(target.object)} is not configured as the workers of a query engine.`
       : `No query cluster is configured in ${target.kind === "namespace" ? target.namespace : target.cluster}.`;
-  return refuse("no-such-system", says, "All of them: `/ops query clusters`");
+  return refuse("no-such-system", message, "All of them: `/ops query clusters`");
 }
 
 function isIn(server: EngineServer, target: Target): boolean {
@@ -69,15 +69,15 @@ function isIn(server: EngineServer, target: Target): boolean {
 }
 
 /** While its cluster does not answer, the policy is asked about the whole namespace, and the others are still shown. */
-async function placeOf(clusters: Clusters, server: EngineServer): Promise<Target> {
-  const object = await workloadOf(clusters, server);
+async function policyTarget(clusters: Clusters, server: EngineServer): Promise<Target> {
+  const object = await workersWorkload(clusters, server);
   if (!isRefusal(object)) return { kind: "object", object };
   return { kind: "namespace", cluster: server.cluster, namespace: server.engine.workers.namespace };
 }
 
-async function workloadOf(clusters: Clusters, server: EngineServer): Promise<ObjectRef | Refusal> {
+async function workersWorkload(clusters: Clusters, server: EngineServer): Promise<ObjectRef | Refusal> {
   const { resource, namespace, name } = server.engine.workers;
-  const cluster = clusterOf(clusters, server.cluster);
+  const cluster = requireCluster(clusters, server.cluster);
   if (isRefusal(cluster)) return cluster;
   const kind = await cluster.kindOf(resource);
   return isRefusal(kind) ? kind : { cluster: cluster.info.name, kind, namespace, name, uid: "" };

@@ -6,7 +6,7 @@ import { costLines } from "../../core/config/prices.ts";
 import { numberAt } from "../../core/json/json.ts";
 import { exactName, fullName } from "../../core/kube/kube.ts";
 import type { RiskFact } from "../../core/policy/risk.ts";
-import { enginesIn } from "../../core/ports/systems.ts";
+import { listEngines } from "../../core/ports/systems.ts";
 import { replicasPath } from "../../core/records/edit.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { counted } from "../../core/text/plural.ts";
@@ -16,7 +16,7 @@ import { isRollout, readRollout } from "../../kubernetes/live/rollouts.ts";
 import { patchScales } from "../cluster/rights/access.ts";
 import { scale } from "../cluster/scale.ts";
 import { redirectToRollout } from "../rollouts/argo/use-rollout.ts";
-import { costOf } from "./workers/cost.ts";
+import { workloadCost } from "./workers/cost.ts";
 import { type LoadOrReason, loadFor, queriesText, runsOn } from "./workers/engine.ts";
 
 export const resize = defineChange({
@@ -40,7 +40,7 @@ export const resize = defineChange({
     const rollout = isRollout(args.target) ? await readRollout(clusters, args.target) : null;
     if (isRefusal(rollout)) return rollout;
     const template = (rollout?.workload ?? workload.live).object;
-    const server = enginesIn(systems).find((one) => runsOn(one, args.target));
+    const server = listEngines(systems).find((one) => runsOn(one, args.target));
     // Today's load does not predict the load at a later run.
     const load =
       server === undefined || commandContext.isAhead === true
@@ -56,7 +56,7 @@ export const resize = defineChange({
     const { ref } = workload.live;
     const now = numberAt(workload.scale, 0, "spec", "replicas");
     const [from, to] = [numberAt(commandContext.declared?.object, now, "spec", "replicas"), args.replicas];
-    const cost = costOf(template, [from, to], prices);
+    const cost = workloadCost(template, [from, to], prices);
     return {
       ...scaled,
       title: `Resize ${formatObjectInProse(ref)} from ${from} to ${counted(to, isEngine ? "worker" : "replica")}`,

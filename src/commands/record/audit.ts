@@ -1,7 +1,7 @@
 // `audit`: searches the audit log and shows one sentence per entry. `audit verify` checks the whole log.
 
 import { parseRequestId } from "../../core/ids.ts";
-import { keptGaps, lastOf, type Period } from "../../core/messages/kept-period.ts";
+import { formatLastPeriod, keptGaps, type Period } from "../../core/messages/kept-period.ts";
 import { code, type Message, message, type Piece, time } from "../../core/messages/message.ts";
 import { withGapsFirst } from "../../core/messages/partial-period.ts";
 import { plainText } from "../../core/messages/plain-text.ts";
@@ -10,7 +10,7 @@ import type { Refusal } from "../../core/refusal.ts";
 import { defineRead } from "../../core/verbs/action.ts";
 import { sentence } from "../../core/verbs/command-text.ts";
 import { prunedRefusal } from "../../core/verbs/find-request.ts";
-import { flagOf, optionalRest, wholeNumber } from "../../core/verbs/params.ts";
+import { optionalRest, parsedFlag, wholeNumber } from "../../core/verbs/params.ts";
 import { readDuration } from "../../core/verbs/read-args.ts";
 
 const sinceParam = { usage: "DURATION", summary: "how far back, for example 2h or 30d" };
@@ -19,7 +19,7 @@ const limitParam = { usage: "N", summary: "how many; 20 by default", min: 1, max
 
 type Facts =
   | (AuditAnswer & { readonly gaps?: readonly string[] })
-  | { readonly kind: "verified"; readonly ok: boolean; readonly says: string };
+  | { readonly kind: "verified"; readonly ok: boolean; readonly message: string };
 
 export const audit = defineRead({
   name: "audit",
@@ -39,16 +39,16 @@ export const audit = defineRead({
       usage: "FILTER",
       summary: "a request, or any of: namespace, object, command, person, result, event code; or verify",
     }),
-    since: flagOf(sinceParam, readDuration),
-    until: flagOf(untilParam, readDuration),
-    limit: flagOf(limitParam, wholeNumber(limitParam)),
+    since: parsedFlag(sinceParam, readDuration),
+    until: parsedFlag(untilParam, readDuration),
+    limit: parsedFlag(limitParam, wholeNumber(limitParam)),
   },
   needs: ["audit", "requests", "clock"],
   observe: async ({ audit: log, requests, clock }, args, { person }): Promise<Facts | Refusal> => {
     const words = (args.filter ?? "").trim();
     if (words.toLowerCase() === "verify") {
       const verified = await log.verify();
-      return { kind: "verified", ok: verified.ok, says: verified.says };
+      return { kind: "verified", ok: verified.ok, message: verified.message };
     }
     const found = await log.search({
       words: words.replace(/(^|\s)@?me(?=\s|$)/gi, `$1${person.account.userId}`),
@@ -65,12 +65,12 @@ export const audit = defineRead({
   },
   answer: (facts) => {
     if (facts.kind === "verified")
-      return message(facts.says, [{ kind: "text", icon: facts.ok ? "ok" : "stop", text: sentence(facts.says) }]);
+      return message(facts.message, [{ kind: "text", icon: facts.ok ? "ok" : "stop", text: sentence(facts.message) }]);
     if (facts.kind === "nothing") {
-      const text = sentence(`${facts.says} ${facts.hint}`);
-      return withGapsFirst(message(facts.says, [{ kind: "text", icon: "info", text }]), facts.gaps);
+      const text = sentence(`${facts.message} ${facts.hint}`);
+      return withGapsFirst(message(facts.message, [{ kind: "text", icon: "info", text }]), facts.gaps);
     }
-    return facts.kind === "story" ? renderHistory(facts.rows) : withGapsFirst(found(facts), facts.gaps);
+    return facts.kind === "story" ? renderHistory(facts.rows) : withGapsFirst(renderFound(facts), facts.gaps);
   },
 });
 
@@ -78,16 +78,16 @@ export const audit = defineRead({
 function cutGaps(found: AuditAnswer, period: Period): readonly string[] {
   const { lookedBackTo = null } = found;
   if (lookedBackTo !== null)
-    return [`The search covers ${lastOf(lookedBackTo, period)}. To search further back, add --until.`];
+    return [`The search covers ${formatLastPeriod(lookedBackTo, period)}. To search further back, add --until.`];
   const oldest = found.kind === "found" && found.isMore ? found.rows.at(-1) : undefined;
   if (oldest === undefined || period.askedMs === undefined) return [];
-  return [`This covers ${lastOf(oldest.at, period)}: older entries do not fit.`];
+  return [`This covers ${formatLastPeriod(oldest.at, period)}: older entries do not fit.`];
 }
 
 /** Nobody reads more rows than this on a phone. The rest goes into a file. */
 const maxRows = 20;
 
-function found({ rows, isMore, without = [] }: Extract<AuditAnswer, { rows: unknown }>): Message {
+function renderFound({ rows, isMore, without = [] }: Extract<AuditAnswer, { rows: unknown }>): Message {
   const notes: Piece[] = [];
   if (isMore)
     notes.push({
@@ -99,7 +99,7 @@ function found({ rows, isMore, without = [] }: Extract<AuditAnswer, { rows: unkn
   return message(
     `${rows.length} found`,
     [{ kind: "list", rows: rows.map((row) => [rowPiece(row)]), toSee: "The file has them all." }, ...notes],
-    fileOf(rows),
+    overflowFile(rows),
   );
 }
 
@@ -111,16 +111,20 @@ function rowPiece({ at, request, text }: AuditRow): Piece {
 function renderHistory(rows: readonly AuditRow[]): Message {
   const parts: Piece[] = [];
   for (let from = 0; from < Math.min(rows.length, maxRows * 2); from += 8) {
-    const some = rows.slice(from, from + 8);
+    const batch = rows.slice(from, from + 8);
     parts.push({
       kind: "text",
-      text: some.flatMap(({ at, text }, index) => [index === 0 ? "" : "\n", time(at), " · ", ...text]),
+      text: batch.flatMap(({ at, text }, index) => [index === 0 ? "" : "\n", time(at), " · ", ...text]),
     });
   }
-  return message(`History of ${rows[0]?.request ?? "a request"}`, parts, rows.length > maxRows * 2 ? fileOf(rows) : []);
+  return message(
+    `History of ${rows[0]?.request ?? "a request"}`,
+    parts,
+    rows.length > maxRows * 2 ? overflowFile(rows) : [],
+  );
 }
 
-function fileOf(rows: readonly AuditRow[]): Message["attachments"] {
+function overflowFile(rows: readonly AuditRow[]): Message["attachments"] {
   if (rows.length <= maxRows) return [];
   const text = rows.map((row) =>
     plainText(

@@ -1,6 +1,6 @@
 // `approvals`: lists open requests, starting with those that this person can approve.
 
-import { requesterText, sentenceText, stateOf } from "../../changes/render/request.ts";
+import { formatState, requesterText, sentenceText } from "../../changes/render/request.ts";
 import { type Button, bold, code, message, type Part, type Piece, type Text } from "../../core/messages/message.ts";
 import { openStates, type Request } from "../../core/records/request.ts";
 import { isRefusal } from "../../core/refusal.ts";
@@ -13,7 +13,7 @@ import { waitingButtons } from "./waiting-buttons.ts";
 const maxRequests = 100;
 const toSee = "To see your own requests: `/ops approvals --mine`";
 
-interface Waiting {
+interface WaitingRequest {
   readonly request: Request;
   readonly forMe: boolean;
 }
@@ -26,7 +26,7 @@ export const approvals = defineRead({
   examples: ["approvals", "approvals --mine"],
   params: { mine: onOff("only your own requests") },
   needs: ["requests"],
-  observe: async ({ requests }, args, commandContext): Promise<readonly Waiting[]> => {
+  observe: async ({ requests }, args, commandContext): Promise<readonly WaitingRequest[]> => {
     const me = commandContext.person.account.userId;
     const open = await requests.list({
       states: openStates,
@@ -35,8 +35,9 @@ export const approvals = defineRead({
     });
     return Promise.all(
       open.map(async (request) => {
-        const standing = request.state === "pending" ? await requests.standing(request, commandContext.person) : null;
-        const eligible = standing === null || isRefusal(standing) ? [] : standing.eligible;
+        const approvalStatus =
+          request.state === "pending" ? await requests.approvalStatus(request, commandContext.person) : null;
+        const eligible = approvalStatus === null || isRefusal(approvalStatus) ? [] : approvalStatus.eligible;
         return { request, forMe: eligible.some((one) => one.userId === me) };
       }),
     );
@@ -49,32 +50,33 @@ export const approvals = defineRead({
     const mine = waiting.filter((one) => one.forMe);
     const others = waiting.filter((one) => !one.forMe);
     const parts: Part[] = [];
-    if (mine.length > 0) parts.push({ kind: "heading", icon: "wait", text: "Waiting for you" }, listOf(mine, context));
+    if (mine.length > 0)
+      parts.push({ kind: "heading", icon: "wait", text: "Waiting for you" }, renderList(mine, context));
     if (others.length > 0)
       parts.push(
         { kind: "heading", icon: "info", text: mine.length > 0 ? "Others" : "Open requests" },
-        listOf(others, context),
+        renderList(others, context),
       );
     const all = waiting.length === maxRequests ? `${maxRequests} or more` : `${waiting.length}`;
     return message(`${all} open, ${mine.length} waiting for you`, parts);
   },
 });
 
-const saidIn = (says: string): Text => (says === "" ? [] : sentenceText(says));
+const reasonText = (message: string): Text => (message === "" ? [] : sentenceText(message));
 const awaitsApproval = ({ state }: Request): boolean => state === "pending" || state === "planned";
 
 /** Requests of a P0 or P1 incident come first. */
-function listOf(waiting: readonly Waiting[], context: CommandContext): Part {
-  const rank = ({ request }: Waiting): number => Number(request.called?.severity === undefined);
+function renderList(waiting: readonly WaitingRequest[], context: CommandContext): Part {
+  const rank = ({ request }: WaitingRequest): number => Number(request.called?.severity === undefined);
   return { kind: "list", rows: waiting.toSorted((a, b) => rank(a) - rank(b)).map((one) => row(one, context)), toSee };
 }
 
 /** The missing approvals are left out for people who can give them, because the form shows them. */
-function row({ request, forMe }: Waiting, context: CommandContext): readonly Piece[] {
+function row({ request, forMe }: WaitingRequest, context: CommandContext): readonly Piece[] {
   const severity = awaitsApproval(request) ? request.called?.severity : undefined;
-  const standing = awaitsApproval(request)
+  const statusText = awaitsApproval(request)
     ? [`. Needs ${request.says}.`]
-    : [`. It ${stateOf(request)}. `, ...saidIn(request.says)];
+    : [`. It ${formatState(request)}. `, ...reasonText(request.says)];
   const show: Button = { action: "show-request", label: "Show", value: request.id };
   return [
     {
@@ -84,7 +86,7 @@ function row({ request, forMe }: Waiting, context: CommandContext): readonly Pie
         ...(severity === undefined ? [] : [" ", bold(severity)]),
         ` ${request.plan.title}, requested by `,
         ...requesterText(request.requester),
-        ...(forMe ? [] : standing),
+        ...(forMe ? [] : statusText),
       ],
     },
     { kind: "buttons", buttons: [...waitingButtons(request, forMe, context), show] },

@@ -5,8 +5,8 @@ import { code, message, personName } from "../../core/messages/message.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { defineOwn } from "../../core/verbs/action.ts";
 import { readRequestId } from "../../core/verbs/find-request.ts";
-import { optionalRest, wordOf } from "../../core/verbs/params.ts";
-import { reasonIn } from "../../core/verbs/reason.ts";
+import { optionalRest, parsedWord } from "../../core/verbs/params.ts";
+import { parseReason } from "../../core/verbs/reason.ts";
 
 const requestParam = { usage: "REQUEST", summary: "the request's id, such as r-4k7m2qx" };
 
@@ -16,16 +16,16 @@ export const cancel = defineOwn({
   summary: "Cancel a request before it starts",
   examples: ["cancel r-4k7m2qx", "cancel r-4k7m2qx because it is the wrong cluster"],
   params: {
-    request: wordOf(requestParam, readRequestId),
+    request: parsedWord(requestParam, readRequestId),
     reason: optionalRest({ usage: "REASON", summary: "why" }),
   },
   needs: ["requests"],
   run: async ({ requests }, args, commandContext) => {
-    const cancelled = await requests.cancel(args.request, commandContext.person, reasonIn(args.reason));
+    const cancelled = await requests.cancel(args.request, commandContext.person, parseReason(args.reason));
     if (isRefusal(cancelled)) return cancelled;
     if (cancelled.autoUndo !== undefined) {
-      const says = `The undo of ${cancelled.id} is called off. The change stays: ${cancelled.plan.title}`;
-      return message(says, [{ kind: "text", icon: "ok", text: [says] }, ...leftCommitParts(cancelled)]);
+      const text = `The undo of ${cancelled.id} is called off. The change stays: ${cancelled.plan.title}`;
+      return message(text, [{ kind: "text", icon: "ok", text: [text] }, ...leftCommitParts(cancelled)]);
     }
     return message(`${cancelled.id} is ${cancelled.state}.`, [
       {

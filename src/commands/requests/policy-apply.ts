@@ -3,7 +3,7 @@
 import { draft } from "../../changes/drafts/change.ts";
 import { digestOf, shortDigest } from "../../core/json/digest.ts";
 import { type JsonObject, listAt, mapAt, textAt } from "../../core/json/json.ts";
-import { differingSections, startupSettingsOf } from "../../core/policy/policy-sections.ts";
+import { differingSections, pickStartupSettings } from "../../core/policy/policy-sections.ts";
 import { formatReplaced } from "../../core/policy/replaced-cluster.ts";
 import type { ClusterChangeText, PolicyFile, PolicyInForce, PolicyText } from "../../core/ports/policy-file.ts";
 import type { ReplacedCluster } from "../../core/records/cluster-identity.ts";
@@ -43,7 +43,7 @@ export const policyApply = defineChange({
     if (refusal !== null) return refusal;
     const replaced = await policyFile.replacedClusters();
     const clusterChanges = await policyFile.clusterChanges(offered, replaced);
-    const endingFreezes = endingFreezesOf(clusterChanges, approved);
+    const endingFreezes = endingFreezeNames(clusterChanges, approved);
     const isPlain = replaced.length === 0 && endingFreezes.length === 0;
     const unchanged = isPlain ? earlierChange(policyFile, offered, approved) : null;
     return { inForce: policyFile.inForce(), offered, replaced, clusterChanges, endingFreezes, unchanged };
@@ -56,17 +56,19 @@ export const policyApply = defineChange({
         `The policy in the file (${shortDigest(offered.digest)}) is already active.`,
         "Change the file first. To check it: “countersign policy check”",
       );
-    const change = facts.unchanged ?? changeOf(facts);
+    const change = facts.unchanged ?? settingChange(facts);
     return draft({
-      title: titleOf(facts),
+      title: formatTitle(facts),
       changes: [change],
       goals: [{ kind: "setting", setting: "policy", value: textAt(change.after, "digest") }],
       undo: {
         kind: "none",
         because: `put the old ${replaced.length === 0 ? "policy into the file" : "settings back"} and apply it the same way.`,
       },
-      risks: risksOf(facts).map((says) => ({ kind: "policy-change", level: "high", says, object: "" }) as const),
-      notes: offered.digest === inForce.digest ? [] : notesOf(facts),
+      risks: listRisks(facts).map(
+        (message) => ({ kind: "policy-change", level: "high", says: message, object: "" }) as const,
+      ),
+      notes: offered.digest === inForce.digest ? [] : listNotes(facts),
     });
   },
 });
@@ -91,13 +93,13 @@ function earlierChange(file: PolicyFile, offered: PolicyText, [change]: readonly
 }
 
 /** They are part of the digest: a freeze that was set after the card needs new votes. One that is over needs none. */
-function endingFreezesOf(changes: readonly ClusterChangeText[], [change]: readonly Change[]): readonly string[] {
+function endingFreezeNames(changes: readonly ClusterChangeText[], [change]: readonly Change[]): readonly string[] {
   const now = [...new Set(changes.flatMap(({ freezes }) => freezes))].sort();
   const approved = change?.kind === "setting" ? listAt(change.after, "endingFreezes").map(String) : [];
   return now.every((name) => approved.includes(name)) ? approved : now;
 }
 
-function changeOf({ inForce, offered, replaced, endingFreezes }: Facts): SettingChange {
+function settingChange({ inForce, offered, replaced, endingFreezes }: Facts): SettingChange {
   const uids = (which: "accepted" | "answered"): JsonObject =>
     replaced.length === 0 ? {} : { clusterUids: Object.fromEntries(replaced.map((one) => [one.cluster, one[which]])) };
   const stored = inForce.earlier === undefined ? {} : { stored: digestOf(inForce.earlier) };
@@ -114,18 +116,18 @@ function changeOf({ inForce, offered, replaced, endingFreezes }: Facts): Setting
   };
 }
 
-function titleOf({ inForce, offered, replaced }: Facts): string {
+function formatTitle({ inForce, offered, replaced }: Facts): string {
   const policy = `Apply policy ${shortDigest(offered.digest)} in place of ${shortDigest(inForce.digest)}`;
   if (replaced.length === 0) return policy;
   const clusters = `another cluster as ${replaced.map(({ cluster }) => cluster).join(" and as ")}`;
   return offered.digest === inForce.digest ? `Accept ${clusters}` : `${policy}, and accept ${clusters}`;
 }
 
-function risksOf({ inForce, offered, replaced, clusterChanges }: Facts): readonly string[] {
+function listRisks({ inForce, offered, replaced, clusterChanges }: Facts): readonly string[] {
   // A card shows three risks of a kind, so these are two at most.
   const ofClusters = [
     replaced.map((one) => `${formatReplaced(one)} The rules for ${one.cluster} then hold for it.`),
-    clusterChanges.map(({ says }) => says),
+    clusterChanges.map(({ message }) => message),
   ].flatMap((sentences) => (sentences.length === 0 ? [] : [sentences.join(" ")]));
   if (offered.digest === inForce.digest) return ofClusters;
   const sections = differingSections(inForce.source, offered.source);
@@ -135,8 +137,8 @@ function risksOf({ inForce, offered, replaced, clusterChanges }: Facts): readonl
   ];
 }
 
-function notesOf({ inForce, offered }: Facts): readonly string[] {
-  const late = differingSections(startupSettingsOf(inForce.source), startupSettingsOf(offered.source));
+function listNotes({ inForce, offered }: Facts): readonly string[] {
+  const late = differingSections(pickStartupSettings(inForce.source), pickStartupSettings(offered.source));
   const restart = `The bot restarts to apply ${late.join(" and ")}. For some seconds, changes are refused.`;
   return [
     "Open requests must then satisfy both policies.",

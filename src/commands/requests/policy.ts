@@ -52,8 +52,8 @@ export const policy = defineRead({
 });
 
 function replacedPart(replaced: ReplacedCluster): Part {
-  const says = `${formatReplaced(replaced)} It takes no change until that is approved: `;
-  return { kind: "text", icon: "warn", text: [says, code("/ops policy apply because REASON")] };
+  const message = `${formatReplaced(replaced)} It takes no change until that is approved: `;
+  return { kind: "text", icon: "warn", text: [message, code("/ops policy apply because REASON")] };
 }
 
 function offeredPart(inForce: PolicyInForce, offered: PolicyText | Refusal): Part {

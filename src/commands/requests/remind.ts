@@ -9,7 +9,7 @@ import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { defineOwn } from "../../core/verbs/action.ts";
 import type { CommandContext } from "../../core/verbs/context.ts";
 import { findRequest, readRequestId } from "../../core/verbs/find-request.ts";
-import { optionalWordOf } from "../../core/verbs/params.ts";
+import { optionalParsedWord } from "../../core/verbs/params.ts";
 
 const requestParam = { usage: "REQUEST", summary: "the request's id; your waiting request if left out" };
 
@@ -18,11 +18,11 @@ export const remind = defineOwn({
   stops: false,
   summary: "Remind the approvers of your waiting request, once",
   examples: ["remind", "remind r-4k7m2qx"],
-  params: { request: optionalWordOf(requestParam, readRequestId) },
+  params: { request: optionalParsedWord(requestParam, readRequestId) },
   needs: ["requests"],
   run: async ({ requests }, args, context) => {
     const request = await (args.request === undefined
-      ? waitingOf(requests, context)
+      ? findWaitingRequest(requests, context)
       : findRequest(requests, args.request));
     if (isRefusal(request)) return request;
     const people = await requests.remind(request, context.person);
@@ -34,7 +34,10 @@ export const remind = defineOwn({
 const maxChoices = 10;
 
 /** Returns the request that was made in this channel or has its card here, or else the only one. */
-async function waitingOf(requests: Requests, { person, channelId }: CommandContext): Promise<Request | Refusal> {
+async function findWaitingRequest(
+  requests: Requests,
+  { person, channelId }: CommandContext,
+): Promise<Request | Refusal> {
   const mine = await requests.list({
     states: ["planned", "pending"],
     requesterUserId: person.account.userId,

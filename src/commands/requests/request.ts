@@ -3,12 +3,12 @@
 import {
   deadlineText,
   diffAttachment,
+  formatState,
   plannedStartText,
   planParts,
   requestFields,
   sentence,
   stateIcons,
-  stateOf,
   stepParts,
   voteParts,
 } from "../../changes/render/request.ts";
@@ -23,13 +23,13 @@ import { defineRead } from "../../core/verbs/action.ts";
 import { sentence as commands } from "../../core/verbs/command-text.ts";
 import type { CommandContext } from "../../core/verbs/context.ts";
 import { findRequest, readRequestId } from "../../core/verbs/find-request.ts";
-import { wordOf } from "../../core/verbs/params.ts";
+import { parsedWord } from "../../core/verbs/params.ts";
 import { reviewParts } from "../access/reviews.ts";
 import { waitingButtons } from "./waiting-buttons.ts";
 
 interface Facts {
   readonly found: Request;
-  readonly standing: ApprovalStatus | null;
+  readonly approvalStatus: ApprovalStatus | null;
   /** The reviews of its uses of break-glass. */
   readonly reviews: readonly Review[];
   /** Whether the change helped. */
@@ -45,34 +45,41 @@ export const request = defineRead({
   shows: [],
   summary: "Show one request in full",
   examples: ["request r-4k7m2qx"],
-  params: { id: wordOf(requestParam, readRequestId) },
+  params: { id: parsedWord(requestParam, readRequestId) },
   needs: ["requests", "breakGlass", "clock"],
   observe: async ({ requests, breakGlass, clock }, args, { person }): Promise<Facts | Refusal> => {
     const found = await findRequest(requests, args.id);
     if (isRefusal(found)) return found;
-    const standing = found.state === "pending" ? await requests.standing(found, person) : null;
+    const approvalStatus = found.state === "pending" ? await requests.approvalStatus(found, person) : null;
     const reviews = found.brokenGlass === undefined ? [] : await breakGlass.reviewsOf(found.id);
     const verdict = found.afterChange === undefined ? null : await requests.verdict(found, person);
-    return { found, standing: isRefusal(standing) ? null : standing, reviews, verdict, now: clock.now() };
+    return {
+      found,
+      approvalStatus: isRefusal(approvalStatus) ? null : approvalStatus,
+      reviews,
+      verdict,
+      now: clock.now(),
+    };
   },
-  answer: ({ found, standing, reviews, verdict, now }, _args, context) => {
+  answer: ({ found, approvalStatus, reviews, verdict, now }, _args, context) => {
     const parts: Part[] = [
       { kind: "heading", icon: stateIcons[found.state], text: `${found.plan.title}` },
       {
         kind: "text",
         text: [
-          bold(`${found.id} ${stateOf(found)}.`),
+          bold(`${found.id} ${formatState(found)}.`),
           ...plannedStartText(found),
-          ...(standing === null && found.says !== "" ? commands(` ${sentence(found.says)}`) : []),
+          ...(approvalStatus === null && found.says !== "" ? commands(` ${sentence(found.says)}`) : []),
         ],
       },
       ...(verdict === null ? [] : [{ kind: "text", text: [verdict] } as const]),
-      ...waitingParts(found, standing, context),
+      ...waitingParts(found, approvalStatus, context),
       requestFields(found),
       ...planParts(found.plan),
       ...voteParts(found),
     ];
-    if (standing !== null) parts.push({ kind: "text", icon: "wait", text: [`Still needed: ${standing.missing}.`] });
+    if (approvalStatus !== null)
+      parts.push({ kind: "text", icon: "wait", text: [`Still needed: ${approvalStatus.missing}.`] });
     parts.push(...stepParts(found), ...reviews.flatMap((review) => reviewParts(review, now)));
     const deadline = deadlineText(found);
     if (deadline.length > 0) parts.push({ kind: "small", text: deadline });

@@ -10,7 +10,7 @@ import { visible } from "../../core/text/visible.ts";
 import { defineRead } from "../../core/verbs/action.ts";
 import { sentence } from "../../core/verbs/command-text.ts";
 import { findRequest, readRequestId } from "../../core/verbs/find-request.ts";
-import { wordOf } from "../../core/verbs/params.ts";
+import { parsedWord } from "../../core/verbs/params.ts";
 
 const words = { usage: "REQUEST", summary: "the request's id" };
 
@@ -20,17 +20,20 @@ export const why = defineRead({
   shows: [],
   summary: "Show why a request needs its approvals, and who can give them",
   examples: ["why r-4k7m2qx"],
-  params: { request: wordOf(words, readRequestId) },
+  params: { request: parsedWord(words, readRequestId) },
   needs: ["requests"],
-  observe: async ({ requests }, args): Promise<{ found: Request; standing: ApprovalStatus } | Refusal> => {
+  observe: async ({ requests }, args): Promise<{ found: Request; approvalStatus: ApprovalStatus } | Refusal> => {
     const found = await findRequest(requests, args.request);
     if (isRefusal(found)) return found;
-    const standing = await requests.standing(found);
-    return isRefusal(standing) ? standing : { found, standing };
+    const approvalStatus = await requests.approvalStatus(found);
+    return isRefusal(approvalStatus) ? approvalStatus : { found, approvalStatus };
   },
-  answer: ({ found, standing }) => {
+  answer: ({ found, approvalStatus }) => {
     const parts: Part[] = [
-      { kind: "text", text: [code(found.id), ...sentence(` ${found.plan.title} is ${formatState(found, standing)}`)] },
+      {
+        kind: "text",
+        text: [code(found.id), ...sentence(` ${found.plan.title} is ${formatState(found, approvalStatus)}`)],
+      },
       {
         kind: "text",
         text: [
@@ -40,13 +43,13 @@ export const why = defineRead({
         ],
       },
       ...(found.powers === undefined ? [] : [{ kind: "text", text: [visible(found.powers.says)] } as const]),
-      { kind: "code", text: standing.because },
+      { kind: "code", text: approvalStatus.because },
       ...riskParts(found.plan.risks),
       ...voteParts(found),
     ];
-    if (standing.missing !== "")
-      parts.push({ kind: "text", icon: "wait", text: [`Still needed: ${standing.missing}`] });
-    parts.push(...eligibleParts(standing.eligible));
+    if (approvalStatus.missing !== "")
+      parts.push({ kind: "text", icon: "wait", text: [`Still needed: ${approvalStatus.missing}`] });
+    parts.push(...eligibleParts(approvalStatus.eligible));
     return message(`Why ${found.id}`, parts);
   },
 });

@@ -1,13 +1,13 @@
 // `abort`: sends all traffic of an Argo Rollout back to its stable revision.
 
 import { checkAsApproved, equivalentVerb, patchRolloutStatus, seeState } from "../../changes/drafts/argo-rollout.ts";
-import { draft, formatObjectInProse, statusPatchOf } from "../../changes/drafts/change.ts";
+import { draft, formatObjectInProse, statusPatchChange } from "../../changes/drafts/change.ts";
 import { typedName } from "../../core/kube/kube.ts";
 import { refuse } from "../../core/refusal.ts";
 import { defineChange } from "../../core/verbs/action.ts";
 import { target } from "../../core/verbs/params.ts";
 import { formatRolloutState, rolloutState } from "../../kubernetes/argo-rollout.ts";
-import { goalOf } from "../../kubernetes/judges/argo-rollout.ts";
+import { rolloutGoal } from "../../kubernetes/judges/argo-rollout.ts";
 import { readLive } from "../../kubernetes/live/live.ts";
 import { oneRollout } from "../../kubernetes/live/rollouts.ts";
 
@@ -40,8 +40,8 @@ export const abort = defineChange({
       draft({
         title: `Abort revision ${state.revision} of ${formatObjectInProse(live.ref)}`,
         // The approval is not bound to the step, because a bad revision that advances must still be stopped.
-        changes: [statusPatchOf(live, { abort: true }, ["currentPodHash", "stableRS"])],
-        goals: [goalOf(live, { after: "abort", hash: state.hash })],
+        changes: [statusPatchChange(live, { abort: true }, ["currentPodHash", "stableRS"])],
+        goals: [rolloutGoal(live, { after: "abort", hash: state.hash })],
         undo: { kind: "command", invocation: { verb: "retry", args }, says: "Retry from the first step" },
         notes: [
           formatRolloutState(state),

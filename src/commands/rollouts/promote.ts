@@ -9,12 +9,12 @@ import {
   refuseMovedOn,
   seeState,
 } from "../../changes/drafts/argo-rollout.ts";
-import { draft, formatObjectInProse, statusPatchOf } from "../../changes/drafts/change.ts";
+import { draft, formatObjectInProse, statusPatchChange } from "../../changes/drafts/change.ts";
 import { at, type JsonObject, textAt } from "../../core/json/json.ts";
 import { typedName } from "../../core/kube/kube.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
 import { defineChange } from "../../core/verbs/action.ts";
-import { flagOf, onOff, target, wholeNumber } from "../../core/verbs/params.ts";
+import { onOff, parsedFlag, target, wholeNumber } from "../../core/verbs/params.ts";
 import {
   analysisLines,
   formatRolloutState,
@@ -22,14 +22,14 @@ import {
   type RolloutState,
   rolloutState,
 } from "../../kubernetes/argo-rollout.ts";
-import { imagesOf } from "../../kubernetes/history.ts";
+import { templateImages } from "../../kubernetes/history.ts";
 import { shortImage } from "../../kubernetes/images.ts";
-import { goalOf } from "../../kubernetes/judges/argo-rollout.ts";
+import { rolloutGoal } from "../../kubernetes/judges/argo-rollout.ts";
 import { oneRollout, type Rollout, readRollout } from "../../kubernetes/live/rollouts.ts";
 
 function onlyAt(what: string) {
   const words = { usage: "N", summary: `only if it is at this ${what}`, min: 1, max: 999_999_999 };
-  return flagOf(words, wholeNumber(words));
+  return parsedFlag(words, wholeNumber(words));
 }
 
 const thisStep = ["currentPodHash", "currentStepIndex", "pauseConditions", "abort"];
@@ -69,14 +69,14 @@ export const promote = defineChange({
     const stop = next.findIndex((one) => at(one, "pause") !== undefined && at(one, "pause", "duration") === undefined);
     const then =
       stop < 0 ? [...next.map(formatRolloutStep), "all traffic"] : next.slice(0, stop + 1).map(formatRolloutStep);
-    const images = imagesOf(at((live.workload ?? live).object, "spec", "template"))
+    const images = templateImages(at((live.workload ?? live).object, "spec", "template"))
       .map(shortImage)
       .join(", ");
     const how = full || step >= steps.length ? "to all traffic" : `past step ${step + 1} of ${steps.length}`;
     return draft({
       title: `Promote ${formatObjectInProse(live.ref)} ${how}: revision ${revision}${images && ` (${images})`}`,
-      changes: [statusPatchOf(live, patch, thisStep)],
-      goals: [goalOf(live, full ? { after: "full", hash } : { after: "promote", hash, step })],
+      changes: [statusPatchChange(live, patch, thisStep)],
+      goals: [rolloutGoal(live, full ? { after: "full", hash } : { after: "promote", hash, step })],
       undo:
         stop < 0
           ? { kind: "none", because: `once it is rolled out, type \`/ops undo ${args.target}\`` }

@@ -8,13 +8,13 @@ import {
   patchRolloutStatus,
   seeState,
 } from "../../changes/drafts/argo-rollout.ts";
-import { draft, formatObjectInProse, statusPatchOf } from "../../changes/drafts/change.ts";
+import { draft, formatObjectInProse, statusPatchChange } from "../../changes/drafts/change.ts";
 import { typedName } from "../../core/kube/kube.ts";
 import { refuse } from "../../core/refusal.ts";
 import { defineChange } from "../../core/verbs/action.ts";
 import { target } from "../../core/verbs/params.ts";
 import { rolloutState } from "../../kubernetes/argo-rollout.ts";
-import { goalOf } from "../../kubernetes/judges/argo-rollout.ts";
+import { rolloutGoal } from "../../kubernetes/judges/argo-rollout.ts";
 import { oneRollout, readRollout } from "../../kubernetes/live/rollouts.ts";
 
 export const retry = defineChange({
@@ -41,8 +41,8 @@ export const retry = defineChange({
       draft({
         title: `Retry revision ${revision} of ${formatObjectInProse(live.ref)}`,
         // The time distinguishes this abort from the next one.
-        changes: [statusPatchOf(live, { abort: false }, ["currentPodHash", "abortedAt"])],
-        goals: [goalOf(live, { after: "retry", hash })],
+        changes: [statusPatchChange(live, { abort: false }, ["currentPodHash", "abortedAt"])],
+        goals: [rolloutGoal(live, { after: "retry", hash })],
         undo: { kind: "command", invocation: { verb: "abort", args }, says: "Abort again" },
         notes: [`It starts again at the first step. Why it stopped: ${message}`],
         alsoDecidedAs: equivalentVerb("resume", live),

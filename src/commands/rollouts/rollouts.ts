@@ -2,10 +2,10 @@
 
 import { isRefusal } from "../../core/refusal.ts";
 import { defineRead } from "../../core/verbs/action.ts";
-import { clusterIn, scope } from "../../core/verbs/params.ts";
+import { scope, targetCluster } from "../../core/verbs/params.ts";
 import { rolloutResource } from "../../kubernetes/argo-rollout.ts";
-import { listerOf } from "../../kubernetes/live/list.ts";
-import { clusterOf, readLive } from "../../kubernetes/live/live.ts";
+import { createLister } from "../../kubernetes/live/list.ts";
+import { readLive, requireCluster } from "../../kubernetes/live/live.ts";
 import { type Found, render, shownPart } from "./argo/render.ts";
 
 export const rollouts = defineRead({
@@ -23,11 +23,13 @@ export const rollouts = defineRead({
       const live = await readLive(clusters, target.object);
       return isRefusal(live) ? live : { items: [live], gaps: [] };
     }
-    const only = clusterIn(target);
+    const only = targetCluster(target);
     const namespace = target.kind === "namespace" ? target.namespace : null;
     const read = async (name: string): Promise<Found> => {
-      const cluster = clusterOf(clusters, name);
-      const list = isRefusal(cluster) ? cluster : await listerOf(cluster, namespace, { maxPages: 10, keep: shownPart });
+      const cluster = requireCluster(clusters, name);
+      const list = isRefusal(cluster)
+        ? cluster
+        : await createLister(cluster, namespace, { maxPages: 10, keep: shownPart });
       return isRefusal(list) ? { items: [], gaps: [`${list.message} ${list.hint}`] } : list(rolloutResource);
     };
     const found = await Promise.all((only === null ? clusters.all().map(({ name }) => name) : [only]).map(read));

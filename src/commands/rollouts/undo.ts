@@ -10,7 +10,7 @@ import {
   seeState,
 } from "../../changes/drafts/argo-rollout.ts";
 import { badRevisionRisks } from "../../changes/drafts/bad-revision.ts";
-import { draft, formatObjectInProse, jsonPatch, patchOf } from "../../changes/drafts/change.ts";
+import { draft, formatObjectInProse, jsonPatch, patchChange } from "../../changes/drafts/change.ts";
 import { type JsonObject, mapAt, textAt } from "../../core/json/json.ts";
 import { fullName, typedName } from "../../core/kube/kube.ts";
 import { podSpecPath } from "../../core/records/edit.ts";
@@ -18,10 +18,10 @@ import type { ObjectChange } from "../../core/records/object-change.ts";
 import { onlyTemplateNote } from "../../core/records/restored.ts";
 import { isRefusal, refuse } from "../../core/refusal.ts";
 import { defineChange } from "../../core/verbs/action.ts";
-import { flagOf, target, wholeNumber } from "../../core/verbs/params.ts";
+import { parsedFlag, target, wholeNumber } from "../../core/verbs/params.ts";
 import { rolloutHash, rolloutState } from "../../kubernetes/argo-rollout.ts";
 import { shortImage } from "../../kubernetes/images.ts";
-import { goalOf } from "../../kubernetes/judges/argo-rollout.ts";
+import { rolloutGoal } from "../../kubernetes/judges/argo-rollout.ts";
 import type { Live } from "../../kubernetes/live/live.ts";
 import { oneRollout } from "../../kubernetes/live/rollouts.ts";
 import { readWithRollouts } from "../../kubernetes/live/with-rollouts.ts";
@@ -34,7 +34,7 @@ import {
 } from "../cluster/edits/to-revision.ts";
 import { patchDeployments } from "../cluster/rights/access.ts";
 import { listMarkedRevisions } from "../cluster/workloads/bad-revisions.ts";
-import { holderFacts, holderOf } from "./argo/template.ts";
+import { findTemplateHolder, holderFacts } from "./argo/template.ts";
 import { checkRolledOut } from "./argo/use-rollout.ts";
 
 const revision = {
@@ -55,7 +55,7 @@ export const undo = defineChange({
   edits: podSpecPath,
   summary: "Return a Rollout to an earlier revision",
   examples: ["undo recommender", "undo recommender --to 1"],
-  params: { target: target(oneRollout), to: flagOf(revision, wholeNumber(revision)) },
+  params: { target: target(oneRollout), to: parsedFlag(revision, wholeNumber(revision)) },
   needs: ["clusters", "pastChanges"],
   observe: async (ports, args) => {
     const live = await readWithRollouts(ports.clusters, args.target);
@@ -65,7 +65,7 @@ export const undo = defineChange({
   },
   decide: ({ live, revisions }, { to }, commandContext) => {
     const name = typedName(live.ref);
-    const holder = holderOf(live);
+    const holder = findTemplateHolder(live);
     if (isRefusal(holder)) return holder;
     const refusal =
       checkAsApproved(live, commandContext, holder) ??
@@ -94,7 +94,7 @@ export const undo = defineChange({
       title: `Roll back ${formatObjectInProse(live.ref)} from revision ${now.revision} to ${wanted.revision} (${wanted.images.map(shortImage).join(", ")})`,
       changes: [changeTo(holder, wanted.template)],
       edits,
-      goals: [goalOf(live, { after: "undo", hash, from: isRunning ? null : now.hash, images: wanted.images })],
+      goals: [rolloutGoal(live, { after: "undo", hash, from: isRunning ? null : now.hash, images: wanted.images })],
       restores: { object: holder.ref, revision: wanted.revision, name: wanted.name, template: wanted.template },
       undo: {
         kind: "command",
@@ -123,6 +123,6 @@ function changeTo(holder: Live, template: JsonObject): ObjectChange {
   // Older servers add a null date, which the Rollout's schema does not have.
   const { creationTimestamp: _date, ...metadata } = mapAt(template, "metadata");
   const body = [{ op: "replace", path: "/spec/template", value: { ...template, metadata: { ...metadata, labels } } }];
-  const change = patchOf(holder, {});
+  const change = patchChange(holder, {});
   return { ...change, call: { ...change.call, contentType: jsonPatch, body, guard: "json-patch-test" } };
 }

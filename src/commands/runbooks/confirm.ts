@@ -4,7 +4,7 @@ import { message } from "../../core/messages/message.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { visible } from "../../core/text/visible.ts";
 import { defineOwn } from "../../core/verbs/action.ts";
-import { flagOf, wholeNumber, wordOf } from "../../core/verbs/params.ts";
+import { parsedFlag, parsedWord, wholeNumber } from "../../core/verbs/params.ts";
 import { readRunId, runIdParam } from "../../features/runbooks/model/args.ts";
 
 const stepParam = { usage: "N", summary: "only if it waits at this step", min: 1, max: 10_000 };
@@ -14,15 +14,15 @@ export const confirmStep = defineOwn({
   stops: false,
   summary: "Let a run go on that waits for a person",
   examples: ["confirm r-4k7m2qx"],
-  params: { run: wordOf(runIdParam, readRunId), step: flagOf(stepParam, wholeNumber(stepParam)) },
+  params: { run: parsedWord(runIdParam, readRunId), step: parsedFlag(stepParam, wholeNumber(stepParam)) },
   needs: ["runbookService"],
   run: async ({ runbookService }, args, commandContext) => {
     const run = await runbookService.confirm(args.run, commandContext.person, args.step ?? null);
     if (isRefusal(run)) return run;
-    const says =
+    const text =
       typeof run.turn.confirmedBy === "string"
         ? `You confirmed “${visible(run.turn.says)}”. Run ${run.id} goes on.`
         : `You took over the cleanup of run ${run.id}. The bot requests its remaining steps in your name.`;
-    return message(says, [{ kind: "text", icon: "ok", text: [says] }]);
+    return message(text, [{ kind: "text", icon: "ok", text: [text] }]);
   },
 });

@@ -4,7 +4,7 @@
 import type { Refusal } from "../../core/refusal.ts";
 import { defineChange } from "../../core/verbs/action.ts";
 import { readRequestId } from "../../core/verbs/find-request.ts";
-import { optionalRest, wordOf } from "../../core/verbs/params.ts";
+import { optionalRest, parsedWord } from "../../core/verbs/params.ts";
 import { checkNoScopeFlags, noSuchSchedule, scheduleParam } from "../../features/runbooks/model/args.ts";
 import type { RunbookDryRun } from "../../features/runbooks/model/port.ts";
 import { repeatFlags } from "./schedules/flags.ts";
@@ -18,7 +18,7 @@ export const reschedule = defineChange({
   schema: 1,
   summary: "Move or renew a schedule",
   examples: ["reschedule r-4k7m2qx daily at 03:00", "reschedule r-4k7m2qx --ends 90d"],
-  params: { schedule: wordOf(scheduleParam, readRequestId), when: optionalRest(whenParam), ...repeatFlags },
+  params: { schedule: parsedWord(scheduleParam, readRequestId), when: optionalRest(whenParam), ...repeatFlags },
   needs: ["runbookService"],
   settle: (typed, said) => checkNoScopeFlags(said) ?? typed,
   observe: async ({ runbookService }, args, commandContext): Promise<RunbookDryRun | Refusal> => {
@@ -26,7 +26,7 @@ export const reschedule = defineChange({
     if (before === null || before.nextAt === null) return noSuchSchedule(args.schedule);
     return dryRunSchedule(
       runbookService,
-      { ...args, before, command: before.command, when: timesOf(args.when, before.timing.words) },
+      { ...args, before, command: before.command, when: mergeTimes(args.when, before.timing.words) },
       commandContext,
     );
   },
@@ -34,7 +34,7 @@ export const reschedule = defineChange({
 });
 
 /** Keeps the old `until` part unless a new one is given. Without it, “scale to zero” would be permanent. */
-function timesOf(typed: string | undefined, before: string): string {
+function mergeTimes(typed: string | undefined, before: string): string {
   if (typed === undefined) return before;
   return /\buntil\b/i.test(typed) ? typed : typed + (/ until .*/.exec(before)?.[0] ?? "");
 }

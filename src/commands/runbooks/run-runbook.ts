@@ -9,7 +9,7 @@ import type { Parameter } from "../../core/runbooks/runbook.ts";
 import { dayMs } from "../../core/time/duration.ts";
 import { defineChange } from "../../core/verbs/action.ts";
 import { optionalRest, word } from "../../core/verbs/params.ts";
-import { checkNoScopeFlags, chosenRunbook, pairsIn, runbookNamed } from "../../features/runbooks/model/args.ts";
+import { checkNoScopeFlags, chosenRunbook, parsePairs, runbookNamed } from "../../features/runbooks/model/args.ts";
 import type { RunbookDryRun } from "../../features/runbooks/model/port.ts";
 import { formatParameter } from "./runbooks.ts";
 
@@ -53,7 +53,7 @@ export const runRunbook = defineChange({
   form: async ({ runbookService }, args, { reason }) => {
     const runbook = runbookNamed(runbookService.runbooks(), args.runbook);
     if (isRefusal(runbook)) return runbook;
-    const given = pairsIn(args.values ?? "", runbook);
+    const given = parsePairs(args.values ?? "", runbook);
     if (isRefusal(given)) return given;
     const why: FormField = {
       name: "reason",
@@ -64,12 +64,15 @@ export const runRunbook = defineChange({
       choices: [],
       initial: reason ?? "",
     };
-    const fields = [...runbook.parameters.map((one) => fieldOf(one, given.get(one.name))), why];
+    const fields = [
+      ...runbook.parameters.map((parameter) => parameterField(parameter, given.get(parameter.name))),
+      why,
+    ];
     return { title: "Start a runbook", intro: runbook.title, text: `run runbook ${runbook.name}`, fields };
   },
 });
 
-function fieldOf(parameter: Parameter, given: string | undefined): FormField {
+function parameterField(parameter: Parameter, given: string | undefined): FormField {
   const { name, title = name, type } = parameter;
   const choices = (parameter.enum ?? (type === "boolean" ? [true, false] : [])).map(String);
   return {

@@ -22,23 +22,27 @@ export const listRunbooks = defineRead({
   answer: (all, { name }) => {
     if (name !== undefined) {
       const one = runbookNamed(all, name);
-      return isRefusal(one) ? one : message(`Runbook ${one.name}`, [headOf(one), ...inFull(one), startButtons(one)]);
+      return isRefusal(one)
+        ? one
+        : message(`Runbook ${one.name}`, [renderHeading(one), ...renderDetails(one), startButtons(one)]);
     }
     const none = "There are no runbooks. The bot's admin can add them to the configuration.";
     if (all.length === 0) return message(none, [{ kind: "text", icon: "info", text: [none] }]);
-    const rows = all.map((one) => [headOf(one), startButtons(one)]);
+    const rows = all.map((one) => [renderHeading(one), startButtons(one)]);
     const toSee = `All names: ${all.map((one) => one.name).join(", ")}`;
     return message(counted(all.length, "runbook"), [{ kind: "list", rows, toSee }]);
   },
 });
 
-function headOf({ name, title, version }: Runbook): Piece {
+function renderHeading({ name, title, version }: Runbook): Piece {
   return { kind: "text", text: [code(name), visible(` ${title} · version ${version}`)] };
 }
 
-function inFull({ parameters, steps }: Runbook): readonly Piece[] {
+function renderDetails({ parameters, steps }: Runbook): readonly Piece[] {
   return [
-    ...parameters.map((one): Piece => ({ kind: "text", text: [code(one.name), ` ${visible(formatParameter(one))}`] })),
+    ...parameters.map(
+      (parameter): Piece => ({ kind: "text", text: [code(parameter.name), ` ${visible(formatParameter(parameter))}`] }),
+    ),
     { kind: "code", text: steps.map(({ name }, index) => `${index + 1}. ${visible(name)}`).join("\n") },
   ];
 }

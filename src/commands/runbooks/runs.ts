@@ -6,10 +6,10 @@ import type { Run, StepResult } from "../../core/records/run.ts";
 import type { Refusal } from "../../core/refusal.ts";
 import { visible } from "../../core/text/visible.ts";
 import { defineRead } from "../../core/verbs/action.ts";
-import { optionalWordOf } from "../../core/verbs/params.ts";
+import { optionalParsedWord } from "../../core/verbs/params.ts";
 import { noSuchRun, readRunId, runIdParam } from "../../features/runbooks/model/args.ts";
 import { resultLine, runLine, runMessage } from "../../features/runbooks/model/run-message.ts";
-import { reasonIn } from "../diagnose/log-reason.ts";
+import { findExitReason } from "../diagnose/log-reason.ts";
 
 const limit = 15;
 
@@ -21,7 +21,7 @@ export const listRuns = defineRead({
   shows: [],
   summary: "List recent runs, or show one with its output",
   examples: ["runs", "runs r-4k7m2qx"],
-  params: { run: optionalWordOf({ ...runIdParam, summary: "a run or a schedule" }, readRunId) },
+  params: { run: optionalParsedWord({ ...runIdParam, summary: "a run or a schedule" }, readRunId) },
   needs: ["runbookService"],
   observe: async ({ runbookService }, { run: id }, commandContext): Promise<Facts | Refusal> => {
     if (id === undefined) return { all: await runbookService.runs.list({ limit }) };
@@ -40,7 +40,7 @@ export const listRuns = defineRead({
     }
     const { summary, parts: all } = runMessage(facts.run);
     const parts = all.filter(({ kind }) => kind !== "steps");
-    const text = facts.results.flatMap(linesOf).join("\n");
+    const text = facts.results.flatMap(resultLines).join("\n");
     const errors = errorParts(facts.results.findLast(({ outcome }) => outcome === "failed"));
     return message(summary, text === "" ? parts : [...parts, ...errors, { kind: "code", text, focus: "end" }]);
   },
@@ -48,12 +48,12 @@ export const listRuns = defineRead({
 
 /** Shutdown notices and later steps may follow the error of a step's Job. */
 function errorParts(failed: StepResult | undefined): readonly Part[] {
-  const reason = reasonIn(failed?.output?.text ?? "");
+  const reason = findExitReason(failed?.output?.text ?? "");
   const isLog = failed?.output?.text.trim().includes("\n") === true;
   return reason === "" || !isLog ? [] : [{ kind: "text", text: ["The log of the failed step says: ", code(reason)] }];
 }
 
-function linesOf(result: StepResult): readonly string[] {
+function resultLines(result: StepResult): readonly string[] {
   const output = result.output?.text.trimEnd().split("\n") ?? [];
   return [
     resultLine(result) + (result.request === undefined ? "" : ` (${result.request})`),

@@ -9,7 +9,7 @@ import { visible } from "../../core/text/visible.ts";
 import { defineRead } from "../../core/verbs/action.ts";
 import { sentence } from "../../core/verbs/command-text.ts";
 import { readRequestId } from "../../core/verbs/find-request.ts";
-import { optionalWordOf } from "../../core/verbs/params.ts";
+import { optionalParsedWord } from "../../core/verbs/params.ts";
 import { noSuchSchedule, scheduleParam } from "../../features/runbooks/model/args.ts";
 import { runLine } from "../../features/runbooks/model/run-message.ts";
 import { nextFiveTimes } from "./schedules/repeat.ts";
@@ -22,7 +22,7 @@ export const listSchedules = defineRead({
   shows: [],
   summary: "List the schedules with their next times",
   examples: ["schedules", "schedules r-4k7m2qx"],
-  params: { schedule: optionalWordOf(scheduleParam, readRequestId) },
+  params: { schedule: optionalParsedWord(scheduleParam, readRequestId) },
   needs: ["runbookService"],
   observe: async ({ runbookService }, { schedule: id }, { requestedAt }) => {
     const one = id === undefined ? null : await runbookService.schedules.get(id);

@@ -6,7 +6,7 @@ import { isRefusal } from "../../core/refusal.ts";
 import { defineOwn } from "../../core/verbs/action.ts";
 import { sentence } from "../../core/verbs/command-text.ts";
 import { readRequestId } from "../../core/verbs/find-request.ts";
-import { wordOf } from "../../core/verbs/params.ts";
+import { parsedWord } from "../../core/verbs/params.ts";
 import { scheduleParam } from "../../features/runbooks/model/args.ts";
 
 export const unschedule = defineOwn({
@@ -14,7 +14,7 @@ export const unschedule = defineOwn({
   stops: true,
   summary: "End a schedule",
   examples: ["unschedule r-4k7m2qx"],
-  params: { schedule: wordOf(scheduleParam, readRequestId) },
+  params: { schedule: parsedWord(scheduleParam, readRequestId) },
   needs: ["runbookService"],
   run: async ({ runbookService }, args, commandContext) => {
     const ended = await runbookService.unschedule(args.schedule, commandContext.person);
@@ -22,7 +22,7 @@ export const unschedule = defineOwn({
     const last = await runbookService.runs.get(`${ended.id}-${ended.count}`);
     const goesOn =
       last !== null && isActive(last) ? ` Its last run goes on. To stop it: \`/ops stop run ${last.id}\`` : "";
-    const says = `Schedule ${ended.id} has ended.`;
-    return message(says, [{ kind: "text", icon: "ok", text: sentence(says + goesOn) }]);
+    const text = `Schedule ${ended.id} has ended.`;
+    return message(text, [{ kind: "text", icon: "ok", text: sentence(text + goesOn) }]);
   },
 });

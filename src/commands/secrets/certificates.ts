@@ -7,13 +7,13 @@ import { defineRead } from "../../core/verbs/action.ts";
 import type { Problem } from "../../core/verbs/check.ts";
 import { scope } from "../../core/verbs/params.ts";
 import { certificateKind, isTrue, stuckForMs } from "../../kubernetes/cert-manager.ts";
-import { shortName, titleOf } from "../checks/findings/fixes.ts";
+import { formatTitle, shortName } from "../checks/findings/fixes.ts";
 import {
   type ClusterCertificate,
-  endOf,
+  certificateHosts,
+  expiryTime,
+  findProblem,
   formatExpiry,
-  hostsOf,
-  problemOf,
   readCertificates,
 } from "./values/cluster-certificates.ts";
 import { headline, survey } from "./values/survey.ts";
@@ -44,11 +44,11 @@ export const certificates = defineRead({
   },
   answer(found, _args, { requestedAt: now }) {
     const all = found.items
-      .map((held) => ({ held, problem: problemOf(held, now), endsAt: endOf(held) ?? 0 }))
+      .map((held) => ({ held, problem: findProblem(held, now), endsAt: expiryTime(held) ?? 0 }))
       .sort((a, b) => Number(a.problem === null) - Number(b.problem === null) || a.endsAt - b.endsAt);
     const troubled = all.filter(({ problem }) => problem !== null).length;
     const title = headline("Certificates", found, troubled);
-    const rows = all.slice(0, maxRows).map(({ held, problem }) => rowOf(held, problem, now));
+    const rows = all.slice(0, maxRows).map(({ held, problem }) => renderRow(held, problem, now));
     return message(title, [
       { kind: "heading", icon: troubled + found.gaps.length > 0 ? "warn" : "ok", text: title },
       { kind: "list", rows, others: all.length - rows.length, toSee: "To see them, name a namespace." },
@@ -57,19 +57,22 @@ export const certificates = defineRead({
   },
 });
 
-function rowOf(held: ClusterCertificate, problem: Problem | null, now: number): readonly Piece[] {
+function renderRow(held: ClusterCertificate, problem: Problem | null, now: number): readonly Piece[] {
   const { ref, managed } = held;
-  const hosts = hostsOf(held);
+  const hosts = certificateHosts(held);
   const named =
     hosts.slice(0, maxHosts).join(", ") + (hosts.length > maxHosts ? ` and ${hosts.length - maxHosts} more` : "");
   const issuing = stuckForMs(managed, now) === null ? "being renewed now" : "its renewal is stuck";
   const renewal = managed === null ? "" : isTrue(managed, "Issuing") ? issuing : "cert-manager renews it";
   const about: Piece = { kind: "small", text: [[ref.cluster, named, renewal].filter(Boolean).join(" · ")] };
   if (problem === null)
-    return [{ kind: "text", icon: "ok", text: [`${titleOf(ref)} ${formatExpiry(endOf(held) ?? now, now)}`] }, about];
-  const { says, isFailing, fix } = problem;
+    return [
+      { kind: "text", icon: "ok", text: [`${formatTitle(ref)} ${formatExpiry(expiryTime(held) ?? now, now)}`] },
+      about,
+    ];
+  const { message, isFailing, fix } = problem;
   return [
-    { kind: "text", icon: isFailing ? "stop" : "warn", text: [says] },
+    { kind: "text", icon: isFailing ? "stop" : "warn", text: [message] },
     about,
     { kind: "buttons", buttons: [{ action: "run-command", label: fix.label, value: fix.command }] },
   ];

@@ -1,6 +1,6 @@
 // `refresh`: makes External Secrets read the store now, by setting its documented `force-sync` annotation.
 
-import { boundTo, draft, formatObjectInProse, mergePatch, patchOf } from "../../changes/drafts/change.ts";
+import { boundTo, draft, formatObjectInProse, mergePatch, patchChange } from "../../changes/drafts/change.ts";
 import { fullName, typedName } from "../../core/kube/kube.ts";
 import { refuse } from "../../core/refusal.ts";
 import { minuteMs } from "../../core/time/duration.ts";
@@ -12,7 +12,7 @@ import {
   externalSecretKind,
   formatTarget,
 } from "../../kubernetes/external-secrets.ts";
-import { refreshed, syncOf } from "../../kubernetes/judges/refreshed.ts";
+import { refreshed, syncState } from "../../kubernetes/judges/refreshed.ts";
 import { readLive } from "../../kubernetes/live/live.ts";
 import { secretOverwriteParts } from "./values/new-values.ts";
 
@@ -38,11 +38,13 @@ export const refresh = defineChange({
         `External Secrets would not refresh ${fullName(ref)}: ${why}.`,
         `Change that setting first. To see it: \`/ops describe ${typedName(ref)}\``,
       );
-    const change = patchOf(live, { metadata: { annotations: { "force-sync": new Date(requestedAt).toISOString() } } });
+    const change = patchChange(live, {
+      metadata: { annotations: { "force-sync": new Date(requestedAt).toISOString() } },
+    });
     return draft({
       title: `Refresh ${formatObjectInProse(ref)} from its store`,
       changes: [boundTo({ ...change, call: { ...change.call, contentType: mergePatch } }, "spec")],
-      goals: [{ kind: "status", object: ref, judge: refreshed.name, expected: syncOf(object) }],
+      goals: [{ kind: "status", object: ref, judge: refreshed.name, expected: syncState(object) }],
       highlights: deletionWarnings(object),
       verifyWithinMs: 5 * minuteMs,
       ...secretOverwriteParts(formatTarget(object), ref),

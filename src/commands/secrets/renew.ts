@@ -1,6 +1,6 @@
 // `renew`: asks cert-manager for a new certificate as `cmctl renew` does, and watches until it is ready.
 
-import { boundTo, draft, formatObjectInProse, statusPatchOf } from "../../changes/drafts/change.ts";
+import { boundTo, draft, formatObjectInProse, statusPatchChange } from "../../changes/drafts/change.ts";
 import { listAt, numberAt, textAt } from "../../core/json/json.ts";
 import { fullName, typedName } from "../../core/kube/kube.ts";
 import type { Draft } from "../../core/records/plan.ts";
@@ -8,7 +8,7 @@ import { refuse } from "../../core/refusal.ts";
 import { defineChange } from "../../core/verbs/action.ts";
 import { target } from "../../core/verbs/params.ts";
 import { certificateKind, isTrue, stuckForMs } from "../../kubernetes/cert-manager.ts";
-import { issuanceOf, renewed } from "../../kubernetes/judges/renewed.ts";
+import { issuanceState, renewed } from "../../kubernetes/judges/renewed.ts";
 import { type Live, readLive } from "../../kubernetes/live/live.ts";
 import { formatStuck } from "./values/cluster-certificates.ts";
 import { secretOverwriteParts } from "./values/new-values.ts";
@@ -58,8 +58,8 @@ export const renew = defineChange({
     const key = privateKeyFacts(live, reason ?? "");
     return draft({
       title: `Renew the certificate ${formatObjectInProse(ref)}`,
-      changes: [boundTo(statusPatchOf(live, { conditions: [...others, issuing] }), "spec")],
-      goals: [{ kind: "status", object: ref, judge: renewed.name, expected: issuanceOf(object) }],
+      changes: [boundTo(statusPatchChange(live, { conditions: [...others, issuing] }), "spec")],
+      goals: [{ kind: "status", object: ref, judge: renewed.name, expected: issuanceState(object) }],
       ...secret,
       ...key,
       risks: [...key.risks, ...secret.risks],

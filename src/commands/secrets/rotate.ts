@@ -8,9 +8,9 @@ import { defineChange } from "../../core/verbs/action.ts";
 import { target } from "../../core/verbs/params.ts";
 import type { RunbookDryRun } from "../../features/runbooks/model/port.ts";
 import { rolloutResource } from "../../kubernetes/argo-rollout.ts";
-import { listerOf } from "../../kubernetes/live/list.ts";
-import { clusterOf } from "../../kubernetes/live/live.ts";
-import { kindsAround, rotationOf } from "./values/rotation.ts";
+import { createLister } from "../../kubernetes/live/list.ts";
+import { requireCluster } from "../../kubernetes/live/live.ts";
+import { kindsAround, planRotation } from "./values/rotation.ts";
 
 /** Each step has its own deadline. */
 const watchedForMs = 7 * dayMs;
@@ -31,8 +31,8 @@ export const rotate = defineChange({
     { target: secret },
     commandContext,
   ): Promise<(RunbookDryRun & { readonly notes: readonly string[] }) | Refusal> {
-    const cluster = clusterOf(clusters, secret.cluster);
-    const list = isRefusal(cluster) ? cluster : await listerOf(cluster, secret.namespace);
+    const cluster = requireCluster(clusters, secret.cluster);
+    const list = isRefusal(cluster) ? cluster : await createLister(cluster, secret.namespace);
     if (isRefusal(list)) return list;
     const [rollouts, ...lists] = await Promise.all([list(rolloutResource), ...kindsAround.map((kind) => list(kind))]);
     const [gap] = lists.flatMap(({ gaps }) => gaps);
@@ -42,7 +42,7 @@ export const rotate = defineChange({
         `The bot can't tell what fills or uses ${fullName(secret)}. Not read: ${gap}`,
         `Once you can list these, type \`/ops rotate ${typedName(secret)}\``,
       );
-    const rotation = rotationOf(
+    const rotation = planRotation(
       secret,
       [...lists, rollouts].flatMap(({ items }) => items),
     );

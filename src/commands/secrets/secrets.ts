@@ -7,7 +7,7 @@ import { type Refusal, refuse } from "../../core/refusal.ts";
 import { formatKubectlAge } from "../../core/time/format-age.ts";
 import { defineRead } from "../../core/verbs/action.ts";
 import { onOff, scope } from "../../core/verbs/params.ts";
-import { gone } from "../../kubernetes/live/live.ts";
+import { refuseGone } from "../../kubernetes/live/live.ts";
 import { checkRotated, readUsers, renderSecret, type SecretUser } from "./values/one-secret.ts";
 import { formatSyncState, isFailing, readSecretInfos, type SecretInfo } from "./values/stored.ts";
 import { headline, type Survey, survey } from "./values/survey.ts";
@@ -38,7 +38,7 @@ export const secrets = defineRead({
     if (named === null) return found;
     const [stored] = found.items;
     if (stored !== undefined) return { ...found, users: await readUsers(ports, stored) };
-    if (found.gaps.length === 0) return gone(named);
+    if (found.gaps.length === 0) return refuseGone(named);
     return refuse(
       "not-confirmed",
       `${fullName(named)} could not be read. ${found.gaps[0]}`,
@@ -47,21 +47,21 @@ export const secrets = defineRead({
   },
   answer({ users, ...found }, { verify }, { requestedAt: now }) {
     const [stored] = found.items;
-    if (users === undefined || stored === undefined) return listed(found, now);
+    if (users === undefined || stored === undefined) return renderList(found, now);
     if (!verify) return renderSecret(stored, users, { gaps: found.gaps, now });
-    const says = `Verified: no pod keeps an old value of ${stored.name}.`;
-    return checkRotated(stored, users) ?? message(says, [{ kind: "text", icon: "ok", text: [says] }]);
+    const text = `Verified: no pod keeps an old value of ${stored.name}.`;
+    return checkRotated(stored, users) ?? message(text, [{ kind: "text", icon: "ok", text: [text] }]);
   },
 });
 
 /** Failing Secrets come first, then the least recently written. */
-function listed(found: Survey<SecretInfo>, now: number): Message {
+function renderList(found: Survey<SecretInfo>, now: number): Message {
   const all = found.items.toSorted(
     (a, b) => Number(isFailing(b)) - Number(isFailing(a)) || (a.written ?? now) - (b.written ?? now),
   );
   const troubled = all.filter(isFailing).length;
   const title = headline("Secrets", found, troubled);
-  const rows = all.slice(0, maxRows).map((one) => rowOf(one, now));
+  const rows = all.slice(0, maxRows).map((one) => renderRow(one, now));
   return message(title, [
     { kind: "heading", icon: troubled + found.gaps.length > 0 ? "warn" : "ok", text: title },
     { kind: "list", rows, others: all.length - rows.length, toSee: "To see them, name a namespace or a Secret." },
@@ -69,7 +69,7 @@ function listed(found: Survey<SecretInfo>, now: number): Message {
   ]);
 }
 
-function rowOf(stored: SecretInfo, now: number): readonly Piece[] {
+function renderRow(stored: SecretInfo, now: number): readonly Piece[] {
   const { ref, created, written, external } = stored;
   const facts = [
     created === null ? "" : `${formatKubectlAge(now - created)} old`,

@@ -7,12 +7,12 @@ import { phoneTable } from "../../core/messages/phone-table.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { defineRead } from "../../core/verbs/action.ts";
 import { containersOf } from "../../kubernetes/health/containers.ts";
-import { listerOf } from "../../kubernetes/live/list.ts";
-import { clusterOf } from "../../kubernetes/live/live.ts";
+import { createLister } from "../../kubernetes/live/list.ts";
+import { requireCluster } from "../../kubernetes/live/live.ts";
 import { executorCount } from "../../kubernetes/spark/advice.ts";
 import { appLabel, runSpecOf } from "../../kubernetes/spark/application.ts";
-import { sizeOf } from "../../kubernetes/spark/size.ts";
-import { executorsOf, formatExit } from "../../kubernetes/spark/state.ts";
+import { runSize } from "../../kubernetes/spark/size.ts";
+import { formatExit, listExecutors } from "../../kubernetes/spark/state.ts";
 import { executorExit } from "../diagnose/spark/exits.ts";
 import { executorStates, small } from "./applications/format.ts";
 import { readRun, sparkTarget } from "./applications/read.ts";
@@ -28,8 +28,8 @@ export const sparkExecutors = defineRead({
   async observe({ clusters }, { target }) {
     const run = await readRun(clusters, target);
     if (isRefusal(run)) return run;
-    const cluster = clusterOf(clusters, target.cluster);
-    const list = isRefusal(cluster) ? cluster : await listerOf(cluster, target.namespace);
+    const cluster = requireCluster(clusters, target.cluster);
+    const list = isRefusal(cluster) ? cluster : await createLister(cluster, target.namespace);
     if (isRefusal(list)) return list;
     const [pods, events] = await Promise.all([
       list("pods.", { labelSelector: `${appLabel}=${run.ref.name}` }),
@@ -39,10 +39,10 @@ export const sparkExecutors = defineRead({
   },
   answer({ run, pods, events }) {
     const byName = new Map(pods.items.map(({ ref, object }) => [ref.name, object]));
-    const told = events.items.map(({ object }) => object);
-    const rows = executorsOf(run.object).map(({ id, pod: name, state }) => {
+    const eventObjects = events.items.map(({ object }) => object);
+    const rows = listExecutors(run.object).map(({ id, pod: name, state }) => {
       const pod = byName.get(name);
-      const exit = state === "FAILED" ? executorExit(name, pod, told) : null;
+      const exit = state === "FAILED" ? executorExit(name, pod, eventObjects) : null;
       const waits = pod === undefined ? "" : (containersOf(pod).find((one) => one.waits !== "")?.waits ?? "");
       return [String(id), state, exit === null ? waits : formatExit(exit), textAt(pod, "spec", "nodeName")];
     });
@@ -54,7 +54,7 @@ export const sparkExecutors = defineRead({
         ? []
         : [phoneTable({ caption: title, columns: ["ID", "STATE", "REASON", "NODE"], rows }, layout)]),
       small(
-        `It asks for ${executorCount(sizeOf(runSpecOf(run.object)))}. Spark deletes the pod of an executor that has ended.`,
+        `It asks for ${executorCount(runSize(runSpecOf(run.object)))}. Spark deletes the pod of an executor that has ended.`,
       ),
       ...[...pods.gaps, ...events.gaps].map(small),
     ]);

@@ -11,7 +11,7 @@ import type { Live } from "../../kubernetes/live/live.ts";
 import { normalizeObject } from "../../kubernetes/normalise.ts";
 import { isSchedule } from "../../kubernetes/spark/application.ts";
 import { hasEnded } from "../../kubernetes/spark/state.ts";
-import { asDelete, onApplications, ownersOf, seeState, workIsLost } from "./applications/plan.ts";
+import { asDelete, onApplications, ownerRisks, seeState, workIsLost } from "./applications/plan.ts";
 import { readRuns, sparkTarget } from "./applications/read.ts";
 
 export const sparkKill = defineChange({
@@ -45,17 +45,17 @@ export const sparkKill = defineChange({
       title: isSchedule(object)
         ? `Kill ${active.length === 1 ? "the current run" : `${active.length} runs`} of Spark schedule ${formatObjectInProse(ref)}`
         : `Kill Spark application ${formatObjectInProse(ref)}`,
-      changes: active.map(deletionOf),
+      changes: active.map(planDeletion),
       goals: active.map((run) => ({ kind: "gone", object: run.ref })),
       undo: { kind: "none", because: "a killed run can't go on. Start a new one from its manifest or schedule." },
-      risks: active.flatMap(ownersOf),
+      risks: active.flatMap(ownerRisks),
       notes: [workIsLost, next],
       alsoDecidedAs: active.map((run) => asDelete(run.ref)),
     });
   },
 });
 
-function deletionOf({ ref, object }: Live): ObjectChange {
+function planDeletion({ ref, object }: Live): ObjectChange {
   return {
     kind: "object",
     object: ref,

@@ -6,12 +6,12 @@ import { bold, type Message, message, type Piece } from "../../core/messages/mes
 import { isRefusal } from "../../core/refusal.ts";
 import { formatDuration } from "../../core/time/duration.ts";
 import { defineRead } from "../../core/verbs/action.ts";
-import { clusterIn, place } from "../../core/verbs/params.ts";
-import { type Listed, listerOf } from "../../kubernetes/live/list.ts";
-import { clusterOf, type Live } from "../../kubernetes/live/live.ts";
+import { place, targetCluster } from "../../core/verbs/params.ts";
+import { createLister, type Listed } from "../../kubernetes/live/list.ts";
+import { type Live, requireCluster } from "../../kubernetes/live/live.ts";
 import { applications, isSchedule, schedules } from "../../kubernetes/spark/application.ts";
 import { hasEnded, newestFirst } from "../../kubernetes/spark/state.ts";
-import { executorStates, iconOf, isFailing, ranMs, shownState, small } from "./applications/format.ts";
+import { executorStates, isFailing, ranMs, shownState, small, stateIcon } from "./applications/format.ts";
 
 type Found = Pick<Listed, "items" | "gaps">;
 
@@ -27,11 +27,11 @@ export const sparkList = defineRead({
   params: { target: place({ summary: "a cluster or a namespace; all if left out" }) },
   needs: ["clusters", "clock"],
   async observe({ clusters, clock }, { target }) {
-    const only = clusterIn(target);
+    const only = targetCluster(target);
     const namespace = target.kind === "namespace" ? target.namespace : null;
     const read = async (name: string): Promise<readonly Found[]> => {
-      const cluster = clusterOf(clusters, name);
-      const list = isRefusal(cluster) ? cluster : await listerOf(cluster, namespace, { maxPages: 10, keep });
+      const cluster = requireCluster(clusters, name);
+      const list = isRefusal(cluster) ? cluster : await createLister(cluster, namespace, { maxPages: 10, keep });
       if (isRefusal(list)) return [{ items: [], gaps: [`${list.message} ${list.hint}`] }];
       return Promise.all([list(applications), list(schedules)]);
     };
@@ -55,11 +55,11 @@ function keep(object: KubeObject): KubeObject {
   };
 }
 
-const rankOf = ({ object }: Live): number =>
+const sortRank = ({ object }: Live): number =>
   isFailing(object) ? 0 : hasEnded(object) ? 3 : isSchedule(object) ? 2 : 1;
 
 function render({ items, gaps }: Found, now: number): Message {
-  const sorted = items.toSorted((a, b) => rankOf(a) - rankOf(b) || newestFirst(a.object, b.object));
+  const sorted = items.toSorted((a, b) => sortRank(a) - sortRank(b) || newestFirst(a.object, b.object));
   const counts = [...Map.groupBy(sorted, ({ object }) => shownState(object).toLowerCase())].map(
     ([state, all]) => `${all.length} ${state}`,
   );
@@ -78,7 +78,7 @@ function render({ items, gaps }: Found, now: number): Message {
       : [
           {
             kind: "list" as const,
-            rows: shown.map((one) => [rowOf(one, now)]),
+            rows: shown.map((one) => [renderRow(one, now)]),
             others: items.length - shown.length,
             toSee,
           },
@@ -88,7 +88,7 @@ function render({ items, gaps }: Found, now: number): Message {
   ]);
 }
 
-function rowOf({ object, ref }: Live, now: number): Piece {
+function renderRow({ object, ref }: Live, now: number): Piece {
   const ran = ranMs(object, now);
   const executors = executorStates(object);
   const more = [
@@ -99,7 +99,7 @@ function rowOf({ object, ref }: Live, now: number): Piece {
   ];
   return {
     kind: "text",
-    icon: iconOf(object),
+    icon: stateIcon(object),
     text: [bold(`${ref.namespace}/${ref.name}`), ` on ${ref.cluster}: ${more.filter((one) => one !== "").join(" · ")}`],
   };
 }

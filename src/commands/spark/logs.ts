@@ -5,9 +5,9 @@ import type { Person } from "../../core/person.ts";
 import type { Ports } from "../../core/ports/index.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { defineRead } from "../../core/verbs/action.ts";
-import { flagOf, wholeNumber } from "../../core/verbs/params.ts";
-import { clusterOf, type Live } from "../../kubernetes/live/live.ts";
-import { driverOf, executorsOf, stateOf } from "../../kubernetes/spark/state.ts";
+import { parsedFlag, wholeNumber } from "../../core/verbs/params.ts";
+import { type Live, requireCluster } from "../../kubernetes/live/live.ts";
+import { appState, driverPodName, listExecutors } from "../../kubernetes/spark/state.ts";
 import { logs } from "../cluster/logs.ts";
 import { seeState } from "./applications/plan.ts";
 import { readRun, sparkTarget } from "./applications/read.ts";
@@ -25,14 +25,14 @@ export const sparkLogs = defineRead({
     "spark logs orders-rollup --grep ERROR",
     "spark logs clickstream --executor 2",
   ],
-  params: { target: sparkTarget, executor: flagOf(executor, wholeNumber(executor)), since, grep, tail, container },
+  params: { target: sparkTarget, executor: parsedFlag(executor, wholeNumber(executor)), since, grep, tail, container },
   needs: logs.needs,
   async observe(ports, args, commandContext) {
     const run = await readRun(ports.clusters, args.target);
     if (isRefusal(run)) return run;
-    const name = podOf(run, args.executor);
+    const name = choosePod(run, args.executor);
     if (isRefusal(name)) return name;
-    const cluster = clusterOf(ports.clusters, run.ref.cluster);
+    const cluster = requireCluster(ports.clusters, run.ref.cluster);
     const kind = isRefusal(cluster) ? cluster : await cluster.kindOf("pods");
     if (isRefusal(kind)) return kind;
     const target = { ...run.ref, kind, name, uid: "" };
@@ -51,11 +51,13 @@ export const sparkLogs = defineRead({
   answer: (facts, args, commandContext) => logs.answer(facts, { ...args, previous: false }, commandContext),
 });
 
-function podOf({ object, ref }: Live, id: number | undefined): string | Refusal {
+function choosePod({ object, ref }: Live, id: number | undefined): string | Refusal {
   const name = typedName(ref);
   if (id === undefined)
-    return driverOf(object) || refuse("no-logs", `${name} has no driver: it is ${stateOf(object)}.`, seeState(ref));
-  const found = executorsOf(object).find((one) => one.id === id);
+    return (
+      driverPodName(object) || refuse("no-logs", `${name} has no driver: it is ${appState(object)}.`, seeState(ref))
+    );
+  const found = listExecutors(object).find((one) => one.id === id);
   return (
     found?.pod ?? refuse("no-logs", `${name} has no executor ${id}.`, `List them: \`/ops spark executors ${name}\``)
   );

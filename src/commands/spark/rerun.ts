@@ -11,12 +11,12 @@ import type { CommandContext } from "../../core/verbs/context.ts";
 import { creationFrom, type Origin, readOrigin, runsWithinMs } from "../../kubernetes/live/made-from.ts";
 import { executorCount, memoryFormula } from "../../kubernetes/spark/advice.ts";
 import { isSchedule, isSuspended, runSpecOf } from "../../kubernetes/spark/application.ts";
-import { sizeOf } from "../../kubernetes/spark/size.ts";
-import { hasEnded, scheduleOf, submissionOf } from "../../kubernetes/spark/state.ts";
-import { costOf } from "./applications/cost.ts";
-import { asApply, asDelete, goalOf, onApplications, ownersOf, seeState, workIsLost } from "./applications/plan.ts";
+import { runSize } from "../../kubernetes/spark/size.ts";
+import { hasEnded, scheduleName, submissionId } from "../../kubernetes/spark/state.ts";
+import { formatRunCost } from "./applications/cost.ts";
+import { asApply, asDelete, onApplications, ownerRisks, runGoal, seeState, workIsLost } from "./applications/plan.ts";
 import { sparkTarget } from "./applications/read.ts";
-import { merged, resizeParams, resizePatch } from "./applications/resize.ts";
+import { mergePatch, resizeParams, resizePatch } from "./applications/resize.ts";
 
 export const sparkRerun = defineChange({
   name: "spark rerun",
@@ -41,8 +41,8 @@ export const sparkRerun = defineChange({
   decide({ origin, prices }, args, commandContext) {
     const before = runSpecOf(origin.object);
     const patch = resizePatch(before, args);
-    const after = merged(before, patch);
-    const { misread } = sizeOf(after);
+    const after = mergePatch(before, patch);
+    const { misread } = runSize(after);
     if (misread.length > 0)
       return refuse(
         "bad-argument",
@@ -58,7 +58,7 @@ export const sparkRerun = defineChange({
     const isEndless = textAt(after, "restartPolicy", "type") === "Always";
     return draft({
       ...parts,
-      goals: [goalOf(ref, { until: isEndless ? "running" : "completed", from })],
+      goals: [runGoal(ref, { until: isEndless ? "running" : "completed", from })],
       undo: { kind: "none", because: `not possible. To stop the run: \`/ops spark suspend ${typedName(ref)}\`` },
       highlights: sizeLines(before, after, prices),
       verifyWithinMs: isEndless ? rolloutWithinMs : runsWithinMs,
@@ -71,7 +71,7 @@ type Run = Pick<Draft, "title" | "changes"> & Partial<Draft> & { readonly ref: O
 function inPlace(live: Origin, patch: JsonObject, { requestId, approved = [] }: CommandContext): Run | Refusal {
   const { object, ref } = live;
   const name = typedName(ref);
-  const from = submissionOf(object);
+  const from = submissionId(object);
   const isOver = hasEnded(object);
   if (isSuspended(object) && !isOver)
     return refuse("paused", `${name} is suspended.`, `To start it again: \`/ops spark resume ${name}\``);
@@ -81,12 +81,12 @@ function inPlace(live: Origin, patch: JsonObject, { requestId, approved = [] }: 
   // The operator has no rerun call, but restarts the application when its spec changes. One request changes it only
   // once.
   const mark = { driver: { annotations: { "countersign.dev/rerun": requestId ?? "manual" } } };
-  const spec = { ...merged(patch, mark), ...(isSuspended(object) ? { suspend: false } : {}) };
-  const schedule = scheduleOf(object);
+  const spec = { ...mergePatch(patch, mark), ...(isSuspended(object) ? { suspend: false } : {}) };
+  const schedule = scheduleName(object);
   return {
     ref,
     from,
-    risks: ownersOf(live),
+    risks: ownerRisks(live),
     title: `${isOver ? "Re-run" : "Stop and re-run"} Spark application ${formatObjectInProse(ref)}`,
     changes: [boundTo(mergePatchWhile(live, { spec }, ["submissionID"]), "spec")],
     notes: [
@@ -116,9 +116,9 @@ function fromSchedule(origin: Origin, { suspend: _suspend, ...spec }: JsonObject
 }
 
 function sizeLines(before: JsonObject, after: JsonObject, prices: Prices | null): readonly string[] {
-  const [was, size] = [sizeOf(before), sizeOf(after)];
+  const [was, size] = [runSize(before), runSize(after)];
   const sizes = `Driver: ${memoryFormula(size.driver)}. ${executorCount(size)}: ${memoryFormula(size.executor)} each.`;
   if (prices === null) return [sizes];
-  const [old, cost] = [costOf(was, prices), costOf(size, prices)];
+  const [old, cost] = [formatRunCost(was, prices), formatRunCost(size, prices)];
   return [sizes, `An hour costs ${cost}${old === cost || was.misread.length > 0 ? "" : ` (before: ${old})`}.`];
 }

@@ -7,8 +7,8 @@ import { defineChange } from "../../core/verbs/action.ts";
 import { momentAt } from "../../kubernetes/health/times.ts";
 import { readLive } from "../../kubernetes/live/live.ts";
 import { isSchedule, isSuspended } from "../../kubernetes/spark/application.ts";
-import { hasEnded, stateOf, submissionOf } from "../../kubernetes/spark/state.ts";
-import { asApply, goalOf, notAcknowledged, ownersOf, patchBoth, seeState } from "./applications/plan.ts";
+import { appState, hasEnded, submissionId } from "../../kubernetes/spark/state.ts";
+import { asApply, notAcknowledged, ownerRisks, patchBoth, runGoal, seeState } from "./applications/plan.ts";
 import { sparkTarget } from "./applications/read.ts";
 
 export const sparkResume = defineChange({
@@ -30,13 +30,13 @@ export const sparkResume = defineChange({
     if (hasEnded(object))
       return refuse(
         "already-so",
-        `${target} has ended as ${stateOf(object)}.`,
+        `${target} has ended as ${appState(object)}.`,
         `To run it again: \`/ops spark rerun ${target}\``,
       );
     if (!isSuspended(object)) return refuse("already-so", `${target} is not suspended.`, seeState(ref));
     const shared = {
       changes: [boundTo(mergePatchWhile(live, { spec: { suspend: false } }, []), "spec")],
-      risks: ownersOf(live),
+      risks: ownerRisks(live),
       undo: { kind: "command", invocation: { verb: "spark suspend", args: { target } }, says: "Suspend it again" },
       alsoDecidedAs: asApply(ref),
     } as const;
@@ -49,16 +49,16 @@ export const sparkResume = defineChange({
         notes: [...(isOverdue ? ["It missed a run, so the operator starts one at once."] : []), notAcknowledged],
       });
     }
-    if (stateOf(object) !== "SUSPENDED")
+    if (appState(object) !== "SUSPENDED")
       return refuse(
         "busy",
-        `The Spark Operator has not suspended ${target} yet: it is ${stateOf(object)}.`,
+        `The Spark Operator has not suspended ${target} yet: it is ${appState(object)}.`,
         `If this lasts, check that the operator runs. ${seeState(ref)}`,
       );
     return draft({
       ...shared,
       title: `Resume Spark application ${formatObjectInProse(ref)}`,
-      goals: [goalOf(ref, { until: "running", from: submissionOf(object) })],
+      goals: [runGoal(ref, { until: "running", from: submissionId(object) })],
       notes: ["It starts from the beginning, or from its own checkpoint if it keeps one."],
     });
   },

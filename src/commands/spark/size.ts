@@ -6,16 +6,16 @@ import { message, type Part } from "../../core/messages/message.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { counted } from "../../core/text/plural.ts";
 import { defineRead } from "../../core/verbs/action.ts";
-import { clusterOf, readLive } from "../../kubernetes/live/live.ts";
+import { readLive, requireCluster } from "../../kubernetes/live/live.ts";
 import { adviceFor, executorCount, memoryFormula } from "../../kubernetes/spark/advice.ts";
 import { runSpecOf } from "../../kubernetes/spark/application.ts";
 import { sparkAmount } from "../../kubernetes/spark/memory.ts";
-import { type PodSize, type RunSize, sizeOf } from "../../kubernetes/spark/size.ts";
+import { type PodSize, type RunSize, runSize } from "../../kubernetes/spark/size.ts";
 import { collect } from "../diagnose/gather/collect.ts";
 import { withoutDeniedLogs } from "../diagnose/gather/without-logs.ts";
+import { buildSnapshot } from "../diagnose/snapshot.ts";
 import { findSparkProblem } from "../diagnose/spark/find-problem.ts";
-import { runsOf } from "../diagnose/spark/runs.ts";
-import { worldOf } from "../diagnose/world.ts";
+import { relevantRuns } from "../diagnose/spark/runs.ts";
 import { hourlyCost } from "./applications/cost.ts";
 import { button, line, small } from "./applications/format.ts";
 import { sparkTarget } from "./applications/read.ts";
@@ -30,7 +30,7 @@ export const sparkSize = defineRead({
   needs: ["clusters", "clock", "policy", "prices"],
   async observe(ports, { target: object }, { person }) {
     const target = { kind: "object", object } as const;
-    const cluster = clusterOf(await withoutDeniedLogs(ports, target, person), object.cluster);
+    const cluster = requireCluster(await withoutDeniedLogs(ports, target, person), object.cluster);
     if (isRefusal(cluster)) return cluster;
     const [live, read] = await Promise.all([readLive(ports.clusters, object), collect(cluster, ports.clock, target)]);
     if (isRefusal(live)) return live;
@@ -39,12 +39,12 @@ export const sparkSize = defineRead({
   answer({ live: { object, ref }, read, prices }) {
     const title = `Size of ${formatObjectInProse(ref)}`;
     const heading: Part = { kind: "heading", text: title };
-    const size = sizeOf(runSpecOf(object));
+    const size = runSize(runSpecOf(object));
     if (size.misread.length > 0) return message(title, [heading, ...size.misread.map(line)]);
-    const world = worldOf({ ...read, signals: [] });
-    const [run] = runsOf(world, object);
-    const short = run === undefined ? undefined : findSparkProblem(world, run)?.short;
-    const advice = short && run && adviceFor(short.role, short.part, sizeOf(runSpecOf(run))[short.role]);
+    const snapshot = buildSnapshot({ ...read, signals: [] });
+    const [run] = relevantRuns(snapshot, object);
+    const short = run === undefined ? undefined : findSparkProblem(snapshot, run)?.short;
+    const advice = short && run && adviceFor(short.role, short.part, runSize(runSpecOf(run))[short.role]);
     return message(title, [
       heading,
       ...(advice
@@ -69,7 +69,7 @@ export const sparkSize = defineRead({
           { label: `${executorCount(size)}, each`, value: [formatPodSize(size.executor)] },
         ],
       },
-      ...hintsOf(runSpecOf(object), size).map(line),
+      ...sizingHints(runSpecOf(object), size).map(line),
       small(hourlyCost(size, prices)),
       ...read.unread.map(small),
     ]);
@@ -82,7 +82,7 @@ function formatPodSize(size: PodSize): string {
 }
 
 /** Spark keeps 300m of the heap for itself, and gives tasks a fraction of the rest: its UnifiedMemoryManager. */
-function hintsOf(spec: JsonObject, { executor, executors }: RunSize): readonly string[] {
+function sizingHints(spec: JsonObject, { executor, executors }: RunSize): readonly string[] {
   const conf = (key: string, usual: number) => Number(textAt(spec, "sparkConf", key)) || usual;
   const fraction = conf("spark.memory.fraction", 0.6);
   const tasks = Math.max(1, Math.floor(executor.cores / conf("spark.task.cpus", 1)));

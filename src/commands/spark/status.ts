@@ -11,12 +11,12 @@ import { defineRead } from "../../core/verbs/action.ts";
 import { momentAt } from "../../kubernetes/health/times.ts";
 import { executorCount } from "../../kubernetes/spark/advice.ts";
 import { isSchedule, isSuspended, runSpecOf } from "../../kubernetes/spark/application.ts";
-import { sizeOf } from "../../kubernetes/spark/size.ts";
-import { driverOf, errorOf, hasEnded, hasFailed } from "../../kubernetes/spark/state.ts";
+import { runSize } from "../../kubernetes/spark/size.ts";
+import { appError, driverPodName, hasEnded, hasFailed } from "../../kubernetes/spark/state.ts";
 import { brief } from "../diagnose/brief.ts";
-import { reasonIn } from "../diagnose/log-reason.ts";
-import { costOf, hourlyCost } from "./applications/cost.ts";
-import { button, executorStates, iconOf, isFailing, line, ranMs, shownState, small } from "./applications/format.ts";
+import { findExitReason } from "../diagnose/log-reason.ts";
+import { formatRunCost, hourlyCost } from "./applications/cost.ts";
+import { button, executorStates, isFailing, line, ranMs, shownState, small, stateIcon } from "./applications/format.ts";
 import { readRuns, sparkTarget, type WithRuns } from "./applications/read.ts";
 
 interface Facts extends WithRuns {
@@ -41,28 +41,28 @@ export const sparkStatus = defineRead({
   answer(facts: Facts) {
     const { object, ref, prices } = facts;
     const title = `${formatObjectInProse(ref)}: ${shownState(object)}`;
-    const error = errorOf(object) || textAt(object, "status", "reason");
-    const size = sizeOf(runSpecOf(object));
+    const error = appError(object) || textAt(object, "status", "reason");
+    const size = runSize(runSpecOf(object));
     return message(title, [
-      { kind: "heading", icon: iconOf(object), text: title },
+      { kind: "heading", icon: stateIcon(object), text: title },
       ...(error === "" ? [] : [{ kind: "code" as const, text: formatError(error) }]),
-      ...(isSchedule(object) ? ofSchedule(facts) : ofApplication(facts)),
+      ...(isSchedule(object) ? renderSchedule(facts) : renderApplication(facts)),
       ...(size.misread.length > 0 ? size.misread.map(line) : [small(hourlyCost(size, prices))]),
-      { kind: "buttons", buttons: buttonsOf(facts) },
+      { kind: "buttons", buttons: renderButtons(facts) },
     ]);
   },
 });
 
 /** After a failed submission, the error is the whole output of spark-submit, with the reason near the end. */
-const formatError = (error: string): string => (error.length > 600 && reasonIn(error)) || brief(error, 600);
+const formatError = (error: string): string => (error.length > 600 && findExitReason(error)) || brief(error, 600);
 
 /** Returns "" if the cost is unknown. */
 function runCost(app: JsonObject, { now, prices }: Facts): string {
-  const [ran, size] = [ranMs(app, now), sizeOf(runSpecOf(app))];
-  return ran === null || prices === null || size.misread.length > 0 ? "" : costOf(size, prices, ran / hourMs);
+  const [ran, size] = [ranMs(app, now), runSize(runSpecOf(app))];
+  return ran === null || prices === null || size.misread.length > 0 ? "" : formatRunCost(size, prices, ran / hourMs);
 }
 
-function ofApplication(facts: Facts): readonly Part[] {
+function renderApplication(facts: Facts): readonly Part[] {
   const { object, now } = facts;
   const [start, ran, cost] = [
     momentAt(object, "status", "lastSubmissionAttemptTime"),
@@ -77,14 +77,14 @@ function ofApplication(facts: Facts): readonly Part[] {
       value: start === null ? [] : [time(start), ran === null ? "" : `, ran for ${formatDuration(ran)}`],
     },
     { label: "Attempts", value: attempts > 1 ? [`${attempts}; time and cost are of the last one`] : [] },
-    { label: "Driver", value: [driverOf(object) || "none"] },
-    { label: "Executors", value: [`${states || "none"}; it asks for ${executorCount(sizeOf(runSpecOf(object)))}`] },
+    { label: "Driver", value: [driverPodName(object) || "none"] },
+    { label: "Executors", value: [`${states || "none"}; it asks for ${executorCount(runSize(runSpecOf(object)))}`] },
     { label: hasEnded(object) ? "Cost of this run" : "Cost so far", value: cost === "" ? [] : [cost] },
   ];
   return [{ kind: "fields", fields: fields.filter(({ value }) => value.length > 0) }];
 }
 
-function ofSchedule(facts: Facts): readonly Part[] {
+function renderSchedule(facts: Facts): readonly Part[] {
   const { object, runs, now } = facts;
   const next = isSuspended(object) ? null : momentAt(object, "status", "nextRun");
   const schedule = `${textAt(object, "spec", "schedule")} ${textAt(object, "spec", "timeZone")}`.trim();
@@ -107,8 +107,8 @@ function ofSchedule(facts: Facts): readonly Part[] {
   ];
 }
 
-function buttonsOf({ object, ref, runs: [newest] }: Facts): readonly Button[] {
-  const hasDriver = newest !== undefined && driverOf(newest.object) !== "";
+function renderButtons({ object, ref, runs: [newest] }: Facts): readonly Button[] {
+  const hasDriver = newest !== undefined && driverPodName(newest.object) !== "";
   return [
     ...(isFailing(object) || hasFailed(newest?.object ?? {}) ? [button("Why", "diagnose", ref)] : []),
     ...(hasDriver ? [button("Driver log", "spark logs", ref), button("Executors", "spark executors", ref)] : []),

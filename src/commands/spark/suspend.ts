@@ -6,14 +6,14 @@ import { refuse } from "../../core/refusal.ts";
 import { defineChange } from "../../core/verbs/action.ts";
 import { readLive } from "../../kubernetes/live/live.ts";
 import { isSchedule, isSuspended } from "../../kubernetes/spark/application.ts";
-import { hasEnded, stateOf } from "../../kubernetes/spark/state.ts";
+import { appState, hasEnded } from "../../kubernetes/spark/state.ts";
 import {
   asApply,
   asDelete,
-  goalOf,
   notAcknowledged,
-  ownersOf,
+  ownerRisks,
   patchBoth,
+  runGoal,
   seeState,
   workIsLost,
 } from "./applications/plan.ts";
@@ -38,12 +38,12 @@ export const sparkSuspend = defineChange({
     if (hasEnded(object))
       return refuse(
         "already-so",
-        `${target} has ended as ${stateOf(object)}, so there is nothing to suspend.`,
+        `${target} has ended as ${appState(object)}, so there is nothing to suspend.`,
         seeState(ref),
       );
     if (isSuspended(object))
       return refuse("already-so", `${target} is already suspended.`, `To go on: \`/ops spark resume ${target}\``);
-    const shared = { changes: [mergePatchWhile(live, { spec: { suspend: true } }, [])], risks: ownersOf(live) };
+    const shared = { changes: [mergePatchWhile(live, { spec: { suspend: true } }, [])], risks: ownerRisks(live) };
     const invocation = { verb: "spark resume", args: { target } };
     if (isSchedule(object))
       return draft({
@@ -57,7 +57,7 @@ export const sparkSuspend = defineChange({
     return draft({
       ...shared,
       title: `Suspend Spark application ${formatObjectInProse(ref)}`,
-      goals: [goalOf(ref, { until: "suspended" })],
+      goals: [runGoal(ref, { until: "suspended" })],
       undo: { kind: "command", invocation, says: "Start it again from the beginning" },
       notes: [workIsLost],
       alsoDecidedAs: [asApply(ref), asDelete(ref)],

@@ -7,10 +7,10 @@ import { fullName, typedName } from "../../core/kube/kube.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { counted } from "../../core/text/plural.ts";
 import { defineChange } from "../../core/verbs/action.ts";
-import { target, wordOf } from "../../core/verbs/params.ts";
-import { endpointsIn } from "../../kubernetes/endpoints.ts";
-import { podsWith, slicesOf } from "../../kubernetes/live/backends.ts";
-import { clusterOf, readLive } from "../../kubernetes/live/live.ts";
+import { parsedWord, target } from "../../core/verbs/params.ts";
+import { listEndpoints } from "../../kubernetes/endpoints.ts";
+import { listSlices, podsWith } from "../../kubernetes/live/backends.ts";
+import { readLive, requireCluster } from "../../kubernetes/live/live.ts";
 import { selectorText } from "../../kubernetes/selector.ts";
 import { isReady } from "../diagnose/release.ts";
 import { checkNotControlled, routingChange } from "./routing/routing-change.ts";
@@ -37,16 +37,16 @@ export const switchService = defineChange({
   examples: ["switch storefront/thumbnails version=v2"],
   params: {
     target: target({ kinds: ["services"], scope: "object", summary: "the Service" }),
-    label: wordOf({ usage: "LABEL=VALUE", summary: "a label of its selector, with the new value" }, readLabel),
+    label: parsedWord({ usage: "LABEL=VALUE", summary: "a label of its selector, with the new value" }, readLabel),
   },
   needs: ["clusters"],
   async observe({ clusters }, { target, label }) {
     const live = await readLive(clusters, target);
     if (isRefusal(live)) return live;
-    const cluster = clusterOf(clusters, target.cluster);
+    const cluster = requireCluster(clusters, target.cluster);
     if (isRefusal(cluster)) return cluster;
     const selector = { ...mapAt(live.object, "spec", "selector"), [label.key]: label.value };
-    const [pods, slices] = await Promise.all([podsWith(cluster, target, selector), slicesOf(cluster, target)]);
+    const [pods, slices] = await Promise.all([podsWith(cluster, target, selector), listSlices(cluster, target)]);
     if (isRefusal(pods)) return pods;
     return isRefusal(slices) ? slices : (checkNotControlled(live) ?? { live, selector, pods, slices });
   },
@@ -71,7 +71,7 @@ export const switchService = defineChange({
         return refuse("bad-argument", `The pods with ${key}=${value} have no port named ${port}.`, see);
     }
     const serving = new Set(
-      slices.flatMap((slice) => endpointsIn(slice.object)).flatMap((one) => (one.isReady ? [one.pod] : [])),
+      slices.flatMap((slice) => listEndpoints(slice.object)).flatMap((one) => (one.isReady ? [one.pod] : [])),
     );
     return draft({
       ...routingChange(live, { spec: { selector: { [key]: value } } }),

@@ -9,11 +9,11 @@ import type { Cluster } from "../../core/ports/clusters.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { counted } from "../../core/text/plural.ts";
 import { defineRead } from "../../core/verbs/action.ts";
-import { clusterIn, scope, type Target } from "../../core/verbs/params.ts";
-import { listerOf } from "../../kubernetes/live/list.ts";
+import { scope, type Target, targetCluster } from "../../core/verbs/params.ts";
+import { createLister } from "../../kubernetes/live/list.ts";
 import type { Live } from "../../kubernetes/live/live.ts";
 import { checkRouteAccepted } from "../../kubernetes/route-status.ts";
-import { backendsIn, percentOf, routeKinds, rulesIn } from "../../kubernetes/routes.ts";
+import { routeKinds, routeRules, ruleBackends, weightPercent } from "../../kubernetes/routes.ts";
 import { mutualTls, rootNamespace } from "./routing/mutual-tls.ts";
 
 const maxRows = 50;
@@ -27,7 +27,7 @@ export const traffic = defineRead({
   params: { target: scope({ kinds: routeKinds, summary: "a cluster, a namespace or a route; all if left out" }) },
   needs: ["clusters"],
   observe({ clusters }, { target }) {
-    const meant = clusters.all().filter(({ name }) => name === (clusterIn(target) ?? name));
+    const meant = clusters.all().filter(({ name }) => name === (targetCluster(target) ?? name));
     return Promise.all(meant.flatMap(({ name }) => clusters.get(name) ?? []).map((one) => readTraffic(one, target)));
   },
   answer(found) {
@@ -36,7 +36,7 @@ export const traffic = defineRead({
     const title = `Traffic${gaps.length === 0 ? "" : " (incomplete)"}: ${counted(routes.length, "route")}`;
     const rows: readonly (readonly Piece[])[] = [
       ...routes.map(routeParts),
-      ...found.flatMap(({ tls }) => tls).map((says) => [{ kind: "text", icon: "lock", text: [says] }] as const),
+      ...found.flatMap(({ tls }) => tls).map((message) => [{ kind: "text", icon: "lock", text: [message] }] as const),
     ];
     const others = Math.max(0, rows.length - maxRows);
     return message(title, [
@@ -52,7 +52,7 @@ export const traffic = defineRead({
 async function readTraffic(cluster: Cluster, target: Target) {
   const one = target.kind === "object" ? target.object : null;
   const namespace = target.kind === "namespace" ? target.namespace : (one?.namespace ?? null);
-  const [list, kinds] = await Promise.all([listerOf(cluster, namespace), cluster.kinds()]);
+  const [list, kinds] = await Promise.all([createLister(cluster, namespace), cluster.kinds()]);
   if (isRefusal(list)) return { routes: [], tls: [], gaps: [`${list.message} ${list.hint}`] };
   const [policies, destinations, ...lists] = await Promise.all([
     list(
@@ -74,9 +74,9 @@ async function readTraffic(cluster: Cluster, target: Target) {
 
 function routeParts({ object, ref }: Live): readonly Piece[] {
   const hosts = [...listAt(object, "spec", "hosts"), ...listAt(object, "spec", "hostnames")].join(", ");
-  const rules = rulesIn(object).map((rule) => {
-    const shares = backendsIn(object, rule).map(
-      (one, _index, all) => `${one.id} ${Number(percentOf(one, all).toPrecision(3))}%`,
+  const rules = routeRules(object).map((rule) => {
+    const shares = ruleBackends(object, rule).map(
+      (one, _index, all) => `${one.id} ${Number(weightPercent(one, all).toPrecision(3))}%`,
     );
     return `\n${matchText(rule)} → ${shares.join(", ") || "no backend"}`;
   });

@@ -1,7 +1,7 @@
 // `versions`: compares the versions that run in each cluster, differences first.
 
 import { notRead } from "../../changes/render/gaps.ts";
-import { folded } from "../../core/messages/folded.ts";
+import { foldParts } from "../../core/messages/folded.ts";
 import { bold, message, type Piece } from "../../core/messages/message.ts";
 import { buttonRow } from "../../core/messages/notice.ts";
 import { phoneTable } from "../../core/messages/phone-table.ts";
@@ -39,12 +39,12 @@ export const versions = defineRead({
     );
     const different = all.filter(({ differs }) => differs);
     const same = all.filter(({ differs }) => !differs);
-    const says =
+    const text =
       all.length === 0
         ? `No versions found${name === "" ? "" : ` for “${name}”`}.`
         : `Versions differ for ${different.length} of ${all.length}.`;
-    return message(says, [
-      { kind: "text", icon: different.length > 0 ? "warn" : "info", text: [says] },
+    return message(text, [
+      { kind: "text", icon: different.length > 0 ? "warn" : "info", text: [text] },
       ...notRead(gaps),
       ...behindParts(
         behind.filter(({ target, moves }) => [target, ...moves].some((text) => text.includes(name))),
@@ -53,9 +53,13 @@ export const versions = defineRead({
       ...(different.length === 0
         ? []
         : [
-            { kind: "list", rows: different.map(linesOf), toSee: "To see fewer, add a name or -n NAMESPACE." } as const,
+            {
+              kind: "list",
+              rows: different.map(renderLines),
+              toSee: "To see fewer, add a name or -n NAMESPACE.",
+            } as const,
           ]),
-      ...folded(`The same everywhere: ${same.length}`, tableOf(same), different.length > 0),
+      ...foldParts(`The same everywhere: ${same.length}`, renderTable(same), different.length > 0),
     ]);
   },
 });
@@ -74,14 +78,14 @@ function behindParts(all: readonly Behind[], { mayPromote }: { readonly mayPromo
   return all.length > behindShown ? [...parts, { kind: "small", text: [more] }] : parts;
 }
 
-const linesOf = ({ what, where }: ComparedVersions): readonly Piece[] => [
+const renderLines = ({ what, where }: ComparedVersions): readonly Piece[] => [
   {
     kind: "text",
     text: [bold(what), ...where.map(({ version, clusters }) => `\n${version} on ${clusters.join(", ")}`)],
   },
 ];
 
-function tableOf(same: readonly ComparedVersions[]): readonly Piece[] {
+function renderTable(same: readonly ComparedVersions[]): readonly Piece[] {
   if (same.length === 0) return [];
   const rows = same.flatMap(({ what, where }) =>
     where.map(({ version, clusters }) => [what, version, clusters.join(", ")]),

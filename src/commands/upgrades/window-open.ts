@@ -10,12 +10,12 @@ import { dayMs } from "../../core/time/duration.ts";
 import { readMoment } from "../../core/time/moment.ts";
 import { defineChange, type SettleContext } from "../../core/verbs/action.ts";
 import type { TypedArgs } from "../../core/verbs/context.ts";
-import { flag, flagOf, withKeyword, word } from "../../core/verbs/params.ts";
+import { flag, parsedFlag, withKeyword, word } from "../../core/verbs/params.ts";
 import { readDuration } from "../../core/verbs/read-args.ts";
 import { readScope } from "../emergencies/restrictions/freeze-scope.ts";
 
 const example = "window open production/shop for 2h because of the database upgrade";
-const badArgument = (says: string): Refusal => refuse("bad-argument", says, `Example: \`/ops ${example}\``);
+const badArgument = (message: string): Refusal => refuse("bad-argument", message, `Example: \`/ops ${example}\``);
 
 export const openWindow = defineChange({
   name: "window open",
@@ -30,7 +30,7 @@ export const openWindow = defineChange({
     scope: word({ usage: "PLACE", summary: "an environment or a cluster, or one with /NAMESPACE" }),
     for: withKeyword(
       "for",
-      flagOf({ usage: "DURATION", summary: "how long, from 5m to 3d; 2h if left out" }, readDuration),
+      parsedFlag({ usage: "DURATION", summary: "how long, from 5m to 3d; 2h if left out" }, readDuration),
     ),
     from: flag({ usage: "TIME", summary: "when it begins, in your time zone; now if left out" }),
     announce: flag({ usage: "CHANNEL", summary: "where it is announced; beside its card if left out" }),
@@ -57,7 +57,7 @@ export const openWindow = defineChange({
       };
     const set = await freezes.set();
     if (isRefusal(set)) return set;
-    const channelId = await channelOf(people, args.announce);
+    const channelId = await resolveChannel(people, args.announce);
     return isRefusal(channelId) ? channelId : { scope, set, from, until, channelId };
   },
   decide: ({ scope: { environments, clusters, namespaces }, set, from, until, channelId }, args, commandContext) => {
@@ -115,7 +115,7 @@ function settle(typed: TypedArgs, here: SettleContext): TypedArgs | Refusal {
 }
 
 /** "" means the card's channel. */
-async function channelOf(people: People, typed: string | undefined): Promise<string | Refusal> {
+async function resolveChannel(people: People, typed: string | undefined): Promise<string | Refusal> {
   if (typed === undefined) return "";
   const id =
     (await people.channelId?.(typed.replace(/^#(?=[CG][A-Z0-9]+$)/, ""))) ??

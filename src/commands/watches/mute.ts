@@ -6,7 +6,7 @@ import type { Notice } from "../../core/records/watch.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { dayMs, formatDuration } from "../../core/time/duration.ts";
 import { defineOwn } from "../../core/verbs/action.ts";
-import { optionalWordOf, withKeyword, wordOf } from "../../core/verbs/params.ts";
+import { optionalParsedWord, parsedWord, withKeyword } from "../../core/verbs/params.ts";
 import { readDuration } from "../../core/verbs/read-args.ts";
 
 import type {} from "../../features/watches/model/mutes.ts";
@@ -16,7 +16,7 @@ const maxMuteMs = 30 * dayMs;
 
 const maxChoices = 20;
 
-const id = wordOf(
+const id = parsedWord(
   { usage: "NAME", summary: "what the message is about, or its id, which its Mute button gives" },
   (text) => text.toLowerCase(),
 );
@@ -58,7 +58,7 @@ export const mute = defineOwn({
     id,
     for: withKeyword(
       "for",
-      optionalWordOf({ usage: "DURATION", summary: "how long; a day by default" }, readMuteDuration),
+      optionalParsedWord({ usage: "DURATION", summary: "how long; a day by default" }, readMuteDuration),
     ),
   },
   needs: ["mutes", "watches"],

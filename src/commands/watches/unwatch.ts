@@ -1,13 +1,13 @@
 // `unwatch`: ends watches of this channel, or the person's own watch until healthy.
 
-import { labelSelectorOf } from "../../core/kube/label-selector.ts";
+import { parseLabelSelector } from "../../core/kube/label-selector.ts";
 import { readTopics, type Watch, type WatchTopic } from "../../core/records/watch.ts";
 import { type Choice, type Refusal, refuse } from "../../core/refusal.ts";
 import { counted } from "../../core/text/plural.ts";
 import { defineOwn } from "../../core/verbs/action.ts";
-import { flagOf, listFlagOf, optionalWord, withKeyword } from "../../core/verbs/params.ts";
-import { clusterNamesIn } from "../../core/verbs/several-clusters.ts";
-import { argumentsOf, formatScope, formatTopics } from "../../features/watches/model/format.ts";
+import { optionalWord, parsedFlag, parsedListFlag, withKeyword } from "../../core/verbs/params.ts";
+import { parseClusterNames } from "../../core/verbs/several-clusters.ts";
+import { formatArguments, formatScope, formatTopics } from "../../features/watches/model/format.ts";
 import { selectorText } from "../../kubernetes/selector.ts";
 
 const maxChoices = 20;
@@ -22,15 +22,15 @@ export const unwatch = defineOwn({
     which: optionalWord({ usage: "WATCHED", summary: "a namespace, a workload, a cluster, a watch's id, or all" }),
     until: withKeyword(
       "until",
-      flagOf({ usage: "healthy", summary: "only your own watch" }, (text) => text),
+      parsedFlag({ usage: "healthy", summary: "only your own watch" }, (text) => text),
     ),
     topics: {
-      ...listFlagOf({ usage: "TOPICS", summary: "only a watch that has no other topics" }, readTopics),
+      ...parsedListFlag({ usage: "TOPICS", summary: "only a watch that has no other topics" }, readTopics),
       takesLeftOver: true,
     },
-    selector: listFlagOf({ usage: "SELECTOR", summary: "the labels that it was begun with" }, labelSelectorOf),
-    cluster: { ...listFlagOf({ usage: "CLUSTERS", summary: "only there" }, (text) => text), isTypedOnly: true },
-    namespace: { ...flagOf({ usage: "NAMESPACE", summary: "only there" }, (text) => text), isTypedOnly: true },
+    selector: parsedListFlag({ usage: "SELECTOR", summary: "the labels that it was begun with" }, parseLabelSelector),
+    cluster: { ...parsedListFlag({ usage: "CLUSTERS", summary: "only there" }, (text) => text), isTypedOnly: true },
+    namespace: { ...parsedFlag({ usage: "NAMESPACE", summary: "only there" }, (text) => text), isTypedOnly: true },
   },
   needs: ["watches"],
   async run({ watches }, { which, until, topics, selector, cluster, namespace }, { channelId }) {
@@ -39,12 +39,12 @@ export const unwatch = defineOwn({
     const clusters = all.map(({ scope }) => scope.cluster);
     const narrowed = all.filter(
       ({ scope }) =>
-        (cluster === undefined || clusterNamesIn(cluster, clusters).includes(scope.cluster)) &&
+        (cluster === undefined || parseClusterNames(cluster, clusters).includes(scope.cluster)) &&
         (namespace === undefined || scope.namespace === namespace) &&
         (selector === undefined || selectorText(scope.selector) === selectorText(selector)),
     );
     const word = which?.toLowerCase().replace(/[:/]$/, "");
-    const named = narrowed.filter((one) => word === undefined || namesOf(one).includes(word));
+    const named = narrowed.filter((one) => word === undefined || watchSpellings(one).includes(word));
     const isAll = named.length === 0 && (word === "all" || word === "everything");
     // The channel's answer could not say that one's own watches have ended too.
     const shared = narrowed.filter(({ source, isUntilHealthy }) => source === "command" && !isUntilHealthy);
@@ -64,7 +64,7 @@ export const unwatch = defineOwn({
       "ambiguous-target",
       `Which of ${counted(typed.length, "watch", "watches")}?`,
       "Choose one.",
-      choicesOf(typed),
+      toChoices(typed),
     );
   },
 });
@@ -76,16 +76,16 @@ function checkOnlyTopics({ scope, topics }: Watch, unwanted: readonly WatchTopic
   return refuse(
     "bad-argument",
     `unwatch would also end ${formatTopics(kept)} of ${formatScope(scope)}.`,
-    `To keep only these: \`/ops watch ${argumentsOf(scope)} --topics ${kept.join()}\``,
+    `To keep only these: \`/ops watch ${formatArguments(scope)} --topics ${kept.join()}\``,
   );
 }
 
 /** Returns every way to write the watch's scope, in lower case. */
-function namesOf({ id, scope: { cluster, namespace, workload } }: Watch): readonly string[] {
+function watchSpellings({ id, scope: { cluster, namespace, workload } }: Watch): readonly string[] {
   const kinds = workload === undefined ? [] : ["", `${workload.kind}/`, ...(shortKinds[workload.kind] ?? [])];
   const objects = kinds.map((kind) => `${kind}${workload?.name}`);
   const inCluster = workload
-    ? objects.flatMap((one) => [one, `${namespace}/${one}`])
+    ? objects.flatMap((object) => [object, `${namespace}/${object}`])
     : namespace === null
       ? []
       : [namespace];
@@ -100,7 +100,7 @@ const shortKinds: Readonly<Record<string, readonly string[]>> = {
   CronJob: ["cj/"],
 };
 
-const choicesOf = (watches: readonly Watch[]): readonly Choice[] =>
+const toChoices = (watches: readonly Watch[]): readonly Choice[] =>
   watches
     .filter(({ source }) => source === "command")
     .slice(0, maxChoices)
@@ -113,7 +113,7 @@ function noSuchWatch(which: string | undefined, all: readonly Watch[]): Refusal 
   if (all.length === 0)
     return refuse("already-so", "This channel watches nothing.", "To begin: `/ops watch NAMESPACE`");
   const what = which === undefined ? "such watch" : `watch of “${which}”`;
-  return refuse("no-such-watch", `This channel has no ${what}.`, "See `/ops watches`", choicesOf(all));
+  return refuse("no-such-watch", `This channel has no ${what}.`, "See `/ops watches`", toChoices(all));
 }
 
 function notByCommand({ source, scope }: Watch): Refusal {

@@ -2,16 +2,16 @@
 
 import type { JsonObject } from "../../core/json/json.ts";
 import { resourceName } from "../../core/kube/kube.ts";
-import { labelSelectorOf } from "../../core/kube/label-selector.ts";
+import { parseLabelSelector } from "../../core/kube/label-selector.ts";
 import type { Clusters } from "../../core/ports/clusters.ts";
 import { readTopics, type WatchScope, watchableKinds } from "../../core/records/watch.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { dayMs, hourMs, minuteMs } from "../../core/time/duration.ts";
 import { defineOwn } from "../../core/verbs/action.ts";
-import { flagOf, listFlagOf, scope, type Target, withKeyword } from "../../core/verbs/params.ts";
+import { parsedFlag, parsedListFlag, scope, type Target, withKeyword } from "../../core/verbs/params.ts";
 import { readDuration } from "../../core/verbs/read-args.ts";
-import { clusterNamesIn } from "../../core/verbs/several-clusters.ts";
-import { clusterOf } from "../../kubernetes/live/live.ts";
+import { parseClusterNames } from "../../core/verbs/several-clusters.ts";
+import { requireCluster } from "../../kubernetes/live/live.ts";
 
 const usualWaitMs = 4 * hourMs;
 const maxForMs = 30 * dayMs;
@@ -35,20 +35,20 @@ export const watch = defineOwn({
       isInSeveralClusters: true,
       summary: "a namespace, a workload, a CronJob or a cluster",
     }),
-    until: withKeyword("until", flagOf({ usage: "healthy", summary: "tell only you, once" }, readCondition)),
+    until: withKeyword("until", parsedFlag({ usage: "healthy", summary: "tell only you, once" }, readCondition)),
     topics: {
-      ...listFlagOf(
+      ...parsedListFlag(
         { usage: "TOPICS", summary: "of problems, releases, jobs, alerts and outside-changes; all if left out" },
         readTopics,
       ),
       takesLeftOver: true,
     },
-    selector: listFlagOf({ usage: "SELECTOR", summary: "only what has these labels" }, labelSelectorOf),
+    selector: parsedListFlag({ usage: "SELECTOR", summary: "only what has these labels" }, parseLabelSelector),
     cluster: {
-      ...listFlagOf({ usage: "CLUSTERS", summary: "one or several, or all" }, (text) => text),
+      ...parsedListFlag({ usage: "CLUSTERS", summary: "one or several, or all" }, (text) => text),
       isTypedOnly: true,
     },
-    for: withKeyword("for", flagOf({ usage: "DURATION", summary: "when it ends by itself" }, readLength)),
+    for: withKeyword("for", parsedFlag({ usage: "DURATION", summary: "when it ends by itself" }, readLength)),
   },
   needs: ["clusters", "watches"],
   async run({ clusters, watches }, { target, until, topics, selector, cluster, for: forMs }, { channelId }) {
@@ -58,7 +58,7 @@ export const watch = defineOwn({
         "watch needs a namespace, a workload or a label.",
         "Example: `/ops watch shop`",
       );
-    const scopes = await scopesOf(clusters, target, { cluster, selector });
+    const scopes = await resolveScopes(clusters, target, { cluster, selector });
     if (isRefusal(scopes)) return scopes;
     if (until === undefined) return watches.begin({ channelId, scopes, topics: topics ?? null, forMs: forMs ?? null });
     if (topics === undefined && selector === undefined && scopes[0]?.workload?.kind !== "CronJob")
@@ -88,7 +88,7 @@ interface Narrowing {
 }
 
 /** Of `all` clusters, those that lack the target are left out. A cluster that was named must have it. */
-async function scopesOf(
+async function resolveScopes(
   clusters: Clusters,
   target: Target,
   { cluster: typed, selector }: Narrowing,
@@ -97,7 +97,7 @@ async function scopesOf(
   const found = object?.cluster ?? ("cluster" in target ? target.cluster : null);
   const namespace = target.kind === "namespace" ? target.namespace : (object?.namespace ?? null);
   const all = clusters.all().map(({ name }) => name);
-  const names = typed === undefined ? (found === null ? all : [found]) : clusterNamesIn(typed, all);
+  const names = typed === undefined ? (found === null ? all : [found]) : parseClusterNames(typed, all);
   if (found !== null && !names.includes(found))
     return refuse(
       "bad-argument",
@@ -106,7 +106,7 @@ async function scopesOf(
     );
   const scopes: WatchScope[] = [];
   for (const name of names) {
-    const cluster = clusterOf(clusters, name);
+    const cluster = requireCluster(clusters, name);
     if (isRefusal(cluster)) return cluster;
     if (name !== found && namespace !== null) {
       const there =

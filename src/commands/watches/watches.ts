@@ -18,25 +18,27 @@ export const watches = defineRead({
   needs: ["watches"],
   observe: ({ watches: port }, _args, { channelId }) => port.list(channelId),
   answer({ ofChannel, own, ignored }, _args, { isShared }) {
-    const says =
+    const text =
       ofChannel.length === 0
         ? "This channel watches nothing."
         : `This channel has ${counted(ofChannel.length, "watch", "watches")}.`;
     const how = ofChannel.length === 0 ? "To begin: `/ops watch NAMESPACE`" : "To end one: `/ops unwatch`";
-    const rows = [...sorted(ofChannel), ...(isShared ? [] : [...sorted(own), ...sorted(ignored)])].map(rowOf);
+    const rows = [...sortWatches(ofChannel), ...(isShared ? [] : [...sortWatches(own), ...sortWatches(ignored)])].map(
+      renderRow,
+    );
     const parts: readonly Part[] = [
-      { kind: "text", icon: "info", text: [says] },
+      { kind: "text", icon: "info", text: [text] },
       ...(rows.length === 0 ? [] : [{ kind: "list", rows, toSee: "This channel's stand first." } as const]),
       { kind: "small", text: sentence(how) },
     ];
-    return message(says, parts);
+    return message(text, parts);
   },
 });
 
-const sorted = (some: readonly Watch[]): readonly Watch[] =>
-  some.toSorted((a, b) => formatScope(a.scope).localeCompare(formatScope(b.scope), "en"));
+const sortWatches = (watches: readonly Watch[]): readonly Watch[] =>
+  watches.toSorted((a, b) => formatScope(a.scope).localeCompare(formatScope(b.scope), "en"));
 
-function rowOf({
+function renderRow({
   scope,
   topics,
   source,

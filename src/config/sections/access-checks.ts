@@ -1,12 +1,12 @@
 // Checks the `access` section for roles that could never be granted or would not end in time.
 
-import { type AccessTargetConfig, membershipOf } from "../../core/config/access-targets.ts";
+import { type AccessTargetConfig, membershipName } from "../../core/config/access-targets.ts";
 import type { Config } from "../../core/config/config.ts";
 import type { Problem } from "../../core/config/settings.ts";
 import { type Json, listAt, textAt } from "../../core/json/json.ts";
-import { type RightsRule, streamsIn } from "../../core/kube/rights.ts";
+import { type RightsRule, streamingResources } from "../../core/kube/rights.ts";
 import { credentials, minGrantMs, minTokenMs, type RoleConfig } from "../../core/records/access.ts";
-import { exactlyOne, keysIn, prefixProblemPaths, unlessText } from "../checks.ts";
+import { exactlyOne, listKeys, prefixProblemPaths, unlessText } from "../checks.ts";
 import { suggestion, unknownNameProblem, unlessKnown } from "../suggestion.ts";
 
 const rolesKeys = { scim: "groups", github: "teams", dataos: "useCases" } as const;
@@ -18,7 +18,7 @@ export function accessProblems({ access, identity, policy, file }: Config): read
   const signIn = "People are known in other systems by their sign-in. Configure identity, or remove targets.";
   const written = listAt(file, "access", "targets");
   return [
-    ...(written.length > 0 && identity === null ? [{ path: ["targets"], says: signIn }] : []),
+    ...(written.length > 0 && identity === null ? [{ path: ["targets"], message: signIn }] : []),
     ...access.roles.flatMap((role, index) => {
       const problems = roleProblems(role, listAt(file, "access", "roles")[index] ?? {}, access.targets);
       return [...prefixProblemPaths(["roles", index], problems), ...timeProblems(role, file, index)];
@@ -41,7 +41,7 @@ function timeProblems(
 ): readonly Problem[] {
   const own = textAt(file, "access", "roles", index, "maxFor");
   const path = own === "" ? ["maxFor"] : ["roles", index, "maxFor"];
-  const problem = (says: string): readonly Problem[] => [{ path, says, came: own }];
+  const problem = (message: string): readonly Problem[] => [{ path, message, actual: own }];
   if (maxForMs < minGrantMs) return problem(`Role “${name}” needs a maxFor of at least one minute.`);
   if (!given.includes("token") || maxForMs >= minTokenMs) return [];
   return problem(
@@ -55,15 +55,15 @@ function roleProblems(role: RoleConfig, written: Json, targets: readonly AccessT
   const target = targets.find(({ name }) => name === on);
   if (target === undefined)
     return [unknownNameProblem(["on"], "system", on, ["kubernetes", ...targets.map(({ name }) => name)])];
-  const clusterKeys = keysIn(written, ofClusters).map((key) => ({
+  const clusterKeys = listKeys(written, ofClusters).map((key) => ({
     path: [key],
-    came: key,
-    says: `“${key}” is only for roles of clusters; this role is on ${on}.`,
+    actual: key,
+    message: `“${key}” is only for roles of clusters; this role is on ${on}.`,
   }));
-  if (membershipOf(target, role.name) !== null) return clusterKeys;
+  if (membershipName(target, role.name) !== null) return clusterKeys;
   const known = suggestion(role.name, [...target.roles.keys()]);
-  const says = `Target “${on}” does not list the role “${role.name}”; ${known}`;
-  return [...clusterKeys, { path: ["name"], says, came: role.name }];
+  const message = `Target “${on}” does not list the role “${role.name}”; ${known}`;
+  return [...clusterKeys, { path: ["name"], message, actual: role.name }];
 }
 
 const isGrantable = unlessText(
@@ -76,48 +76,49 @@ function clusterRoleProblems(
   written: Json,
 ) {
   const isTooWide = bound.kind === "Role" && scope === "cluster";
-  const says = "A Role belongs to one namespace. For a whole cluster use a clusterRole.";
+  const message = "A Role belongs to one namespace. For a whole cluster use a clusterRole.";
   return [
     ...exactlyOne("Role", ["clusterRole", "role", "rules"])(written),
-    ...(isTooWide ? [{ path: ["scope"], says }] : []),
-    ...prefixProblemPaths(keysIn(written, ["clusterRole", "role"]), isGrantable(bound.name)),
+    ...(isTooWide ? [{ path: ["scope"], message }] : []),
+    ...prefixProblemPaths(listKeys(written, ["clusterRole", "role"]), isGrantable(bound.name)),
     ...given.flatMap((word) => unlessKnown(["credential"], "credential", word, credentials)),
     ...(rules === null ? [] : prefixProblemPaths(["rules"], ruleProblems(name, rules, allowStreams))),
   ];
 }
 
 function ruleProblems(name: string, rules: readonly RightsRule[], allowStreams: boolean): readonly Problem[] {
-  if (rules.length === 0) return [{ path: [], says: `Role “${name}” has no rules.` }];
+  if (rules.length === 0) return [{ path: [], message: `Role “${name}” has no rules.` }];
   const wild = rules.flatMap((rule, index) =>
     (["apiGroups", "resources", "verbs"] as const)
       .filter((key) => rule[key].some((word) => word.includes("*")))
       .map((key) => ({
         path: [index, key],
-        says: "A wildcard also allows what is added to the cluster later. List each name.",
-        came: "*",
+        message: "A wildcard also allows what is added to the cluster later. List each name.",
+        actual: "*",
       })),
   );
-  const streams = allowStreams ? [] : streamsIn(rules);
+  const streams = allowStreams ? [] : streamingResources(rules);
   if (streams.length === 0 || wild.length > 0) return wild;
-  const says = `Role “${name}” allows ${streams.join(", ")}. Their open streams continue after the access has ended. Remove them, or write allowStreams: true.`;
-  return [{ path: [], says }];
+  const message = `Role “${name}” allows ${streams.join(", ")}. Their open streams continue after the access has ended. Remove them, or write allowStreams: true.`;
+  return [{ path: [], message }];
 }
 
 function targetProblems(target: AccessTargetConfig, roles: readonly RoleConfig[]): readonly Problem[] {
   const here = roles.flatMap(({ name, bound }) =>
     bound.kind === "membership" && bound.target === target.name ? [name] : [],
   );
-  if (target.roles.size === 0) return [{ path: [], says: `Target “${target.name}” has no roles; write at least one.` }];
+  if (target.roles.size === 0)
+    return [{ path: [], message: `Target “${target.name}” has no roles; write at least one.` }];
   const first = new Map<string, string>();
   return [...target.roles].flatMap(([role, mapped]): readonly Problem[] => {
-    const came = typeof mapped === "string" ? mapped : mapped.id;
-    const other = first.get(came);
-    first.set(came, other ?? role);
-    const twice = `“${came}” already belongs to the role “${other}”. When one of them ended, the other would end too.`;
+    const actual = typeof mapped === "string" ? mapped : mapped.id;
+    const other = first.get(actual);
+    first.set(actual, other ?? role);
+    const twice = `“${actual}” already belongs to the role “${other}”. When one of them ended, the other would end too.`;
     const missing = `access.roles has no role “${role}” with on: ${target.name}; ${suggestion(role, here)}`;
     return [
-      ...(here.includes(role) ? [] : [{ path: [role], says: missing, came: role }]),
-      ...(other === undefined ? [] : [{ path: [role], says: twice, came }]),
+      ...(here.includes(role) ? [] : [{ path: [role], message: missing, actual: role }]),
+      ...(other === undefined ? [] : [{ path: [role], message: twice, actual }]),
     ];
   });
 }

@@ -5,7 +5,7 @@ import { auth, checkAuth } from "../../core/config/auth.ts";
 import * as s from "../../core/config/settings.ts";
 import { stableClaim as claim } from "../../core/config/stable-claim.ts";
 import type { JsonObject } from "../../core/json/json.ts";
-import { exactlyOne, keysIn, uniqueNames, unlessText } from "../checks.ts";
+import { exactlyOne, listKeys, uniqueNames, unlessText } from "../checks.ts";
 import { allowPrivateNetwork, tokenEnv } from "../kinds.ts";
 
 const address = s.kind<string>({ type: "string", pattern: "^https://[^ @?#]{1,300}$" });
@@ -79,7 +79,7 @@ const target = s.object(
   {
     check: (written) => [
       ...exactlyOne("Target", kinds)(written),
-      ...keysIn(written, kinds).flatMap((kind) =>
+      ...listKeys(written, kinds).flatMap((kind) =>
         checkAuth(written, { tokenEnv: [kind, "tokenEnv"], needsCredential: true }),
       ),
     ],

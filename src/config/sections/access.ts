@@ -1,8 +1,8 @@
 // Defines the `access` section: temporary access and the roles that people can request.
 
-import { type AccessTargetConfig, membershipOf } from "../../core/config/access-targets.ts";
+import { type AccessTargetConfig, membershipName } from "../../core/config/access-targets.ts";
 import * as s from "../../core/config/settings.ts";
-import { type Installation, objectNameOf } from "../../core/kube/installation.ts";
+import { botObjectName, type Installation } from "../../core/kube/installation.ts";
 import type { RightsRule } from "../../core/kube/rights.ts";
 import type { AccessConfig, Credential, RoleConfig } from "../../core/records/access.ts";
 import { uniqueNames } from "../checks.ts";
@@ -35,7 +35,7 @@ const role = s.object("A role that people can have for a limited time.", ["name"
   scope: s.choice(["namespace", "cluster"])("Whether it is granted in one namespace or on a whole cluster.", {
     default: "namespace",
   }),
-  credential: s.namesOf<Credential>()(
+  credential: s.oneOrMany<Credential>()(
     "`binding`: people use their own credentials. `token`: the bot makes a token. The first is used unless `--as` names another.",
     { default: "binding" },
   ),
@@ -86,7 +86,7 @@ function roleConfig(read: Role, { maxForMs, known, installation }: RoleContext):
     title,
     scope,
     allowStreams,
-    bound: target === undefined ? boundRole(read, installation) : membershipIn(target, called),
+    bound: target === undefined ? boundRole(read, installation) : boundMembership(target, called),
     rules: rules?.map((one): RightsRule => ({ ...one, nonResourceURLs: [] })) ?? null,
     credentials: target === undefined ? credential : ["membership"],
     maxForMs: read.maxForMs ?? maxForMs,
@@ -99,10 +99,10 @@ function roleConfig(read: Role, { maxForMs, known, installation }: RoleContext):
 function boundRole({ name: called, clusterRole, role: local }: Role, installation: Installation): RoleConfig["bound"] {
   if (clusterRole !== undefined) return { kind: "ClusterRole", name: clusterRole };
   if (local !== undefined) return { kind: "Role", name: local };
-  return { kind: "ClusterRole", name: objectNameOf(installation, `grant:${called}`) };
+  return { kind: "ClusterRole", name: botObjectName(installation, `grant:${called}`) };
 }
 
 /** Validation reports a role that its target does not map. */
-function membershipIn(target: AccessTargetConfig, called: string): RoleConfig["bound"] {
-  return { kind: "membership", target: target.name, name: membershipOf(target, called) ?? "" };
+function boundMembership(target: AccessTargetConfig, called: string): RoleConfig["bound"] {
+  return { kind: "membership", target: target.name, name: membershipName(target, called) ?? "" };
 }

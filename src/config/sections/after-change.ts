@@ -8,8 +8,8 @@ export const afterChange = s.optional("After a change to a workload, the bot say
     default: "10m",
     check: (written) => {
       const ms = parseDuration(String(written)) ?? 0;
-      const says = "The window must be from 1s to 1d. To switch the check off, write “enabled: false”.";
-      return ms > 0 && ms <= dayMs ? [] : [{ path: [], says, came: String(written) }];
+      const message = "The window must be from 1s to 1d. To switch the check off, write “enabled: false”.";
+      return ms > 0 && ms <= dayMs ? [] : [{ path: [], message, actual: String(written) }];
     },
   }),
 });

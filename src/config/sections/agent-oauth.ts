@@ -38,13 +38,13 @@ export const oauth = s.optional("How the provider writes access tokens: see docs
 export function agentOAuthProblems({ agents, identity }: Config): readonly s.Problem[] {
   if (agents === null) return [];
   if (identity === null) {
-    const says =
+    const message =
       "Agents ask with a person's token from your identity provider, but “identity” is missing. Add it (docs/operate/sign-in.md), or remove “agents”.";
-    return [{ path: ["agents"], says }];
+    return [{ path: ["agents"], message }];
   }
   const { issuer, scopes, onlyListedClients, loginClientId } = agents.oauth;
   const problems: s.Problem[] = [];
-  const add = (key: string, says: string) => problems.push({ path: ["agents", "oauth", key], says });
+  const add = (key: string, message: string) => problems.push({ path: ["agents", "oauth", key], message });
   // This issuer's subjects are treated as those of the sign-in, which is only safe for the same provider.
   if (issuer !== undefined && URL.parse(issuer)?.origin !== URL.parse(identity.provider.issuer)?.origin)
     add("issuer", `“${issuer}” is not at the host of identity.provider.issuer. Both must know the same people.`);

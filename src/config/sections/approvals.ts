@@ -7,7 +7,7 @@ import { pings } from "../../core/policy/pings.ts";
 import type { Need, Policy, Requirement } from "../../core/policy/policy.ts";
 import { exactlyOne } from "../checks.ts";
 import { assurance, channels, groups, memberSchema, reason, weekly, weeklyWindow } from "../kinds.ts";
-import { problemsIn } from "../walk-schema.ts";
+import { findProblems } from "../walk-schema.ts";
 
 const counts = { minimum: 1, maximum: 20 };
 
@@ -17,7 +17,7 @@ const needs = s.kind<readonly Need[]>(
     type: "array",
     items: { $ref: "#/$defs/need" },
     minItems: 1,
-    check: (written) => (written as readonly Json[]).flatMap((one, index) => problemsIn(need, one, [index])),
+    check: (written) => (written as readonly Json[]).flatMap((one, index) => findProblems(need, one, [index])),
   },
   (written) => (written as readonly Json[]).map((one) => s.readSetting(need, one)),
 );
@@ -39,13 +39,13 @@ function hasOneNeed(written: Json): readonly s.Problem[] {
   const lone = from !== undefined && count === undefined;
   return [
     ...exactlyOne("A required approval", ["count", "all", "any", "stages"])(written),
-    ...(lone ? [{ path: ["from"], says: "“count” is missing: write how many people of “from” must approve." }] : []),
+    ...(lone ? [{ path: ["from"], message: "“count” is missing: write how many people of “from” must approve." }] : []),
   ];
 }
 
 export const need: s.Setting<Need> = s.readAs(
   s.object("A required approval.", [], needSettings, { check: hasOneNeed }),
-  needOf,
+  toNeed,
 );
 
 interface ReadNeed {
@@ -57,7 +57,7 @@ interface ReadNeed {
   readonly stages?: readonly Need[];
 }
 
-function needOf({ count = 0, from = [], distinctGroups, all, any, stages }: ReadNeed): Need {
+function toNeed({ count = 0, from = [], distinctGroups, all, any, stages }: ReadNeed): Need {
   if (all !== undefined) return { kind: "all", of: all };
   if (any !== undefined) return { kind: "any", of: any };
   if (stages !== undefined) return { kind: "stages", of: stages };
@@ -86,7 +86,7 @@ export const approvals = s.object(
       was: "tell",
       default: [],
     }),
-    notifyUsers: s.namesOf<string>({ ...memberSchema, type: ["array", "string"], items: memberSchema })(
+    notifyUsers: s.oneOrMany<string>({ ...memberSchema, type: ["array", "string"], items: memberSchema })(
       "Slack member ids of people who get a direct message about the request.",
       { was: "tellPeople" },
     ),
@@ -133,7 +133,7 @@ export interface ApprovalsContext {
 }
 
 /** Keys that are not written are omitted, so that a policy's digest changes only when its text does. */
-export function requirementOf(read: s.ValueOf<typeof approvals>, context: ApprovalsContext): Requirement {
+export function toRequirement(read: s.ValueOf<typeof approvals>, context: ApprovalsContext): Requirement {
   const { count, from, distinctGroups, all, any, stages, ...asked } = read;
   const { denials, expiresInMs, startWithinMs, reasonToAsk, reasonToApprove, veto, ticket, rings, hours, ...more } =
     asked;
@@ -146,7 +146,7 @@ export function requirementOf(read: s.ValueOf<typeof approvals>, context: Approv
   const [remind, escalate] = rings ?? [];
   return {
     ...others,
-    need: needOf(read),
+    need: toNeed(read),
     ...(context.onePersonMeets === "several-rules" && { onePersonMeets: context.onePersonMeets }),
     said: Object.keys(own) as readonly (keyof typeof own)[],
     ...context.defaults,

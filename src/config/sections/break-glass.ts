@@ -4,7 +4,7 @@ import * as s from "../../core/config/settings.ts";
 import type { RiskKind } from "../../core/policy/risk.ts";
 import type { BreakGlass } from "../../core/records/break-glass.ts";
 import { assurance, channels, group, groups, reason } from "../kinds.ts";
-import { type ConditionContext, matchOf, planCondition } from "./conditions.ts";
+import { type ConditionContext, planCondition, toMatch } from "./conditions.ts";
 
 const few = { minimum: 1, maximum: 10 };
 
@@ -25,7 +25,7 @@ export const breakGlass = s.object(
   {
     groups: groups("Groups. Their members can use it."),
     when: planCondition,
-    exceptRisks: s.namesOf<RiskKind>()("Risk facts. A plan with one of these cannot run this way.", { default: [] }),
+    exceptRisks: s.oneOrMany<RiskKind>()("Risk facts. A plan with one of these cannot run this way.", { default: [] }),
     startWithin: s.duration("The request must start within this time, or break-glass must be used again.", {
       default: "5m",
     }),
@@ -47,14 +47,14 @@ export const breakGlass = s.object(
 
 export type BreakGlassSection = s.ValueOf<typeof breakGlass>;
 
-export function breakGlassOf(read: BreakGlassSection, context: ConditionContext): BreakGlass {
+export function toBreakGlass(read: BreakGlassSection, context: ConditionContext): BreakGlass {
   const { when, notifyChannels: tell, maxUnreviewed: openUses, review: reviewed, ...rest } = read;
   return {
     maxForMs: null,
     ...rest,
     tell,
     openUses,
-    match: matchOf(when, context),
+    match: toMatch(when, context),
     review: { escalateTo: null, ...reviewed },
   };
 }

@@ -8,7 +8,7 @@ import { at, type Json, type JsonObject } from "../../core/json/json.ts";
 import type { Installation } from "../../core/kube/installation.ts";
 import { isOwnVariable } from "../../core/secrets/own-variables.ts";
 import { followsSecretFlag } from "../../core/secrets/secret-names.ts";
-import { keysIn, namesAt, prefixProblemPaths, uniqueNames, unless, unlessText } from "../checks.ts";
+import { listKeys, namesAt, prefixProblemPaths, uniqueNames, unless, unlessText } from "../checks.ts";
 import { clusterName, name } from "../kinds.ts";
 
 /** Nobody may have a name that is reserved for the cluster itself or for approvals. */
@@ -73,9 +73,11 @@ const anyText = s.kind<string>({ type: "string", maxLength: 4096 });
 /** Cards and the audit log hide `--flag=VALUE`, but can't tell that an item of a list is a secret. */
 function shownSecrets(written: Json): readonly s.Problem[] {
   const args = [written].flat().map(String);
-  const says =
+  const message =
     "Approvers would see this secret. Use a variable in passEnv, or write --flag=VALUE here and in the kubeconfig.";
-  return args.flatMap((arg, index) => (followsSecretFlag(arg, args[index - 1] ?? "") ? [{ path: [index], says }] : []));
+  return args.flatMap((arg, index) =>
+    followsSecretFlag(arg, args[index - 1] ?? "") ? [{ path: [index], message }] : [],
+  );
 }
 
 const exec = s.object(
@@ -102,7 +104,7 @@ const exec = s.object(
   },
   {
     check: unless(
-      (written) => keysIn(at(written, "env") ?? {}, namesAt(written, "passEnv")).length === 0,
+      (written) => listKeys(at(written, "env") ?? {}, namesAt(written, "passEnv")).length === 0,
       "Write a variable either in env or in passEnv, not in both.",
     ),
   },
@@ -140,7 +142,8 @@ const cluster = s.object(
   },
   {
     check: unless(
-      (written) => at(written, "inCluster") !== true || keysIn(written, ["kubeconfig", "context", "exec"]).length === 0,
+      (written) =>
+        at(written, "inCluster") !== true || listKeys(written, ["kubeconfig", "context", "exec"]).length === 0,
       "Write either inCluster or a kubeconfig, not both.",
     ),
   },
@@ -188,5 +191,7 @@ function impersonationConfig({ uid, ...read }: s.ValueOf<typeof impersonation>):
 
 function oneDefault(written: Json): readonly s.Problem[] {
   const defaults = (written as readonly Json[]).flatMap((one, index) => (at(one, "default") === true ? [index] : []));
-  return defaults.slice(1).map((index) => ({ path: [index, "default"], says: "Only one cluster can be the default." }));
+  return defaults
+    .slice(1)
+    .map((index) => ({ path: [index, "default"], message: "Only one cluster can be the default." }));
 }

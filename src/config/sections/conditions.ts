@@ -12,8 +12,8 @@ import { verbNamed } from "../../core/verbs/verb-aliases.ts";
 import { assurance, groups, name, weekly, weeklyWindow } from "../kinds.ts";
 
 const labelValue = s.kind<string>({ type: "string", maxLength: 63 });
-const risks = s.namesOf<RiskKind>();
-const actions = s.namesOf<Question["verbKind"]>();
+const risks = s.oneOrMany<RiskKind>();
+const actions = s.oneOrMany<Question["verbKind"]>();
 
 const agent = s.kind<boolean | readonly string[]>(
   {
@@ -137,7 +137,7 @@ export const ruleCondition = s.optional(matches, {
   incident: s.choice(["open"])(
     "An incident about the place is open or mitigated. Only for changes: see docs/use/incidents/incident-powers.md.",
   ),
-  severity: s.namesOf<Severity>()("`P0` to `P3`. Such an incident must have one of these severities."),
+  severity: s.oneOrMany<Severity>()("`P0` to `P3`. Such an incident must have one of these severities."),
 });
 
 /** The policy's default time zone and its calendars. */
@@ -149,7 +149,7 @@ export interface ConditionContext {
 type Condition = s.ValueOf<typeof planCondition> & Partial<s.ValueOf<typeof ruleCondition>>;
 
 /** Keys that are not written are omitted, so that a policy's digest changes only when its text does. */
-export function matchOf({ incident, severity, ...read }: Condition, { zone, calendars }: ConditionContext): Match {
+export function toMatch({ incident, severity, ...read }: Condition, { zone, calendars }: ConditionContext): Match {
   const { actions: verbKinds, hours, outside, calendars: on, outsideCalendars: notOn, if: expression, ...rest } = read;
   return {
     groups: [],
@@ -159,13 +159,13 @@ export function matchOf({ incident, severity, ...read }: Condition, { zone, cale
     ...((incident || severity) && { incident: severity ?? severities }),
     ...(hours && { hours: hours.map((each) => weeklyWindow(each, zone)) }),
     ...(outside && { outside: outside.map((each) => weeklyWindow(each, zone)) }),
-    ...(on && { calendars: calendarsOf(on, calendars) }),
-    ...(notOn && { outsideCalendars: calendarsOf(notOn, calendars) }),
+    ...(on && { calendars: resolveCalendars(on, calendars) }),
+    ...(notOn && { outsideCalendars: resolveCalendars(notOn, calendars) }),
     ...(expression !== undefined && { if: { expression, zone } }),
   };
 }
 
 /** An unknown name gets a calendar without days. The policy check refuses it. */
-export function calendarsOf(named: readonly string[], calendars: readonly Calendar[]): readonly Calendar[] {
-  return named.map((name) => calendars.find((one) => one.name === name) ?? { name, zone: "UTC", days: [] });
+export function resolveCalendars(named: readonly string[], calendars: readonly Calendar[]): readonly Calendar[] {
+  return named.map((name) => calendars.find((calendar) => calendar.name === name) ?? { name, zone: "UTC", days: [] });
 }

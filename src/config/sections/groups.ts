@@ -3,9 +3,9 @@
 import * as s from "../../core/config/settings.ts";
 import { asGroupName } from "../../core/ids.ts";
 import { type Json, textAt } from "../../core/json/json.ts";
-import { groupCyclesOf } from "../../core/policy/groups.ts";
+import { findGroupCycles } from "../../core/policy/groups.ts";
 import type { GroupConfig } from "../../core/policy/policy.ts";
-import { keysIn, namesAt, uniqueNames } from "../checks.ts";
+import { listKeys, namesAt, uniqueNames } from "../checks.ts";
 import { group, groups as groupNames, memberSchema, name } from "../kinds.ts";
 import { unlessKnown } from "../suggestion.ts";
 
@@ -38,7 +38,7 @@ type Group = s.ValueOf<typeof one>;
 
 export const groups = s.list("Groups of people, from this file, from Slack or from the identity provider.", one, {
   default: [],
-  check: (written) => [...uniqueNames("group")(written), ...formerNames(written), ...nesting(written)],
+  check: (written) => [...uniqueNames("group")(written), ...formerNames(written), ...nestingProblems(written)],
 });
 
 /** Each former name becomes a separate group that contains the renamed group. */
@@ -57,9 +57,9 @@ export function groupConfigs(read: readonly Group[]): readonly GroupConfig[] {
 }
 
 function hasMembers(written: Json): readonly s.Problem[] {
-  if (keysIn(written, sources).some((key) => key === "slackUserGroup" || namesAt(written, key).length > 0)) return [];
-  const says = `Group “${textAt(written, "name")}” is empty. Write at least one of ${sources.join(", ")}.`;
-  return [{ path: [], says }];
+  if (listKeys(written, sources).some((key) => key === "slackUserGroup" || namesAt(written, key).length > 0)) return [];
+  const message = `Group “${textAt(written, "name")}” is empty. Write at least one of ${sources.join(", ")}.`;
+  return [{ path: [], message }];
 }
 
 /** Two groups with the same name would merge their members. */
@@ -70,13 +70,13 @@ function formerNames(written: Json): readonly s.Problem[] {
     namesAt(each, "was").flatMap((before) => {
       const isTaken = taken.has(before);
       taken.add(before);
-      const says = `“${before}” is the name of another group, so it cannot be an earlier name of “${textAt(each, "name")}”.`;
-      return isTaken ? [{ path: [index, "was"], says, came: before }] : [];
+      const message = `“${before}” is the name of another group, so it cannot be an earlier name of “${textAt(each, "name")}”.`;
+      return isTaken ? [{ path: [index, "was"], message, actual: before }] : [];
     }),
   );
 }
 
-function nesting(written: Json): readonly s.Problem[] {
+function nestingProblems(written: Json): readonly s.Problem[] {
   const all = written as readonly Json[];
   const known = all.map((each) => textAt(each, "name"));
   const unknowns = all.flatMap((each, index) =>
@@ -86,9 +86,13 @@ function nesting(written: Json): readonly s.Problem[] {
     name: asGroupName(textAt(each, "name")),
     groups: namesAt(each, "groups").map(asGroupName),
   }));
-  const circles = groupCyclesOf(nested).map((way) => {
-    const came = way.join(" → ");
-    return { path: [known.indexOf(String(way[0])), "groups"], says: `These groups contain each other: ${came}.`, came };
+  const circles = findGroupCycles(nested).map((way) => {
+    const actual = way.join(" → ");
+    return {
+      path: [known.indexOf(String(way[0])), "groups"],
+      message: `These groups contain each other: ${actual}.`,
+      actual,
+    };
   });
   return [...unknowns, ...circles];
 }

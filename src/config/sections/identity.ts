@@ -84,23 +84,25 @@ export const identity = s.object(
   },
 );
 
-const msOf = (written: string): number => s.readSetting(s.duration("A duration."), written);
+const toMs = (written: string): number => s.readSetting(s.duration("A duration."), written);
 
 function renewalProblems(written: Json): readonly s.Problem[] {
   const renewFor = textAt(written, "renewGroupsFor");
   const expireAfter = textAt(written, "groupsExpireAfter") || defaultGroupAge;
-  if (renewFor === "" || msOf(renewFor) > msOf(expireAfter)) return [];
-  const says = `Groups last ${expireAfter} without renewal (groupsExpireAfter). Write a longer time, such as 30d, or leave this out.`;
-  return [{ path: ["renewGroupsFor"], says, came: renewFor }];
+  if (renewFor === "" || toMs(renewFor) > toMs(expireAfter)) return [];
+  const message = `Groups last ${expireAfter} without renewal (groupsExpireAfter). Write a longer time, such as 30d, or leave this out.`;
+  return [{ path: ["renewGroupsFor"], message, actual: renewFor }];
 }
 
 function urlProblems(written: Json, ...path: readonly string[]): readonly s.Problem[] {
   const url = textAt(written, ...path);
-  if (!URL.canParse(url)) return [{ path, says: `“${url}” is not a URL.`, came: url }];
+  if (!URL.canParse(url)) return [{ path, message: `“${url}” is not a URL.`, actual: url }];
   const { protocol, hostname } = new URL(url);
   const isLoopback = hostname === "localhost" || hostname === "[::1]" || /^127(\.\d+){3}$/.test(hostname);
   if (protocol === "https:" || (isLoopback && at(written, "allowHttpLoopback") === true)) return [];
-  return [{ path, says: `“${url}” must begin with https://, so that nobody can read sign-ins on the way.`, came: url }];
+  return [
+    { path, message: `“${url}” must begin with https://, so that nobody can read sign-ins on the way.`, actual: url },
+  ];
 }
 
 /** `mapped` lists the claims that name people in clusters. They are stored too, without being listed twice. */

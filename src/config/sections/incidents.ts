@@ -11,7 +11,8 @@ import { unlessKnown } from "../suggestion.ts";
 import { tracker } from "./tracker.ts";
 
 const drillLengthPattern = "^[1-9][0-9]{0,2}(h([0-9]{1,3}m)?|m)([0-9]{1,3}s)?$";
-const drillLength = (says: string, usual: string) => s.duration(says, { default: usual, pattern: drillLengthPattern });
+const drillLength = (message: string, usual: string) =>
+  s.duration(message, { default: usual, pattern: drillLengthPattern });
 
 const drills = s.optional("Drills. Nobody can start one until a rule names `drill start`.", {
   defaultFor: drillLength("How long a drill lasts when the command names no duration.", "30m"),
@@ -156,8 +157,8 @@ export function incidentProblems(
   checkCommand: (command: string) => string | null = () => null,
 ): readonly s.Problem[] {
   const { alerts, escalation, checklists: lists } = config.incidents;
-  const accounts = config.accounts.map((one) => one.name);
-  const clusters = config.clusters.map((one) => one.name);
+  const accounts = config.accounts.map((account) => account.name);
+  const clusters = config.clusters.map((cluster) => cluster.name);
   const known = listAt(config.file, "onCall", "schedules").map((one) => textAt(one, "name"));
   return prefixProblemPaths(
     ["incidents"],
@@ -168,12 +169,14 @@ export function incidentProblems(
         unlessKnown(["alerts", "clusterAliases", value], "cluster", one, clusters),
       ),
       ...escalation.flatMap(({ schedules }, index) =>
-        schedules.flatMap((one) => unlessKnown(["escalation", index, "schedules"], "schedule", one, known)),
+        schedules.flatMap((schedule) => unlessKnown(["escalation", index, "schedules"], "schedule", schedule, known)),
       ),
       ...lists.flatMap(({ items }, list) =>
         items.flatMap(({ command = "" }, index) => {
-          const says = command === "" ? null : checkCommand(command);
-          return says === null ? [] : [{ path: ["checklists", list, "items", index, "command"], says, came: command }];
+          const message = command === "" ? null : checkCommand(command);
+          return message === null
+            ? []
+            : [{ path: ["checklists", list, "items", index, "command"], message, actual: command }];
         }),
       ),
     ],

@@ -2,11 +2,11 @@
 import type { Config } from "../../core/config/config.ts";
 import * as s from "../../core/config/settings.ts";
 import {
-  alertsUserOf,
+  alertsUserName,
   checkInstallation,
-  grantsNamespaceOf,
+  grantsNamespaceName,
   installationPattern,
-  watchesUserOf,
+  watchesUserName,
 } from "../../core/kube/installation.ts";
 
 export const installation = s.kind<string>({ type: "string", pattern: installationPattern, examples: ["team-b"] })(
@@ -18,14 +18,14 @@ export function installationProblems({ installation: own, accounts, access }: Co
   if (own === undefined) return [];
   const taken = (path: s.Problem["path"], written: string, nameOf: (installation: string | undefined) => string) =>
     written === nameOf(undefined)
-      ? [{ path, says: `“${written}” belongs to the bot without “installation”. Write ${nameOf(own)}.` }]
+      ? [{ path, message: `“${written}” belongs to the bot without “installation”. Write ${nameOf(own)}.` }]
       : [];
-  const says = checkInstallation(own);
+  const message = checkInstallation(own);
   return [
-    ...(says === null ? [] : [{ path: ["installation"], says }]),
+    ...(message === null ? [] : [{ path: ["installation"], message }]),
     ...accounts.flatMap(({ user }, index) =>
-      [watchesUserOf, alertsUserOf].flatMap((nameOf) => taken(["accounts", index, "user"], user, nameOf)),
+      [watchesUserName, alertsUserName].flatMap((nameOf) => taken(["accounts", index, "user"], user, nameOf)),
     ),
-    ...taken(["access", "namespace"], access.namespace, grantsNamespaceOf),
+    ...taken(["access", "namespace"], access.namespace, grantsNamespaceName),
   ];
 }

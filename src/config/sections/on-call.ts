@@ -4,7 +4,7 @@ import { auth, checkAuth } from "../../core/config/auth.ts";
 import type { Config, OnCallConfig, RotationConfig, ScheduleConfig } from "../../core/config/config.ts";
 import * as s from "../../core/config/settings.ts";
 import { type Json, listAt, textAt } from "../../core/json/json.ts";
-import { subjectIn } from "../../core/person.ts";
+import { parseSubject } from "../../core/person.ts";
 import { endsLater, exactlyOne, uniqueNames } from "../checks.ts";
 import { allowPrivateNetwork, clock, day, isRealZone, moment, name, tokenEnv } from "../kinds.ts";
 
@@ -23,7 +23,7 @@ const remoteScheduleSettings = {
 const ages = s.object("", [], remoteScheduleSettings);
 const isFreshEnough = (written: Json): readonly s.Problem[] => {
   const { refreshMs, maxAgeMs } = s.readSetting(ages, written);
-  return maxAgeMs >= refreshMs ? [] : [{ path: ["maxAge"], says: "Make maxAge at least as long as refresh." }];
+  return maxAgeMs >= refreshMs ? [] : [{ path: ["maxAge"], message: "Make maxAge at least as long as refresh." }];
 };
 
 const rotation = s.object("A rotation, written in this file.", ["members", "timeZone", "first"], {
@@ -145,15 +145,15 @@ export function foreignIssuerProblems({ onCall: { schedules }, identity, file }:
   const written = listAt(file, "onCall", "schedules");
   return schedules.flatMap((one) => {
     const index = written.findIndex((each) => textAt(each, "name") === one.name);
-    return peopleIn(one).flatMap(([given, ...path]) => {
-      const subject = subjectIn(given);
+    return listPeople(one).flatMap(([given, ...path]) => {
+      const subject = parseSubject(given);
       if (subject === null || subject.issuer === issuer) return [];
-      return [{ path: [index, one.kind, ...path], says: `“${given}” cannot sign in here: ${why}.`, came: given }];
+      return [{ path: [index, one.kind, ...path], message: `“${given}” cannot sign in here: ${why}.`, actual: given }];
     });
   });
 }
 
-function peopleIn(one: ScheduleConfig): readonly (readonly [given: string, ...path: (string | number)[]])[] {
+function listPeople(one: ScheduleConfig): readonly (readonly [given: string, ...path: (string | number)[]])[] {
   if (one.kind !== "static") return [...one.people].map(([whom, given]) => [given, "people", whom]);
   const { members, overrides } = one.rotation;
   return [

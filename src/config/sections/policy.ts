@@ -8,9 +8,9 @@ import type { Calendar, Freeze, GroupConfig, Policy, Rule } from "../../core/pol
 import type { AgentsConfig } from "../../core/records/agent.ts";
 import { endsLater, exactlyOne, isRealDay } from "../checks.ts";
 import { day, daySchema, moment, name, weekly, weeklyWindow, zone } from "../kinds.ts";
-import { type ApprovalsContext, approvals, requirementOf } from "./approvals.ts";
-import { type BreakGlassSection, breakGlassOf } from "./break-glass.ts";
-import { type ConditionContext, calendarsOf, condition, matchOf, ruleCondition } from "./conditions.ts";
+import { type ApprovalsContext, approvals, toRequirement } from "./approvals.ts";
+import { type BreakGlassSection, toBreakGlass } from "./break-glass.ts";
+import { type ConditionContext, condition, resolveCalendars, ruleCondition, toMatch } from "./conditions.ts";
 
 const ruleName = { examples: ["production-changes"] };
 const limitRange = { minimum: 0, maximum: 1_000_000 };
@@ -118,7 +118,7 @@ export interface PolicyContext {
 }
 
 /** The result may still contain unknown names. */
-export function policyOf(read: s.ValueOf<typeof policy>, setting: PolicyContext): Policy {
+export function toPolicy(read: s.ValueOf<typeof policy>, setting: PolicyContext): Policy {
   const { groups, assurance, breakGlass, agents } = setting;
   const { timeZone, onePersonMeets } = read;
   const { denials: denyThreshold, ...times } = read.defaults;
@@ -130,16 +130,16 @@ export function policyOf(read: s.ValueOf<typeof policy>, setting: PolicyContext)
   }));
   const context = { zone: timeZone, calendars, assurance, defaults, onePersonMeets };
   const canonical = {
-    rules: read.rules.map((one) => ruleOf(one, context)),
-    freezes: read.freezes.map((one) => freezeOf(one, context)),
+    rules: read.rules.map((one) => toRule(one, context)),
+    freezes: read.freezes.map((one) => toFreeze(one, context)),
     defaults,
     groups,
     ...(calendars.length > 0 && { calendars }),
-    ...(breakGlass && { breakGlass: breakGlassOf(breakGlass, context) }),
+    ...(breakGlass && { breakGlass: toBreakGlass(breakGlass, context) }),
   };
   const meant = { ...canonical, rules: canonical.rules.map((one) => withExplicitDefaults(one, defaults)) };
   // Treated like a rule's requirement. The `agents` section itself is in the digest of the whole configuration.
-  const atLeast = agents && requirementOf(s.readSetting(approvals, { count: 1, from: agents.approvers }), context);
+  const atLeast = agents && toRequirement(s.readSetting(approvals, { count: 1, from: agents.approvers }), context);
   return {
     digest: digestOf(meant as unknown as Json),
     verbs: {},
@@ -162,10 +162,10 @@ function withExplicitDefaults(one: Rule, defaults: Policy["defaults"]): object {
 
 type RuleContext = ConditionContext & ApprovalsContext & { readonly assurance: Assurance };
 
-function ruleOf(read: s.ValueOf<typeof rule>, context: RuleContext): Rule {
+function toRule(read: s.ValueOf<typeof rule>, context: RuleContext): Rule {
   const { name: called, when, replaces = null, limits, undoIfWorse } = read;
-  const match = matchOf(when, context);
-  const effect = effectOf(read, context);
+  const match = toMatch(when, context);
+  const effect = toEffect(read, context);
   // A rule that allows without naming an assurance asks for the configured one.
   const isOpen = effect.kind === "deny" || context.assurance === "none";
   return {
@@ -178,26 +178,26 @@ function ruleOf(read: s.ValueOf<typeof rule>, context: RuleContext): Rule {
   };
 }
 
-function effectOf(
+function toEffect(
   { deny, approvals: asked, allow }: s.ValueOf<typeof rule>,
   context: ApprovalsContext,
 ): Rule["effect"] {
   if (deny !== undefined) return { kind: "deny", reason: deny };
-  if (asked !== undefined) return { kind: "approvals", requirement: requirementOf(asked, context) };
+  if (asked !== undefined) return { kind: "approvals", requirement: toRequirement(asked, context) };
   return allow === true ? { kind: "allow" } : { kind: "deny", reason: "The rule says nothing." };
 }
 
-function freezeOf(
+function toFreeze(
   { name: called, when, reason, ...window }: s.ValueOf<typeof freeze>,
   context: ConditionContext,
 ): Freeze {
-  return { name: called, match: matchOf(when, context), window: windowOf(window, context), reason };
+  return { name: called, match: toMatch(when, context), window: toWindow(window, context), reason };
 }
 
 type Window = Pick<s.ValueOf<typeof freeze>, "between" | "weekly" | "calendars">;
 
-function windowOf({ between, weekly: hours, calendars = [] }: Window, context: ConditionContext): Freeze["window"] {
+function toWindow({ between, weekly: hours, calendars = [] }: Window, context: ConditionContext): Freeze["window"] {
   if (between !== undefined) return { kind: "between", ...between };
   if (hours !== undefined) return weeklyWindow(hours, context.zone);
-  return { kind: "calendars", calendars: calendarsOf(calendars, context.calendars) };
+  return { kind: "calendars", calendars: resolveCalendars(calendars, context.calendars) };
 }

@@ -36,7 +36,7 @@ export function priceProblems({ file, clusters }: Config): readonly s.Problem[] 
     .filter((name) => !names.includes(name))
     .map((name) => ({
       path: ["prices", "clusters", name],
-      says: `There is no cluster “${name}”. Clusters: ${names.join(", ")}.`,
-      came: name,
+      message: `There is no cluster “${name}”. Clusters: ${names.join(", ")}.`,
+      actual: name,
     }));
 }

@@ -24,13 +24,13 @@ export function promotionProblems({ promotion: { environments, namespaces }, clu
   const ofOrder = environments.flatMap((one, index) => {
     const path = ["promotion", "environments", index];
     const isRepeated = environments.indexOf(one) < index;
-    return isRepeated ? [{ path, says: `“${one}” is listed twice.` }] : unlessKnown(path, "environment", one, known);
+    return isRepeated ? [{ path, message: `“${one}” is listed twice.` }] : unlessKnown(path, "environment", one, known);
   });
   const ofNamespaces = namespaces.flatMap((names, index) =>
     Object.entries(names).flatMap(([environment, called]) => {
       const path = ["promotion", "namespaces", index, environment];
       const isRepeated = namespaces.findIndex((other) => other[environment] === called) < index;
-      if (isRepeated) return [{ path, says: `“${called}” is listed twice for ${environment}.` }];
+      if (isRepeated) return [{ path, message: `“${called}” is listed twice for ${environment}.` }];
       return unlessKnown(path, "environment", environment, known);
     }),
   );

@@ -37,14 +37,14 @@ export function reportProblems(
   }: { readonly reports: readonly ReportConfig[]; readonly accounts: readonly AccountConfig[] },
   checkCommand: (command: string) => string | null = () => null,
 ): readonly s.Problem[] {
-  const known = accounts.map((one) => one.name);
+  const known = accounts.map((account) => account.name);
   return all.flatMap(({ account, command, days, dayOfMonth }, index) => {
-    const says = checkCommand(command);
+    const message = checkCommand(command);
     const hasOneTime = (days.length === 0) !== (dayOfMonth === undefined);
     return [
-      ...(hasOneTime ? [] : [{ path: ["reports", index], says: "A report needs either `days` or `dayOfMonth`." }]),
+      ...(hasOneTime ? [] : [{ path: ["reports", index], message: "A report needs either `days` or `dayOfMonth`." }]),
       ...unlessKnown(["reports", index, "account"], "account", account, known),
-      ...(says === null ? [] : [{ path: ["reports", index, "command"], says, came: command }]),
+      ...(message === null ? [] : [{ path: ["reports", index, "command"], message, actual: command }]),
     ];
   });
 }

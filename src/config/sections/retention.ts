@@ -42,8 +42,8 @@ export function retentionProblems(config: Config): readonly s.Problem[] {
   const written = (key: string): string => textAt(config.file, "retention", key);
   const problem = (key: string, why: string): s.Problem => ({
     path: ["retention", key],
-    says: `“${written(key)}” is too short: ${why}.`,
-    came: written(key),
+    message: `“${written(key)}” is too short: ${why}.`,
+    actual: written(key),
   });
   const min = `at least ${formatWholeDaysOrHours(floor.ms)}, ${floor.what}`;
   const found = [

@@ -41,12 +41,12 @@ function problems(written: Json): readonly s.Problem[] {
     ...checkAuth(written),
     ...(shape.test(project)
       ? []
-      : [{ path: ["project"], says: `Write it like ${isJira ? "OPS" : "acme/shop"}.`, came: project }]),
+      : [{ path: ["project"], message: `Write it like ${isJira ? "OPS" : "acme/shop"}.`, actual: project }]),
     ...(isUnsafe
-      ? [{ path: ["url"], says: "Write https, or set allowPrivateNetwork: http is for private networks only." }]
+      ? [{ path: ["url"], message: "Write https, or set allowPrivateNetwork: http is for private networks only." }]
       : []),
     ...["issueType", "fields", "page"]
       .filter((key) => !isJira && at(written, key) !== undefined)
-      .map((key) => ({ path: [key], says: "Only Jira has this setting. Leave it out." })),
+      .map((key) => ({ path: [key], message: "Only Jira has this setting. Leave it out." })),
   ];
 }

@@ -1,8 +1,8 @@
 // Defines the `watches` section: the account that watches read as, and the channels that the configuration gives watches.
 import type { Config } from "../../core/config/config.ts";
 import * as s from "../../core/config/settings.ts";
-import { labelSelectorOf } from "../../core/kube/label-selector.ts";
-import { watchableKinds, watchTopics, workloadOf } from "../../core/records/watch.ts";
+import { parseLabelSelector } from "../../core/kube/label-selector.ts";
+import { parseWorkload, watchableKinds, watchTopics } from "../../core/records/watch.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { unlessText } from "../checks.ts";
 import { channel, name } from "../kinds.ts";
@@ -18,12 +18,12 @@ const watch = s.object("A watch. It covers what fits all of its keys.", [], {
   namespace: namespace("Its namespace. Default: all.", { examples: ["shop"] }),
   workload: s.text(`One workload of the namespace, as KIND/NAME. Kinds: ${kinds}.`, {
     examples: ["deployment/checkout"],
-    check: unlessText((text) => workloadOf(text) !== null, `is not KIND/NAME with one of these kinds: ${kinds}.`),
+    check: unlessText((text) => parseWorkload(text) !== null, `is not KIND/NAME with one of these kinds: ${kinds}.`),
   }),
   selector: s.text("A label selector.", {
     examples: ["team=shop"],
     check: unlessText(
-      (text) => !isRefusal(labelSelectorOf(text)),
+      (text) => !isRefusal(parseLabelSelector(text)),
       "is not a label selector; write one such as team=shop,tier!=cache.",
     ),
   }),
@@ -60,11 +60,12 @@ export function watchProblems({
   accounts,
   clusters,
 }: Pick<Config, "watches" | "accounts" | "clusters">): readonly s.Problem[] {
-  const knownAccounts = accounts.map((one) => one.name);
-  const knownClusters = clusters.map((one) => one.name);
+  const knownAccounts = accounts.map((account) => account.name);
+  const knownClusters = clusters.map((cluster) => cluster.name);
   const ofAccount = (path: s.Problem["path"], account?: string) =>
     account === undefined ? [] : unlessKnown([...path, "account"], "account", account, knownAccounts);
-  const problemIf = (isWrong: boolean, path: s.Problem["path"], says: string) => (isWrong ? [{ path, says }] : []);
+  const problemIf = (isWrong: boolean, path: s.Problem["path"], message: string) =>
+    isWrong ? [{ path, message }] : [];
   return [
     ...ofAccount(["watches"], section.account),
     ...section.channels.flatMap((one, index) => {

@@ -2,13 +2,13 @@
 import type { FiredAlert } from "../records/alert.ts";
 
 export const diagnoseCommand = (first: FiredAlert, all: readonly FiredAlert[]): string =>
-  `diagnose ${targetOf(first, all)}`.trim();
+  `diagnose ${formatTarget(first, all)}`.trim();
 
 /** Labels are untrusted, so only a valid Kubernetes name may become part of a command. */
 const isName = (text: string): boolean => /^[a-z0-9][a-z0-9.-]{0,252}$/.test(text);
 
 /** The narrowest of workload, node, namespace and cluster that all the alerts are about. */
-function targetOf({ cluster, namespace, workload, object }: FiredAlert, all: readonly FiredAlert[]): string {
+function formatTarget({ cluster, namespace, workload, object }: FiredAlert, all: readonly FiredAlert[]): string {
   const on = cluster === null ? "" : `${cluster}:`;
   if (object?.kind === "Node" && isName(object.name) && all.every((one) => one.object?.name === object.name))
     return `${on}node/${object.name}`;

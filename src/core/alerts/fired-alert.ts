@@ -9,8 +9,8 @@ import { alertSubject, formatAlertObject, isDataSourceAlert } from "./subject.ts
 type Labels = Readonly<Record<string, string>>;
 
 /** `senders` are the servers that may have sent the alert. */
-export function firedAlert(
-  of: {
+export function parseFiredAlert(
+  input: {
     readonly labels: Labels;
     readonly annotations: Labels;
     readonly since: number;
@@ -21,25 +21,25 @@ export function firedAlert(
   },
   senders: readonly ClusterScope[],
 ): FiredAlert {
-  const { labels, annotations, since, generatorUrl = "", dashboardUrl = "", panelUrl = "" } = of;
+  const { labels, annotations, since, generatorUrl = "", dashboardUrl = "", panelUrl = "" } = input;
   const { namedBy: _, ...subject } = alertSubject(labels);
   const panel = safeLink([panelUrl]);
   const query = URL.parse(generatorUrl, "http://prometheus")?.searchParams.get("g0.expr") ?? "";
   return {
     name: oneLine(labels.alertname || "An alert without a name", 100),
-    ...wordsOf(labels, annotations),
+    ...readSummary(labels, annotations),
     severity: oneLine(labels.severity ?? "", 40).toLowerCase(),
     since,
-    ...clusterIn(labels, senders),
+    ...readCluster(labels, senders),
     ...subject,
-    runbook: linkIn(annotations, /^runbook/i),
-    dashboard: linkIn(annotations, /^(dashboard|grafana)/i) ?? safeLink([dashboardUrl]),
+    runbook: readLink(annotations, /^runbook/i),
+    dashboard: readLink(annotations, /^(dashboard|grafana)/i) ?? safeLink([dashboardUrl]),
     ...(panel === null ? {} : { panel }),
     query: query === "" || query.length > 2_000 ? null : query,
   };
 }
 
-function wordsOf({ alertname = "" }: Labels, annotations: Labels): Pick<FiredAlert, "summary" | "description"> {
+function readSummary({ alertname = "" }: Labels, annotations: Labels): Pick<FiredAlert, "summary" | "description"> {
   // These alerts keep their rule's annotations, although the problem described there was never measured.
   if (isDataSourceAlert(alertname))
     return { summary: `Grafana ${alertname === "DatasourceError" ? "could not run the query" : "got no data"}` };
@@ -48,7 +48,7 @@ function wordsOf({ alertname = "" }: Labels, annotations: Labels): Pick<FiredAle
   return description === "" || description === summary ? { summary } : { summary, description };
 }
 
-function clusterIn(labels: Labels, senders: readonly ClusterScope[]): Pick<FiredAlert, "cluster" | "unknownCluster"> {
+function readCluster(labels: Labels, senders: readonly ClusterScope[]): Pick<FiredAlert, "cluster" | "unknownCluster"> {
   const found = clusterOfLabels(senders, labels);
   if (typeof found === "string") return { cluster: found };
   const value = oneLine(found.value, 200).replaceAll(/[^\w.:/@-]/g, "?");
@@ -74,7 +74,7 @@ export const isHeartbeat = ({ name, object }: FiredAlert): boolean =>
 
 export const reportsNoTrouble = (alert: FiredAlert): boolean => alert.severity === "none" || isHeartbeat(alert);
 
-function linkIn(annotations: Labels, key: RegExp): string | null {
+function readLink(annotations: Labels, key: RegExp): string | null {
   return safeLink(Object.entries(annotations).flatMap(([name, value]) => (key.test(name) ? [value] : [])));
 }
 

@@ -38,7 +38,7 @@ const sharedJob = /^kubernetes-(pods|services?|nodes|apiservers)/;
 
 /** The suffix that a controller adds to a pod's name. Kubernetes generates no vowels. */
 const podSuffix = /(-[bcdfghj-np-tv-xz0-9]{6,10})?-[bcdfghj-np-tv-xz2-9]{5}$|-\d+$/;
-const same = (name: string): string => name;
+const unchanged = (name: string): string => name;
 
 /** Kinds that have their own label, each with a way to derive the workload's name. The first match wins. */
 const labelledKinds: readonly (readonly [kind: string, label: string, workload?: (name: string) => string])[] = [
@@ -49,11 +49,11 @@ const labelledKinds: readonly (readonly [kind: string, label: string, workload?:
   ["PersistentVolume", "persistentvolume"],
   // A CronJob names its Jobs after the minute of their start.
   ["Job", "job_name", (name) => name.replace(/-\d{8,10}$/, "")],
-  ["Deployment", "deployment", same],
-  ["StatefulSet", "statefulset", same],
-  ["DaemonSet", "daemonset", same],
-  ["CronJob", "cronjob", same],
-  ["Rollout", "rollout", same],
+  ["Deployment", "deployment", unchanged],
+  ["StatefulSet", "statefulset", unchanged],
+  ["DaemonSet", "daemonset", unchanged],
+  ["CronJob", "cronjob", unchanged],
+  ["Rollout", "rollout", unchanged],
   ["ReplicaSet", "replicaset", (name) => name.replace(/-[bcdfghj-np-tv-xz2-9]{6,10}$/, "")],
   ["ResourceQuota", "resourcequota"],
   ["Ingress", "ingress"],
@@ -71,15 +71,15 @@ const namedKinds: readonly (readonly [kind: string, by: RegExp])[] = [
   ["Certificate", /cert-?manager|certificate/],
 ];
 
-interface Found {
+interface FoundObject {
   readonly label: string;
   readonly name: string;
 }
-type Named = Found & { readonly kind: string; readonly workload?: string | undefined };
+type NamedObject = FoundObject & { readonly kind: string; readonly workload?: string | undefined };
 
 /** Reads labels by their plain names, whichever collector wrote them. */
 class Reader {
-  readonly #labels = new Map<string, Found>();
+  readonly #labels = new Map<string, FoundObject>();
 
   constructor(labels: Labels) {
     for (const [label, name] of Object.entries(labels))
@@ -91,14 +91,14 @@ class Reader {
   }
 
   /** Without `honorLabels`, Prometheus renames a metric's own label to `exported_…`, so that one comes first. */
-  all(...keys: readonly string[]): readonly Found[] {
+  all(...keys: readonly string[]): readonly FoundObject[] {
     return keys
       .flatMap((key) => [`exported_${key}`, key, `k8s_${key}_name`, `kubernetes_${key}`, `kubernetes_${key}_name`])
       .flatMap((key) => this.#labels.get(key) ?? []);
   }
 
   /** Only valid Kubernetes names. */
-  names(...keys: readonly string[]): readonly Found[] {
+  names(...keys: readonly string[]): readonly FoundObject[] {
     return this.all(...keys)
       .map(({ label, name }) => ({ label, name: name.toLowerCase() }))
       .filter(({ name }) => /^[a-z0-9][a-z0-9._-]{0,252}$/.test(name));
@@ -114,7 +114,7 @@ const plainLabel = (label: string): string =>
 
 export function alertSubject(labels: Labels): AlertSubject {
   const read = new Reader(labels);
-  const named = objectIn(read);
+  const named = findObject(read);
   const [namespace] = read.names(
     ...(named?.kind === "Secret" ? ["secret_namespace"] : []),
     "namespace",
@@ -123,7 +123,7 @@ export function alertSubject(labels: Labels): AlertSubject {
   );
   const object = named === null ? null : { kind: named.kind, name: named.name };
   const namedBy = named === null ? [] : [named.label];
-  const workload = named === null ? null : workloadOf(named, read);
+  const workload = named === null ? null : workloadName(named, read);
   if (namespace === undefined) return { object, namespace: null, workload, namedBy };
   if (named !== null && workload === null && isOutsideNamespaces(named, read))
     return { object, namespace: null, workload, exporterNamespace: namespace.name, namedBy };
@@ -131,25 +131,26 @@ export function alertSubject(labels: Labels): AlertSubject {
 }
 
 /** A Probe gives its own namespace to what it probes. A ServiceMonitor gives the exporter's, with its service and pod. */
-function isOutsideNamespaces({ kind }: Named, read: Reader): boolean {
-  if (kind === "Node" || kind === "Host") return isOfMachine(read) || exporters.test(scraped(read));
+function isOutsideNamespaces({ kind }: NamedObject, read: Reader): boolean {
+  if (kind === "Node" || kind === "Host") return isOfMachine(read) || exporters.test(findScrapeTarget(read));
   if (kind !== "Address") return ["PersistentVolume", "APIService", "Component"].includes(kind);
   return read.text("exported_namespace") === "" && /blackbox/.test(`${read.text("service")} ${read.text("pod")}`);
 }
 
-function objectIn(read: Reader): Named | null {
+function findObject(read: Reader): NamedObject | null {
   const alert = read.text("alertname");
   const [rule] = read.all("rulename");
   // These alerts carry their rule's labels, but report nothing about the rule's subject.
-  if (isDataSourceAlert(alert)) return rule === undefined ? null : { ...shown(rule), kind: "Rule" };
+  if (isDataSourceAlert(alert)) return rule === undefined ? null : { ...redactAddress(rule), kind: "Rule" };
   // In these alerts the exporter itself is failing.
   const [target] = alert === "TargetDown" ? read.names("service", "job") : [];
   if (target !== undefined) return { ...target, kind: "Service", workload: target.name };
   const own = byOwnLabel(read) ?? byNameLabel(read);
   // A Probe may find its addresses in Ingresses.
   if (own !== null && own.kind !== "Ingress") return own;
-  const outside = probed(read) ?? own ?? ofControlPlane(read) ?? (isOfMachine(read) ? machineOf(read) : null);
-  return outside ?? running(read) ?? machineOf(read);
+  const outside =
+    findProbeTarget(read) ?? own ?? findControlPlanePart(read) ?? (isOfMachine(read) ? findMachine(read) : null);
+  return outside ?? findRunningObject(read) ?? findMachine(read);
 }
 
 /** Whether the alert is about a machine, even if its other labels name a pod or service. */
@@ -160,7 +161,7 @@ function isOfMachine(read: Reader): boolean {
 
 export const isDataSourceAlert = (name: string): boolean => name === "DatasourceNoData" || name === "DatasourceError";
 
-function byOwnLabel(read: Reader): Named | null {
+function byOwnLabel(read: Reader): NamedObject | null {
   for (const [kind, label, workload] of labelledKinds) {
     const [found] = read.names(label, ...(label === "job_name" ? ["k8s_job_name"] : []));
     if (found !== undefined) return { ...found, kind, workload: workload?.(found.name) };
@@ -168,11 +169,11 @@ function byOwnLabel(read: Reader): Named | null {
   return null;
 }
 
-function byNameLabel(read: Reader): Named | null {
+function byNameLabel(read: Reader): NamedObject | null {
   const [found] = read.names("name");
   // cAdvisor's `name` is a container's id, and the node exporter's a unit of systemd.
-  if (found === undefined || /kubelet|cadvisor|node[-_]?exporter/.test(scraped(read))) return null;
-  const hints = [read.text("alertname").toLowerCase(), scraped(read)];
+  if (found === undefined || /kubelet|cadvisor|node[-_]?exporter/.test(findScrapeTarget(read))) return null;
+  const hints = [read.text("alertname").toLowerCase(), findScrapeTarget(read)];
   const own = read.text("customresource_kind") || read.text("kind");
   const isApplication = ["dest_server", "sync_status", "health_status"].some((key) => read.text(key) !== "");
   const kind = isApplication
@@ -184,25 +185,25 @@ function byNameLabel(read: Reader): Named | null {
 }
 
 /** The name of what Prometheus scraped. Rules that aggregate drop some of these labels. */
-const scraped = (read: Reader): string =>
+const findScrapeTarget = (read: Reader): string =>
   ["job", "service", "app", "app_kubernetes_io_name"]
     .map((key) => read.text(key))
     .join(" ")
     .toLowerCase();
 
-function probed(read: Reader): Named | null {
+function findProbeTarget(read: Reader): NamedObject | null {
   // The probes of a pod are the kubelet's.
   const isProbe =
-    /blackbox|(^|[\s/])probe/.test(scraped(read)) ||
+    /blackbox|(^|[\s/])probe/.test(findScrapeTarget(read)) ||
     (/^(blackbox|probe)/i.test(read.text("alertname")) && read.all("pod").length === 0);
   const all = read.all("instance", ...(isProbe ? ["target"] : []));
   const address = all.find(({ name }) => /^[a-z]+:\/\//i.test(name)) ?? (isProbe ? all[0] : undefined);
-  if (address !== undefined) return { ...shown(address), kind: "Address" };
-  const [server] = serverExporters.test(scraped(read)) ? read.all("server", "target") : [];
-  return server === undefined ? null : { ...shown(server), kind: "Address" };
+  if (address !== undefined) return { ...redactAddress(address), kind: "Address" };
+  const [server] = serverExporters.test(findScrapeTarget(read)) ? read.all("server", "target") : [];
+  return server === undefined ? null : { ...redactAddress(server), kind: "Address" };
 }
 
-function ofControlPlane(read: Reader): Named | null {
+function findControlPlanePart(read: Reader): NamedObject | null {
   const job = read.text("job");
   const part = /kube|^apiserver$/.test(job) ? controlPlane.exec(job)?.[1] : undefined;
   if (part === undefined) return null;
@@ -210,26 +211,26 @@ function ofControlPlane(read: Reader): Named | null {
 }
 
 /** A pod, or else a service or workload. */
-function running(read: Reader): Named | null {
+function findRunningObject(read: Reader): NamedObject | null {
   const pod = read.names("pod", "pod_name").find((one) => !isExportersPod(one, read));
   if (pod !== undefined) return { ...pod, kind: "Pod", workload: pod.name.replace(podSuffix, "") };
-  const [service] = [...ownersIn(read), ...servicesIn(read)];
+  const [service] = [...findOwners(read), ...findServices(read)];
   if (service === undefined) return null;
   return { ...service, kind: /^(exported_)?service$/.test(service.label) ? "Service" : "Workload" };
 }
 
 /** An exporter's pod can be in trouble too: kube-state-metrics then gives its `uid`, and the kubelet reports on any pod. */
-function isExportersPod({ label, name }: Found, read: Reader): boolean {
+function isExportersPod({ label, name }: FoundObject, read: Reader): boolean {
   if (label.startsWith("exported_") || read.text("uid") !== "") return false;
   const exporter = exporters.exec(name)?.[0];
   if (exporter === undefined) return false;
-  const source = exporters.exec(scraped(read))?.[0];
+  const source = exporters.exec(findScrapeTarget(read))?.[0];
   if (source !== undefined && source.replace(/[-_]/, "") !== exporter.replace(/[-_]/, "")) return false;
   return !/^(Kube(rnetes)?)?(Pod|Container|CPUThrottling)/.test(read.text("alertname"));
 }
 
 /** Returns the machine, or the scrape job if the labels name no machine. */
-function machineOf(read: Reader): Named | null {
+function findMachine(read: Reader): NamedObject | null {
   const [node] = read.names("node", "node_name", "nodename");
   const [instance] = read.all("instance");
   const job = read.names("job").find(({ name }) => !exporters.test(name) && !sharedJob.test(name));
@@ -238,22 +239,22 @@ function machineOf(read: Reader): Named | null {
   if (job !== undefined && (instance === undefined || job.label === "exported_job"))
     return { ...job, kind: "Workload", workload: job.name };
   // The address of these targets is that of the exporter's pod.
-  if (instance === undefined || (job === undefined && /kube-state-metrics|pushgateway/.test(scraped(read))))
+  if (instance === undefined || (job === undefined && /kube-state-metrics|pushgateway/.test(findScrapeTarget(read))))
     return null;
-  const { name } = shown(instance);
+  const { name } = redactAddress(instance);
   // kube-prometheus and GKE put the node's name there.
-  const isNode = /^[a-z][a-z0-9.-]*$/.test(name) && /kubelet|cadvisor|node[-_]?exporter/.test(scraped(read));
+  const isNode = /^[a-z][a-z0-9.-]*$/.test(name) && /kubelet|cadvisor|node[-_]?exporter/.test(findScrapeTarget(read));
   if (isNode) return { ...instance, kind: "Node" };
   return { ...instance, kind: "Host", name: job === undefined ? name.replace(/:\d+$/, "") : name, workload: job?.name };
 }
 
 /** GKE names the controller of the pod that it scraped, which may be an exporter. */
-const ownersIn = (read: Reader): readonly Found[] => [
+const findOwners = (read: Reader): readonly FoundObject[] => [
   ...read.names("workload"),
   ...read.names("top_level_controller_name").filter(({ name }) => !exporters.test(name)),
 ];
 
-function servicesIn(read: Reader): readonly Found[] {
+function findServices(read: Reader): readonly FoundObject[] {
   const callee = read.text("destination_workload_namespace");
   const isCalleeHere = [callee, ""].includes(read.text("namespace"));
   return read
@@ -267,19 +268,19 @@ function servicesIn(read: Reader): readonly Found[] {
     .filter(({ name }) => !exporters.test(name) && name !== "unknown");
 }
 
-function workloadOf({ kind, workload }: Named, read: Reader): string | null {
+function workloadName({ kind, workload }: NamedObject, read: Reader): string | null {
   if (["Rule", "Component", "Node", "PersistentVolume", "APIService"].includes(kind)) return null;
   const isRunning = ["Pod", "Service", "Workload"].includes(kind);
   if (!isRunning && workload !== undefined) return workload;
-  const isExporter = ({ name }: Found): boolean =>
+  const isExporter = ({ name }: FoundObject): boolean =>
     isRunning
       ? kind === "Pod" && /-(metrics|headless|operated)$/.test(name)
       : controllers.test(name) || serverExporters.test(name);
-  return [...ownersIn(read), ...servicesIn(read)].find((one) => !isExporter(one))?.name ?? workload ?? null;
+  return [...findOwners(read), ...findServices(read)].find((one) => !isExporter(one))?.name ?? workload ?? null;
 }
 
 /** An address may hold a password or a token. */
-function shown({ label, name }: Found): Found {
+function redactAddress({ label, name }: FoundObject): FoundObject {
   const bare = name.includes("://") ? name.replace(/\/\/[^/]*@/, "//").replace(/[?#].*/s, "") : name;
   return { label, name: oneLine(redact(bare), 120) };
 }

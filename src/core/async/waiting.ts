@@ -9,6 +9,6 @@ const listener = new AsyncLocalStorage<OnWait>();
 export const watchWaits = <T>(onWait: OnWait, work: () => T): T => listener.run(onWait, work);
 
 /** `source` is the name that people see. Without a listener this only returns the answer. */
-export function waitingFor<T>(source: string, answer: Promise<T>): Promise<T> {
+export function trackWait<T>(source: string, answer: Promise<T>): Promise<T> {
   return answer.finally(listener.getStore()?.(source));
 }

@@ -2,7 +2,7 @@
 import type { Clock } from "../ports/clock.ts";
 
 /** The promise's value, or `late` when it takes longer than `ms`. The promise's own failure is passed on. */
-export async function within<T, L>(clock: Clock, ms: number, promise: Promise<T>, late: () => L): Promise<T | L> {
+export async function withTimeout<T, L>(clock: Clock, ms: number, promise: Promise<T>, late: () => L): Promise<T | L> {
   const stop = new AbortController();
   try {
     return await Promise.race([promise, clock.wait(ms, stop.signal).then(late)]);

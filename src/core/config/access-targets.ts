@@ -51,7 +51,7 @@ export function useCaseName({ id, values }: UseCase): string {
   return `${id}#${shortDigest(digestOf(values))}`;
 }
 
-export function useCaseIdIn(name: string): string {
+export function parseUseCaseId(name: string): string {
   return name.split("#")[0] ?? "";
 }
 
@@ -59,8 +59,8 @@ export function useCaseIdIn(name: string): string {
  * Returns the system's own name for a role. Plans, audit records and grants store this name, so a later change of the
  * mapping does not affect them.
  */
-export function membershipOf(target: AccessTargetConfig, role: string): string | null {
-  const of = target.roles.get(role);
-  if (of === undefined) return null;
-  return typeof of === "string" ? of : useCaseName(of);
+export function membershipName(target: AccessTargetConfig, role: string): string | null {
+  const mapped = target.roles.get(role);
+  if (mapped === undefined) return null;
+  return typeof mapped === "string" ? mapped : useCaseName(mapped);
 }

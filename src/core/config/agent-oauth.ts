@@ -22,7 +22,7 @@ export const mcpPath = "/mcp";
 export const resourceMetadataPath = "/.well-known/oauth-protected-resource";
 
 /** The resource that tokens are requested for (RFC 8707). Clients compare it with their normalized server URL. */
-export const resourceOf = (baseUrl: string): string => `${new URL(baseUrl).origin}${mcpPath}`;
+export const resourceUrl = (baseUrl: string): string => `${new URL(baseUrl).origin}${mcpPath}`;
 
 /** Returns the scope that a client requests from the provider. */
 export const requestedScope = ({ scopePrefix = "", scopes }: AgentOAuth, scope: AgentScope): string =>

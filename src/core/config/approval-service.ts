@@ -6,14 +6,15 @@ import { dayMs } from "../time/duration.ts";
 import { readDuration } from "../verbs/read-args.ts";
 import * as s from "./settings.ts";
 
-const matching = (pattern: string, example: string) => s.kind<string>({ type: "string", pattern, examples: [example] });
-const address = (example: string) => matching("^https?://[^ @?#]{1,300}$", example);
+const patternSetting = (pattern: string, example: string) =>
+  s.kind<string>({ type: "string", pattern, examples: [example] });
+const urlSetting = (example: string) => patternSetting("^https?://[^ @?#]{1,300}$", example);
 
 const caller = s.object(
   "One gateway or pipeline.",
   ["name", "tokenEnv"],
   {
-    name: matching(
+    name: patternSetting(
       "^[a-z0-9][a-z0-9-]{0,31}$",
       "gateway",
     )("Its name on cards, in rules, and in `aud` of its statements."),
@@ -31,7 +32,7 @@ const caller = s.object(
     validFor: s.duration("How long an approval is valid once it is signed, from 1m to 24h.", { default: "10m" }),
     callbacks: s.list(
       "The only addresses that it may name as `callback`.",
-      address("https://ci.example.com/countersign")("A whole address."),
+      urlSetting("https://ci.example.com/countersign")("A whole address."),
       { default: [], maxItems: 20 },
     ),
     caFile: s.file("A file of certificates (PEM) to trust for its callbacks instead of the usual ones."),
@@ -43,39 +44,39 @@ const caller = s.object(
 export const serviceSection: s.Section<ServiceSettings> = {
   name: approvalService,
   setting: s.object("Lets gateways and pipelines ask for approvals: `POST /approvals`.", ["issuer", "callers"], {
-    issuer: address("https://countersign.example.com")(
+    issuer: urlSetting("https://countersign.example.com")(
       "The bot's address for callers. It is `iss` of every statement.",
     ),
     callers: s.list("Who may ask.", caller, {
       minItems: 1,
       maxItems: 100,
-      check: (written) => [...twice(written, "name"), ...twice(written, "tokenEnv")],
+      check: (written) => [...findDuplicates(written, "name"), ...findDuplicates(written, "tokenEnv")],
     }),
   }),
 };
 
-function twice(callers: Json, key: string): readonly s.Problem[] {
+function findDuplicates(callers: Json, key: string): readonly s.Problem[] {
   const all = listAt(callers).map((one) => textAt(one, key));
-  return all.flatMap((came, index) =>
-    all.indexOf(came) === index
+  return all.flatMap((actual, index) =>
+    all.indexOf(actual) === index
       ? []
-      : [{ path: [index, key], says: `Two callers have the ${key} “${came}”. Give each its own.`, came }],
+      : [{ path: [index, key], message: `Two callers have the ${key} “${actual}”. Give each its own.`, actual }],
   );
 }
 
 function lengthProblems(written: Json): readonly s.Problem[] {
-  const came = textAt(written, "validFor");
-  const ms = readDuration(came || "10m");
+  const actual = textAt(written, "validFor");
+  const ms = readDuration(actual || "10m");
   const fits = typeof ms === "number" && ms >= 60_000 && ms <= dayMs;
-  return fits ? [] : [{ path: ["validFor"], says: "Write a time from 1m to 24h.", came }];
+  return fits ? [] : [{ path: ["validFor"], message: "Write a time from 1m to 24h.", actual }];
 }
 
 function callbackProblems(written: Json): readonly s.Problem[] {
   return listAt(written, "callbacks").flatMap((one, index) => {
-    const [path, came] = [["callbacks", index], String(one)];
-    if (!URL.canParse(came))
-      return [{ path, says: "Write an address such as https://ci.example.com/countersign.", came }];
-    if (came.startsWith("https:") || at(written, "allowPrivateNetwork") === true) return [];
-    return [{ path, says: "Write https, or set allowPrivateNetwork: http is for private networks only." }];
+    const [path, actual] = [["callbacks", index], String(one)];
+    if (!URL.canParse(actual))
+      return [{ path, message: "Write an address such as https://ci.example.com/countersign.", actual }];
+    if (actual.startsWith("https:") || at(written, "allowPrivateNetwork") === true) return [];
+    return [{ path, message: "Write https, or set allowPrivateNetwork: http is for private networks only." }];
   });
 }

@@ -2,10 +2,10 @@
 import { at, type Json, mapAt, textAt } from "../json/json.ts";
 import * as s from "./settings.ts";
 
-const matching = (pattern: string) => s.kind<string>({ type: "string", pattern });
+const patternSetting = (pattern: string) => s.kind<string>({ type: "string", pattern });
 
 const basic = s.object("HTTP Basic authentication.", ["user", "passwordEnv"], {
-  user: matching("^[^:\\x00-\\x1f]{1,200}$")("The user. Put a number in quotes.", { examples: ["countersign"] }),
+  user: patternSetting("^[^:\\x00-\\x1f]{1,200}$")("The user. Put a number in quotes.", { examples: ["countersign"] }),
   passwordEnv: s.variable("The environment variable with the password."),
 });
 
@@ -13,7 +13,7 @@ const oauth2 = s.object(
   "OAuth 2.0 client credentials. The token is kept until shortly before it expires, or until a 401.",
   ["tokenUrl", "clientId", "clientSecretEnv"],
   {
-    tokenUrl: matching("^https?://[^ @#]{1,300}$")(
+    tokenUrl: patternSetting("^https?://[^ @#]{1,300}$")(
       "The token endpoint. The server's `allowPrivateNetwork` holds for it too.",
       {
         examples: ["https://id.example.com/oauth2/token"],
@@ -34,14 +34,14 @@ const oauth2 = s.object(
 );
 
 const aws = s.object("AWS Signature Version 4, with the bot's AWS credentials.", ["region", "service"], {
-  region: matching("^[a-z]+(-[a-z]+)+-[0-9]+$")("The server's region.", { examples: ["eu-west-1"] }),
-  service: matching("^[a-z0-9-]{1,40}$")(
+  region: patternSetting("^[a-z]+(-[a-z]+)+-[0-9]+$")("The server's region.", { examples: ["eu-west-1"] }),
+  service: patternSetting("^[a-z0-9-]{1,40}$")(
     "`aps` for Prometheus, `es` for OpenSearch, `aoss` for OpenSearch Serverless.",
     {
       examples: ["aps"],
     },
   ),
-  roleArn: matching("^arn:[a-z-]+:iam::[0-9]{12}:role/[!-~]{1,512}$")("A role to assume first.", {
+  roleArn: patternSetting("^arn:[a-z-]+:iam::[0-9]{12}:role/[!-~]{1,512}$")("A role to assume first.", {
     examples: ["arn:aws:iam::111122223333:role/metrics-reader"],
   }),
 });
@@ -74,7 +74,7 @@ export const auth = s.object(
     ),
     headers: s.map(
       "Header → its value, for values that are no secret.",
-      matching("^[!-~]([ -~]{0,498}[!-~])?$")("Its value.", { examples: ["shop"] }),
+      patternSetting("^[!-~]([ -~]{0,498}[!-~])?$")("Its value.", { examples: ["shop"] }),
     ),
     headersEnv: s.map("Header → the environment variable with its value, which is a secret.", s.variable("Its name.")),
   },
@@ -86,11 +86,11 @@ export type AuthConfig = s.ValueOf<typeof auth>;
 type Path = s.Problem["path"];
 
 /** The settings of `auth` that fill the Authorization header, as paths from the object that has `auth`. */
-export function authorizationsIn(server: Json): readonly Path[] {
+export function findAuthorizations(server: Json): readonly Path[] {
   const ways = ["basic", "tokenFile", "oauth2", "aws", "google", "azure"];
   return [
     ...ways.filter((way) => at(server, "auth", way) !== undefined).map((way) => ["auth", way]),
-    ...headersIn(mapAt(server, "auth"))
+    ...listHeaders(mapAt(server, "auth"))
       .filter(({ name }) => name === "authorization")
       .map(({ path }) => ["auth", ...path]),
   ];
@@ -110,26 +110,29 @@ export function checkAuth(
 ): readonly s.Problem[] {
   const [first, ...others] = [
     ...(at(server, ...tokenEnv) === undefined ? [] : [tokenEnv]),
-    ...authorizationsIn(server),
+    ...findAuthorizations(server),
   ];
   const problems = others.map((path) => ({
     path,
-    says: `“${first?.join(".")}” and “${path.join(".")}” both set the Authorization header. Keep one.`,
+    message: `“${first?.join(".")}” and “${path.join(".")}” both set the Authorization header. Keep one.`,
   }));
   if (first === undefined && needsCredential === true)
-    problems.push({ path: tokenEnv.slice(0, -1), says: "“tokenEnv” is missing. Write it, or a credential in “auth”." });
+    problems.push({
+      path: tokenEnv.slice(0, -1),
+      message: "“tokenEnv” is missing. Write it, or a credential in “auth”.",
+    });
   if (textAt(server, "url").startsWith("http:") && at(server, "auth", "clientCertificate") !== undefined)
     problems.push({
       path: ["auth", "clientCertificate"],
-      says: "A client certificate needs TLS. Write https in “url”.",
+      message: "A client certificate needs TLS. Write https in “url”.",
     });
   if (textAt(server, "auth", "oauth2", "tokenUrl").startsWith("http:") && at(server, "allowPrivateNetwork") !== true) {
-    const says = "Write https, or set allowPrivateNetwork: http is for private networks only.";
-    problems.push({ path: ["auth", "oauth2", "tokenUrl"], says });
+    const message = "Write https, or set allowPrivateNetwork: http is for private networks only.";
+    problems.push({ path: ["auth", "oauth2", "tokenUrl"], message });
   }
-  for (const { name, path } of at(server, "tenant") === undefined ? [] : headersIn(mapAt(server, "auth")))
+  for (const { name, path } of at(server, "tenant") === undefined ? [] : listHeaders(mapAt(server, "auth")))
     if (tenantHeaders.test(name))
-      problems.push({ path: ["auth", ...path], says: "“tenant” and this header both name the tenant. Keep one." });
+      problems.push({ path: ["auth", ...path], message: "“tenant” and this header both name the tenant. Keep one." });
   return problems;
 }
 
@@ -137,26 +140,29 @@ const tenantHeaders = /^(x-scope-orgid|thanos-tenant|accountid|projectid)$/;
 const ownHeaders =
   /^(host|accept(-encoding)?|content-(length|type|encoding)|transfer-encoding|connection|keep-alive|upgrade|expect|te|proxy-.*|idempotency-key)$/;
 
-function headersIn(written: Json): readonly { readonly name: string; readonly path: Path }[] {
+function listHeaders(written: Json): readonly { readonly name: string; readonly path: Path }[] {
   return ["headers", "headersEnv"].flatMap((key) =>
     Object.keys(mapAt(written, key)).map((name) => ({ name: name.toLowerCase(), path: [key, name] })),
   );
 }
 
 function checkHeaders(written: Json): readonly s.Problem[] {
-  return headersIn(written).flatMap(({ name, path }, index, all) => {
+  return listHeaders(written).flatMap(({ name, path }, index, all) => {
     if (!/^[a-z0-9][a-z0-9_.-]{0,99}$/.test(name))
-      return [{ path, says: "That is no header name. Write it like X-Api-Key." }];
-    if (ownHeaders.test(name)) return [{ path, says: "The bot sets this header itself. Leave it out." }];
+      return [{ path, message: "That is no header name. Write it like X-Api-Key." }];
+    if (ownHeaders.test(name)) return [{ path, message: "The bot sets this header itself. Leave it out." }];
     if (all.findIndex((one) => one.name === name) < index)
-      return [{ path, says: "This header is written twice. Keep one." }];
+      return [{ path, message: "This header is written twice. Keep one." }];
     const isSecret = path[0] === "headers" && (name === "authorization" || name === "cookie");
-    return isSecret ? [{ path, says: "Its value is a secret. Name its variable under “headersEnv”." }] : [];
+    return isSecret ? [{ path, message: "Its value is a secret. Name its variable under “headersEnv”." }] : [];
   });
 }
 
 function checkParams(written: Json): readonly s.Problem[] {
   return ["grant_type", "client_id", "client_secret", "scope"]
     .filter((name) => at(written, "oauth2", "params", name) !== undefined)
-    .map((name) => ({ path: ["oauth2", "params", name], says: "The other keys of “oauth2” set this. Leave it out." }));
+    .map((name) => ({
+      path: ["oauth2", "params", name],
+      message: "The other keys of “oauth2” set this. Leave it out.",
+    }));
 }

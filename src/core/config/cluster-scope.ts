@@ -31,7 +31,7 @@ export const emptyScope: ClusterScope = { clusters: [], known: [], label: null, 
 export const emptyView: ClusterView = { scope: emptyScope, clusters: [], matcher: null };
 
 /** If the server can't filter by cluster, the view covers all of its clusters. */
-export function viewOf(scope: ClusterScope, cluster: string | null): ClusterView {
+export function narrowToCluster(scope: ClusterScope, cluster: string | null): ClusterView {
   const { label } = scope;
   if (label === null) return { scope, clusters: scope.clusters, matcher: null };
   const clusters = cluster !== null && scope.clusters.includes(cluster) ? [cluster] : scope.clusters;
@@ -63,17 +63,17 @@ export function clusterOfLabels(senders: readonly ClusterScope[], labels: Labels
   const labelled = readings.filter(({ value }) => value !== "");
   const [first] = labelled;
   if (first !== undefined)
-    return only(labelled.map(({ scope, value }) => clusterNamed(scope, value))) ?? unknownBy(first);
+    return onlyCluster(labelled.map(({ scope, value }) => clusterNamed(scope, value))) ?? findUnknownCluster(first);
   // `cluster=staging` is not about production, even where another label is configured.
-  const named = only(senders.map((scope) => clusterNamed(scope, read(defaultLabel))));
+  const named = onlyCluster(senders.map((scope) => clusterNamed(scope, read(defaultLabel))));
   const label = senders.find((scope) => scope.label !== null)?.label ?? defaultLabel;
-  return named ?? only(senders.flatMap(({ clusters }) => clusters)) ?? { label, value: "" };
+  return named ?? onlyCluster(senders.flatMap(({ clusters }) => clusters)) ?? { label, value: "" };
 }
 
-const unknownBy = ({ label, value }: UnknownCluster): UnknownCluster => ({ label, value });
+const findUnknownCluster = ({ label, value }: UnknownCluster): UnknownCluster => ({ label, value });
 
-function only(clusters: readonly (string | null)[]): string | null {
-  const [first, second] = new Set(clusters.filter((one) => one !== null));
+function onlyCluster(clusters: readonly (string | null)[]): string | null {
+  const [first, second] = new Set(clusters.filter((cluster) => cluster !== null));
   return second === undefined ? (first ?? null) : null;
 }
 

@@ -13,11 +13,11 @@ const clusterAliases = s.map(
     check: (written) =>
       Object.keys(mapAt(written))
         .filter((value) => !aliasPattern.test(value))
-        .map((came) => ({ path: [came], says: "An alias has letters, digits and _ . : / @ - only.", came })),
+        .map((actual) => ({ path: [actual], message: "An alias has letters, digits and _ . : / @ - only.", actual })),
   },
 );
 
-const keysWith = (pattern: string, example: string) => ({
+const defineClusterKeys = (pattern: string, example: string) => ({
   clusterLabel: s.kind<string>({ type: "string", pattern })(
     "The label, field or variable that names the cluster. Default: `cluster` where `clusterAliases` is set. With neither key, queries get no cluster matcher.",
     { examples: [example] },
@@ -26,6 +26,6 @@ const keysWith = (pattern: string, example: string) => ({
 });
 
 /** For Prometheus's labels and Grafana's variables. */
-export const clusterLabelKeys = keysWith("^[A-Za-z_][A-Za-z0-9_]{0,127}$", "cluster");
+export const clusterLabelKeys = defineClusterKeys("^[A-Za-z_][A-Za-z0-9_]{0,127}$", "cluster");
 /** For fields of logs and attributes of spans, whose names may have dots. */
-export const clusterFieldKeys = keysWith("^[A-Za-z_][A-Za-z0-9_.-]{0,127}$", "k8s.cluster.name");
+export const clusterFieldKeys = defineClusterKeys("^[A-Za-z_][A-Za-z0-9_.-]{0,127}$", "k8s.cluster.name");

@@ -348,10 +348,10 @@ export interface PolicyFacts {
 /** A problem in a policy. `path` uses the file's keys, e.g. `policy.rules.3.when.verbs.0`. */
 export interface PolicyProblem {
   readonly path: readonly (string | number)[];
-  readonly says: string;
+  readonly message: string;
   /** The valid values, if there is a list of them. The nearest is suggested. */
   readonly known?: readonly string[];
-  readonly came?: string;
+  readonly actual?: string;
   /** The policy still loads, with a warning. An example is a name that matches nothing. */
   readonly isWarning?: true;
 }

@@ -22,7 +22,7 @@ export interface ClusterSettings {
   readonly clusterAliases?: Readonly<Record<string, string>>;
 }
 
-export function scopeOf(settings: ClusterSettings, known: readonly string[]): ClusterScope {
+export function buildClusterScope(settings: ClusterSettings, known: readonly string[]): ClusterScope {
   const { clusters = [], clusterLabel, clusterAliases: aliases } = settings;
   return {
     clusters: clusters.length === 0 ? known : clusters,
@@ -32,17 +32,14 @@ export function scopeOf(settings: ClusterSettings, known: readonly string[]): Cl
   };
 }
 
-/**
- * The webhook can't tell which Alertmanager calls it, so an alert may come from any of them. The webhook's own
- * `clusters` override theirs.
- */
+/** An alert may come from any Alertmanager, as the webhook can't tell which calls it. Its own `clusters` override theirs. */
 export function webhookSenders(
   own: ClusterSettings,
   alertmanagers: readonly ClusterScope[],
   known: readonly string[],
 ): readonly ClusterScope[] {
   const theirs = [...new Set(alertmanagers.flatMap(({ clusters }) => clusters))];
-  const scope = scopeOf({ ...own, clusters: own.clusters ?? theirs }, known);
+  const scope = buildClusterScope({ ...own, clusters: own.clusters ?? theirs }, known);
   const withDefaults = (one: ClusterScope): ClusterScope => ({
     ...one,
     clusters: scope.clusters,

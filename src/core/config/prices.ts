@@ -13,23 +13,23 @@ export interface Prices {
 /** By the name of a cluster; null where the configuration has no price list. */
 export type PriceList = (cluster: string) => Prices | null;
 
-export interface Requested {
+export interface RequestedResources {
   readonly cores: number;
   readonly memoryBytes: number;
   readonly gpus: number;
 }
 
-const gibibytes = (bytes: number): number => bytes / 2 ** 30;
-const short = (value: number): string => String(Number(value.toFixed(2)));
+const toGibibytes = (bytes: number): number => bytes / 2 ** 30;
+const formatShort = (value: number): string => String(Number(value.toFixed(2)));
 
-export function costPerHour({ cores, memoryBytes, gpus }: Requested, prices: Prices): number {
-  return cores * prices.cpuHour + gibibytes(memoryBytes) * prices.memoryGiBHour + gpus * (prices.gpuHour ?? 0);
+export function costPerHour({ cores, memoryBytes, gpus }: RequestedResources, prices: Prices): number {
+  return cores * prices.cpuHour + toGibibytes(memoryBytes) * prices.memoryGiBHour + gpus * (prices.gpuHour ?? 0);
 }
 
 /** Explains `costPerHour`, as in `4 cores × 0.04 + 16 GiB × 0.005`. It names GPUs that have no price. */
-export function costFormula({ cores, memoryBytes, gpus }: Requested, prices: Prices): string {
-  const counted = (count: number, unit: string): string => `${short(count)} ${plural(count, unit)}`;
-  const sum = `${counted(cores, "core")} × ${prices.cpuHour} + ${short(gibibytes(memoryBytes))} GiB × ${prices.memoryGiBHour}`;
+export function costFormula({ cores, memoryBytes, gpus }: RequestedResources, prices: Prices): string {
+  const counted = (count: number, unit: string): string => `${formatShort(count)} ${plural(count, unit)}`;
+  const sum = `${counted(cores, "core")} × ${prices.cpuHour} + ${formatShort(toGibibytes(memoryBytes))} GiB × ${prices.memoryGiBHour}`;
   if (gpus === 0) return sum;
   if (prices.gpuHour === null) return `${sum}, without ${counted(gpus, "GPU")}: prices.gpuHour is not set`;
   return `${sum} + ${counted(gpus, "GPU")} × ${prices.gpuHour}`;
@@ -51,7 +51,7 @@ export interface Cost {
 }
 
 /** Returns the cost of one size, or of the sizes before and after. Returns a sentence if it is unknown. */
-export function costOfPods(pod: Requested, sizes: readonly number[], prices: Prices | null): Cost | string {
+export function costOfPods(pod: RequestedResources, sizes: readonly number[], prices: Prices | null): Cost | string {
   if (prices === null) return "The cost is unknown: the bot's configuration has no prices.";
   if (pod.cores + pod.memoryBytes + pod.gpus === 0)
     return "The cost is unknown: its pods request no CPU and no memory.";

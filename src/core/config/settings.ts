@@ -43,8 +43,8 @@ const unit: unique symbol = Symbol("unit");
 /** A configuration problem: its path, a message and the value that was found. */
 export interface Problem {
   readonly path: readonly (string | number)[];
-  readonly says: string;
-  readonly came?: string;
+  readonly message: string;
+  readonly actual?: string;
 }
 
 /** A check that JSON Schema can't express, run on a value that passed the schema. Paths are relative to the value. */
@@ -149,17 +149,21 @@ export const flag = kind<boolean>({ type: "boolean" });
 export const whole = kind<number>({ type: "integer" });
 export const text = kind<string>({ type: "string", minLength: 1, maxLength: 500 });
 export const file = kind<string>({ type: "string", minLength: 1, maxLength: 4096 });
-export const duration = kind({ type: "string", pattern: durationPattern, minLength: 1, examples: ["15m"] }, ms, "Ms");
+export const duration = kind(
+  { type: "string", pattern: durationPattern, minLength: 1, examples: ["15m"] },
+  parseMs,
+  "Ms",
+);
 /** The name of an environment variable. The file itself never holds secrets. */
 export const variable = kind<string>({ type: "string", pattern: "^[A-Z][A-Z0-9_]{0,127}$", examples: ["API_TOKEN"] });
 
 /** Accepts a list or a single value. */
-export function namesOf<Name extends string>(more: More = {}) {
+export function oneOrMany<Name extends string>(more: More = {}) {
   const schema = { type: ["array", "string"], items: { type: "string", minLength: 1, maxLength: 253 } };
   const read = (written: Json) => (typeof written === "string" ? [written] : written) as readonly Name[];
   return kind({ ...schema, minItems: 1, minLength: 1, maxItems: 10_000, ...more }, read);
 }
-export const names = namesOf<string>();
+export const names = oneOrMany<string>();
 
 /** Returns the same setting with a further conversion of its value. */
 export function readAs<Value, In extends Unit, Made>(
@@ -174,7 +178,7 @@ export function readSetting<Value>(setting: Setting<Value>, written: Json): Valu
   return setting[reads](written);
 }
 
-function ms(written: Json): number {
+function parseMs(written: Json): number {
   const read = readDuration(String(written));
   if (isRefusal(read)) throw new Error(`the schema let a wrong duration through: ${String(written)}`);
   return read;
@@ -188,7 +192,7 @@ export interface Section<Value = unknown> {
 }
 
 /** null where the file does not have it. */
-export function sectionIn<Value>({ name, setting }: Section<Value>, file: JsonObject): Value | null {
+export function readSection<Value>({ name, setting }: Section<Value>, file: JsonObject): Value | null {
   const written = file[name];
   return written === undefined ? null : readSetting(setting, written);
 }

@@ -9,8 +9,8 @@ export const stableClaim = s.kind<string>({
   minLength: 1,
   maxLength: 200,
   check: (written) => {
-    const came = String(written);
-    const says = `“${came}” can pass to another person. Name a claim with a permanent id, such as sub.`;
-    return reassignableClaims.includes(came) ? [{ path: [], says, came }] : [];
+    const actual = String(written);
+    const message = `“${actual}” can pass to another person. Name a claim with a permanent id, such as sub.`;
+    return reassignableClaims.includes(actual) ? [{ path: [], message, actual }] : [];
   },
 });

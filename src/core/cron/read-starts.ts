@@ -5,7 +5,7 @@ import { dayMs, minuteMs } from "../time/duration.ts";
 import type { Timing } from "../time/timing.ts";
 import { weekdayNames, weekdays } from "../time/weekdays.ts";
 import { invalidTiming } from "./invalid-timing.ts";
-import { clockText, wallsOf } from "./wall-clock.ts";
+import { clockText, compileCron } from "./wall-clock.ts";
 
 type Starts = Pick<Timing, "cron" | "words">;
 
@@ -198,7 +198,7 @@ function isField(field: string, index: number): boolean {
   const item = /^(\*|(\d{1,2}|[a-z]{3})(-(\d{1,2}|[a-z]{3}))?)(\/\d{1,2})?$/;
   if (!field.split(",").every((one) => item.test(one))) return false;
   try {
-    wallsOf(fields.map((_, place) => (place === index ? field : "*")).join(" "));
+    compileCron(fields.map((_, place) => (place === index ? field : "*")).join(" "));
     return true;
   } catch {
     return false;

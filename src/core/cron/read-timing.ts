@@ -4,10 +4,10 @@ import { isRefusal, type Refusal } from "../refusal.ts";
 import { nearest } from "../text/nearest.ts";
 import { dayMs, minuteMs } from "../time/duration.ts";
 import type { Timing } from "../time/timing.ts";
-import { isZone, shownAt } from "../time/zone.ts";
+import { isZone, wallTimeAt } from "../time/zone.ts";
 import { invalidTiming } from "./invalid-timing.ts";
 import { readStarts, readUntil } from "./read-starts.ts";
-import { clockText, minuteAfter, wallsOf } from "./wall-clock.ts";
+import { clockText, compileCron, minuteAfter } from "./wall-clock.ts";
 
 const minIntervalMinutes = 5;
 const maxTextLength = 400;
@@ -16,10 +16,10 @@ const maxTextLength = 400;
 export function readTiming(text: string, here: { readonly zone: string; readonly now: number }): Timing | Refusal {
   if (text.length > maxTextLength)
     return invalidTiming(`The times have ${text.length} characters.`, `Use at most ${maxTextLength}.`);
-  const parts = partsOf(text);
+  const parts = splitTiming(text);
   const zone = oneZone(parts.zones, here.zone);
   if (isRefusal(zone)) return zone;
-  const starts = readStarts(parts.starts, shownAt(here.now, zone));
+  const starts = readStarts(parts.starts, wallTimeAt(here.now, zone));
   if (isRefusal(starts)) return starts;
   const back = parts.until === null ? null : readUntil(parts.until);
   if (isRefusal(back)) return back;
@@ -41,7 +41,7 @@ const beforeZone = [
 const zoneWord = /(?!(?:am|pm|at|mon|tue|wed|thu|fri|sat|sun)\b)[a-z+-]\S*/;
 const endsInZone = new RegExp(`^(${beforeZone.join("|")}) (?:in )?(${zoneWord.source})$`, "i");
 
-function partsOf(text: string): { starts: string; until: string | null; zones: readonly string[] } {
+function splitTiming(text: string): { starts: string; until: string | null; zones: readonly string[] } {
   const line = text.trim().replaceAll(/\s+/g, " ");
   const [variable = "", named] = /\b(?:CRON_)?TZ=(\S*) ?/i.exec(line) ?? [];
   const [before = "", after] = line.replace(variable, "").split(/\buntil\b(.*)/i);
@@ -77,7 +77,7 @@ function readZone(text: string): string | Refusal {
 /** The text with each unknown zone replaced by the one that is spelled most like it. */
 export function withNearestZones(text: string): string {
   if (text.length > maxTextLength) return text;
-  return partsOf(text).zones.reduce(
+  return splitTiming(text).zones.reduce(
     (meant, zone) => (isZone(zone) ? meant : meant.replace(zone, nearestZone(zone) ?? zone)),
     text,
   );
@@ -100,8 +100,8 @@ function canonicalZone(zone: string): string | Refusal {
 const startsChecked = 300;
 
 function checkTiming({ cron, zone, backAtMinute, backOnDays, words }: Timing, now: number): Refusal | null {
-  const next = wallsOf(cron);
-  const first = next(shownAt(now, zone));
+  const next = compileCron(cron);
+  const first = next(wallTimeAt(now, zone));
   if (first === null)
     return invalidTiming(`The cron “${cron}” never comes: its months have no such day.`, "Change field 3 or 4.");
   let start = first;

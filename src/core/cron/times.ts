@@ -2,8 +2,8 @@
 import type { Calendar } from "../policy/policy.ts";
 import { dayMs, minuteMs } from "../time/duration.ts";
 import type { Timing } from "../time/timing.ts";
-import { momentText, reachedAt, shownAt } from "../time/zone.ts";
-import { minuteAfter, type NextWall, wallsOf } from "./wall-clock.ts";
+import { firstMomentAt, momentText, wallTimeAt } from "../time/zone.ts";
+import { compileCron, minuteAfter, type NextWall } from "./wall-clock.ts";
 
 /**
  * Returns the next start strictly after the given time, or null if there is none. Times that daylight saving skips run
@@ -11,13 +11,13 @@ import { minuteAfter, type NextWall, wallsOf } from "./wall-clock.ts";
  * clock shows its minute.
  */
 export function nextTime({ cron, zone }: Timing, afterMs: number): number | null {
-  const next = wallsOf(cron);
+  const next = compileCron(cron);
   const isEveryHour = ["*", "*/1"].includes(cron.split(" ")[1] ?? "");
-  for (let wall = next(shownAt(afterMs, zone)); wall !== null; wall = next(wall)) {
-    const moment = reachedAt(wall, zone);
+  for (let wall = next(wallTimeAt(afterMs, zone)); wall !== null; wall = next(wall)) {
+    const moment = firstMomentAt(wall, zone);
     if (moment <= afterMs) continue;
     if (!isEveryHour) return moment;
-    if (shownAt(moment, zone) === wall) return Math.min(moment, byTomorrowsClocks(next, zone, afterMs) ?? moment);
+    if (wallTimeAt(moment, zone) === wall) return Math.min(moment, byTomorrowsClocks(next, zone, afterMs) ?? moment);
   }
   return null;
 }
@@ -25,25 +25,25 @@ export function nextTime({ cron, zone }: Timing, afterMs: number): number | null
 /** Finds the second occurrence of a time, after the clocks have gone back. */
 function byTomorrowsClocks(next: NextWall, zone: string, afterMs: number): number | null {
   const tomorrow = Math.floor(afterMs / minuteMs) * minuteMs + dayMs;
-  const offset = shownAt(tomorrow, zone) - tomorrow;
+  const offset = wallTimeAt(tomorrow, zone) - tomorrow;
   const wall = next(afterMs + offset);
-  return wall !== null && shownAt(wall - offset, zone) === wall ? wall - offset : null;
+  return wall !== null && wallTimeAt(wall - offset, zone) === wall ? wall - offset : null;
 }
 
 /**
  * Returns when to undo the run that `nextTime` scheduled for `startedMs`, or null if it stays. Returns `startedMs`
  * itself if daylight saving skips all the time between the two.
  */
-export function backAt({ cron, zone, backAtMinute, backOnDays }: Timing, startedMs: number): number | null {
+export function undoTime({ cron, zone, backAtMinute, backOnDays }: Timing, startedMs: number): number | null {
   if (backAtMinute === null) return null;
-  const shown = shownAt(startedMs, zone);
+  const shown = wallTimeAt(startedMs, zone);
   // A start at the end of a gap may stand for a time in it.
-  const meant = Math.min(shown, wallsOf(cron)(shownAt(startedMs - 1, zone)) ?? shown);
-  return Math.max(startedMs, reachedAt(minuteAfter(meant, backAtMinute, backOnDays), zone));
+  const meant = Math.min(shown, compileCron(cron)(wallTimeAt(startedMs - 1, zone)) ?? shown);
+  return Math.max(startedMs, firstMomentAt(minuteAfter(meant, backAtMinute, backOnDays), zone));
 }
 
 /** Uses the calendar's own time zone. */
-export function isDayOf({ zone, days }: Calendar, ms: number): boolean {
+export function isCalendarDay({ zone, days }: Calendar, ms: number): boolean {
   const day = momentText(ms, zone).slice(0, 10);
   return days.some(({ from, until }) => from <= day && day <= until);
 }

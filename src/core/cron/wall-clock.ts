@@ -6,7 +6,7 @@ import { dayMs, minuteMs } from "../time/duration.ts";
 export type NextWall = (wall: number) => number | null;
 
 /** Throws for a wrong cron. Croner gets no zone: with one it drops or repeats times on the days when clocks change. */
-export function wallsOf(cron: string): NextWall {
+export function compileCron(cron: string): NextWall {
   const pattern = new Cron(cron, { utcOffset: 0 });
   return (wall) => pattern.nextRun(new Date(wall))?.getTime() ?? null;
 }

@@ -43,14 +43,14 @@ export function missingKeys(directory: string, among: readonly KeyName[]): reado
 }
 
 /** Returns the content of the accept-keys file, or null if it is missing. Throws if it is not text. */
-function acceptance(directory: string): string | null {
+function readAcceptance(directory: string): string | null {
   const file = acceptKeysFile(directory);
   return existsSync(file) ? copiedLine(readFileSync(file), file) : null;
 }
 
 /** Returns the keys whose replacement a person accepted. Empty if the file is missing or says anything else. */
 export function acceptedKeys(directory: string): readonly KeyName[] {
-  const [accept, fresh, ...named] = (acceptance(directory) ?? "").split(/[\s,]+/);
+  const [accept, fresh, ...named] = (readAcceptance(directory) ?? "").split(/[\s,]+/);
   if (accept !== "accept" || fresh !== "new") return [];
   const known = keyNames.filter((name) => named.includes(name));
   return known.length === new Set(named).size ? known : [];
@@ -65,14 +65,14 @@ export function useUpAcceptance(directory: string): void {
  * For a store that was written with these keys. Throws with instructions if one is missing and no replacement was
  * accepted.
  */
-export function mustHaveKeys(of: KeyLocation, among: readonly KeyName[]): void {
-  const accepted = acceptedKeys(of.directory);
-  const missing = missingKeys(of.directory, among);
-  if (missing.some((name) => !accepted.includes(name))) throw new Error(missingText(of, missing));
+export function mustHaveKeys(location: KeyLocation, among: readonly KeyName[]): void {
+  const accepted = acceptedKeys(location.directory);
+  const missing = missingKeys(location.directory, among);
+  if (missing.some((name) => !accepted.includes(name))) throw new Error(missingText(location, missing));
 }
 
-function missingText(of: KeyLocation, missing: readonly KeyName[]): string {
-  return `${lostText(of, missing)} ${putBackText(of, missing)}`;
+function missingText(location: KeyLocation, missing: readonly KeyName[]): string {
+  return `${lostText(location, missing)} ${putBackText(location, missing)}`;
 }
 
 export function lostText({ directory }: Pick<KeyLocation, "directory">, missing: readonly KeyName[]): string {
@@ -81,21 +81,21 @@ export function lostText({ directory }: Pick<KeyLocation, "directory">, missing:
   return `${files} ${are} missing, and the store was written with ${them}.`;
 }
 
-export function putBackText(of: KeyLocation, names: readonly KeyName[]): string {
-  const where = of.isShared
+export function putBackText(location: KeyLocation, names: readonly KeyName[]): string {
+  const where = location.isShared
     ? "from another replica, which has the same keys, or from the saved keys"
     : "from the saved keys";
-  const lost = of.isShared ? "If no replica has them and none were saved" : "If none were saved";
+  const lost = location.isShared ? "If no replica has them and none were saved" : "If none were saved";
   const accept = `run ${acceptKeysCommand(names)}, and start the bot again`;
-  return `Put ${names.join(", ")} back ${where}. ${lost}: ${accept}; ${costOfNewKeys(names)}.${formatAcceptanceMismatch(of, names)}`;
+  return `Put ${names.join(", ")} back ${where}. ${lost}: ${accept}; ${costOfNewKeys(names)}.${formatAcceptanceMismatch(location, names)}`;
 }
 
 /** Explains an accept-keys file that exists but does not cover these keys. Otherwise returns "". */
 export function formatAcceptanceMismatch({ directory }: KeyLocation, names: readonly KeyName[]): string {
-  const says = acceptance(directory);
+  const message = readAcceptance(directory);
   const accepted = acceptedKeys(directory);
-  if (says === null || names.every((name) => accepted.includes(name))) return "";
+  if (message === null || names.every((name) => accepted.includes(name))) return "";
   // Somebody may have put a key there.
-  const shown = says.replace(/\S{30,}/g, "…").slice(0, 100);
+  const shown = message.replace(/\S{30,}/g, "…").slice(0, 100);
   return ` Now accept-keys says “${shown}”, and must say “${acceptKeysLine(names)}” and nothing else.`;
 }

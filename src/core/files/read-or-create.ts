@@ -31,13 +31,13 @@ export function readOrCreateFile(file: string, { mode, make }: NewFileOptions): 
   try {
     linkSync(draft, file);
   } catch (error) {
-    const code = codeOf(error);
+    const code = errorCode(error);
     if (code !== undefined && withoutLinks.has(code)) writeFirst(file, { text, mode });
     else if (code !== "EEXIST") throw error;
   } finally {
     unlinkSync(draft);
   }
-  sync(dirname(file));
+  syncFolder(dirname(file));
   return readFileSync(file, "utf8");
 }
 
@@ -51,7 +51,7 @@ function read(file: string): string | null {
   try {
     return readFileSync(file, "utf8");
   } catch (error) {
-    if (codeOf(error) === "ENOENT") return null;
+    if (errorCode(error) === "ENOENT") return null;
     throw error;
   }
 }
@@ -60,7 +60,7 @@ function writeFirst(file: string, { text, mode }: { readonly text: string; reado
   try {
     writeFileSync(file, text, { mode, flag: "wx", flush: true });
   } catch (error) {
-    if (codeOf(error) !== "EEXIST") throw error;
+    if (errorCode(error) !== "EEXIST") throw error;
   }
 }
 
@@ -72,7 +72,7 @@ function writeDraft(file: string, { text, mode }: { readonly text: string; reado
     try {
       handle = openSync(draft, "wx", mode);
     } catch (error) {
-      if (codeOf(error) === "EEXIST") continue;
+      if (errorCode(error) === "EEXIST") continue;
       throw error;
     }
     try {
@@ -85,7 +85,7 @@ function writeDraft(file: string, { text, mode }: { readonly text: string; reado
   }
 }
 
-function sync(folder: string): void {
+function syncFolder(folder: string): void {
   const handle = openSync(folder, "r");
   try {
     fsyncSync(handle);
@@ -94,4 +94,4 @@ function sync(folder: string): void {
   }
 }
 
-const codeOf = (error: unknown): string | undefined => (error as NodeJS.ErrnoException).code;
+const errorCode = (error: unknown): string | undefined => (error as NodeJS.ErrnoException).code;

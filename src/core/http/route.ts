@@ -47,7 +47,7 @@ export function makeRouter(routes: readonly Route[], log: Log): HttpHandler {
   const served = routes.map((route) => ({ ...route, bodyOf: bodyBudget(route.maxBodyBytes ?? formBytes) }));
   return (request, response) => {
     const [path = "", query = ""] = splitOnce(request.url ?? "");
-    const route = served.find((one) => one.method === request.method && matched(one, path) !== null);
+    const route = served.find((one) => one.method === request.method && matchRoute(one, path) !== null);
     if (route === undefined) return false;
     const gone = new AbortController();
     response.once("close", () => gone.abort());
@@ -55,12 +55,12 @@ export function makeRouter(routes: readonly Route[], log: Log): HttpHandler {
     answerOne(
       route,
       { request, sent },
-      { query: new URLSearchParams(query), signal: gone.signal, ...matched(route, path) },
+      { query: new URLSearchParams(query), signal: gone.signal, ...matchRoute(route, path) },
     )
       .finally(sent.release)
       .catch((error: unknown): WebResponse => {
         log.error("page failed", { path, error: error instanceof Error ? error : undefined });
-        return plain(500, "internal error: see the bot's log\n");
+        return plainResponse(500, "internal error: see the bot's log\n");
       })
       .then(({ status, headers, body }) => {
         response.writeHead(status, headers);
@@ -74,11 +74,11 @@ export function makeRouter(routes: readonly Route[], log: Log): HttpHandler {
   };
 }
 
-export function plain(status: number, body: string): WebResponse {
+export function plainResponse(status: number, body: string): WebResponse {
   return { status, headers: { "content-type": "text/plain" }, body };
 }
 
-function matched(route: Route, path: string): Pick<WebRequest, "id"> | null {
+function matchRoute(route: Route, path: string): Pick<WebRequest, "id"> | null {
   const [before = "", after] = route.path.split(":id");
   if (after === undefined) return path === before ? {} : null;
   const id = path.slice(before.length, path.length - after.length);
@@ -90,7 +90,7 @@ async function answerOne(
   { request, sent }: { readonly request: IncomingMessage; readonly sent: RequestBody },
   known: Omit<WebRequest, "headers" | "body">,
 ): Promise<WebResponse> {
-  const headers = headersOf(request);
+  const headers = readHeaders(request);
   const refused = route.refuses?.(headers) ?? null;
   if (route.method === "GET" || refused !== null) request.resume();
   if (refused !== null) return refused;
@@ -98,7 +98,8 @@ async function answerOne(
   if (body === "busy") return busy;
   if (body !== "too-large") return route.answer({ ...known, headers, body: body.toString() });
   return (
-    route.tooLarge ?? plain(413, `request body too large: the limit is ${route.maxBodyBytes ?? formBytes} bytes\n`)
+    route.tooLarge ??
+    plainResponse(413, `request body too large: the limit is ${route.maxBodyBytes ?? formBytes} bytes\n`)
   );
 }
 
@@ -108,7 +109,7 @@ const busy: WebResponse = {
   body: "other large requests are being read: try again\n",
 };
 
-function headersOf(request: IncomingMessage): ReadonlyMap<string, string> {
+function readHeaders(request: IncomingMessage): ReadonlyMap<string, string> {
   const all = Object.entries(request.headersDistinct);
   return new Map(all.flatMap(([name, values]) => (values?.[0] === undefined ? [] : [[name, values[0]]])));
 }

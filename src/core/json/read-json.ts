@@ -22,10 +22,7 @@ export const jsonLimits = {
   alerts: { maxValues: 1_500_000, maxDepth },
   /** Twice a page of 1,000 pods with 1,000 values each. */
   cluster: { maxValues: 2_000_000, maxDepth },
-  /**
-   * For JSON that is never walked to its leaves. Kubernetes stores up to 10,000 levels, and one such object must not
-   * stop a watch.
-   */
+  /** For JSON that is never walked. Kubernetes stores up to 10,000 levels, and one such object must not stop a watch. */
   clusterAnyDepth: { maxValues: 2_000_000, maxDepth: 10_100 },
 } as const satisfies Record<string, JsonLimits>;
 

@@ -107,15 +107,15 @@ function parseMembers({ text, parse, at }: Parser, container: Container, closing
     const keys = Array.isArray(parsed)
       ? [String(parsed.length - 1)]
       : Object.keys(parse(`{${text.slice(memberFrom, child.from)}[]}`));
-    for (const key of keys) put(parsed, key, child.value);
+    for (const key of keys) assignMembers(parsed, key, child.value);
   }
   if (Array.isArray(members)) for (const value of Object.values(parsed)) members.push(value);
-  else if (members !== null) for (const [key, value] of Object.entries(parsed)) put(members, key, value);
+  else if (members !== null) for (const [key, value] of Object.entries(parsed)) assignMembers(members, key, value);
   Object.assign(container, { from: at + 1, members: members ?? parsed, child: null });
   return members ?? parsed;
 }
 
 /** Assigning to `__proto__` would set the prototype. */
-function put(members: Members, key: string, value: Json): void {
+function assignMembers(members: Members, key: string, value: Json): void {
   Object.defineProperty(members, key, { value, enumerable: true, writable: true, configurable: true });
 }

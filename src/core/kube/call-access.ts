@@ -10,7 +10,7 @@ const verbs = { POST: "create", PUT: "update", PATCH: "patch", DELETE: "delete" 
  * (pkg/endpoints/request/requestinfo.go). Applying or updating a missing object creates it, so it needs both rights
  * (pkg/endpoints/handlers/patch.go, withAuthorization).
  */
-export function accessesOf(call: Pick<Call, "method" | "path" | "guard">): readonly Access[] {
+export function requiredAccesses(call: Pick<Call, "method" | "path" | "guard">): readonly Access[] {
   const asked = { verb: verbs[call.method], ...parseApiPath(call.path) };
   const creates = call.guard === "create" && call.method !== "POST";
   return creates ? [asked, { ...asked, verb: "create" }] : [asked];

@@ -21,27 +21,27 @@ export function rulesOf(role: JsonObject): readonly RightsRule[] {
  * Expands rules to one verb on one resource each, as a SubjectAccessReview takes them. A wildcard stays a wildcard,
  * which only its holder passes. Non-resource URLs are left out.
  */
-export function accessesOf(rules: readonly RightsRule[], namespace: string | null): readonly Access[] {
+export function expandRules(rules: readonly RightsRule[], namespace: string | null): readonly Access[] {
   const seen = new Map<string, Access>();
   for (const rule of rules)
     for (const group of rule.apiGroups)
       for (const word of rule.resources)
         for (const verb of rule.verbs)
           for (const name of rule.resourceNames.length === 0 ? [undefined] : rule.resourceNames) {
-            const access = accessOf({ verb, group, word, namespace, name });
+            const access = toAccess({ verb, group, word, namespace, name });
             seen.set(JSON.stringify(access), access);
           }
   return [...seen.values()];
 }
 
-function accessOf(of: {
+function toAccess(input: {
   readonly verb: string;
   readonly group: string;
   readonly word: string;
   readonly namespace: string | null;
   readonly name: string | undefined;
 }): Access {
-  const { verb, group, word, namespace, name } = of;
+  const { verb, group, word, namespace, name } = input;
   const [resource = "", subresource] = word.split("/");
   return {
     verb,
@@ -55,10 +55,10 @@ function accessOf(of: {
 
 /** Whether two lists of rules are the same, in any order. */
 export function sameRules(a: readonly RightsRule[], b: readonly RightsRule[]): boolean {
-  return ordered(a) === ordered(b);
+  return canonicalRules(a) === canonicalRules(b);
 }
 
-function ordered(rules: readonly RightsRule[]): string {
+function canonicalRules(rules: readonly RightsRule[]): string {
   const lines = rules.map((rule) => JSON.stringify(Object.values(sortedRule(rule)).map((list) => [...list].sort())));
   return lines.sort().join("\n");
 }

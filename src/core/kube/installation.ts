@@ -20,31 +20,34 @@ const suffix = (separator: string, installation: Installation): string =>
   installation === undefined ? "" : `${separator}${installation}`;
 
 /** `countersign:acts`, `countersign.team-b:acts`. No name of one bot begins with a prefix of another's. */
-export function objectNameOf(installation: Installation, part?: string): string {
+export function botObjectName(installation: Installation, part?: string): string {
   return `countersign${suffix(".", installation)}${suffix(":", part)}`;
 }
 
 /** The value of `app.kubernetes.io/managed-by` on all that `countersign rbac` prints. */
-export const rbacManagerOf = (installation: Installation): string => `countersign-rbac${suffix(".", installation)}`;
+export const rbacManagerName = (installation: Installation): string => `countersign-rbac${suffix(".", installation)}`;
 
 /** The label on every object of a grant. Its value is the request id. A reaper selects by the key. */
-export const grantLabelOf = (installation: Installation): string => `countersign.dev/grant${suffix(".", installation)}`;
+export const grantLabelKey = (installation: Installation): string =>
+  `countersign.dev/grant${suffix(".", installation)}`;
 
 /** The request id in the grant label of any bot, so also in this bot's from before a change of `installation`. */
-export function grantIdIn(labels: JsonObject): string | null {
+export function readGrantId(labels: JsonObject): string | null {
   const [, id] = Object.entries(labels).find(([key]) => /^countersign\.dev\/grant(\.|$)/.test(key)) ?? [];
   return typeof id === "string" ? id : null;
 }
 
 /** Where the bot runs, unless the admin chooses another namespace. */
-export const botNamespaceOf = (installation: Installation): string => `countersign${suffix("-", installation)}`;
+export const botNamespaceName = (installation: Installation): string => `countersign${suffix("-", installation)}`;
 
-export const reaperNameOf = (installation: Installation): string => `countersign-reaper${suffix("-", installation)}`;
+export const reaperObjectName = (installation: Installation): string =>
+  `countersign-reaper${suffix("-", installation)}`;
 
 /** The default of `access.namespace`. */
-export const grantsNamespaceOf = (installation: Installation): string =>
+export const grantsNamespaceName = (installation: Installation): string =>
   `countersign-grants${suffix("-", installation)}`;
 
 /** `countersign rbac` gives rights only to accounts with these two users. The admin chooses the rights of any other. */
-export const watchesUserOf = (installation: Installation): string => `countersign-watches${suffix(".", installation)}`;
-export const alertsUserOf = (installation: Installation): string => `countersign-alerts${suffix(".", installation)}`;
+export const watchesUserName = (installation: Installation): string =>
+  `countersign-watches${suffix(".", installation)}`;
+export const alertsUserName = (installation: Installation): string => `countersign-alerts${suffix(".", installation)}`;

@@ -80,7 +80,7 @@ export function apiVersionOf(kind: Pick<Kind, "group" | "version">): string {
  * Gateway too. Built-in kinds always keep their plain names, because locks are held under these names.
  */
 export function fullName(object: Locator): string {
-  return nameWith(object, object.kind.namesakes === true && !isBuiltInGroup(object.kind.group));
+  return formatNameWith(object, object.kind.namesakes === true && !isBuiltInGroup(object.kind.group));
 }
 
 /**
@@ -88,10 +88,10 @@ export function fullName(object: Locator): string {
  * this object.
  */
 export function typedName(object: Locator): string {
-  return nameWith(object, object.kind.namesakes === true);
+  return formatNameWith(object, object.kind.namesakes === true);
 }
 
-function nameWith({ cluster, kind, namespace, name }: Locator, withGroup: boolean): string {
+function formatNameWith({ cluster, kind, namespace, name }: Locator, withGroup: boolean): string {
   const word = kind.singular === "" ? kind.kind.toLowerCase() : kind.singular;
   const place = namespace === null ? "" : `${namespace}/`;
   return `${cluster}:${place}${withGroup ? `${word}.${kind.group || kind.version}` : word}/${name}`;

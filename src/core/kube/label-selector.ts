@@ -14,7 +14,7 @@ const requirement = new RegExp(
 /** Returns the text unchanged if all of its requirements are valid. */
 export function readSelector(text: string): string | Refusal {
   if (text.trim() === "") return text;
-  const wrong = requirementsIn(text).find((one) => !requirement.test(tight(one)));
+  const wrong = splitRequirements(text).find((one) => !requirement.test(stripOperatorSpaces(one)));
   if (wrong === undefined) return text;
   const where = wrong === text ? "" : wrong.trim() === "" ? ": it has a comma too many" : `: see “${wrong.trim()}”`;
   return refuse(
@@ -25,7 +25,7 @@ export function readSelector(text: string): string | Refusal {
 }
 
 /** The selector as manifests have it. Equal selectors give equal values, in whatever order they were typed. */
-export function labelSelectorOf(text: string): JsonObject | Refusal {
+export function parseLabelSelector(text: string): JsonObject | Refusal {
   const valid = readSelector(text);
   if (isRefusal(valid)) return valid;
   if (text.trim() === "" || /[<>]/.test(text))
@@ -36,7 +36,7 @@ export function labelSelectorOf(text: string): JsonObject | Refusal {
     );
   const matchLabels = new Map<string, string>();
   const matchExpressions: JsonObject[] = [];
-  for (const one of new Set(requirementsIn(text).map(tight).toSorted())) {
+  for (const one of new Set(splitRequirements(text).map(stripOperatorSpaces).toSorted())) {
     const [, not, key = "", sign = "", rest = ""] = /^(!?)([^=! ]+)(==?|!=| in\(| notin\(|)([^)]*)/.exec(one) ?? [];
     if (sign === "") matchExpressions.push({ key, operator: not === "" ? "Exists" : "DoesNotExist" });
     else if (sign.startsWith("=") && !matchLabels.has(key)) matchLabels.set(key, rest);
@@ -46,14 +46,14 @@ export function labelSelectorOf(text: string): JsonObject | Refusal {
   return { matchLabels: Object.fromEntries(matchLabels), matchExpressions };
 }
 
-const tight = (text: string): string =>
+const stripOperatorSpaces = (text: string): string =>
   text
     .trim()
     .replaceAll(/\s+/g, " ")
     .replaceAll(/ ?([=!<>(),]) ?/g, "$1");
 
 /** Commas inside parentheses separate values, not requirements. */
-function requirementsIn(text: string): readonly string[] {
+function splitRequirements(text: string): readonly string[] {
   const found: string[] = [];
   let isOpen = false;
   for (const part of text.split(",")) {

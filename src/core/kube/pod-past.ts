@@ -9,22 +9,22 @@ export interface PodPast {
   /** The hash of its template, from its labels; "" if unknown. */
   readonly revision: string;
   /** Containers that ended and are running again. */
-  readonly restarted: readonly Restarted[];
+  readonly restarted: readonly RestartedContainer[];
   readonly eviction: Eviction | null;
   /** When it stopped being ready while its containers kept running; the oldest first. */
   readonly unreadyAt: readonly number[];
 }
 
-export interface Restarted {
+export interface RestartedContainer {
   readonly name: string;
   readonly restarts: number;
   /** When the kubelet took the pod. */
   readonly podStart: number | null;
   readonly runsSince: number | null;
-  readonly lastEnd: Ending;
+  readonly lastEnd: PodEnding;
 }
 
-export interface Ending {
+export interface PodEnding {
   readonly reason: string;
   readonly exitCode: number;
   readonly message: string;

@@ -28,7 +28,7 @@ const streams: readonly (readonly [group: string, resource: string])[] = [
 ];
 
 /** Returns the rules' resources whose calls open streams. A resource wildcard includes them all. */
-export function streamsIn(rules: readonly RightsRule[]): readonly string[] {
+export function streamingResources(rules: readonly RightsRule[]): readonly string[] {
   return streams
     .filter(([group, resource]) =>
       rules.some(

@@ -9,12 +9,12 @@ export interface Period {
   readonly askedMs: number | undefined;
 }
 
-export const lastOf = (from: number, { now, askedMs }: Period): string =>
+export const formatLastPeriod = (from: number, { now, askedMs }: Period): string =>
   askedMs === undefined ? `only the last ${formatCovered(now - from)}` : onlyTheLast(now - from, askedMs);
 
 /** `things` is like "incidents". */
 export function keptGaps(kept: KeptSince | undefined, things: string, period: Period): readonly string[] {
   if (kept === undefined) return [];
   const why = kept.why === "pruned" ? `older ${things} were pruned` : "the bot's records begin then";
-  return [`This is complete for ${lastOf(kept.at, period)}: ${why}.`];
+  return [`This is complete for ${formatLastPeriod(kept.at, period)}: ${why}.`];
 }

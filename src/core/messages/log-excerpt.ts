@@ -24,19 +24,19 @@ export function logExcerpt(log: string, focus: LogFocus): LogExcerpt {
   const error = focus === "error" ? findLogError(all) : null;
   const errorAt = error === null || error.kind === "hint" || error.kind === "warning" ? null : error.at;
   const to = errorAt === null ? all.length : endOfError(all, errorAt);
-  const from = startOf(all, to, errorAt === null ? maxLines : maxLinesAround);
+  const from = findExcerptStart(all, to, errorAt === null ? maxLines : maxLinesAround);
   const shown = all.slice(from, to);
   const total = counted(all.length, "line");
   const range =
     to === all.length ? `the last ${shown.length} of ${total}` : `lines ${from + 1} to ${to} of ${all.length}`;
   const long = shown.filter((line) => line.length > maxLineChars).length;
   return {
-    text: shown.map(cut).join("\n"),
+    text: shown.map(truncateLine).join("\n"),
     which: `${range}${errorAt === null ? "" : ", around the error"}${long === 0 ? "" : `, with ${counted(long, "long line")} cut`}`,
   };
 }
 
-const cut = (line: string): string =>
+const truncateLine = (line: string): string =>
   line.length > maxLineChars ? `${line.slice(0, maxLineChars).toWellFormed()}…` : line;
 
 /**
@@ -46,17 +46,17 @@ const cut = (line: string): string =>
 function endOfError(lines: readonly string[], errorAt: number): number {
   let [to, chars] = [errorAt + 1, 0];
   for (const line of lines.slice(to, to + maxLinesAfter)) {
-    chars += cut(line).length + 1;
+    chars += truncateLine(line).length + 1;
     if (chars > maxChars / 3 || readLogLine(line).level === "info") break;
     to += 1;
   }
   return to;
 }
 
-function startOf(lines: readonly string[], to: number, count: number): number {
+function findExcerptStart(lines: readonly string[], to: number, count: number): number {
   let [from, chars] = [to, 0];
   for (const line of lines.slice(Math.max(0, to - count), to).toReversed()) {
-    chars += cut(line).length + 1;
+    chars += truncateLine(line).length + 1;
     if (chars > maxChars) break;
     from -= 1;
   }

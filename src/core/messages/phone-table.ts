@@ -40,7 +40,7 @@ export function phoneTable(table: Omit<Table, "kind">, layout: TableLayout): Tab
       ? { others: table.rows }
       : Object.groupBy(table.rows, (row) => (isProblem(row) ? "problems" : "others"));
   const rows = [...problems, ...others];
-  const widths = columns.map((column, index) => widthOf([column, ...rows.map((row) => row[index] ?? "")]));
+  const widths = columns.map((column, index) => columnWidth([column, ...rows.map((row) => row[index] ?? "")]));
   const indexesOf = (names: readonly string[]) => names.map((one) => columns.indexOf(one)).filter((at) => at >= 0);
   const verdict = indexesOf(layout.verdict);
   const showsVerdict = (order: readonly number[]): boolean => {
@@ -71,7 +71,7 @@ export function phoneTable(table: Omit<Table, "kind">, layout: TableLayout): Tab
 const withoutMiddle = (name: string): string =>
   name.length <= shortNameWidth ? name : `${name.slice(0, shortNameWidth - nameEnd - 1)}…${name.slice(-nameEnd)}`;
 
-function widthOf(cells: readonly string[]): number {
+function columnWidth(cells: readonly string[]): number {
   const longest = (texts: readonly string[]) => texts.reduce((most, text) => Math.max(most, text.length), 0);
   const whole = longest(cells);
   if (whole <= wrappedFrom) return whole + cellMargin;

@@ -5,11 +5,11 @@ type Details = Extract<Piece, { kind: "details" }>;
 /** A piece that contains no other pieces. */
 export type Leaf = Exclude<Piece, Details>;
 
-export function leavesOf(pieces: readonly Piece[]): readonly Leaf[] {
-  return pieces.flatMap((piece) => (piece.kind === "details" ? leavesOf(piece.parts) : [piece]));
+export function listLeaves(pieces: readonly Piece[]): readonly Leaf[] {
+  return pieces.flatMap((piece) => (piece.kind === "details" ? listLeaves(piece.parts) : [piece]));
 }
 
-/** Replaces each leaf, in the order of `leavesOf`. What was folded stays folded. */
+/** Replaces each leaf, in the order of `listLeaves`. What was folded stays folded. */
 export function mapLeaves(pieces: readonly Piece[], map: (leaf: Leaf) => readonly Piece[]): readonly Piece[] {
   return pieces.flatMap((piece) =>
     piece.kind === "details" ? [{ ...piece, parts: mapLeaves(piece.parts, map) }] : map(piece),
@@ -17,10 +17,10 @@ export function mapLeaves(pieces: readonly Piece[], map: (leaf: Leaf) => readonl
 }
 
 /** For places that can't fold. Shows each title in bold, followed by its content. */
-export function unfolded(pieces: readonly Piece[]): readonly Leaf[] {
+export function unfoldPieces(pieces: readonly Piece[]): readonly Leaf[] {
   return pieces.flatMap((piece): readonly Leaf[] => {
     if (piece.kind !== "details") return [piece];
-    const inner = unfolded(piece.parts);
+    const inner = unfoldPieces(piece.parts);
     return inner.length === 0 ? [] : [{ kind: "text", text: [{ kind: "bold", text: piece.title }] }, ...inner];
   });
 }

@@ -1,11 +1,11 @@
 // Finds and rewrites the values of the buttons that open a vote form: `REQUEST:VERSION`, and `:TOKEN` in a private answer.
 import type { Button, Message, Part, Piece } from "./message.ts";
-import { allButtons, leavesOf, mapLeaves } from "./pieces.ts";
+import { allButtons, listLeaves, mapLeaves } from "./pieces.ts";
 
 const opensVote = ({ action }: Button): boolean => action === "open-approve" || action === "open-deny";
 
-export function voteValuesOf({ parts }: Message): readonly string[] {
-  const pieces = leavesOf(parts.flatMap((part) => (part.kind === "list" ? part.rows.flat() : [part])));
+export function voteButtonValues({ parts }: Message): readonly string[] {
+  const pieces = listLeaves(parts.flatMap((part) => (part.kind === "list" ? part.rows.flat() : [part])));
   const buttons = pieces.flatMap((piece) => (piece.kind === "buttons" ? allButtons(piece) : []));
   return [...new Set(buttons.filter(opensVote).map(({ value }) => value))];
 }
@@ -27,7 +27,7 @@ export function mapVoteValues(message: Message, map: (value: string) => string):
 
 /** For a message that stays in a conversation, where anyone with the bot's token can read it. */
 export function withoutButtonTokens(message: Message): Message {
-  return voteValuesOf(message).length === 0
+  return voteButtonValues(message).length === 0
     ? message
     : mapVoteValues(message, (value) => value.split(":", 2).join(":"));
 }

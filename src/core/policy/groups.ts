@@ -25,7 +25,7 @@ export function groupsBelow(groups: Groups, name: GroupName): readonly GroupName
 }
 
 /** Returns one path for each cycle of groups, such as `["platform", "sre", "platform"]`. */
-export function groupCyclesOf(groups: Groups): readonly (readonly GroupName[])[] {
+export function findGroupCycles(groups: Groups): readonly (readonly GroupName[])[] {
   const reported = new Set<GroupName>();
   const cycles: GroupName[][] = [];
   for (const { name } of groups) {

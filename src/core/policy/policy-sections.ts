@@ -29,7 +29,7 @@ const readAtStart = [
 ];
 
 /** Returns the settings that the bot reads at start-up. It restarts by itself when a change to them is accepted. */
-export function startupSettingsOf(source: JsonObject): JsonObject {
+export function pickStartupSettings(source: JsonObject): JsonObject {
   const whole = Object.entries(source).filter(([name]) => readAtStart.includes(name));
   const limits = Object.entries(mapAt(source, "limits")).filter(([name]) => name.startsWith("manifest"));
   // In Socket Mode the webhook may be the only reason to open a port.

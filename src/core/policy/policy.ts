@@ -11,7 +11,7 @@ import type { Match, ReasonRule } from "./match.ts";
 import type { Ping } from "./pings.ts";
 import type { Calendar, WeeklyWindow } from "./policy-times.ts";
 
-export type { Implied, Place, Question, StepQuestion } from "./question.ts";
+export type { ImpliedQuestion, Place, Question, StepQuestion } from "./question.ts";
 export type { PolicyRequester } from "./requester.ts";
 export type { Calendar, WeeklyWindow };
 
@@ -112,7 +112,7 @@ export interface TicketRule {
 /** Explains a decision, with one node per rule or condition, in the policy's order. */
 export interface Because {
   readonly rule: string;
-  readonly says: string;
+  readonly message: string;
   readonly holds: boolean;
   readonly of: readonly Because[];
 }

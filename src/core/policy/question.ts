@@ -34,7 +34,7 @@ export interface Question {
   /** The steps of a runbook or a schedule. Each is decided too, and the strictest result counts. */
   readonly steps?: readonly StepQuestion[];
   /** The plan's effects, expressed as other verbs or as changes to typed objects. Only restricting rules apply to these. */
-  readonly implied?: readonly Implied[];
+  readonly implied?: readonly ImpliedQuestion[];
   /** The verb that was typed, even if the bot chose another. Absent if `verb` is checked for a part of another answer. */
   readonly typed?: string;
   /** Set by `approvals`: rules that restrict this verb match too. */
@@ -61,7 +61,7 @@ export function asDiff(question: Question): Question {
   return { ...question, verb: "diff", typed: "diff", verbKind: "read", args: {}, risks: [], implied: [] };
 }
 
-export type Implied = Pick<Question, "verb" | "args" | "places" | "isTypedWord">;
+export type ImpliedQuestion = Pick<Question, "verb" | "args" | "places" | "isTypedWord">;
 
 export interface StepQuestion
   extends Pick<
@@ -78,7 +78,7 @@ export interface StepQuestion
   readonly healthyMs?: NonNullable<Question["healthyMs"]>;
 }
 
-export function policyRequesterOf(person: Person): PolicyRequester {
+export function toPolicyRequester(person: Person): PolicyRequester {
   const { account, groups, unknownGroups, weakGroups, assurance, subject, onCall, unknownSchedules } = person;
   return {
     userId: account.userId,

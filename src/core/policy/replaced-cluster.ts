@@ -7,7 +7,7 @@ export function namesOfUid(all: ClusterIdentities, uid: string, names: readonly 
   return names.filter((name) => all.get(name)?.uid === uid);
 }
 
-export function replacedBy(
+export function findReplacedCluster(
   all: ClusterIdentities,
   { cluster, uid }: { readonly cluster: string; readonly uid: string },
   names: readonly string[],

@@ -8,7 +8,7 @@ const verbsToName = (system: string): string | null =>
   systemsWithOlderGrantRules.includes(system) ? `${system} *` : null;
 
 /** Rules written before these verbs existed list no verb that begins with the system's name and a space. `*` does not count. */
-export function namesVerbsOf(system: string, verbs: readonly string[]): boolean {
+export function namesSystemVerbs(system: string, verbs: readonly string[]): boolean {
   return verbsToName(system) === null || verbs.some((verb) => verb.startsWith(`${system} `));
 }
 

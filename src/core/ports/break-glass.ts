@@ -29,7 +29,7 @@ export interface BreakGlassAttempt {
 export interface BreakGlassResult {
   readonly request: Request;
   /** The policy's channels and groups that could not be notified, because they were not found. */
-  readonly untold: readonly string[];
+  readonly notNotified: readonly string[];
 }
 
 export interface BreakGlassPort {

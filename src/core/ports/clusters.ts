@@ -130,14 +130,14 @@ export interface Cluster {
 
   /**
    * Returns the cached workloads and pods that the caller may list, without waiting. Returns null while no cache is
-   * warm or the caller's rights (cached for at most 30 s) are not all known. Then call `lookOver`.
+   * warm or the caller's rights (cached for at most 30 s) are not all known. Then call `loadOverview`.
    */
   overview(scope: OverviewScope): Overview | null;
   /**
    * Like `overview`, but first checks what the caller may list. null while no cache is warm. Refuses if the caller may
    * list nothing.
    */
-  lookOver(scope: OverviewScope): Promise<Overview | null | Refusal>;
+  loadOverview(scope: OverviewScope): Promise<Overview | null | Refusal>;
   /** From a watch that the first call starts. null while there is none, or the caller may not list them: then ask `list`. */
   watchedApps(kind: Kind, namespace: string | null): Promise<readonly AppRow[] | null>;
   /** Returns the changes that the watches saw in the last day, limited to what the caller may list. */
@@ -312,7 +312,7 @@ export interface WorkloadRow {
   readonly images: readonly string[];
   /** `healthy`, `progressing`, `degraded`, `stuck`, `paused`, `scaled-to-zero`. */
   readonly health: WorkloadHealth;
-  readonly says: string;
+  readonly statusText: string;
 }
 
 export type WorkloadHealth = "healthy" | "progressing" | "degraded" | "stuck" | "paused" | "scaled-to-zero";
@@ -375,20 +375,20 @@ export interface Progress {
   readonly done: number;
   readonly total: number;
   /** kubectl's sentence: "2 of 3 updated replicas are available". */
-  readonly says: string;
+  readonly message: string;
   /** A broken pod that is replaced only once it is deleted. */
   readonly broken?: ObjectRef;
   /** If nothing else is seen for this long, the result is "not confirmed", or with `fails` a failure, with this message. */
-  readonly waitLimit?: { readonly ms: number; readonly says: string; readonly fails?: true };
+  readonly waitLimit?: { readonly ms: number; readonly message: string; readonly fails?: true };
 }
 
 export type GoalOutcome =
-  | { readonly kind: "reached"; readonly says: string }
-  | { readonly kind: "failed"; readonly says: string }
-  | { readonly kind: "aborted"; readonly says: string };
+  | { readonly kind: "reached"; readonly message: string }
+  | { readonly kind: "failed"; readonly message: string }
+  | { readonly kind: "aborted"; readonly message: string };
 
 interface ClusterHealth {
   readonly reachable: boolean;
   readonly version: string;
-  readonly says: string;
+  readonly message: string;
 }

@@ -26,11 +26,11 @@ export interface EffectSystem {
 }
 
 /** The members that a system implements itself. The rest comes from the configuration. */
-export type EffectsOf = Pick<EffectSystem, "open" | "temporary">;
+export type EffectMethods = Pick<EffectSystem, "open" | "temporary">;
 
 export const noEffects: Effects = { get: () => null };
 
-/** The one effect that can't be read back. Its `look` always returns `undone`, so the recorded answer is its result. */
+/** The one effect that can't be read back. Its `readState` always returns `undone`, so the recorded answer is its result. */
 export const httpCall = "call";
 
 export const isOnlyAnswered = (change: Change): boolean => change.kind === "effect" && change.effect === httpCall;
@@ -38,34 +38,34 @@ export const isOnlyAnswered = (change: Change): boolean => change.kind === "effe
 /** The last sentence of the result of such a call. */
 export const notReadBack = "What it changed was not read back.";
 
-/** `REQUEST-INDEX`, stable for the life of the request. It is written into what is created, so that `look` finds it. */
+/** `REQUEST-INDEX`, stable for the life of the request. It is written into what is created, so that `readState` finds it. */
 export type EffectKey = string;
 
 interface AfterSending {
   /** The recorded answer to `send`. It survives a restart. */
-  readonly says: string;
+  readonly answer: string;
   readonly clock: Clock;
 }
 
 export interface Effect {
   /** Reads the state from the system itself: before sending, after an unknown outcome, and to read back. */
-  look(): Promise<EffectState | Refusal>;
-  /** Sent once for each recorded intent, at `now`; an `unknown` outcome is looked up by `look`. */
+  readState(): Promise<EffectState | Refusal>;
+  /** Sent once for each recorded intent, at `now`; an `unknown` outcome is looked up by `readState`. */
   send(deadlineMs: number, now: number): Promise<SendOutcome>;
-  /** Watches an effect that takes minutes, so that starting is not yet success. Absent: `look` confirms it. */
+  /** Watches an effect that takes minutes, so that starting is not yet success. Absent: `readState` confirms it. */
   follow?(signal: AbortSignal, progress: (step: Progress) => void, after: AfterSending): Promise<GoalOutcome>;
   /**
    * Whether it may be sent again. With `never`, a lost call may still arrive at any time, so a person must check an
    * unknown outcome.
    */
-  readonly again: "if-undone" | "never";
+  readonly retry: "if-undone" | "never";
   /**
    * Whether somebody else's call may still land on the same thing. If so, the bot waits before it reads the state.
    * Absent: never.
    */
   isMoving?(): Promise<boolean>;
-  /** Ends a temporary effect early. Its `look` returns `undone` while the effect is in force. Sending it twice does no harm. */
-  readonly ending?: Pick<Effect, "look" | "send">;
+  /** Ends a temporary effect early. Its `readState` returns `undone` while the effect is in force. Sending it twice does no harm. */
+  readonly ending?: Pick<Effect, "readState" | "send">;
 }
 
 /**

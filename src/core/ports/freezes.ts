@@ -19,7 +19,7 @@ export interface Freezes {
    */
   overview(now: number): Promise<readonly FreezeTimes[] | Refusal>;
   /** Lists only the freezes that, while in force, block something for this person at this target. */
-  overviewOf(now: number, query: FreezeQuery): Promise<readonly FreezeTimes[] | Refusal>;
+  overviewFor(now: number, query: FreezeQuery): Promise<readonly FreezeTimes[] | Refusal>;
 }
 
 export interface FreezeQuery {

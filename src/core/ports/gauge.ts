@@ -14,7 +14,7 @@ export interface Gauge {
    * Counts the requests that a workload answered in that time. Returns null without data, or if the server reports
    * partial data.
    */
-  served(workload: ObjectRef, range: TimeRange): Promise<Served | null | Refusal>;
+  served(workload: ObjectRef, range: TimeRange): Promise<ServedRequests | null | Refusal>;
   /** A workload's requests over time, around a change. null without data from before it. */
   traffic(workload: ObjectRef, query: TrafficQuery): Promise<Traffic | null | Refusal>;
   /** The requests of each other workload in its namespace, in two times. */
@@ -32,7 +32,7 @@ export interface TimeRange {
 }
 
 /** Both numbers are finite. */
-export interface Served {
+export interface ServedRequests {
   readonly count: number;
   /** The share that failed, from 0 to 1. */
   readonly errors: number;

@@ -55,11 +55,11 @@ export interface NewCommit {
 export type HostAnswer<T> =
   | { readonly kind: "done"; readonly value: T }
   /** Certainly not done, because the branch, a file or the pull request's head is not as expected. */
-  | { readonly kind: "moved"; readonly says: string }
+  | { readonly kind: "moved"; readonly message: string }
   /** Certainly not done, for another reason, such as a protected branch. */
   | { readonly kind: "refused"; readonly refusal: Refusal }
   /** It may or may not have happened. */
-  | { readonly kind: "unknown"; readonly says: string };
+  | { readonly kind: "unknown"; readonly message: string };
 
 export interface PullRequest {
   readonly number: number;
@@ -76,7 +76,7 @@ export interface PullRequest {
    */
   readonly blockedBy: "checks" | "review" | "failed" | "conflict" | null;
   /** Names the checks or the rule. */
-  readonly says: string;
+  readonly statusText: string;
 }
 
 export interface NewPullRequest {

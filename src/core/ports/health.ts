@@ -28,8 +28,8 @@ export interface ComponentHealth {
   /** Whether it blocks changes now. A cluster blocks only its own. */
   readonly stops: boolean;
   /** null if it is healthy. Otherwise the problem and its effect, for people, without untrusted text. */
-  readonly says: string | null;
-  /** It is still loading for the first time after start-up. `says` mentions that too. */
+  readonly problem: string | null;
+  /** It is still loading for the first time after start-up. `problem` mentions that too. */
   readonly isLoading?: true;
   /** When it entered this state, in ms. The bot's start if it has not changed since. */
   readonly since: number;

@@ -48,13 +48,13 @@ export interface Authentication {
 /** A person's data from the last sign-in or renewal. */
 export type LastKnown = Pick<Authentication, "subject" | "claims" | "groups">;
 
-/** `says` holds no token and none of the provider's text. */
+/** `message` holds no token and none of the provider's text. */
 export type Renewal = (
   | ({ readonly kind: "renewed" } & Pick<Authentication, "claims" | "groups">)
   /** Another try may work: the provider is down, or the bot's own settings are wrong. */
-  | { readonly kind: "failed"; readonly says: string }
+  | { readonly kind: "failed"; readonly message: string }
   /** Only a new sign-in helps: the token is invalid, or the answer is about somebody else or incomplete. */
-  | { readonly kind: "refused"; readonly says: string }
+  | { readonly kind: "refused"; readonly message: string }
 ) & {
   /** The one to use next. The provider may have replaced it, whatever the outcome. */
   readonly refreshToken: string;

@@ -17,7 +17,7 @@ export interface Identity {
    */
   handOver(person: Person, grant: RequestId): Promise<SignInOffer | Refusal>;
   /** Returns where each of the person's groups comes from and which are weak, without waiting. */
-  standing(person: Person): IdentityStatus;
+  groupSources(person: Person): IdentityStatus;
   /** Ends the person's own link. Recorded; twice refuses with `not-linked`. */
   logOut(person: Person): Promise<EndedLink | Refusal>;
   /** Ends somebody's link and tells them. Recorded; twice refuses with `not-linked`. */

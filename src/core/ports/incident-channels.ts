@@ -76,5 +76,5 @@ export type ChatEvent = { readonly channelId: string; readonly at: number } & (
 export interface IncidentChannelListener {
   /** In an incident's channel, `!status` is a command outside of threads too. */
   isIncidentChannel(channelId: string): Promise<boolean>;
-  heard(event: ChatEvent): Promise<void>;
+  onEvent(event: ChatEvent): Promise<void>;
 }

@@ -26,7 +26,7 @@ export interface KnownAlert {
 
 export interface IncidentReads {
   /** Maps the private requests among these, even pruned ones, to their incidents. */
-  ofPrivate(requests: readonly string[]): Promise<ReadonlyMap<RequestId, string>>;
+  privateIncidentsFor(requests: readonly string[]): Promise<ReadonlyMap<RequestId, string>>;
   get(id: string): Promise<Incident | null>;
   /** Finds an incident by its current or a former channel. */
   inChannel(channelId: string): Promise<Incident | null>;

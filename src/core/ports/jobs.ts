@@ -48,7 +48,7 @@ export interface Jobs {
    */
   nudge(put: readonly Job[]): void;
   /** Counts the jobs that wait for any process and those that run here. Throws the store's errors. */
-  standing(): Promise<JobsStatus>;
+  counts(): Promise<JobsStatus>;
   /** Returns the state of the queue. Without one, or while it is down, due jobs are found in the store. */
   queue(): QueueState;
   /** Accepts no new jobs, aborts the handlers' signal, and resolves when the running jobs have ended. */

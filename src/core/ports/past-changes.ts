@@ -20,11 +20,11 @@ export type HeldField = Pick<TemporaryChange, "object" | "field" | "before" | "d
 
 export interface PastChanges {
   /** Lists the requests that wrote all their changes, newest first. `object` is a full name. */
-  of(object: string): Promise<readonly PastChange[]>;
+  list(object: string): Promise<readonly PastChange[]>;
   /** The `credit` of this request; empty where it is not known. */
-  creditOf(request: string): Promise<string>;
+  creditFor(request: string): Promise<string>;
   held(): Promise<readonly HeldField[]>;
 }
 
 /** For callers without a store. */
-export const noPastChanges: PastChanges = { of: async () => [], creditOf: async () => "", held: async () => [] };
+export const noPastChanges: PastChanges = { list: async () => [], creditFor: async () => "", held: async () => [] };

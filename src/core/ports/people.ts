@@ -25,7 +25,7 @@ export interface People {
    * Returns the people to whom one of these groups is delegated, with `lent` filled in. People who can't be looked up
    * now are left out. Absent if delegation is not possible.
    */
-  lentTo?(groups: readonly GroupName[]): Promise<readonly Person[]>;
+  findDelegates?(groups: readonly GroupName[]): Promise<readonly Person[]>;
   /** Drops these people and groups from the cache, so that the next lookup asks the directory. */
   forget?(userIds: readonly string[], groups: readonly GroupName[]): void;
   /** The id of a channel by its name or id; refuses when the bot sees none. Absent where channels are not looked up. */

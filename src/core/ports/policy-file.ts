@@ -20,7 +20,7 @@ export interface PolicyInForce extends PolicyText {
 }
 
 export interface ClusterChangeText {
-  readonly says: string;
+  readonly message: string;
   /** The freezes that end for the cluster, or may. */
   readonly freezes: readonly string[];
 }

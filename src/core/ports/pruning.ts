@@ -27,7 +27,7 @@ export interface PrunedRequestReads {
   /** Returns null if the request still has its document, or never existed. */
   pruned(id: RequestId): Promise<PrunedRequest | null>;
   /** Returns those of the requests that still have their document. */
-  standing(ids: readonly RequestId[]): Promise<ReadonlySet<RequestId>>;
+  unpruned(ids: readonly RequestId[]): Promise<ReadonlySet<RequestId>>;
   /** Returns ended requests that nothing active refers to, oldest first. */
   over(filter: {
     readonly createdBefore: number;

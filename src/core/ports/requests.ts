@@ -19,7 +19,7 @@ export interface Requests {
   pruned(id: RequestId): Promise<PrunedRequest | null>;
   list(filter: RequestFilter): Promise<readonly Request[]>;
   /** Returns which approvals are missing, and who could give them now: of the required groups, and `reader`. */
-  standing(request: Request, reader?: Person): Promise<ApprovalStatus | Refusal>;
+  approvalStatus(request: Request, reader?: Person): Promise<ApprovalStatus | Refusal>;
   /** Returns whether the change helped, with only the details that `reader` may see. null while there is no verdict. */
   verdict(request: Request, reader: Person): Promise<string | null>;
   /** Notifies the approvers again, and returns them. It is audited. Only the requester can do it, and only once. */
@@ -88,7 +88,7 @@ export interface AuditView {
   /** With `kept` where the search went through all that there is, and that is less than was asked for. */
   search(question: AuditQuestion): Promise<AuditAnswer & { readonly kept?: KeptSince }>;
   /** Verifies the whole log and its checkpoints. Returns a sentence and the counts. */
-  verify(): Promise<{ readonly ok: boolean; readonly says: string; readonly records: number }>;
+  verify(): Promise<{ readonly ok: boolean; readonly message: string; readonly records: number }>;
 }
 
 export interface KeptSince {
@@ -125,7 +125,7 @@ export type AuditAnswer =
       /** The named requests that have no record. */
       readonly without?: readonly RequestId[];
     }
-  | { readonly kind: "nothing"; readonly says: string; readonly hint: string; readonly lookedBackTo?: number };
+  | { readonly kind: "nothing"; readonly message: string; readonly hint: string; readonly lookedBackTo?: number };
 
 export interface AuditRow {
   readonly at: number;

@@ -11,7 +11,7 @@ export interface ResourceServer {
    * Returns the token's bearer, or an error response (it has `status`). With `query`, a token in the URL is refused
    * even beside a good header.
    */
-  bearerOf(headers: ReadonlyMap<string, string>, query?: URLSearchParams): Promise<Bearer | WebResponse>;
+  authenticate(headers: ReadonlyMap<string, string>, query?: URLSearchParams): Promise<Bearer | WebResponse>;
   lacksScope(scope: AgentScope): WebResponse;
 }
 

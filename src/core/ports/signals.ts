@@ -21,7 +21,7 @@ export interface SignalPlace {
 
 export interface Signal {
   /** One sentence without a full stop: “Alert HighErrorRate fires”. */
-  readonly says: string;
+  readonly message: string;
   readonly since: number | null;
   /** The object that the signal names, or null for the whole scope. */
   readonly on: { readonly kind: string; readonly namespace: string; readonly name: string } | null;
@@ -68,6 +68,6 @@ export interface Signals {
 }
 
 /** A signal from an outside system, with that system's name. */
-export interface Signalled extends Signal {
+export interface SignalResult extends Signal {
   readonly source: string;
 }

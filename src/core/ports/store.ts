@@ -258,7 +258,7 @@ export interface RequestReads extends PrunedRequestReads {
    * Returns open requests whose card is not known to be sent: it waits to be posted, or was posted without being
    * recorded. Oldest first, after the given cursor.
    */
-  unplaced(of: {
+  unplaced(input: {
     readonly after: Pick<Request, "createdAt" | "id"> | null;
     readonly limit: number;
   }): Promise<readonly Request[]>;

@@ -76,7 +76,7 @@ interface JobFilter {
 export interface JobReads {
   due(now: number, limit: number): Promise<readonly Job[]>;
   /** Soonest due first. */
-  standing(filter: JobFilter): Promise<readonly QueuedJob[]>;
+  listDue(filter: JobFilter): Promise<readonly QueuedJob[]>;
   /** Returns those of the jobs that are held by exactly this claim. */
   claimed(ids: readonly string[], claim: Claim): Promise<readonly QueuedJob[]>;
   /** When the next one is due, or null. */

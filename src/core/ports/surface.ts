@@ -3,7 +3,7 @@
 import type { RequestId } from "../ids.ts";
 import type { Message } from "../messages/message.ts";
 import type { SlackAccount } from "../person.ts";
-import type { Proposing } from "../records/agent.ts";
+import type { ProposalOptions } from "../records/agent.ts";
 import type { Refusal } from "../refusal.ts";
 import type { ChatMessage, IncidentChannelListener } from "./incident-channels.ts";
 
@@ -33,7 +33,7 @@ export interface CommandInput {
   /** The field values of a form with `byParams`. They are never parsed as a part of `text`. */
   readonly values?: FormValues;
   /** Set for a change that an agent proposes. */
-  readonly proposal?: Proposing;
+  readonly proposal?: ProposalOptions;
   /** Set by dispatch for what a person typed or pressed in Slack. */
   readonly isFromPerson?: true;
 }

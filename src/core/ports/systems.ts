@@ -112,13 +112,13 @@ export interface EngineServer extends Pick<SystemInstance, "name"> {
   readonly engine: QueryEngine;
 }
 
-export function enginesIn(systems: Pick<Systems, "instances">): readonly EngineServer[] {
+export function listEngines(systems: Pick<Systems, "instances">): readonly EngineServer[] {
   return systems
     .instances(queryEngineSystem)
     .flatMap(({ name, clusters: [cluster], engine }) => (engine && cluster ? [{ name, cluster, engine }] : []));
 }
 
-export function gatesIn(systems: Systems): readonly NamedGate[] {
+export function listGates(systems: Systems): readonly NamedGate[] {
   return systems
     .instances(pipelineSystem)
     .flatMap(({ name, pipelines }) => (pipelines?.gate ? [{ ...pipelines.gate, instance: name }] : []));

@@ -19,7 +19,7 @@ interface NamedRequester {
 export const formatRequester = (requester: NamedRequester): string => requester.name + formatAgentSuffix(requester);
 
 /** Attributes an agent's reason to it, for a cluster or an outside system, where no card shows who wrote it. */
-export function reasonOf(requester: NamedRequester, reason: string | null | undefined): string | null {
+export function formatReason(requester: NamedRequester, reason: string | null | undefined): string | null {
   if (reason === null || reason === undefined) return null;
   return requester.agent === undefined ? reason : `${formatRequester(requester)} wrote: ${reason}`;
 }

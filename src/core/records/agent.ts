@@ -50,14 +50,18 @@ const knownNames: ReadonlyMap<string, string> = new Map([
 ]);
 
 /** A client's own name is untrusted. Unless it is a known one, it is shortened and quoted. */
-export function agentOf({ clients }: Pick<AgentsConfig, "clients">, client: string, ownName: string | null): Agent {
+export function identifyAgent(
+  { clients }: Pick<AgentsConfig, "clients">,
+  client: string,
+  ownName: string | null,
+): Agent {
   const known = clients.find(({ id }) => id === client)?.title ?? knownNames.get(ownName?.trim().toLowerCase() ?? "");
   const name = (ownName ?? client).replace(/[^A-Za-z0-9_-]+/g, "-").slice(0, 32);
   return { client, title: known ?? `“${name}”` };
 }
 
 /** Extra data of a request that an agent proposed. */
-export interface Proposed {
+export interface AgentProposal {
   /** How often it proposed this same change. */
   readonly count: number;
   /** The store finds the request by each of their names. */
@@ -75,13 +79,13 @@ export interface ProposalKey {
   readonly said: string;
 }
 
-export interface Proposing {
+export interface ProposalOptions {
   readonly key: ProposalKey | null;
   readonly manifest: string | null;
 }
 
 /** The key under which the store finds the proposals of one person's agents. */
-export const proposalsOf = (userId: string): string => `agents-of:${userId}`;
+export const proposalsKey = (userId: string): string => `agents-of:${userId}`;
 
 export function agentsOff(): Refusal {
   return refuse("agents-off", "This bot lets no agents in.", "Its admin can add “agents” to the configuration.");

@@ -22,7 +22,7 @@ export interface ReplacedCluster {
 }
 
 /** Reads the setting `cluster-identities`. */
-export function identitiesIn(stored: Json): ClusterIdentities {
+export function parseIdentities(stored: Json): ClusterIdentities {
   return new Map(
     Object.entries(mapAt(stored)).map(([name, one]) => [
       name,

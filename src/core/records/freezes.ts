@@ -48,12 +48,14 @@ export function formatFrozenScope({ scope, window }: StoredFreeze): string {
 /** An object that is in no namespace is outside a window on a namespace. */
 export function isInWindow(
   place: WindowScope,
-  of: { readonly environment: string; readonly cluster: string; readonly namespace: string | null },
+  input: { readonly environment: string; readonly cluster: string; readonly namespace: string | null },
 ): boolean {
   const has = (names: readonly string[], name: string | null): boolean =>
     names.length === 0 || names.includes(name ?? "");
   return (
-    has(place.environments, of.environment) && has(place.clusters, of.cluster) && has(place.namespaces, of.namespace)
+    has(place.environments, input.environment) &&
+    has(place.clusters, input.cluster) &&
+    has(place.namespaces, input.namespace)
   );
 }
 
@@ -61,7 +63,7 @@ export function isInWindow(
 export function formatFreezeScope(scope: FreezeScope): string {
   const wide = [...scope.environments, ...scope.clusters.map((cluster) => `cluster ${cluster}`)];
   const where = wide.length === 0 ? ["everything"] : wide;
-  const places = scope.namespaces.length === 0 ? where : placesOf(where, scope.namespaces);
+  const places = scope.namespaces.length === 0 ? where : formatPlaces(where, scope.namespaces);
   const only = [
     ...(scope.kinds.length === 0 ? [] : [scope.kinds.join(", ")]),
     ...(scope.verbs.length === 0 ? [] : [`only ${scope.verbs.join(", ")}`]),
@@ -69,6 +71,6 @@ export function formatFreezeScope(scope: FreezeScope): string {
   return [places.join(", "), ...only].join(": ");
 }
 
-function placesOf(where: readonly string[], namespaces: readonly string[]): readonly string[] {
+function formatPlaces(where: readonly string[], namespaces: readonly string[]): readonly string[] {
   return where.flatMap((one) => namespaces.map((namespace) => `${one}/${namespace}`));
 }

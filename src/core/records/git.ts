@@ -75,7 +75,7 @@ export interface RenderedParts {
   readonly hooks: { readonly names: readonly string[]; readonly fingerprint: string };
 }
 
-export function commitIn(changes: readonly { readonly kind: string }[]): CommitChange | undefined {
+export function findCommit(changes: readonly { readonly kind: string }[]): CommitChange | undefined {
   return changes.find((change): change is CommitChange => change.kind === "commit");
 }
 

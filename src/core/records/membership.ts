@@ -28,7 +28,7 @@ export function membershipChange(
 }
 
 /** Returns null if the change is not a membership. */
-export function membershipIn(change: Change): (HeldMembership & MembershipTransition) | null {
+export function findMembership(change: Change): (HeldMembership & MembershipTransition) | null {
   if (change.kind !== "effect" || change.effect !== membershipEffect) return null;
   const { system: target, on: role, input } = change;
   const member = { id: textAt(input, "member", "id"), name: textAt(input, "member", "name") };
@@ -51,13 +51,13 @@ export interface StoredPlan extends Omit<Plan, "changes" | "goals"> {
 }
 
 function namedMembership(change: Change): NamedMembership | null {
-  const found = membershipIn(change);
+  const found = findMembership(change);
   return found === null ? null : { kind: "membership", ...found };
 }
 
 export function namedGoal(goal: Goal, changes: readonly Change[]): MembershipGoal | null {
   const change = goal.kind === "effect" ? changes[goal.change] : undefined;
-  const found = change === undefined ? null : membershipIn(change);
+  const found = change === undefined ? null : findMembership(change);
   if (found === null) return null;
   const { target, role, member, after } = found;
   return { kind: "membership", target, role, member, isMember: after };

@@ -68,6 +68,6 @@ export interface OutboxListener {
 }
 
 /** `channelId` may be a person's id. */
-export function postTo(channelId: string, key: string, said: Message): OutboxMessage {
-  return { key, living: false, to: { channelId, thread: null }, message: said, request: null, lane: "answer" };
+export function postTo(channelId: string, key: string, message: Message): OutboxMessage {
+  return { key, living: false, to: { channelId, thread: null }, message, request: null, lane: "answer" };
 }

@@ -47,10 +47,7 @@ export interface EffectChange {
   readonly before: Json;
   /** The real payload, if `input` leaves out secret values. It is in the digest, but never shown. */
   readonly unshown?: JsonObject;
-  /**
-   * Changes to one resource run one at a time. Changes with a `turn` wait only for each other, so that a stop need not
-   * wait for the run's end.
-   */
+  /** Changes to one resource run one at a time. Those with a `turn` wait only for each other, so a stop need not wait for a run. */
   readonly turn?: string;
   /** The figures that rule limits and expressions count, as they do for a Kubernetes object. */
   readonly counts?: {
@@ -66,7 +63,7 @@ export interface EffectChange {
 export type Change = ObjectChange | SettingChange | EffectChange | ReleaseChange | CommitChange | RunbookChange;
 
 /** Returns the `before` and `after` that people may see. */
-export function shownOf(change: PreviewedChange): Shown {
+export function displayedChange(change: PreviewedChange): Shown {
   return change.shown ?? change;
 }
 
@@ -102,7 +99,7 @@ export function effectChanges(changes: readonly Change[]): readonly EffectChange
   return changes.filter((change) => change.kind === "effect");
 }
 
-export function runbookChangeIn({ changes }: { readonly changes: readonly Change[] }): RunbookChange | undefined {
+export function findRunbookChange({ changes }: { readonly changes: readonly Change[] }): RunbookChange | undefined {
   return changes.find((change) => change.kind === "procedure");
 }
 
@@ -261,7 +258,7 @@ export interface Plan extends Omit<Draft, "changes" | "restores">, Restoration {
 }
 
 /** Returns a plan's notes and highlights as one list, without its changes and risks. */
-export const remarksOf = ({ notRestored = [], highlights = [], notes }: Plan): readonly string[] => [
+export const planRemarks = ({ notRestored = [], highlights = [], notes }: Plan): readonly string[] => [
   ...notRestored,
   ...highlights,
   ...notes,

@@ -24,7 +24,7 @@ export function environmentBefore({ environments }: PromotionConfig, environment
 }
 
 /** Translates `namespace` from the environment `of` to its name in the environment `other`. */
-export function namespaceIn(
+export function translateNamespace(
   { namespaces }: PromotionConfig,
   other: string,
   { namespace, of }: { readonly namespace: string; readonly of: string },

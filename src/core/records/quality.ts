@@ -49,7 +49,7 @@ export interface GateCondition {
 export const datasetPattern = "^[^:/ ]+:[a-z0-9][a-z0-9-]*/[a-z0-9][a-z0-9.-]*$";
 
 /** The text must match `datasetPattern`. */
-export function datasetIn(text: string): Record<"cluster" | "namespace" | "name", string> {
+export function parseDataset(text: string): Record<"cluster" | "namespace" | "name", string> {
   const [cluster = "", namespace = "", name = ""] = text.split(/[:/]/);
   return { cluster, namespace, name };
 }

@@ -31,7 +31,7 @@ export interface ReadRights {
   readonly signalServers?: readonly string[];
 }
 
-export interface Guarded {
+export interface GuardedFact {
   readonly says: string;
   readonly needs: readonly ReadRights[];
 }
@@ -42,9 +42,9 @@ export interface StoredFinding {
   /** It is about the incident, and the diagnosis did not offer the requested command. */
   readonly isBackground?: true;
   /** The fullest first: a reader gets the first that they may read. */
-  readonly wordings: readonly Guarded[];
+  readonly wordings: readonly GuardedFact[];
   /** What users notice. */
-  readonly impact: Guarded | null;
+  readonly impact: GuardedFact | null;
   /** null where some reader of the card may read none of it. */
   readonly onCard: string | null;
 }

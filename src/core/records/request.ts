@@ -6,7 +6,7 @@ import type { Thread } from "../messages/thread.ts";
 import type { Assurance, Person, PersonRef } from "../person.ts";
 import type { Requirement } from "../policy/policy.ts";
 import type { AfterChange } from "./after-change.ts";
-import type { Proposed } from "./agent.ts";
+import type { AgentProposal } from "./agent.ts";
 import type { AutoUndo, UndoneChange } from "./auto-undo.ts";
 import type { BreakGlassUse } from "./break-glass.ts";
 import type { CommitProgress } from "./commit-progress.ts";
@@ -66,7 +66,7 @@ export interface StepUpProof {
 }
 
 /** A person said that they are reviewing the request, so that others need not. */
-export interface Looking {
+export interface ReviewClaim {
   readonly by: PersonRef;
   readonly since: number;
   readonly until: number;
@@ -83,12 +83,9 @@ interface AskedApprovers {
 }
 
 /** The people who get a direct message about the request when its card is posted, or got one since. */
-export interface Called {
+export interface NotifiedApprovers {
   readonly people: readonly PersonRef[];
-  /**
-   * Why nobody is notified. `rule`: the rule has `ping: none`. `hours`: approvals do not count yet. `unknown`: the bot
-   * knows nobody whose approval would count.
-   */
+  /** Why nobody is notified. `rule`: `ping: none`. `hours`: approvals do not count yet. `unknown`: no approver is known. */
   readonly skipReason?: "rule" | "hours" | "unknown";
   /** The severity of the P0 or P1 incident for which they were notified. */
   readonly severity?: Severity;
@@ -167,7 +164,7 @@ export interface Request {
    * Set if an agent proposed this request itself. `requester.agent` is also set in the steps and stages that follow
    * from it.
    */
-  readonly proposed?: Proposed;
+  readonly proposed?: AgentProposal;
   /** The incident in whose channel it, or the request that it descends from, was requested. */
   readonly incident?: string;
   /** For a private incident: the people who have a copy of the card in a direct message. */
@@ -224,11 +221,11 @@ export interface Request {
   /** Absent until somebody is asked. */
   readonly asked?: AskedApprovers;
   /** Absent where no approvals are needed, and while the approvers could not be looked up. */
-  readonly called?: Called;
+  readonly called?: NotifiedApprovers;
   /** When its requester reminded the approvers, which is possible once. */
   readonly remindedAt?: number;
   /** Absent unless somebody is reviewing it. */
-  readonly looking?: readonly Looking[];
+  readonly looking?: readonly ReviewClaim[];
   /** When the plan's next stage was asked for, or refused; absent until then, and where nothing follows. */
   readonly followUpAskedAt?: number;
   /** The request of that stage. */
@@ -274,7 +271,7 @@ export function isUnmerged({ plan, execution }: Request): boolean {
 }
 
 /** Returns when the request began to change something, or null. For a pull request, that is the merge. */
-export function changedAtOf(request: Request): number | null {
+export function changeStartedAt(request: Request): number | null {
   const { plan, execution } = request;
   if (execution === null || isUnmerged(request)) return null;
   return (plan.changes.length === 1 ? execution.commit?.landed?.at : undefined) ?? execution.startedAt;
@@ -287,16 +284,16 @@ export function awaitsFollowUp(request: Request): boolean {
 
 /** Returns the use of break-glass that counts for the current version and digest and is not void, or null. */
 export function activeBreakGlassUse(request: Request): BreakGlassUse | null {
-  const { brokenGlass: glass } = request;
-  if (glass === undefined || glass.voidedAt !== null) return null;
-  return glass.version === request.version && glass.digest === request.plan.digest ? glass : null;
+  const { brokenGlass: breakGlass } = request;
+  if (breakGlass === undefined || breakGlass.voidedAt !== null) return null;
+  return breakGlass.version === request.version && breakGlass.digest === request.plan.digest ? breakGlass : null;
 }
 
 /** Returns the request with its use of break-glass voided. */
 export function voidBreakGlassUse(request: Request, now: number): Request {
-  const { brokenGlass: glass } = request;
-  if (glass === undefined || glass.voidedAt !== null) return request;
-  return { ...request, brokenGlass: { ...glass, voidedAt: now } };
+  const { brokenGlass: breakGlass } = request;
+  if (breakGlass === undefined || breakGlass.voidedAt !== null) return request;
+  return { ...request, brokenGlass: { ...breakGlass, voidedAt: now } };
 }
 
 export const endStates: ReadonlySet<RequestState> = new Set([

@@ -3,7 +3,7 @@
 import type { JsonObject } from "../json/json.ts";
 import type { ObjectRef } from "../kube/kube.ts";
 
-export interface Restored {
+export interface RestoredRevision {
   /** The object that holds the pod template. */
   readonly object: ObjectRef;
   readonly revision: number;
@@ -11,12 +11,12 @@ export interface Restored {
   readonly name: string;
 }
 
-export interface Restores extends Restored {
+export interface Restores extends RestoredRevision {
   readonly template: JsonObject;
 }
 
 export interface Restoration {
-  readonly restored?: Restored;
+  readonly restored?: RestoredRevision;
   /** For each workload whose pod template will differ from the promised one: a sentence that names the fields. */
   readonly notRestored?: readonly string[];
   /** By a workload's full name: images that one of its revisions had. */

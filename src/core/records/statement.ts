@@ -25,6 +25,6 @@ export const callerKey = (caller: string): string => `${approvalService}/${calle
 export const isStatement = (change: Change): boolean =>
   change.kind === "effect" && change.system.startsWith(callerKey(""));
 
-export function statementIn({ changes }: { readonly changes: readonly Change[] }): EffectChange | undefined {
+export function findStatementChange({ changes }: { readonly changes: readonly Change[] }): EffectChange | undefined {
   return changes.find((change): change is EffectChange => isStatement(change));
 }

@@ -32,7 +32,7 @@ export type LogLoss = {
 };
 
 /** Any other value of the setting also counts as a restore, so that a damaged setting fails closed. */
-export function restoreIn(setting: Json): StoreRestore | null {
+export function parseRestore(setting: Json): StoreRestore | null {
   if (setting === null) return null;
   return {
     ...(isJsonObject(setting) && setting),
@@ -44,16 +44,16 @@ export function restoreIn(setting: Json): StoreRestore | null {
   };
 }
 
-const utc = (ms: number): string => `${new Date(ms).toISOString().slice(0, 16).replace("T", " ")} UTC`;
+const formatUtc = (ms: number): string => `${new Date(ms).toISOString().slice(0, 16).replace("T", " ")} UTC`;
 
 export function formatRestore({ isDetected, loss, takenAt }: StoreRestore): string {
   return isDetected === true && loss !== undefined
     ? `${loss.why}, as after a restore`
-    : `the store was restored from a backup of ${utc(takenAt)}`;
+    : `the store was restored from a backup of ${formatUtc(takenAt)}`;
 }
 
 export function formatLost({ takenAt, entries, loss }: StoreRestore): string {
-  const since = `Everything that happened after ${utc(takenAt)} is lost`;
+  const since = `Everything that happened after ${formatUtc(takenAt)} is lost`;
   const missing = (loss?.signed ?? 0) - entries;
   if (missing <= 0) return `${since}. No checkpoint shows how much that is.`;
   return `${since}: at least ${counted(missing, "audit log entry", "audit log entries")}, #${entries} to #${entries + missing - 1}.`;
@@ -67,6 +67,6 @@ export function restoreHint({ id, isDetected }: StoreRestore): string {
 /** Why changes are refused, or null. */
 export function checkRestoreAccepted(restore: StoreRestore | null): Refusal | null {
   if (restore === null || (restore.acceptedAt !== undefined && restore.isReset === true)) return null;
-  const says = `All changes are refused: ${formatRestore(restore)}, and nobody has accepted that yet.`;
-  return refuse("audit-unavailable", says, restoreHint(restore));
+  const message = `All changes are refused: ${formatRestore(restore)}, and nobody has accepted that yet.`;
+  return refuse("audit-unavailable", message, restoreHint(restore));
 }

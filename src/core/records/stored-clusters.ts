@@ -5,16 +5,16 @@ import type { ClusterIdentities } from "./cluster-identity.ts";
 import type { KnownCluster } from "./known-clusters.ts";
 
 /** Reads the setting `known-clusters`. Empty until a start of this version has stored it. */
-export function knownClustersIn(stored: Json): readonly KnownCluster[] {
+export function parseKnownClusters(stored: Json): readonly KnownCluster[] {
   return listAt(stored).map((one) => {
-    const says = textAt(one, "change", "says");
+    const message = textAt(one, "change", "says");
     const level = textAt(one, "change", "level") === "ok" ? "ok" : "warn";
     return {
       name: textAt(one, "name"),
       environment: textAt(one, "environment"),
       uid: textAt(one, "uid"),
       ...(at(one, "isRemoved") === true && { isRemoved: true }),
-      ...(says !== "" && { change: { at: numberAt(one, 0, "change", "at"), says, level } }),
+      ...(message !== "" && { change: { at: numberAt(one, 0, "change", "at"), says: message, level } }),
     };
   });
 }

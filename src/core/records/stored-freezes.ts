@@ -14,11 +14,11 @@ export function readStoredFreezes(value: Json | null): readonly StoredFreeze[] |
 
 function readOne(value: Json): StoredFreeze | null {
   const scope = {
-    environments: scopeNamesAt(value, "environments"),
-    clusters: scopeNamesAt(value, "clusters"),
-    namespaces: scopeNamesAt(value, "namespaces"),
-    kinds: scopeNamesAt(value, "kinds"),
-    verbs: scopeNamesAt(value, "verbs"),
+    environments: scopeNamesFor(value, "environments"),
+    clusters: scopeNamesFor(value, "clusters"),
+    namespaces: scopeNamesFor(value, "namespaces"),
+    kinds: scopeNamesFor(value, "kinds"),
+    verbs: scopeNamesFor(value, "verbs"),
   };
   const [from, until] = [numberAt(value, Number.NaN, "from"), numberAt(value, Number.NaN, "until")];
   const name = textAt(value, "name");
@@ -29,9 +29,9 @@ function readOne(value: Json): StoredFreeze | null {
   const window = at(value, "window");
   if (window === undefined) return freeze;
   const [environments, clusters, namespaces] = [
-    scopeNamesAt(window, "environments"),
-    scopeNamesAt(window, "clusters"),
-    scopeNamesAt(window, "namespaces"),
+    scopeNamesFor(window, "environments"),
+    scopeNamesFor(window, "clusters"),
+    scopeNamesFor(window, "namespaces"),
   ];
   if (environments === null || clusters === null || namespaces === null) return null;
   return {
@@ -49,7 +49,7 @@ function hasNoNull(scope: Readonly<Record<keyof FreezeScope, readonly string[] |
 }
 
 /** Returns null if the list is missing or malformed, because a half-read freeze would freeze something else. */
-function scopeNamesAt(value: Json, part: keyof FreezeScope): readonly string[] | null {
+function scopeNamesFor(value: Json, part: keyof FreezeScope): readonly string[] | null {
   const list = at(value, "scope", part);
   if (!Array.isArray(list)) return null;
   const words = (list as readonly Json[]).filter((one): one is string => typeof one === "string" && one !== "");

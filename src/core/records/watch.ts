@@ -60,7 +60,7 @@ export const watchedResource = (kind: string): string | undefined =>
   watchableKinds.find((one) => one.kind === kind)?.resource;
 
 /** Reads `deployment/checkout`. */
-export function workloadOf(text: string): NonNullable<WatchScope["workload"]> | null {
+export function parseWorkload(text: string): NonNullable<WatchScope["workload"]> | null {
   const [, word = "", name = ""] = /^([A-Za-z]+)\/([a-z0-9][-a-z0-9.]*)$/.exec(text) ?? [];
   const found = watchableKinds.find(({ kind }) => kind.toLowerCase() === word.toLowerCase().replace(/s$/, ""));
   return found === undefined ? null : { kind: found.kind, name };
@@ -111,7 +111,7 @@ export interface Notice {
   /** The public incident that was declared about it after it was posted. */
   readonly incident?: { readonly id: string; readonly channelId: string };
   /** Absent for an event, and in what earlier releases stored. */
-  readonly notified?: Notified;
+  readonly notified?: NotifiedState;
   /** It is open for short episodes that repeat. */
   readonly isIntermittent?: boolean;
   /** It joined a digest that was already posted, so nobody was notified of it. */
@@ -123,7 +123,7 @@ export interface Notice {
 export type CausePath = readonly string[];
 
 /** What a notice's messages have already reported. An edit notifies nobody, so anything new needs a new message. */
-export interface Notified {
+export interface NotifiedState {
   /** When the latest was posted. */
   readonly at: number;
   /** Each step of a cause is replaced by its digest. */

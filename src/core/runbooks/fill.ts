@@ -15,23 +15,23 @@ export function builtInRunValues(run: string, requestedAt: number): Readonly<Rec
  * Fills placeholders in every string at any depth, but not in keys. Filled text is not scanned again, and unknown
  * placeholders stay.
  */
-export function fill<T>(value: T, values: Readonly<Record<string, string>>): T {
-  return replaced(value, (whole, name) => (Object.hasOwn(values, name) ? (values[name] ?? whole) : whole)) as T;
+export function fillPlaceholders<T>(value: T, values: Readonly<Record<string, string>>): T {
+  return mapStrings(value, (whole, name) => (Object.hasOwn(values, name) ? (values[name] ?? whole) : whole)) as T;
 }
 
 /** Rewrites `{{ name }}` as `{{name}}`, so that it is one word of a command. */
-export function normalised<T>(value: T): T {
-  return replaced(value, (whole, name) => (templateKeywords.includes(name) ? whole : `{{${name}}}`)) as T;
+export function normalisePlaceholders<T>(value: T): T {
+  return mapStrings(value, (whole, name) => (templateKeywords.includes(name) ? whole : `{{${name}}}`)) as T;
 }
 
-export function placeholdersIn(text: string): readonly string[] {
+export function findPlaceholders(text: string): readonly string[] {
   const names = [...text.matchAll(placeholder)].map(([, name = ""]) => name);
   return [...new Set(names)].filter((name) => !templateKeywords.includes(name));
 }
 
-function replaced(value: unknown, by: (whole: string, name: string) => string): unknown {
+function mapStrings(value: unknown, by: (whole: string, name: string) => string): unknown {
   if (typeof value === "string") return value.replace(placeholder, by);
-  if (Array.isArray(value)) return value.map((one) => replaced(one, by));
+  if (Array.isArray(value)) return value.map((one) => mapStrings(one, by));
   if (!isJsonObject(value)) return value;
-  return Object.fromEntries(Object.entries(value).map(([key, one]) => [key, replaced(one, by)]));
+  return Object.fromEntries(Object.entries(value).map(([key, one]) => [key, mapStrings(one, by)]));
 }

@@ -18,9 +18,9 @@ export interface OwnSecret {
   readonly isFor?: Receiver | undefined;
 }
 
-type Named = readonly [variable: string | undefined, what: string, isFor?: Receiver];
+type NamedVariable = readonly [variable: string | undefined, what: string, isFor?: Receiver];
 
-const usual: readonly Named[] = [
+const usual: readonly NamedVariable[] = [
   ["SLACK_BOT_TOKEN", "the bot's Slack token"],
   ["SLACK_APP_TOKEN", "the bot's Slack app token"],
   ["SLACK_SIGNING_SECRET", "Slack's signing secret"],
@@ -34,7 +34,7 @@ const usual: readonly Named[] = [
   ["AAD_SERVICE_PRINCIPAL_CLIENT_SECRET", "the bot's Azure credential", "cluster"],
 ];
 
-function configured({ database, jobs, identity, incidents, file }: Config): readonly Named[] {
+function configuredVariables({ database, jobs, identity, incidents, file }: Config): readonly NamedVariable[] {
   const callers = listAt(file, approvalService, "callers");
   const ofGithub = listAt(file, pipelineSystem).map((one) => textAt(one, "protects", "webhookSecretEnv") || undefined);
   return [
@@ -43,21 +43,23 @@ function configured({ database, jobs, identity, incidents, file }: Config): read
     [identity?.provider.clientSecretEnv, "the client secret of the bot's sign-in", "provider"],
     [identity?.slack.clientSecretEnv, "the client secret of the bot's Slack app", "slack"],
     [incidents.alerts?.tokenEnv, "the token of the bot's alert webhook"],
-    ...ofGithub.map((variable): Named => [variable, "the secret of the bot's GitHub webhook"]),
-    ...callers.map((one): Named => [textAt(one, "tokenEnv"), "the token of a caller of the approval service"]),
+    ...ofGithub.map((variable): NamedVariable => [variable, "the secret of the bot's GitHub webhook"]),
+    ...callers.map(
+      (caller): NamedVariable => [textAt(caller, "tokenEnv"), "the token of a caller of the approval service"],
+    ),
   ];
 }
 
 export function ownVariables(config: Config | null, named: Lookup): readonly OwnSecret[] {
-  return [...usual, ...(config === null ? [] : configured(config))].flatMap(([variable, what, isFor]) => {
+  return [...usual, ...(config === null ? [] : configuredVariables(config))].flatMap(([variable, what, isFor]) => {
     if (variable === undefined) return [];
     const value = named(variable)?.trim() ?? "";
     const password = /^[\w+]+:\/\/[^:/]*:(.*)@/.exec(value)?.[1] ?? "";
-    return [{ what, variable, isFor, values: [value, password, decoded(password)] }];
+    return [{ what, variable, isFor, values: [value, password, decodeText(password)] }];
   });
 }
 
-function decoded(text: string): string {
+function decodeText(text: string): string {
   try {
     return decodeURIComponent(text);
   } catch {
@@ -77,17 +79,17 @@ const cloudFiles = [
 /** Files are compared by content, so that a link or a copy is recognised too. Files that are meant for `to` are not read. */
 export function ownFiles(config: Config | null, named: Lookup, to: Receiver | undefined): readonly OwnSecret[] {
   const keys = config === null ? [] : keyNames.map((name) => join(config.dataDirectory, "keys", name));
-  const ofKeys = { what: "one of the bot's keys", values: keys.map(textIn).flatMap(withoutArmor) };
+  const ofKeys = { what: "one of the bot's keys", values: keys.map(tryReadText).flatMap(withoutArmor) };
   if (to === "cluster") return [ofKeys];
   return [
     ofKeys,
-    { what: "the token of the bot's service account", values: [textIn(serviceAccountToken)] },
-    { what: "the bot's cloud credential", values: cloudFiles.map((variable) => textIn(named(variable) ?? "")) },
-    { what: "the bot's credential for a cluster", values: kubeconfigsOf(config, named).flatMap(credentialsIn) },
+    { what: "the token of the bot's service account", values: [tryReadText(serviceAccountToken)] },
+    { what: "the bot's cloud credential", values: cloudFiles.map((variable) => tryReadText(named(variable) ?? "")) },
+    { what: "the bot's credential for a cluster", values: kubeconfigPaths(config, named).flatMap(findCredentials) },
   ];
 }
 
-function kubeconfigsOf(config: Config | null, named: Lookup): readonly string[] {
+function kubeconfigPaths(config: Config | null, named: Lookup): readonly string[] {
   const listed = named("KUBECONFIG");
   const byDefault = listed ? listed.split(delimiter) : kubeconfigInHome();
   const files = config?.clusters.flatMap(({ access }) =>
@@ -109,11 +111,11 @@ function kubeconfigInHome(): readonly string[] {
 const credential =
   /\b(token|password|client-key-data|token-?[fF]ile|client-key)["']?\s*:\s*(?:[>|]-?\s+)?["']?([^\s"',}]+)/g;
 
-function credentialsIn(kubeconfig: string): readonly string[] {
-  return [...textIn(kubeconfig).matchAll(credential)].flatMap(([, key, word = ""]) => {
+function findCredentials(kubeconfig: string): readonly string[] {
+  return [...tryReadText(kubeconfig).matchAll(credential)].flatMap(([, key, word = ""]) => {
     if (key === "token" || key === "password") return [word];
     if (key === "client-key-data") return [word, Buffer.from(word, "base64").toString().trim()];
-    return [textIn(resolve(dirname(kubeconfig), word))];
+    return [tryReadText(resolve(dirname(kubeconfig), word))];
   });
 }
 
@@ -121,7 +123,7 @@ function credentialsIn(kubeconfig: string): readonly string[] {
 const withoutArmor = (text: string): readonly string[] => [text, text.replaceAll(/-----[A-Z ]+-----|\s/g, "")];
 
 /** An unreadable file is skipped, because the bot could not send it either. */
-function textIn(file: string): string {
+function tryReadText(file: string): string {
   try {
     return file === "" ? "" : readLimited(file).toString().trim();
   } catch {

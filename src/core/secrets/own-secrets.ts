@@ -2,7 +2,7 @@
 import type { Config } from "../config/config.ts";
 import { type Lookup, type OwnSecret, ownFiles, ownVariables, type Receiver } from "./own-secret-places.ts";
 
-export interface Outgoing {
+export interface OutgoingValue {
   readonly value: string;
   /** The environment variable that it came from, if any. */
   readonly variable?: string;
@@ -11,7 +11,7 @@ export interface Outgoing {
 }
 
 /** Returns which of the bot's own secrets this is, in words for the admin, or null. Never quotes a value. */
-export type OwnSecrets = (outgoing: Outgoing) => string | null;
+export type OwnSecrets = (outgoingValue: OutgoingValue) => string | null;
 
 export const sendsNoOwnSecret = "the bot sends its own secrets to no other system";
 
@@ -21,7 +21,7 @@ export class OwnSecretError extends Error {
 }
 
 /** Files are read on each call, because tokens rotate. */
-export function ownSecretsOf(config: Config, named: Lookup = () => undefined): OwnSecrets {
+export function createOwnSecrets(config: Config, named: Lookup = () => undefined): OwnSecrets {
   const variables = ownVariables(config, named);
   return (outgoing) => findOwn(variables, outgoing) ?? findOwn(ownFiles(config, named, outgoing.to), outgoing);
 }
@@ -33,15 +33,16 @@ export const usualOwnSecrets: OwnSecrets = (outgoing) => {
 };
 
 /** Returns the value, or throws `OwnSecretError`. `source` is the variable or the file, as the admin wrote it. */
-export function unlessOwn(own: OwnSecrets, outgoing: Outgoing, source = outgoing.variable): string {
-  const what = own(outgoing);
-  if (what === null) return outgoing.value;
+export function unlessOwn(own: OwnSecrets, outgoingValue: OutgoingValue, source = outgoingValue.variable): string {
+  const what = own(outgoingValue);
+  if (what === null) return outgoingValue.value;
   throw new OwnSecretError(`${source} holds ${what}, and ${sendsNoOwnSecret}`);
 }
 
-function findOwn(secrets: readonly OwnSecret[], { value, variable, to }: Outgoing): string | null {
+function findOwn(secrets: readonly OwnSecret[], { value, variable, to }: OutgoingValue): string | null {
   const isIt = (secret: OwnSecret): boolean =>
-    (variable !== undefined && secret.variable === variable) || secret.values.some((own) => holds(value.trim(), own));
+    (variable !== undefined && secret.variable === variable) ||
+    secret.values.some((own) => containsSecret(value.trim(), own));
   return secrets.find((secret) => (to === undefined || secret.isFor !== to) && isIt(secret))?.what ?? null;
 }
 
@@ -49,6 +50,6 @@ function findOwn(secrets: readonly OwnSecret[], { value, variable, to }: Outgoin
 const minWhole = 8;
 const minPart = 16;
 
-function holds(value: string, own: string): boolean {
+function containsSecret(value: string, own: string): boolean {
   return own.length >= minPart ? value.includes(own) : own.length >= minWhole && value === own;
 }

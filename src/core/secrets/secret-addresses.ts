@@ -7,10 +7,10 @@ const starts = /:\/\/|jdbc:oracle:[a-z]{3,4}:|@(?:tcp|unix)\(/g;
 const rest = /[^\s"'<>`]{0,600}/y;
 
 export function addressSpans(text: string): Iterable<Span> {
-  return text.includes("@") ? spansIn(text) : [];
+  return text.includes("@") ? findSpans(text) : [];
 }
 
-function* spansIn(text: string): Iterable<Span> {
+function* findSpans(text: string): Iterable<Span> {
   for (const { 0: found, index } of text.matchAll(starts)) {
     const start = index + found.length;
     if (found.startsWith("@")) yield* beforeNetwork(text, index);

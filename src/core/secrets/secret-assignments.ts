@@ -1,9 +1,8 @@
 // Finds the values that follow a secret's name in a text.
 // It covers flags, variables, ini, properties, YAML, JSON, XML and query strings. The text is read once, word by word.
 // Lookaround is bounded, and a match is not read again.
-import { blockEnd, type Extent, type TextKind, valueAt } from "./secret-extent.ts";
+import { blockEnd, type Extent, findValue, type TextKind } from "./secret-extent.ts";
 import {
-  certaintyOf,
   isAboutSecret,
   isHarmless,
   isPlainName,
@@ -12,6 +11,7 @@ import {
   isSecretMapName,
   isSecretName,
   maskStart,
+  secretCertainty,
   secretHint,
 } from "./secret-names.ts";
 import { matchAt, nextMatch, type Span } from "./secret-spans.ts";
@@ -41,22 +41,22 @@ interface Assignment {
 }
 
 export function assignmentSpans(text: string, kind: TextKind): Iterable<Span> {
-  return secretHint.test(text) ? spansIn(text, kind) : [];
+  return secretHint.test(text) ? findSpans(text, kind) : [];
 }
 
-function* spansIn(text: string, kind: TextKind): Iterable<Span> {
+function* findSpans(text: string, kind: TextKind): Iterable<Span> {
   const words = /[\w.-]+/g;
   // Up to here the text is inside a map of secrets, such as `credentials:`.
   let mapEnd = 0;
   for (let word = words.exec(text); word !== null; word = words.exec(text)) {
     const isInMap = word.index < mapEnd;
     if (!isInMap && !secretHint.test(word[0])) continue;
-    const found = assignmentAt(text, word, kind);
+    const found = readAssignment(text, word, kind);
     if (found === null) continue;
     const end = kind === "config" ? nestedMapEnd(text, found, mapEnd) : null;
     mapEnd = end ?? mapEnd;
     if (end !== null || !isCandidate(found, kind, isInMap ? "in-map" : "alone")) continue;
-    for (const value of valuesOf(text, found, kind)) {
+    for (const value of findValues(text, found, kind)) {
       if (!isSecret(text, found, { value, kind })) continue;
       yield value;
       words.lastIndex = value.end;
@@ -64,7 +64,7 @@ function* spansIn(text: string, kind: TextKind): Iterable<Span> {
   }
 }
 
-function assignmentAt(text: string, { 0: word, index }: RegExpExecArray, kind: TextKind): Assignment | null {
+function readAssignment(text: string, { 0: word, index }: RegExpExecArray, kind: TextKind): Assignment | null {
   const end = index + word.length;
   // The `n` of an escaped line end is no part of the name.
   const name = text[index - 1] === "\\" ? word.slice(1) : word;
@@ -102,14 +102,14 @@ function nestedMapEnd(text: string, { name, form, index, start }: Assignment, kn
 }
 
 function isCandidate({ name, form }: Assignment, kind: TextKind, place: "in-map" | "alone"): boolean {
-  if (form === "space") return certaintyOf(name) === "always";
+  if (form === "space") return secretCertainty(name) === "always";
   if (form === "flag" && !isSecretFlag(name)) return false;
-  if (kind === "prose") return certaintyOf(name) !== "never";
+  if (kind === "prose") return secretCertainty(name) !== "never";
   return isSecretName(name) || (place === "in-map" && form === "colon" && !isAboutSecret(name));
 }
 
 /** A card's line has two: `password: OLD → NEW`. */
-function valuesOf(text: string, { name, form, index, start }: Assignment, kind: TextKind): readonly Extent[] {
+function findValues(text: string, { name, form, index, start }: Assignment, kind: TextKind): readonly Extent[] {
   const indent = form === "flag" || name.startsWith("-") ? null : indentOf(text, index);
   // `PGPASSWORD=X psql` is a command, and `db.password=X Y` a line of a properties file.
   const isProperty =
@@ -117,10 +117,10 @@ function valuesOf(text: string, { name, form, index, start }: Assignment, kind: 
   const isLine = indent !== null && (form === "colon" || (form === "equals" && isProperty));
   const isElement = text[start - 1] === ">" && form !== "colon";
   const reach = isElement ? "element" : isLine || (form === "pair" && kind === "config") ? "line" : "word";
-  const first = valueAt(text, start, { kind, reach, indent });
+  const first = findValue(text, start, { kind, reach, indent });
   const arrow = first === null ? "" : matchAt(/["']? → /y, text, first.end);
   const second =
-    first === null || arrow === "" ? null : valueAt(text, first.end + arrow.length, { kind, reach, indent });
+    first === null || arrow === "" ? null : findValue(text, first.end + arrow.length, { kind, reach, indent });
   return [first, second].filter((one) => one !== null);
 }
 
@@ -137,8 +137,8 @@ function isSecret(text: string, found: Assignment, { value, kind }: { value: Ext
   }
   // A bare `key` is nearly always the name of a label, or of an entry in a Secret.
   if (kind === "config") return !(/^(?:keys?|.*[sS]ecrets)$/.test(name.slice(-40)) && isPlainName(written));
-  if (form === "equals" && certaintyOf(name) !== "when-random") return true;
-  if (certaintyOf(name) === "always" || (form === "flag" && certaintyOf(name) === "when-assigned"))
+  if (form === "equals" && secretCertainty(name) !== "when-random") return true;
+  if (secretCertainty(name) === "always" || (form === "flag" && secretCertainty(name) === "when-assigned"))
     return !isSentence(text, value);
   const word = written.split(" ", 1)[0]?.replace(/[,!?)}\]]$/, "") ?? "";
   return !isPlainName(word) && !camelCase.test(word);

@@ -9,7 +9,7 @@ export interface Extent extends Span {
   readonly isQuoted: boolean;
 }
 
-interface Reading {
+interface ExtentOptions {
   readonly kind: TextKind;
   readonly reach: "word" | "line" | "element";
   /** The name's column, where it begins its line. */
@@ -23,7 +23,7 @@ const proseWordEnd = new RegExp(`${wordEnd.source}|\\\\n`, "g");
 const scheme = /(?:bearer|basic|token|apikey) (?=\S)/iy;
 
 /** null where there is no single value, or only a mask. */
-export function valueAt(text: string, from: number, { kind, reach, indent }: Reading): Extent | null {
+export function findValue(text: string, from: number, { kind, reach, indent }: ExtentOptions): Extent | null {
   const quote = matchAt(/\\{0,3}["']/y, text, from);
   const start = from + quote.length + matchAt(scheme, text, from + quote.length).length;
   const plain = (end: number): Extent => ({ start, end, isQuoted: false });
@@ -31,7 +31,7 @@ export function valueAt(text: string, from: number, { kind, reach, indent }: Rea
   if (quote !== "") return { start, end: closingQuote(text, start, quote), isQuoted: true };
   if (reach === "element") return plain(nextMatch(/</g, text, start));
   const block = matchAt(kind === "config" ? /(?:[|>][+\d-]{0,2})?\r?\n/y : /[|>][+\d-]{0,2}\r?\n/y, text, from);
-  if (block !== "") return blockAt(text, from + block.length, indent);
+  if (block !== "") return findBlock(text, from + block.length, indent);
   if (matchAt(/\{["'\s}]|\[[{\s\]]|\["/y, text, start) !== "")
     return kind === "config" && text[start] === "[" ? plain(nextMatch(/(?<=\])/g, text, start + 1)) : null;
   if (reach === "line") return plain(nextMatch(/\r?\n| → | #|(?<=\S)["'],?$|, ?["']?\w{1,40}["']?: /g, text, start));
@@ -50,7 +50,7 @@ function closingQuote(text: string, start: number, quote: string): number {
 }
 
 /** YAML's block of lines under a key. Without the key's column, the first line's indentation counts. */
-function blockAt(text: string, lineStart: number, indent: number | null): Extent | null {
+function findBlock(text: string, lineStart: number, indent: number | null): Extent | null {
   const own = matchAt(/ {0,200}/y, text, lineStart).length;
   const start = lineStart + own;
   const isList = text.startsWith("- ", start);

@@ -22,12 +22,12 @@ interface Place {
 
 /** Keeps the structure. Doing it twice changes nothing more. */
 export function maskFields<T extends Json>(value: T, mask: Mask): T {
-  return inAny(value, { name: "", within: "plain", mask }) as T;
+  return maskValue(value, { name: "", within: "plain", mask }) as T;
 }
 
-function inAny(value: Json, place: Place): Json {
-  if (Array.isArray(value)) return inList(listAt(value), place, []);
-  if (isJsonObject(value)) return inMap(value, place);
+function maskValue(value: Json, place: Place): Json {
+  if (Array.isArray(value)) return maskList(listAt(value), place, []);
+  if (isJsonObject(value)) return maskMap(value, place);
   if (typeof value !== "string" && typeof value !== "number") return value;
   if (isSecret(value, place)) return place.mask(String(value), "assigned secret");
   return typeof value === "string" ? maskText(value, "config", place.mask) : value;
@@ -44,22 +44,26 @@ function isSecret(value: string | number, { name, within }: Place): boolean {
   return within === "secrets" && !isAboutSecret(name) && !isSmallNumber && !isHarmless(text);
 }
 
-function inMap(map: JsonObject, { name, within: above, mask }: Place): JsonObject {
+function maskMap(map: JsonObject, { name, within: above, mask }: Place): JsonObject {
   const within = isReferenceName(name)
     ? "reference"
     : above === "secrets" || isSecretMapName(name)
       ? "secrets"
       : "plain";
   return mapValues(map, (item, key) => {
-    const place: Place = { name: nameOf(key, map), within: namesEntry(key, map, name) ? "reference" : within, mask };
+    const place: Place = {
+      name: effectiveName(key, map),
+      within: namesEntry(key, map, name) ? "reference" : within,
+      mask,
+    };
     // A container's program is in `command`, and its options may be in `args`.
-    if (key === "args" && Array.isArray(item)) return inList(listAt(item), place, listAt(map, "command"));
-    return inAny(item, place);
+    if (key === "args" && Array.isArray(item)) return maskList(listAt(item), place, listAt(map, "command"));
+    return maskValue(item, place);
   });
 }
 
 /** Variables, headers, Helm parameters and JSON patches keep the name in a sibling field of the value. */
-function nameOf(key: string, map: JsonObject): string {
+function effectiveName(key: string, map: JsonObject): string {
   if (!/^(?:value|values|default)$/.test(key) || "operator" in map || "effect" in map) return key;
   return textAt(map, "name") || textAt(map, "key") || textAt(map, "path") || key;
 }
@@ -80,17 +84,17 @@ function isSelector(map: JsonObject): boolean {
   return hasOnlyItsFields && "name" in map && isPlainName(textAt(map, "key"));
 }
 
-function inList(items: readonly Json[], place: Place, command: readonly Json[]): readonly Json[] {
+function maskList(items: readonly Json[], place: Place, command: readonly Json[]): readonly Json[] {
   const read = optionReader();
   for (const word of command) read(textAt(word));
   return items.map((item, index) => {
-    if (typeof item === "object" || typeof item === "boolean") return inAny(item, place);
+    if (typeof item === "object" || typeof item === "boolean") return maskValue(item, place);
     const word = String(item);
     // Fields such as `imagePullSecrets` list only names.
     if (/secrets$/i.test(place.name) && isPlainName(word)) return item;
     const inOption = read(word);
     const offset = inOption === -1 ? secretOffset(word, textAt(items[index - 1] ?? command.at(-1))) : inOption;
-    if (offset === -1 || isHarmless(word.slice(offset))) return inAny(item, place);
+    if (offset === -1 || isHarmless(word.slice(offset))) return maskValue(item, place);
     return word.slice(0, offset) + place.mask(word.slice(offset), "assigned secret");
   });
 }

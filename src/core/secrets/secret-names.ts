@@ -4,7 +4,7 @@
 export type Mask = (secret: string, kind: string) => string;
 
 /** Converts `spark.ssl.keyPassword` to `spark_ssl_key_password_`. An annotation's domain is ignored. */
-function wordsOf(name: string): string {
+function toSnakeCase(name: string): string {
   const end = name.slice(-120);
   const own = end.slice(end.lastIndexOf("/") + 1);
   return `${own.replace(/([a-z0-9])([A-Z])/g, "$1_$2")}_`.toLowerCase().replace(/[^a-z0-9]+/g, "_");
@@ -43,32 +43,32 @@ const isExempt = (name: string, words: string): boolean =>
   notSecret.test(words) || name.endsWith("kubernetes.io/auth-secret");
 
 function promisesSecret(name: string, words: string): boolean {
-  const last = wordsOf(name.slice(name.lastIndexOf(".") + 1));
+  const last = toSnakeCase(name.slice(name.lastIndexOf(".") + 1));
   return secretWord.test(words) || settingWord.test(words) || authWord.test(last);
 }
 
 /** Whether a single value of this name is a secret: `PGPASSWORD`, `fs.s3a.secret.key`, but not `secretName` or `tokenFile`. */
 export function isSecretName(name: string): boolean {
   if (!secretHint.test(name)) return false;
-  const words = wordsOf(name);
+  const words = toSnakeCase(name);
   return secretAddress.test(words) || (promisesSecret(name, words) && !isAboutSecret(name));
 }
 
 /** Whether a value of this name stays readable among secrets, as `mountPath` does under `credentials`. */
 export function isAboutSecret(name: string): boolean {
-  const words = wordsOf(name);
+  const words = toSnakeCase(name);
   return !secretAddress.test(words) && (aboutWord.test(words) || isExempt(name, words));
 }
 
 /** Whether a map of this name points to a secret that is kept elsewhere: `secretKeyRef`, `valueFrom`, `existingSecret`. */
 export function isReferenceName(name: string): boolean {
-  const words = wordsOf(name);
+  const words = toSnakeCase(name);
   return /(?:^|_)(?:refs?|from|selectors?)_$/.test(words) || isExempt(name, words);
 }
 
 /** Whether a map of this name holds secrets under names of any kind: `credentials`, `secretEnv`. */
 export function isSecretMapName(name: string): boolean {
-  return secretHint.test(name) && promisesSecret(name, wordsOf(name)) && !isReferenceName(name);
+  return secretHint.test(name) && promisesSecret(name, toSnakeCase(name)) && !isReferenceName(name);
 }
 
 /** `--password X` takes a secret, and `--no-password X` does not. */
@@ -79,12 +79,9 @@ export function isSecretFlag(word: string): boolean {
   );
 }
 
-/**
- * How certain it is that a secret follows this name in a log or a sentence. A name or an error often follows `secret:`
- * or `token:`, so the value decides too.
- */
-export function certaintyOf(name: string): "always" | "when-assigned" | "when-random" | "never" {
-  const words = wordsOf(name);
+/** How certain it is that a secret follows this name in prose. After `secret:` or `token:`, the value decides too. */
+export function secretCertainty(name: string): "always" | "when-assigned" | "when-random" | "never" {
+  const words = toSnakeCase(name);
   if (!secretWord.test(words) || isAboutSecret(name)) return "never";
   const letters = words.replaceAll("_", "");
   if (password.test(letters)) return "always";

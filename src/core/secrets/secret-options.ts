@@ -45,23 +45,23 @@ function programNamed(word: string): Program | undefined {
 }
 
 export function optionSpans(text: string): Iterable<Span> {
-  return hint.test(text) ? spansIn(text) : [];
+  return hint.test(text) ? findSpans(text) : [];
 }
 
-function* spansIn(text: string): Iterable<Span> {
+function* findSpans(text: string): Iterable<Span> {
   const read = optionReader();
   let from = 0;
   for (const { 0: word, index } of text.matchAll(/\\\n|\n|\S+/g)) {
     const offset = word === "\\\n" || index < from ? -1 : read(word);
     if (offset === -1 || word === "\n") continue;
-    const { start, end } = unquoted(text, { start: index + offset, end: index + word.length });
+    const { start, end } = unquotedSpan(text, { start: index + offset, end: index + word.length });
     const value = text.slice(start, end);
     if (!isHarmless(value) && !maskStart.test(value)) yield { start, end };
     from = end;
   }
 }
 
-function unquoted(text: string, { start, end }: Span): Span {
+function unquotedSpan(text: string, { start, end }: Span): Span {
   const quote = text.charAt(start);
   const length = /["']/.test(quote) ? text.slice(start + 1, start + 300).indexOf(quote) : -1;
   if (length !== -1) return { start: start + 1, end: start + 1 + length };

@@ -25,7 +25,7 @@ export function maskText(text: string, kind: TextKind, mask: Mask): string {
 }
 
 /** Redacts a parser's error about a file. It may quote a value without the name that marks it as a secret. */
-export function withoutSecretsOf(file: string, complaint: string): string {
+export function withoutFileSecrets(file: string, complaint: string): string {
   const quoted = new Set<string>();
   maskText(file, "config", (secret) => {
     // Parser errors never quote plain words, and the error's own text may contain the same words.

@@ -6,7 +6,7 @@ export interface TextDecodeProblem {
   /** From 1. */
   readonly line: number;
   /** Follows “the file” or its name: `is not UTF-8: …`. */
-  readonly says: string;
+  readonly message: string;
   readonly hint: string;
 }
 
@@ -15,12 +15,12 @@ export interface TextDecodeProblem {
  * byte-order mark.
  */
 export function decodeText(bytes: Uint8Array): string | TextDecodeProblem {
-  const encoding = encodingOf(bytes);
+  const encoding = detectEncoding(bytes);
   if (encoding === "utf-8" && !isUtf8(bytes)) return describeInvalidBytes(bytes);
   try {
     return plainLineEnds(new TextDecoder(encoding, { fatal: true }).decode(bytes));
   } catch {
-    return noText(1, "begins as UTF-16 and is damaged", saveAsUtf8);
+    return notTextProblem(1, "begins as UTF-16 and is damaged", saveAsUtf8);
   }
 }
 
@@ -28,7 +28,7 @@ export function decodeText(bytes: Uint8Array): string | TextDecodeProblem {
 export function textOrThrow(bytes: Uint8Array, file: string): string {
   const text = decodeText(bytes);
   if (typeof text === "string") return text;
-  throw new Error(`${file} ${text.says}. ${text.hint}`);
+  throw new Error(`${file} ${text.message}. ${text.hint}`);
 }
 
 /** Reads a line that a person copied from a message, without the message's quotation marks around it. */
@@ -47,7 +47,7 @@ function plainLineEnds(text: string): string {
  * A text starts with an ASCII character, so the position of a zero byte gives the byte order of UTF-16 (YAML 1.2,
  * section 5.2).
  */
-function encodingOf([first, second]: Uint8Array): "utf-8" | "utf-16le" | "utf-16be" {
+function detectEncoding([first, second]: Uint8Array): "utf-8" | "utf-16le" | "utf-16be" {
   if ((first === 0xff && second === 0xfe) || (first !== 0 && second === 0)) return "utf-16le";
   if ((first === 0xfe && second === 0xff) || (first === 0 && second !== 0)) return "utf-16be";
   return "utf-8";
@@ -57,14 +57,14 @@ const saveAsUtf8 = "Save it again with the encoding UTF-8.";
 
 function describeInvalidBytes(bytes: Uint8Array): TextDecodeProblem {
   if (bytes[0] === 0x1f && bytes[1] === 0x8b)
-    return noText(1, "is compressed with gzip", "Unpack it first: gunzip FILE.");
-  if (bytes.includes(0)) return noText(1, "is no text", "Hand in a text file.");
+    return notTextProblem(1, "is compressed with gzip", "Unpack it first: gunzip FILE.");
+  if (bytes.includes(0)) return notTextProblem(1, "is no text", "Hand in a text file.");
   const { line, offset } = firstWrong(bytes);
   const byte = bytes[offset] ?? 0;
   const where = `line ${line} holds the byte 0x${byte.toString(16).toUpperCase()} (byte ${offset + 1} of all)`;
   const character = new TextDecoder("windows-1252").decode(Uint8Array.of(byte));
-  if (/\p{Cc}/u.test(character)) return noText(line, `is not UTF-8: ${where}`, saveAsUtf8);
-  return noText(
+  if (/\p{Cc}/u.test(character)) return notTextProblem(line, `is not UTF-8: ${where}`, saveAsUtf8);
+  return notTextProblem(
     line,
     `is not UTF-8 but probably Windows-1252: ${where}, which is “${character}” there`,
     `${saveAsUtf8} Or convert it: iconv -f WINDOWS-1252 -t UTF-8 FILE > NEW-FILE`,
@@ -77,13 +77,13 @@ function firstWrong(bytes: Uint8Array): { readonly line: number; readonly offset
   for (;;) {
     const end = bytes.indexOf(0x0a, start);
     const within = bytes.subarray(start, end === -1 ? bytes.length : end);
-    if (end === -1 || !isUtf8(within)) return { line, offset: start + firstWrongIn(within) };
+    if (end === -1 || !isUtf8(within)) return { line, offset: start + findInvalidLine(within) };
     start = end + 1;
     line += 1;
   }
 }
 
-function firstWrongIn(line: Uint8Array): number {
+function findInvalidLine(line: Uint8Array): number {
   let offset = 0;
   for (const character of new TextDecoder("utf-8", { ignoreBOM: true }).decode(line)) {
     const length = Buffer.byteLength(character);
@@ -93,6 +93,6 @@ function firstWrongIn(line: Uint8Array): number {
   return offset;
 }
 
-function noText(line: number, says: string, hint: string): TextDecodeProblem {
-  return { kind: "no-text", line, says, hint };
+function notTextProblem(line: number, message: string, hint: string): TextDecodeProblem {
+  return { kind: "no-text", line, message, hint };
 }

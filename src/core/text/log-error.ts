@@ -11,18 +11,18 @@ export interface LogError {
   readonly kind: "uncaught" | "exception" | "error" | "warning" | "hint";
 }
 
-type Found = LogError & Pick<LogLine, "level" | "isEntry">;
+type ErrorCandidate = LogError & Pick<LogLine, "level" | "isEntry">;
 
 /** What the log has contained since the best candidate so far. */
-type Since = "text" | "work" | "shutdown" | "its-effect";
+type SinceCandidate = "text" | "work" | "shutdown" | "its-effect";
 
 /** A line is judged by its start, so that a huge one costs no more than another. */
 const judgedLength = 1_000;
 
 /** `lines` must not contain colour codes. */
 export function findLogError(lines: readonly string[]): LogError | null {
-  let best: Found | null = null;
-  const since = new Set<Since>();
+  let best: ErrorCandidate | null = null;
+  const since = new Set<SinceCandidate>();
   let [inTraceback, levelBefore]: [boolean, LogLine["level"]] = [false, null];
   for (const [at, raw] of lines.entries()) {
     const start = raw.slice(0, judgedLength).trimEnd();
@@ -31,12 +31,12 @@ export function findLogError(lines: readonly string[]): LogError | null {
     inTraceback ||= isOfTraceback;
     if (isOfTraceback || patterns.noise.test(start) || patterns.causedTheNext.test(start)) continue;
     const line = readLogLine(raw.trimEnd());
-    const kind = kindOf(line, { start, next: lines[at + 1], inTraceback, levelBefore, best });
+    const kind = classifyLine(line, { start, next: lines[at + 1], inTraceback, levelBefore, best });
     if (!line.isEntry) inTraceback = false;
     if (!patterns.cause.test(start)) levelBefore = line.level;
-    const found: Found | null = kind === null ? null : { ...line, at, kind };
+    const found: ErrorCandidate | null = kind === null ? null : { ...line, at, kind };
     if (found !== null && (best === null || replaces(found, best, since))) {
-      best = { ...found, text: textOf(line, lines[at + 1] ?? "") };
+      best = { ...found, text: errorText(line, lines[at + 1] ?? "") };
       since.clear();
     } else if (isException(found)) since.delete("its-effect");
     else since.add(patterns.shutdown.test(start) ? "shutdown" : line.level === "info" ? "work" : "text");
@@ -50,10 +50,13 @@ interface Around {
   readonly inTraceback: boolean;
   /** The level of the log entry under which a Java exception is printed. */
   readonly levelBefore: LogLine["level"];
-  readonly best: Found | null;
+  readonly best: ErrorCandidate | null;
 }
 
-function kindOf(line: LogLine, { start, next = "", inTraceback, levelBefore, best }: Around): LogError["kind"] | null {
+function classifyLine(
+  line: LogLine,
+  { start, next = "", inTraceback, levelBefore, best }: Around,
+): LogError["kind"] | null {
   const { level, isEntry, trace } = line;
   const text = line.text.slice(0, judgedLength);
   if (level === "info") return next === "" && patterns.saysError(text) ? "hint" : null;
@@ -72,10 +75,11 @@ function kindOf(line: LogLine, { start, next = "", inTraceback, levelBefore, bes
   return patterns.hint.test(text) ? "hint" : null;
 }
 
-const isException = (found: Found | null): boolean => found?.kind === "uncaught" || found?.kind === "exception";
+const isException = (found: ErrorCandidate | null): boolean =>
+  found?.kind === "uncaught" || found?.kind === "exception";
 
 /** A later line wins, unless it only continues the earlier one, follows from it, or is less informative. */
-function replaces(later: Found, best: Found, since: ReadonlySet<Since>): boolean {
+function replaces(later: ErrorCandidate, best: ErrorCandidate, since: ReadonlySet<SinceCandidate>): boolean {
   if (best.kind === "hint") return !patterns.ending.test(later.text.slice(0, judgedLength));
   if (later.kind === "hint") return false;
   if (later.kind === "uncaught") return !since.has("its-effect");
@@ -88,7 +92,7 @@ function replaces(later: Found, best: Found, since: ReadonlySet<Since>): boolean
 }
 
 /** The message may be in a field's trace, or on the next line, as in Rust. */
-function textOf({ text, trace }: LogLine, next: string): string {
+function errorText({ text, trace }: LogLine, next: string): string {
   const inTrace = trace === "" ? null : findLogError(trace.split("\n"));
   if (inTrace !== null) return inTrace.text;
   const goesOn = text.endsWith(":") && !patterns.noise.test(next.slice(0, judgedLength)) && !readLogLine(next).isEntry;

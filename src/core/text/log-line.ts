@@ -22,7 +22,7 @@ const levels: readonly (readonly [LineLevel, RegExp])[] = [
   ["fatal", /^(?:fatal|fatal error|critical|crit|panic|emerg|f|60)$/i],
 ];
 
-const levelOf = (word: string): LineLevel | null => levels.find(([, words]) => words.test(word))?.[0] ?? null;
+const parseLevel = (word: string): LineLevel | null => levels.find(([, words]) => words.test(word))?.[0] ?? null;
 
 const time = /^\[?(?:\d{2,4}[-/]\d\d[-/]\d\d[T ])?\d\d:\d\d:\d\d(?:[.,]\d+)?(?:Z| ?[+-]\d\d:?\d\d| UTC)?\]?\s*/;
 const klog = /^([IWEF])\d{4} [\d:.]{8,20} +\d+ \S{1,100}\] /;
@@ -40,12 +40,12 @@ export function readLogLine(line: string): LogLine {
   if (isJsonObject(fields)) return fromFields(fields, line);
   const [ofKlog, letter = ""] = klog.exec(line) ?? [];
   if (ofKlog !== undefined)
-    return { level: levelOf(letter), isEntry: true, text: line.slice(ofKlog.length), trace: "" };
+    return { level: parseLevel(letter), isEntry: true, text: line.slice(ofKlog.length), trace: "" };
   if (/^(?:time|ts|t|level|lvl)=/.test(line)) return fromFields(logfmtFields(line), line);
   const rest = line.replace(time, "");
   const [before = "", word, other] = marked.exec(rest) ?? capitals.exec(rest) ?? [];
   const text = rest.slice(before.length).replace(logger, "");
-  return { level: levelOf(word ?? other ?? ""), isEntry: rest !== line, text, trace: "" };
+  return { level: parseLevel(word ?? other ?? ""), isEntry: rest !== line, text, trace: "" };
 }
 
 function logfmtFields(line: string): Json {
@@ -59,15 +59,16 @@ function fromFields(fields: Json, line: string): LogLine {
   const message = first("msg", "message", "event", "@m");
   const error = first("error", "err", "error.message", "err.message", "exception.msg", "exception.message");
   const number = at(fields, "level");
-  const level = levelOf(
+  const level = parseLevel(
     typeof number === "number" ? String(number) : first("level", "lvl", "severity", "levelname", "log.level"),
   );
-  const said = message.includes(error) ? message : [message, error].filter((text) => text !== "").join(": ");
+  const combined = message.includes(error) ? message : [message, error].filter((text) => text !== "").join(": ");
   return {
     level: level ?? (error === "" ? null : "error"),
     isEntry: true,
     // A line with only other fields is shown unchanged if its level is severe enough.
-    text: said === "" && level !== null ? line : said,
-    trace: first("stack_trace", "exc_info", "exception", "error.stack_trace") || (said.includes("\n") ? said : ""),
+    text: combined === "" && level !== null ? line : combined,
+    trace:
+      first("stack_trace", "exc_info", "exception", "error.stack_trace") || (combined.includes("\n") ? combined : ""),
   };
 }

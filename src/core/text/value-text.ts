@@ -7,7 +7,7 @@ export type Unit = "bytes" | "seconds" | "share" | "percent" | "";
  * Reads the unit from a metric's name; "" if a function removed the name. Source: prometheus.io/docs/practices/naming,
  * “Base units”.
  */
-export function unitOf(metric: string): Unit {
+export function metricUnit(metric: string): Unit {
   // A recording rule names its operations last: `job:request_failures:ratio_rate5m`.
   if (/_ratio$|:ratio(?:_\w+)?$/.test(metric)) return "share";
   const unit = /_(bytes|seconds|percent)$/.exec(metric)?.[1];
@@ -26,23 +26,23 @@ const byteUnits = ["B", "KiB", "MiB", "GiB", "TiB", "PiB"] as const;
 
 export function valueText(value: number, unit: Unit): string {
   if (!Number.isFinite(value)) return Number.isNaN(value) ? "NaN" : value > 0 ? "+Inf" : "-Inf";
-  if (unit === "bytes") return bytes(value);
-  if (unit === "share") return `${digits(value * 100)} %`;
-  if (unit === "percent") return `${digits(value)} %`;
+  if (unit === "bytes") return formatBytes(value);
+  if (unit === "share") return `${formatDigits(value * 100)} %`;
+  if (unit === "percent") return `${formatDigits(value)} %`;
   if (unit === "seconds")
-    return value !== 0 && Math.abs(value) < 1 ? `${digits(value * 1_000)} ms` : `${digits(value)} s`;
+    return value !== 0 && Math.abs(value) < 1 ? `${formatDigits(value * 1_000)} ms` : `${formatDigits(value)} s`;
   // Short counts are shown unchanged.
   if (Number.isInteger(value) && Math.abs(value) < 100_000) return String(value);
   const [size, prefix] = units.find(([min]) => Math.abs(value) >= min) ?? [1, ""];
-  return `${digits(value / size)}${prefix}`;
+  return `${formatDigits(value / size)}${prefix}`;
 }
 
-function bytes(value: number): string {
+function formatBytes(value: number): string {
   const power = Math.min(byteUnits.length - 1, Math.floor(Math.log(Math.max(1, Math.abs(value))) / Math.log(kibi)));
-  return `${digits(value / kibi ** power)} ${byteUnits[power]}`;
+  return `${formatDigits(value / kibi ** power)} ${byteUnits[power]}`;
 }
 
-function digits(value: number): string {
+function formatDigits(value: number): string {
   const text = Math.abs(value) >= 100 ? value.toFixed(0) : value.toPrecision(3);
   return text.includes("e") ? text : String(Number(text));
 }

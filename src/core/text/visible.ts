@@ -8,17 +8,17 @@ const each = new RegExp(`(${neededJoiner})|${unseen}`, "gu");
 
 /** The text on one line, each unseen character as `\uXXXX`, line ends as `\n`, tabs as `\t`. */
 export function visible(text: string): string {
-  return text.replace(each, (found, needed?: string) => needed ?? escapeOf(found));
+  return text.replace(each, (found, needed?: string) => needed ?? escapeCharacter(found));
 }
 
 /** As `visible`, with line ends and tabs left as they are: for texts of several lines. */
 export function visibleLines(text: string): string {
   return text.replace(each, (found, needed?: string) =>
-    found === "\n" || found === "\t" ? found : (needed ?? escapeOf(found)),
+    found === "\n" || found === "\t" ? found : (needed ?? escapeCharacter(found)),
   );
 }
 
-export function escapeOf(found: string): string {
+export function escapeCharacter(found: string): string {
   if (found === "\n") return "\\n";
   if (found === "\r") return "\\r";
   if (found === "\t") return "\\t";

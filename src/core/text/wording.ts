@@ -3,7 +3,7 @@
 const maxWords = 12;
 
 /** Drops the parts that vary: quotations, and words with digits, such as times, addresses and ids. */
-export const wordingOf = (text: string): string =>
+export const normalizeErrorText = (text: string): string =>
   text
     .toLowerCase()
     .replaceAll(/"[^"]*"/g, " ")

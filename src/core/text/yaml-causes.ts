@@ -4,7 +4,7 @@
 export interface Cause {
   /** Counted from 0, within the given lines. */
   readonly line: number;
-  readonly says: string;
+  readonly message: string;
   readonly hint: string;
 }
 
@@ -21,7 +21,7 @@ export function causeNear(
   line: number,
   more: readonly YamlMistakeDetector[] = [],
 ): Cause | null {
-  for (const detect of [tabs, otherSpaces, ...more, indentation, colons, reserved])
+  for (const detect of [detectTabs, otherSpaces, ...more, detectIndentation, detectColons, detectReserved])
     for (const near of [line, line + 1, line - 1]) {
       const found = detect(lines[near] ?? "", lines.slice(0, Math.max(near, 0)));
       if (found !== null) return { line: near, ...found };
@@ -29,9 +29,9 @@ export function causeNear(
   return null;
 }
 
-function tabs(text: string): YamlMistake | null {
+function detectTabs(text: string): YamlMistake | null {
   if (!/^ *\t\s*\S/.test(text)) return null;
-  return { says: "it is indented with a tab, and YAML knows only spaces there", hint: "Put spaces for the tab." };
+  return { message: "it is indented with a tab, and YAML knows only spaces there", hint: "Put spaces for the tab." };
 }
 
 function otherSpaces(text: string): YamlMistake | null {
@@ -40,24 +40,27 @@ function otherSpaces(text: string): YamlMistake | null {
   const code = found.charCodeAt(0).toString(16).toUpperCase().padStart(4, "0");
   const name = code === "00A0" ? "a no-break space" : "a space of another width";
   return {
-    says: `it holds ${name} (U+${code}), as text copied from a web page does`,
+    message: `it holds ${name} (U+${code}), as text copied from a web page does`,
     hint: "Put plain spaces for all of these; an editor finds them when you paste one into its search.",
   };
 }
 
 /** A line must be indented like an open line above it, or deeper than a key without a value. */
-function indentation(text: string, above: readonly string[]): YamlMistake | null {
+function detectIndentation(text: string, above: readonly string[]): YamlMistake | null {
   const column = text.search(/\S/);
   if (column <= 0 || text[column] === "#") return null;
   const hint = "Indent it like the lines that it belongs with.";
   const open = openColumns(above, column);
   if (open !== null && !open.has(column)) {
     const columns = [...open].sort((a, b) => a - b).join(", ");
-    return { says: `it is indented by ${column}, and the lines above that it could belong with by ${columns}`, hint };
+    return {
+      message: `it is indented by ${column}, and the lines above that it could belong with by ${columns}`,
+      hint,
+    };
   }
   const first = above.findLastIndex((line) => line.search(/\S/) <= column && line.trim() !== "") + 1;
   if (text[column] !== "-" || !/^ +- /.test(above[first] ?? "")) return null;
-  return { says: `it stands further left than the list's first entry in the line “${above[first]?.trim()}”`, hint };
+  return { message: `it stands further left than the list's first entry in the line “${above[first]?.trim()}”`, hint };
 }
 
 /** Returns the columns of the open lines above, or null if the last line opens a new level. */
@@ -74,16 +77,16 @@ function openColumns(above: readonly string[], column: number): ReadonlySet<numb
   return open.size === 0 ? null : open;
 }
 
-function colons(text: string): YamlMistake | null {
+function detectColons(text: string): YamlMistake | null {
   const [, key = "", rest = ""] = /^\s*(?:- +)*([\w./-]+):(.*)$/.exec(text) ?? [];
-  if (/^[^\s/]/.test(rest)) return { says: "a space is missing after the colon", hint: `Write “${key}: ”.` };
+  if (/^[^\s/]/.test(rest)) return { message: "a space is missing after the colon", hint: `Write “${key}: ”.` };
   if (!/^\s+[^\s"'|>{[&*#].*:(\s|$)/.test(rest)) return null;
-  return { says: "its text holds a colon and a space, as keys do", hint: `Quote the text: ${key}: "…".` };
+  return { message: "its text holds a colon and a space, as keys do", hint: `Quote the text: ${key}: "…".` };
 }
 
-function reserved(text: string): YamlMistake | null {
+function detectReserved(text: string): YamlMistake | null {
   const [, value = "", mark = ""] = /^\s*(?:- +)*(?:[\w./-]+: +)?(([@`%]).*)$/.exec(text) ?? [];
   if (value.startsWith("```"))
-    return { says: "it is the mark of a code block, and no YAML", hint: "Delete the lines with ```." };
-  return mark === "" ? null : { says: `a text cannot begin with ${mark}`, hint: `Quote it: "${value.trim()}".` };
+    return { message: "it is the mark of a code block, and no YAML", hint: "Delete the lines with ```." };
+  return mark === "" ? null : { message: `a text cannot begin with ${mark}`, hint: `Quote it: "${value.trim()}".` };
 }

@@ -12,27 +12,27 @@ const pattern =
  */
 export function readMoment(text: string, here: { readonly now: number; readonly zone: string }): number | Refusal {
   const match = pattern.exec(text.trim());
-  if (match === null) return wrong(text);
+  if (match === null) return refuseMoment(text);
   const [, year, month, day, hours = "", minutes = "", seconds = "00", offset, named] = match;
   const clock = `${hours}:${minutes}:${seconds}`;
   if (offset !== undefined) {
-    if (year === undefined) return wrong(text);
+    if (year === undefined) return refuseMoment(text);
     const moment = Date.parse(`${year}-${month}-${day}T${clock}${offset}`);
     return isDay(`${year}-${month}-${day}`) && !Number.isNaN(moment) ? moment : noSuchMoment(text);
   }
   const zone = named ?? here.zone;
-  const format = formatOf(zone);
+  const format = zoneFormatter(zone);
   if (format === null)
     return refuse("bad-argument", `Unknown time zone “${zone}”.`, "Write it like Europe/Berlin or UTC.");
-  if (year !== undefined) return at(format, `${year}-${month}-${day}`, clock) ?? noSuchMoment(text);
+  if (year !== undefined) return formatAt(format, `${year}-${month}-${day}`, clock) ?? noSuchMoment(text);
   const today = localText(format, here.now).slice(0, 10);
-  const first = at(format, today, clock);
+  const first = formatAt(format, today, clock);
   if (first !== null && first > here.now) return first;
   const tomorrow = new Date(Date.parse(`${today}T00:00:00Z`) + dayMs).toISOString().slice(0, 10);
-  return at(format, tomorrow, clock) ?? noSuchMoment(text);
+  return formatAt(format, tomorrow, clock) ?? noSuchMoment(text);
 }
 
-function wrong(text: string): Refusal {
+function refuseMoment(text: string): Refusal {
   return refuse(
     "bad-argument",
     `“${text}” is not a time.`,
@@ -49,7 +49,7 @@ function isDay(day: string): boolean {
   return !Number.isNaN(parsed.getTime()) && parsed.toISOString().startsWith(day);
 }
 
-function formatOf(zone: string): Intl.DateTimeFormat | null {
+function zoneFormatter(zone: string): Intl.DateTimeFormat | null {
   try {
     return new Intl.DateTimeFormat("sv-SE", { timeZone: zone, dateStyle: "short", timeStyle: "medium" });
   } catch {
@@ -63,7 +63,7 @@ function localText(format: Intl.DateTimeFormat, ms: number): string {
 }
 
 /** The first moment at which clocks there show it, or null. */
-function at(format: Intl.DateTimeFormat, day: string, clock: string): number | null {
+function formatAt(format: Intl.DateTimeFormat, day: string, clock: string): number | null {
   if (!isDay(day)) return null;
   const asUtc = Date.parse(`${day}T${clock}Z`);
   if (Number.isNaN(asUtc)) return null;

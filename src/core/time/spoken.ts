@@ -34,9 +34,9 @@ const units: readonly (readonly [RegExp, number])[] = [
   [/^(w|wks?|weeks?)$/, 7 * dayMs],
 ];
 
-const unitOf = (word = ""): number | undefined => units.find(([pattern]) => pattern.test(word))?.[1];
+const parseUnit = (word = ""): number | undefined => units.find(([pattern]) => pattern.test(word))?.[1];
 
-const says = (words: readonly string[], at: number, phrase: string): boolean =>
+const startsWithWords = (words: readonly string[], at: number, phrase: string): boolean =>
   phrase.split(" ").every((word, index) => words[at + index] === word);
 
 const fractions: readonly (readonly [string, number])[] = [
@@ -59,7 +59,7 @@ export function readSpokenDuration(typed: readonly string[]): Spoken<string> | n
   let [ms, length, lastUnit] = [0, 0, Number.POSITIVE_INFINITY];
   for (;;) {
     const at = length > 0 && words[length] === "and" ? length + 1 : length;
-    const part = partOf(words.slice(at));
+    const part = readDurationPart(words.slice(at));
     // Only ever smaller units add up: `1 hour 30 minutes`.
     if (part === null || part.unit >= lastUnit) break;
     [ms, length, lastUnit] = [ms + part.value, at + part.length, part.unit];
@@ -68,14 +68,14 @@ export function readSpokenDuration(typed: readonly string[]): Spoken<string> | n
   return length === 0 || ms % 1_000 !== 0 ? null : { value: formatDuration(ms), length };
 }
 
-function partOf(words: readonly string[]): (Spoken<number> & { readonly unit: number }) | null {
+function readDurationPart(words: readonly string[]): (Spoken<number> & { readonly unit: number }) | null {
   const [first = ""] = words;
   const [, digits, letters] = /^(\d{1,6}(?:\.\d{1,2})?)-?([a-z]*)$/.exec(first) ?? [];
-  const joined = unitOf(letters);
+  const joined = parseUnit(letters);
   if (joined !== undefined) return { value: Math.round(Number(digits) * joined), length: 1, unit: joined };
   const exact = parseDuration(first);
   if (exact !== null) return { value: exact, length: 1, unit: 0 };
-  const [phrase, share] = fractions.find(([one]) => says(words, 0, one)) ?? [];
+  const [phrase, share] = fractions.find(([one]) => startsWithWords(words, 0, one)) ?? [];
   const count =
     letters === ""
       ? { value: Number(digits), length: 1 }
@@ -83,10 +83,10 @@ function partOf(words: readonly string[]): (Spoken<number> & { readonly unit: nu
         ? { value: share, length: phrase.split(" ").length }
         : readSpokenNumber(words);
   if (count === null) return null;
-  const before = says(words, count.length, "and a half") ? 3 : 0;
-  const unit = unitOf(words[count.length + before]);
+  const before = startsWithWords(words, count.length, "and a half") ? 3 : 0;
+  const unit = parseUnit(words[count.length + before]);
   if (unit === undefined) return null;
   const length = count.length + before + 1;
-  const after = before === 0 && says(words, length, "and a half") ? 3 : 0;
+  const after = before === 0 && startsWithWords(words, length, "and a half") ? 3 : 0;
   return { value: Math.round((count.value + (before + after > 0 ? 0.5 : 0)) * unit), length: length + after, unit };
 }

@@ -14,7 +14,7 @@ export interface LocalDate {
 /** Whether this version of Node knows the IANA zone. */
 export function isZone(zone: string): boolean {
   try {
-    clockOf(zone);
+    zoneFormatter(zone);
     return true;
   } catch {
     return false;
@@ -22,32 +22,32 @@ export function isZone(zone: string): boolean {
 }
 
 /** The zone's date and minutes since its midnight. Throws RangeError for a zone that does not exist. */
-export function zonedAt(ms: number, zone: string): LocalDate & { readonly minute: number } {
+export function toZonedTime(ms: number, zone: string): LocalDate & { readonly minute: number } {
   const parts = new Map(
-    clockOf(zone)
+    zoneFormatter(zone)
       .formatToParts(ms)
       .map((part) => [part.type, Number(part.value)]),
   );
-  const of = (name: Intl.DateTimeFormatPartTypes) => parts.get(name) ?? 0;
-  return { year: of("year"), month: of("month"), day: of("day"), minute: of("hour") * 60 + of("minute") };
+  const part = (name: Intl.DateTimeFormatPartTypes) => parts.get(name) ?? 0;
+  return { year: part("year"), month: part("month"), day: part("day"), minute: part("hour") * 60 + part("minute") };
 }
 
 /**
  * Returns the timestamp of a local time, in ms: the first if it occurs twice, and null if the clocks skip it. Throws
  * RangeError for an unknown zone.
  */
-export function momentOf(date: LocalDate, minute: number, zone: string): number | null {
-  return found(wallOf(date, minute), zone).shown;
+export function localToTimestamp(date: LocalDate, minute: number, zone: string): number | null {
+  return resolveWallTime(toWallTime(date, minute), zone).shown;
 }
 
-/** Like `momentOf`, for a day given as its UTC midnight. A skipped time becomes the one an hour later. */
-export function momentIn(zone: string, dayUtc: number, minute: number): number {
-  const { shown, latest } = found(dayUtc + minute * minuteMs, zone);
+/** Like `localToTimestamp`, for a day given as its UTC midnight. A skipped time becomes the one an hour later. */
+export function timestampOnDay(zone: string, dayUtc: number, minute: number): number {
+  const { shown, latest } = resolveWallTime(dayUtc + minute * minuteMs, zone);
   return shown ?? latest;
 }
 
 /** The first moment at which the zone's clocks show this time or a later one; `wall` is the time as if it were UTC. */
-export function reachedAt(wall: number, zone: string): number {
+export function firstMomentAt(wall: number, zone: string): number {
   const { before, after, at } = changeNear(wall, zone);
   return wall - before < at ? wall - before : Math.max(at, wall - after);
 }
@@ -56,7 +56,7 @@ export function reachedAt(wall: number, zone: string): number {
  * The moment after which the zone's clocks never show an earlier time. For a repeated time, the end of its second
  * occurrence.
  */
-export function passedAt(wall: number, zone: string): number {
+export function lastMomentAt(wall: number, zone: string): number {
   const { before, after, at } = changeNear(wall, zone);
   return wall - after > at ? wall - after : Math.min(at, wall - before);
 }
@@ -83,7 +83,7 @@ function changeNear(wall: number, zone: string): Change {
 }
 
 function findChange(zone: string, from: number, until: number): Change {
-  const offset = (ms: number): number => shownAt(ms, zone) - ms;
+  const offset = (ms: number): number => wallTimeAt(ms, zone) - ms;
   const [before, after] = [offset(from), offset(until)];
   let [still, changed] = [from, until];
   while (before !== after && changed - still > minuteMs) {
@@ -96,26 +96,26 @@ function findChange(zone: string, from: number, until: number): Change {
 
 /** `2026-12-24 00:00`, by the zone's clocks. */
 export function momentText(ms: number, zone: string): string {
-  return new Date(shownAt(ms, zone)).toISOString().slice(0, 16).replace("T", " ");
+  return new Date(wallTimeAt(ms, zone)).toISOString().slice(0, 16).replace("T", " ");
 }
 
 /** Tries the offsets before and after any nearby clock change. */
-function found(wall: number, zone: string): { readonly shown: number | null; readonly latest: number } {
-  const moments = [wall - dayMs, wall + dayMs].map((near) => wall - (shownAt(near, zone) - near));
-  const right = moments.filter((moment) => shownAt(moment, zone) === wall);
+function resolveWallTime(wall: number, zone: string): { readonly shown: number | null; readonly latest: number } {
+  const moments = [wall - dayMs, wall + dayMs].map((near) => wall - (wallTimeAt(near, zone) - near));
+  const right = moments.filter((moment) => wallTimeAt(moment, zone) === wall);
   return { shown: right.length === 0 ? null : Math.min(...right), latest: Math.max(...moments) };
 }
 
-const wallOf = ({ year, month, day }: LocalDate, minute: number): number =>
+const toWallTime = ({ year, month, day }: LocalDate, minute: number): number =>
   Date.UTC(year, month - 1, day) + minute * minuteMs;
 
 /** Returns the zone's wall time at that moment, to the minute, as if it were UTC. */
-export function shownAt(ms: number, zone: string): number {
-  const shown = zonedAt(Math.floor(ms / minuteMs) * minuteMs, zone);
-  return wallOf(shown, shown.minute);
+export function wallTimeAt(ms: number, zone: string): number {
+  const shown = toZonedTime(Math.floor(ms / minuteMs) * minuteMs, zone);
+  return toWallTime(shown, shown.minute);
 }
 
-function clockOf(zone: string): Intl.DateTimeFormat {
+function zoneFormatter(zone: string): Intl.DateTimeFormat {
   const known = clocks.get(zone);
   if (known !== undefined) return known;
   const clock = new Intl.DateTimeFormat("en-US", {

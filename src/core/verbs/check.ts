@@ -34,13 +34,13 @@ export interface SuggestedFix {
 }
 
 export interface ManualFix {
-  readonly says: string;
+  readonly message: string;
   readonly paste?: string;
 }
 
 export interface Problem {
   /** One sentence that names the object, without a full stop. */
-  readonly says: string;
+  readonly message: string;
   /** Something is broken now. These come first. */
   readonly isFailing?: boolean;
   /** The kind of problem, without figures. A known finding counts as new when this changes. */

@@ -9,7 +9,7 @@ export function sentence(text: string): Text {
 }
 
 /** The commands that a sentence tells people to type, without `/ops`. */
-export function commandsIn(text: string): readonly string[] {
+export function findCommands(text: string): readonly string[] {
   return [...text.matchAll(/`\/ops ([^`\n]+)`/gu)].flatMap(([, command]) => (command === undefined ? [] : [command]));
 }
 

@@ -1,7 +1,7 @@
 // The flags that verbs which edit a workload share: `--via` and `--undo-if-worse`.
 
 import { type Refusal, refuse } from "../refusal.ts";
-import { flagOf, onOff } from "./params.ts";
+import { onOff, parsedFlag } from "./params.ts";
 import type { Via } from "./via.ts";
 
 const readVia = (text: string): Via | Refusal =>
@@ -13,7 +13,7 @@ const readVia = (text: string): Via | Refusal =>
         "--via helm upgrades the Helm release. --via cluster changes only the object.",
       );
 
-export const viaFlag = flagOf(
+export const viaFlag = parsedFlag(
   { usage: "helm|cluster", summary: "for what Helm owns: upgrade its release, or change only the object" },
   readVia,
 );

@@ -20,16 +20,16 @@ export async function findRequest(requests: Requests, id: RequestId): Promise<Re
 /** Says what a pruned request was, when its content was deleted, and where the archive copy is. */
 export function prunedRefusal(left: PrunedRequest): Refusal {
   const { id, verb, state, createdAt, endedAt, prunedAt, record, archive } = left;
-  const ended = endedAt === null ? "" : `, ended on ${dayOf(endedAt)}`;
+  const ended = endedAt === null ? "" : `, ended on ${formatDay(endedAt)}`;
   const where = archive === null ? "There is no archive copy." : `Archive copy: ${archive}.`;
   return refuse(
     "request-pruned",
-    `${id} (${verb}, ${state}) was requested on ${dayOf(createdAt)}${ended}. The retention policy deleted its content on ${dayOf(prunedAt)} (audit log entry ${record}).`,
+    `${id} (${verb}, ${state}) was requested on ${formatDay(createdAt)}${ended}. The retention policy deleted its content on ${formatDay(prunedAt)} (audit log entry ${record}).`,
     `${where} Earlier proofs of its audit log entries stay valid.`,
   );
 }
 
-function dayOf(at: number): string {
+function formatDay(at: number): string {
   return new Date(at).toISOString().slice(0, 10);
 }
 

@@ -79,7 +79,7 @@ export type Target =
   | { readonly kind: "everything" };
 
 /** Returns the target's cluster, or null if the target is everything. */
-export function clusterIn(target: Target): string | null {
+export function targetCluster(target: Target): string | null {
   if (target.kind === "everything") return null;
   return target.kind === "object" ? target.object.cluster : target.cluster;
 }
@@ -115,7 +115,7 @@ const asIs: Reader<string> = (text) => text;
 
 export const word = (help: ParamHelp): Param<string> => required("word", help, asIs);
 export const optionalWord = (help: ParamHelp): Param<string | undefined> => optional("word", help, asIs);
-export const optionalWordOf = <T>(help: ParamHelp, reader: Reader<T>): Param<T | undefined> =>
+export const optionalParsedWord = <T>(help: ParamHelp, reader: Reader<T>): Param<T | undefined> =>
   optional("word", help, reader);
 export const rest = (help: ParamHelp): Param<string> => required("rest", help, asIs);
 export const optionalRest = (help: ParamHelp): Param<string | undefined> => optional("rest", help, asIs);
@@ -146,17 +146,17 @@ export function wholeNumber(help: ParamHelp & { readonly min: number; readonly m
   };
 }
 
-export function wordOf<T>(help: ParamHelp, reader: Reader<T>): Param<T> {
+export function parsedWord<T>(help: ParamHelp, reader: Reader<T>): Param<T> {
   return required("word", help, reader);
 }
 
-export function flagOf<T>(help: ParamHelp, reader: Reader<T>): Param<T | undefined> {
+export function parsedFlag<T>(help: ParamHelp, reader: Reader<T>): Param<T | undefined> {
   return optional("flag", help, reader);
 }
 
 /** `--name a --name b` is `--name a,b`. */
-export function listFlagOf<T>(help: ParamHelp, reader: Reader<T>): Param<T | undefined> {
-  return { ...flagOf(help, reader), isList: true };
+export function parsedListFlag<T>(help: ParamHelp, reader: Reader<T>): Param<T | undefined> {
+  return { ...parsedFlag(help, reader), isList: true };
 }
 
 /** The text of a manifest: typed in a form, uploaded, or taken from a message. */
@@ -171,7 +171,7 @@ export function field(summary: string): Param<string | undefined> {
 
 /** A target that dispatch resolves to one object. Its `read` must not be called. */
 export function target(spec: TargetSpec & { readonly summary: string }): Param<ObjectRef> {
-  return resolved<ObjectRef>(spec, false);
+  return targetParam<ObjectRef>(spec, false);
 }
 
 /** One object, a namespace, a cluster or everything. */
@@ -182,7 +182,7 @@ export function scope(
   > &
     ScopeHelp,
 ): Param<Target> {
-  return resolved<Target>({ ...spec, kinds: spec.kinds ?? [], scope: "object-or-scope" }, true);
+  return targetParam<Target>({ ...spec, kinds: spec.kinds ?? [], scope: "object-or-scope" }, true);
 }
 
 interface ScopeHelp {
@@ -192,10 +192,10 @@ interface ScopeHelp {
 
 /** A namespace or a cluster in which somebody requests access. */
 export function place(spec: { readonly summary: string }): Param<Target> {
-  return resolved<Target>({ kinds: [], scope: "place", summary: spec.summary }, true);
+  return targetParam<Target>({ kinds: [], scope: "place", summary: spec.summary }, true);
 }
 
-function resolved<T>(spec: TargetSpec & { readonly summary: string }, isOptional: boolean): Param<T> {
+function targetParam<T>(spec: TargetSpec & { readonly summary: string }, isOptional: boolean): Param<T> {
   return {
     place: "target",
     optional: isOptional,

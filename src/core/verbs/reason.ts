@@ -1,9 +1,9 @@
 // Extracts the reason from the end of a command about a request or a grant. The word `because` is optional.
 
 /** Returns the reason without a leading `because`, or null if it is empty. */
-export function reasonIn(text: string | undefined): string | null {
-  const said = (text ?? "").trim();
-  const reason = /^because(\s|$)/i.test(said) ? reasonAfter(said.slice("because".length)) : said;
+export function parseReason(text: string | undefined): string | null {
+  const trimmed = (text ?? "").trim();
+  const reason = /^because(\s|$)/i.test(trimmed) ? reasonAfter(trimmed.slice("because".length)) : trimmed;
   return reason === "" ? null : reason;
 }
 

@@ -3,7 +3,7 @@
 import type { FieldOption } from "../ports/surface.ts";
 import { formatDurationInOneUnit } from "../time/duration.ts";
 
-interface Described {
+interface RevisionDescription {
   readonly revision: number;
   /** Its images, or its chart. */
   readonly runs: readonly string[];
@@ -15,7 +15,10 @@ interface Described {
 }
 
 /** The marks come before the images, since a phone cuts the end off. */
-export function revisionOption({ revision, runs, createdAt, isCurrent, problem }: Described, now: number): FieldOption {
+export function revisionOption(
+  { revision, runs, createdAt, isCurrent, problem }: RevisionDescription,
+  now: number,
+): FieldOption {
   const marks = `${isCurrent ? " (current)" : ""}${problem ? " (bad)" : ""}`;
   const age = createdAt === 0 ? "" : `${formatDurationInOneUnit(now - createdAt)} ago`;
   const detail = [age, problem].filter(Boolean).join(", ");

@@ -15,7 +15,7 @@ export const isReplaced = (name: string): boolean => name === "done";
 export const verbWord = (name: string): string => typedNames.get(name) ?? name;
 
 /** The word with which people's commands begin. Unlike `verbWord`, it may be the name of another verb. */
-export const typedWordOf = (name: string): string => (name === promotionVerb ? "promote" : verbWord(name));
+export const typedVerbWord = (name: string): string => (name === promotionVerb ? "promote" : verbWord(name));
 
 /** The verb's name for a word, which may be the name itself. */
 export const verbNamed = (word: string): string =>

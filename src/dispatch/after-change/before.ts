@@ -1,13 +1,13 @@
 // Finds the workloads that a plan can affect, and notes how their pods are before the first write.
 
-import { within } from "../../core/async/within.ts";
+import { withTimeout } from "../../core/async/within.ts";
 import { at } from "../../core/json/json.ts";
 import type { Deployed } from "../../core/kube/gitops-app.ts";
 import { fullName, type KubeObject, type ObjectRef } from "../../core/kube/kube.ts";
 import type { Person } from "../../core/person.ts";
 import type { Overview } from "../../core/ports/clusters.ts";
 import type { AfterChange, CheckedWorkload, PodsBefore } from "../../core/records/after-change.ts";
-import { commitIn } from "../../core/records/git.ts";
+import { findCommit } from "../../core/records/git.ts";
 import type { PreviewedChange } from "../../core/records/object-change.ts";
 import { allObjectChanges, objectChanges, type Plan } from "../../core/records/plan.ts";
 import { isApprovedWithRun, type Request } from "../../core/records/request.ts";
@@ -15,7 +15,7 @@ import { isRefusal } from "../../core/refusal.ts";
 import { podFigures } from "../../kubernetes/pod-figures.ts";
 import { clusterConfig } from "../cluster-config.ts";
 import type { Deps } from "../deps.ts";
-import { specDigestOf, specMarksOf } from "./changed-since.ts";
+import { specDigestOf, specFingerprint } from "./changed-since.ts";
 import { cachedOverview, cachedPods, readPods } from "./pods.ts";
 import { podsBefore } from "./pods-before.ts";
 
@@ -39,11 +39,11 @@ export async function noteBefore(deps: Deps, request: Request, plan: Plan, as: P
   // The pods of a changed Deployment may be those of a Rollout, which only the goals name.
   const awaited = direct.length === 0 ? [] : plan.goals.flatMap((goal) => ("object" in goal ? [goal.object] : []));
   const runners = awaited.filter(({ kind }) => kind.kind === "Rollout").filter(isWorkload);
-  const deployed = plan.verb === "suspend" ? [] : await Promise.all(changes.map((one) => deployedBy(deps, one)));
+  const deployed = plan.verb === "suspend" ? [] : await Promise.all(changes.map((change) => deployedBy(deps, change)));
   const all = [...new Map([...direct, ...runners, ...deployed.flat()].map((one) => [fullName(one), one])).values()];
   if (all.length === 0) return null;
-  const workloads = await Promise.all(all.slice(0, maxWorkloads).map((object) => noted(deps, plan, object, as)));
-  const left = commitIn(plan.changes) && plan.undoIfWorse?.left;
+  const workloads = await Promise.all(all.slice(0, maxWorkloads).map((object) => noteWorkload(deps, plan, object, as)));
+  const left = findCommit(plan.changes) && plan.undoIfWorse?.left;
   return {
     windowMs,
     workloads,
@@ -73,7 +73,7 @@ async function deployedBy(deps: Deps, { object, deploys = [] }: PreviewedChange)
   return (await Promise.all(deploys.map(named))).flat();
 }
 
-async function noted(deps: Deps, plan: Plan, object: ObjectRef, person: Person): Promise<CheckedWorkload> {
+async function noteWorkload(deps: Deps, plan: Plan, object: ObjectRef, person: Person): Promise<CheckedWorkload> {
   const change = objectChanges(plan.changes).findLast((one) => fullName(one.object) === fullName(object));
   const cached = cachedPods(deps, object);
   const isScale = change?.after?.kind === "Scale";
@@ -88,9 +88,9 @@ async function noted(deps: Deps, plan: Plan, object: ObjectRef, person: Person):
     return { live, before: pods === null || isRefusal(pods) ? cached : podsBefore(pods) };
   };
   const waitMs = plan.undoIfWorse === undefined ? timeoutMs : timeoutWithUndoMs;
-  const { live, before } = await within(deps.clock, waitMs, read(), () => ({ live: null, before: cached }));
+  const { live, before } = await withTimeout(deps.clock, waitMs, read(), () => ({ live: null, before: cached }));
   if (change === undefined || change.after === null) return { object, before };
-  const { spec, ...replicas } = specMarksOf(change.after);
+  const { spec, ...replicas } = specFingerprint(change.after);
   if (isScale) return { object, before, ...replicas, ...(live === null ? {} : { spec: specDigestOf(live) }) };
   // With fields that differ from one dry run to the next, or hidden values, the stored object is not as planned.
   const isExact = change.shown === undefined && clusterConfig(deps, object.cluster)?.unstablePaths.length === 0;

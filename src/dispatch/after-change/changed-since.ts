@@ -14,7 +14,7 @@ export function specDigestOf(workload: KubeObject): Digest {
   return digestOf(paused === true && workload.kind !== "Rollout" ? { ...spec, paused } : spec);
 }
 
-export function specMarksOf(workload: KubeObject): { readonly spec: Digest; readonly replicas?: number } {
+export function specFingerprint(workload: KubeObject): { readonly spec: Digest; readonly replicas?: number } {
   // A Scale leaves out a zero.
   const replicas =
     workload.kind === "Scale" ? numberAt(workload, 0, "spec", "replicas") : at(workload, "spec", "replicas");

@@ -1,27 +1,27 @@
 // Checks once whether a change helped, and returns what is new. It stores nothing.
 
 import { mayStillUndo } from "../../changes/render/auto-undo.ts";
-import { within } from "../../core/async/within.ts";
+import { withTimeout } from "../../core/async/within.ts";
 import { textAt } from "../../core/json/json.ts";
 import { fullName, type ObjectRef } from "../../core/kube/kube.ts";
 import type { Attachment } from "../../core/messages/message.ts";
 import { plotFile } from "../../core/messages/plot-file.ts";
 import type { Person } from "../../core/person.ts";
 import type { AfterChange, ChangeVerdict } from "../../core/records/after-change.ts";
-import { changedAtOf, isOver, isUnmerged, type Request } from "../../core/records/request.ts";
+import { changeStartedAt, isOver, isUnmerged, type Request } from "../../core/records/request.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { minuteMs } from "../../core/time/duration.ts";
-import { checkSamePerson, requesterOf } from "../decide/requester.ts";
+import { checkSamePerson, lookUpRequester } from "../decide/requester.ts";
 import type { Deps } from "../deps.ts";
-import { specMarksOf } from "./changed-since.ts";
-import { type Finding, type Moment, notKnown } from "./finding.ts";
+import { specFingerprint } from "./changed-since.ts";
+import { type Finding, type Moment, unknownFinding } from "./finding.ts";
 import { hasFailedByItself, judgeAll } from "./judge.ts";
 import { nextVerdict, verdictAfterLaterChange } from "./next-verdict.ts";
 import { readWorkload, type WorkloadRead } from "./read.ts";
 import { baselineMs } from "./read-metrics.ts";
 import { mayShowOnCard } from "./readers.ts";
 import type { Found } from "./record.ts";
-import { windowEndOf } from "./schedule.ts";
+import { checkWindowEnd } from "./schedule.ts";
 
 /** This long after the window, the pods no longer reflect the change. */
 const maxLateMs = 10 * minuteMs;
@@ -37,8 +37,8 @@ export async function checkChange(deps: Deps, request: Checked): Promise<Found> 
   const { afterChange, state, endedAt, createdAt } = request;
   const { verdict: shown, windowMs } = afterChange;
   const now = deps.clock.now();
-  const end = windowEndOf(request) ?? Number.POSITIVE_INFINITY;
-  const startedAt = changedAtOf(request) ?? createdAt;
+  const end = checkWindowEnd(request) ?? Number.POSITIVE_INFINITY;
+  const startedAt = changeStartedAt(request) ?? createdAt;
   const moment: Moment = { now, state, endedAt, windowMs, startedAt, isFinal: now >= end };
   const closing = moment.isFinal ? { closedAt: now } : {};
   const plain = ({ isUnread: _, ...found }: Finding): ChangeVerdict => ({
@@ -55,11 +55,11 @@ export async function checkChange(deps: Deps, request: Checked): Promise<Found> 
   // Its card says already that a later request, or a person, ended the watching.
   if (state === "superseded") return shown && request.says.startsWith("superseded") ? changed() : { closedAt: now };
   const unread = (why: string): Found => {
-    const next = nextVerdict(shown, { ...notKnown(why), isUnread: true }, moment);
+    const next = nextVerdict(shown, { ...unknownFinding(why), isUnread: true }, moment);
     return { ...closing, ...(next && { verdict: plain(next) }) };
   };
   if (now > end + maxLateMs) return unread("the bot was not running at the end of the window");
-  const person = await requesterOf(deps, request);
+  const person = await lookUpRequester(deps, request);
   if (isRefusal(person) || checkSamePerson(request.requester, person) !== null)
     return unread("the requester's rights could not be checked");
   const written = afterChange.workloads.filter(({ object }) => wasWritten(request, object));
@@ -82,13 +82,15 @@ export async function checkChange(deps: Deps, request: Checked): Promise<Found> 
   const verdict = { ...plain(next), servers, isOnCard };
   const object = existing.find(({ reading }) => reading === of)?.workload.object;
   const isPlotted = isOnCard && next.says !== next.brief && object !== undefined;
-  const plot = isPlotted ? await plotOf(deps, object, { verdict, person, moment, id: request.id }) : null;
+  const plot = isPlotted ? await buildPlot(deps, object, { verdict, person, moment, id: request.id }) : null;
   return { ...kept, verdict, ...(plot && { plot }) };
 }
 
 /** A plan that stopped halfway did not reach all of its workloads. */
 function wasWritten({ plan, execution }: Request, object: ObjectRef): boolean {
-  const index = plan.changes.findLastIndex((one) => one.kind === "object" && fullName(one.object) === fullName(object));
+  const index = plan.changes.findLastIndex(
+    (change) => change.kind === "object" && fullName(change.object) === fullName(object),
+  );
   const state = execution?.steps.find((step) => step.index === index)?.state;
   return index === -1 || state === "written" || state === "found-done";
 }
@@ -100,27 +102,31 @@ function newMarks(request: Checked, reads: readonly WorkloadRead[]): Found {
   const workloads = before.map((workload) => {
     const live = reads.find((read) => read.workload === workload)?.live;
     if (workload.spec !== undefined || !live) return workload;
-    return { ...specMarksOf(live), ...workload, object: { ...workload.object, uid: textAt(live, "metadata", "uid") } };
+    return {
+      ...specFingerprint(live),
+      ...workload,
+      object: { ...workload.object, uid: textAt(live, "metadata", "uid") },
+    };
   });
-  return workloads.some((one, index) => one !== before[index]) ? { workloads } : {};
+  return workloads.some((workload, index) => workload !== before[index]) ? { workloads } : {};
 }
 
-interface Plotting {
+interface PlotContext {
   readonly id: string;
   readonly verdict: ChangeVerdict;
   readonly person: Person;
   readonly moment: Moment;
 }
 
-async function plotOf(
+async function buildPlot(
   deps: Deps,
   object: ObjectRef,
-  { id, verdict, person, moment }: Plotting,
+  { id, verdict, person, moment }: PlotContext,
 ): Promise<Attachment | null> {
   const server = deps.systems.gauges().find(({ key }) => verdict.servers.includes(key));
   if (server === undefined) return null;
   const range = { fromMs: moment.startedAt - 3 * baselineMs, untilMs: moment.now, zone: person.zone };
-  const picture = await within(deps.clock, plotTimeoutMs, server.gauge.errorPlot(object, range), () => null);
+  const picture = await withTimeout(deps.clock, plotTimeoutMs, server.gauge.errorPlot(object, range), () => null);
   if (picture === null) return null;
   const file = plotFile({ ...picture, moments: [{ atMs: moment.startedAt, says: id }] }, verdict.says);
   // A thread gets each name once.

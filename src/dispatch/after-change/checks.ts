@@ -13,7 +13,7 @@ import { noteBefore } from "./before.ts";
 import { checkChange, isBeingChecked } from "./check.ts";
 import { cachedPods } from "./pods.ts";
 import { recordFound } from "./record.ts";
-import { checkJob, windowEndOf } from "./schedule.ts";
+import { checkJob, checkWindowEnd } from "./schedule.ts";
 
 /** The watch cache is free to look at. */
 const maxTickMs = 5_000;
@@ -62,12 +62,12 @@ export function makeChangeChecks(deps: Deps): RunningChecks {
       const request = stored === null ? null : await unlessAborted(signal, checkAndRecord(deps, stored, signal));
       if (signal.aborted) return { againAt: deps.clock.now() };
       if (request !== null) start(request);
-      return isBeingChecked(request) ? { againAt: windowEndOf(request) ?? deps.clock.now() + maxTickMs } : undefined;
+      return isBeingChecked(request) ? { againAt: checkWindowEnd(request) ?? deps.clock.now() + maxTickMs } : undefined;
     },
     async resume() {
       try {
         const open = { kinds: ["after-change"], by: Number.MAX_SAFE_INTEGER, limit: maxChecks } as const;
-        for (const job of await deps.store.jobs.standing(open)) {
+        for (const job of await deps.store.jobs.listDue(open)) {
           const request = isStopped ? null : await deps.store.requests.get(job.request);
           if (request !== null && !running.has(request.id)) start(request);
         }
@@ -111,7 +111,7 @@ async function keepChecking(deps: Deps, own: Running, signal: AbortSignal): Prom
   for (let tick = 1; isBeingChecked(request); tick += 1) {
     const { windowMs, workloads, verdict } = request.afterChange;
     await deps.clock.wait(Math.max(minTickMs, Math.min(maxTickMs, windowMs / 60)), signal);
-    if (signal.aborted || deps.clock.now() >= (windowEndOf(request) ?? Number.POSITIVE_INFINITY)) return;
+    if (signal.aborted || deps.clock.now() >= (checkWindowEnd(request) ?? Number.POSITIVE_INFINITY)) return;
     const hasTrouble = workloads.some(({ object, before, replicas }) => {
       const now = cachedPods(deps, object);
       if (now === null || before === null) return false;

@@ -29,22 +29,22 @@ const usualWindowMs = 600_000;
 /** A time that is meant for a window of ten minutes, and shrinks with a shorter one. */
 export const scaled = (ms: number, { windowMs }: Moment): number => ms * Math.min(1, windowMs / usualWindowMs);
 
-export function notKnown(why: string, figures = ""): Finding {
+export function unknownFinding(why: string, figures = ""): Finding {
   const brief = `Not known whether it helped: ${why}.`;
   return { kind: "unknown", says: `${brief}${figures}`, brief };
 }
 
 /** An observation, described with and without its figures. */
 export interface Seen {
-  readonly says: string;
+  readonly message: string;
   readonly brief: string;
 }
 
 /** `doubt` says what speaks against the change as the cause. */
-export function mixed({ says, brief }: Seen, doubt: Doubt | null = null): Finding {
+export function mixedFinding({ message, brief }: Seen, doubt: Doubt | null = null): Finding {
   const but = doubt === null ? "" : `, but ${doubt}`;
   const cause = isOtherCause(doubt) ? ({ hasOtherCause: true } as const) : {};
-  return { kind: "mixed", ...cause, says: `Needs a look: ${says}${but}.`, brief: `Needs a look: ${brief}${but}.` };
+  return { kind: "mixed", ...cause, says: `Needs a look: ${message}${but}.`, brief: `Needs a look: ${brief}${but}.` };
 }
 
 export const noted = (found: Finding, note: string): Finding => ({

@@ -2,7 +2,7 @@
 
 import { textAt } from "../../core/json/json.ts";
 import { minuteMs } from "../../core/time/duration.ts";
-import { lengthOf } from "../../kubernetes/health/containers.ts";
+import { runLengthMs } from "../../kubernetes/health/containers.ts";
 import { podIn } from "../../kubernetes/health/pasts.ts";
 import { isOverOwnLimit } from "../../kubernetes/health/pod-past.ts";
 import { graceMs } from "../../kubernetes/health/pod-symptoms.ts";
@@ -11,7 +11,7 @@ import type { Sign, Signs } from "./signs.ts";
 
 export interface Harm {
   /** "pods restart" */
-  readonly says: string;
+  readonly message: string;
   readonly signs: readonly Sign[];
 }
 
@@ -23,27 +23,27 @@ const outageMs = 3 * minuteMs;
 export const shortRunMs = minuteMs / 2;
 
 /** `patience` is 0 to ask what a failed rollout has waited for in vain. */
-export function harmOf(all: Signs, patience: 0 | 1 = 1): Harm | null {
+export function findHarm(all: Signs, patience: 0 | 1 = 1): Harm | null {
   const own = all.signs.filter(({ isOfChange }) => isOfChange);
   const crashing = own.filter((sign) => keepsEnding(sign, all, patience));
   if (crashing.length > 0) {
     const isMemory = crashing.every(({ kind }) => kind === "out-of-memory");
-    return { says: isMemory ? "pods restart, killed for memory" : "pods restart", signs: crashing };
+    return { message: isMemory ? "pods restart, killed for memory" : "pods restart", signs: crashing };
   }
   const waitedMs = patience * Math.min(graceMs.cannotStart, all.moment.windowMs / 10);
   const stuck = own.filter(({ trouble, lastedMs }) => trouble === "start" && lastedMs >= waitedMs);
   if (stuck.length > 0) {
     const isImage = stuck.every(({ reason }) => reason.includes("Image"));
-    return { says: isImage ? "pods can't pull their image" : "pods can't start", signs: stuck };
+    return { message: isImage ? "pods can't pull their image" : "pods can't start", signs: stuck };
   }
   const evicted = own.filter((sign) => isOverDiskLimit(sign, all));
   // Pods that are evicted in one go may have met one large request. Their successors tell.
   const times = evicted.map(({ lastAt }) => lastAt);
   if (Math.max(...times) - Math.min(...times) >= scaled(minuteMs, all.moment) && evicted.length > all.health.desired)
-    return { says: "pods are evicted for their disk limit", signs: evicted };
+    return { message: "pods are evicted for their disk limit", signs: evicted };
   const unready = own.filter((sign) => staysUnready(sign, all, patience));
   if (unready.length === 0) return null;
-  return { says: all.health.ready === 0 ? "no pod is ready" : "pods are not ready", signs: unready };
+  return { message: all.health.ready === 0 ? "no pod is ready" : "pods are not ready", signs: unready };
 }
 
 /** Many programs exit a few times while what they need is still starting. The fourth end comes after half a minute. */
@@ -54,15 +54,15 @@ function keepsEnding(sign: Sign, { moment }: Signs, patience: number): boolean {
   if (status.state !== "running")
     return restarts >= 3 || (restarts >= 2 * patience && lastedMs >= patience * scaled(minuteMs, moment));
   // It runs for a while between its ends, so it may never be seen to wait.
-  const hasRun = status.lastEnd !== null && lengthOf(status.lastEnd) >= shortRunMs;
+  const hasRun = status.lastEnd !== null && runLengthMs(status.lastEnd) >= shortRunMs;
   return hasRun && restarts >= (kind === "out-of-memory" ? 2 : 3);
 }
 
 /** An eviction because a node ran short is not the pod's fault. */
 function isOverDiskLimit({ kind, level, pod, object }: Sign, { events }: Signs): boolean {
   if (kind !== "evicted" || level !== "failing") return false;
-  const told = events.filter((event) => podIn(event) === pod).map((event) => textAt(event, "message"));
-  return [textAt(object, "status", "message"), ...told].some(isOverOwnLimit);
+  const podEvents = events.filter((event) => podIn(event) === pod).map((event) => textAt(event, "message"));
+  return [textAt(object, "status", "message"), ...podEvents].some(isOverOwnLimit);
 }
 
 /** Only a started container counts, because a lost node, a volume or a readiness gate is not its fault. */

@@ -1,6 +1,6 @@
 // Compares the share of failed requests before and after a change. Pure.
 
-import type { Served } from "../../core/ports/gauge.ts";
+import type { ServedRequests } from "../../core/ports/gauge.ts";
 import { valueText } from "../../core/text/value-text.ts";
 import type { Finding } from "./finding.ts";
 
@@ -13,7 +13,7 @@ export const minFewRequests = 2 * minFailures;
 const minDistance = 3;
 
 /** null where there are too few requests to tell. */
-export function judgeErrors(before: Served, after: Served): Finding | null {
+export function judgeErrors(before: ServedRequests, after: ServedRequests): Finding | null {
   const [from, to] = [shareText(before), shareText(after)];
   const [low, high] = before.errors < after.errors ? [before, after] : [after, before];
   const gap = high.errors - low.errors;
@@ -28,14 +28,15 @@ export function judgeErrors(before: Served, after: Served): Finding | null {
     : { kind: "better", says: `Errors fell from ${from} to ${to}.`, brief: "Better than before." };
 }
 
-export const isHigher = (before: Served, after: Served): boolean => judgeErrors(before, after)?.kind === "worse";
+export const isHigher = (before: ServedRequests, after: ServedRequests): boolean =>
+  judgeErrors(before, after)?.kind === "worse";
 
 /** By the pooled standard error of the difference between two proportions. */
-export function isBeyondChance(one: Served, other: Served): boolean {
+export function isBeyondChance(one: ServedRequests, other: ServedRequests): boolean {
   const [low, high] = one.errors < other.errors ? [one, other] : [other, one];
   const pooled = (one.errors * one.count + other.errors * other.count) / (one.count + other.count);
   const standardError = Math.sqrt(pooled * (1 - pooled) * (1 / one.count + 1 / other.count));
   return high.errors * high.count >= minFailures && high.errors - low.errors >= minDistance * standardError;
 }
 
-export const shareText = ({ errors }: Served): string => valueText(Number(errors.toPrecision(2)), "share");
+export const shareText = ({ errors }: ServedRequests): string => valueText(Number(errors.toPrecision(2)), "share");

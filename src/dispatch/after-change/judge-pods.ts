@@ -3,12 +3,12 @@
 import type { PodTrouble } from "../../core/records/after-change.ts";
 import { counted } from "../../core/text/plural.ts";
 import { minuteMs } from "../../core/time/duration.ts";
-import { lengthOf } from "../../kubernetes/health/containers.ts";
+import { runLengthMs } from "../../kubernetes/health/containers.ts";
 import { startingMs } from "../../kubernetes/health/starting.ts";
 import { momentAt } from "../../kubernetes/health/times.ts";
 import { otherCauses } from "./doubts.ts";
-import { type Finding, mixed, notKnown, type Seen, scaled } from "./finding.ts";
-import { harmOf, shortRunMs, slowStartMs } from "./harm.ts";
+import { type Finding, mixedFinding, type Seen, scaled, unknownFinding } from "./finding.ts";
+import { findHarm, shortRunMs, slowStartMs } from "./harm.ts";
 import { doubtAboutHarm } from "./pod-doubts.ts";
 import { type Sign, type Signs, troublesBefore } from "./signs.ts";
 
@@ -39,40 +39,40 @@ export const readyText = ({ health, changed, unchanged }: Signs): string =>
 export function judgePods(all: Signs): Finding {
   const { before, health, moment } = all;
   const ready = readyText(all);
-  const seen = (brief: string): Seen => ({ says: `${brief} (${ready})`, brief });
-  if (health.state === "scaled-to-zero") return notKnown("no pods run");
+  const seen = (brief: string): Seen => ({ message: `${brief} (${ready})`, brief });
+  if (health.state === "scaled-to-zero") return unknownFinding("no pods run");
   const had = troublesBefore(before);
-  const harm = harmOf(all);
+  const harm = findHarm(all);
   const doubt = harm && (doubtAboutHarm(all, harm) ?? (moment.hasOtherCause ? otherCauses.seenEarlier : null));
   if (harm !== null && doubt === null)
-    return { kind: "worse", says: `Worse: ${harm.says} (${ready}).`, brief: `Worse: ${harm.says}.` };
-  if (isOutage(all)) return { ...mixed(seen("no pod is ready"), doubt), isOutage: true };
+    return { kind: "worse", says: `Worse: ${harm.message} (${ready}).`, brief: `Worse: ${harm.message}.` };
+  if (isOutage(all)) return { ...mixedFinding(seen("no pod is ready"), doubt), isOutage: true };
   const signs = all.signs.filter((sign) => counts(sign, all));
   const wasDown = before.total > 0 && before.ready === 0;
   const fresh = signs.filter(({ trouble }) => !had.includes(trouble) && !(wasDown && health.ready === 0));
-  if (harm?.signs.some((sign) => fresh.includes(sign))) return mixed(seen(harm.says), doubt);
-  const told = fresh.filter((sign) => isWorthTelling(sign, all));
-  const [worst] = Object.entries(seenAs).filter(([kind]) => told.some((sign) => sign.kind === kind));
-  if (worst !== undefined) return mixed(seen(worst[1]));
+  if (harm?.signs.some((sign) => fresh.includes(sign))) return mixedFinding(seen(harm.message), doubt);
+  const worthReporting = fresh.filter((sign) => isWorthTelling(sign, all));
+  const [worst] = Object.entries(seenAs).filter(([kind]) => worthReporting.some((sign) => sign.kind === kind));
+  if (worst !== undefined) return mixedFinding(seen(worst[1]));
   if (moment.isFinal && health.ready < Math.min(before.ready, health.desired))
-    return mixed(seen("fewer pods are ready"));
+    return mixedFinding(seen("fewer pods are ready"));
   const lasting = signs.find((sign) => sign.level !== "noted" && !fresh.includes(sign));
   if (lasting !== undefined) {
     const brief = `Not better: ${words[lasting.trouble].still}`;
     return { kind: "same", says: `${brief} (${ready}).`, brief: `${brief}.` };
   }
   if (signs.length > 0 || health.state === "failing" || health.state === "unsettled")
-    return notKnown("its pods have not settled", ` Now: ${ready}.`);
+    return unknownFinding("its pods have not settled", ` Now: ${ready}.`);
   const [over] = had.map((trouble) => words[trouble].over);
   // Pods that were ready between their troubles look the same when they are new.
-  if (over !== undefined && before.ready === before.total && !moment.isFinal) return notKnown("it is too early");
+  if (over !== undefined && before.ready === before.total && !moment.isFinal) return unknownFinding("it is too early");
   if (over !== undefined) return { kind: "better", says: `Better: ${over} (${ready}).`, brief: `Better: ${over}.` };
   return { kind: "same", says: `No change: ${ready}.`, brief: "No change." };
 }
 
 /** Whether the rollout has failed by the change's own pods, and not for want of a node, say. */
 export function isOwnFailure(all: Signs): boolean {
-  const harm = harmOf(all, 0);
+  const harm = findHarm(all, 0);
   return harm !== null && doubtAboutHarm(all, harm) === null;
 }
 
@@ -80,7 +80,8 @@ export function isOwnFailure(all: Signs): boolean {
 function isOutage({ before, health, moment, changed, signs }: Signs): boolean {
   if (before.ready === 0 || health.ready > 0 || health.desired === 0) return false;
   const isLater = changed.every((pod) => (momentAt(pod, "metadata", "creationTimestamp") ?? 0) > (moment.endedAt ?? 0));
-  const isWaking = moment.state === "done" && isLater && signs.every((one) => one.isPresent && one.level === "noted");
+  const isWaking =
+    moment.state === "done" && isLater && signs.every((sign) => sign.isPresent && sign.level === "noted");
   return !isWaking && moment.now - moment.startedAt >= scaled(20_000, moment);
 }
 
@@ -116,5 +117,5 @@ function isWorthTelling(sign: Sign, { moment }: Signs): boolean {
 function isSoonDecided({ trouble, status }: Sign, now: number): boolean {
   if (trouble !== "restarts" || status === undefined || status.lastEnd === null) return false;
   if (status.state !== "running") return status.restarts < 2;
-  return lengthOf(status.lastEnd) < shortRunMs && now - (status.runsSince ?? 0) < shortRunMs;
+  return runLengthMs(status.lastEnd) < shortRunMs && now - (status.runsSince ?? 0) < shortRunMs;
 }

@@ -4,18 +4,18 @@ import type { Traffic, TrafficPoint } from "../../core/ports/gauge.ts";
 import { valueText } from "../../core/text/value-text.ts";
 import { minuteMs } from "../../core/time/duration.ts";
 import type { Doubt } from "./doubts.ts";
-import { type Finding, type Moment, mixed, notKnown, type Seen, scaled } from "./finding.ts";
+import { type Finding, type Moment, mixedFinding, type Seen, scaled, unknownFinding } from "./finding.ts";
 import { isBeyondChance, isHigher, judgeErrors, minRequests, shareText } from "./judge-errors.ts";
 import {
+  currentPoints,
   failed,
   failedOrRejected,
-  lastOf,
+  lastPoints,
   lasts,
   levelBefore,
   type Measure,
   notGood,
-  presentOf,
-  shareOf,
+  requestShare,
 } from "./shares.ts";
 import { doubtAboutRise, type Neighbours, perStep, type Rise } from "./traffic-doubts.ts";
 
@@ -33,7 +33,7 @@ export interface TrafficReading {
 export function judgeTraffic({ traffic, neighbours, doubt }: TrafficReading, moment: Moment): Finding | string | null {
   const { stepMs, spanMs, before } = traffic;
   const fromMs = countsFrom(moment) + spanMs;
-  const untilMs = untilOf(moment);
+  const untilMs = windowEnd(moment);
   if (untilMs < fromMs) return "it is too early for metrics";
   const steps = Math.ceil(scaled(holdMs, moment) / stepMs);
   const points = traffic.after.filter(({ atMs }) => atMs >= fromMs);
@@ -41,12 +41,12 @@ export function judgeTraffic({ traffic, neighbours, doubt }: TrafficReading, mom
   const isHeld = untilMs - fromMs >= (steps - 1) * stepMs;
   if (points.length === 0 || lastMs <= untilMs - stepMs) {
     const isGone = isHeld && untilMs - lastMs >= steps * stepMs && perStep(before).all * steps >= minRequests;
-    const says = "its requests are missing from the metrics since the change";
-    return isGone ? mixed({ says, brief: says }) : "there are no metrics of its requests since the change";
+    const message = "its requests are missing from the metrics since the change";
+    return isGone ? mixedFinding({ message, brief: message }) : "there are no metrics of its requests since the change";
   }
   const riseBy = (measure: Measure): Rise => {
-    const present = presentOf(points, steps, measure);
-    const { count, errors } = shareOf(present, measure);
+    const present = currentPoints(points, steps, measure);
+    const { count, errors } = requestShare(present, measure);
     // The first point covers its whole span, which matters in a window of seconds.
     const covered = points.length < 3 ? (points.length - 1 + spanMs / stepMs) / points.length : 1;
     const levels = { before: levelBefore(before, measure), after: { count: count * covered, errors } };
@@ -57,24 +57,25 @@ export function judgeTraffic({ traffic, neighbours, doubt }: TrafficReading, mom
   const blamed = (rise: Rise, seen: Seen): Finding => {
     const why = doubt ?? doubtAboutRise(traffic, rise, neighbours);
     return why === null
-      ? { kind: "worse", says: `Worse: ${seen.says}.`, brief: "Worse than before." }
-      : mixed(seen, why);
+      ? { kind: "worse", says: `Worse: ${seen.message}.`, brief: "Worse than before." }
+      : mixedFinding(seen, why);
   };
   const [errors, refusals] = [riseBy(failed), riseBy(failedOrRejected)];
-  if (isLasting(errors)) return blamed(errors, { says: `errors rose ${fromTo(errors)}`, brief: "errors rose" });
-  const fall = fallOf(traffic, lastOf(points, steps, 0));
+  if (isLasting(errors)) return blamed(errors, { message: `errors rose ${fromTo(errors)}`, brief: "errors rose" });
+  const fall = findTrafficDrop(traffic, lastPoints(points, steps, 0));
   // A change may be meant to reject some requests, but not nearly all.
   if (fall !== null && isLasting(refusals) && refusals.after.errors >= 0.9 && refusals.before.errors < 0.5)
-    return blamed(refusals, { says: `errors, 4xx included, rose ${fromTo(refusals)}`, brief: "errors rose" });
-  const seen = fall ?? slownessOf(traffic);
-  if (seen !== null) return isHeld || moment.isFinal ? mixed(seen) : notKnown("its requests have not settled");
+    return blamed(refusals, { message: `errors, 4xx included, rose ${fromTo(refusals)}`, brief: "errors rose" });
+  const seen = fall ?? findSlowdown(traffic);
+  if (seen !== null)
+    return isHeld || moment.isFinal ? mixedFinding(seen) : unknownFinding("its requests have not settled");
   const passing = passingRise(points, errors);
   const rise = passing ?? lesserRise(errors);
   if (rise === null) return judgeErrors(errors.before, errors.after);
-  return moment.isFinal ? mixed(rise) : notKnown("its errors have not settled");
+  return moment.isFinal ? mixedFinding(rise) : unknownFinding("its errors have not settled");
 }
 
-export const untilOf = ({ now, endedAt, windowMs }: Moment): number => Math.min(now, (endedAt ?? now) + windowMs);
+export const windowEnd = ({ now, endedAt, windowMs }: Moment): number => Math.min(now, (endedAt ?? now) + windowMs);
 
 /** Old pods drop requests while they end, so that time counts only if the rollout drags on. */
 const countsFrom = (moment: Moment): number =>
@@ -86,39 +87,39 @@ const fromTo = ({ before, after }: Pick<Rise, "before" | "after">): string =>
   `from ${shareText(before)} to ${shareText(after)}`;
 
 /** Good answers have collapsed: the requests are gone, or are answered with 4xx. */
-function fallOf({ before, stepMs }: Traffic, present: readonly TrafficPoint[]): Seen | null {
+function findTrafficDrop({ before, stepMs }: Traffic, present: readonly TrafficPoint[]): Seen | null {
   // Use the lower one, so that the end of a short peak does not count as a drop.
-  const was = Math.min(perStep(before).good, perStep(lastOf(before, minuteMs / stepMs, minRequests)).good);
+  const was = Math.min(perStep(before).good, perStep(lastPoints(before, minuteMs / stepMs, minRequests)).good);
   const is = perStep(present);
-  const shares = { before: levelBefore(before, notGood), after: shareOf(present, notGood) };
-  const rejected = shares.after.errors - shareOf(present, failed).errors;
+  const shares = { before: levelBefore(before, notGood), after: requestShare(present, notGood) };
+  const rejected = shares.after.errors - requestShare(present, failed).errors;
   const wereRejected = shares.before.errors - levelBefore(before, failed).errors;
   if (isHigher(shares.before, shares.after) && rejected - wereRejected >= 0.1 && is.good <= 0.9 * was)
-    return { says: `errors, 4xx included, rose ${fromTo(shares)}`, brief: "more requests are answered with 4xx" };
+    return { message: `errors, 4xx included, rose ${fromTo(shares)}`, brief: "more requests are answered with 4xx" };
   const hasFallen = is.all <= was / 2 && was * present.length >= minRequests;
   const rate = (count: number): string => valueText(Number(((count * 1_000) / stepMs).toPrecision(2)), "");
-  const says = `good answers fell from ${rate(was)} to ${rate(is.good)} a second`;
-  return hasFallen ? { says, brief: "it gets far fewer requests" } : null;
+  const message = `good answers fell from ${rate(was)} to ${rate(is.good)} a second`;
+  return hasFallen ? { message, brief: "it gets far fewer requests" } : null;
 }
 
 /** By the limits of `diagnose`. */
-function slownessOf({ latency, after }: Traffic): Seen | null {
+function findSlowdown({ latency, after }: Traffic): Seen | null {
   if (latency === null || latency.after < Math.max(0.25, 3 * latency.before)) return null;
-  if (shareOf(after, failed).count < 2 * minRequests) return null;
+  if (requestShare(after, failed).count < 2 * minRequests) return null;
   const [from, to] = [latency.before, latency.after].map((seconds) => valueText(seconds, "seconds"));
-  return { says: `one of 20 requests takes over ${to}, ${from} before`, brief: "it answers more slowly" };
+  return { message: `one of 20 requests takes over ${to}, ${from} before`, brief: "it answers more slowly" };
 }
 
 /** Too small, or of too few requests, to undo a change for, and too large for "No change". */
 function lesserRise({ before, after }: Rise): Seen | null {
   if (after.errors - before.errors < 0.05 || !isBeyondChance(before, after)) return null;
-  return { says: `errors rose ${fromTo({ before, after })}`, brief: "errors rose" };
+  return { message: `errors rose ${fromTo({ before, after })}`, brief: "errors rose" };
 }
 
 /** Errors that came and went, or have only just begun. */
 function passingRise(points: readonly TrafficPoint[], { before, after }: Rise): Seen | null {
-  const [whole, last] = [shareOf(points, failed), shareOf(lastOf(points, 1, minRequests), failed)];
+  const [whole, last] = [requestShare(points, failed), requestShare(lastPoints(points, 1, minRequests), failed)];
   const high = [whole, after, last].find((share) => isHigher(before, share));
-  const says = high && `errors rose at times, ${fromTo({ before, after: high })}, and are at ${shareText(last)} now`;
-  return says === undefined ? null : { says, brief: "errors rose at times" };
+  const message = high && `errors rose at times, ${fromTo({ before, after: high })}, and are at ${shareText(last)} now`;
+  return message === undefined ? null : { message, brief: "errors rose at times" };
 }

@@ -4,11 +4,11 @@ import type { Traffic } from "../../core/ports/gauge.ts";
 import type { PodsBefore } from "../../core/records/after-change.ts";
 import { counted } from "../../core/text/plural.ts";
 import { openDoubts } from "./doubts.ts";
-import { type Finding, type Moment, mixed, noted, notKnown } from "./finding.ts";
+import { type Finding, type Moment, mixedFinding, noted, unknownFinding } from "./finding.ts";
 import { isOwnFailure, judgePods, readyText } from "./judge-pods.ts";
 import { judgeTraffic } from "./judge-traffic.ts";
 import { doubtAboutErrors } from "./pod-doubts.ts";
-import { type PodsNow, type Signs, signsOf } from "./signs.ts";
+import { findSigns, type PodsNow, type Signs } from "./signs.ts";
 import type { Neighbours } from "./traffic-doubts.ts";
 
 export type Metrics =
@@ -32,15 +32,15 @@ const unknownBefore: PodsBefore = { total: 0, ready: 0, restarting: 0, stuck: 0 
 
 export function judgeWorkload({ before, pods, metrics }: Reading, moment: Moment): Finding {
   // Without the pods nobody knows what else may have caused errors.
-  if (typeof pods === "string") return { ...notKnown(pods), isUnread: true };
-  const signs = signsOf(before ?? unknownBefore, pods, moment);
+  if (typeof pods === "string") return { ...unknownFinding(pods), isUnread: true };
+  const signs = findSigns(before ?? unknownBefore, pods, moment);
   const now = judgePods(signs);
   if (pods.health.state === "scaled-to-zero") return now;
   const byPods = before === null ? withoutBefore(now, signs) : now;
   const read = metrics.kind === "read" ? judgeTraffic({ ...metrics, doubt: doubtAboutErrors(signs) }, moment) : null;
   if (read !== null && typeof read !== "string") {
     // Pods that are down report no errors, so the pods come first.
-    const first = [byPods, read].toSorted((a, b) => rankOf(a) - rankOf(b))[0] ?? byPods;
+    const first = [byPods, read].toSorted((a, b) => findingRank(a) - findingRank(b))[0] ?? byPods;
     const doubted = [byPods, read].find(({ hasOtherCause }) => hasOtherCause);
     if (doubted !== undefined) return first.isOutage ? { ...first, hasOtherCause: true } : doubted;
     if (first.kind === "worse" || first.kind === "mixed") return first;
@@ -51,10 +51,10 @@ export function judgeWorkload({ before, pods, metrics }: Reading, moment: Moment
   const why = metrics.kind === "read" ? (read ?? "there are too few requests") : metrics.why;
   if (byPods.kind === "unknown" || byPods.kind === "mixed") return byPods;
   if (metrics.kind === "none" && metrics.manyFail && byPods.kind !== "worse")
-    return mixed({ says: "many of its requests fail", brief: "many of its requests fail" });
+    return mixedFinding({ message: "many of its requests fail", brief: "many of its requests fail" });
   // Metrics that are missing now may still come.
   const isPremature = byPods.kind === "same" || (byPods.kind === "better" && !moment.isFinal);
-  if (isPremature && (metrics.kind === "missing" || read !== null)) return notKnown(why);
+  if (isPremature && (metrics.kind === "missing" || read !== null)) return unknownFinding(why);
   return noted(byPods, `Judged by the pods, since ${why}.`);
 }
 
@@ -62,21 +62,21 @@ function withoutBefore(found: Finding, signs: Signs): Finding {
   const why = openDoubts.beforeUnread;
   if (found.kind === "mixed") return found;
   const ready = readyText(signs);
-  if (found.kind === "worse") return mixed({ says: `pods fail (${ready})`, brief: "pods fail" }, why);
-  return notKnown(why, ` Now: ${ready}.`);
+  if (found.kind === "worse") return mixedFinding({ message: `pods fail (${ready})`, brief: "pods fail" }, why);
+  return unknownFinding(why, ` Now: ${ready}.`);
 }
 
 /** An improvement of one workload does not hide that nothing is known of another. */
 const order: readonly Finding["kind"][] = ["worse", "mixed", "unknown", "better", "same"];
-const rankOf = ({ kind, isOutage }: Finding): number => order.indexOf(kind) - (isOutage === true ? 0.5 : 0);
+const findingRank = ({ kind, isOutage }: Finding): number => order.indexOf(kind) - (isOutage === true ? 0.5 : 0);
 
 export function judgeAll(readings: readonly Reading[], moment: Moment, leftOut = 0): Finding & { of?: Reading } {
   const all = readings.map((of) => ({ ...judgeWorkload(of, moment), of }));
   // Ignore a workload that is scaled to zero next to others, such as the Deployment of a Rollout.
   const running = all.filter(({ of: { pods } }) => typeof pods === "string" || pods.health.state !== "scaled-to-zero");
   const judged = running.length > 0 ? running : all;
-  const [first] = judged.toSorted((a, b) => rankOf(a) - rankOf(b));
-  if (first === undefined) return notKnown("none of its workloads was found");
+  const [first] = judged.toSorted((a, b) => findingRank(a) - findingRank(b));
+  if (first === undefined) return unknownFinding("none of its workloads was found");
   if (judged.length === 1 && leftOut === 0) return first;
   const alike = judged.filter(({ kind }) => kind === first.kind).length - 1;
   const more = alike === 0 ? "" : `, and likewise for ${counted(alike, "more workload")}`;
@@ -93,4 +93,4 @@ export const hasFailedByItself = ({ before, pods }: Reading, moment: Moment): bo
   moment.state === "failed" &&
   before !== null &&
   typeof pods !== "string" &&
-  isOwnFailure(signsOf(before, pods, moment));
+  isOwnFailure(findSigns(before, pods, moment));

@@ -3,17 +3,17 @@
 import { decidePolicy } from "../../approvals/policy/policy.ts";
 import type { ObjectRef } from "../../core/kube/kube.ts";
 import type { Person } from "../../core/person.ts";
-import { policyRequesterOf } from "../../core/policy/question.ts";
-import type { Served, TimeRange } from "../../core/ports/gauge.ts";
+import { toPolicyRequester } from "../../core/policy/question.ts";
+import type { ServedRequests, TimeRange } from "../../core/ports/gauge.ts";
 import type { GaugeServer } from "../../core/ports/systems.ts";
 import type { Refusal } from "../../core/refusal.ts";
-import { denied } from "../decide/denied.ts";
+import { refuseDenied } from "../decide/denied.ts";
 import type { Deps } from "../deps.ts";
-import { whereOf } from "../plan/question.ts";
+import { placeContext } from "../plan/question.ts";
 import { inSystem } from "../plan/read-question.ts";
 
 /** The servers that may have metrics of a cluster. */
-export function gaugesOf({ systems }: Pick<Deps, "systems">, cluster: string): readonly GaugeServer[] {
+export function gaugeServers({ systems }: Pick<Deps, "systems">, cluster: string): readonly GaugeServer[] {
   return systems.gauges().filter(({ clusters }) => clusters.length === 0 || clusters.includes(cluster));
 }
 
@@ -24,16 +24,16 @@ export function checkMayReadMetrics(
   { person, query }: { readonly person: Person; readonly query: string },
 ): Refusal | null {
   const places = (server.clusters.length === 0 ? [""] : server.clusters).map((cluster) =>
-    inSystem(server.system, { cluster, environment: whereOf(deps).environmentOf(cluster) }),
+    inSystem(server.system, { cluster, environment: placeContext(deps).environmentOf(cluster) }),
   );
   const about = { args: { query }, places, risks: [], dryRun: false, now: deps.clock.now() };
   const decision = decidePolicy(deps.policy(), {
     verb: "metrics",
     verbKind: "read",
-    who: policyRequesterOf(person),
+    who: toPolicyRequester(person),
     ...about,
   });
-  if (decision.kind === "deny") return denied(decision, { verb: "metrics" });
+  if (decision.kind === "deny") return refuseDenied(decision, { verb: "metrics" });
   return null;
 }
 
@@ -45,6 +45,6 @@ export async function readServed(
   deps: Deps,
   server: GaugeServer,
   { person, workload, ...range }: TimeRange & { readonly person: Person; readonly workload: ObjectRef },
-): Promise<Served | null | Refusal> {
+): Promise<ServedRequests | null | Refusal> {
   return checkMayReadMetrics(deps, server, { person, query: "errors" }) ?? server.gauge.served(workload, range);
 }

@@ -7,10 +7,10 @@ import { changedAt } from "../../kubernetes/health/conditions.ts";
 import { containersOf, isWanted } from "../../kubernetes/health/containers.ts";
 import { judgeHealth } from "../../kubernetes/health/judge.ts";
 import { momentAt } from "../../kubernetes/health/times.ts";
-import { workloadOf } from "../../kubernetes/pod-workload.ts";
+import { podWorkloadKey } from "../../kubernetes/pod-workload.ts";
 import type { Moment } from "./finding.ts";
 import { listAll } from "./pods.ts";
-import { troubleIn } from "./signs.ts";
+import { findTrouble } from "./signs.ts";
 
 /** null if they can't be read. */
 export async function readNeighboursFail(cluster: Cluster, object: ObjectRef, moment: Moment): Promise<boolean | null> {
@@ -19,7 +19,7 @@ export async function readNeighboursFail(cluster: Cluster, object: ObjectRef, mo
   const isOther = (owner: string): boolean =>
     /^(?:Deployment|StatefulSet|DaemonSet|Rollout|Cluster)\//.test(owner) &&
     owner !== `${object.kind.kind}/${object.name}`;
-  return pods.some((pod) => isWanted(pod) && isOther(workloadOf(pod)) && hasBegunToFail(pod, moment));
+  return pods.some((pod) => isWanted(pod) && isOther(podWorkloadKey(pod)) && hasBegunToFail(pod, moment));
 }
 
 /** A failure just before the change has an earlier cause, and may reach the changed workload later. */
@@ -35,9 +35,9 @@ function hasBegunToFail(pod: KubeObject, { startedAt, now }: Moment): boolean {
   if (containersOf(pod).some(({ restarts }) => restarts > possibleRestarts)) return false;
   const { symptoms } = judgeHealth({ workload: { ...pod, kind: "Pod" }, pods: [pod], events: [], now });
   return symptoms.some(
-    (one) =>
-      one.container !== "" &&
-      ["restarts", "readiness"].includes(troubleIn(one)) &&
-      (one.isPresent || one.level === "failing"),
+    (symptom) =>
+      symptom.container !== "" &&
+      ["restarts", "readiness"].includes(findTrouble(symptom)) &&
+      (symptom.isPresent || symptom.level === "failing"),
   );
 }

@@ -2,7 +2,7 @@
 
 import type { ChangeVerdict } from "../../core/records/after-change.ts";
 import { minuteMs } from "../../core/time/duration.ts";
-import { type Finding, type Moment, noted, notKnown } from "./finding.ts";
+import { type Finding, type Moment, noted, unknownFinding } from "./finding.ts";
 
 interface Showing extends Moment {
   /** An automatic undo would still act on "Worse", so that verdict must last only while it is true. */
@@ -49,5 +49,7 @@ function afterTrouble(found: Finding, note: string): Finding {
 
 /** Observations from before somebody else's change remain true of this one. */
 export function verdictAfterLaterChange(shown: ChangeVerdict | undefined): Finding {
-  return shown === undefined ? notKnown("it was changed again meanwhile") : noted(shown, "It was changed again since.");
+  return shown === undefined
+    ? unknownFinding("it was changed again meanwhile")
+    : noted(shown, "It was changed again since.");
 }

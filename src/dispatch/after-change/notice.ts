@@ -5,7 +5,7 @@ import type { Request } from "../../core/records/request.ts";
 import type { Deps } from "../deps.ts";
 import { troubleMessage } from "../render/after-change.ts";
 import { cardKey } from "../request/card-key.ts";
-import { undoCommandOf } from "../request/messages.ts";
+import { undoCommand } from "../request/messages.ts";
 
 /** An edit notifies nobody. The requester may not be in the card's channel, so they are notified where they asked. */
 export function troubleNotice(deps: Deps, request: Request): OutboxMessage {
@@ -17,7 +17,7 @@ export function troubleNotice(deps: Deps, request: Request): OutboxMessage {
     key: `${verdict?.kind === "mixed" ? (verdict.isOutage ? "outage" : "mixed") : "worse"}:${id}`,
     living: false,
     to: { channelId: askedIn.channelId, thread },
-    message: troubleMessage(request, { undoCommand: undoCommandOf(deps, request), isAtCard }),
+    message: troubleMessage(request, { undoCommand: undoCommand(deps, request), isAtCard }),
     request: id,
     lane: isAtCard ? "story" : "answer",
   };

@@ -4,10 +4,10 @@ import { textAt } from "../../core/json/json.ts";
 import type { KubeObject } from "../../core/kube/kube.ts";
 import { minuteMs } from "../../core/time/duration.ts";
 import { isTrue } from "../../kubernetes/health/conditions.ts";
-import { lengthOf } from "../../kubernetes/health/containers.ts";
+import { runLengthMs } from "../../kubernetes/health/containers.ts";
 import { type Doubt, openDoubts, otherCauses } from "./doubts.ts";
 import type { Harm } from "./harm.ts";
-import { nameOf, type Sign, type Signs, troublesBefore } from "./signs.ts";
+import { podName, type Sign, type Signs, troublesBefore } from "./signs.ts";
 
 /** The errors that containerd and CRI-O report when a registry does not answer, or rate-limits pulls. */
 const registryDown =
@@ -26,14 +26,14 @@ export function doubtAboutHarm(all: Signs, harm: Harm): Doubt | null {
     // More pods don't make each of them need more memory.
     if (harm.signs.every(({ kind }) => kind === "out-of-memory")) return otherCauses.overload;
     // The load that the further pods were meant for may bring the old ones down before any of them serves.
-    const starting = new Set(signs.filter((one) => one.isYoung && one.isPresent).map(({ pod }) => pod));
+    const starting = new Set(signs.filter((sign) => sign.isYoung && sign.isPresent).map(({ pod }) => pod));
     if (starting.size >= health.desired - before.total && !harm.signs.some(({ isYoung }) => isYoung))
       return otherCauses.overload;
   }
   if (!isScale) {
     const troubles = new Set(harm.signs.map(({ trouble }) => trouble));
-    const alike = new Set(signs.filter((one) => one.isOfChange && troubles.has(one.trouble)).map(({ pod }) => pod));
-    const [hit, spared] = [true, false].map((isHit) => all.changed.filter((pod) => alike.has(nameOf(pod)) === isHit));
+    const alike = new Set(signs.filter((sign) => sign.isOfChange && troubles.has(sign.trouble)).map(({ pod }) => pod));
+    const [hit, spared] = [true, false].map((isHit) => all.changed.filter((pod) => alike.has(podName(pod)) === isHit));
     const well = (spared ?? []).filter((pod) => isTrue(pod, "Ready"));
     // A crash loop weighs more than other trouble. The successors of evicted pods are ready until it is their turn.
     if (!troubles.has("evictions") && well.length >= (troubles.has("restarts") ? 3 : 1) * alike.size)
@@ -71,7 +71,7 @@ function hadItBefore({ before, health }: Signs, harm: Harm): boolean {
   const had = troublesBefore(before);
   if (!harm.signs.every(({ trouble }) => had.includes(trouble))) return false;
   const endsAtOnce = ({ trouble, status }: Sign): boolean =>
-    trouble === "restarts" && status?.lastEnd != null && lengthOf(status.lastEnd) < minuteMs / 2;
+    trouble === "restarts" && status?.lastEnd != null && runLengthMs(status.lastEnd) < minuteMs / 2;
   if (before.ready === before.total) return !harm.signs.every(endsAtOnce);
   return health.ready >= before.ready || harm.signs.length <= before.total - before.ready;
 }

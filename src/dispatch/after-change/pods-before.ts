@@ -4,12 +4,12 @@ import type { KubeObject } from "../../core/kube/kube.ts";
 import type { PodsBefore, PodTrouble } from "../../core/records/after-change.ts";
 import { minuteMs } from "../../core/time/duration.ts";
 import { changedAt, isTrue } from "../../kubernetes/health/conditions.ts";
-import { type Container, containersOf, isLost, isWanted, lengthOf } from "../../kubernetes/health/containers.ts";
+import { type Container, containersOf, isLost, isWanted, runLengthMs } from "../../kubernetes/health/containers.ts";
 import { revisionOfPod } from "../../kubernetes/health/pod-past.ts";
-import { slowStartMs, startOf } from "../../kubernetes/health/starting.ts";
+import { podStartTime, slowStartMs } from "../../kubernetes/health/starting.ts";
 import type { Symptom } from "../../kubernetes/health/symptom.ts";
 import type { PodsRead } from "./pods.ts";
-import { nameOf, troubleIn } from "./signs.ts";
+import { findTrouble, podName } from "./signs.ts";
 
 /** More restarts than this are not a normal start. */
 const maxStartRestarts = 5;
@@ -17,12 +17,12 @@ const maxStartRestarts = 5;
 export function podsBefore({ pods: all, health }: PodsRead): PodsBefore {
   const pods = all.filter(isWanted);
   const containers = pods.flatMap(containersOf);
-  const byName = new Map(pods.map((pod) => [nameOf(pod), containersOf(pod)]));
+  const byName = new Map(pods.map((pod) => [podName(pod), containersOf(pod)]));
   const isOfStart = ({ isPresent, pod, container }: Symptom): boolean =>
     !isPresent && (byName.get(pod) ?? []).some((one) => one.name === container && endedAtStart(one));
-  const troubled = health.symptoms.filter((one) => one.level !== "noted" && !isOfStart(one));
+  const troubled = health.symptoms.filter((symptom) => symptom.level !== "noted" && !isOfStart(symptom));
   const count = (trouble: PodTrouble): number =>
-    new Set(troubled.filter((one) => troubleIn(one) === trouble).map(({ pod }) => pod)).size;
+    new Set(troubled.filter((one) => findTrouble(one) === trouble).map(({ pod }) => pod)).size;
   const [revision = "", ...others] = new Set(pods.map(revisionOfPod));
   const most = (numbers: readonly number[]): number => Math.max(0, ...numbers);
   return {
@@ -30,7 +30,7 @@ export function podsBefore({ pods: all, health }: PodsRead): PodsBefore {
     ready: health.ready,
     restarting: count("restarts"),
     stuck: count("start"),
-    troubles: [...new Set(troubled.map(troubleIn))],
+    troubles: [...new Set(troubled.map(findTrouble))],
     ...(revision !== "" && others.length === 0 && { revision }),
     startRestarts: most(containers.map(restartsAtStart)),
     mostRestarts: most(containers.map(({ restarts }) => restarts)),
@@ -44,7 +44,7 @@ const endedAtStart = ({ state, lastEnd, podStart, restarts }: Container): boolea
   lastEnd !== null &&
   lastEnd.reason !== "OOMKilled" &&
   restarts <= maxStartRestarts &&
-  lengthOf(lastEnd) < minuteMs &&
+  runLengthMs(lastEnd) < minuteMs &&
   (lastEnd.finishedAt ?? 0) - (podStart ?? 0) < 5 * minuteMs;
 
 /** Kubernetes keeps only the last end. An init container that has finished had all of its restarts at the start. */
@@ -57,6 +57,6 @@ function restartsAtStart(container: Container): number {
 
 /** 0 if it is not known: a pod that became ready much later had lost its readiness. */
 function startTimeOf(pod: KubeObject): number {
-  const tookMs = (changedAt(pod, "Ready") ?? 0) - (startOf(pod) ?? 0);
+  const tookMs = (changedAt(pod, "Ready") ?? 0) - (podStartTime(pod) ?? 0);
   return isTrue(pod, "Ready") && tookMs <= slowStartMs ? tookMs : 0;
 }

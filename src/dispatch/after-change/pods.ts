@@ -7,7 +7,7 @@ import type { PodFigures } from "../../core/records/after-change.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { judgeHealth } from "../../kubernetes/health/judge.ts";
 import { podFigures } from "../../kubernetes/pod-figures.ts";
-import { workloadOf } from "../../kubernetes/pod-workload.ts";
+import { podWorkloadKey } from "../../kubernetes/pod-workload.ts";
 import { selectorText } from "../../kubernetes/selector.ts";
 import type { Deps } from "../deps.ts";
 import type { PodsNow } from "./signs.ts";
@@ -43,7 +43,7 @@ export async function readPods(
     listAll(cluster, "events", { namespace, fieldSelector: "type=Warning,involvedObject.kind=Pod" }),
   ]);
   if (isRefusal(listed)) return listed;
-  const pods = listed.filter((pod) => workloadOf(pod) === `${kind.kind}/${name}`);
+  const pods = listed.filter((pod) => podWorkloadKey(pod) === `${kind.kind}/${name}`);
   // A person who may not read events still gets a verdict, from the pods' status and the watch.
   const events = (isRefusal(warnings) ? [] : warnings).filter((one) =>
     textAt(one, "involvedObject", "name").startsWith(name.slice(0, 50)),

@@ -9,23 +9,23 @@ import type { Deps } from "../deps.ts";
 import { type Moment, scaled } from "./finding.ts";
 import type { Metrics } from "./judge.ts";
 import { minFewRequests } from "./judge-errors.ts";
-import { holdMs, judgeTraffic, untilOf } from "./judge-traffic.ts";
-import { gaugesOf, mayReadErrors } from "./metrics.ts";
-import { failed, lastOf, shareOf } from "./shares.ts";
+import { holdMs, judgeTraffic, windowEnd } from "./judge-traffic.ts";
+import { gaugeServers, mayReadErrors } from "./metrics.ts";
+import { failed, lastPoints, requestShare } from "./shares.ts";
 
 export const baselineMs = 5 * minuteMs;
 /** For a long window or a long rollout, only the end is read. */
 const maxSteps = 180;
 
-interface Asking {
+interface MetricsQuery {
   readonly person: Person;
   readonly moment: Moment;
   /** No pod was ready before the change. */
   readonly wasDown: boolean;
 }
 
-export async function readMetrics(deps: Deps, workload: ObjectRef, how: Asking): Promise<Metrics> {
-  const all = gaugesOf(deps, workload.cluster);
+export async function readMetrics(deps: Deps, workload: ObjectRef, how: MetricsQuery): Promise<Metrics> {
+  const all = gaugeServers(deps, workload.cluster);
   const servers = all.filter((server) => mayReadErrors(deps, server, how.person));
   if (all.length > 0 && servers.length === 0) return { kind: "none", why: "the requester may not read metrics" };
   const found = await Promise.all(servers.map((server) => readFrom(server, workload, how)));
@@ -37,10 +37,10 @@ export async function readMetrics(deps: Deps, workload: ObjectRef, how: Asking):
 async function readFrom(
   { gauge, key, title }: GaugeServer,
   workload: ObjectRef,
-  { moment, wasDown }: Asking,
+  { moment, wasDown }: MetricsQuery,
 ): Promise<Metrics> {
   const stepMs = 1_000 * Math.ceil(scaled(10, moment));
-  const untilMs = untilOf(moment);
+  const untilMs = windowEnd(moment);
   const before = { fromMs: moment.startedAt - baselineMs, untilMs: moment.startedAt };
   const after = { fromMs: Math.max(moment.startedAt, untilMs - maxSteps * stepMs), untilMs };
   const traffic = await gauge.traffic(workload, { before, after, stepMs });
@@ -49,7 +49,7 @@ async function readFrom(
     // Pods that were down have left no metrics, and that they run again is not better if their requests fail.
     const since = wasDown ? await gauge.traffic(workload, { before: after, after, stepMs }) : null;
     const points = since === null || isRefusal(since) ? [] : since.after;
-    const { count, errors } = shareOf(lastOf(points, scaled(holdMs, moment) / stepMs, minFewRequests), failed);
+    const { count, errors } = requestShare(lastPoints(points, scaled(holdMs, moment) / stepMs, minFewRequests), failed);
     const manyFail = count >= minFewRequests && errors >= 0.25;
     return { kind: "none", why: "there are no metrics of its requests from before", ...(manyFail && { manyFail }) };
   }

@@ -1,6 +1,6 @@
 // Reads a changed workload, its pods and its requests, as the requester and under the policy.
 
-import { within } from "../../core/async/within.ts";
+import { withTimeout } from "../../core/async/within.ts";
 import type { KubeObject } from "../../core/kube/kube.ts";
 import type { Person } from "../../core/person.ts";
 import type { CheckedWorkload } from "../../core/records/after-change.ts";
@@ -46,7 +46,7 @@ export async function readWorkload(
   if (!mayRead(deps, person, { verb: "status", places: [{ kind: "object", object }] })) return unread(forbidden);
   const late = (): Metrics => ({ kind: "missing", why: "the metrics did not arrive in time" });
   const how = { person, moment, wasDown: before?.ready === 0 };
-  const metrics = await within(deps.clock, metricsTimeoutMs, readMetrics(deps, object, how), late);
+  const metrics = await withTimeout(deps.clock, metricsTimeoutMs, readMetrics(deps, object, how), late);
   const first = await cluster.read(object);
   if (isRefusal(first)) return unread(whyUnread(first));
   const isChanged = (live: KubeObject | null): Promise<boolean> =>

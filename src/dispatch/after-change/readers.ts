@@ -4,7 +4,7 @@ import type { Person } from "../../core/person.ts";
 import type { Request } from "../../core/records/request.ts";
 import type { Deps } from "../deps.ts";
 import { statusRights } from "../lookups/health.ts";
-import { audienceOf, cardReaders } from "../lookups/readers.ts";
+import { cardReaders, createAudience } from "../lookups/readers.ts";
 import { mayReadErrors } from "./metrics.ts";
 
 /** A person who can't be checked may not read them. */
@@ -15,7 +15,7 @@ async function mayReadFigures(
 ): Promise<boolean> {
   const gauges = servers.map((key) => deps.systems.gauges().find((one) => one.key === key));
   if (!gauges.every((server) => server && readers.every((reader) => mayReadErrors(deps, server, reader)))) return false;
-  const audience = audienceOf(deps, readers);
+  const audience = createAudience(deps, readers);
   const answers = (afterChange?.workloads ?? []).map(({ object }) => audience(statusRights(object)).catch(() => false));
   return (await Promise.all(answers)).every(Boolean);
 }

@@ -3,9 +3,9 @@
 import type { Attachment } from "../../core/messages/message.ts";
 import type { Tx } from "../../core/ports/store.ts";
 import type { AfterChange, ChangeVerdict } from "../../core/records/after-change.ts";
-import { changedAtOf, type Request } from "../../core/records/request.ts";
+import { changeStartedAt, type Request } from "../../core/records/request.ts";
 import type { Deps } from "../deps.ts";
-import { cardOf } from "../request/messages.ts";
+import { buildCard } from "../request/messages.ts";
 import { troubleNotice } from "./notice.ts";
 
 /** The parts that changed. With `closedAt`, the check is over. */
@@ -35,7 +35,7 @@ export async function recordFound(
     if (!(await tx.requests.replace(next, request.revision)))
       throw new Error(`request ${id} changed within its own transaction`);
     if (verdict === undefined) return next;
-    const card = cardOf(deps, next, { halted: null });
+    const card = buildCard(deps, next, { halted: null });
     const attachments = plot === undefined || request.moves !== read.moves ? [] : [plot];
     await tx.outbox.put({ ...card, message: { ...card.message, attachments } });
     if (isNews(next, before.verdict)) await tx.outbox.put(troubleNotice(deps, next));
@@ -48,7 +48,7 @@ export async function recordFound(
 async function hasUndoBegun(tx: Tx, { autoUndo }: Request): Promise<boolean> {
   const id = autoUndo?.state === "armed" ? undefined : autoUndo?.by;
   const undo = id === undefined ? null : await tx.requests.get(id);
-  return undo !== null && changedAtOf(undo) !== null;
+  return undo !== null && changeStartedAt(undo) !== null;
 }
 
 /** Each kind of notice has one key, so a problem that comes and goes is reported once. */

@@ -15,19 +15,19 @@ export const checkJob = (id: RequestId, dueAt: number): Job => ({
 /** Until the request ends, whoever verifies it also checks it, and recovery sees to that. */
 export async function scheduleCheck(tx: Tx, request: Request, now: number): Promise<void> {
   const { afterChange, execution, state } = request;
-  const end = windowEndOf(request);
+  const end = checkWindowEnd(request);
   if (end === null || afterChange === undefined || afterChange.closedAt !== undefined) return;
   if (!execution?.steps.some((step) => step.state === "written" || step.state === "found-done")) return;
   const canWait = state === "done" && afterChange.workloads.every(({ spec }) => spec !== undefined);
   await tx.jobs.put(checkJob(request.id, canWait ? end : now));
 }
 
-interface Checked {
+interface CheckedRequest {
   readonly afterChange?: AfterChange;
   readonly endedAt: number | null;
 }
 
 /** null while the request runs, and where nothing is checked. */
-export function windowEndOf({ afterChange, endedAt }: Checked): number | null {
+export function checkWindowEnd({ afterChange, endedAt }: CheckedRequest): number | null {
   return afterChange === undefined || endedAt === null ? null : endedAt + afterChange.windowMs;
 }

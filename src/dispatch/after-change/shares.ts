@@ -1,6 +1,6 @@
 // Measures the share of bad answers over time: its level just before a change, and whether a rise lasts. Pure.
 
-import type { Requests, Served, TrafficPoint } from "../../core/ports/gauge.ts";
+import type { Requests, ServedRequests, TrafficPoint } from "../../core/ports/gauge.ts";
 import { isBeyondChance, minFewRequests, minRequests } from "./judge-errors.ts";
 
 /** How many of the requests count as bad. */
@@ -13,13 +13,13 @@ export const notGood: Measure = (requests) => requests.failed + requests.rejecte
 const sum = (points: readonly Requests[], measure: Measure): number =>
   points.reduce((total, point) => total + measure(point), 0);
 
-export function shareOf(points: readonly Requests[], measure: Measure): Served {
+export function requestShare(points: readonly Requests[], measure: Measure): ServedRequests {
   const count = sum(points, ({ all }) => all);
   return { count, errors: count === 0 ? 0 : sum(points, measure) / count };
 }
 
 /** The last `steps` points, and as many more as it takes to have `requests`. */
-export function lastOf(points: readonly TrafficPoint[], steps: number, requests: number): readonly TrafficPoint[] {
+export function lastPoints(points: readonly TrafficPoint[], steps: number, requests: number): readonly TrafficPoint[] {
   let [from, count] = [points.length, 0];
   while (from > 0 && (points.length - from < steps || count < requests)) {
     from -= 1;
@@ -29,19 +29,23 @@ export function lastOf(points: readonly TrafficPoint[], steps: number, requests:
 }
 
 /** The mean of minutes would hide an outage that had just begun. So it goes back only as far as the requests agree. */
-export function levelBefore(points: readonly TrafficPoint[], measure: Measure): Served {
-  let { length } = lastOf(points, 1, minRequests);
+export function levelBefore(points: readonly TrafficPoint[], measure: Measure): ServedRequests {
+  let { length } = lastPoints(points, 1, minRequests);
   for (; length < points.length; length *= 2) {
     const [later, earlier] = [points.slice(-length), points.slice(-2 * length, -length)];
-    if (isBeyondChance(shareOf(later, measure), shareOf(earlier, measure))) break;
+    if (isBeyondChance(requestShare(later, measure), requestShare(earlier, measure))) break;
   }
-  return shareOf(points.slice(-length), measure);
+  return requestShare(points.slice(-length), measure);
 }
 
 /** Returns the points that describe the present. If nearly all requests fail, a few are enough. */
-export function presentOf(points: readonly TrafficPoint[], steps: number, measure: Measure): readonly TrafficPoint[] {
-  const few = lastOf(points, steps, minFewRequests);
-  return shareOf(few, measure).errors >= 0.9 ? few : lastOf(points, steps, minRequests);
+export function currentPoints(
+  points: readonly TrafficPoint[],
+  steps: number,
+  measure: Measure,
+): readonly TrafficPoint[] {
+  const few = lastPoints(points, steps, minFewRequests);
+  return requestShare(few, measure).errors >= 0.9 ? few : lastPoints(points, steps, minRequests);
 }
 
 /** Whether the share is above `threshold` in each third of the time, and in the very last requests. */
@@ -49,18 +53,18 @@ export function lasts(points: readonly TrafficPoint[], measure: Measure, thresho
   const parts = Math.min(3, points.length);
   const thirds = Map.groupBy(points, (_, index) => Math.floor((index * parts) / points.length));
   // There are enough requests that some of them would have failed.
-  const latest = lastOf(points, 1, 3 / threshold);
-  return [...thirds.values(), latest].every((part) => shareOf(part, measure).errors >= threshold);
+  const latest = lastPoints(points, 1, 3 / threshold);
+  return [...thirds.values(), latest].every((part) => requestShare(part, measure).errors >= threshold);
 }
 
 /** The points since the share was last below `threshold` for `steps` in a row. */
-export function riseOf(
+export function findRise(
   points: readonly TrafficPoint[],
   measure: Measure,
   { threshold, steps }: { readonly threshold: number; readonly steps: number },
 ): readonly TrafficPoint[] {
   const calmUntil = points.findLastIndex((_, index) => {
-    const { count, errors } = shareOf(points.slice(Math.max(0, index + 1 - steps), index + 1), measure);
+    const { count, errors } = requestShare(points.slice(Math.max(0, index + 1 - steps), index + 1), measure);
     return count > 0 && errors < threshold;
   });
   return points.slice(calmUntil + 1);

@@ -45,18 +45,18 @@ export interface Signs extends PodsNow {
   readonly unchanged: readonly KubeObject[];
 }
 
-export const nameOf = (pod: KubeObject): string => textAt(pod, "metadata", "name");
+export const podName = (pod: KubeObject): string => textAt(pod, "metadata", "name");
 
 /** Kubernetes keeps times in whole seconds. */
 const isSince = (ms: number | null, { startedAt }: Moment): boolean => (ms ?? 0) > startedAt - 1_000;
 
-export function signsOf(before: PodsBefore, now: PodsNow, moment: Moment): Signs {
+export function findSigns(before: PodsBefore, now: PodsNow, moment: Moment): Signs {
   const isYoung = (pod: KubeObject | undefined): boolean =>
     pod === undefined || isSince(momentAt(pod, "metadata", "creationTimestamp"), moment);
   // An autoscaler also adds pods of the old revision.
   const isOfChange = (revision: string, pod: KubeObject | undefined): boolean =>
     now.isScale || (before.revision !== undefined && revision !== "" ? revision !== before.revision : isYoung(pod));
-  const byName = new Map(now.pods.map((pod) => [nameOf(pod), pod]));
+  const byName = new Map(now.pods.map((pod) => [podName(pod), pod]));
   const signs = now.health.symptoms
     .filter(({ isPresent, lastAt }) => isPresent || isSince(lastAt, moment))
     .map((symptom): Sign => {
@@ -64,7 +64,7 @@ export function signsOf(before: PodsBefore, now: PodsNow, moment: Moment): Signs
       const status = object && containersOf(object).find(({ name }) => name === symptom.container);
       return {
         ...symptom,
-        trouble: troubleIn(symptom),
+        trouble: findTrouble(symptom),
         isOfChange: isOfChange(symptom.revision, object),
         isYoung: isYoung(object),
         lastedMs: moment.now - Math.max(symptom.since ?? 0, moment.startedAt),
@@ -92,7 +92,7 @@ const troubles: Readonly<Record<Symptom["kind"], PodTrouble>> = {
 };
 
 /** A command that does not exist, or an end that the kubelet has not kept, backs off like any crash. */
-export const troubleIn = ({ kind, reason }: Symptom): PodTrouble =>
+export const findTrouble = ({ kind, reason }: Symptom): PodTrouble =>
   reason === "CrashLoopBackOff" ? "restarts" : troubles[kind];
 
 /** Returns the problems from before the change. Without `troubles`, they are derived from the figures. */

@@ -1,12 +1,12 @@
 // Looks for evidence against a change as the cause of a lasting rise of errors. Pure.
 
-import type { BeforeAndAfter, Requests, Served, Traffic, TrafficPoint } from "../../core/ports/gauge.ts";
+import type { BeforeAndAfter, Requests, ServedRequests, Traffic, TrafficPoint } from "../../core/ports/gauge.ts";
 import { minuteMs } from "../../core/time/duration.ts";
 import { type Doubt, openDoubts, otherCauses } from "./doubts.ts";
 import { isHigher, minFewRequests, minRequests } from "./judge-errors.ts";
-import { lastOf, type Measure, notGood, riseOf, shareOf } from "./shares.ts";
+import { findRise, lastPoints, type Measure, notGood, requestShare } from "./shares.ts";
 
-export interface Rise extends BeforeAndAfter<Served> {
+export interface Rise extends BeforeAndAfter<ServedRequests> {
   readonly measure: Measure;
   /** Halfway between the two levels. */
   readonly threshold: number;
@@ -20,16 +20,16 @@ export type Neighbours = readonly BeforeAndAfter<Requests>[] | null;
 /** null if nothing does. */
 export function doubtAboutRise(traffic: Traffic, rise: Rise, neighbours: Neighbours): Doubt | null {
   const { measure, threshold } = rise;
-  const run = riseOf(traffic.after, measure, { threshold, steps: rise.present.length });
+  const run = findRise(traffic.after, measure, { threshold, steps: rise.present.length });
   if (beganBefore(traffic, rise)) return otherCauses.roseBefore;
-  const peaks = traffic.before.filter((point) => shareOf([point], measure).errors >= threshold);
-  const isPeak = isHigher(rise.before, shareOf(peaks, measure));
+  const peaks = traffic.before.filter((point) => requestShare([point], measure).errors >= threshold);
+  const isPeak = isHigher(rise.before, requestShare(peaks, measure));
   if (isPeak && run.length + rise.present.length <= 3 * peaks.length) return openDoubts.highBefore;
   if (failOnOldPods(traffic, rise)) return otherCauses.oldPodsErred;
   if (isUnderMoreLoad(traffic, rise)) return otherCauses.moreLoad;
   if (neighbours === null) return openDoubts.neighboursUnread;
   const isShared = neighbours.some(({ before, after }) =>
-    isHigher(shareOf([before], measure), shareOf([after], measure)),
+    isHigher(requestShare([before], measure), requestShare([after], measure)),
   );
   return isShared ? otherCauses.neighbourErrs : null;
 }
@@ -37,15 +37,15 @@ export function doubtAboutRise(traffic: Traffic, rise: Rise, neighbours: Neighbo
 function beganBefore({ before, across, ofOldPods, stepMs, spanMs }: Traffic, rise: Rise): boolean {
   const { measure, threshold } = rise;
   const steps = Math.ceil((minuteMs + spanMs) / stepMs);
-  const earlier = shareOf(before.slice(0, -steps), measure);
-  if (isHigher(earlier, shareOf(lastOf(before, 1, minRequests), measure))) return true;
+  const earlier = requestShare(before.slice(0, -steps), measure);
+  if (isHigher(earlier, requestShare(lastPoints(before, 1, minRequests), measure))) return true;
   // With little traffic, the last two failures are all that an outage has shown yet.
-  const endings = before.slice(-steps).map((_, index) => shareOf(before.slice(-index - 1), measure));
+  const endings = before.slice(-steps).map((_, index) => requestShare(before.slice(-index - 1), measure));
   if (endings.some(({ count, errors }) => errors >= threshold && errors * count >= 1.5)) return true;
   // Errors that the last scrape before the change missed show in the next. Old pods, if they can be identified, show
   // them better.
   if (across === null || ofOldPods !== null) return false;
-  return shareOf([across], measure).errors > threshold + (rise.after.errors - threshold) / 10;
+  return requestShare([across], measure).errors > threshold + (rise.after.errors - threshold) / 10;
 }
 
 /**
@@ -53,19 +53,19 @@ function beganBefore({ before, across, ofOldPods, stepMs, spanMs }: Traffic, ris
  * answers.
  */
 function failOnOldPods({ after, ofOldPods }: Traffic, { measure, threshold, before }: Rise): boolean {
-  const first = after.find((point) => shareOf([point], measure).errors >= (before.errors + threshold) / 2);
-  const old = shareOf(ofOldPods?.filter(({ atMs }) => atMs >= (first?.atMs ?? 0)) ?? [], measure);
+  const first = after.find((point) => requestShare([point], measure).errors >= (before.errors + threshold) / 2);
+  const old = requestShare(ofOldPods?.filter(({ atMs }) => atMs >= (first?.atMs ?? 0)) ?? [], measure);
   return old.count >= minFewRequests && old.errors >= threshold;
 }
 
 /** Retries raise the requests too, but not the good answers. */
 function isUnderMoreLoad({ before, stepMs }: Traffic, { present }: Rise): boolean {
-  const [was, is] = [perStep(lastOf(before, minuteMs / stepMs, minRequests)), perStep(present)];
+  const [was, is] = [perStep(lastPoints(before, minuteMs / stepMs, minRequests)), perStep(present)];
   return is.all >= 1.5 * was.all && is.good >= 1.1 * was.good;
 }
 
 export function perStep(points: readonly TrafficPoint[]): { readonly all: number; readonly good: number } {
-  const { count, errors } = shareOf(points, notGood);
+  const { count, errors } = requestShare(points, notGood);
   const all = count / Math.max(1, points.length);
   return { all, good: all * (1 - errors) };
 }

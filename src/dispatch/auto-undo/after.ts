@@ -8,7 +8,7 @@ import type { PreviewedChange } from "../../core/records/object-change.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { fieldDifferences } from "../../kubernetes/diff.ts";
 import { readLive } from "../../kubernetes/live/live.ts";
-import { merged } from "../../kubernetes/three-way-merge.ts";
+import { mergeValue } from "../../kubernetes/three-way-merge.ts";
 import { workloadStateOf } from "../../kubernetes/workload-state.ts";
 
 type Read = KubeObject | null | Refusal;
@@ -39,7 +39,7 @@ function specAfter(live: KubeObject, { before, after, call }: PreviewedChange): 
   if ((live.kind === "Scale") !== (after?.kind === "Scale"))
     return { ...mapAt(live, "spec"), replicas: numberAt(spec, 0, "replicas") };
   // An owner's change has no call of its own, and its secret values are hidden.
-  return call.body === null ? mapAt(merged(live.spec, at(before, "spec"), spec)) : spec;
+  return call.body === null ? mapAt(mergeValue(live.spec, at(before, "spec"), spec)) : spec;
 }
 
 export async function stateAfter(
@@ -55,5 +55,5 @@ export async function stateAfter(
   const live = await readLive(clusters, object);
   if (isRefusal(live)) return live;
   if (by === "direct") return workloadStateOf({ ...live.object, spec: specAfter(live.object, change) });
-  return { ...counted(workloadStateOf(mapAt(merged(live.object, before, after)))), object: fullName(object) };
+  return { ...counted(workloadStateOf(mapAt(mergeValue(live.object, before, after)))), object: fullName(object) };
 }

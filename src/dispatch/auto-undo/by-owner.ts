@@ -11,7 +11,7 @@ import { type Invocation, objectChanges, type Plan } from "../../core/records/pl
 import type { Refusal } from "../../core/refusal.ts";
 import { noExactUndo } from "../../core/verbs/undo-if-worse.ts";
 import { fieldDifferences } from "../../kubernetes/diff.ts";
-import { sidesOf } from "../../kubernetes/omitted-zeros.ts";
+import { changeSides } from "../../kubernetes/omitted-zeros.ts";
 
 interface Owned {
   readonly plan: Plan;
@@ -57,7 +57,7 @@ function restores(change: PreviewedChange, direct: Plan): boolean {
   if (back?.object.uid !== change.object.uid) return false;
   const fields = (from: PreviewedChange["before"], to: PreviewedChange["after"]): readonly string[] =>
     fieldDifferences(from, to).map(({ path, before, after }) => canonicalJson([path, before ?? null, after ?? null]));
-  const [made, undone] = [sidesOf(change), sidesOf(back)];
+  const [made, undone] = [changeSides(change), changeSides(back)];
   const [inverse, wanted] = [fields(made.after, made.before), fields(undone.before, undone.after)];
   return wanted.length > 0 && wanted.every((field) => inverse.includes(field));
 }

@@ -25,8 +25,8 @@ export async function callOffUndo(
         `You can't call off the undo of ${id}: only ${now.requester.name} (who requested it) or its approvers can.`,
         `Ask ${now.requester.name} to type \`/ops cancel ${id}\``,
       );
-    const says = `${by.name} called off the undo${reason === null ? "." : `: ${reason}`}`;
-    const autoUndo = { state: "not-undone", says } as const;
+    const message = `${by.name} called off the undo${reason === null ? "." : `: ${reason}`}`;
+    const autoUndo = { state: "not-undone", says: message } as const;
     return { calledOff: await recordAutoUndo(deps, tx, now, { autoUndo, notifies: false, by }) };
   });
   if (change === null || isRefusal(change)) return change;

@@ -5,17 +5,17 @@ import { fullName } from "../../core/kube/kube.ts";
 import type { Clusters } from "../../core/ports/clusters.ts";
 import type { LeftState } from "../../core/records/auto-undo.ts";
 import { podSpecPath } from "../../core/records/edit.ts";
-import { commitIn } from "../../core/records/git.ts";
+import { findCommit } from "../../core/records/git.ts";
 import type { PreviewedChange } from "../../core/records/object-change.ts";
 import { allObjectChanges, type Plan } from "../../core/records/plan.ts";
 import type { Request } from "../../core/records/request.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { valueAt } from "../../kubernetes/edits.ts";
-import { crashReasonOf, runningPodsOf } from "../../kubernetes/live/crashing-pods.ts";
-import { clusterOf, type Live, readLive } from "../../kubernetes/live/live.ts";
+import { crashReason, runningPods } from "../../kubernetes/live/crashing-pods.ts";
+import { type Live, readLive, requireCluster } from "../../kubernetes/live/live.ts";
 import { readScalerSince } from "../../kubernetes/live/scaler.ts";
 import { podState } from "../../kubernetes/pod-state.ts";
-import { merged } from "../../kubernetes/three-way-merge.ts";
+import { mergeValue } from "../../kubernetes/three-way-merge.ts";
 import { workloadStateOf } from "../../kubernetes/workload-state.ts";
 
 const changedSince = (name: string): Refusal =>
@@ -40,7 +40,7 @@ export async function checkUnchanged(clusters: Clusters, plan: Plan, left: LeftS
     // A higher revision shows a template that was changed and changed back.
     now.revision <= left.revision;
   if (!isSame) return changedSince(name);
-  const cluster = clusterOf(clusters, live.ref.cluster);
+  const cluster = requireCluster(clusters, live.ref.cluster);
   if (isRefusal(cluster)) return cluster;
   const scaler = await readScalerSince(cluster, live.object, { replicas: left.replicas, since: left.since ?? 0 });
   if (scaler === "unsure") return refuse("busy", `It is not known yet whether an autoscaler has scaled ${name}.`, "");
@@ -51,16 +51,16 @@ export async function checkUnchanged(clusters: Clusters, plan: Plan, left: LeftS
 export async function checkUndoFits(clusters: Clusters, undo: Plan, left: LeftState): Promise<Refusal | null> {
   const live = await checkUnchanged(clusters, undo, left);
   if (isRefusal(live)) return live;
-  const cluster = clusterOf(clusters, live.ref.cluster);
+  const cluster = requireCluster(clusters, live.ref.cluster);
   if (isRefusal(cluster)) return cluster;
   const change = workloadChangeIn(undo, left);
   const [from, to] = [valueAt(change.before, podSpecPath), valueAt(change.after, podSpecPath)];
   if (isDeepStrictEqual(from, to) || to === undefined) return null;
-  const pods = await runningPodsOf(cluster, live);
+  const pods = await runningPods(cluster, live);
   if (isRefusal(pods)) return pods;
   // A pod of the earlier revision already has what the undo restores.
-  const old = pods.filter(({ spec }) => isDeepStrictEqual(merged(spec, from, to), spec));
-  const crash = old.map(crashReasonOf).find((reason) => reason !== null);
+  const old = pods.filter(({ spec }) => isDeepStrictEqual(mergeValue(spec, from, to), spec));
+  const crash = old.map(crashReason).find((reason) => reason !== null);
   // One pod of the old revision may fail under the load that the new ones don't take.
   if (crash === undefined || old.some((pod) => podState(pod).ready)) return null;
   const hint = `Find the cause: \`/ops diagnose ${fullName(live.ref)}\``;
@@ -77,7 +77,7 @@ export function checkStillWorse(change: Request | null): Refusal | null {
 
 /** A commit takes several calls after the claim, and its pull request may wait. What has landed is still synced. */
 export function checkUndoInTime({ undoes, plan, execution }: Request, now: number): Refusal | null {
-  if (undoes === undefined || commitIn(plan.changes) === undefined || execution?.commit?.landed !== undefined)
+  if (undoes === undefined || findCommit(plan.changes) === undefined || execution?.commit?.landed !== undefined)
     return null;
   return now < undoes.until ? null : refuse("expired", "The window of the undo has ended.", "");
 }

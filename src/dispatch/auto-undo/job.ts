@@ -3,7 +3,7 @@
 import type { Job } from "../../core/ports/stored-jobs.ts";
 import { expiredUnused } from "../../core/records/auto-undo.ts";
 import { changedObjects } from "../../core/records/plan.ts";
-import { awaitsMerge, changedAtOf, type Request } from "../../core/records/request.ts";
+import { awaitsMerge, changeStartedAt, type Request } from "../../core/records/request.ts";
 import type { Refusal } from "../../core/refusal.ts";
 import { checkJob } from "../after-change/schedule.ts";
 import type { Deps } from "../deps.ts";
@@ -19,22 +19,22 @@ const graceMs = 10_000;
 const renewCheckMs = 30_000;
 
 export async function advanceAutoUndo(
-  handling: CommandDeps,
+  commandDeps: CommandDeps,
   { request: id, dueAt }: Job,
 ): Promise<undefined | { readonly againAt: number }> {
-  const { deps } = handling;
+  const { deps } = commandDeps;
   const change = await deps.store.requests.get(id);
   if (change?.autoUndo?.state !== "armed") return undefined;
   const now = deps.clock.now();
   const again = { againAt: now + pollIntervalMs };
   if (change.state === "executing" || (change.state === "verifying" && awaitsMerge(change))) return again;
   const needless = whyNeedless(change);
-  if (needless !== null) return disarm(deps, change, { says: needless, notifies: isKnownWorse(change) });
-  const windowEnd = windowEndOf(change, now);
-  const worse = worseningOf(change);
+  if (needless !== null) return disarm(deps, change, { message: needless, notifies: isKnownWorse(change) });
+  const windowEnd = undoWindowEnd(change, now);
+  const worse = findWorsening(change);
   if (worse === null) {
     const isOver = now >= windowEnd + graceMs || change.afterChange?.closedAt !== undefined;
-    if (isOver) return disarm(deps, change, { says: expiredUnused, notifies: false });
+    if (isOver) return disarm(deps, change, { message: expiredUnused, notifies: false });
     const isDue = Math.floor(now / renewCheckMs) > Math.floor((dueAt - pollIntervalMs) / renewCheckMs);
     if (isDue && change.endedAt !== null && !deps.store.exclusive)
       await deps.store.transact((tx) => tx.jobs.put(checkJob(id, now)));
@@ -42,22 +42,24 @@ export async function advanceAutoUndo(
   }
   const until = Math.max(windowEnd, Math.min(worse.at, windowEnd) + graceMs);
   const refusal =
-    now < until ? await requestUndo(handling, change, { why: worse.why, until }) : { message: "Its window has ended." };
+    now < until
+      ? await requestUndo(commandDeps, change, { why: worse.why, until })
+      : { message: "Its window has ended." };
   if (refusal === null) return undefined;
   if ("code" in refusal && mayPass(refusal) && now + pollIntervalMs < until) {
     if (change.autoUndo.isDelayed !== true) await recordDelay(deps, change);
     return again;
   }
-  return disarm(deps, change, { says: `${worse.why} NOT undone: ${refusal.message}`, notifies: true });
+  return disarm(deps, change, { message: `${worse.why} NOT undone: ${refusal.message}`, notifies: true });
 }
 
 /** A Git host or a chart repository may be away for a moment, too. */
 const mayPass = (refusal: Refusal): boolean => isTransient(refusal) || refusal.code === "target-unreachable";
 
 /** A rollout that outlasts its time, or a bot that was down, does not move the window. */
-function windowEndOf(change: Request, now: number): number {
+function undoWindowEnd(change: Request, now: number): number {
   const { plan, endedAt } = change;
-  const latest = (changedAtOf(change) ?? 0) + plan.verifyWithinMs;
+  const latest = (changeStartedAt(change) ?? 0) + plan.verifyWithinMs;
   return Math.min(endedAt ?? now, latest) + (plan.undoIfWorse?.windowMs ?? 0);
 }
 
@@ -70,7 +72,7 @@ function whyNeedless({ state, says, execution, afterChange, plan }: Request): st
 }
 
 /** Neither missing data nor mixed evidence is a reason, nor a rollout that failed by something else than its own pods. */
-export function worseningOf({ afterChange }: Request): { readonly why: string; readonly at: number } | null {
+export function findWorsening({ afterChange }: Request): { readonly why: string; readonly at: number } | null {
   const verdict = afterChange?.verdict;
   // The undo's card may have other readers than the change's, so it gets no figures.
   if (verdict?.kind === "worse") return { why: verdict.brief, at: verdict.at };
@@ -81,12 +83,12 @@ export function worseningOf({ afterChange }: Request): { readonly why: string; r
 async function disarm(
   deps: Deps,
   { id }: Request,
-  { says, notifies }: { readonly says: string; readonly notifies: boolean },
+  { message, notifies }: { readonly message: string; readonly notifies: boolean },
 ): Promise<undefined> {
   await deps.store.transact(async (tx) => {
     const change = await tx.requests.get(id);
     if (change?.autoUndo?.state === "armed")
-      await recordAutoUndo(deps, tx, change, { autoUndo: { state: "not-undone", says }, notifies });
+      await recordAutoUndo(deps, tx, change, { autoUndo: { state: "not-undone", says: message }, notifies });
   });
   deps.nudge();
   return undefined;

@@ -19,7 +19,7 @@ const auditCodes = {
   "not-undone": "undo.ended",
 } as const;
 
-interface Telling {
+interface Notification {
   /** Whether the requester and the approvers are notified. The card always shows it. */
   readonly notifies: boolean;
   readonly by?: Person;
@@ -30,7 +30,7 @@ export async function recordAutoUndo(
   deps: Deps,
   tx: Tx,
   change: Request,
-  { autoUndo, notifies, by }: Telling & { readonly autoUndo: Later },
+  { autoUndo, notifies, by }: Notification & { readonly autoUndo: Later },
 ): Promise<Request> {
   const next = { ...change, autoUndo, revision: change.revision + 1 };
   if (!(await tx.requests.replace(next, change.revision)))

@@ -2,17 +2,17 @@
 
 import { newRequestId } from "../../core/ids.ts";
 import type { UndoneChange } from "../../core/records/auto-undo.ts";
-import { activeBreakGlassUse, changedAtOf, type Request } from "../../core/records/request.ts";
+import { activeBreakGlassUse, changeStartedAt, type Request } from "../../core/records/request.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { decideNow } from "../decide/decide-now.ts";
 import { asApprovedUndo } from "../decide/demanded-undo.ts";
-import { denied } from "../decide/denied.ts";
+import { refuseDenied } from "../decide/denied.ts";
 import { requestedIn, withIncidents } from "../decide/with-incidents.ts";
 import { actAs, commandContextOfRequest } from "../execute/context.ts";
 import type { CommandDeps } from "../handling.ts";
 import { invokeAgain } from "../parse/invoke-again.ts";
 import { preparePlan } from "../plan/prepare.ts";
-import { questionAbout } from "../plan/question.ts";
+import { buildQuestion } from "../plan/question.ts";
 import { createRequest } from "../request/create.ts";
 import { checkAsApproved, notAsApproved } from "./as-approved.ts";
 import { checkUnchanged, checkUndoFits } from "./check.ts";
@@ -20,20 +20,20 @@ import { recordAutoUndo } from "./record.ts";
 
 /** Returns null once the request is stored. A halt or a freeze does not stop that: the request waits for their end. */
 export async function requestUndo(
-  handling: CommandDeps,
+  commandDeps: CommandDeps,
   change: Request,
   { why, until }: Pick<UndoneChange, "why" | "until">,
 ): Promise<Refusal | null> {
-  const { deps } = handling;
+  const { deps } = commandDeps;
   const { autoUndo, digestKey, reason } = change;
   const planned = change.plan.undoIfWorse;
   const action = planned && deps.verbs.get(planned.verb);
   if (planned === undefined || action === undefined || autoUndo?.state !== "armed") return notAsApproved;
-  const acting = await actAs(handling, change);
-  if (isRefusal(acting)) return acting;
-  const { requester: person, clusters } = acting;
+  const execution = await actAs(commandDeps, change);
+  if (isRefusal(execution)) return execution;
+  const { requester: person, clusters } = execution;
   if (isRefusal(person)) return person;
-  const left = { ...(change.afterChange?.left ?? autoUndo.left), since: changedAtOf(change) ?? change.createdAt };
+  const left = { ...(change.afterChange?.left ?? autoUndo.left), since: changeStartedAt(change) ?? change.createdAt };
   const live = await checkUnchanged(clusters, change.plan, left);
   if (isRefusal(live)) return live.code === "stale-object" && awaitsSync(change) ? notSyncedYet : live;
   const invoked = await invokeAgain(clusters, action, planned);
@@ -41,20 +41,20 @@ export async function requestUndo(
   const [now, requestId] = [deps.clock.now(), newRequestId(deps.random)];
   const owner = planned.byOwner?.owner ?? "cluster";
   const commandContext = { ...commandContextOfRequest(change, person), requestedAt: now, requestId, owner } as const;
-  const ports = handling.portsFor(person, action);
+  const ports = commandDeps.portsFor(person, action);
   const { args, invocation } = invoked;
   const plan = await preparePlan(deps, ports, { action, args, invocation, commandContext, digestKey });
   if (isRefusal(plan)) return plan;
   const unfit = (await checkAsApproved(ports, change, plan)) ?? (await checkUndoFits(clusters, plan, left));
   if (unfit !== null) return unfit;
-  const about = await questionAbout(deps, invoked, plan, { person, now, dryRun: false, reason });
+  const about = await buildQuestion(deps, invoked, plan, { person, now, dryRun: false, reason });
   const question = await withIncidents(deps, about, requestedIn(change));
   if (isRefusal(question)) return question;
-  const glass = activeBreakGlassUse(change) === null ? {} : ({ isByBreakGlass: true } as const);
-  const undoes = { request: change.id, met: change.requirement, ...glass, left, why, until };
+  const breakGlass = activeBreakGlassUse(change) === null ? {} : ({ isByBreakGlass: true } as const);
+  const undoes = { request: change.id, met: change.requirement, ...breakGlass, left, why, until };
   const decision = await asApprovedUndo(deps, undoes, await decideNow(deps, question, { throughFreezes: true }));
   if (isRefusal(decision)) return decision;
-  if (decision.kind === "deny") return denied(decision, { verb: action.name });
+  if (decision.kind === "deny") return refuseDenied(decision, { verb: action.name });
   const { authors, askedIn, incident } = change;
   const made = await createRequest(deps, {
     invoked,
@@ -74,9 +74,9 @@ export async function requestUndo(
       const stored = await tx.requests.get(change.id);
       if (stored?.autoUndo?.state !== "armed" || stored.state === "superseded")
         return refuse("request-over", "It was called off.", "");
-      const says = `${why} The bot undoes ${change.id} by ${requestId}: ${plan.title}.`;
+      const message = `${why} The bot undoes ${change.id} by ${requestId}: ${plan.title}.`;
       await recordAutoUndo(deps, tx, stored, {
-        autoUndo: { state: "requested", by: requestId, says },
+        autoUndo: { state: "requested", by: requestId, says: message },
         notifies: false,
       });
       return null;

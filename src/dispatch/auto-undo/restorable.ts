@@ -7,8 +7,8 @@ import type { Ports } from "../../core/ports/index.ts";
 import type { Goal } from "../../core/records/plan.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { knownBadUndo, noExactUndo } from "../../core/verbs/undo-if-worse.ts";
-import { crashReasonOf, runningPodsOf } from "../../kubernetes/live/crashing-pods.ts";
-import { clusterOf, readLive } from "../../kubernetes/live/live.ts";
+import { crashReason, runningPods } from "../../kubernetes/live/crashing-pods.ts";
+import { readLive, requireCluster } from "../../kubernetes/live/live.ts";
 import { rolloutStatus } from "../../kubernetes/rollout-status.ts";
 
 /** `goals` are those of the change for this workload. */
@@ -28,13 +28,13 @@ async function checkNotHeld({ pastChanges }: Ports, object: ObjectRef): Promise<
 
 /** The undo restores what runs now, so that must be healthy. */
 async function checkHealthy(clusters: Clusters, goals: readonly Goal[], object: ObjectRef): Promise<Refusal | null> {
-  const cluster = clusterOf(clusters, object.cluster);
+  const cluster = requireCluster(clusters, object.cluster);
   if (isRefusal(cluster)) return cluster;
   const live = await readLive(clusters, object);
   if (isRefusal(live)) return live;
-  const pods = await runningPodsOf(cluster, live);
+  const pods = await runningPods(cluster, live);
   if (isRefusal(pods)) return noExactUndo(`The bot can't see the pods. ${pods.message}`);
-  const crash = pods.map(crashReasonOf).find((reason) => reason !== null);
+  const crash = pods.map(crashReason).find((reason) => reason !== null);
   if (crash !== undefined) return knownBadUndo(object, `Its pods fail now (${crash}).`);
   const status = rolloutStatus(live.object);
   if (status.kind === "failed") return knownBadUndo(object, "Its last rollout failed.");

@@ -7,15 +7,18 @@ import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 export async function withAwaitedApproval(
   file: PolicyFile,
   system: string | undefined,
-  said: Refusal,
+  refusal: Refusal,
 ): Promise<Refusal> {
-  if (said.code !== "no-such-system" || system === undefined) return said;
+  if (refusal.code !== "no-such-system" || system === undefined) return refusal;
   const offered = await file.offered();
-  if (isRefusal(offered) || offered.source[system] === undefined) return said;
+  if (isRefusal(offered) || offered.source[system] === undefined) return refusal;
   const { source } = file.inForce();
-  if (!differingSections(source, offered.source).includes(system)) return said;
+  if (!differingSections(source, offered.source).includes(system)) return refusal;
   const hint = "See the change with `/ops policy`, and request it with `/ops policy apply because …`";
   if (source[system] === undefined)
-    return refuse(said.code, `“${system}” is in the configuration file, and waits for approval.`, hint);
-  return { ...said, message: `${said.message} A change of “${system}” in the configuration file waits for approval.` };
+    return refuse(refusal.code, `“${system}” is in the configuration file, and waits for approval.`, hint);
+  return {
+    ...refusal,
+    message: `${refusal.message} A change of “${system}” in the configuration file waits for approval.`,
+  };
 }

@@ -1,6 +1,6 @@
 // Asks the policy again about a stored request, with current facts.
 
-import { withVotesOf } from "../../approvals/policy/steps.ts";
+import { withParentVotes } from "../../approvals/policy/steps.ts";
 import type { Decision } from "../../core/policy/policy.ts";
 import { type Plan, withTypedAs } from "../../core/records/plan.ts";
 import { approvalStepVerb } from "../../core/records/planned-runbook.ts";
@@ -8,11 +8,11 @@ import type { Request } from "../../core/records/request.ts";
 import { isApprovedWithRun } from "../../core/records/request.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import type { Deps } from "../deps.ts";
-import { verbOf } from "../hooks.ts";
-import { questionAbout } from "../plan/question.ts";
+import { findVerb } from "../hooks.ts";
+import { buildQuestion } from "../plan/question.ts";
 import { decideNow, type FreezeOptions } from "./decide-now.ts";
 import { asApprovedUndo, checkDemandedUndo } from "./demanded-undo.ts";
-import { requesterOf } from "./requester.ts";
+import { lookUpRequester } from "./requester.ts";
 import { requestedIn, withIncidents } from "./with-incidents.ts";
 
 /**
@@ -24,8 +24,8 @@ export async function decideAgain(
   plan: Plan,
   how: FreezeOptions = {},
 ): Promise<Decision | Refusal> {
-  const action = verbOf(deps, request.invocation.verb);
-  const person = await requesterOf(deps, request);
+  const action = findVerb(deps, request.invocation.verb);
+  const person = await lookUpRequester(deps, request);
   if (isRefusal(person)) return person;
   if (action === undefined)
     return refuse(
@@ -36,7 +36,7 @@ export async function decideAgain(
   // The step changes nothing, and the runbook defines who approves it.
   if (action.name === approvalStepVerb) return { kind: "allow", rules: [], because: [], policy: deps.policy().digest };
   const whole = withTypedAs(request.plan, plan);
-  const about = await questionAbout(deps, { action, invocation: request.invocation }, whole, {
+  const about = await buildQuestion(deps, { action, invocation: request.invocation }, whole, {
     person,
     now: deps.clock.now(),
     dryRun: false,
@@ -49,5 +49,5 @@ export async function decideAgain(
   if (request.undoes !== undefined) return asApprovedUndo(deps, request.undoes, decision);
   if (isRefusal(decision) || decision.kind === "deny") return decision;
   const lacking = checkDemandedUndo(deps.policy(), question, whole);
-  return lacking ?? (isApprovedWithRun(request) ? withVotesOf(request.under, decision) : decision);
+  return lacking ?? (isApprovedWithRun(request) ? withParentVotes(request.under, decision) : decision);
 }

@@ -5,7 +5,7 @@ import { isEnough } from "../../approvals/policy/steps.ts";
 import type { RequestId } from "../../core/ids.ts";
 import type { Decision, Policy, Question } from "../../core/policy/policy.ts";
 import type { UndoneChange } from "../../core/records/auto-undo.ts";
-import { type Plan, runbookChangeIn } from "../../core/records/plan.ts";
+import { findRunbookChange, type Plan } from "../../core/records/plan.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import type { Deps } from "../deps.ts";
 import { recheckBreakGlass } from "./recheck-break-glass.ts";
@@ -22,7 +22,7 @@ export function checkDemandedUndo(policy: Policy, question: Question, plan: Plan
 }
 
 export function lacksUndo(rule: string, plan: Plan, why: string): Refusal {
-  return undoDemanded(rule, runbookChangeIn(plan) === undefined ? why : "A step of a run can't have one.");
+  return undoDemanded(rule, findRunbookChange(plan) === undefined ? why : "A step of a run can't have one.");
 }
 
 export function undoDemanded(rule: string, why: string): Refusal {
@@ -52,12 +52,12 @@ export async function asApprovedUndo(
 
 async function checkBreakGlassHolds(deps: Deps, id: RequestId): Promise<Refusal | null> {
   const change = await deps.store.requests.get(id);
-  const says = `Break-glass started ${id} without its approvals, and no longer covers its undo.`;
-  if (change === null) return refuse("breakglass-forbidden", says, requestItHint);
+  const message = `Break-glass started ${id} without its approvals, and no longer covers its undo.`;
+  if (change === null) return refuse("breakglass-forbidden", message, requestItHint);
   const refusal = await recheckBreakGlass(deps, change, change.plan);
   // The undo waits for these to pass.
   if (refusal === null || refusal.code === "identity-unknown" || refusal.code === "groups-too-old") return refusal;
-  return refuse("breakglass-forbidden", says, requestItHint);
+  return refuse("breakglass-forbidden", message, requestItHint);
 }
 
 const requestItHint = "To request the undo yourself, use the button on its card.";

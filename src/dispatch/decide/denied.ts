@@ -20,40 +20,41 @@ export interface DenialContext {
 
 export type Denial = Extract<Decision, { kind: "deny" }>;
 
-export function denied(decision: Denial, of: DenialContext): Refusal {
-  const refusal = refusalOf(decision, of);
+export function refuseDenied(decision: Denial, context: DenialContext): Refusal {
+  const refusal = denialRefusal(decision, context);
   const isSaid = decision.code === "groups-too-old" || decision.reason.includes("`/ops login`");
   return decision.needsFreshGroups === true && !isSaid
     ? { ...refusal, hint: `${mayBeWhyHint} ${refusal.hint}` }
     : refusal;
 }
 
-function refusalOf(decision: Denial, of: DenialContext): Refusal {
-  const message = of.about === undefined ? decision.reason : `${of.about}: ${decision.reason}`;
+function denialRefusal(decision: Denial, context: DenialContext): Refusal {
+  const message = context.about === undefined ? decision.reason : `${context.about}: ${decision.reason}`;
   if (decision.code === "frozen")
     return refuse(
       decision.code,
-      `${of.about ?? of.verb} is blocked by a freeze: ${decision.reason}`,
+      `${context.about ?? context.verb} is blocked by a freeze: ${decision.reason}`,
       `It is called ${decision.rule}. Details: \`/ops freezes\``,
     );
   if (decision.code === "groups-too-old")
     return refuse(decision.code, message, `${signInAgainHint}. Rule: ${decision.rule}.`);
   if (decision.code === "not-linked")
     return refuse(decision.code, message, `Type \`/ops login\`, then try again. Rule: ${decision.rule}.`);
-  if (decision.code === "no-rule" && of.isUnlinked === true)
+  if (decision.code === "no-rule" && context.isUnlinked === true)
     return refuse("not-linked", message, "You are not signed in. Type `/ops login`, then try again.");
   if (decision.code === "gate-closed")
     return refuse(decision.code, message, `Rule: ${decision.rule}. To see the gates: \`/ops quality\``);
   if (decision.code === "cannot-wait")
     return refuse(decision.code, message, `Rule: ${decision.rule}, in the configuration under policy.rules.`);
-  if (decision.code === "no-rule" && of.narrower !== undefined)
+  if (decision.code === "no-rule" && context.narrower !== undefined)
     return refuse(
       decision.code,
       message,
-      `End it with a namespace${of.narrower.includes(" -n ") ? "" : " or a workload"}, for example: \`/ops ${of.narrower}\``,
+      `End it with a namespace${context.narrower.includes(" -n ") ? "" : " or a workload"}, for example: \`/ops ${context.narrower}\``,
     );
   const rule = decision.rule === "" ? "" : `Rule: ${decision.rule}. `;
-  const canI = `can-i ${of.verb.replaceAll(" ", "-")}${of.on === undefined ? "" : ` ${of.on}`}`;
-  const as = of.agent === undefined ? "" : ` --agent ${/^[\w.:@/-]+$/.test(of.agent) ? of.agent : "CLIENT"}`;
+  const canI = `can-i ${context.verb.replaceAll(" ", "-")}${context.on === undefined ? "" : ` ${context.on}`}`;
+  const as =
+    context.agent === undefined ? "" : ` --agent ${/^[\w.:@/-]+$/.test(context.agent) ? context.agent : "CLIENT"}`;
   return refuse(decision.code, message, `${rule}Details: \`/ops ${canI}${as}\``);
 }

@@ -3,10 +3,10 @@
 import { unreadable } from "../../approvals/lifecycle/unreadable.ts";
 import { type Candidate, waitingFor } from "../../approvals/quorum/eligible.ts";
 import { isOwn } from "../../approvals/quorum/own-request.ts";
-import { canHelp, groupsOf, openPart, type Voter } from "../../approvals/quorum/quorum.ts";
+import { canHelp, needGroups, openPart, type Voter } from "../../approvals/quorum/quorum.ts";
 import { bestSlotsOn, eligibilityOf } from "../../approvals/quorum/voting-rights.ts";
 import type { GroupName, HumanId } from "../../core/ids.ts";
-import { type Person, type PersonRef, refOf } from "../../core/person.ts";
+import { type Person, type PersonRef, toPersonRef } from "../../core/person.ts";
 import type { Requirement } from "../../core/policy/policy.ts";
 import type { People } from "../../core/ports/people.ts";
 import type { ApprovalStatus, InvolvedPeople } from "../../core/ports/requests.ts";
@@ -15,7 +15,7 @@ import { isRefusal, type Refusal } from "../../core/refusal.ts";
 
 /** Everybody in the groups that a requirement names. */
 export async function candidatesFor(people: People, requirement: Requirement): Promise<readonly Candidate[] | Refusal> {
-  const names = [...new Set([...groupsOf(requirement.need), ...requirement.vetoGroups])];
+  const names = [...new Set([...needGroups(requirement.need), ...requirement.vetoGroups])];
   const found = new Map<HumanId, Found>();
   for (const name of names) {
     const members = await people.members(name);
@@ -57,7 +57,7 @@ async function withAssurance(
  * Lists the members of the required groups, those who have voted, and `also`. Where anybody may vote, voters are in no
  * group that the requirement names.
  */
-export async function candidatesOf(
+export async function listCandidates(
   people: People,
   request: Request,
   requirement: Requirement,
@@ -66,13 +66,13 @@ export async function candidatesOf(
   const candidates = await candidatesFor(people, requirement);
   if (isRefusal(candidates)) return candidates;
   const known = new Map(candidates.map((candidate) => [candidate.person.human, candidate]));
-  const names = [...new Set([...groupsOf(requirement.need), ...requirement.vetoGroups])];
-  for (const person of (await people.lentTo?.(names)) ?? [])
-    known.set(person.human, { person: refOf(person), ...eligibilityOf(person) });
+  const names = [...new Set([...needGroups(requirement.need), ...requirement.vetoGroups])];
+  for (const person of (await people.findDelegates?.(names)) ?? [])
+    known.set(person.human, { person: toPersonRef(person), ...eligibilityOf(person) });
   const voters = await Promise.all(activeVotes(request).map((vote) => people.person(vote.voter.userId)));
   for (const person of [...voters, also])
     if (person !== null && !isRefusal(person) && !known.has(person.human))
-      known.set(person.human, { person: refOf(person), ...eligibilityOf(person) });
+      known.set(person.human, { person: toPersonRef(person), ...eligibilityOf(person) });
   return [...known.values()];
 }
 
@@ -86,7 +86,7 @@ export async function withCandidates(
   const others = await Promise.all(userIds.filter((userId) => !known.has(userId)).map((one) => people.person(one)));
   return [
     ...candidates,
-    ...others.flatMap((one) => (isRefusal(one) ? [] : { person: refOf(one), ...eligibilityOf(one) })),
+    ...others.flatMap((one) => (isRefusal(one) ? [] : { person: toPersonRef(one), ...eligibilityOf(one) })),
   ];
 }
 
@@ -103,7 +103,7 @@ export async function votersFor(people: People, requirement: Requirement): Promi
 /**
  * Returns the missing approvals and who could give them, including `also`. Names nobody while the directory is down.
  */
-export async function missingApprovalsOf(
+export async function findMissingApprovals(
   people: People,
   request: Request,
   also: Person | null = null,
@@ -111,10 +111,10 @@ export async function missingApprovalsOf(
   if (request.requirement === null || (request.state !== "pending" && request.state !== "planned"))
     return { missing: "", eligible: [] };
   if (request.isUnreadable === true) return { missing: unreadable(request).message, eligible: [] };
-  const candidates = await candidatesOf(people, request, request.requirement, also);
+  const candidates = await listCandidates(people, request, request.requirement, also);
   if (isRefusal(candidates)) return { missing: request.says, eligible: [] };
   const waiting = waitingFor(request, candidates);
-  return { missing: waiting.says, eligible: waiting.eligible.map(({ userId, name }) => ({ userId, name })) };
+  return { missing: waiting.message, eligible: waiting.eligible.map(({ userId, name }) => ({ userId, name })) };
 }
 
 /**
@@ -129,15 +129,15 @@ export async function possibleApprovers(
   const candidates = await candidatesFor(people, requirement);
   if (isRefusal(candidates)) return [];
   const open = openPart(requirement.need, []);
-  const gainer = gains === null ? null : await people.person(gains);
-  if (isRefusal(gainer)) return [];
-  const beneficiary = gainer === null ? {} : { beneficiary: refOf(gainer) };
-  const request = { requirement, requester: refOf(asker), authors: [], ...beneficiary };
+  const grantee = gains === null ? null : await people.person(gains);
+  if (isRefusal(grantee)) return [];
+  const beneficiary = grantee === null ? {} : { beneficiary: toPersonRef(grantee) };
+  const request = { requirement, requester: toPersonRef(asker), authors: [], ...beneficiary };
   const able = candidates.filter(
-    (one) =>
-      one.active &&
-      !isOwn(request, one.person.human, one.alsoKnownAs) &&
-      canHelp(open, [], bestSlotsOn(request, one.person.human, one)),
+    (candidate) =>
+      candidate.active &&
+      !isOwn(request, candidate.person.human, candidate.alsoKnownAs) &&
+      canHelp(open, [], bestSlotsOn(request, candidate.person.human, candidate)),
   );
   return able.map(({ person: { userId, name } }) => ({ userId, name })).sort((a, b) => (a.name < b.name ? -1 : 1));
 }

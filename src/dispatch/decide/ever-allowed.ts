@@ -3,11 +3,11 @@ import { mayBeAskedFor, mayEverUse } from "../../approvals/policy/may-ever.ts";
 import { decidePolicy } from "../../approvals/policy/policy.ts";
 import { accountReadOnlyRefusal } from "../../core/account.ts";
 import type { Person } from "../../core/person.ts";
-import { policyRequesterOf } from "../../core/policy/question.ts";
+import { toPolicyRequester } from "../../core/policy/question.ts";
 import type { Refusal } from "../../core/refusal.ts";
 import type { AnyAction } from "../../core/verbs/action.ts";
 import type { Deps } from "../deps.ts";
-import { denied } from "./denied.ts";
+import { refuseDenied } from "./denied.ts";
 
 /**
  * Returns null if a rule could allow it, now or after sign-in. Otherwise the person must not see similar names, an
@@ -24,6 +24,6 @@ export function checkEverAllowed(
   const atBest: Person = { ...person, assurance: "linked-step-up", groups: [...groups, ...unknownGroups] };
   if (mayEverUse(policy, verb, verbKind, atBest, system) || mayBeAskedFor(policy, verb, verbKind, atBest)) return null;
   const about = { args: {}, places: [], risks: [], dryRun: false, now: clock.now() };
-  const decision = decidePolicy(policy, { ...about, verb, verbKind, who: policyRequesterOf(person) });
-  return decision.kind === "deny" ? denied(decision, { verb, agent: person.agent?.client }) : null;
+  const decision = decidePolicy(policy, { ...about, verb, verbKind, who: toPolicyRequester(person) });
+  return decision.kind === "deny" ? refuseDenied(decision, { verb, agent: person.agent?.client }) : null;
 }

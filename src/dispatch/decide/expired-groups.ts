@@ -80,31 +80,33 @@ function sendsGroups({ impersonation }: Config["clusters"][number]): boolean {
  * A cluster that is queried without the person's groups reports a missing permission, and verbs quote that in their
  * answers. This replaces the text but keeps the code, because verbs continue without what is forbidden.
  */
-export function namingExpiredGroups(deps: Configured, clusters: Clusters): Clusters {
+export function withExpiredGroupsHint(deps: Configured, clusters: Clusters): Clusters {
   return {
     ...clusters,
     as(caller) {
       const theirs = clusters.as(caller);
-      return caller.kind === "person" && lacksClusterGroups(deps, caller.person) ? rewordedAll(deps, theirs) : theirs;
+      return caller.kind === "person" && lacksClusterGroups(deps, caller.person)
+        ? rewordClusters(deps, theirs)
+        : theirs;
     },
   };
 }
 
-function rewordedAll(deps: Configured, clusters: Clusters): Clusters {
+function rewordClusters(deps: Configured, clusters: Clusters): Clusters {
   return {
-    ...namingExpiredGroups(deps, clusters),
+    ...withExpiredGroupsHint(deps, clusters),
     get(name) {
       const cluster = clusters.get(name);
       const isAffected = deps.config.clusters.some((one) => one.name === name && sendsGroups(one));
       if (cluster === null || !isAffected) return cluster;
-      const helm: Cluster["helm"] = async (manifests) => reworded(name, await cluster.helm(manifests));
-      return { ...reworded(name, cluster), shared: reworded(name, cluster.shared), helm };
+      const helm: Cluster["helm"] = async (manifests) => rewordRefusals(name, await cluster.helm(manifests));
+      return { ...rewordRefusals(name, cluster), shared: rewordRefusals(name, cluster.shared), helm };
     },
   };
 }
 
 /** Covers every method, so that a new one can't be forgotten. */
-function reworded<Port extends object>(cluster: string, port: Port): Port {
+function rewordRefusals<Port extends object>(cluster: string, port: Port): Port {
   const reword = (answer: unknown): unknown => {
     if (!isRefusal(answer) || answer.byOthers === true) return answer;
     if (answer.code === "groups-too-old") return { ...answer, hint: signInAgainHint };

@@ -4,7 +4,7 @@ import type { Question } from "../../core/policy/policy.ts";
 import type { FreezeQuery, FreezeTimes } from "../../core/ports/freezes.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import type { Deps } from "../deps.ts";
-import { freezesKnown } from "../emergencies/known-freezes.ts";
+import { listFreezes } from "../emergencies/known-freezes.ts";
 import { freezesOrRefusal } from "../emergencies/read-freezes.ts";
 import { type LiveSimulationDeps, placesSeen, simulateAtPlaces } from "../plan/simulate-live.ts";
 
@@ -15,7 +15,7 @@ export async function freezesAtTarget(
   now: number,
   there: FreezeQuery,
 ): Promise<readonly FreezeTimes[] | Refusal> {
-  const [known, set] = [await freezesKnown(deps, now), await freezesOrRefusal(deps)];
+  const [known, set] = [await listFreezes(deps, now), await freezesOrRefusal(deps)];
   if (isRefusal(known)) return known;
   if (isRefusal(set)) return set;
   const asked = await changesThere(deps, there);

@@ -15,22 +15,26 @@ export function ongoingIncidents({ incidents }: { readonly incidents: IncidentRe
   return incidents.list({ states: ongoingStates, limit: 5 * maxOngoingIncidents });
 }
 
-type Reading = { readonly incidents: IncidentReads };
+type IncidentReader = { readonly incidents: IncidentReads };
 
 /** The incident itself, or the one that it was merged into. */
-export async function survivorOf(store: Reading, id: string): Promise<Incident | null> {
+export async function followMerges(store: IncidentReader, id: string): Promise<Incident | null> {
   const incident = await store.incidents.get(id);
-  return incident === null || incident.mergedInto === null ? incident : survivorOf(store, incident.mergedInto);
+  return incident === null || incident.mergedInto === null ? incident : followMerges(store, incident.mergedInto);
 }
 
 /** The incident with which the plan's grant or silence will end. A request made after the resolution keeps its own time. */
-export async function endsWithOf(deps: Deps, plan: Plan, incident: string | undefined): Promise<string | undefined> {
+export async function boundIncidentId(
+  deps: Deps,
+  plan: Plan,
+  incident: string | undefined,
+): Promise<string | undefined> {
   if (incident === undefined) return undefined;
   const canEnd = plan.changes.some(
-    (one) => one.kind === "effect" && deps.effects.get(one.system)?.open(one, "")?.ending !== undefined,
+    (change) => change.kind === "effect" && deps.effects.get(change.system)?.open(change, "")?.ending !== undefined,
   );
   if (plan.access?.kind !== "grant" && !canEnd) return undefined;
-  const survivor = await survivorOf(deps.store, incident);
+  const survivor = await followMerges(deps.store, incident);
   return survivor !== null && isOngoing(survivor) ? survivor.id : undefined;
 }
 
@@ -45,12 +49,12 @@ export function powersKey({ id, state, severity, severityBy, service }: Incident
 export async function incidentGuard(
   deps: Pick<Deps, "policy" | "store">,
   { endsWith }: Pick<Request, "endsWith">,
-): Promise<(tx: Reading) => Promise<Refusal | null>> {
-  const keyIn = async (store: Reading) =>
+): Promise<(tx: IncidentReader) => Promise<Refusal | null>> {
+  const keyIn = async (store: IncidentReader) =>
     asksAboutIncidents(deps.policy()) ? (await ongoingIncidents(store)).map(powersKey).join() : "";
   const before = await keyIn(deps.store);
   return async (tx) => {
-    const incident = endsWith === undefined ? null : await survivorOf(tx, endsWith);
+    const incident = endsWith === undefined ? null : await followMerges(tx, endsWith);
     if (incident !== null && !isOngoing(incident))
       return refuse(
         "grant-over",

@@ -6,34 +6,34 @@ import type { Person } from "../../core/person.ts";
 import type { Cluster, Clusters } from "../../core/ports/clusters.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import type { Target } from "../../core/verbs/params.ts";
-import { placesOf } from "../../kubernetes/live/places.ts";
+import { resolvePlaces } from "../../kubernetes/live/places.ts";
 import type { Deps } from "../deps.ts";
-import { type Asking, mayRead } from "./may-read.ts";
+import { mayRead, type ReadContext } from "./may-read.ts";
 import { deniedRead } from "./readable-clusters.ts";
 
-type Limiting = Asking & Pick<Deps, "people">;
+type LimitContext = ReadContext & Pick<Deps, "people">;
 
-export function limitedClusters(deps: Limiting, clusters: Clusters, { runsAs }: Person): Clusters {
+export function limitedClusters(deps: LimitContext, clusters: Clusters, { runsAs }: Person): Clusters {
   const userIds = runsAs?.readsFor;
   if (userIds === undefined) return clusters;
   return {
     ...clusters,
     get(name) {
       const cluster = clusters.get(name);
-      return cluster && limited(cluster, (wanted) => checkAny(deps, userIds, { ...wanted, cluster: name }));
+      return cluster && limitCluster(cluster, (wanted) => checkAny(deps, userIds, { ...wanted, cluster: name }));
     },
   };
 }
 
-interface Wanted extends Access {
+interface WantedRead extends Access {
   /** For a namespaced kind, a read without a namespace covers all namespaces. */
   readonly isNamespaced: boolean;
 }
 
 async function checkAny(
-  deps: Limiting,
+  deps: LimitContext,
   userIds: readonly string[],
-  wanted: Wanted & { readonly cluster: string },
+  wanted: WantedRead & { readonly cluster: string },
 ): Promise<Refusal | null> {
   const { cluster, isNamespaced: _, ...access } = wanted;
   let unanswered: Refusal | null = null;
@@ -55,36 +55,42 @@ async function checkAny(
   );
 }
 
-function isWithinPolicy(deps: Limiting, person: Person, wanted: Wanted & { readonly cluster: string }): boolean {
+function isWithinPolicy(
+  deps: LimitContext,
+  person: Person,
+  wanted: WantedRead & { readonly cluster: string },
+): boolean {
   const { cluster, namespace, group, resource, subresource, isNamespaced } = wanted;
   const target: Target = namespace === null ? { kind: "cluster", cluster } : { kind: "namespace", cluster, namespace };
   const verb = subresource === "log" ? "logs" : "status";
   if (isNamespaced && !mayRead(deps, person, { verb, places: [target] })) return false;
   const name = group === "" ? resource : `${resource}.${group}`;
-  const reads = placesOf(deps.clusters, target).flatMap((place) => asGet({ ...place, kind: singularOf(name) }, [name]));
+  const reads = resolvePlaces(deps.clusters, target).flatMap((place) =>
+    asGet({ ...place, kind: singularOf(name) }, [name]),
+  );
   return deniedRead(deps, person, reads) === null;
 }
 
-function limited(cluster: Cluster, check: (wanted: Wanted) => Promise<Refusal | null>): Cluster {
-  const of = (verb: string, { kind, namespace }: { readonly kind: Kind; readonly namespace: string | null }) =>
+function limitCluster(cluster: Cluster, check: (wanted: WantedRead) => Promise<Refusal | null>): Cluster {
+  const checkRead = (verb: string, { kind, namespace }: { readonly kind: Kind; readonly namespace: string | null }) =>
     check({ verb, group: kind.group, resource: kind.resource, namespace, isNamespaced: kind.namespaced });
   const logsOf = (namespace: string) =>
     check({ verb: "get", group: "", resource: "pods", subresource: "log", namespace, isNamespaced: true });
   const guarded = (reads: Cluster["shared"]): Cluster["shared"] => ({
-    read: async (object) => (await of("get", object)) ?? reads.read(object),
-    list: async (query) => (await of("list", query)) ?? reads.list(query),
-    table: async (query) => (await of("list", query)) ?? reads.table(query),
+    read: async (object) => (await checkRead("get", object)) ?? reads.read(object),
+    list: async (query) => (await checkRead("list", query)) ?? reads.list(query),
+    table: async (query) => (await checkRead("list", query)) ?? reads.table(query),
     logs: async (query) => (await logsOf(query.namespace)) ?? reads.logs(query),
   });
   return {
     ...cluster,
     ...guarded(cluster),
     shared: guarded(cluster.shared),
-    readSub: async (object, subresource) => (await of("get", object)) ?? cluster.readSub(object, subresource),
-    certificateIn: async (secret) => (await of("get", secret)) ?? cluster.certificateIn(secret),
-    helmManifestIn: async (secret, kinds) => (await of("get", secret)) ?? cluster.helmManifestIn(secret, kinds),
+    readSub: async (object, subresource) => (await checkRead("get", object)) ?? cluster.readSub(object, subresource),
+    certificateIn: async (secret) => (await checkRead("get", secret)) ?? cluster.certificateIn(secret),
+    helmManifestIn: async (secret, kinds) => (await checkRead("get", secret)) ?? cluster.helmManifestIn(secret, kinds),
     watchedApps: async (kind, namespace) =>
-      (await of("list", { kind, namespace })) === null ? cluster.watchedApps(kind, namespace) : null,
+      (await checkRead("list", { kind, namespace })) === null ? cluster.watchedApps(kind, namespace) : null,
     async usage(resource, namespace) {
       const wanted = { verb: "list", group: "metrics.k8s.io", resource, namespace, isNamespaced: resource === "pods" };
       return (await check(wanted)) ?? cluster.usage(resource, namespace);
@@ -100,10 +106,10 @@ function limited(cluster: Cluster, check: (wanted: Wanted) => Promise<Refusal | 
         seen.changes.map(async ({ kind: word, namespace }) => {
           // Helm keeps its releases in Secrets.
           const kind = await cluster.kindOf(word === "HelmRelease" ? "secrets" : word);
-          return isRefusal(kind) ? kind : of("list", { kind, namespace: namespace || null });
+          return isRefusal(kind) ? kind : checkRead("list", { kind, namespace: namespace || null });
         }),
       );
-      const unanswered = refusals.find((one) => one?.code === "cluster-unreachable");
+      const unanswered = refusals.find((refusal) => refusal?.code === "cluster-unreachable");
       return unanswered ?? { ...seen, changes: seen.changes.filter((_, index) => refusals[index] === null) };
     },
   };

@@ -12,7 +12,7 @@ import type { Deps } from "../deps.ts";
 import { exactTarget } from "../parse/invoke.ts";
 import { questionOfRead } from "../plan/read-question.ts";
 
-export type Asking = Pick<Deps, "verbs" | "clusters" | "policy" | "clock">;
+export type ReadContext = Pick<Deps, "verbs" | "clusters" | "policy" | "clock">;
 
 interface Read {
   readonly verb: string;
@@ -21,7 +21,7 @@ interface Read {
 }
 
 /** Decided as if the person had typed that read. */
-export function mayRead(deps: Asking, person: Person, { verb, places, args = {} }: Read): boolean {
+export function mayRead(deps: ReadContext, person: Person, { verb, places, args = {} }: Read): boolean {
   const action = deps.verbs.get(verb);
   if (action?.kind !== "read") return false;
   const [place] = places;
@@ -52,7 +52,7 @@ export function kindOfResource(resource: string): ObjectKind | undefined {
 }
 
 /** Whether the name of an object or a namespace may appear in a menu or a suggestion. */
-export function mayShow(deps: Asking, person: Person, target: Target): boolean {
+export function mayShow(deps: ReadContext, person: Person, target: Target): boolean {
   if (target.kind !== "object") return mayRead(deps, person, { verb: "status", places: [target] });
   const kind = kindOfResource(resourceName(target.object));
   return mayRead(deps, person, { verb: kind === undefined ? "describe" : objectKinds[kind].shownBy, places: [target] });

@@ -1,12 +1,12 @@
 // Corrects the hint of a refusal whose cause is the bot's set-up: no sign-in to go to, or RBAC that follows the policy.
 
-import { rulesLettingIn } from "../../approvals/policy/may-ever.ts";
+import { allowingRules } from "../../approvals/policy/may-ever.ts";
 import type { Config } from "../../core/config/config.ts";
 import { watchRule } from "../../core/records/watch.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
 import { noSignInHint } from "../../core/text/no-sign-in.ts";
 import type { AnyAction } from "../../core/verbs/action.ts";
-import { clusterIn } from "../../core/verbs/params.ts";
+import { targetCluster } from "../../core/verbs/params.ts";
 import type { Deps } from "../deps.ts";
 import type { Invoked } from "../parse/invoke.ts";
 
@@ -49,8 +49,8 @@ export function withPolicyCause(
 ): Refusal {
   if (refusal.code !== "cluster-forbids" || action.access === undefined) return refusal;
   const [target] = Object.values(targets);
-  const cluster = clusters.get((target === undefined ? invocation.args.cluster : clusterIn(target)) ?? "")?.info;
-  if (cluster === undefined || rulesLettingIn(policy(), action, cluster).length > 0) return refusal;
+  const cluster = clusters.get((target === undefined ? invocation.args.cluster : targetCluster(target)) ?? "")?.info;
+  if (cluster === undefined || allowingRules(policy(), action, cluster).length > 0) return refusal;
   return refuse(
     refusal.code,
     `The policy lets nobody run “${action.name}” in cluster ${cluster.name}, and the bot lacks the rights for it there.`,

@@ -7,7 +7,7 @@ import type { Plan } from "../../core/records/plan.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import type { CommandContext } from "../../core/verbs/context.ts";
 import type { Deps } from "../deps.ts";
-import { questionAbout, type Verb } from "../plan/question.ts";
+import { buildQuestion, type Verb } from "../plan/question.ts";
 import { decideNow } from "./decide-now.ts";
 import { checkDemandedUndo } from "./demanded-undo.ts";
 import { typedIn, withIncidents } from "./with-incidents.ts";
@@ -21,21 +21,21 @@ export interface Prospect {
 }
 
 /** Refuses a plan that could not be requested. */
-export async function prospectOf(
+export async function assessPlan(
   deps: Deps,
   { invoked, plan }: { readonly invoked: Verb; readonly plan: Plan | Refusal },
   commandContext: CommandContext,
 ): Promise<Prospect | Refusal> {
   if (isRefusal(plan)) return plan;
   const { person, requestedAt: now, reason = null } = commandContext;
-  const about = await questionAbout(deps, invoked, plan, { person, now, dryRun: false, reason });
+  const about = await buildQuestion(deps, invoked, plan, { person, now, dryRun: false, reason });
   const question = await withIncidents(deps, about, typedIn(commandContext, invoked.action.name));
   if (isRefusal(question)) return question;
   const whole = await decide(deps, plan, question);
   const { steps = [] } = question;
   const burden = steps.findLast(({ sideEffect }) => sideEffect !== undefined)?.sideEffect;
   if (isRefusal(whole) || burden === undefined) return whole;
-  const asked = await decide(deps, plan, { ...question, steps: steps.filter((one) => one.sideEffect === undefined) });
+  const asked = await decide(deps, plan, { ...question, steps: steps.filter((step) => step.sideEffect === undefined) });
   return !isRefusal(asked) && isHarder(whole, asked) ? { ...whole, burden } : whole;
 }
 

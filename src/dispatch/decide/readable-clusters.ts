@@ -2,22 +2,26 @@
 import { matchesAnyWildcard } from "../../approvals/policy/glob.ts";
 import { asGet } from "../../approvals/policy/implied.ts";
 import { decidePolicy } from "../../approvals/policy/policy.ts";
-import { placeOf } from "../../changes/object-places.ts";
+import { objectPlace } from "../../changes/object-places.ts";
 import { type Kind, resourceName } from "../../core/kube/kube.ts";
 import type { Person } from "../../core/person.ts";
-import type { Implied, Place, Policy } from "../../core/policy/policy.ts";
-import { policyRequesterOf } from "../../core/policy/question.ts";
+import type { ImpliedQuestion, Place, Policy } from "../../core/policy/policy.ts";
+import { toPolicyRequester } from "../../core/policy/question.ts";
 import type { Cluster, Clusters } from "../../core/ports/clusters.ts";
 import type { RecentChange } from "../../core/ports/recent-changes.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import type { Deps } from "../deps.ts";
 
-type Deciding = Pick<Deps, "policy" | "clock">;
+type DecisionContext = Pick<Deps, "policy" | "clock">;
 
 /** Refuses if a rule denies one of these reads. A missing rule denies nothing: the calling verb has its own rule. */
-export function deniedRead({ policy, clock }: Deciding, person: Person, reads: readonly Implied[]): Refusal | null {
+export function deniedRead(
+  { policy, clock }: DecisionContext,
+  person: Person,
+  reads: readonly ImpliedQuestion[],
+): Refusal | null {
   for (const read of reads) {
-    const asked = { who: policyRequesterOf(person), risks: [], dryRun: false, now: clock.now() };
+    const asked = { who: toPolicyRequester(person), risks: [], dryRun: false, now: clock.now() };
     const decision = decidePolicy(policy(), { ...read, ...asked, verbKind: "read" });
     if (decision.kind === "deny" && decision.code === "denied-by-policy")
       return refuse(
@@ -29,13 +33,13 @@ export function deniedRead({ policy, clock }: Deciding, person: Person, reads: r
   return null;
 }
 
-export function readableClusters(deps: Deciding, clusters: Clusters, person: Person): Clusters {
+export function readableClusters(deps: DecisionContext, clusters: Clusters, person: Person): Clusters {
   if (!mayDenyReads(deps.policy())) return clusters;
   return {
     ...clusters,
     get(name) {
       const cluster = clusters.get(name);
-      return cluster && readable(cluster, (reads) => deniedRead(deps, person, reads));
+      return cluster && readableCluster(cluster, (reads) => deniedRead(deps, person, reads));
     },
   };
 }
@@ -49,18 +53,18 @@ function mayDenyReads({ rules }: Policy): boolean {
   );
 }
 
-interface Wanted {
+interface WantedRead {
   readonly kind: Kind;
   readonly namespace: string | null;
   /** If absent, the read covers all objects of the kind. */
   readonly name?: string;
 }
 
-function readable(cluster: Cluster, denied: (reads: readonly Implied[]) => Refusal | null): Cluster {
+function readableCluster(cluster: Cluster, denied: (reads: readonly ImpliedQuestion[]) => Refusal | null): Cluster {
   const { name: clusterName, environment } = cluster.info;
-  const check = ({ kind, namespace, name = "" }: Wanted): Refusal | null => {
+  const check = ({ kind, namespace, name = "" }: WantedRead): Refusal | null => {
     const object = { cluster: clusterName, kind, namespace, name, uid: "" };
-    const place: Place = { ...placeOf(object), environment, labels: {}, labelsKnown: false };
+    const place: Place = { ...objectPlace(object), environment, labels: {}, labelsKnown: false };
     const asEvents = kind.kind === "Event" ? [{ verb: "events", args: {}, places: [place] }] : [];
     return denied([...asGet(place, [resourceName(object)]), ...asEvents]);
   };

@@ -1,8 +1,8 @@
 // Filters the outside systems that a verb queries by itself down to those that the person may read.
 import { decidePolicy } from "../../approvals/policy/policy.ts";
-import { questionOf } from "../../approvals/policy/question.ts";
+import { toQuestion } from "../../approvals/policy/question.ts";
 import type { Person } from "../../core/person.ts";
-import { policyRequesterOf } from "../../core/policy/question.ts";
+import { toPolicyRequester } from "../../core/policy/question.ts";
 import type { PageServer, SignalServer, Systems } from "../../core/ports/systems.ts";
 import type { AnyAction } from "../../core/verbs/action.ts";
 import type { Deps } from "../deps.ts";
@@ -16,15 +16,16 @@ export function readableSystems(
 ): Systems {
   const { systems, clusters } = deps;
   const mayRead = (server: SignalServer | PageServer): boolean => {
-    const about = server.clusters.length === 0 ? clusters.all() : server.clusters.map((one) => clusters.get(one)?.info);
+    const about =
+      server.clusters.length === 0 ? clusters.all() : server.clusters.map((cluster) => clusters.get(cluster)?.info);
     const places = about.map((info) =>
       inSystem(server.system, { cluster: info?.name ?? "", environment: info?.environment ?? "" }),
     );
-    const question = questionOf({
+    const question = toQuestion({
       verb: name,
       verbKind: kind,
       args: {},
-      who: policyRequesterOf(person),
+      who: toPolicyRequester(person),
       beneficiary: null,
       dryRun: false,
       now: deps.clock.now(),

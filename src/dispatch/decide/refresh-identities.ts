@@ -1,18 +1,21 @@
 // Clears the cached identities of everybody involved in a request, right before an irreversible step.
-import { groupsOf } from "../../approvals/quorum/quorum.ts";
+import { needGroups } from "../../approvals/quorum/quorum.ts";
 import { activeBreakGlassUse, type Request } from "../../core/records/request.ts";
 import type { Deps } from "../deps.ts";
-import { votersOf } from "./voters.ts";
+import { voterUserIds } from "./voters.ts";
 
 /** Covers the requester, the beneficiary, the voters, the user of break-glass, and the groups that entitle them. */
 export function refreshIdentities({ people, policy }: Pick<Deps, "people" | "policy">, request: Request): void {
   const { requirement, requester, beneficiary, rules } = request;
   const { rules: all, breakGlass } = policy();
-  const glass = activeBreakGlassUse(request);
-  const involved = [requester, beneficiary, glass?.by].flatMap((person) => person?.userId ?? []);
-  const needed = requirement === null ? [] : [...groupsOf(requirement.need), ...requirement.vetoGroups];
+  const breakGlassUse = activeBreakGlassUse(request);
+  const involved = [requester, beneficiary, breakGlassUse?.by].flatMap((person) => person?.userId ?? []);
+  const needed = requirement === null ? [] : [...needGroups(requirement.need), ...requirement.vetoGroups];
   const letting = all.flatMap(({ name, match }) => (rules.includes(name) ? match.groups : []));
-  const breaking = glass === null ? [] : (breakGlass?.groups ?? []);
+  const breaking = breakGlassUse === null ? [] : (breakGlass?.groups ?? []);
   const setter = request.powers?.setBy === undefined ? [] : [request.powers.setBy];
-  people.forget?.([...involved, ...setter, ...votersOf(request)], [...new Set([...needed, ...letting, ...breaking])]);
+  people.forget?.(
+    [...involved, ...setter, ...voterUserIds(request)],
+    [...new Set([...needed, ...letting, ...breaking])],
+  );
 }

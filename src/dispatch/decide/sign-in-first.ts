@@ -12,11 +12,11 @@ export async function signInFirst(deps: Pick<Deps, "config" | "people">, userId:
   const person = await deps.people.person(userId);
   if (isRefusal(person) || person.subject !== null || person.link !== undefined) return reply;
   const { code, message, hint, choices } = reply.refusal;
-  const says = "You are not signed in. Type `/ops login`, then try again.";
+  const text = "You are not signed in. Type `/ops login`, then try again.";
   // A person's own rights come with the sign-in, so the hint to ask for rights is left out.
   const why = (code === "cluster-forbids" ? message : `${message} ${hint}`).replaceAll(saidAlready, "").trim();
   if (why === "") return reply;
-  return { kind: "refusal", refusal: refuse("not-linked", says, why, choices) };
+  return { kind: "refusal", refusal: refuse("not-linked", text, why, choices) };
 }
 
 /**

@@ -3,7 +3,7 @@
 import type { Person, PersonRef } from "../../core/person.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
 import type { Deps } from "../deps.ts";
-import { requesterOf } from "./requester.ts";
+import { lookUpRequester } from "./requester.ts";
 
 /** The policy sees the requester. Clusters see the account of schedules. */
 export async function unattendedIdentity(deps: Deps, requester: PersonRef): Promise<Person | Refusal> {
@@ -14,5 +14,5 @@ export async function unattendedIdentity(deps: Deps, requester: PersonRef): Prom
       "The bot has no account for work that nobody types.",
       "The bot's admin must name one under schedules.account.",
     );
-  return requesterOf(deps, { requester, under: { account } });
+  return lookUpRequester(deps, { requester, under: { account } });
 }

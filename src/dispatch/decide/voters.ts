@@ -18,26 +18,27 @@ export interface VoterLookup {
 
 /** Looks up everybody with an active vote, and `alsoUserId`. Former members are left out, so they do not count. */
 export async function lookUpVoters(people: People, request: Request, alsoUserId?: string): Promise<VoterLookup> {
-  const userIds = new Set(votersOf(request));
+  const userIds = new Set(voterUserIds(request));
   if (alsoUserId !== undefined) userIds.add(alsoUserId);
   const eligibilities = new Map<HumanId, RequestStatus>();
   let unknown: Refusal | null = null;
   for (const userId of userIds) {
     const person = await people.person(userId);
-    if (!isRefusal(person)) for (const id of idsIn(request, person)) eligibilities.set(id, eligibilityOf(person));
+    if (!isRefusal(person))
+      for (const id of collectHumanIds(request, person)) eligibilities.set(id, eligibilityOf(person));
     else if (person.code === "identity-unknown") unknown = person;
   }
   return { eligibilities, userIds, unknown };
 }
 
 /** Linking an account after voting changes a person's id. The vote stays theirs and counts once. */
-function idsIn(request: Request, person: Person): ReadonlySet<HumanId> {
+function collectHumanIds(request: Request, person: Person): ReadonlySet<HumanId> {
   const own = activeVotes(request).filter(
     ({ voter, human }) => voter.userId === person.account.userId && isHuman(person, human),
   );
   return new Set([person.human, ...own.map(({ human }) => human)]);
 }
 
-export function votersOf(request: Request): readonly string[] {
+export function voterUserIds(request: Request): readonly string[] {
   return activeVotes(request).map((vote) => vote.voter.userId);
 }

@@ -1,7 +1,7 @@
 // Wraps `People` to add the groups that others have delegated to a person, computed on every lookup.
 
 import type { GroupName } from "../../core/ids.ts";
-import { isHuman, type Loan, type Person, refOf } from "../../core/person.ts";
+import { type DelegatedRights, isHuman, type Person, toPersonRef } from "../../core/person.ts";
 import type { Clock } from "../../core/ports/clock.ts";
 import type { People } from "../../core/ports/people.ts";
 import type { Store } from "../../core/ports/store.ts";
@@ -23,11 +23,11 @@ export function withDelegations(people: People, { store, clock }: DelegationDeps
     return (await store.delegations.inForce(now)).filter((one) => isInForce(one, now));
   };
   const withLoans = async (person: Person, delegations: readonly Delegation[]): Promise<Person | Refusal> => {
-    const lent: Loan[] = [];
+    const lent: DelegatedRights[] = [];
     for (const delegation of delegations.filter((one) => one.to.userId === person.account.userId)) {
-      const loan = await loanOf(people, delegation, person);
-      if (isRefusal(loan)) return loan;
-      if (loan !== null) lent.push(loan);
+      const delegated = await delegatedRights(people, delegation, person);
+      if (isRefusal(delegated)) return delegated;
+      if (delegated !== null) lent.push(delegated);
     }
     return lent.length === 0 ? person : { ...person, lent };
   };
@@ -37,10 +37,10 @@ export function withDelegations(people: People, { store, clock }: DelegationDeps
       const person = await people.person(userId);
       return isRefusal(person) ? person : withLoans(person, await inForce());
     },
-    async lentTo(groups) {
+    async findDelegates(groups) {
       const delegations = (await inForce()).filter((one) => one.groups.some((group) => groups.includes(group)));
       const delegates = await Promise.all(
-        [...new Set(delegations.map((one) => one.to.userId))].map(async (userId) => {
+        [...new Set(delegations.map((delegation) => delegation.to.userId))].map(async (userId) => {
           const person = await people.person(userId);
           return isRefusal(person) ? person : withLoans(person, delegations);
         }),
@@ -51,7 +51,11 @@ export function withDelegations(people: People, { store, clock }: DelegationDeps
 }
 
 /** null when it gives nothing now: the delegator has left, is in none of the groups any more, or is the same human. */
-async function loanOf(people: People, delegation: Delegation, to: Person): Promise<Loan | Refusal | null> {
+async function delegatedRights(
+  people: People,
+  delegation: Delegation,
+  to: Person,
+): Promise<DelegatedRights | Refusal | null> {
   const from = await people.person(delegation.from.userId);
   if (isRefusal(from)) return from.code === "identity-unknown" ? from : null;
   if (isHuman(to, from.human)) return null;
@@ -61,7 +65,7 @@ async function loanOf(people: People, delegation: Delegation, to: Person): Promi
   if (groups.length + lapsed.length === 0) return null;
   return {
     delegation: delegation.id,
-    by: refOf(from),
+    by: toPersonRef(from),
     ...(from.alsoKnownAs === undefined ? {} : { alsoKnownAs: from.alsoKnownAs }),
     assurance: from.assurance,
     groups,

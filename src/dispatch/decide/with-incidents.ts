@@ -2,9 +2,9 @@
 
 import { asksAboutIncidents, mayBeAbout } from "../../approvals/policy/match-incident.ts";
 import type { PersonRef } from "../../core/person.ts";
-import { isHuman, refOf } from "../../core/person.ts";
+import { isHuman, toPersonRef } from "../../core/person.ts";
 import type { Question } from "../../core/policy/policy.ts";
-import { policyRequesterOf } from "../../core/policy/question.ts";
+import { toPolicyRequester } from "../../core/policy/question.ts";
 import type { Incident } from "../../core/records/incident.ts";
 import type { OpenIncident, SeveritySetter } from "../../core/records/incident-powers.ts";
 import type { Request } from "../../core/records/request.ts";
@@ -33,7 +33,7 @@ export function typedIn(
   return {
     incident: incident?.room.channelId === channelId ? incident.id : undefined,
     verb,
-    requester: refOf(person),
+    requester: toPersonRef(person),
     authors,
   };
 }
@@ -53,11 +53,11 @@ export async function withIncidents(
   const parts = [question, ...(question.steps ?? [])];
   const open = (await ongoingIncidents(deps.store))
     .filter(({ isDrill }) => !isDrill)
-    .map(factsOf)
+    .map(incidentFacts)
     .filter((one) => parts.some(({ places }) => places.length === 0 || places.some((place) => mayBeAbout(one, place))));
   const incident = origin?.incident === undefined ? null : await deps.store.incidents.get(origin.incident);
   if (origin === undefined || incident === null) return { ...question, incidents: { open } };
-  const setter = await setterOf(deps, incident, { origin, gains: question.beneficiary?.userId });
+  const setter = await findSeveritySetter(deps, incident, { origin, gains: question.beneficiary?.userId });
   const setBy =
     isRefusal(setter) || parts.every(({ places }) => places.length === 0)
       ? setter
@@ -65,7 +65,10 @@ export async function withIncidents(
   // `halt` has no place, is never relaxed, and must not wait for the directory.
   if (isRefusal(setBy)) return question.places.length === 0 ? { ...question, incidents: { open } } : setBy;
   const { state, isDrill } = incident;
-  return { ...question, incidents: { open, here: { ...factsOf(incident), state, isDrill, setBy, verb: origin.verb } } };
+  return {
+    ...question,
+    incidents: { open, here: { ...incidentFacts(incident), state, isDrill, setBy, verb: origin.verb } },
+  };
 }
 
 /** Runs at every decision, so also right before a relaxed request executes. */
@@ -75,11 +78,11 @@ async function withDoubt(deps: Deps, incident: Incident, setBy: SeveritySetter):
   return doubt === null ? setBy : { ...setBy, doubt };
 }
 
-function factsOf({ id, severity, service, isPrivate }: Incident): OpenIncident {
+function incidentFacts({ id, severity, service, isPrivate }: Incident): OpenIncident {
   return { id, severity, isPrivate, scope: service && { cluster: service.cluster, namespace: service.namespace } };
 }
 
-async function setterOf(
+async function findSeveritySetter(
   deps: Deps,
   { severity, severityBy: by }: Incident,
   { origin, gains }: { readonly origin: RequestedIn; readonly gains: string | undefined },
@@ -91,9 +94,9 @@ async function setterOf(
   // A short outage of the directory must not remove the powers permanently.
   if (isRefusal(setter)) return setter.code === "identity-unknown" ? setter : { kind: "gone", name };
   if (setter.runsAs !== undefined || checkSamePerson(by.person, setter) !== null) return { kind: "gone", name };
-  const gainer = gains === undefined ? null : await deps.people.person(gains);
-  if (isRefusal(gainer)) return gainer;
-  const involved = [origin.requester, ...origin.authors, ...(gainer === null ? [] : [refOf(gainer)])];
+  const beneficiary = gains === undefined ? null : await deps.people.person(gains);
+  if (isRefusal(beneficiary)) return beneficiary;
+  const involved = [origin.requester, ...origin.authors, ...(beneficiary === null ? [] : [toPersonRef(beneficiary)])];
   const isInvolved = involved.some((one) => one.userId === userId || one.human === human || isHuman(setter, one.human));
-  return isInvolved ? { kind: "involved", name } : { kind: "person", name, who: policyRequesterOf(setter) };
+  return isInvolved ? { kind: "involved", name } : { kind: "person", name, who: toPolicyRequester(setter) };
 }

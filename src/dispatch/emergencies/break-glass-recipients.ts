@@ -5,14 +5,14 @@ import type { People } from "../../core/ports/people.ts";
 import type { BreakGlass } from "../../core/records/break-glass.ts";
 import type { Request } from "../../core/records/request.ts";
 import { isRefusal } from "../../core/refusal.ts";
-import { candidatesOf } from "../decide/eligibility.ts";
+import { listCandidates } from "../decide/eligibility.ts";
 import type { Deps } from "../deps.ts";
 
 export interface BreakGlassRecipients {
   /** The ids of channels and people to send to. */
   readonly to: readonly string[];
   /** Channels and groups that could not be found, by the names that the policy has for them. */
-  readonly untold: readonly string[];
+  readonly notNotified: readonly string[];
 }
 
 type RecipientDeps = Pick<Deps, "people" | "channelId" | "channels" | "log" | "clock">;
@@ -26,16 +26,16 @@ export async function breakGlassRecipients(
   request: Request,
   by: Person,
 ): Promise<BreakGlassRecipients> {
-  const channels = await Promise.all(rule.tell.map(async (name) => ({ name, id: await channelOf(deps, name) })));
-  const skipped = await skippedBy(deps.people, request, by);
-  const untold = [...channels.flatMap(({ name, id }) => (id === null ? [name] : [])), ...skipped.unknown];
-  if (untold.length > 0)
-    deps.log.warn("not everybody is told of break-glass", { request: request.id, untold: untold.join(", ") });
+  const channels = await Promise.all(rule.tell.map(async (name) => ({ name, id: await resolveChannel(deps, name) })));
+  const skipped = await skippedApprovers(deps.people, request, by);
+  const notNotified = [...channels.flatMap(({ name, id }) => (id === null ? [name] : [])), ...skipped.unknown];
+  if (notNotified.length > 0)
+    deps.log.warn("not everybody is told of break-glass", { request: request.id, untold: notNotified.join(", ") });
   const found = channels.flatMap(({ id }) => (id === null ? [] : [id]));
-  return { to: [...new Set([deps.channels.audit, ...found, ...skipped.userIds])], untold };
+  return { to: [...new Set([deps.channels.audit, ...found, ...skipped.userIds])], notNotified };
 }
 
-async function channelOf(deps: RecipientDeps, name: string): Promise<string | null> {
+async function resolveChannel(deps: RecipientDeps, name: string): Promise<string | null> {
   const over = new AbortController();
   const late = deps.clock.wait(namesWithinMs, over.signal).then(() => null);
   const id = await Promise.race([deps.channelId(name).catch(() => null), late]);
@@ -44,7 +44,7 @@ async function channelOf(deps: RecipientDeps, name: string): Promise<string | nu
 }
 
 /** Returns everybody who could have given a missing vote, and the groups whose members are unknown. */
-async function skippedBy(
+async function skippedApprovers(
   people: People,
   request: Request,
   by: Person,
@@ -60,7 +60,7 @@ async function skippedBy(
       return [];
     },
   };
-  const candidates = await candidatesOf(known, request, request.requirement);
+  const candidates = await listCandidates(known, request, request.requirement);
   if (isRefusal(candidates)) return { userIds: [], unknown: [...unknown] };
   const { eligible, lapsed } = waitingFor(request, candidates);
   const skipped = [...eligible, ...lapsed].filter((one) => !isHuman(by, one.human));

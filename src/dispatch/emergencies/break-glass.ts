@@ -50,14 +50,14 @@ export function breakGlassPort(deps: Deps): BreakGlassPort {
 }
 
 async function offer(deps: Deps, id: RequestId, by: Person): Promise<BreakGlassOffer | Refusal> {
-  const found = await breakable(deps, id, by);
+  const found = await checkBreakable(deps, id, by);
   if (isRefusal(found)) return found;
   const { request } = found;
   const subject = { request, choice: "break-glass", userId: by.account.userId } as const;
   return {
     request,
     body: offerMessage(request, request.says),
-    target: targetOf(request.plan),
+    target: confirmationName(request.plan),
     token: voteToken(subject, deps.clock.now()),
   };
 }
@@ -68,7 +68,7 @@ interface Breakable {
 }
 
 /** Checks all that can be known before the confirmation is typed. The use repeats these checks. */
-async function breakable(deps: Deps, id: RequestId, by: Person): Promise<Breakable | Refusal> {
+async function checkBreakable(deps: Deps, id: RequestId, by: Person): Promise<Breakable | Refusal> {
   const locked = deps.checkChangesAllowed();
   if (locked !== null) return locked;
   const request = await deps.store.requests.get(id);
@@ -116,7 +116,7 @@ async function checkNotBlocked(deps: Deps, request: Request, rule: BreakGlass): 
 }
 
 /** The name to type as confirmation: the object's or the setting's, or the cluster's if there are several objects. */
-function targetOf({ changes }: Pick<Plan, "changes">): string {
+function confirmationName({ changes }: Pick<Plan, "changes">): string {
   const names = changes.map((change) => changeView(change).typed);
   const clusters = objectChanges(changes).map(({ object }): string => object.cluster);
   const [only, ...more] = [...new Set(names)];
@@ -124,12 +124,12 @@ function targetOf({ changes }: Pick<Plan, "changes">): string {
 }
 
 async function useBreakGlass(deps: Deps, use: BreakGlassAttempt): Promise<BreakGlassResult | Refusal> {
-  const found = await breakable(deps, use.id, use.by);
+  const found = await checkBreakable(deps, use.id, use.by);
   if (isRefusal(found)) return found;
   const { request, rule } = found;
-  const wrong = notConfirmed(deps, request, use) ?? checkBreakGlassReason(rule, use.reason);
+  const wrong = checkConfirmation(deps, request, use) ?? checkBreakGlassReason(rule, use.reason);
   if (wrong !== null) return wrong;
-  const told = await breakGlassRecipients(deps, rule, request, use.by);
+  const recipients = await breakGlassRecipients(deps, rule, request, use.by);
   const { throughFreezes, startWithinMs } = rule;
   const shown = { version: request.version, digest: request.plan.digest };
   const opened = await transition(
@@ -142,16 +142,16 @@ async function useBreakGlass(deps: Deps, use: BreakGlassAttempt): Promise<BreakG
         const open = await openUses(tx, use.by);
         const missing = checkUnreviewedUses(open, rule.openUses, deps.clock.now());
         if (missing !== null) return missing;
-        await notifyBreakGlassUsed(tx, next, { review: await openReview(tx, next, rule), ...told });
+        await notifyBreakGlassUsed(tx, next, { review: await openReview(tx, next, rule), ...recipients });
         return null;
       },
     },
   );
-  return isRefusal(opened) ? opened : { request: opened, untold: told.untold };
+  return isRefusal(opened) ? opened : { request: opened, notNotified: recipients.notNotified };
 }
 
 /** Checks that this person typed the confirmation into their own form, for exactly this version and digest. */
-function notConfirmed(deps: Deps, request: Request, { by, token, typed }: BreakGlassAttempt): Refusal | null {
+function checkConfirmation(deps: Deps, request: Request, { by, token, typed }: BreakGlassAttempt): Refusal | null {
   const again = `Try again: \`/ops breakglass ${request.id} because …\``;
   const subject = { request, choice: "break-glass", userId: by.account.userId } as const;
   if (!isVoteToken(token, subject, deps.clock.now()))
@@ -160,7 +160,7 @@ function notConfirmed(deps: Deps, request: Request, { by, token, typed }: BreakG
       `This form of ${request.id} expired, was opened by somebody else, or shows an older plan.`,
       again,
     );
-  const target = targetOf(request.plan);
+  const target = confirmationName(request.plan);
   if (parseRequestId(typed.id) === request.id && typed.target.trim() === target) return null;
   return refuse(
     "not-confirmed",

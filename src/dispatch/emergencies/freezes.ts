@@ -1,21 +1,21 @@
 // Reads and lists the freezes that people have set. Changes are denied if the list is unreadable or stale.
 
-import { windowsOf } from "../../approvals/freezes/calendar-windows.ts";
+import { calendarWindows } from "../../approvals/freezes/calendar-windows.ts";
 import { jobIdParts } from "../../core/ids.ts";
 import { numberAt, textAt } from "../../core/json/json.ts";
 import type { Calendar } from "../../core/policy/policy.ts";
 import type { Clock } from "../../core/ports/clock.ts";
 import type { CalendarWindow, Freezes, FreezesNow } from "../../core/ports/freezes.ts";
 import type { Job, Store } from "../../core/ports/store.ts";
-import { knownClustersIn } from "../../core/records/stored-clusters.ts";
+import { parseKnownClusters } from "../../core/records/stored-clusters.ts";
 import { readStoredFreezes } from "../../core/records/stored-freezes.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { appendAudit } from "../append-audit.ts";
 import { plainEvent } from "../audit-events.ts";
 import { freezesAtTarget } from "../decide/freezes-at-target.ts";
 import type { Deps } from "../deps.ts";
-import { entryOf, withEntry } from "../execute/setting-entry.ts";
-import { freezesKnown } from "./known-freezes.ts";
+import { findEntry, withEntry } from "../execute/setting-entry.ts";
+import { listFreezes } from "./known-freezes.ts";
 import { snapshotOrRefusal } from "./read-freezes.ts";
 
 /** Reads the store on each call, so every process sees a new freeze with its next question. */
@@ -29,7 +29,7 @@ export function freezesInStore(store: Pick<Store, "settings">, clock: Pick<Clock
     const asOf = clock.now();
     if ((await read()).length === 0) return { freezes: [], asOf };
     // A rename changes both at once. Read in this order, a freeze never has a name that the clusters have dropped.
-    const clusters = knownClustersIn(await store.settings.get("known-clusters"));
+    const clusters = parseKnownClusters(await store.settings.get("known-clusters"));
     return { freezes: await read(), asOf, clusters };
   };
 }
@@ -38,8 +38,8 @@ export function freezesPort(deps: Deps): Freezes {
   return {
     set: () => snapshotOrRefusal(deps).then((seen) => (isRefusal(seen) ? seen : seen.freezes)),
     calendar: (name, now) => windowOfCalendar(deps.policy().calendars ?? [], name, now),
-    overview: (now) => freezesKnown(deps, now),
-    overviewOf: (now, there) => freezesAtTarget(deps, now, there),
+    overview: (now) => listFreezes(deps, now),
+    overviewFor: (now, there) => freezesAtTarget(deps, now, there),
   };
 }
 
@@ -54,7 +54,7 @@ function windowOfCalendar(calendars: readonly Calendar[], name: string, now: num
         ? `Calendars: ${names.join(", ")}.`
         : "Name an end instead, for example “for 2h”. Admins add calendars to policy.calendars.",
     );
-  const [next] = windowsOf([found], now);
+  const [next] = calendarWindows([found], now);
   if (next !== undefined) return { ...next, zone: found.zone };
   return refuse(
     "bad-argument",
@@ -68,11 +68,11 @@ export async function recordFreezeEnd(deps: Deps, job: Job): Promise<void> {
   const [name = "", until = ""] = jobIdParts(job.id);
   await deps.store.transact(async (tx) => {
     const list = await tx.settings.get("freezes");
-    const entry = entryOf(list, name);
+    const entry = findEntry(list, name);
     if (entry === null || numberAt(entry, 0, "until") !== Number(until) || deps.clock.now() < Number(until)) return;
     await tx.settings.set("freezes", withEntry(list, name, null));
-    const says = `Freeze ${name} ended as planned.`;
-    const details = { freeze: name, until: Number(until), reason: textAt(entry, "reason"), says };
+    const message = `Freeze ${name} ended as planned.`;
+    const details = { freeze: name, until: Number(until), reason: textAt(entry, "reason"), says: message };
     await appendAudit(tx, plainEvent("freeze.ended", { actor: null, details }), deps.channels.audit);
   });
   deps.nudge();

@@ -1,7 +1,7 @@
 // Lists the freezes that are in force or will be, for people to read.
 
-import { freezeScheduleOf, hasTimeConditions } from "../../approvals/freezes/freeze-schedule.ts";
-import { upcomingWindows, zoneOf } from "../../approvals/freezes/freeze-times.ts";
+import { freezeSchedule, hasTimeConditions } from "../../approvals/freezes/freeze-schedule.ts";
+import { upcomingWindows, windowZone } from "../../approvals/freezes/freeze-times.ts";
 import { asFreeze } from "../../approvals/freezes/manual-freezes.ts";
 import type { Match } from "../../core/policy/match.ts";
 import type { Freeze } from "../../core/policy/policy.ts";
@@ -14,7 +14,7 @@ import type { View } from "./read-freezes.ts";
 import { asTheyHold, snapshotOrRefusal } from "./read-freezes.ts";
 
 /** Lists current and upcoming freezes, from the policy and from people, soonest first. */
-export async function freezesKnown(
+export async function listFreezes(
   deps: View & Pick<Deps, "policy">,
   now: number,
 ): Promise<readonly FreezeTimes[] | Refusal> {
@@ -23,24 +23,24 @@ export async function freezesKnown(
   const configured = deps.policy().freezes.map((freeze) => timesOfConfigured(freeze, now));
   const persons = asTheyHold(seen).map((freeze): FreezeTimes => {
     const { name, reason, by } = freeze;
-    const times = { name, reason, by, scope: formatFrozenScope(freeze), ...allTimesOf(asFreeze(freeze), now) };
+    const times = { name, reason, by, scope: formatFrozenScope(freeze), ...freezeTimes(asFreeze(freeze), now) };
     const hasNoCluster = freeze.until > now && selectsNoCluster(freeze.scope, seen.clusters ?? []);
     return hasNoCluster ? { ...times, inForce: false, begins: null, hasNoCluster } : times;
   });
   return [...configured, ...persons]
     .filter((one) => one.inForce || one.begins !== null || one.hasNoCluster)
-    .sort(soonest);
+    .sort(bySoonest);
 }
 
 function timesOfConfigured(freeze: Freeze, now: number): FreezeTimes {
   const { name, reason, match } = freeze;
-  return { name, reason, by: null, scope: formatMatch(match), ...allTimesOf(freeze, now) };
+  return { name, reason, by: null, scope: formatMatch(match), ...freezeTimes(freeze, now) };
 }
 
-function allTimesOf(freeze: Freeze, now: number) {
+function freezeTimes(freeze: Freeze, now: number) {
   const { match, window } = freeze;
   const windows = hasTimeConditions(match) ? [] : upcomingWindows(window, now);
-  return { ...freezeScheduleOf(freeze, now), zone: zoneOf(window) ?? match.if?.zone ?? "UTC", windows };
+  return { ...freezeSchedule(freeze, now), zone: windowZone(window) ?? match.if?.zone ?? "UTC", windows };
 }
 
 function formatMatch(match: Match): string {
@@ -55,6 +55,6 @@ function formatMatch(match: Match): string {
   return [words, ...more].join("; ");
 }
 
-function soonest(a: FreezeTimes, b: FreezeTimes): number {
+function bySoonest(a: FreezeTimes, b: FreezeTimes): number {
   return (a.begins ?? 0) - (b.begins ?? 0) || (a.name < b.name ? -1 : 1);
 }

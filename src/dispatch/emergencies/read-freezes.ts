@@ -24,14 +24,14 @@ export async function snapshotOrRefusal(deps: View): Promise<FreezesSnapshot | R
     seen = await deps.freezesNow();
   } catch (error) {
     deps.log.error("freezes cannot be read", { error: error instanceof Error ? error : undefined });
-    return unknown("The bot can't read the list of freezes");
+    return refuseUnknownFreezes("The bot can't read the list of freezes");
   }
   const ageMs = deps.clock.now() - seen.asOf;
   if (ageMs <= freezesMaxAgeMs) return seen;
-  return unknown(`The bot last read the list of freezes ${Math.round(ageMs / 1_000)} s ago`);
+  return refuseUnknownFreezes(`The bot last read the list of freezes ${Math.round(ageMs / 1_000)} s ago`);
 }
 
-function unknown(why: string): Refusal {
+function refuseUnknownFreezes(why: string): Refusal {
   return refuse(
     "freezes-unknown",
     `Nothing was changed. ${why}, so a freeze may be in force.`,

@@ -18,19 +18,19 @@ import type { BreakGlassRecipients } from "./break-glass-recipients.ts";
 
 /** Runs in the transaction of the use. The jobs only remind; the review holds the deadline. */
 export async function openReview(tx: Tx, request: Request, rule: BreakGlass): Promise<Review> {
-  const glass = activeBreakGlassUse(request);
-  if (glass === null) throw new Error(`${request.id} was not opened by break-glass`);
+  const breakGlass = activeBreakGlassUse(request);
+  if (breakGlass === null) throw new Error(`${request.id} was not opened by break-glass`);
   const review: Review = {
-    id: `${request.id}:${glass.at}`,
+    id: `${request.id}:${breakGlass.at}`,
     revision: 1,
     request: request.id,
     title: request.plan.title,
-    by: glass.by,
-    reason: glass.reason,
-    at: glass.at,
-    dueAt: glass.at + rule.review.withinMs,
+    by: breakGlass.by,
+    reason: breakGlass.reason,
+    at: breakGlass.at,
+    dueAt: breakGlass.at + rule.review.withinMs,
     rule: rule.review,
-    concerned: concernedBy(request).map(({ human }) => human),
+    concerned: involvedPeople(request).map(({ human }) => human),
     verdicts: [],
     state: "open",
     remindedAt: null,
@@ -44,7 +44,7 @@ export async function openReview(tx: Tx, request: Request, rule: BreakGlass): Pr
 }
 
 /** The requester, the beneficiary and the authors: the same people who may never approve the request. */
-function concernedBy({ requester, beneficiary, authors }: Request): readonly PersonRef[] {
+function involvedPeople({ requester, beneficiary, authors }: Request): readonly PersonRef[] {
   return [requester, ...(beneficiary === undefined ? [] : [beneficiary]), ...authors];
 }
 
@@ -52,9 +52,9 @@ function concernedBy({ requester, beneficiary, authors }: Request): readonly Per
 export async function notifyBreakGlassUsed(
   tx: Tx,
   request: Request,
-  { review, to, untold }: BreakGlassRecipients & { readonly review: Review },
+  { review, to, notNotified }: BreakGlassRecipients & { readonly review: Review },
 ): Promise<void> {
-  await notifyEach(tx, review, { to, about: "used", message: alarmMessage(request, review, untold) });
+  await notifyEach(tx, review, { to, about: "used", message: alarmMessage(request, review, notNotified) });
 }
 
 interface ReviewNotification {
@@ -129,7 +129,7 @@ export async function reviewDue(deps: Deps, job: Job): Promise<void> {
   const isOverdue = deps.clock.now() >= review.dueAt;
   if (isOverdue ? review.overdueAt !== null : review.remindedAt !== null) return;
   const { group, escalateTo } = review.rule;
-  const people = await membersOf(deps, isOverdue ? [group, ...(escalateTo === null ? [] : [escalateTo])] : [group]);
+  const people = await lookUpMembers(deps, isOverdue ? [group, ...(escalateTo === null ? [] : [escalateTo])] : [group]);
   const channels = isOverdue ? await channelsNow(deps) : [];
   await deps.store.transact(async (tx) => {
     const now = await tx.reviews.get(id);
@@ -142,8 +142,8 @@ export async function reviewDue(deps: Deps, job: Job): Promise<void> {
     await notifyEach(tx, review, { to, about, message: dueMessage(review, about) });
     if (!isOverdue) return;
     const missing = review.rule.count - review.verdicts.length;
-    const says = `It still needs ${counted(missing, "review")}. Until then ${review.by.name} can't use break-glass.`;
-    const details = { review: id, usedBy: review.by.userId, missing, escalatedTo: escalateTo ?? group, says };
+    const message = `It still needs ${counted(missing, "review")}. Until then ${review.by.name} can't use break-glass.`;
+    const details = { review: id, usedBy: review.by.userId, missing, escalatedTo: escalateTo ?? group, says: message };
     const event = { ...plainEvent("review.overdue", { actor: null, details }), request: review.request };
     await appendAudit(tx, event, deps.channels.audit);
   });
@@ -155,7 +155,7 @@ function isConcerned(review: Review, userId: string): boolean {
 }
 
 /** People who can't be looked up get no direct message. The audit log and the channels still report it. */
-async function membersOf(deps: Deps, groups: readonly GroupName[]): Promise<readonly string[]> {
+async function lookUpMembers(deps: Deps, groups: readonly GroupName[]): Promise<readonly string[]> {
   const ids = new Set<string>();
   for (const group of groups) {
     const members = await deps.people.members(group);

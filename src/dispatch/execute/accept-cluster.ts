@@ -3,7 +3,7 @@
 import type { RequestId } from "../../core/ids.ts";
 import type { Tx } from "../../core/ports/store.ts";
 import type { AuditEvent } from "../../core/records/audit.ts";
-import { identitiesIn, withIdentity } from "../../core/records/cluster-identity.ts";
+import { parseIdentities, withIdentity } from "../../core/records/cluster-identity.ts";
 import { plainEvent } from "../audit-events.ts";
 
 export interface ClusterAcceptance {
@@ -20,7 +20,7 @@ export async function acceptCluster(
   record: (event: AuditEvent) => Promise<unknown>,
 ): Promise<void> {
   const { cluster, uid, by, request = null } = acceptance;
-  const all = identitiesIn(await tx.settings.get("cluster-identities"));
+  const all = parseIdentities(await tx.settings.get("cluster-identities"));
   const details = { cluster, uid, before: all.get(cluster)?.uid || null, by };
   const event = { ...plainEvent("cluster.accepted", { actor: null, details }), request };
   await record(event);

@@ -13,9 +13,9 @@ import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { normalizeForChange } from "../../kubernetes/normalise.ts";
 import type { Deps } from "../deps.ts";
 import type { ExecutionContext, ExecutionDeps } from "../handling.ts";
-import { privateIncidentOf } from "../privacy/of-request.ts";
+import { findPrivateIncident } from "../privacy/request-incident.ts";
 import { requestsLike, waitingStates } from "../request/duplicates.ts";
-import { isMadeIn, isRepeatable, isSameChange, reachesGoalOf } from "../request/same-change.ts";
+import { isMadeIn, isRepeatable, isSameChange, reachesSameGoal } from "../request/same-change.ts";
 import { transition } from "../request/transition.ts";
 import { actAs, planAgain } from "./context.ts";
 
@@ -28,11 +28,11 @@ const canBeDoneByAnother = (request: Request): boolean =>
  * `busy` while the other request's result is still being checked.
  */
 export async function endIfAlreadyDone(
-  acting: ExecutionContext,
+  execution: ExecutionContext,
   request: Request,
   again: Plan | Refusal,
 ): Promise<Request | Refusal | null> {
-  const { deps } = acting;
+  const { deps } = execution;
   const isUnchanged = !isRefusal(again) && again.digest === request.plan.digest;
   if (isUnchanged || !canBeDoneByAnother(request)) return null;
   const other = await lastToReach(deps, request);
@@ -41,8 +41,8 @@ export async function endIfAlreadyDone(
   if (!hasSameTerms && (await isTemporary(deps, request))) return null;
   const isReached =
     other === undefined
-      ? await isReachedOutside(acting, request, again)
-      : leavesNothingToDo(request, again) || (await areObjectsAsPlanned(acting, request));
+      ? await isReachedOutside(execution, request, again)
+      : leavesNothingToDo(request, again) || (await areObjectsAsPlanned(execution, request));
   if (!isReached) return null;
   const by = other === undefined ? null : await idToShow(deps, other, request);
   if (other?.state === "verifying")
@@ -55,7 +55,7 @@ async function lastToReach({ store }: Deps, request: Request): Promise<Request |
   return (await requestsLike(store.requests, request, states))
     .filter((one) => one.execution !== null && (one.endedAt ?? Infinity) >= request.createdAt)
     .toSorted((a, b) => (b.execution?.startedAt ?? 0) - (a.execution?.startedAt ?? 0))
-    .find((one) => reachesGoalOf(one, request));
+    .find((one) => reachesSameGoal(one, request));
 }
 
 /** Whether the request has an end, or writes a field that the bot will put back. An equal value then lasts for another time. */
@@ -72,7 +72,7 @@ async function isTemporary({ store }: Deps, { plan }: Request): Promise<boolean>
 }
 
 async function idToShow({ store }: Deps, other: Request, to: Request): Promise<RequestId | null> {
-  const hiding = await privateIncidentOf(store, other);
+  const hiding = await findPrivateIncident(store, other);
   return hiding === null || hiding.id === to.incident ? other.id : null;
 }
 
@@ -86,15 +86,19 @@ function leavesNothingToDo({ plan }: Request, again: Plan | Refusal): boolean {
 }
 
 /** `already-so` alone is not enough, except from Helm's verbs, which say it only of equal manifests and values. */
-async function isReachedOutside(acting: ExecutionContext, request: Request, again: Plan | Refusal): Promise<boolean> {
+async function isReachedOutside(
+  execution: ExecutionContext,
+  request: Request,
+  again: Plan | Refusal,
+): Promise<boolean> {
   if (!isRefusal(again) || again.code !== "already-so") return isRefusal(again) && again.code === "already-done";
-  return releaseIn(request.plan.changes) !== undefined || areObjectsAsPlanned(acting, request);
+  return releaseIn(request.plan.changes) !== undefined || areObjectsAsPlanned(execution, request);
 }
 
-async function areObjectsAsPlanned(acting: ExecutionContext, { plan }: Request): Promise<boolean> {
+async function areObjectsAsPlanned(execution: ExecutionContext, { plan }: Request): Promise<boolean> {
   const changes = objectChanges(plan.changes);
   if (changes.length === 0 || changes.length < plan.changes.length) return false;
-  for (const change of changes) if (!(await isObjectAsPlanned(acting, change))) return false;
+  for (const change of changes) if (!(await isObjectAsPlanned(execution, change))) return false;
   return true;
 }
 
@@ -108,7 +112,7 @@ async function isObjectAsPlanned({ clusters }: ExecutionContext, change: Preview
 
 async function waitingDuplicates(from: Pick<Tx, "requests"> | Deps["store"], done: Request) {
   const open = await requestsLike(from.requests, done, [...waitingStates, "approved"]);
-  return open.filter((one) => one.isUnreadable !== true && canBeDoneByAnother(one) && reachesGoalOf(done, one));
+  return open.filter((one) => one.isUnreadable !== true && canBeDoneByAnother(one) && reachesSameGoal(done, one));
 }
 
 /** Runs in the transaction that ends a request as done, so that a crash leaves no duplicate waiting. */
@@ -124,8 +128,8 @@ export async function endDuplicates(executing: ExecutionDeps, id: RequestId): Pr
   for (const request of done === null ? [] : await waitingDuplicates(store, done)) {
     // The approvers of a planned start want the state at that time.
     if ((request.plan.notBefore ?? 0) > executing.deps.clock.now()) continue;
-    const acting = await actAs(executing, request);
-    if (!isRefusal(acting)) await endIfAlreadyDone(acting, request, await planAgain(acting, request));
+    const execution = await actAs(executing, request);
+    if (!isRefusal(execution)) await endIfAlreadyDone(execution, request, await planAgain(execution, request));
   }
   return undefined;
 }

@@ -33,34 +33,36 @@ import { formatChangedPaths, sameChange, type WriteResult, writeChange } from ".
 const maxAttempts = 5;
 
 export async function applyChanges(
-  acting: ExecutionContext,
+  execution: ExecutionContext,
   request: Request,
-  of: {
+  input: {
     readonly holder: Holder;
     readonly maySend: MaySend;
     readonly mustLeave: MustLeave;
     readonly isJustClaimed?: true;
   },
 ): Promise<ApplyOutcome> {
-  const { holder, maySend, mustLeave } = of;
+  const { holder, maySend, mustLeave } = input;
   let current = request;
   for (const [index, change] of request.plan.changes.entries()) {
     const known = current.execution?.steps.find((step) => step.index === index);
     if (known?.state === "written" || known?.state === "found-done" || known?.state === "proposed") continue;
     // A step that failed before an interruption still fails after it.
     if (known?.state === "changed" || known?.state === "refused")
-      return { kind: "stopped", outcome: "failed", says: known.says };
+      return { kind: "stopped", outcome: "failed", message: known.says };
     if (mustLeave()) return { kind: "left" };
-    const awaited = known === undefined ? await awaitChangeBefore(acting, current, { index, holder, mustLeave }) : null;
-    if (awaited?.kind === "stopped") return { ...awaited, says: `${formatWrittenCount(current)} ${awaited.says}` };
+    const awaited =
+      known === undefined ? await awaitChangeBefore(execution, current, { index, holder, mustLeave }) : null;
+    if (awaited?.kind === "stopped")
+      return { ...awaited, message: `${formatWrittenCount(current)} ${awaited.message}` };
     if (awaited !== null) return awaited;
     // The claim has just read halts and freezes, and `send` reads them again right before its call.
-    const isChecked = of.isJustClaimed === true && index === 0 && change.kind === "object";
+    const isChecked = input.isJustClaimed === true && index === 0 && change.kind === "object";
     const refusal = known === undefined && !isChecked ? await maySend(current) : null;
-    if (refusal !== null) return { kind: "stopped", outcome: "failed", says: formatStopped(current, refusal) };
-    const unready = await beforeChange(acting, current, { index, holder, isResumed: known !== undefined });
+    if (refusal !== null) return { kind: "stopped", outcome: "failed", message: formatStopped(current, refusal) };
+    const unready = await beforeChange(execution, current, { index, holder, isResumed: known !== undefined });
     if (unready !== null) return unready;
-    const done = await applyChange(acting, current, { index, change, holder, known, maySend, mustLeave });
+    const done = await applyChange(execution, current, { index, change, holder, known, maySend, mustLeave });
     if (done.kind !== "stepped") return done;
     current = done.request;
   }
@@ -68,31 +70,31 @@ export async function applyChanges(
 }
 
 function applyChange(
-  acting: ExecutionContext,
+  execution: ExecutionContext,
   request: Request,
   one: ChangeStep<PlannedChange> & { readonly maySend: MaySend; readonly mustLeave: MustLeave },
-): Promise<Stepped> {
+): Promise<StepDone> {
   const { change, ...rest } = one;
   switch (change.kind) {
     case "object":
-      return applyObjectChange(withRoleOf(acting, change), request, { ...rest, change });
+      return applyObjectChange(withChangeRole(execution, change), request, { ...rest, change });
     case "setting":
-      return setSetting(acting, request, { ...rest, change });
+      return setSetting(execution, request, { ...rest, change });
     case "commit":
-      return commitInFeature(acting, request, { ...rest, change });
+      return commitInFeature(execution, request, { ...rest, change });
     case "procedure":
-      return executeInFeature(acting, request, { ...rest, change });
+      return executeInFeature(execution, request, { ...rest, change });
     case "release":
-      return applyReleaseChange(acting, request, { ...rest, change });
+      return applyReleaseChange(execution, request, { ...rest, change });
     case "effect":
-      return applyEffectChange(acting, request, { ...rest, change });
+      return applyEffectChange(execution, request, { ...rest, change });
   }
 }
 
-function withRoleOf(acting: ExecutionContext, { role }: PreviewedChange): ExecutionContext {
-  const { deps, requester: person } = acting;
-  if (role === undefined || isRefusal(person)) return acting;
-  return { ...acting, clusters: deps.clusters.as({ kind: "person", person, role }) };
+function withChangeRole(execution: ExecutionContext, { role }: PreviewedChange): ExecutionContext {
+  const { deps, requester: person } = execution;
+  if (role === undefined || isRefusal(person)) return execution;
+  return { ...execution, clusters: deps.clusters.as({ kind: "person", person, role }) };
 }
 
 const formatStopped = (request: Request, refusal: Refusal): string =>
@@ -107,13 +109,13 @@ function formatWrittenCount(request: Request): string {
   return done === 0 ? "Nothing was written." : `${done} of ${all} changes were written, ${all - done} were not.`;
 }
 
-type Stepped = { readonly kind: "stepped"; readonly request: Request } | { readonly kind: "left" } | CutShort;
+type StepDone = { readonly kind: "stepped"; readonly request: Request } | { readonly kind: "left" } | CutShort;
 
 async function applyObjectChange(
-  acting: ExecutionContext,
+  execution: ExecutionContext,
   request: Request,
   one: ChangeStep<PreviewedChange> & { readonly maySend: MaySend; readonly mustLeave: MustLeave },
-): Promise<Stepped> {
+): Promise<StepDone> {
   let { change } = one;
   let known = one.known;
   let reached = request;
@@ -121,39 +123,39 @@ async function applyObjectChange(
   for (let attempt = 1; attempt <= maxAttempts; attempt += 1) {
     if (attempt > 1 && one.mustLeave()) return { kind: "left" };
     if (known !== undefined) {
-      const looked = await resolveUnknownOutcome(acting, reached, { ...one, change });
+      const looked = await resolveUnknownOutcome(execution, reached, { ...one, change });
       if (looked.kind !== "not-done") return looked;
       const refusal = await one.maySend(reached);
-      if (refusal !== null) return refused(acting, reached, one, `Not sent again: ${refusal.message}`);
+      if (refusal !== null) return handleRefusal(execution, reached, one, `Not sent again: ${refusal.message}`);
     }
-    const sent = await send(acting, reached, { ...one, change });
+    const sent = await send(execution, reached, { ...one, change });
     if (sent.kind === "stopped" || sent.kind === "lost") return sent;
     reached = sent.request;
     const { result } = sent;
     if (result.kind === "turned-away") {
-      const waited = await retries.wait(acting, reached, one, result);
+      const waited = await retries.wait(execution, reached, one, result);
       if (waited.kind === "left" || waited.kind === "lost") return waited;
-      if (waited.kind === "none") return refused(acting, reached, one, waited.says);
+      if (waited.kind === "none") return handleRefusal(execution, reached, one, waited.message);
       attempt -= 1;
       continue;
     }
     if (result.kind !== "stale" && result.kind !== "unknown")
-      return settle(acting, reached, { ...one, change }, result);
+      return settle(execution, reached, { ...one, change }, result);
     if (result.kind === "unknown") {
-      const marked = await recordChangeStep(acting, reached, one, { state: "unknown", says: result.says });
+      const marked = await recordChangeStep(execution, reached, one, { state: "unknown", says: result.says });
       if (isRefusal(marked)) return lostOrHalted(marked);
       known = marked.execution?.steps.find((step) => step.index === one.index);
       continue;
     }
     // The name may be taken by the first call, which arrived late after all.
     if (known !== undefined && change.operation === "create") continue;
-    const again = isEviction(change.call) ? change : await changeAgain(acting, reached, change);
-    if (isRefusal(again)) return refused(acting, reached, one, again.message);
+    const again = isEviction(change.call) ? change : await changeAgain(execution, reached, change);
+    if (isRefusal(again)) return handleRefusal(execution, reached, one, again.message);
     change = again;
     known = undefined;
   }
-  return refused(
-    acting,
+  return handleRefusal(
+    execution,
     reached,
     one,
     `${fullName(change.object)} kept changing at the same time. Nothing was written after ${maxAttempts} attempts.`,
@@ -165,22 +167,22 @@ type Answered = Exclude<WriteResult, { kind: "late" | "forbidden" }>;
 type Sent = { readonly kind: "sent"; readonly request: Request; readonly result: Answered } | CutShort;
 
 /** The intent is durable before the call; a lease that is over by then sends nothing. */
-async function send(acting: ExecutionContext, request: Request, one: ChangeStep<PreviewedChange>): Promise<Sent> {
-  const { deps } = acting;
+async function send(execution: ExecutionContext, request: Request, one: ChangeStep<PreviewedChange>): Promise<Sent> {
+  const { deps } = execution;
   const { holder, change } = one;
   const heartbeat = { kind: "heartbeat", ...holder, leaseMs } as const;
   const renewing = { ...one, followedBy: [heartbeat] };
-  const intended = await recordChangeStep(acting, request, renewing, {
+  const intended = await recordChangeStep(execution, request, renewing, {
     state: "intended",
     says: `${change.call.method} ${change.call.path}`,
   });
-  if (isRefusal(intended) && intended.code === "halted") return stoppedBefore(acting, request, one, intended);
+  if (isRefusal(intended) && intended.code === "halted") return stoppedBefore(execution, request, one, intended);
   const isRepeated = isRefusal(intended) && intended.code === "already-so";
   const held = isRepeated ? await transition(deps, request.id, heartbeat) : intended;
   if (isRefusal(held)) return lostOrHalted(held);
-  const cluster = acting.clusters.get(change.object.cluster);
+  const cluster = execution.clusters.get(change.object.cluster);
   if (cluster === null)
-    return { kind: "stopped", outcome: "failed", says: `Cluster ${change.object.cluster} is no longer configured.` };
+    return { kind: "stopped", outcome: "failed", message: `Cluster ${change.object.cluster} is no longer configured.` };
   const leaseUntil = held.execution?.leaseUntil ?? 0;
   const unstablePaths = clusterConfig(deps, change.object.cluster)?.unstablePaths ?? [];
   const result = await writeChange({
@@ -194,36 +196,36 @@ async function send(acting: ExecutionContext, request: Request, one: ChangeStep<
       return refusal ?? (deps.clock.now() + writeDeadlineMs <= leaseUntil ? null : "late");
     },
   });
-  if (result.kind === "late") return { kind: "lost", says: "the lease ran out before the call was sent" };
-  if (result.kind === "forbidden") return stoppedBefore(acting, held, one, result.refusal);
+  if (result.kind === "late") return { kind: "lost", message: "the lease ran out before the call was sent" };
+  if (result.kind === "forbidden") return stoppedBefore(execution, held, one, result.refusal);
   return { kind: "sent", request: held, result };
 }
 
 /** The call has become forbidden. If its intent is recorded, this records that it was not sent. */
 async function stoppedBefore(
-  acting: ExecutionContext,
+  execution: ExecutionContext,
   request: Request,
   one: ChangeStep<PreviewedChange>,
   refusal: Refusal,
 ): Promise<CutShort> {
   const isKnown = request.execution?.steps.some(({ index }) => index === one.index) === true;
   const unsent = isKnown
-    ? await recordChangeStep(acting, request, one, { state: "refused", says: `Not sent: ${refusal.message}` })
+    ? await recordChangeStep(execution, request, one, { state: "refused", says: `Not sent: ${refusal.message}` })
     : request;
   if (isRefusal(unsent)) return lostOrHalted(unsent);
-  return { kind: "stopped", outcome: "failed", says: formatStopped(unsent, refusal) };
+  return { kind: "stopped", outcome: "failed", message: formatStopped(unsent, refusal) };
 }
 
 async function settle(
-  acting: ExecutionContext,
+  execution: ExecutionContext,
   request: Request,
   one: ChangeStep<PreviewedChange>,
   result: Exclude<Answered, { kind: "stale" | "unknown" | "turned-away" }>,
-): Promise<Stepped> {
+): Promise<StepDone> {
   if (result.kind === "refused")
-    return refused(acting, request, one, `${result.refusal.message} ${result.refusal.hint}`);
+    return handleRefusal(execution, request, one, `${result.refusal.message} ${result.refusal.hint}`);
   if (result.kind === "gone") {
-    const step = await recordChangeStep(acting, request, one, {
+    const step = await recordChangeStep(execution, request, one, {
       state: "found-done",
       says: "The pod has gone by itself.",
     });
@@ -231,38 +233,52 @@ async function settle(
   }
   const { resourceVersion, auditId } = result;
   if (result.kind === "written") {
-    const says = isEviction(one.change.call) ? "Evicted." : writtenAsApproved;
+    const text = isEviction(one.change.call) ? "Evicted." : writtenAsApproved;
     const isLast = one.index === request.plan.changes.length - 1 && !needsFinishing(one.change);
     const ending = { ...one, followedBy: isLast ? untilVerifying(one.holder) : [] };
-    const step = await recordChangeStep(acting, request, ending, { state: "written", says, resourceVersion, auditId });
+    const step = await recordChangeStep(execution, request, ending, {
+      state: "written",
+      says: text,
+      resourceVersion,
+      auditId,
+    });
     if (isRefusal(step)) return lostOrHalted(step);
-    await finishChange(acting, request, one);
+    await finishChange(execution, request, one);
     return { kind: "stepped", request: step };
   }
-  const says = formatChangedPaths(one.change, result.paths);
-  const step = await recordChangeStep(acting, request, one, { state: "changed", says, resourceVersion, auditId });
-  return isRefusal(step) ? lostOrHalted(step) : { kind: "stopped", outcome: "failed", says };
+  const message = formatChangedPaths(one.change, result.paths);
+  const step = await recordChangeStep(execution, request, one, {
+    state: "changed",
+    says: message,
+    resourceVersion,
+    auditId,
+  });
+  return isRefusal(step) ? lostOrHalted(step) : { kind: "stopped", outcome: "failed", message };
 }
 
-async function refused(
-  acting: ExecutionContext,
+async function handleRefusal(
+  execution: ExecutionContext,
   request: Request,
   one: ChangeStep<PreviewedChange>,
-  says: string,
-): Promise<Stepped> {
-  const step = await recordChangeStep(acting, request, one, { state: "refused", says });
+  message: string,
+): Promise<StepDone> {
+  const step = await recordChangeStep(execution, request, one, { state: "refused", says: message });
   if (isRefusal(step)) return lostOrHalted(step);
   const others = request.plan.changes.length > 1 ? ` ${formatWrittenCount(step)}` : "";
-  return { kind: "stopped", outcome: "failed", says: `Stopped at ${fullName(one.change.object)}: ${says}${others}` };
+  return {
+    kind: "stopped",
+    outcome: "failed",
+    message: `Stopped at ${fullName(one.change.object)}: ${message}${others}`,
+  };
 }
 
 /** Replans after a conflict, and goes on only if the change means exactly what was approved. */
 async function changeAgain(
-  acting: ExecutionContext,
+  execution: ExecutionContext,
   request: Request,
   approved: PreviewedChange,
 ): Promise<PreviewedChange | Refusal> {
-  const plan = await planAgain(acting, request);
+  const plan = await planAgain(execution, request);
   if (isRefusal(plan)) return plan;
   const name = fullName(approved.object);
   const again = objectChanges(plan.changes).find((change) => fullName(change.object) === name);
@@ -271,6 +287,6 @@ async function changeAgain(
     kind: "refusal",
     code: "plan-drifted",
     message: `${name} changed after the approval, so the approved change no longer fits. Nothing was written to it.`,
-    hint: formatRequestAgainHint(acting.deps.verbs, request),
+    hint: formatRequestAgainHint(execution.deps.verbs, request),
   };
 }

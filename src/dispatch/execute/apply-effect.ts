@@ -13,11 +13,11 @@ import type { ChangeStep, CutShort, ExecutionDeps } from "../handling.ts";
 import { transition } from "../request/transition.ts";
 import type { MaySend } from "./context.ts";
 import { leaseMs, writeDeadlineMs } from "./context.ts";
-import { effectOf } from "./effects.ts";
+import { openEffect } from "./effects.ts";
 import { checkMayWrite } from "./may-write.ts";
 import { lostOrHalted, recordChangeStep } from "./step.ts";
 
-type Stepped = { readonly kind: "stepped"; readonly request: Request } | CutShort;
+type StepDone = { readonly kind: "stepped"; readonly request: Request } | CutShort;
 type EffectStep = ChangeStep<EffectChange> & { readonly maySend: MaySend };
 
 const maxAttempts = 3;
@@ -25,29 +25,34 @@ const maxAttempts = 3;
 const settleMs = 2 * writeDeadlineMs;
 
 /** Sends once per recorded intent. Resends only if the effect allows it, and only after reading the current state. */
-export async function applyEffectChange(executing: ExecutionDeps, request: Request, one: EffectStep): Promise<Stepped> {
-  const effect = effectOf(executing.deps, request, one);
-  if (isRefusal(effect)) return refused(executing, request, one, effect.message);
+export async function applyEffectChange(
+  executing: ExecutionDeps,
+  request: Request,
+  step: EffectStep,
+): Promise<StepDone> {
+  const effect = openEffect(executing.deps, request, step);
+  if (isRefusal(effect)) return handleRefusal(executing, request, step, effect.message);
   let reached = request;
-  let isUnknown = one.known !== undefined;
+  let isUnknown = step.known !== undefined;
   for (let attempt = 1; attempt <= maxAttempts; attempt += 1) {
-    const looked = await inspectBeforeSend(executing, reached, { ...one, effect, isUnknown });
+    const looked = await inspectBeforeSend(executing, reached, { ...step, effect, isUnknown });
     if (looked.kind !== "to-send") return looked;
     reached = looked.request;
-    const sent = await send(executing, reached, { ...one, effect });
+    const sent = await send(executing, reached, { ...step, effect });
     if (sent.kind !== "sent") return sent;
     reached = sent.request;
-    if (sent.outcome.kind === "done") return written(executing, reached, one, sent.outcome.says ?? "Done as approved.");
-    if (sent.outcome.kind === "refused") return refused(executing, reached, one, sent.outcome.refusal.message);
-    const marked = await recordChangeStep(executing, reached, one, { state: "unknown", says: sent.outcome.says });
+    if (sent.outcome.kind === "done")
+      return recordWritten(executing, reached, step, sent.outcome.says ?? "Done as approved.");
+    if (sent.outcome.kind === "refused") return handleRefusal(executing, reached, step, sent.outcome.refusal.message);
+    const marked = await recordChangeStep(executing, reached, step, { state: "unknown", says: sent.outcome.says });
     if (isRefusal(marked)) return lostOrHalted(marked);
     reached = marked;
     isUnknown = true;
   }
-  return unknown(one.change, `${maxAttempts} attempts had no clear outcome`);
+  return unknownOutcome(step.change, `${maxAttempts} attempts had no clear outcome`);
 }
 
-type Looked = { readonly kind: "to-send"; readonly request: Request } | Stepped;
+type Looked = { readonly kind: "to-send"; readonly request: Request } | StepDone;
 
 /** Reads the current state: done, as approved and so ready to send, or changed in a way that nobody approved. */
 async function inspectBeforeSend(
@@ -65,23 +70,25 @@ async function inspectBeforeSend(
     if (isRefusal(alive)) return lostOrHalted(alive);
     await executing.deps.clock.wait(settleMs);
   }
-  const now = await effect.look();
-  if (isRefusal(now)) return isUnknown ? unknown(change, now.message) : refused(executing, request, one, now.message);
+  const now = await effect.readState();
+  if (isRefusal(now))
+    return isUnknown ? unknownOutcome(change, now.message) : handleRefusal(executing, request, one, now.message);
   const isSo = now === "done" || now === "stays" || typeof now === "object";
   if (isUnknown && isSo) return foundDone(executing, request, one);
-  if (typeof now === "object") return written(executing, request, one, `It stays as it is: ${now.stays}.`);
-  if (now === "stays") return written(executing, request, one, "It stays as it is.");
-  if (now !== "undone") return refused(executing, request, one, `${nameOf(change)} changed since it was looked at.`);
+  if (typeof now === "object") return recordWritten(executing, request, one, `It stays as it is: ${now.stays}.`);
+  if (now === "stays") return recordWritten(executing, request, one, "It stays as it is.");
+  if (now !== "undone")
+    return handleRefusal(executing, request, one, `${changeName(change)} changed since it was looked at.`);
   if (!isUnknown) return { kind: "to-send", request };
-  const step = stepOf(request, one.index);
-  if (isOnlyAnswered(change) && step?.state === "unknown") return unknown(change, step.says);
-  if (effect.again === "never") return unknown(change, "what was sent may still come");
+  const step = findStep(request, one.index);
+  if (isOnlyAnswered(change) && step?.state === "unknown") return unknownOutcome(change, step.says);
+  if (effect.retry === "never") return unknownOutcome(change, "what was sent may still come");
   const refusal = await one.maySend(request);
-  if (refusal !== null) return refused(executing, request, one, `Not sent again: ${refusal.message}`);
+  if (refusal !== null) return handleRefusal(executing, request, one, `Not sent again: ${refusal.message}`);
   return { kind: "to-send", request };
 }
 
-type Answered = { readonly kind: "sent"; readonly request: Request; readonly outcome: SendOutcome } | Stepped;
+type Answered = { readonly kind: "sent"; readonly request: Request; readonly outcome: SendOutcome } | StepDone;
 
 async function send(
   executing: ExecutionDeps,
@@ -91,7 +98,7 @@ async function send(
   const { change, effect, holder } = one;
   const { deps } = executing;
   const alive = await transition(deps, request.id, { kind: "heartbeat", ...holder, leaseMs });
-  if (isRefusal(alive)) return { kind: "lost", says: alive.message };
+  if (isRefusal(alive)) return { kind: "lost", message: alive.message };
   const intended = await recordChangeStep(executing, request, one, {
     state: "intended",
     says: effectView(change).sends,
@@ -99,18 +106,23 @@ async function send(
   if (isRefusal(intended) && intended.code !== "already-so") return lostOrHalted(intended);
   const held = isRefusal(intended) ? alive : intended;
   const forbids = await checkMayWrite(deps, held, { throughFreezes: goesThroughFreezes(deps, held) });
-  if (forbids !== null) return refused(executing, held, one, `Not sent: ${forbids.message}`);
+  if (forbids !== null) return handleRefusal(executing, held, one, `Not sent: ${forbids.message}`);
   if (deps.clock.now() + writeDeadlineMs > (held.execution?.leaseUntil ?? 0))
-    return { kind: "lost", says: "the lease ran out before the call was sent" };
+    return { kind: "lost", message: "the lease ran out before the call was sent" };
   return { kind: "sent", request: held, outcome: await effect.send(writeDeadlineMs, deps.clock.now()) };
 }
 
-async function written(executing: ExecutionDeps, request: Request, one: EffectStep, says: string): Promise<Stepped> {
-  const step = await recordChangeStep(executing, request, one, { state: "written", says });
+async function recordWritten(
+  executing: ExecutionDeps,
+  request: Request,
+  one: EffectStep,
+  text: string,
+): Promise<StepDone> {
+  const step = await recordChangeStep(executing, request, one, { state: "written", says: text });
   return isRefusal(step) ? lostOrHalted(step) : { kind: "stepped", request: step };
 }
 
-async function foundDone(executing: ExecutionDeps, request: Request, one: EffectStep): Promise<Stepped> {
+async function foundDone(executing: ExecutionDeps, request: Request, one: EffectStep): Promise<StepDone> {
   const step = await recordChangeStep(executing, request, one, {
     state: "found-done",
     says: "Already done when checked.",
@@ -118,25 +130,30 @@ async function foundDone(executing: ExecutionDeps, request: Request, one: Effect
   return isRefusal(step) ? lostOrHalted(step) : { kind: "stepped", request: step };
 }
 
-async function refused(executing: ExecutionDeps, request: Request, one: EffectStep, says: string): Promise<Stepped> {
-  const step = await recordChangeStep(executing, request, one, { state: "refused", says });
+async function handleRefusal(
+  executing: ExecutionDeps,
+  request: Request,
+  one: EffectStep,
+  text: string,
+): Promise<StepDone> {
+  const step = await recordChangeStep(executing, request, one, { state: "refused", says: text });
   if (isRefusal(step)) return lostOrHalted(step);
-  return { kind: "stopped", outcome: "failed", says: `Stopped at ${nameOf(one.change)}: ${says}` };
+  return { kind: "stopped", outcome: "failed", message: `Stopped at ${changeName(one.change)}: ${text}` };
 }
 
-function unknown(change: EffectChange, why: string): CutShort {
-  const says = `Outcome unknown for ${nameOf(change)}: ${why}. Check it before you request it again.`;
-  return { kind: "stopped", outcome: "unknown", says };
+function unknownOutcome(change: EffectChange, why: string): CutShort {
+  const message = `Outcome unknown for ${changeName(change)}: ${why}. Check it before you request it again.`;
+  return { kind: "stopped", outcome: "unknown", message };
 }
 
-const nameOf = (change: EffectChange): string => effectView(change).name;
+const changeName = (change: EffectChange): string => effectView(change).name;
 
-const stepOf = ({ execution }: Request, index: number): StepRecord | undefined =>
+const findStep = ({ execution }: Request, index: number): StepRecord | undefined =>
   execution?.steps.findLast((step) => step.index === index);
 
-function answered(step: StepRecord | undefined): GoalOutcome {
-  if (step?.state !== "written") return { kind: "aborted", says: "no answer was recorded" };
-  return { kind: "reached", says: `${step.says} ${notReadBack}` };
+function answeredOutcome(step: StepRecord | undefined): GoalOutcome {
+  if (step?.state !== "written") return { kind: "aborted", message: "no answer was recorded" };
+  return { kind: "reached", message: `${step.says} ${notReadBack}` };
 }
 
 /** A system may be slow to show what it has taken. */
@@ -150,19 +167,19 @@ export async function watchEffect(
 ): Promise<GoalOutcome> {
   const change = request.plan.changes[goal.change];
   if (change?.kind !== "effect") throw new Error(`change ${goal.change} of ${request.id} is in no outside system`);
-  if (isOnlyAnswered(change)) return answered(stepOf(request, goal.change));
-  const effect = effectOf(deps, request, { change, index: goal.change });
-  if (isRefusal(effect)) return { kind: "aborted", says: effect.message };
+  if (isOnlyAnswered(change)) return answeredOutcome(findStep(request, goal.change));
+  const effect = openEffect(deps, request, { change, index: goal.change });
+  if (isRefusal(effect)) return { kind: "aborted", message: effect.message };
   if (effect.follow !== undefined)
-    return effect.follow(signal, progress, { says: stepOf(request, goal.change)?.says ?? "", clock: deps.clock });
+    return effect.follow(signal, progress, { answer: findStep(request, goal.change)?.says ?? "", clock: deps.clock });
   const { reached } = effectView(change);
   let last = "nothing was asked";
   const outcome = await poll<GoalOutcome>({ clock: deps.clock, signal, intervalMs }, async () => {
-    const now = await effect.look();
+    const now = await effect.readState();
     if (now === "done" || now === "stays" || (typeof now === "object" && "stays" in now))
-      return { kind: "reached", says: `${reached}.` };
+      return { kind: "reached", message: `${reached}.` };
     last = isRefusal(now) ? now.message : `not yet so: ${reached}`;
     return null;
   });
-  return outcome ?? { kind: "aborted", says: last };
+  return outcome ?? { kind: "aborted", message: last };
 }

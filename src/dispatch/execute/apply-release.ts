@@ -14,41 +14,42 @@ import { leaseMs } from "./context.ts";
 import { checkMayWrite } from "./may-write.ts";
 import { lostOrHalted, recordChangeStep } from "./step.ts";
 
-type Stepped = { readonly kind: "stepped"; readonly request: Request } | CutShort;
+type StepDone = { readonly kind: "stepped"; readonly request: Request } | CutShort;
 type ReleaseStep = ChangeStep<ReleaseChange> & { readonly maySend: MaySend };
-type Found = { readonly kind: "done" | "absent" | "failed" | "unknown"; readonly says: string };
+type ReleaseOutcome = { readonly kind: "done" | "absent" | "failed" | "unknown"; readonly message: string };
 
 /** Longer than a Helm call may take, so that none is running when another replica takes over. */
 const runLeaseMs = 3 * leaseMs;
 
 export async function applyReleaseChange(
-  acting: ExecutionContext,
+  execution: ExecutionContext,
   request: Request,
-  one: ReleaseStep,
-): Promise<Stepped> {
-  const { change, known } = one;
-  const end = (found: Found) => ended(acting, request, { ...one, found });
-  const helm = await acting.clusters.get(change.cluster)?.helm(acting.deps.manifests);
-  if (helm === undefined) return end({ kind: "unknown", says: `Cluster ${change.cluster} is no longer configured.` });
+  step: ReleaseStep,
+): Promise<StepDone> {
+  const { change, known } = step;
+  const end = (found: ReleaseOutcome) => recordEnd(execution, request, { ...step, found });
+  const helm = await execution.clusters.get(change.cluster)?.helm(execution.deps.manifests);
+  if (helm === undefined)
+    return end({ kind: "unknown", message: `Cluster ${change.cluster} is no longer configured.` });
   if (known !== undefined) {
     const found = await inspectRelease(helm, change, request.id);
     if (found.kind !== "absent") return end(found);
     // Only a new revision's name makes a second run harmless.
-    if (change.action === "test") return end({ kind: "unknown", says: "The tests were interrupted." });
-    const refusal = await one.maySend(request);
-    if (refusal !== null) return end({ kind: "absent", says: `Not run again: ${refusal.message}` });
+    if (change.action === "test") return end({ kind: "unknown", message: "The tests were interrupted." });
+    const refusal = await step.maySend(request);
+    if (refusal !== null) return end({ kind: "absent", message: `Not run again: ${refusal.message}` });
   }
-  const says = `helm ${change.action} at revision ${change.from.revision}`;
-  const intended = await recordChangeStep(acting, request, one, { state: "intended", says });
+  const message = `helm ${change.action} at revision ${change.from.revision}`;
+  const intended = await recordChangeStep(execution, request, step, { state: "intended", says: message });
   if (isRefusal(intended) && intended.code !== "already-so") return lostOrHalted(intended);
-  return end(await runUnderLease(acting, request, { ...one, helm }));
+  return end(await runUnderLease(execution, request, { ...step, helm }));
 }
 
 async function runUnderLease(
   { deps }: ExecutionContext,
   request: Request,
   { change, holder, helm }: ReleaseStep & { readonly helm: Helm },
-): Promise<Found> {
+): Promise<ReleaseOutcome> {
   const renew = () => transition(deps, request.id, { kind: "heartbeat", ...holder, leaseMs: runLeaseMs });
   const checkBeforeSend = async (): Promise<string | null> => {
     const held = await renew();
@@ -66,50 +67,53 @@ async function runUnderLease(
     const run = { requestId: request.id, requester: formatRequester(request.requester), checkBeforeSend };
     const error = await helm.run(change, run, chartRepositoriesFor(deps.systems, change.cluster));
     const found = await inspectRelease(helm, change, request.id);
-    return error === null ? found : { ...found, says: `${found.says} Helm says: ${error}.` };
+    return error === null ? found : { ...found, message: `${found.message} Helm says: ${error}.` };
   } finally {
     over.abort();
     await beating;
   }
 }
 
-export async function inspectRelease(helm: Helm, change: ReleaseChange, requestId: string): Promise<Found> {
+export async function inspectRelease(helm: Helm, change: ReleaseChange, requestId: string): Promise<ReleaseOutcome> {
   const history = await helm.history(change);
-  if (isRefusal(history)) return { kind: "unknown", says: history.message };
+  if (isRefusal(history)) return { kind: "unknown", message: history.message };
   const revision = revisionAfter(change);
   const head = history.find((one) => one.revision === revision);
   // Helm drops the request's annotation when it supersedes a revision.
-  if ((history[0]?.revision ?? 0) > revision) return { kind: "unknown", says: "Somebody stored a later revision." };
+  if ((history[0]?.revision ?? 0) > revision) return { kind: "unknown", message: "Somebody stored a later revision." };
   if (head === undefined || head.request !== requestId)
-    return { kind: "absent", says: "Helm stored nothing for this request." };
-  const says = `Revision ${revision} is ${head.status}.`;
+    return { kind: "absent", message: "Helm stored nothing for this request." };
+  const message = `Revision ${revision} is ${head.status}.`;
   if (head.status !== "deployed")
-    return { kind: isPending(head.status) ? "unknown" : "failed", says: `${says} Some objects may have changed.` };
-  if (change.action !== "test") return { kind: "done", says };
+    return {
+      kind: isPending(head.status) ? "unknown" : "failed",
+      message: `${message} Some objects may have changed.`,
+    };
+  if (change.action !== "test") return { kind: "done", message };
   const content = await helm.content(head);
-  if (isRefusal(content)) return { kind: "unknown", says: content.message };
+  if (isRefusal(content)) return { kind: "unknown", message: content.message };
   const phases = content.hooks.filter(({ events }) => events.includes("test")).map(({ phase }) => phase);
-  if (phases.every((phase) => phase === "Succeeded")) return { kind: "done", says: "All tests passed." };
+  if (phases.every((phase) => phase === "Succeeded")) return { kind: "done", message: "All tests passed." };
   // Beside a test that still runs, a failure may be that of an earlier run.
   const hasFailed = phases.includes("Failed") && !phases.includes("Running");
   return hasFailed
-    ? { kind: "failed", says: "A test failed." }
-    : { kind: "unknown", says: "The tests did not finish." };
+    ? { kind: "failed", message: "A test failed." }
+    : { kind: "unknown", message: "The tests did not finish." };
 }
 
-async function ended(
-  acting: ExecutionContext,
+async function recordEnd(
+  execution: ExecutionContext,
   request: Request,
-  one: ReleaseStep & { readonly found: Found },
-): Promise<Stepped> {
-  const { kind, says } = one.found;
+  one: ReleaseStep & { readonly found: ReleaseOutcome },
+): Promise<StepDone> {
+  const { kind, message } = one.found;
   const done = one.known === undefined ? "written" : "found-done";
   const state = ({ done, absent: "refused", failed: "changed", unknown: "unknown" } as const)[kind];
-  const step = await recordChangeStep(acting, request, one, { state, says });
+  const step = await recordChangeStep(execution, request, one, { state, says: message });
   if (isRefusal(step) && step.code !== "already-so") return lostOrHalted(step);
   if (kind === "done") return { kind: "stepped", request: isRefusal(step) ? request : step };
-  const whole = `${says} Check it: \`/ops helm status ${formatReleaseArgs(one.change)}\``;
+  const whole = `${message} Check it: \`/ops helm status ${formatReleaseArgs(one.change)}\``;
   return kind === "unknown"
-    ? { kind: "stopped", outcome: "unknown", says: `Not confirmed. ${whole}` }
-    : { kind: "stopped", outcome: "failed", says: whole };
+    ? { kind: "stopped", outcome: "unknown", message: `Not confirmed. ${whole}` }
+    : { kind: "stopped", outcome: "failed", message: whole };
 }

@@ -20,44 +20,44 @@ const everyMs = 500;
 
 /** Returns null once the change before `index` has taken effect, or if it awaits nothing. It only reads, so it can be repeated after a crash. */
 export async function awaitChangeBefore(
-  acting: ExecutionContext,
+  execution: ExecutionContext,
   request: Request,
   { index, holder, mustLeave }: { readonly index: number; readonly holder: Holder; readonly mustLeave: MustLeave },
 ): Promise<ApplyOutcome | null> {
   const change = request.plan.changes[index - 1];
   if (change?.kind !== "object" || change.awaits === undefined) return null;
-  const { deps } = acting;
+  const { deps } = execution;
   // From the start, so that a restart does not begin the wait again.
   const until = (request.execution?.startedAt ?? 0) + index * withinMs;
   for (let renewAt = 0; !mustLeave(); await deps.clock.wait(everyMs)) {
     if (deps.clock.now() >= renewAt) {
-      const says = `waiting for ${fullName(change.object)}`;
-      const alive = await transition(deps, request.id, { kind: "heartbeat", ...holder, leaseMs, says });
-      if (isRefusal(alive)) return { kind: "lost", says: alive.message };
+      const message = `waiting for ${fullName(change.object)}`;
+      const alive = await transition(deps, request.id, { kind: "heartbeat", ...holder, leaseMs, message });
+      if (isRefusal(alive)) return { kind: "lost", message: alive.message };
       renewAt = deps.clock.now() + leaseMs / 4;
     }
-    const { kind, says } = await look(acting, change);
+    const { kind, message } = await readStatus(execution, change);
     if (kind === "succeeded") return null;
-    if (kind === "failed") return { kind: "stopped", outcome: "failed", says };
+    if (kind === "failed") return { kind: "stopped", outcome: "failed", message };
     if (deps.clock.now() >= until) {
-      const late = `${says} The bot waits ${formatDuration(index * withinMs)} for that. The controller may still act on it.`;
-      return { kind: "stopped", outcome: "failed", says: late };
+      const late = `${message} The bot waits ${formatDuration(index * withinMs)} for that. The controller may still act on it.`;
+      return { kind: "stopped", outcome: "failed", message: late };
     }
   }
   return { kind: "left" };
 }
 
-async function look(
+async function readStatus(
   { clusters }: ExecutionContext,
   { object: ref, awaits }: ObjectChange,
-): Promise<Pick<JobStatus, "kind" | "says">> {
+): Promise<Pick<JobStatus, "kind" | "message">> {
   const cluster = clusters.get(ref.cluster);
   if (cluster === null || awaits?.judge !== fluxFetch.name)
-    return { kind: "failed", says: `This bot can't check ${fullName(ref)}.` };
+    return { kind: "failed", message: `This bot can't check ${fullName(ref)}.` };
   const object = await cluster.readToWrite(ref);
   if (isRefusal(object))
-    return { kind: object.code === "cluster-unreachable" ? "running" : "failed", says: object.message };
+    return { kind: object.code === "cluster-unreachable" ? "running" : "failed", message: object.message };
   if (object === null || textAt(object, "metadata", "uid") !== ref.uid)
-    return { kind: "failed", says: `${fullName(ref)} was deleted.` };
+    return { kind: "failed", message: `${fullName(ref)} was deleted.` };
   return fluxFetch.read(object, awaits.expected);
 }

@@ -1,6 +1,6 @@
 // Types, timeouts and functions that the steps of an execution share.
 
-import { roleOf } from "../../core/kube/role.ts";
+import { roleForVerb } from "../../core/kube/role.ts";
 import type { Person } from "../../core/person.ts";
 import type { Clusters } from "../../core/ports/clusters.ts";
 import { helmUpgradeVerb, releaseIn } from "../../core/records/helm.ts";
@@ -9,9 +9,9 @@ import type { Request } from "../../core/records/request.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import type { CommandContext } from "../../core/verbs/context.ts";
 import { checkUndoAgain } from "../auto-undo/as-approved.ts";
-import { checkSamePerson, requesterOf } from "../decide/requester.ts";
+import { checkSamePerson, lookUpRequester } from "../decide/requester.ts";
 import type { ExecutionContext, ExecutionDeps } from "../handling.ts";
-import { verbOf } from "../hooks.ts";
+import { findVerb } from "../hooks.ts";
 import { invokeAgain } from "../parse/invoke-again.ts";
 import { preparePlan } from "../plan/prepare.ts";
 import { ReadsOnce } from "../plan/reads-once.ts";
@@ -34,7 +34,7 @@ export type JobOutcome = { readonly kind: "done" } | { readonly kind: "later"; r
  */
 export async function actAs(executing: ExecutionDeps, request: Request): Promise<ExecutionContext | Refusal> {
   const { deps } = executing;
-  const requester = await requesterOf(deps, request);
+  const requester = await lookUpRequester(deps, request);
   if (isRefusal(requester)) return requester;
   const another = checkSamePerson(request.requester, requester);
   if (another !== null) return another;
@@ -48,7 +48,7 @@ export async function actAs(executing: ExecutionDeps, request: Request): Promise
  * writes.
  */
 export function clustersAs(clusters: Clusters, person: Person, verb: string): Clusters {
-  return clusters.as({ kind: "person", person, role: roleOf(verb) });
+  return clusters.as({ kind: "person", person, role: roleForVerb(verb) });
 }
 
 /** The context is the same at planning and at execution, except that the person is current. */
@@ -58,17 +58,17 @@ export function commandContextOfRequest(request: Request, person: Person): Comma
   return { person, requestedAt, requestId, reason, channelId: askedIn.channelId };
 }
 
-export async function planAgain(acting: ExecutionContext, request: Request): Promise<Plan | Refusal> {
-  const { deps, requester } = acting;
+export async function planAgain(execution: ExecutionContext, request: Request): Promise<Plan | Refusal> {
+  const { deps, requester } = execution;
   if (isRefusal(requester)) return requester;
-  const action = verbOf(deps, request.invocation.verb);
+  const action = findVerb(deps, request.invocation.verb);
   if (action === undefined)
     return refuse(
       "no-such-verb",
       `The command “${request.invocation.verb}” no longer exists.`,
       "List of commands: `/ops help`",
     );
-  const ports = new ReadsOnce().through(acting.portsFor(requester, action));
+  const ports = new ReadsOnce().through(execution.portsFor(requester, action));
   const invoked = await invokeAgain(ports.clusters, action, request.invocation);
   if (isRefusal(invoked)) return invoked;
   const plan = await preparePlan(deps, ports, {
@@ -82,7 +82,7 @@ export async function planAgain(acting: ExecutionContext, request: Request): Pro
     },
     digestKey: request.digestKey,
   });
-  return checkUndoAgain({ store: deps.store, ports, clusters: acting.clusters }, request, plan);
+  return checkUndoAgain({ store: deps.store, ports, clusters: execution.clusters }, request, plan);
 }
 
 /** Returns why nothing more may be sent for this request, or null. Called before each unsent change. */

@@ -5,16 +5,16 @@ import type { EffectChange } from "../../core/records/plan.ts";
 import type { Request } from "../../core/records/request.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
 import type { Deps } from "../deps.ts";
-import { firstOf } from "../hooks.ts";
+import { firstResult } from "../hooks.ts";
 import { noSuchSystem } from "../plan/prepare.ts";
 
 /** The effect's key stays the same for the life of the request, whichever replica runs it. */
-export function effectOf(
+export function openEffect(
   deps: Deps,
   { id }: Pick<Request, "id">,
   { change, index }: { readonly change: EffectChange; readonly index: number },
 ): Effect | Refusal {
-  const ofFeature = firstOf(deps, (feature) => feature.effect?.(deps, id, change));
+  const ofFeature = firstResult(deps, (feature) => feature.effect?.(deps, id, change));
   if (ofFeature !== undefined) return ofFeature;
   const system = deps.effects.get(change.system);
   if (system !== null && system.identity !== change.identity)

@@ -11,7 +11,7 @@ import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { signInAgainHint } from "../../core/sign-in-again.ts";
 import { requestEvent } from "../audit-events.ts";
 import { decideAgain } from "../decide/decide-again.ts";
-import { denied } from "../decide/denied.ts";
+import { refuseDenied } from "../decide/denied.ts";
 import { incidentGuard } from "../decide/incident-guard.ts";
 import { recheckBreakGlass } from "../decide/recheck-break-glass.ts";
 import { refreshIdentities } from "../decide/refresh-identities.ts";
@@ -26,7 +26,7 @@ import { lockKeys } from "../plan/lock-keys.ts";
 import { recordAudit } from "../record-audit.ts";
 import { haltNow } from "../request/on-hold.ts";
 import { transition } from "../request/transition.ts";
-import { syncOf } from "../syncs/started.ts";
+import { plannedSync } from "../syncs/started.ts";
 import { storeTemporaryChange } from "../temporary/record.ts";
 import { endIfAlreadyDone } from "./already-done.ts";
 import { applyChanges } from "./apply-changes.ts";
@@ -45,11 +45,11 @@ export async function execute(executing: ExecutionDeps, id: RequestId, mustLeave
   const locked = await deps.store.transact((tx) => lockTargets(deps, tx, id));
   if (!("request" in locked)) return locked;
   const { request, waits } = locked;
-  if (waits !== null) return later(deps, request, waits);
+  if (waits !== null) return retryLater(deps, request, waits);
   refreshIdentities(deps, request);
-  const acting = await actAs(executing, request);
-  if (isRefusal(acting)) return giveUp(deps, request, acting);
-  const claimed = await replanAndClaim(acting, request, justPlanned);
+  const execution = await actAs(executing, request);
+  if (isRefusal(execution)) return giveUp(deps, request, execution);
+  const claimed = await replanAndClaim(execution, request, justPlanned);
   if (isRefusal(claimed)) return giveUp(deps, request, claimed);
   if (claimed === "replanned") {
     await freeUnlessClaimed(deps, id);
@@ -61,13 +61,13 @@ export async function execute(executing: ExecutionDeps, id: RequestId, mustLeave
   }
   await interrupt(executing, claimed);
   const holder: Holder = { runner: deps.runner, fence: claimed.execution.fence };
-  const carried = await applyChanges(acting, claimed, {
+  const carried = await applyChanges(execution, claimed, {
     holder,
     mustLeave,
     isJustClaimed: true,
     maySend: (now) => checkMayWrite(deps, now, { throughFreezes: goesThroughFreezes(deps, now) }),
   });
-  await finishExecution(acting, claimed, { holder, carried });
+  await finishExecution(execution, claimed, { holder, carried });
   return { kind: "done" };
 }
 
@@ -100,13 +100,13 @@ async function reasonToWait(deps: Deps, tx: Tx, request: Request): Promise<strin
 }
 
 /** The card says what it waits for: the holder's name, the halt, the freeze. */
-async function later(deps: Deps, request: Request, says: string): Promise<JobOutcome> {
+async function retryLater(deps: Deps, request: Request, message: string): Promise<JobOutcome> {
   const now = deps.clock.now();
   if (request.startBy !== null && now >= request.startBy) {
     await transition(deps, request.id, { kind: "tick" });
     return { kind: "done" };
   }
-  await transition(deps, request.id, { kind: "waits", says });
+  await transition(deps, request.id, { kind: "waits", message });
   return { kind: "later", at: now + retryDelayMs };
 }
 
@@ -132,14 +132,16 @@ export async function interrupt(executing: ExecutionDeps, request: Request): Pro
  * again.
  */
 async function replanAndClaim(
-  acting: ExecutionContext,
+  execution: ExecutionContext,
   request: Request,
   justPlanned: JustPlanned | undefined,
 ): Promise<Request | "replanned" | Refusal> {
-  const { deps, requester } = acting;
+  const { deps, requester } = execution;
   if (isRefusal(requester)) return requester;
-  const fresh = (await isStillPlanned(acting, request, justPlanned)) ? request.plan : await planAgain(acting, request);
-  const ended = await endIfAlreadyDone(acting, request, fresh);
+  const fresh = (await isStillPlanned(execution, request, justPlanned))
+    ? request.plan
+    : await planAgain(execution, request);
+  const ended = await endIfAlreadyDone(execution, request, fresh);
   if (ended !== null) return ended;
   if (isRefusal(fresh)) return fresh;
   const plan = withTypedAs(request.plan, fresh);
@@ -147,11 +149,11 @@ async function replanAndClaim(
   const guard = await incidentGuard(deps, request);
   const decision = await decideAgain(deps, request, plan, { throughFreezes: goesThroughFreezes(deps, request) });
   if (isRefusal(decision)) return decision;
-  if (decision.kind === "deny" && decision.code === "gate-closed") return denied(decision, { verb: plan.verb });
+  if (decision.kind === "deny" && decision.code === "gate-closed") return refuseDenied(decision, { verb: plan.verb });
   const gated = await checkStart(deps, request);
   if (gated !== null) return gated;
   if (plan.digest !== request.plan.digest) {
-    if (decision.kind === "deny") return denied(decision, { verb: plan.verb });
+    if (decision.kind === "deny") return refuseDenied(decision, { verb: plan.verb });
     const replanned = await transition(deps, request.id, {
       kind: "replanned",
       plan: request.plan.isInDrill === true ? markedAsInDrill(plan) : plan,
@@ -163,9 +165,9 @@ async function replanAndClaim(
     });
     return isRefusal(replanned) ? replanned : "replanned";
   }
-  const glass = activeBreakGlassUse(request) === null ? undefined : await recheckBreakGlass(deps, request, plan);
-  if (glass?.code === "identity-unknown") return glass;
-  const afterChange = await acting.checks.noteBefore(request, plan, requester);
+  const breakGlass = activeBreakGlassUse(request) === null ? undefined : await recheckBreakGlass(deps, request, plan);
+  if (breakGlass?.code === "identity-unknown") return breakGlass;
+  const afterChange = await execution.checks.noteBefore(request, plan, requester);
   return transition(
     deps,
     request.id,
@@ -176,9 +178,9 @@ async function replanAndClaim(
       digest: plan.digest,
       decision,
       drift: planDrift(request.plan, plan),
-      ...(glass === undefined ? {} : { glass }),
+      ...(breakGlass === undefined ? {} : { breakGlass }),
       ...(afterChange && { afterChange }),
-      ...(syncOf(plan) === null ? {} : { as: requester }),
+      ...(plannedSync(plan) === null ? {} : { as: requester }),
       ...(plan.undoIfWorse === undefined ? {} : { left: plan.undoIfWorse.left }),
     },
     {
@@ -207,8 +209,8 @@ export const isTransient = ({ code }: Refusal): boolean => transientCodes.has(co
 /** A transient problem is retried until the approval expires. Any other ends the request, with nothing written. */
 async function giveUp(deps: Deps, request: Request, refusal: Refusal): Promise<JobOutcome> {
   await freeUnlessClaimed(deps, request.id);
-  if (refusal.code === "groups-too-old") return later(deps, request, `${refusal.message} ${signInAgainHint}`);
-  if (isTransient(refusal)) return later(deps, request, refusal.message);
+  if (refusal.code === "groups-too-old") return retryLater(deps, request, `${refusal.message} ${signInAgainHint}`);
+  if (isTransient(refusal)) return retryLater(deps, request, refusal.message);
   if (refusal.code === "expired") {
     await transition(deps, request.id, { kind: "tick" });
     return { kind: "done" };
@@ -230,7 +232,7 @@ async function giveUp(deps: Deps, request: Request, refusal: Refusal): Promise<J
   );
   await transition(deps, request.id, {
     kind: "abandoned",
-    says: `Nothing was changed: ${refusal.message} ${refusal.hint}`,
+    message: `Nothing was changed: ${refusal.message} ${refusal.hint}`,
   });
   return { kind: "done" };
 }
@@ -244,27 +246,32 @@ export async function freeUnlessClaimed(deps: Pick<Deps, "store">, id: RequestId
 
 /** If everything is written, starts watching the result. Otherwise ends the request with what is known per object. */
 export async function finishExecution(
-  acting: ExecutionContext,
+  execution: ExecutionContext,
   request: Request,
   end: { readonly holder: Holder; readonly carried: ApplyOutcome },
 ): Promise<void> {
-  const { deps } = acting;
+  const { deps } = execution;
   const { holder, carried } = end;
   if (carried.kind === "lost") {
-    deps.log.warn("execution was taken over", { request: request.id, says: carried.says });
+    deps.log.warn("execution was taken over", { request: request.id, says: carried.message });
     return;
   }
   if (carried.kind === "left") return handOver(deps, request, holder);
   if (carried.kind === "stopped") {
-    await transition(deps, request.id, { kind: "ended", ...holder, outcome: carried.outcome, says: carried.says });
+    await transition(deps, request.id, {
+      kind: "ended",
+      ...holder,
+      outcome: carried.outcome,
+      message: carried.message,
+    });
     return;
   }
-  if (carried.request.state === "verifying") return startVerification(acting, carried.request, holder);
+  if (carried.request.state === "verifying") return startVerification(execution, carried.request, holder);
   const [event, ...followedBy] = untilVerifying(holder);
   const written = await transition(deps, request.id, event, { followedBy });
   if (isRefusal(written)) {
     deps.log.error("written but not recorded as such", { request: request.id, says: written.message });
     return;
   }
-  startVerification(acting, written, holder);
+  startVerification(execution, written, holder);
 }

@@ -7,15 +7,15 @@ import type { Tx } from "../../core/ports/store.ts";
 import { awaitsFollowUp, type Request } from "../../core/records/request.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { decideNow } from "../decide/decide-now.ts";
-import { denied } from "../decide/denied.ts";
-import { requesterOf } from "../decide/requester.ts";
+import { refuseDenied } from "../decide/denied.ts";
+import { lookUpRequester } from "../decide/requester.ts";
 import { requestedIn, withIncidents } from "../decide/with-incidents.ts";
 import type { CommandDeps } from "../handling.ts";
 import { invokeAgain } from "../parse/invoke-again.ts";
 import { preparePlan } from "../plan/prepare.ts";
-import { questionAbout } from "../plan/question.ts";
+import { buildQuestion } from "../plan/question.ts";
 import { reasonOutside } from "../privacy/messages.ts";
-import { privateIncidentOf } from "../privacy/of-request.ts";
+import { findPrivateIncident } from "../privacy/request-incident.ts";
 import { cardKey } from "../request/card-key.ts";
 import { createRequest } from "../request/create.ts";
 
@@ -27,13 +27,13 @@ const retryDelayMs = 2_000;
  * Uses the same requester, channel and reason, and is idempotent. Returns when to retry if the cluster is not ready.
  */
 export async function requestFollowUp(
-  handling: CommandDeps,
+  commandDeps: CommandDeps,
   id: RequestId,
 ): Promise<undefined | { readonly againAt: number }> {
-  const { deps } = handling;
+  const { deps } = commandDeps;
   const first = await deps.store.requests.get(id);
   if (first === null || !awaitsFollowUp(first)) return undefined;
-  const asked = await requestNextStage(handling, first);
+  const asked = await requestNextStage(commandDeps, first);
   const now = deps.clock.now();
   const isEarly = isRefusal(asked) && asked.code === "no-such-kind" && now - (first.endedAt ?? now) < servedWithinMs;
   if (isEarly) return { againAt: now + retryDelayMs };
@@ -52,26 +52,26 @@ export async function requestFollowUp(
 }
 
 async function notifyRefused(tx: Tx, first: Request, refusal: Refusal): Promise<void> {
-  const says = `The second part of ${first.id} could not be requested: ${refusal.message} ${refusal.hint}`;
+  const text = `The second part of ${first.id} could not be requested: ${refusal.message} ${refusal.hint}`;
   await tx.outbox.put({
     key: `follow-up:${first.id}`,
     living: false,
     to: { channelId: first.card.channelId, thread: { key: cardKey(first) } },
-    message: message(says, [{ kind: "text", icon: "warn", text: [says] }]),
+    message: message(text, [{ kind: "text", icon: "warn", text: [text] }]),
     request: first.id,
     lane: "story",
   });
 }
 
-async function requestNextStage(handling: CommandDeps, first: Request): Promise<RequestId | Refusal | null> {
-  const { deps } = handling;
+async function requestNextStage(commandDeps: CommandDeps, first: Request): Promise<RequestId | Refusal | null> {
+  const { deps } = commandDeps;
   if (first.isUnreadable === true) return unreadable(first);
   const { followUp } = first.plan;
   const action = followUp === null ? undefined : deps.verbs.get(followUp.verb);
   if (followUp === null || action === undefined) return null;
-  const person = await requesterOf(deps, { requester: first.requester });
+  const person = await lookUpRequester(deps, { requester: first.requester });
   if (isRefusal(person)) return person;
-  const ports = handling.portsFor(person, action);
+  const ports = commandDeps.portsFor(person, action);
   const invoked = await invokeAgain(ports.clusters, action, followUp);
   if (isRefusal(invoked)) return invoked;
   const commandContext = {
@@ -79,12 +79,12 @@ async function requestNextStage(handling: CommandDeps, first: Request): Promise<
     requestedAt: deps.clock.now(),
     channelId: first.askedIn.channelId,
     requestId: newRequestId(deps.random),
-    reason: reasonOutside(await privateIncidentOf(deps.store, first), first.reason),
+    reason: reasonOutside(await findPrivateIncident(deps.store, first), first.reason),
   };
   const digestKey = Buffer.from(deps.random(32)).toString("base64url");
   const plan = await preparePlan(deps, ports, { action, args: invoked.args, commandContext, digestKey });
   if (isRefusal(plan)) return plan;
-  const about = await questionAbout(deps, invoked, plan, {
+  const about = await buildQuestion(deps, invoked, plan, {
     person,
     now: commandContext.requestedAt,
     dryRun: false,
@@ -94,7 +94,7 @@ async function requestNextStage(handling: CommandDeps, first: Request): Promise<
   if (isRefusal(question)) return question;
   const decision = await decideNow(deps, question);
   if (isRefusal(decision)) return decision;
-  if (decision.kind === "deny") return denied(decision, { verb: action.name });
+  if (decision.kind === "deny") return refuseDenied(decision, { verb: action.name });
   const { reason, authors, askedIn } = first;
   const next = await createRequest(deps, {
     invoked,

@@ -11,7 +11,7 @@ import { activeBreakGlassUse, activeVotes, type Request } from "../../core/recor
 import { isRefusal } from "../../core/refusal.ts";
 import { dayMs } from "../../core/time/duration.ts";
 import type { Deps } from "../deps.ts";
-import { privateIncidentOf } from "../privacy/of-request.ts";
+import { findPrivateIncident } from "../privacy/request-incident.ts";
 
 /** A system that is down or refuses is retried for a day. */
 const retryDelayMs = 300_000;
@@ -19,22 +19,22 @@ const maxRetryMs = dayMs;
 /** Kept short, because reminders share the same workers. */
 const withinMs = 5_000;
 
-type Marking = Pick<Deps, "store" | "clock" | "log" | "systems" | "effects">;
+type MarkContext = Pick<Deps, "store" | "clock" | "log" | "systems" | "effects">;
 
 /** Doing it twice marks it once. */
 export async function markChange(
-  deps: Marking,
+  deps: MarkContext,
   job: Job,
   signal: AbortSignal,
 ): Promise<undefined | { readonly againAt: number }> {
   const { store, clock, log, systems } = deps;
   const request = await store.requests.get(job.request);
   if (request?.state !== "done" || request.endedAt === null) return undefined;
-  const { clusters, change: whole } = ranOf(deps, request, request.endedAt);
-  const isPrivate = (await privateIncidentOf(store, request)) !== null;
+  const { clusters, change: whole } = changedScope(deps, request, request.endedAt);
+  const isPrivate = (await findPrivateIncident(store, request)) !== null;
   const change = isPrivate ? { ...whole, verb: "private", title: "A private change", by: "", places: [] } : whole;
   const isAbout = (server: MarkServer): boolean =>
-    server.clusters.length === 0 || clusters.size === 0 || server.clusters.some((one) => clusters.has(one));
+    server.clusters.length === 0 || clusters.size === 0 || server.clusters.some((cluster) => clusters.has(cluster));
   const within = AbortSignal.any([signal, AbortSignal.timeout(withinMs)]);
   const marked = await Promise.all(
     systems
@@ -52,18 +52,18 @@ export async function markChange(
 
 /** A dashboard filters annotations by its own name for the cluster. */
 function withAliases(change: ExecutedChange, scope: ClusterScope, clusters: ReadonlySet<string>): ExecutedChange {
-  const aliases = change.places.filter((one) => clusters.has(one)).flatMap((one) => labelValues(scope, one));
+  const aliases = change.places.filter((place) => clusters.has(place)).flatMap((place) => labelValues(scope, place));
   return { ...change, places: [...new Set([...change.places, ...aliases])] };
 }
 
-function ranOf(
+function changedScope(
   { effects }: Pick<Deps, "effects">,
   request: Request,
   endedAt: number,
 ): { readonly clusters: ReadonlySet<string>; readonly change: ExecutedChange } {
   const { id, plan, execution } = request;
   const where = { environmentOf: () => "", clustersOf: (system: string) => effects.get(system)?.clusters ?? [] };
-  const places = plan.changes.flatMap((one) => changeView(one).places(where));
+  const places = plan.changes.flatMap((change) => changeView(change).places(where));
   const named = places.flatMap(({ cluster, namespace, name }) => [cluster, namespace ?? "", name]);
   return {
     clusters: new Set(places.map(({ cluster }) => cluster).filter((one) => one !== "")),
@@ -81,7 +81,7 @@ function ranOf(
 
 function formatActors(request: Request): string {
   const approvers = activeVotes(request).filter(({ choice }) => choice === "approve");
-  const glass = activeBreakGlassUse(request);
+  const breakGlass = activeBreakGlassUse(request);
   const approved = approvers.length === 0 ? "" : `, approved by ${approvers.map(({ voter }) => voter.name).join(", ")}`;
-  return `Requested by ${formatRequester(request.requester)}${approved}${glass === null ? "" : `, break-glass by ${glass.by.name}`}.`;
+  return `Requested by ${formatRequester(request.requester)}${approved}${breakGlass === null ? "" : `, break-glass by ${breakGlass.by.name}`}.`;
 }

@@ -3,16 +3,16 @@
 import { isInForce } from "../../approvals/freezes/freeze.ts";
 import { frozenBy } from "../../approvals/freezes/manual-freezes.ts";
 import { haltedRefusal } from "../../approvals/lifecycle/messages.ts";
-import { changesOnlySettings, runbookChangeIn } from "../../core/records/plan.ts";
+import { changesOnlySettings, findRunbookChange } from "../../core/records/plan.ts";
 import type { Request } from "../../core/records/request.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { checkUndoInTime } from "../auto-undo/check.ts";
 import { type FreezeOptions, policyWithFreezes } from "../decide/decide-now.ts";
-import { requesterOf } from "../decide/requester.ts";
+import { lookUpRequester } from "../decide/requester.ts";
 import type { Deps } from "../deps.ts";
-import { verbOf } from "../hooks.ts";
-import { questionAbout } from "../plan/question.ts";
-import { haltFor, haltKindOf } from "../request/on-hold.ts";
+import { findVerb } from "../hooks.ts";
+import { buildQuestion } from "../plan/question.ts";
+import { haltFor, haltSetting } from "../request/on-hold.ts";
 import { checkTimeNotOver } from "../temporary/record.ts";
 
 /** Returns the refusal if changes are locked, halted or frozen, or the request's time is over. Otherwise null. */
@@ -22,7 +22,7 @@ export async function checkMayWrite(deps: Deps, request: Request, how: FreezeOpt
   // Changes to the bot's own settings go on, or nobody could lift a halt or a freeze.
   if (changesOnlySettings(request.plan)) return null;
   const halted = await haltFor(deps.store, request.requester);
-  if (halted !== null) return haltedRefusal(haltKindOf(halted));
+  if (halted !== null) return haltedRefusal(haltSetting(halted));
   const over =
     (await checkStepNotOver(deps, request)) ??
     (await checkTimeNotOver(deps, request)) ??
@@ -40,20 +40,20 @@ async function checkStepNotOver({ store, clock }: Deps, { under }: Request): Pro
 }
 
 async function frozenNow(deps: Deps, request: Request): Promise<Refusal | null> {
-  const action = verbOf(deps, request.invocation.verb);
+  const action = findVerb(deps, request.invocation.verb);
   const now = deps.clock.now();
   const policy = await policyWithFreezes(deps, { verbKind: "change", places: [nowhere] });
   if (isRefusal(policy)) return policy;
   const inForce = policy.freezes.filter((freeze) => isInForce(freeze.window, now));
   if (action === undefined || inForce.length === 0) return null;
   // A freeze may apply to groups, so a requester who can't be looked up is not let through.
-  const person = await requesterOf(deps, request);
+  const person = await lookUpRequester(deps, request);
   if (isRefusal(person)) return person;
   const asked = { person, now, dryRun: false, runbook: request.under?.runbook };
-  const question = await questionAbout(deps, { action, invocation: request.invocation }, request.plan, asked);
+  const question = await buildQuestion(deps, { action, invocation: request.invocation }, request.plan, asked);
   if (isRefusal(question)) return question;
   // The steps of a runbook become requests of their own, and meet the freezes then.
-  const own = runbookChangeIn(request.plan) === undefined ? question : { ...question, steps: [] };
+  const own = findRunbookChange(request.plan) === undefined ? question : { ...question, steps: [] };
   const freeze = frozenBy({ ...policy, freezes: inForce }, own);
   return freeze === null
     ? null

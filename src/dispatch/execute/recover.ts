@@ -3,8 +3,8 @@
 
 import type { Holder } from "../../approvals/lifecycle/events.ts";
 import { unreadable } from "../../approvals/lifecycle/unreadable.ts";
-import { meetingEach } from "../../approvals/policy/strictest.ts";
-import { quorumOf } from "../../approvals/quorum/counting-votes.ts";
+import { requireEach } from "../../approvals/policy/strictest.ts";
+import { solveQuorum } from "../../approvals/quorum/counting-votes.ts";
 import type { RequestId } from "../../core/ids.ts";
 import { releaseIn } from "../../core/records/helm.ts";
 import { changesOnlySettings, objectChanges } from "../../core/records/plan.ts";
@@ -13,7 +13,7 @@ import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { checkUndoFits } from "../auto-undo/check.ts";
 import { clusterConfig } from "../cluster-config.ts";
 import { decideAgain } from "../decide/decide-again.ts";
-import { denied } from "../decide/denied.ts";
+import { refuseDenied } from "../decide/denied.ts";
 import { recheckBreakGlass } from "../decide/recheck-break-glass.ts";
 import { refreshIdentities } from "../decide/refresh-identities.ts";
 import { lookUpVoters } from "../decide/voters.ts";
@@ -83,27 +83,27 @@ export async function recover(executing: ExecutionDeps, id: RequestId, mustLeave
 async function recoveryContext(executing: ExecutionDeps, request: Request): Promise<ExecutionContext | Refusal> {
   if (request.isUnreadable === true) return unreadable(request);
   const { deps } = executing;
-  const acting = await actAs(executing, request);
-  if (!isRefusal(acting) || acting.code === "identity-unknown") return acting;
+  const execution = await actAs(executing, request);
+  if (!isRefusal(execution) || execution.code === "identity-unknown") return execution;
   const objects = objectChanges(request.plan.changes);
   const knowsPeople = objects.some(({ object }) => clusterConfig(deps, object.cluster)?.impersonation !== undefined);
   return knowsPeople || releaseIn(request.plan.changes) !== undefined || request.under !== undefined
-    ? acting
-    : { ...executing, requester: acting, clusters: deps.clusters };
+    ? execution
+    : { ...executing, requester: execution, clusters: deps.clusters };
 }
 
 /** Nobody may check in place of a requester who is gone. The outcome stays unknown, and a person must look. */
 function endUnseen(
   request: Request,
   refusal: Refusal,
-): { outcome: "failed" | "unknown" | "unconfirmed"; says: string } {
+): { outcome: "failed" | "unknown" | "unconfirmed"; message: string } {
   const why = `It was interrupted, and can't be checked as the requester: ${refusal.message}`;
-  if (isUnmerged(request)) return { outcome: "failed", says: `The bot merges nothing. ${why}` };
-  if (request.state === "verifying") return { outcome: "unconfirmed", says: `Not confirmed. ${why}` };
-  if ((request.execution?.steps.length ?? 0) === 0) return { outcome: "failed", says: `Nothing was sent. ${why}` };
+  if (isUnmerged(request)) return { outcome: "failed", message: `The bot merges nothing. ${why}` };
+  if (request.state === "verifying") return { outcome: "unconfirmed", message: `Not confirmed. ${why}` };
+  if ((request.execution?.steps.length ?? 0) === 0) return { outcome: "failed", message: `Nothing was sent. ${why}` };
   return {
     outcome: "unknown",
-    says: `Outcome unknown. ${why} Check the objects before you request it again.`,
+    message: `Outcome unknown. ${why} Check the objects before you request it again.`,
   };
 }
 
@@ -124,13 +124,13 @@ export async function checkStillAllowed(deps: Deps, request: Request): Promise<R
   }
   const decision = await decideAgain(deps, request, request.plan, through);
   if (isRefusal(decision)) return decision;
-  if (decision.kind === "deny") return denied(decision, { verb: request.invocation.verb });
+  if (decision.kind === "deny") return refuseDenied(decision, { verb: request.invocation.verb });
   const asked = decision.kind === "approvals" ? decision.requirement : null;
   const { requirement } = request;
-  const needed = requirement === null || asked === null ? (requirement ?? asked) : meetingEach(requirement, asked);
+  const needed = requirement === null || asked === null ? (requirement ?? asked) : requireEach(requirement, asked);
   const { eligibilities, unknown } = await lookUpVoters(deps.people, request);
   if (unknown !== null) return unknown;
-  if (quorumOf({ ...request, requirement: needed }, eligibilities).met) return null;
+  if (solveQuorum({ ...request, requirement: needed }, eligibilities).met) return null;
   if (activeBreakGlassUse(request) !== null) return recheckBreakGlass(deps, request, request.plan);
   return refuse("not-eligible", "The approvals no longer count.", formatRequestAgainHint(deps.verbs, request));
 }

@@ -17,28 +17,33 @@ import type { MustLeave } from "./shutdown.ts";
 const maxRetryAfterMs = 60_000;
 const maxRetries = 10;
 
-export interface Throttled {
+export interface ThrottledResponse {
   readonly afterMs: number;
   /** Names the disruption budget that blocks the eviction. */
   readonly says?: string;
 }
 
-type Waited =
+type WaitResult =
   | { readonly kind: "again" }
   | { readonly kind: "left" }
-  | { readonly kind: "lost"; readonly says: string }
+  | { readonly kind: "lost"; readonly message: string }
   /** The retries are used up, or something forbids the call by now. */
-  | { readonly kind: "none"; readonly says: string };
+  | { readonly kind: "none"; readonly message: string };
 
-type Waiting = ChangeStep<PreviewedChange> & { readonly maySend: MaySend; readonly mustLeave: MustLeave };
+type WaitContext = ChangeStep<PreviewedChange> & { readonly maySend: MaySend; readonly mustLeave: MustLeave };
 
 /** Keeps the retry state of one change. It waits under the lease, then checks again that the write is allowed. */
 export function throttleRetriesFor(change: PreviewedChange): {
-  readonly wait: (acting: ExecutionContext, request: Request, one: Waiting, away: Throttled) => Promise<Waited>;
+  readonly wait: (
+    execution: ExecutionContext,
+    request: Request,
+    context: WaitContext,
+    away: ThrottledResponse,
+  ) => Promise<WaitResult>;
 } {
   let turns = 0;
   let since: number | null = null;
-  const isOver = (now: number, { afterMs, says }: Throttled): boolean => {
+  const isOver = (now: number, { afterMs, says }: ThrottledResponse): boolean => {
     since ??= now;
     if (isEviction(change.call) && says !== undefined) return now + afterMs - since > evictionWithinMs;
     turns += 1;
@@ -50,7 +55,7 @@ export function throttleRetriesFor(change: PreviewedChange): {
       if (isOver(deps.clock.now(), away))
         return {
           kind: "none",
-          says:
+          message:
             says === undefined
               ? "The API server was overloaded and changed nothing."
               : `${says} It was tried for ${evictionWithinMs / minuteMs} minutes.`,
@@ -59,13 +64,13 @@ export function throttleRetriesFor(change: PreviewedChange): {
         kind: "heartbeat",
         ...one.holder,
         leaseMs: leaseMs + afterMs,
-        ...(says === undefined ? {} : { says: `waiting to evict ${change.object.name}: ${says}` }),
+        ...(says === undefined ? {} : { message: `waiting to evict ${change.object.name}: ${says}` }),
       });
-      if (isRefusal(alive)) return { kind: "lost", says: alive.message };
+      if (isRefusal(alive)) return { kind: "lost", message: alive.message };
       await deps.clock.wait(afterMs);
       if (one.mustLeave()) return { kind: "left" };
       const refusal = await one.maySend(request);
-      return refusal === null ? { kind: "again" } : { kind: "none", says: `Not sent: ${refusal.message}` };
+      return refusal === null ? { kind: "again" } : { kind: "none", message: `Not sent: ${refusal.message}` };
     },
   };
 }

@@ -15,22 +15,22 @@ import type { ChangeStep, CutShort, ExecutionDeps } from "../handling.ts";
 import { recordAudit } from "../record-audit.ts";
 import { transition } from "../request/transition.ts";
 import { acceptCluster } from "./accept-cluster.ts";
-import { entryOf, withEntry } from "./setting-entry.ts";
+import { findEntry, withEntry } from "./setting-entry.ts";
 import { lostOrHalted } from "./step.ts";
 
-type Stepped = { readonly kind: "stepped"; readonly request: Request } | CutShort;
+type StepDone = { readonly kind: "stepped"; readonly request: Request } | CutShort;
 
 /** The setting and its record are one transaction: there is nothing in between. */
 export async function setSetting(
   executing: ExecutionDeps,
   request: Request,
   one: ChangeStep<SettingChange>,
-): Promise<Stepped> {
+): Promise<StepDone> {
   const { deps } = executing;
   const { index, change, holder } = one;
   const step: StepRecord = {
     index,
-    object: nameOf(change),
+    object: settingName(change),
     state: "written",
     says: change.after === null ? "off" : "on",
     resourceVersion: null,
@@ -43,24 +43,24 @@ export async function setSetting(
     { also: (tx) => changeIt(deps, tx, request, change) },
   );
   if (isRefusal(set) && set.code === "plan-drifted")
-    return { kind: "stopped", outcome: "failed", says: `${set.message} Nothing was changed.` };
+    return { kind: "stopped", outcome: "failed", message: `${set.message} Nothing was changed.` };
   if (isRefusal(set)) return lostOrHalted(set);
   await deps.settingChanged(change.setting);
   return { kind: "stepped", request: set };
 }
 
-function nameOf({ setting, item }: Pick<SettingChange, "setting" | "item">): string {
+function settingName({ setting, item }: Pick<SettingChange, "setting" | "item">): string {
   return item === undefined ? `setting ${setting}` : `setting ${setting}/${item}`;
 }
 
 async function changeIt(deps: Deps, tx: Tx, request: Request, change: SettingChange): Promise<Refusal | null> {
   const { setting, item } = change;
   const whole = await tx.settings.get(setting);
-  const before = item === undefined ? whole : entryOf(whole, item);
+  const before = item === undefined ? whole : findEntry(whole, item);
   if (!isAsPlanned(change, before))
     return refuse(
       "plan-drifted",
-      `${nameOf(change)} changed after ${request.id} was planned.`,
+      `${settingName(change)} changed after ${request.id} was planned.`,
       "Request it again to see the current change.",
     );
   const after = settingValue(deps, request, change);

@@ -31,7 +31,7 @@ export function lostOrHalted(refusal: Refusal): CutShort {
     return {
       kind: "stopped",
       outcome: "failed",
-      says: "Halted before the next change. Earlier changes are written.",
+      message: "Halted before the next change. Earlier changes are written.",
     };
-  return { kind: "lost", says: refusal.message };
+  return { kind: "lost", message: refusal.message };
 }

@@ -36,25 +36,25 @@ const readAttempts = 5;
 const readAgainMs = 2_000;
 
 export async function resolveUnknownOutcome(
-  acting: ExecutionContext,
+  execution: ExecutionContext,
   request: Request,
   one: ChangeStep<PreviewedChange>,
 ): Promise<ResolvedOutcome> {
   const { change } = one;
-  const cluster = acting.clusters.get(change.object.cluster);
-  if (cluster === null) return unknown(change, request, "its cluster is no longer configured");
-  const marked = await recordChangeStep(acting, request, one, {
+  const cluster = execution.clusters.get(change.object.cluster);
+  if (cluster === null) return unknownOutcome(change, request, "its cluster is no longer configured");
+  const marked = await recordChangeStep(execution, request, one, {
     state: "unknown",
     says: "Interrupted. Checking what was done, and making sure that no late call changes anything.",
   });
   if (isRefusal(marked) && marked.code !== "already-so") return lostOrHalted(marked);
   for (let attempt = 1; attempt <= fenceAttempts; attempt += 1) {
-    const found = await readWithRetries(acting, request, { ...one, cluster });
+    const found = await readWithRetries(execution, request, { ...one, cluster });
     if (found.kind === "stopped" || found.kind === "lost") return found;
     const { fresh } = found;
-    if (showsDone(change, fresh, request.id)) return foundDone(acting, request, { ...one, live: fresh });
+    if (showsDone(change, fresh, request.id)) return foundDone(execution, request, { ...one, live: fresh });
     if (mayBeOverwritten(change, fresh))
-      return unknown(change, request, "its status has changed since, so the call was not sent again");
+      return unknownOutcome(change, request, "its status has changed since, so the call was not sent again");
     // A later version of the pod would not stop a late eviction: it names the uid alone.
     if (change.operation === "create" || fresh === null || isEviction(change.call)) break;
     // Guarded by the version just read. If this write lands, no call guarded by an earlier version can.
@@ -62,22 +62,22 @@ export async function resolveUnknownOutcome(
     if (fenced.kind === "written") return { kind: "not-done" };
     if (fenced.kind !== "stale") break;
   }
-  return waitOut(acting, request, { ...one, cluster });
+  return waitOut(execution, request, { ...one, cluster });
 }
 
 type Found = { readonly kind: "found"; readonly fresh: KubeObject | null } | CutShort;
 
 async function readWithRetries(
-  acting: ExecutionContext,
+  execution: ExecutionContext,
   request: Request,
   { change, cluster, holder }: ChangeStep<PreviewedChange> & { readonly cluster: Cluster },
 ): Promise<Found> {
-  const { deps } = acting;
+  const { deps } = execution;
   for (let attempt = 1; ; attempt += 1) {
     const fresh = await readFresh(cluster, change);
     if (!isRefusal(fresh)) return { kind: "found", fresh };
     const mayPass = fresh.code === "cluster-unreachable" && attempt < readAttempts;
-    if (!mayPass) return unknown(change, request, fresh.message);
+    if (!mayPass) return unknownOutcome(change, request, fresh.message);
     const alive = await transition(deps, request.id, { kind: "heartbeat", ...holder, leaseMs: readAgainMs + leaseMs });
     if (isRefusal(alive)) return lostOrHalted(alive);
     await deps.clock.wait(readAgainMs);
@@ -86,21 +86,23 @@ async function readWithRetries(
 
 /** A write that can't be fenced is waited for until it must have ended, under a lease that lasts as long. */
 async function waitOut(
-  acting: ExecutionContext,
+  execution: ExecutionContext,
   request: Request,
   one: ChangeStep<PreviewedChange> & { readonly cluster: Cluster },
 ): Promise<ResolvedOutcome> {
-  const { deps } = acting;
+  const { deps } = execution;
   const { change, cluster, holder } = one;
   const alive = await transition(deps, request.id, { kind: "heartbeat", ...holder, leaseMs: settleMs + leaseMs });
   if (isRefusal(alive)) return lostOrHalted(alive);
   await deps.clock.wait(settleMs);
   const after = await readFresh(cluster, change);
-  if (isRefusal(after)) return unknown(change, request, after.message);
-  if (showsDone(change, after, request.id)) return foundDone(acting, request, { ...one, live: after });
+  if (isRefusal(after)) return unknownOutcome(change, request, after.message);
+  if (showsDone(change, after, request.id)) return foundDone(execution, request, { ...one, live: after });
   if (after === null && mayCreateAgain(change, request, deps.clock.now())) return { kind: "not-done" };
   // The same pod evicted twice is evicted once.
-  return isEviction(change.call) ? { kind: "not-done" } : unknown(change, request, "the call may still arrive late");
+  return isEviction(change.call)
+    ? { kind: "not-done" }
+    : unknownOutcome(change, request, "the call may still arrive late");
 }
 
 /**
@@ -115,31 +117,28 @@ function mayCreateAgain({ call, operation, after }: PreviewedChange, request: Re
 
 /** The call landed. Nobody read its answer, so the object is compared with the approved change here. */
 async function foundDone(
-  acting: ExecutionContext,
+  execution: ExecutionContext,
   request: Request,
   one: ChangeStep<PreviewedChange> & { readonly live: KubeObject | null },
 ): Promise<ResolvedOutcome> {
   const { change, live } = one;
-  const allowed = clusterConfig(acting.deps, change.object.cluster)?.unstablePaths ?? [];
+  const allowed = clusterConfig(execution.deps, change.object.cluster)?.unstablePaths ?? [];
   const paths = pathsChangedSince(change, live, allowed);
   if (paths.length > 0) {
-    const says = formatChangedPaths(change, paths);
-    const changed = await recordChangeStep(acting, request, one, { state: "changed", says });
-    return isRefusal(changed) ? lostOrHalted(changed) : { kind: "stopped", outcome: "failed", says };
+    const message = formatChangedPaths(change, paths);
+    const changed = await recordChangeStep(execution, request, one, { state: "changed", says: message });
+    return isRefusal(changed) ? lostOrHalted(changed) : { kind: "stopped", outcome: "failed", message };
   }
-  const step = await recordChangeStep(acting, request, one, {
+  const step = await recordChangeStep(execution, request, one, {
     state: "found-done",
     says: "Already done when checked.",
   });
   if (isRefusal(step)) return lostOrHalted(step);
-  await finishChange(acting, request, one);
+  await finishChange(execution, request, one);
   return { kind: "stepped", request: step };
 }
 
-/**
- * Bumps the object's resourceVersion by setting the request annotation to a new value. The value names the current
- * version, because setting the same value twice would bump nothing.
- */
+/** Bumps the resourceVersion by a new request annotation. It names the current version, as a repeated value bumps nothing. */
 export async function fence(
   cluster: Cluster,
   {
@@ -165,13 +164,17 @@ export async function fence(
   );
 }
 
-function unknown(change: PreviewedChange, { id }: Request, why: string): Extract<ApplyOutcome, { kind: "stopped" }> {
+function unknownOutcome(
+  change: PreviewedChange,
+  { id }: Request,
+  why: string,
+): Extract<ApplyOutcome, { kind: "stopped" }> {
   const proof = patchesStatus(change)
     ? ""
     : ` If its annotation ${requestAnnotation} is ${id}, the change was applied.`;
   return {
     kind: "stopped",
     outcome: "unknown",
-    says: `Outcome unknown for ${fullName(change.object)}: ${why}. Check first: \`/ops describe ${fullName(change.object)}\`.${proof}`,
+    message: `Outcome unknown for ${fullName(change.object)}: ${why}. Check first: \`/ops describe ${fullName(change.object)}\`.${proof}`,
   };
 }

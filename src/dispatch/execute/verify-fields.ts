@@ -3,11 +3,11 @@ import { fullName, type KubeObject } from "../../core/kube/kube.ts";
 import type { Cluster, GoalOutcome, Progress } from "../../core/ports/clusters.ts";
 import { type Goal, objectChanges, type Plan } from "../../core/records/plan.ts";
 import { isRefusal } from "../../core/refusal.ts";
-import { pathsChangedSince, readFresh, subresourceOf } from "./write-change.ts";
+import { changeSubresource, pathsChangedSince, readFresh } from "./write-change.ts";
 
 type Present = Extract<Goal, { kind: "present" }>;
 
-interface Verifying {
+interface VerifyContext {
   readonly unstablePaths: readonly string[];
   readonly signal: AbortSignal;
   readonly progress: (step: Progress) => void;
@@ -18,7 +18,7 @@ export async function verifyFields(
   cluster: Cluster,
   plan: Plan,
   goal: Present,
-  { unstablePaths, signal, progress }: Verifying,
+  { unstablePaths, signal, progress }: VerifyContext,
 ): Promise<GoalOutcome> {
   let seen: KubeObject | undefined;
   const found = await cluster.follow(goal, signal, progress, (object) => {
@@ -27,11 +27,11 @@ export async function verifyFields(
   if (found.kind !== "reached") return found;
   const name = fullName(goal.object);
   const change = objectChanges(plan.changes).find((one) => fullName(one.object) === name);
-  if (change === undefined) return { kind: "reached", says: `${name} is there.` };
-  const live = seen !== undefined && subresourceOf(change) === undefined ? seen : await readFresh(cluster, change);
-  if (isRefusal(live)) return { kind: "aborted", says: live.message };
-  if (live === null) return { kind: "failed", says: `${name} is gone again.` };
+  if (change === undefined) return { kind: "reached", message: `${name} is there.` };
+  const live = seen !== undefined && changeSubresource(change) === undefined ? seen : await readFresh(cluster, change);
+  if (isRefusal(live)) return { kind: "aborted", message: live.message };
+  if (live === null) return { kind: "failed", message: `${name} is gone again.` };
   const paths = pathsChangedSince(change, live, unstablePaths);
-  if (paths.length === 0) return { kind: "reached", says: `${name} is as written.` };
-  return { kind: "failed", says: `${name} was written, but somebody changed ${paths.join(", ")} afterwards.` };
+  if (paths.length === 0) return { kind: "reached", message: `${name} is as written.` };
+  return { kind: "failed", message: `${name} was written, but somebody changed ${paths.join(", ")} afterwards.` };
 }

@@ -23,7 +23,7 @@ import { watchForBrokenPod } from "./broken-pod.ts";
 import { watchLeaseMs } from "./context.ts";
 import { withNotRestored } from "./not-restored.ts";
 import { scheduleMark } from "./schedule-mark.ts";
-import { entryOf } from "./setting-entry.ts";
+import { findEntry } from "./setting-entry.ts";
 import { verifyFields } from "./verify-fields.ts";
 import { watchDrain } from "./watch-drain.ts";
 import { watchEndpoints } from "./watch-endpoints.ts";
@@ -43,13 +43,13 @@ export function untilVerifying(holder: Holder): readonly [LifecycleEvent, Lifecy
 }
 
 /** Starts watching. Stops an earlier watch of the same request, whose fence no longer lets it record anything. */
-export function startVerification(acting: ExecutionContext, request: Request, holder: Holder): void {
-  const { watchers, deps } = acting;
+export function startVerification(execution: ExecutionContext, request: Request, holder: Holder): void {
+  const { watchers, deps } = execution;
   stopWatching(watchers, request.id);
   const abort = new AbortController();
   const span = { name: "verification", request: request.id } as const;
   const ended = (deps.spans ?? noSpans)
-    .within(span, () => verify(acting, { request, holder, signal: abort.signal }))
+    .within(span, () => verify(execution, { request, holder, signal: abort.signal }))
     .catch((error: unknown) =>
       deps.log.error("verification failed", { request: request.id, error: error instanceof Error ? error : undefined }),
     )
@@ -59,15 +59,15 @@ export function startVerification(acting: ExecutionContext, request: Request, ho
   watchers.set(request.id, { abort, ended });
 }
 
-interface Verifying {
+interface VerifyContext {
   readonly request: Request;
   readonly holder: Holder;
   readonly signal: AbortSignal;
 }
 
-async function verify(acting: ExecutionContext, verifying: Verifying): Promise<void> {
-  const { deps } = acting;
-  const { request, holder, signal } = verifying;
+async function verify(execution: ExecutionContext, context: VerifyContext): Promise<void> {
+  const { deps } = execution;
+  const { request, holder, signal } = context;
   const late = new AbortController();
   const stop = AbortSignal.any([signal, late.signal]);
   let timer: Promise<void> | undefined;
@@ -81,11 +81,11 @@ async function verify(acting: ExecutionContext, verifying: Verifying): Promise<v
     late.abort();
   };
   const beating = keepLeaseAlive(deps, request, { holder, signal: stop, lost });
-  if (request.afterChange !== undefined) acting.checks.start(request, stop);
+  if (request.afterChange !== undefined) execution.checks.start(request, stop);
   let tookTooLong = false;
   let outcomes: readonly GoalOutcome[] = [];
   try {
-    outcomes = await watchGoals(acting, { request, signal: stop, startTimer });
+    outcomes = await watchGoals(execution, { request, signal: stop, startTimer });
     tookTooLong = late.signal.aborted && !signal.aborted;
   } finally {
     late.abort();
@@ -93,12 +93,12 @@ async function verify(acting: ExecutionContext, verifying: Verifying): Promise<v
   }
   if (signal.reason === leaving) return handOver(deps, request, holder);
   if (signal.aborted || isAnothers) return;
-  const followed = endOf(outcomes, tookTooLong, request.plan.verifyWithinMs);
+  const followed = finalOutcome(outcomes, tookTooLong, request.plan.verifyWithinMs);
   const made = followed.outcome === "done" ? await confirmResult(deps, request) : null;
   const end =
     made !== null && typeof made !== "function"
-      ? ({ outcome: "unconfirmed", says: `Not confirmed: ${made.message}` } as const)
-      : await withNotRestored(acting, request, followed);
+      ? ({ outcome: "unconfirmed", message: `Not confirmed: ${made.message}` } as const)
+      : await withNotRestored(execution, request, followed);
   const ended = await transition(
     deps,
     request.id,
@@ -118,25 +118,25 @@ async function verify(acting: ExecutionContext, verifying: Verifying): Promise<v
       },
     },
   );
-  if (!isRefusal(ended) && ended.afterChange !== undefined) acting.checks.start(ended);
+  if (!isRefusal(ended) && ended.afterChange !== undefined) execution.checks.start(ended);
   if (isRefusal(ended) && ended.code !== "request-over")
     deps.log.warn("the end of a request was not recorded", { request: request.id, says: ended.message });
 }
 
-function endOf(
+function finalOutcome(
   outcomes: readonly GoalOutcome[],
   tookTooLong: boolean,
   withinMs: number,
-): { outcome: "done" | "failed" | "unconfirmed"; says: string } {
+): { outcome: "done" | "failed" | "unconfirmed"; message: string } {
   const failed = outcomes.filter((outcome) => outcome.kind === "failed");
-  if (failed.length > 0) return { outcome: "failed", says: failed.map((outcome) => outcome.says).join(" ") };
+  if (failed.length > 0) return { outcome: "failed", message: failed.map((outcome) => outcome.message).join(" ") };
   if (outcomes.every((outcome) => outcome.kind === "reached"))
-    return { outcome: "done", says: outcomes.map((outcome) => outcome.says).join(" ") };
-  const last = outcomes.map((outcome) => outcome.says).join(" ");
-  const says = tookTooLong
+    return { outcome: "done", message: outcomes.map((outcome) => outcome.message).join(" ") };
+  const last = outcomes.map((outcome) => outcome.message).join(" ");
+  const message = tookTooLong
     ? `Not confirmed within ${Math.round(withinMs / minuteMs)} minutes. Last seen: ${last}`
     : `Not confirmed: ${last}`;
-  return { outcome: "unconfirmed", says };
+  return { outcome: "unconfirmed", message };
 }
 
 /** Lets another runner verify or continue the request at once, without waiting for the lease to expire. */
@@ -170,14 +170,14 @@ async function keepLeaseAlive(deps: Deps, request: Request, { holder, signal, lo
   }
 }
 
-async function watchGoals(acting: ExecutionContext, watch: Omit<GoalWatch, "progress">): Promise<GoalOutcome[]> {
+async function watchGoals(execution: ExecutionContext, watch: Omit<GoalWatch, "progress">): Promise<GoalOutcome[]> {
   const { request } = watch;
   // A step that its run's approvals cover has no card.
-  const report = isApprovedWithRun(request) ? () => undefined : progressReporter(acting.deps, request);
+  const report = isApprovedWithRun(request) ? () => undefined : progressReporter(execution.deps, request);
   const all: (Progress | null)[] = request.plan.goals.map(() => null);
   return Promise.all(
     request.plan.goals.map((goal, index) =>
-      watchGoal(acting, goal, {
+      watchGoal(execution, goal, {
         ...watch,
         progress: (step) => {
           all[index] = step;
@@ -195,24 +195,24 @@ interface GoalWatch {
   readonly startTimer: () => void;
 }
 
-async function watchGoal(acting: ExecutionContext, goal: Goal, how: GoalWatch): Promise<GoalOutcome> {
+async function watchGoal(execution: ExecutionContext, goal: Goal, how: GoalWatch): Promise<GoalOutcome> {
   const { request, signal, progress, startTimer } = how;
-  const { deps, clusters } = acting;
+  const { deps, clusters } = execution;
   if (goal.kind === "setting") {
     const outcome = settingGoal(goal, await deps.store.settings.get(goal.setting));
     const other = isHalt(goal.setting) && goal.value === false ? await otherHalt(deps, goal.setting) : null;
-    return other === null ? outcome : { ...outcome, says: `${outcome.says} ${other}` };
+    return other === null ? outcome : { ...outcome, message: `${outcome.message} ${other}` };
   }
   if (goal.kind === "effect") return watchEffect(deps, request, goal, { signal, progress });
-  if (goal.kind === "procedure") return goalWatcher(deps, goal.kind)(acting, goal, { request, signal });
+  if (goal.kind === "procedure") return goalWatcher(deps, goal.kind)(execution, goal, { request, signal });
   if (goal.kind === "commit") {
-    const watch = (one: Goal) => watchGoal(acting, one, how);
-    return goalWatcher(deps, goal.kind)(acting, { ...goal, watch, startTimer }, how).finally(startTimer);
+    const watch = (one: Goal) => watchGoal(execution, one, how);
+    return goalWatcher(deps, goal.kind)(execution, { ...goal, watch, startTimer }, how).finally(startTimer);
   }
-  if (goal.kind === "canary") return goalWatcher(deps, goal.kind)(acting, goal, { request, signal });
-  if (goal.kind === "access") return goalWatcher(deps, goal.kind)(acting, goal, { request, signal });
+  if (goal.kind === "canary") return goalWatcher(deps, goal.kind)(execution, goal, { request, signal });
+  if (goal.kind === "access") return goalWatcher(deps, goal.kind)(execution, goal, { request, signal });
   const cluster = clusters.get(goal.object.cluster);
-  if (cluster === null) return { kind: "aborted", says: `Cluster ${goal.object.cluster} is no longer configured.` };
+  if (cluster === null) return { kind: "aborted", message: `Cluster ${goal.object.cluster} is no longer configured.` };
   if (goal.kind === "endpoints") return watchEndpoints(cluster, goal, { clock: deps.clock, signal });
   if (goal.kind === "drained")
     return watchDrain(cluster, request.plan, { node: goal.object.name, clock: deps.clock, signal, progress });
@@ -231,7 +231,7 @@ async function watchGoal(acting: ExecutionContext, goal: Goal, how: GoalWatch): 
     : cluster.follow(goal, signal, progress));
   if (goal.kind === "complete" && goal.validates !== undefined)
     return goalWatcher(deps, "validation")(
-      acting,
+      execution,
       { job: goal.object, dataset: goal.validates, ended: outcome },
       { request, signal },
     );
@@ -250,7 +250,7 @@ async function watchStatefulSet(
 ): Promise<GoalOutcome> {
   const ended = new AbortController();
   let broken: ObjectRef | null = null;
-  let last: Progress = { done: 0, total: 1, says: "" };
+  let last: Progress = { done: 0, total: 1, message: "" };
   const report = (): void => progress(broken === null ? last : { ...last, broken });
   const looking = watchForBrokenPod(cluster, goal.object, {
     clock,
@@ -274,19 +274,19 @@ async function watchStatefulSet(
 /** A halt is on or off, as is an entry of a list; of what else is set, its digest is compared. */
 function settingGoal({ setting, item, value }: Extract<Goal, { kind: "setting" }>, now: Json): GoalOutcome {
   if (isHalt(setting) || item !== undefined) {
-    const on = (item === undefined ? now : entryOf(now, item)) !== null;
+    const on = (item === undefined ? now : findEntry(now, item)) !== null;
     const halt = `The halt of ${setting === "halted" ? "all changes" : "agents"} is ${on ? "in force" : "lifted"}.`;
-    const says = item === undefined ? halt : `${item} is ${on ? "on" : "off"}.`;
-    return { kind: on === value ? "reached" : "failed", says };
+    const message = item === undefined ? halt : `${item} is ${on ? "on" : "off"}.`;
+    return { kind: on === value ? "reached" : "failed", message };
   }
   const digest = textAt(now, "digest");
-  if (digest === value) return { kind: "reached", says: `The active ${setting} is ${digest}.` };
-  return { kind: "failed", says: `The active ${setting} is ${digest || "none"}, not ${String(value)}.` };
+  if (digest === value) return { kind: "reached", message: `The active ${setting} is ${digest}.` };
+  return { kind: "failed", message: `The active ${setting} is ${digest || "none"}, not ${String(value)}.` };
 }
 
 function sum(all: readonly (Progress | null)[]): Progress {
   const known = all.filter((one) => one !== null);
-  const says = known.find((one) => one.done < one.total)?.says ?? known.at(-1)?.says ?? "";
+  const message = known.find((one) => one.done < one.total)?.message ?? known.at(-1)?.message ?? "";
   const broken = known.find((one) => one.broken !== undefined)?.broken;
   return {
     ...(broken === undefined ? {} : { broken }),
@@ -295,7 +295,7 @@ function sum(all: readonly (Progress | null)[]): Progress {
       1,
       known.reduce((total, one) => total + one.total, 0),
     ),
-    says,
+    message,
   };
 }
 

@@ -15,6 +15,6 @@ function formatQueueReason(behind: JobWaitReason): string {
 
 /** Updates the card. The transition refuses if the request is over or already says so, which is fine. */
 export async function reportQueued(deps: Deps, job: Job, behind: JobWaitReason): Promise<void> {
-  await transition(deps, job.request, { kind: "waits", says: formatQueueReason(behind) });
+  await transition(deps, job.request, { kind: "waits", message: formatQueueReason(behind) });
   deps.nudge();
 }

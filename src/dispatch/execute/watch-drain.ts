@@ -6,7 +6,7 @@ import type { Cluster, GoalOutcome, Progress } from "../../core/ports/clusters.t
 import { objectChanges, type Plan } from "../../core/records/plan.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { counted } from "../../core/text/plural.ts";
-import { drainOutcomeOf } from "../../kubernetes/drain.ts";
+import { classifyForDrain } from "../../kubernetes/drain.ts";
 
 const intervalMs = 2_000;
 
@@ -27,47 +27,49 @@ export async function watchDrain(
     objectChanges(plan.changes).flatMap(({ object, operation }) => (operation === "delete" ? [object.uid] : [])),
   );
   const kind = await cluster.kindOfManifest("v1", "Pod");
-  if (isRefusal(kind)) return { kind: "aborted", says: kind.message };
+  if (isRefusal(kind)) return { kind: "aborted", message: kind.message };
   let last = `Waiting for the pods of ${node} to end...`;
   const outcome = await poll<GoalOutcome>({ clock, signal, intervalMs }, async () => {
     const listed = await cluster.list({ kind, namespace: null, fieldSelector: `spec.nodeName=${node}`, limit: 2_000 });
-    if (isRefusal(listed) && listed.code !== "cluster-unreachable") return { kind: "aborted", says: listed.message };
+    if (isRefusal(listed) && listed.code !== "cluster-unreachable") return { kind: "aborted", message: listed.message };
     if (!isRefusal(listed)) {
       const fates = listed.items.map((pod) => ({
         pod,
         uid: textAt(pod, "metadata", "uid"),
-        fate: drainOutcomeOf(pod, () => true),
+        fate: classifyForDrain(pod, () => true),
       }));
       const left = fates.filter(({ uid, fate }) => evicted.has(uid) || fate.kind === "leaving");
       const came = fates.filter(({ uid, fate }) => !evicted.has(uid) && fate.kind === "evicted");
       if (left.length === 0)
         return {
           kind: "reached",
-          says: emptied(
+          message: emptiedText(
             node,
             evicted.size,
             came.map(({ pod }) => pod),
           ),
         };
       const total = Math.max(evicted.size, left.length);
-      last = `${left.length} of ${total} pods are still ending on ${node}: ${names(left.map(({ pod }) => pod))}`;
-      progress({ done: total - left.length, total, says: last });
+      last = `${left.length} of ${total} pods are still ending on ${node}: ${formatPodNames(left.map(({ pod }) => pod))}`;
+      progress({ done: total - left.length, total, message: last });
     }
     return null;
   });
-  return outcome ?? { kind: "aborted", says: `${last}.` };
+  return outcome ?? { kind: "aborted", message: `${last}.` };
 }
 
 type Pods = Parameters<typeof textAt>[0][];
 
-function emptied(node: string, count: number, came: Pods): string {
+function emptiedText(node: string, count: number, came: Pods): string {
   const gone = `${node} is drained: ${counted(count, "pod is", "pods are")} gone.`;
-  return came.length === 0 ? gone : `${gone} Pods that came since the approval were not evicted: ${names(came)}.`;
+  return came.length === 0
+    ? gone
+    : `${gone} Pods that came since the approval were not evicted: ${formatPodNames(came)}.`;
 }
 
 const namesShown = 5;
 
-function names(pods: Pods): string {
+function formatPodNames(pods: Pods): string {
   const shown = pods
     .slice(0, namesShown)
     .map((pod) => `${textAt(pod, "metadata", "namespace")}/${textAt(pod, "metadata", "name")}`);

@@ -7,8 +7,8 @@ import type { Cluster, GoalOutcome } from "../../core/ports/clusters.ts";
 import type { Goal } from "../../core/records/plan.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { counted } from "../../core/text/plural.ts";
-import { endpointsIn } from "../../kubernetes/endpoints.ts";
-import { podsWith, slicesOf } from "../../kubernetes/live/backends.ts";
+import { listEndpoints } from "../../kubernetes/endpoints.ts";
+import { listSlices, podsWith } from "../../kubernetes/live/backends.ts";
 
 type Switched = Extract<Goal, { kind: "endpoints" }>;
 
@@ -31,21 +31,22 @@ export async function watchEndpoints(
 async function inspectEndpoints(cluster: Cluster, { object, selector }: Switched): Promise<GoalOutcome> {
   const [service, slices, pods] = await Promise.all([
     cluster.read(object),
-    slicesOf(cluster, object),
+    listSlices(cluster, object),
     podsWith(cluster, object, selector),
   ]);
-  if (isRefusal(service)) return { kind: "aborted", says: service.message };
-  if (textAt(service, "metadata", "uid") !== object.uid) return { kind: "failed", says: `${object.name} was deleted.` };
+  if (isRefusal(service)) return { kind: "aborted", message: service.message };
+  if (textAt(service, "metadata", "uid") !== object.uid)
+    return { kind: "failed", message: `${object.name} was deleted.` };
   if (canonicalJson(mapAt(service, "spec", "selector")) !== canonicalJson(selector))
-    return { kind: "failed", says: `Somebody else changed the selector of ${object.name}.` };
-  if (isRefusal(slices)) return { kind: "aborted", says: slices.message };
-  if (isRefusal(pods)) return { kind: "aborted", says: pods.message };
+    return { kind: "failed", message: `Somebody else changed the selector of ${object.name}.` };
+  if (isRefusal(slices)) return { kind: "aborted", message: slices.message };
+  if (isRefusal(pods)) return { kind: "aborted", message: pods.message };
   const ready = new Set(
-    slices.flatMap((slice) => endpointsIn(slice.object)).flatMap(({ isReady, pod }) => (isReady ? [pod] : [])),
+    slices.flatMap((slice) => listEndpoints(slice.object)).flatMap(({ isReady, pod }) => (isReady ? [pod] : [])),
   );
   const fresh = pods.filter(({ ref }) => ready.has(ref.name)).length;
   return {
     kind: fresh > 0 && fresh === ready.size ? "reached" : "aborted",
-    says: `The EndpointSlices of ${object.name} list ${counted(fresh, "ready pod")} of the new version and ${counted(ready.size - fresh, "other")}.`,
+    message: `The EndpointSlices of ${object.name} list ${counted(fresh, "ready pod")} of the new version and ${counted(ready.size - fresh, "other")}.`,
   };
 }

@@ -10,9 +10,9 @@ export interface StatusWatch {
   readonly progress: (step: Progress) => void;
 }
 
-const outcomeAt = ({ says, fails }: NonNullable<Progress["waitLimit"]>): GoalOutcome => ({
+const outcomeAt = ({ message, fails }: NonNullable<Progress["waitLimit"]>): GoalOutcome => ({
   kind: fails === true ? "failed" : "aborted",
-  says,
+  message,
 });
 
 export async function watchStatus(

@@ -22,7 +22,7 @@ export async function watchTemplate(cluster: Cluster, goal: StatusGoal, followin
   if ("outcome" in now) return now.outcome;
   return isSameNormalized(mapAt(written.object, "spec", "template"), mapAt(now.object, "spec", "template"))
     ? outcome
-    : { kind: "failed", says: `Somebody changed the template of Deployment ${name} again during the rollout.` };
+    : { kind: "failed", message: `Somebody changed the template of Deployment ${name} again during the rollout.` };
 }
 
 async function readDeployment(
@@ -32,6 +32,6 @@ async function readDeployment(
   const name = textAt(expected, "deployment");
   const kind = await cluster.kindOfManifest("apps/v1", "Deployment");
   const object = isRefusal(kind) ? kind : await cluster.readToWrite({ ...rollout, kind, name });
-  if (isRefusal(object)) return { outcome: { kind: "aborted", says: object.message } };
-  return object === null ? { outcome: { kind: "failed", says: `Deployment ${name} is gone.` } } : { object };
+  if (isRefusal(object)) return { outcome: { kind: "aborted", message: object.message } };
+  return object === null ? { outcome: { kind: "failed", message: `Deployment ${name} is gone.` } } : { object };
 }

@@ -84,10 +84,10 @@ function notSent(why: Refusal | "late"): WriteResult {
  * same versions. An eviction has none.
  */
 export async function readFresh(cluster: Cluster, change: PreviewedChange): Promise<KubeObject | null | Refusal> {
-  return cluster.readToWrite(change.object, subresourceOf(change));
+  return cluster.readToWrite(change.object, changeSubresource(change));
 }
 
-export function subresourceOf({ object, call }: PreviewedChange): string | undefined {
+export function changeSubresource({ object, call }: PreviewedChange): string | undefined {
   const own = `${pathOf(object)}/`;
   return call.path.startsWith(own) && !isEviction(call) ? call.path.slice(own.length) : undefined;
 }

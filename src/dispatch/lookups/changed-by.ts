@@ -3,18 +3,18 @@
 import { fieldManager, fullName, type ObjectRef } from "../../core/kube/kube.ts";
 import type { RecentChange } from "../../core/ports/recent-changes.ts";
 import { formatRequester } from "../../core/records/agent-names.ts";
-import { changedAtOf } from "../../core/records/request.ts";
+import { changeStartedAt } from "../../core/records/request.ts";
 import type { LookupLine, ReadRights } from "../../core/records/request-context.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { visible } from "../../core/text/visible.ts";
 import { hourMs, minuteMs } from "../../core/time/duration.ts";
 import type { Deps } from "../deps.ts";
-import { listing } from "./readers.ts";
+import { listAccess } from "./readers.ts";
 
 export const changesRights = (object: ObjectRef): ReadRights => ({
   verb: "changes",
   target: { kind: "object", object },
-  access: [listing(object.kind, object.namespace)],
+  access: [listAccess(object.kind, object.namespace)],
 });
 
 const maxNamed = 3;
@@ -38,7 +38,7 @@ export async function changedByLine(deps: Deps, object: ObjectRef): Promise<Look
       seenSince > since ? [`No change seen for ${minutesSince(seenSince)}; earlier ones may be missing.`] : null;
     return { text: text ?? ["Nobody changed it in the last hour."], isWarning: false };
   }
-  const writers = await writersOf(deps, object, changes);
+  const writers = await writerLookup(deps, object, changes);
   const names = [...Map.groupBy(changes, writers)].map(
     ([name, [newest]]): string => `${name} (${minutesSince(newest?.at ?? now)} ago)`,
   );
@@ -51,7 +51,7 @@ export async function changedByLine(deps: Deps, object: ObjectRef): Promise<Look
 const aroundMs = 5_000;
 
 /** The store is read only if the bot made one of the changes. A private request and its requester are not named. */
-async function writersOf(
+async function writerLookup(
   { store }: Deps,
   object: ObjectRef,
   changes: readonly RecentChange[],
@@ -59,12 +59,12 @@ async function writersOf(
   const isOurs = ({ request, by }: RecentChange): boolean => request !== null || by === fieldManager;
   const requests = changes.some(isOurs) ? await store.requests.list({ object: fullName(object), limit: 10 }) : [];
   const inIncidents = requests.filter(({ incident }) => incident !== undefined).map(({ id }) => id);
-  const hidden = inIncidents.length === 0 ? null : await store.incidents.ofPrivate(inIncidents);
+  const hidden = inIncidents.length === 0 ? null : await store.incidents.privateIncidentsFor(inIncidents);
   return (change) => {
     if (!isOurs(change)) return change.by === null ? "an unknown writer" : visible(change.by);
     const request = requests.find((one) =>
       change.request === null
-        ? change.at > (changedAtOf(one) ?? Infinity) - aroundMs && change.at < (one.endedAt ?? change.at) + aroundMs
+        ? change.at > (changeStartedAt(one) ?? Infinity) - aroundMs && change.at < (one.endedAt ?? change.at) + aroundMs
         : change.request === one.id,
     );
     if (request === undefined || hidden?.has(request.id) === true) return "the bot";

@@ -9,7 +9,7 @@ import type { DiagnosedCause, NamedObject } from "../../core/records/diagnosed-c
 import { minuteMs } from "../../core/time/duration.ts";
 import type { Deps } from "../deps.ts";
 
-export interface Diagnosed {
+export interface DiagnosedFinding {
   readonly cause: DiagnosedCause;
   readonly symptoms: readonly string[];
   readonly at: number;
@@ -24,16 +24,16 @@ const maxAgeMs = 10 * minuteMs;
 const maxEntries = 500;
 
 /** By command, and by the object that the command changes. Another replica, or the next start, diagnoses again. */
-const remembered = new WeakMap<Store, BoundedMap<string, Diagnosed>>();
+const remembered = new WeakMap<Store, BoundedMap<string, DiagnosedFinding>>();
 
-type Remembering = Pick<Deps, "store" | "clock" | "verbs">;
+type RememberContext = Pick<Deps, "store" | "clock" | "verbs">;
 
 export const keyOfObject = ({ cluster, kind, namespace, name }: NamedObject): string =>
   `${cluster}:${namespace}/${kind}/${name}`;
 
-export function rememberDiagnosis({ store, clock, verbs }: Remembering, by: Person, { gist }: Message): void {
+export function rememberDiagnosis({ store, clock, verbs }: RememberContext, by: Person, { gist }: Message): void {
   if (gist?.causes === undefined) return;
-  const known = remembered.get(store) ?? new BoundedMap<string, Diagnosed>(maxEntries);
+  const known = remembered.get(store) ?? new BoundedMap<string, DiagnosedFinding>(maxEntries);
   remembered.set(store, known);
   // The likeliest cause comes last, so that it wins where two offer the same.
   for (const cause of gist.causes.toReversed()) {
@@ -43,7 +43,10 @@ export function rememberDiagnosis({ store, clock, verbs }: Remembering, by: Pers
   }
 }
 
-export function recallDiagnoses({ store, clock }: Remembering, keys: readonly string[]): readonly Diagnosed[] {
+export function recallDiagnoses(
+  { store, clock }: RememberContext,
+  keys: readonly string[],
+): readonly DiagnosedFinding[] {
   const found = keys.flatMap((key) => remembered.get(store)?.get(key) ?? []);
   return found.filter(({ at }) => Math.abs(clock.now() - at) < maxAgeMs);
 }

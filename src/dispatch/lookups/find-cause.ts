@@ -12,31 +12,34 @@ import { readAs } from "../handle-read.ts";
 import type { CommandDeps, ResolvedCommand } from "../handling.ts";
 import { invoke } from "../parse/invoke.ts";
 import { parse } from "../parse/parse.ts";
-import { type Diagnosed, keyOfObject, recallDiagnoses } from "./diagnoses.ts";
+import { type DiagnosedFinding, keyOfObject, recallDiagnoses } from "./diagnoses.ts";
 import type { DiagnoseAs } from "./finding-for-voter.ts";
 
 /**
  * Outside an incident, it finds only a cause for which this exact command was offered. A typed command has no finding
  * there, and costs nothing.
  */
-export async function findCause(handling: CommandDeps, understood: ResolvedCommand): Promise<Diagnosed | null> {
+export async function findCause(
+  commandDeps: CommandDeps,
+  understood: ResolvedCommand,
+): Promise<DiagnosedFinding | null> {
   const { input, invoked, commandContext } = understood;
   const { incident, isPressed = false } = commandContext;
   // A button may have opened a form for what its command lacked.
   if (!isPressed && incident === undefined && input.origin.surface !== "form") return null;
   const [object] = Object.values(invoked.targets).flatMap((one) => (one.kind === "object" ? [one.object] : []));
-  const key = object === undefined ? "" : keyOf(object);
-  const offersIt = ({ cause }: Diagnosed): boolean =>
-    cause.offers.some((offer) => isOffered(handling, understood, { offer, key }));
-  const recalled = recallDiagnoses(handling.deps, [input.text, key]);
+  const key = object === undefined ? "" : objectKey(object);
+  const offersIt = ({ cause }: DiagnosedFinding): boolean =>
+    cause.offers.some((offer) => isOffered(commandDeps, understood, { offer, key }));
+  const recalled = recallDiagnoses(commandDeps.deps, [input.text, key]);
   const service = incident?.service ?? null;
   const named = service?.name == null ? null : serviceText(service);
   const isOfService = named === null || (service?.name === object?.name && service?.namespace === object?.namespace);
   let found = recalled;
   if (!recalled.some(offersIt) && !(incident !== undefined && isOfService && recalled.length > 0)) {
-    const isWorthIt = object !== undefined && (isPressed || incident !== undefined) && !isWell(handling, object);
+    const isWorthIt = object !== undefined && (isPressed || incident !== undefined) && !isWell(commandDeps, object);
     const target = named ?? (isWorthIt ? exactName(object) : null);
-    found = target === null ? [] : await diagnose(handling, understood, target);
+    found = target === null ? [] : await diagnose(commandDeps, understood, target);
   }
   const own = found.find(offersIt);
   if (own !== undefined || incident === undefined) return own ?? null;
@@ -60,7 +63,7 @@ function isOffered(
   });
 }
 
-const keyOf = ({ cluster, kind, namespace, name }: ObjectRef): string =>
+const objectKey = ({ cluster, kind, namespace, name }: ObjectRef): string =>
   keyOfObject({ cluster, kind: kind.kind, namespace: namespace ?? "", name });
 
 /** Most buttons don't come from a diagnosis, and a new one takes some twenty calls. */
@@ -71,24 +74,24 @@ function isWell({ deps }: CommandDeps, object: ObjectRef): boolean {
 
 /** Takes fully qualified targets, so that no channel's defaults apply. */
 export const diagnoseFor =
-  (handling: CommandDeps): DiagnoseAs =>
+  (commandDeps: CommandDeps): DiagnoseAs =>
   (commandContext, target) => {
     const context = { objects: [], cluster: null, namespace: null };
-    return diagnose(handling, { person: commandContext.person, commandContext, context }, target);
+    return diagnose(commandDeps, { person: commandContext.person, commandContext, context }, target);
   };
 
 /** As if the person had typed `diagnose`. The likeliest cause comes first. */
 async function diagnose(
-  handling: CommandDeps,
+  commandDeps: CommandDeps,
   { person, commandContext, context }: Pick<ResolvedCommand, "person" | "commandContext" | "context">,
   target: string,
-): Promise<readonly Diagnosed[]> {
-  const { deps } = handling;
+): Promise<readonly DiagnosedFinding[]> {
+  const { deps } = commandDeps;
   const parsed = parse(escapedText(`diagnose ${target}`), deps.verbs);
   if (isRefusal(parsed) || checkEverAllowed(deps, parsed.action, person) !== null) return [];
-  const ports = handling.portsFor(person, parsed.action);
+  const ports = commandDeps.portsFor(person, parsed.action);
   const invoked = await invoke(ports.clusters, parsed, context);
-  const answer = isRefusal(invoked) ? invoked : await readAs(handling, { person, ports, invoked, commandContext });
+  const answer = isRefusal(invoked) ? invoked : await readAs(commandDeps, { person, ports, invoked, commandContext });
   if (isRefusal(answer)) return [];
   const { causes = [], symptoms = [] } = answer.gist ?? {};
   return causes.map((cause) => ({ cause, symptoms, at: deps.clock.now(), by: person }));

@@ -1,6 +1,6 @@
 // Gives one voter the finding behind a request: the stored one if they may read it, or what their own diagnosis finds.
 
-import { within } from "../../core/async/within.ts";
+import { withTimeout } from "../../core/async/within.ts";
 import { exactName, type ObjectRef } from "../../core/kube/kube.ts";
 import type { Person } from "../../core/person.ts";
 import { changedObjects } from "../../core/records/plan.ts";
@@ -11,15 +11,15 @@ import type { CommandContext } from "../../core/verbs/context.ts";
 import type { Deps } from "../deps.ts";
 import { exactTarget } from "../parse/invoke.ts";
 import type { ShownFinding } from "../render/context.ts";
-import type { Diagnosed } from "./diagnoses.ts";
+import type { DiagnosedFinding } from "./diagnoses.ts";
 import { findingFor, maxFindingLength, withImpact } from "./finding.ts";
-import { audienceOf } from "./readers.ts";
+import { createAudience } from "./readers.ts";
 
 /** A diagnosis takes some twenty calls, and Slack lets a form be opened for three seconds after the press. */
 const waitMs = 1_500;
 
 /** Runs `diagnose` as the context's person. The likeliest cause comes first. */
-export type DiagnoseAs = (commandContext: CommandContext, target: string) => Promise<readonly Diagnosed[]>;
+export type DiagnoseAs = (commandContext: CommandContext, target: string) => Promise<readonly DiagnosedFinding[]>;
 
 export interface OpenedForm {
   readonly request: Request;
@@ -28,52 +28,61 @@ export interface OpenedForm {
   readonly diagnoseAs: DiagnoseAs | undefined;
 }
 
-interface Asked extends OpenedForm {
+interface FindingQuery extends OpenedForm {
   readonly stored: StoredFinding;
 }
 
 /** Never throws. */
-export async function findingForVoter(deps: Deps, asked: Asked): Promise<ShownFinding> {
-  const { stored, voter } = asked;
+export async function findingForVoter(deps: Deps, findingQuery: FindingQuery): Promise<ShownFinding> {
+  const { stored, voter } = findingQuery;
   const { at, isBackground, wordings } = stored;
-  let known: ShownFinding = { at, isBackground, says: null, isUnknown: true };
-  const look = async (): Promise<ShownFinding> => {
-    const says = await findingFor(stored, audienceOf(deps, [voter]));
-    if (says !== null) known = { at, isBackground, says };
+  let known: ShownFinding = { at, isBackground, message: null, isUnknown: true };
+  const lookUp = async (): Promise<ShownFinding> => {
+    const message = await findingFor(stored, createAudience(deps, [voter]));
+    if (message !== null) known = { at, isBackground, message };
     // The stored finding requires every right of the person who found it, and lacks what they could not read.
-    const isWhole = says?.startsWith(wordings[0]?.says.replace(/\.$/, "") ?? "") === true && hadLogs(stored);
-    return (isWhole ? null : await ownFinding(deps, asked, says)) ?? { at, isBackground, says };
+    const isWhole = message?.startsWith(wordings[0]?.says.replace(/\.$/, "") ?? "") === true && hadLogs(stored);
+    return (isWhole ? null : await ownFinding(deps, findingQuery, message)) ?? { at, isBackground, message };
   };
-  return within(deps.clock, waitMs, look(), () => known).catch(() => known);
+  return withTimeout(deps.clock, waitMs, lookUp(), () => known).catch(() => known);
 }
 
 const hadLogs = ({ wordings }: StoredFinding): boolean =>
   wordings.some(({ needs }) => needs.some(({ access }) => access.some(({ subresource }) => subresource === "log")));
 
 /** `readable` is the part of the stored finding that the voter may read. Only a fuller wording of the same cause replaces it. */
-async function ownFinding(deps: Deps, asked: Asked, readable: string | null): Promise<ShownFinding | null> {
-  const { request, stored, voter: person, diagnoseAs } = asked;
+async function ownFinding(
+  deps: Deps,
+  findingQuery: FindingQuery,
+  readable: string | null,
+): Promise<ShownFinding | null> {
+  const { request, stored, voter: person, diagnoseAs } = findingQuery;
   if (diagnoseAs === undefined) return null;
   const commandContext = { person, requestedAt: deps.clock.now(), channelId: request.card.channelId };
-  const all = (await Promise.all(targetsOf(asked).map((target) => diagnoseAs(commandContext, target)))).flat();
+  const all = (
+    await Promise.all(diagnosisTargets(findingQuery).map((target) => diagnoseAs(commandContext, target)))
+  ).flat();
   const isStored = (text: string | null): boolean =>
     text !== null && stored.wordings.some(({ says }) => says === oneLine(text, maxFindingLength));
   const same = all.find(({ cause }) => isStored(cause.says) || isStored(cause.withoutLog));
-  if (same !== undefined) return shown(same, stored.isBackground);
+  if (same !== undefined) return toShownFinding(same, stored.isBackground);
   if (readable !== null) return null;
   const likeliest = all.find(({ cause }) => !cause.isRisk);
   // There is no evidence that this other cause supports the requested change.
-  return likeliest === undefined ? null : shown(likeliest, true);
+  return likeliest === undefined ? null : toShownFinding(likeliest, true);
 }
 
 /** What the finding is about and what the request changes. A kind that `diagnose` does not take gives no cause. */
-function targetsOf({ request: { plan }, stored }: Asked): readonly string[] {
+function diagnosisTargets({ request: { plan }, stored }: FindingQuery): readonly string[] {
   const about = (stored.wordings[0]?.needs ?? []).flatMap(({ target }) => exactTarget(target) ?? []);
   const asked: ObjectRef | undefined = plan.typedObjects?.[0]?.object ?? changedObjects(plan.changes)[0];
   return [...new Set([...about.toReversed(), ...(asked === undefined ? [] : [exactName(asked)])])];
 }
 
-function shown({ cause, symptoms: [symptom], at }: Diagnosed, isBackground: true | undefined): ShownFinding {
+function toShownFinding(
+  { cause, symptoms: [symptom], at }: DiagnosedFinding,
+  isBackground: true | undefined,
+): ShownFinding {
   const impact = symptom === undefined || symptom === cause.says ? null : oneLine(symptom, maxFindingLength);
-  return { at, isBackground, says: withImpact(oneLine(cause.says, maxFindingLength), impact) };
+  return { at, isBackground, message: withImpact(oneLine(cause.says, maxFindingLength), impact) };
 }

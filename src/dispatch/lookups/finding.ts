@@ -2,25 +2,28 @@
 
 import type { Access } from "../../core/kube/access.ts";
 import type { NamedObject } from "../../core/records/diagnosed-cause.ts";
-import type { Guarded, ReadRights, StoredFinding } from "../../core/records/request-context.ts";
+import type { GuardedFact, ReadRights, StoredFinding } from "../../core/records/request-context.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { oneLine } from "../../core/text/one-line.ts";
 import type { Target } from "../../core/verbs/params.ts";
 import type { Deps } from "../deps.ts";
-import type { Diagnosed } from "./diagnoses.ts";
-import { type Audience, listing, mayAccess, pods, signalServersOf } from "./readers.ts";
+import type { DiagnosedFinding } from "./diagnoses.ts";
+import { type Audience, listAccess, mayAccess, pods, readableSignalServers } from "./readers.ts";
 
 type Finding = Omit<StoredFinding, "onCard">;
 
 export const maxFindingLength = 300;
 
-export async function findingOf(deps: Deps, { cause, symptoms, at, by, isBackground }: Diagnosed): Promise<Finding> {
-  const signalServers = signalServersOf(deps, by);
+export async function toFinding(
+  deps: Deps,
+  { cause, symptoms, at, by, isBackground }: DiagnosedFinding,
+): Promise<Finding> {
+  const signalServers = readableSignalServers(deps, by);
   const rights = await Promise.all(cause.about.map((named) => rightsFor(deps, { by, cause }, named)));
   const needs = cause.usesSignals ? rights.map((one) => ({ ...one, signalServers })) : rights;
-  const withoutLogs = needs.map((one) => ({ ...one, access: one.access.filter((it) => it.subresource !== "log") }));
-  const guarded = (says: string, needs: readonly ReadRights[]): Guarded => ({
-    says: oneLine(says, maxFindingLength),
+  const withoutLogs = needs.map((need) => ({ ...need, access: need.access.filter((it) => it.subresource !== "log") }));
+  const guarded = (message: string, needs: readonly ReadRights[]): GuardedFact => ({
+    says: oneLine(message, maxFindingLength),
     needs,
   });
   const ofSignals = rights.map((one) => ({ ...one, access: [], signalServers }));
@@ -38,7 +41,7 @@ export async function findingOf(deps: Deps, { cause, symptoms, at, by, isBackgro
 /** A finding quotes its objects, their pods, events and logs, but only as far as the one who found it may read them. */
 async function rightsFor(
   deps: Deps,
-  { by, cause }: Pick<Diagnosed, "by" | "cause">,
+  { by, cause }: Pick<DiagnosedFinding, "by" | "cause">,
   named: NamedObject,
 ): Promise<ReadRights> {
   const { cluster, name } = named;
@@ -50,10 +53,10 @@ async function rightsFor(
   const target: Target =
     isKnown && info ? { kind: "object", object: { cluster: info.name, kind, namespace, name, uid: "" } } : around;
   const quoted: readonly Access[] = [
-    ...(isKnown ? [{ ...listing(kind, namespace), verb: "get" }] : []),
-    listing(pods, namespace),
-    listing({ group: "", resource: "events" }, namespace),
-    { ...listing(pods, namespace), verb: "get", subresource: "log" },
+    ...(isKnown ? [{ ...listAccess(kind, namespace), verb: "get" }] : []),
+    listAccess(pods, namespace),
+    listAccess({ group: "", resource: "events" }, namespace),
+    { ...listAccess(pods, namespace), verb: "get", subresource: "log" },
   ];
   // Their right to read a log may have ended since.
   const isQuoted = ({ subresource }: Access): boolean => subresource === "log" && cause.withoutLog !== null;
@@ -63,12 +66,12 @@ async function rightsFor(
 
 /** The fullest wording that the audience may read, with the impact if they may read that. Null if there is none. */
 export async function findingFor({ wordings, impact }: Finding, audience: Audience): Promise<string | null> {
-  const readable = async (one: Guarded | null): Promise<string | null> =>
+  const readable = async (one: GuardedFact | null): Promise<string | null> =>
     one !== null && (await Promise.all(one.needs.map(audience))).every(Boolean) ? one.says : null;
   const [ofImpact = null, ...said] = await Promise.all([impact, ...wordings].map(readable));
-  const says = said.find((one) => one !== null) ?? null;
-  return says === null ? null : withImpact(says, ofImpact);
+  const message = said.find((one) => one !== null) ?? null;
+  return message === null ? null : withImpact(message, ofImpact);
 }
 
-export const withImpact = (says: string, impact: string | null): string =>
-  impact === null ? says : `${says.replace(/\.$/, "")}. ${impact}`;
+export const withImpact = (message: string, impact: string | null): string =>
+  impact === null ? message : `${message.replace(/\.$/, "")}. ${impact}`;

@@ -1,7 +1,7 @@
 // Gathers the context of a new request for its card.
 // The request waits briefly for it, and slower parts are added later.
 
-import { within } from "../../core/async/within.ts";
+import { withTimeout } from "../../core/async/within.ts";
 import { channelOf, type Incident } from "../../core/records/incident.ts";
 import { isOngoing } from "../../core/records/incident-status.ts";
 import type { Request } from "../../core/records/request.ts";
@@ -9,17 +9,17 @@ import type { IncidentBrief, RequestContext } from "../../core/records/request-c
 import { errorMessage } from "../../core/text/error-message.ts";
 import type { CommandContext } from "../../core/verbs/context.ts";
 import type { Deps } from "../deps.ts";
-import { privateIncidentOf } from "../privacy/of-request.ts";
+import { findPrivateIncident } from "../privacy/request-incident.ts";
 import { refreshCard } from "../request/refresh-card.ts";
-import type { Diagnosed } from "./diagnoses.ts";
-import { findingFor, findingOf } from "./finding.ts";
-import { lookUp, subjectsOf } from "./look-up.ts";
+import type { DiagnosedFinding } from "./diagnoses.ts";
+import { findingFor, toFinding } from "./finding.ts";
+import { lookUp, lookupSubjects } from "./look-up.ts";
 import { cardAudience } from "./readers.ts";
 
 /** Caches answer well within this, so that most cards are posted complete. */
 const waitMs = 250;
 
-export type FindCause = () => Promise<Diagnosed | null>;
+export type FindCause = () => Promise<DiagnosedFinding | null>;
 
 export interface CardContext {
   /** To store with the request, unless it is private. */
@@ -28,7 +28,7 @@ export interface CardContext {
   addRestLater(): void;
 }
 
-export function briefOf(incident: Incident | null | undefined): IncidentBrief | undefined {
+export function incidentBrief(incident: Incident | null | undefined): IncidentBrief | undefined {
   if (!incident || incident.isPrivate || !isOngoing(incident)) return undefined;
   return { id: incident.id, severity: incident.severity, title: incident.title, channelId: channelOf(incident) };
 }
@@ -39,22 +39,23 @@ export async function cardContext(
   asked: { readonly commandContext: CommandContext; readonly findCause?: FindCause },
 ): Promise<CardContext> {
   const { incident } = asked.commandContext;
-  const brief = briefOf(incident);
+  const brief = incidentBrief(incident);
   const base: RequestContext = brief ? { incident: brief } : {};
   // Approvers outside a private incident get copies of its cards.
   const isLookedUp = request.requirement !== null && incident?.isPrivate !== true;
   const gathered = isLookedUp ? gather(deps, request, asked.findCause) : null;
-  const early = gathered === null ? {} : await within(deps.clock, waitMs, gathered, () => null);
+  const early = gathered === null ? {} : await withTimeout(deps.clock, waitMs, gathered, () => null);
   const context = { ...base, ...early };
   return {
     known: Object.keys(context).length === 0 ? {} : { context },
     addRestLater() {
-      if (early === null) void gathered?.then((rest) => addContext(deps, request, rest)).catch(failed(deps, undefined));
+      if (early === null)
+        void gathered?.then((rest) => addContext(deps, request, rest)).catch(logFailure(deps, undefined));
     },
   };
 }
 
-function failed<T>({ log }: Deps, instead: T): (error: unknown) => T {
+function logFailure<T>({ log }: Deps, instead: T): (error: unknown) => T {
   return (error) => {
     log.info("a card lacks some of its context", { why: errorMessage(error) });
     return instead;
@@ -69,16 +70,16 @@ async function gather(deps: Deps, request: Request, findCause?: FindCause): Prom
     return (await readers)(rights);
   };
   const lookups = async (): Promise<RequestContext> => {
-    const subjects = subjectsOf(request.plan);
+    const subjects = lookupSubjects(request.plan);
     return subjects ? { lookups: { ...(await lookUp(deps, subjects, audience)), version: request.version } } : {};
   };
   const finding = async (): Promise<RequestContext> => {
     const diagnosed = (await findCause?.()) ?? null;
     if (diagnosed === null) return {};
-    const found = await findingOf(deps, diagnosed);
-    return { finding: { ...found, onCard: await findingFor(found, audience).catch(failed(deps, null)) } };
+    const found = await toFinding(deps, diagnosed);
+    return { finding: { ...found, onCard: await findingFor(found, audience).catch(logFailure(deps, null)) } };
   };
-  const parts = await Promise.all([lookups(), finding()].map((part) => part.catch(failed(deps, {}))));
+  const parts = await Promise.all([lookups(), finding()].map((part) => part.catch(logFailure(deps, {}))));
   return Object.assign({}, ...parts);
 }
 
@@ -88,7 +89,7 @@ async function addContext(deps: Deps, { id }: Request, rest: RequestContext): Pr
   const next = await deps.store.transact(async (tx) => {
     const now = await tx.requests.get(id);
     if (now === null || (now.state !== "planned" && now.state !== "pending")) return null;
-    if ((await privateIncidentOf(tx, now)) !== null) return null;
+    if ((await findPrivateIncident(tx, now)) !== null) return null;
     const added = { ...now, revision: now.revision + 1, context: { ...now.context, ...rest } };
     return (await tx.requests.replace(added, now.revision)) ? added : null;
   });

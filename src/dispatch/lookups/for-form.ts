@@ -1,13 +1,13 @@
 // Gathers the context of a request for one voter's form: fresh, and with that voter's own rights.
 
-import { within } from "../../core/async/within.ts";
+import { withTimeout } from "../../core/async/within.ts";
 import type { Lookups } from "../../core/records/request-context.ts";
 import type { Deps } from "../deps.ts";
 import type { ShownContext } from "../render/context.ts";
 import { findingForVoter, type OpenedForm } from "./finding-for-voter.ts";
-import { briefOf } from "./for-card.ts";
-import { lookUp, subjectsOf } from "./look-up.ts";
-import { audienceOf } from "./readers.ts";
+import { incidentBrief } from "./for-card.ts";
+import { lookUp, lookupSubjects } from "./look-up.ts";
+import { createAudience } from "./readers.ts";
 
 /** Slack lets a form be opened for three seconds after the press. */
 const waitMs = 600;
@@ -18,9 +18,9 @@ export async function formContext(deps: Deps, opened: OpenedForm): Promise<Shown
   // The pages of a long diff are recomputed at each page turn, so the content before it must not vary.
   if (request.diffInForm === true) return {};
   const inTime = <T>(work: Promise<T>, instead: T): Promise<T> =>
-    within(deps.clock, waitMs, work, () => instead).catch(() => instead);
-  const audience = audienceOf(deps, [voter]);
-  const subjects = subjectsOf(request.plan);
+    withTimeout(deps.clock, waitMs, work, () => instead).catch(() => instead);
+  const audience = createAudience(deps, [voter]);
+  const subjects = lookupSubjects(request.plan);
   const late: Lookups = {
     at: deps.clock.now(),
     lines: [{ text: ["Health and recent changes could not be looked up in time."], isWarning: true }],
@@ -35,7 +35,7 @@ export async function formContext(deps: Deps, opened: OpenedForm): Promise<Shown
   // The finding may be about the service of an incident that has become private since.
   const isOpen = request.incident === undefined || incident?.isPrivate === false;
   return {
-    incident: briefOf(incident),
+    incident: incidentBrief(incident),
     finding: isOpen ? finding : undefined,
     lookups,
   };

@@ -7,12 +7,12 @@ import { counted } from "../../core/text/plural.ts";
 import { visible } from "../../core/text/visible.ts";
 import { shortImage } from "../../kubernetes/images.ts";
 import type { Deps } from "../deps.ts";
-import { type Audience, listing, pods } from "./readers.ts";
+import { type Audience, listAccess, pods } from "./readers.ts";
 
 export const statusRights = (object: ObjectRef): ReadRights => ({
   verb: "status",
   target: { kind: "object", object },
-  access: [listing(object.kind, object.namespace), listing(pods, object.namespace)],
+  access: [listAccess(object.kind, object.namespace), listAccess(pods, object.namespace)],
 });
 
 const healthLabels: Readonly<Record<WorkloadHealth, string>> = {
@@ -25,7 +25,7 @@ const healthLabels: Readonly<Record<WorkloadHealth, string>> = {
 };
 
 /** Throws where the cache is cold or its watch is broken: old rows must not pass for the present. */
-function overviewOf({ clusters }: Deps, object: ObjectRef): Overview {
+function readOverview({ clusters }: Deps, object: ObjectRef): Overview {
   const overview = clusters.get(object.cluster)?.overview({ kind: "workload", object });
   if (overview?.live !== true) throw new Error(`the cache of ${object.cluster} is not current`);
   return overview;
@@ -33,7 +33,7 @@ function overviewOf({ clusters }: Deps, object: ObjectRef): Overview {
 
 /** The caller checks `statusRights`. A Rollout has no row in the cache, so only its pods are counted. */
 export function healthLine(deps: Deps, object: ObjectRef): LookupLine {
-  const { workloads, pods: counts, troubled } = overviewOf(deps, object);
+  const { workloads, pods: counts, troubled } = readOverview(deps, object);
   const [row] = workloads;
   const [ready, wanted] = row === undefined ? [counts.ready, counts.total] : [row.ready, row.desired];
   const reasons = [...Map.groupBy(troubled, ({ reason }) => reason)].slice(0, 2);
@@ -94,8 +94,8 @@ export async function imageLine(
   const past = readyPods > 0 ? `already runs ${here} in ${counted(readyPods, "ready pod")}` : `ran ${here} before`;
   const isKnownHere = (readyPods > 0 || ranBefore) && (await audience(statusRights(object)));
   const places = [
-    ...(unwell === undefined ? [] : [`is ${healthLabels[unwell.health]} in ${placeOf(unwell)}`]),
-    ...(well === undefined ? [] : [`runs healthily in ${placeOf(well)}`]),
+    ...(unwell === undefined ? [] : [`is ${healthLabels[unwell.health]} in ${formatPlace(unwell)}`]),
+    ...(well === undefined ? [] : [`runs healthily in ${formatPlace(well)}`]),
     ...(isKnownHere && well === undefined ? [past] : []),
   ];
   if (places.length > 0) return { text: [`${name} ${places.join(", and ")}.`], isWarning: unwell !== undefined };
@@ -106,4 +106,4 @@ export async function imageLine(
 
 const isHealthy = ({ health }: WorkloadRow): boolean => health === "healthy";
 
-const placeOf = ({ object }: WorkloadRow): string => `${object.namespace}/${object.name} on ${object.cluster}`;
+const formatPlace = ({ object }: WorkloadRow): string => `${object.namespace}/${object.name} on ${object.cluster}`;

@@ -6,7 +6,7 @@ import { allObjectChanges, type Plan } from "../../core/records/plan.ts";
 import type { LookupLine, Lookups, ReadRights } from "../../core/records/request-context.ts";
 import { errorMessage } from "../../core/text/error-message.ts";
 import { counted } from "../../core/text/plural.ts";
-import { imagesIn } from "../../kubernetes/images-in.ts";
+import { findImages } from "../../kubernetes/find-images.ts";
 import type { Deps } from "../deps.ts";
 import { changedByLine, changesRights } from "./changed-by.ts";
 import { healthLine, imageLine, type NewImage, statusRights } from "./health.ts";
@@ -32,7 +32,7 @@ export interface Subjects {
 }
 
 /** null where there is nothing to look up. Makes no call. */
-export function subjectsOf(plan: Plan): Subjects | null {
+export function lookupSubjects(plan: Plan): Subjects | null {
   const changes = allObjectChanges(plan.changes);
   const existing = [...changes.filter(({ operation }) => operation !== "create"), ...(plan.typedObjects ?? [])];
   const objects = [...new Map(existing.map(({ object }) => [fullName(object), object])).values()];
@@ -56,10 +56,10 @@ export function subjectsOf(plan: Plan): Subjects | null {
 }
 
 function newImages({ before, after }: PreviewedChange): readonly string[] {
-  const of = (object: typeof before): readonly string[] =>
-    object === null ? [] : imagesIn(object).map((one) => one.slice(one.indexOf("=") + 1));
-  const had = of(before);
-  return of(after).filter((image) => !had.includes(image));
+  const imagesFor = (object: typeof before): readonly string[] =>
+    object === null ? [] : findImages(object).map((one) => one.slice(one.indexOf("=") + 1));
+  const had = imagesFor(before);
+  return imagesFor(after).filter((image) => !had.includes(image));
 }
 
 /** Never throws: a lookup that fails becomes a line that says so. */
@@ -71,10 +71,10 @@ export async function lookUp(deps: Deps, subjects: Subjects, audience: Audience)
       deps.log.debug("a lookup for approvers failed", { what, why: errorMessage(error) });
       return { text: [`${what} could not be looked up.`], isWarning: true };
     });
-  const ifAllowed = async (rights: ReadRights, look: () => LookupLine | Promise<LookupLine>) =>
-    (await audience(rights)) ? look() : null;
+  const ifAllowed = async (rights: ReadRights, lookUpLine: () => LookupLine | Promise<LookupLine>) =>
+    (await audience(rights)) ? lookUpLine() : null;
   const ofTargets = targets.slice(0, maxTargets).flatMap((object) => {
-    const health = async (): Promise<LookupLine> => prefixed("Health: ", healthLine(deps, object));
+    const health = async (): Promise<LookupLine> => withPrefix("Health: ", healthLine(deps, object));
     const lines = [
       ...(isAmong(workloadKinds, object) ? [tried("Health", ifAllowed(statusRights(object), health))] : []),
       tried(
@@ -84,7 +84,7 @@ export async function lookUp(deps: Deps, subjects: Subjects, audience: Audience)
     ];
     return lines.map(async (pending) => {
       const line = await pending;
-      return line !== null && isOneOfMany ? prefixed(`${object.name} · `, line) : line;
+      return line !== null && isOneOfMany ? withPrefix(`${object.name} · `, line) : line;
     });
   });
   const ofImages = images
@@ -100,7 +100,7 @@ export async function lookUp(deps: Deps, subjects: Subjects, audience: Audience)
   return { at, lines: [...lines, ...leftOut(subjects)], isPartial: lines.length < found.length };
 }
 
-const prefixed = (prefix: string, line: LookupLine): LookupLine => ({ ...line, text: [prefix, ...line.text] });
+const withPrefix = (prefix: string, line: LookupLine): LookupLine => ({ ...line, text: [prefix, ...line.text] });
 
 function leftOut({ targets, images }: Subjects): readonly LookupLine[] {
   const more = [

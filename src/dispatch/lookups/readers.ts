@@ -10,9 +10,9 @@ import type { Request } from "../../core/records/request.ts";
 import type { ReadRights } from "../../core/records/request-context.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { minuteMs } from "../../core/time/duration.ts";
-import { clusterIn } from "../../core/verbs/params.ts";
-import { placesOf } from "../../kubernetes/live/places.ts";
-import { candidatesOf } from "../decide/eligibility.ts";
+import { targetCluster } from "../../core/verbs/params.ts";
+import { resolvePlaces } from "../../kubernetes/live/places.ts";
+import { listCandidates } from "../decide/eligibility.ts";
 import { mayRead } from "../decide/may-read.ts";
 import { deniedRead } from "../decide/readable-clusters.ts";
 import { readableSystems } from "../decide/readable-systems.ts";
@@ -22,7 +22,10 @@ import { exactTarget } from "../parse/invoke.ts";
 /** Resolves to whether everybody who will see the fact may read it. Throws if a cluster does not answer. */
 export type Audience = (rights: ReadRights) => Promise<boolean>;
 
-export const listing = ({ group, resource }: Pick<Kind, "group" | "resource">, namespace: string | null): Access => ({
+export const listAccess = (
+  { group, resource }: Pick<Kind, "group" | "resource">,
+  namespace: string | null,
+): Access => ({
   verb: "list",
   group,
   resource,
@@ -37,13 +40,13 @@ const maxReaders = 30;
 /** The members of the card's channel, and everybody who may vote: a copy of the card can reach them elsewhere. */
 export async function cardAudience(deps: Deps, request: Request): Promise<Audience> {
   const readers = await cardReaders(deps, request);
-  return readers === null ? async () => false : audienceOf(deps, readers);
+  return readers === null ? async () => false : createAudience(deps, readers);
 }
 
-export function audienceOf(deps: Deps, readers: readonly Person[]): Audience {
+export function createAudience(deps: Deps, readers: readonly Person[]): Audience {
   return async (rights) => {
     if (!readers.every((reader) => policyAllows(deps, reader, rights))) return false;
-    const cluster = clusterIn(rights.target) ?? "";
+    const cluster = targetCluster(rights.target) ?? "";
     const answers = readers.flatMap((reader) => rights.access.map((one) => mayAccess(deps, reader, cluster, one)));
     return (await Promise.all(answers)).every(Boolean);
   };
@@ -55,7 +58,7 @@ export async function mayAccess(deps: Deps, person: Person, cluster: string, acc
   return allowed === true;
 }
 
-export function signalServersOf(deps: Deps, person: Person): readonly string[] {
+export function readableSignalServers(deps: Deps, person: Person): readonly string[] {
   return readableSystems(deps, person, { name: "diagnose", kind: "read" })
     .signals()
     .map(({ key }) => key);
@@ -63,10 +66,10 @@ export function signalServersOf(deps: Deps, person: Person): readonly string[] {
 
 function policyAllows(deps: Deps, person: Person, { verb, target, access, signalServers = [] }: ReadRights): boolean {
   if (!mayRead(deps, person, { verb, places: [target] })) return false;
-  const readable = signalServers.length === 0 ? [] : signalServersOf(deps, person);
+  const readable = signalServers.length === 0 ? [] : readableSignalServers(deps, person);
   if (!signalServers.every((server) => readable.includes(server))) return false;
   // These verbs leave out what a rule denies to `get` and `logs`.
-  const places = placesOf(deps.clusters, target);
+  const places = resolvePlaces(deps.clusters, target);
   const gets =
     verb === "status" || target.kind !== "object"
       ? []
@@ -80,8 +83,8 @@ function policyAllows(deps: Deps, person: Person, { verb, target, access, signal
 /** null where they are too many or not known, or where a guest is among them, who may read nothing. */
 export async function cardReaders(deps: Deps, request: Request): Promise<readonly Person[] | null> {
   const [members, voters] = await Promise.all([
-    membersOf(deps, request.card.channelId),
-    request.requirement === null ? [] : candidatesOf(deps.people, request, request.requirement),
+    channelMembers(deps, request.card.channelId),
+    request.requirement === null ? [] : listCandidates(deps.people, request, request.requirement),
   ]);
   if (members === null || isRefusal(voters)) return null;
   const userIds = new Set([...members, ...voters.map(({ person }) => person.userId)]);
@@ -102,7 +105,10 @@ interface KnownMembers {
 /** One entry is enough: every card that gets facts is in the approvals channel. */
 const knownMembers = new WeakMap<Store, KnownMembers>();
 
-function membersOf({ store, clock, incidentChannels }: Deps, channelId: string): Promise<readonly string[] | null> {
+function channelMembers(
+  { store, clock, incidentChannels }: Deps,
+  channelId: string,
+): Promise<readonly string[] | null> {
   const known = knownMembers.get(store);
   if (known?.channelId === channelId && Math.abs(clock.now() - known.at) < membersMaxAgeMs) return known.members;
   const members = incidentChannels.members(channelId).then(

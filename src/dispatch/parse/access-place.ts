@@ -30,7 +30,7 @@ export async function findAccessScope(clusters: Clusters, wanted: TargetQuery): 
   if (cluster !== null && clusters.get(cluster) === null) return noSuchCluster(cluster, clusters.all());
   if (namespace === null) return cluster === null ? { kind: "everything" } : { kind: "cluster", cluster };
   const among = cluster === null ? clusters.all().map(({ name }) => name) : [cluster];
-  return inOneOf(clusters, wanted, { namespace, among });
+  return findInClusters(clusters, wanted, { namespace, among });
 }
 
 /** Uses the namespace of the thread's objects if they share one, else the channel's. A whole cluster must be named. */
@@ -72,7 +72,7 @@ function noPlace(wanted: TargetQuery, namespace: string | null): Refusal {
   );
 }
 
-async function inOneOf(
+async function findInClusters(
   clusters: Clusters,
   wanted: TargetQuery,
   { namespace, among }: { readonly namespace: string; readonly among: readonly string[] },

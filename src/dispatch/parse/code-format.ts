@@ -25,7 +25,7 @@ export function withoutCodeFormat(text: string, verb: FoundVerb | null): string 
   return text.replace(piecePattern, (piece: string, ...found: readonly unknown[]) => {
     // As without backticks, a --dry-run inside a reason is never lost.
     if (isReason) return piece === "`--dry-run`" ? "--dry-run" : piece;
-    const role = roleOf(piece, before, verb);
+    const role = pieceRole(piece, before, verb);
     const plain = unformatted(piece, found.at(-1) as Groups, role);
     const words = role === "words" && !/["']/.test(plain) ? plain.split(/ +/) : [plain];
     before.push(...words);
@@ -42,14 +42,14 @@ type Role = "words" | "value" | "text";
 function unformatted(piece: string, { key = "", quote, code, mark = "" }: Groups, role: Role): string {
   if (role === "text") return piece;
   if (code === undefined) return quote === undefined ? piece.replace(partPattern, "$1") : piece;
-  const said = code.trim();
-  if (role === "words" && key === "") return `${said}${mark}`;
-  if (!/ |^["']/.test(said)) return `${key}${said}`;
-  const free = ['"', "'"].find((one) => !said.includes(one));
-  return free === undefined ? piece : `${key}${free}${said}${free}`;
+  const trimmed = code.trim();
+  if (role === "words" && key === "") return `${trimmed}${mark}`;
+  if (!/ |^["']/.test(trimmed)) return `${key}${trimmed}`;
+  const free = ['"', "'"].find((one) => !trimmed.includes(one));
+  return free === undefined ? piece : `${key}${free}${trimmed}${free}`;
 }
 
-function roleOf(piece: string, before: readonly string[], verb: FoundVerb | null): Role {
+function pieceRole(piece: string, before: readonly string[], verb: FoundVerb | null): Role {
   if (verb === null || before.length < verb.words) return "words";
   const { action } = verb;
   const said = before.slice(verb.words);

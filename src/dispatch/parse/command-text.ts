@@ -22,7 +22,7 @@ export function commandText(action: AnyAction, typed: Readonly<Record<string, st
     if (param.after !== undefined) words.push(param.after);
     if (param.place === "switch") words.push(`--${flagName(key)}`);
     else if (param.place === "flag" && param.after === undefined) words.push(`--${flagName(key)}`, quoted(value));
-    else if (param.place === "rest") words.push(endOf(action, key) === null ? value : inQuotes(value));
+    else if (param.place === "rest") words.push(trailingParam(action, key) === null ? value : inQuotes(value));
     else words.push(quoted(value));
   }
   const { cluster = null, namespace = null } = more.place ?? {};
@@ -51,7 +51,7 @@ function quoted(value: string): string {
 }
 
 /** The target that may end this text, or null. */
-export function endOf({ params }: AnyAction, text: string): string | null {
+export function trailingParam({ params }: AnyAction, text: string): string | null {
   return Object.entries(params).find(([, { target }]) => target?.endsText === text)?.[0] ?? null;
 }
 

@@ -30,7 +30,7 @@ const sameAs: ReadonlyMap<string, string> = new Map([
   ["logs", "log"],
 ]);
 
-export function verbOf(
+export function splitVerb(
   typed: readonly string[],
 ): { readonly verb: string; readonly rest: readonly string[] } | Refusal {
   const words = ["resource", "rs"].includes(typed[0]?.toLowerCase() ?? "") ? typed.slice(1) : typed;
@@ -78,7 +78,7 @@ const otherNames: ReadonlyMap<string, string> = new Map([
 ]);
 
 /** The name of a flag here, in lower case. */
-export function flagOf(flag: string, verb: string): string {
+export function translateFlag(flag: string, verb: string): string {
   const name = flag.replace(/^--?/, "");
   if (!flag.startsWith("--")) return lettersOf[verb]?.[name] ?? letters[name] ?? name;
   return otherNames.get(name.toLowerCase()) ?? name.toLowerCase();

@@ -1,7 +1,7 @@
 // Translates a `dataos-ctl` command line into the bot's command.
 // Its short flags differ from kubectl's: -n is a name, -w a workspace.
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
-import { flagOf, switches, unsupportedFlags, verbOf } from "./dataos-ctl-syntax.ts";
+import { splitVerb, switches, translateFlag, unsupportedFlags } from "./dataos-ctl-syntax.ts";
 
 interface Line {
   readonly words: readonly string[];
@@ -16,16 +16,16 @@ export function fromDataosCtl(all: readonly string[]): readonly string[] | Refus
   const [said, reason] = because === -1 ? [all.slice(1), []] : [all.slice(1, because), all.slice(because)];
   // These verbs give some short flags another meaning, which changes how the line is split.
   const own = said.find((word) => ["log", "logs", "apply"].includes(word)) ?? "";
-  const meant = verbOf(split(said, own.replace("logs", "log")).words);
+  const meant = splitVerb(split(said, own.replace("logs", "log")).words);
   if (isRefusal(meant)) return meant;
   const { flags } = split(said, meant.verb);
-  const isDetailed = meant.verb === "get" && flags.some(([flag]) => flagOf(flag, "get") === "details");
+  const isDetailed = meant.verb === "get" && flags.some(([flag]) => translateFlag(flag, "get") === "details");
   const verb = isDetailed ? "details" : meant.verb;
   const named = new Map<string, string | null>();
   for (const [flag, value] of flags) {
-    const name = flagOf(flag, meant.verb);
+    const name = translateFlag(flag, meant.verb);
     if (name === "help") return ["help", "dataos", verb];
-    if (named.has(name)) return twice(name, verb);
+    if (named.has(name)) return refuseRepeatedFlag(name, verb);
     named.set(name, value);
   }
   if (isDetailed) for (const ofLists of ["details", "all"]) named.delete(ofLists);
@@ -36,7 +36,7 @@ export function fromDataosCtl(all: readonly string[]): readonly string[] | Refus
   const isRunOfFile = lacking === "manifestfile" && verb === "run";
   const command = ["dataos", isRunOfFile ? "apply" : verb, ...rest, ...words.map(quoted)].join(" ");
   const why = lacking === "manifestfile" && (verb === "apply" || isRunOfFile) ? byForm : unsupportedFlags.get(lacking);
-  const typed = flags.find(([flag]) => flagOf(flag, meant.verb) === lacking)?.[0];
+  const typed = flags.find(([flag]) => translateFlag(flag, meant.verb) === lacking)?.[0];
   return refuse("unknown-flag", `dataos ${verb} has no flag ${typed} here. ${why}`, `Type \`/ops ${command}\``);
 }
 
@@ -56,7 +56,7 @@ function split(said: readonly string[], verb: string): Line {
     const [, long, short, joined] = /^(?:(--[^=]+)|(-[A-Za-z]))(?:=?(.+)|=)?$/s.exec(word) ?? [];
     const flag = long ?? short;
     if (flag === undefined) words.push(word);
-    else if (!switches.has(flagOf(flag, verb))) flags.push([flag, joined ?? left.shift() ?? null]);
+    else if (!switches.has(translateFlag(flag, verb))) flags.push([flag, joined ?? left.shift() ?? null]);
     else if (short !== undefined && joined !== undefined && !word.includes("=")) {
       flags.push([flag, null]);
       left.unshift(`-${joined}`);
@@ -83,7 +83,7 @@ const inOrder: ReadonlyMap<string, readonly string[]> = new Map([
   ["apply", []],
 ]);
 
-function twice(name: string, verb: string): Refusal {
+function refuseRepeatedFlag(name: string, verb: string): Refusal {
   const hint = `Keep one. Here -n is the name and -w the workspace. Usage: \`/ops help dataos ${verb}\``;
   return refuse("bad-argument", `--${name} is given twice.`, hint);
 }

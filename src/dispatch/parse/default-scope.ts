@@ -10,7 +10,7 @@ import type { Deps } from "../deps.ts";
 import type { Parsed } from "./parsed.ts";
 import type { DefaultScope } from "./target-query.ts";
 
-export async function defaultScopeOf(
+export async function findDefaultScope(
   deps: Pick<Deps, "store" | "config">,
   origin: Pick<Origin, "channelId" | "threadTs"> & Partial<Pick<Origin, "surface">>,
   { channelName, service }: { readonly channelName: string; readonly service: Service | null },
@@ -18,7 +18,7 @@ export async function defaultScopeOf(
   // An agent is in no channel, and can't see the defaults of the one that its cards go to.
   if (origin.surface === "agent") return { objects: [], cluster: null, namespace: null };
   const request = await requestOfThread(deps, origin);
-  const objects = request === null ? [] : objectsOf(request);
+  const objects = request === null ? [] : requestObjects(request);
   const defaults = service ?? channelDefaults(deps, origin.channelId, channelName);
   const [first] = objects;
   return {
@@ -76,6 +76,6 @@ async function requestOfThread(
   return byAsking ?? null;
 }
 
-function objectsOf(request: Request): readonly ObjectRef[] {
+function requestObjects(request: Request): readonly ObjectRef[] {
   return changedObjects(request.plan.changes);
 }

@@ -7,7 +7,7 @@ const exception =
   /\b(?:except|excluding|(?:apart|aside) from|other than|besides|but not|(?<=\b(?:all|every\w*|any\w*)\b.{0,60})but)\b(?:(?! because )[^;])+/i;
 
 /** “but cart” in “all but cart”. */
-export const exceptionIn = (text: string): string | undefined =>
+export const findException = (text: string): string | undefined =>
   exception.exec(text.slice(0, 400))?.[0].replace(/[.!?]+$/, "");
 
 /** The parser proposes a change's extra words as its reason. This takes that back where they are none. */
@@ -24,7 +24,7 @@ function whyNoReason(words: string): string | null {
   const times = findTimes(words);
   if (times.some(({ kind, from }) => from === 0 || kind === "time" || kind === "condition"))
     return "A time or a condition is no reason, and the command would run at once. For a later time: `/ops help schedule`. ";
-  if (exceptionIn(words) !== undefined) return "It makes no exceptions: name each target that you mean. ";
+  if (findException(words) !== undefined) return "It makes no exceptions: name each target that you mean. ";
   if (/^(?:and|or|then|plus|&|\+)(?: |$)/i.test(words)) return "It takes one target: use a command for each. ";
   if (/^(?:but|not|without|only|as soon as|soon|if|when)\b/i.test(words)) return "";
   return /^(?:(?:to|at|by|in|on|from) |\d+$)/i.test(words) && words.split(" ").length < 4 ? "" : null;

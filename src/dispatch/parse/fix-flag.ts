@@ -8,30 +8,30 @@ import { plainText } from "./tokens.ts";
 
 interface FlagFix {
   /** At most one. */
-  readonly mended: readonly Parsed[];
+  readonly fixed: readonly Parsed[];
   /** The text before the command. */
   readonly lead: string;
   readonly verb: string | null;
 }
 
 export function withFlagFixed(text: string, wrong: WrongFlag | undefined, verbs: Verbs): FlagFix {
-  if (wrong === undefined) return { mended: [], lead: "", verb: null };
+  if (wrong === undefined) return { fixed: [], lead: "", verb: null };
   const { verb, typed, meant } = wrong;
   const words = withJoined(plainText(text).split(/ +/), typed);
   const at = words.lastIndexOf(typed);
   const replacing = (count: number): readonly Parsed[] => {
-    const said = words.toSpliced(at, count, ...(meant === null ? [] : [meant])).join(" ");
-    const parsed = at === -1 ? null : parse(escapedText(said), verbs);
+    const corrected = words.toSpliced(at, count, ...(meant === null ? [] : [meant])).join(" ");
+    const parsed = at === -1 ? null : parse(escapedText(corrected), verbs);
     return parsed === null || isRefusal(parsed) ? [] : [parsed];
   };
-  if (meant !== null) return { mended: replacing(1), lead: "Type", verb };
+  if (meant !== null) return { fixed: replacing(1), lead: "Type", verb };
   // The next word may have been its value.
   const without = [...replacing(1), ...(/^[^-]/.test(words[at + 1] ?? "") ? replacing(2) : [])].slice(0, 1);
   // The flag may have meant “only these” or “not yet”, so no command that takes effect is offered without it.
   const harmless = without
     .filter(({ action }) => action.kind !== "own")
     .map((one) => ({ ...one, dryRun: one.action.kind === "change" }));
-  return { mended: harmless, lead: harmless[0]?.dryRun ? "To see what it would do without it:" : "Without it:", verb };
+  return { fixed: harmless, lead: harmless[0]?.dryRun ? "To see what it would do without it:" : "Without it:", verb };
 }
 
 /** A line of dataos-ctl is refused with its flag and value as one word, however they were typed. */

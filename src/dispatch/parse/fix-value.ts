@@ -1,7 +1,7 @@
 // Suggests a command with another value in place of the one that a refusal names.
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import type { Parsed } from "./parsed.ts";
-import { placeholderOf } from "./usage.ts";
+import { formatPlaceholder } from "./usage.ts";
 
 type Values = Readonly<Record<string, string | null>>;
 
@@ -16,7 +16,7 @@ export function withInvalidAsPlaceholders(parsed: Parsed): Parsed {
     const param = parsed.action.params[key];
     const isWrong =
       param !== undefined && param.place !== "target" && !isPlaceholder(text) && isRefusal(param.read(text));
-    return [key, isWrong ? placeholderOf(key, param) : text];
+    return [key, isWrong ? formatPlaceholder(key, param) : text];
   });
   return { ...parsed, typed: Object.fromEntries(named) };
 }
@@ -41,19 +41,20 @@ export function withValueFixed(parsed: Parsed, { message, hint }: Refusal): read
   if (value === undefined || message.startsWith("Step “")) return [];
   const { action, typed, cluster, namespace } = parsed;
   const places = Object.entries({ cluster, namespace, ...typed }).flatMap(([key, text]) =>
-    around(text ?? "", value).map((one) => ({ key, ...one })),
+    splitAround(text ?? "", value).map((one) => ({ key, ...one })),
   );
   const whole = places.filter(({ before, after }) => before === "" && after === "");
   const [one, ...others] = whole.length > 0 ? whole : places;
   if (one === undefined || others.length > 0) return [];
   const noun = /\bno (\w+) “|” is not an? (?:valid )?(\w+)/u.exec(message);
-  const name = whole.length > 0 ? placeholderOf(one.key, action.params[one.key]) : (noun?.[1] ?? noun?.[2] ?? "name");
+  const name =
+    whole.length > 0 ? formatPlaceholder(one.key, action.params[one.key]) : (noun?.[1] ?? noun?.[2] ?? "name");
   const guesses = /Did you mean (?:-n )?([^?]+)\?/u.exec(hint)?.[1]?.split(/, | or /) ?? [name.toUpperCase()];
   return guesses.flatMap((guess) => withValues(parsed, { [one.key]: `${one.before}${guess}${one.after}` }));
 }
 
 /** Matches only a whole part: in `web=acme/web:2` only the first `web` counts, because the second is part of an image. */
-function around(text: string, value: string): readonly { readonly before: string; readonly after: string }[] {
+function splitAround(text: string, value: string): readonly { readonly before: string; readonly after: string }[] {
   const pieces = text.length > maxSuggestionLength ? [] : text.split(value);
   const all = pieces.slice(1).map((_, at) => ({
     before: pieces.slice(0, at + 1).join(value),

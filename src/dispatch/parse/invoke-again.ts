@@ -75,7 +75,7 @@ async function exactObject(clusters: Clusters, text: string): Promise<ObjectRef 
   if (isRefusal(parts)) return parts;
   const cluster = parts.cluster === null ? null : clusters.get(parts.cluster);
   if (cluster === null && parts.cluster !== null) return notConfigured(parts.cluster);
-  if (cluster === null || parts.kind === null || parts.name === null) return gone(text);
+  if (cluster === null || parts.kind === null || parts.name === null) return refuseGone(text);
   const kind = await cluster.kindOf(parts.kind);
   if (isRefusal(kind)) return kind;
   const locator = {
@@ -86,11 +86,11 @@ async function exactObject(clusters: Clusters, text: string): Promise<ObjectRef 
   };
   const live = await cluster.read(locator);
   if (isRefusal(live)) return live;
-  if (live === null) return gone(fullName(locator));
+  if (live === null) return refuseGone(fullName(locator));
   return { ...locator, uid: textAt(live, "metadata", "uid") };
 }
 
-function gone(text: string): Refusal {
+function refuseGone(text: string): Refusal {
   return refuse("no-such-target", `${text} no longer exists.`, "What runs now: `/ops status`");
 }
 

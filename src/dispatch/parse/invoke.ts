@@ -21,7 +21,7 @@ export type { Invoked };
 export async function invoke(clusters: Clusters, parsed: Parsed, context: DefaultScope): Promise<Invoked | Refusal> {
   const targets: Record<string, Target> = {};
   const typed: Record<string, string> = { ...parsed.typed };
-  const said = (): Incomplete => ({ ...parsed, typed });
+  const incomplete = (): Incomplete => ({ ...parsed, typed });
   for (const [key, param] of Object.entries(parsed.action.params)) {
     const isPlace = param.place === "flag" && param.isTypedOnly !== true && (key === "cluster" || key === "namespace");
     if (isPlace && typed[key] === undefined) {
@@ -48,7 +48,7 @@ export async function invoke(clusters: Clusters, parsed: Parsed, context: Defaul
       backToText(param.target, typed, key);
       target = await find(clusters, { ...wanted, text: undefined });
     }
-    if (isRefusal(target)) return needsTarget(said(), key, target);
+    if (isRefusal(target)) return needsTarget(incomplete(), key, target);
     targets[key] = target;
     const exact = exactTarget(target);
     if (exact !== null) typed[key] = exact;
@@ -57,7 +57,7 @@ export async function invoke(clusters: Clusters, parsed: Parsed, context: Defaul
   if (!isRefusal(done)) return done;
   // Typed arguments stay unchanged. Of the channel's defaults, only the target is added.
   const given = Object.entries(typed).filter(([key]) => Object.hasOwn(targets, key));
-  const whole = { ...said(), typed: { ...Object.fromEntries(given), ...parsed.typed } };
+  const whole = { ...incomplete(), typed: { ...Object.fromEntries(given), ...parsed.typed } };
   if (done.code !== "missing-argument") return withWholeCommand(whole, done);
   return refuse(done.code, formatMissingArgument(whole) ?? done.message, exampleText(whole));
 }

@@ -6,19 +6,19 @@ import type { RefusalCode } from "../../core/refusal-codes.ts";
 import type { AnyAction } from "../../core/verbs/action.ts";
 import type { TargetSpec } from "../../core/verbs/params.ts";
 import { withoutQuotes } from "./as-typed.ts";
-import { endOf } from "./command-text.ts";
+import { trailingParam } from "./command-text.ts";
 import { nameAndTarget } from "./name-and-target.ts";
 
 /** Returns parameter → text. Quoted text is never a target. A last word keeps its backticks, because it may be text. */
-export function splitLastWord(action: AnyAction, key: string, said: string): Readonly<Record<string, string>> {
+export function splitLastWord(action: AnyAction, key: string, message: string): Readonly<Record<string, string>> {
   const after = Object.entries(action.params).find(([, { target }]) => target?.afterName === key)?.[0];
-  const both = after === undefined ? null : nameAndTarget(said);
+  const both = after === undefined ? null : nameAndTarget(message);
   if (after !== undefined && both !== null) return { [key]: both.name, [after]: both.target };
-  const end = endOf(action, key);
-  const text = withoutQuotes(said);
-  const last = end !== null && text === said ? (/(?:^| )([^ "'`]+|`[\w.:/-]+`)$/.exec(said)?.[1] ?? "") : "";
+  const end = trailingParam(action, key);
+  const text = withoutQuotes(message);
+  const last = end !== null && text === message ? (/(?:^| )([^ "'`]+|`[\w.:/-]+`)$/.exec(message)?.[1] ?? "") : "";
   if (end === null || last === "") return { [key]: text };
-  const before = withoutQuotes(said.slice(0, -last.length).trim());
+  const before = withoutQuotes(message.slice(0, -last.length).trim());
   return before === "" ? { [end]: last } : { [key]: before, [end]: last };
 }
 

@@ -2,7 +2,7 @@
 
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import type { RefusalCode } from "../../core/refusal-codes.ts";
-import { commandsIn, orCommands } from "../../core/verbs/command-text.ts";
+import { findCommands, orCommands } from "../../core/verbs/command-text.ts";
 import { verbWord } from "../../core/verbs/verb-aliases.ts";
 import { commandText } from "./command-text.ts";
 import { withoutFalseReason } from "./extra-words.ts";
@@ -38,11 +38,11 @@ export function withNextCommand(typed: Typed, given: Refusal): Refusal {
   const hint = sentences(refusal.hint, formatNextStep(typed, refusal));
   const isDry = isRefusal(typed.parsed) ? / --dry-run\b/i.test(plainText(typed.text)) : typed.parsed.dryRun;
   const kept = (command: string): string => (isDry ? asDryRun(command, typed) : command);
-  const said = hint.replace(/`\/ops ([^`\n]+)`/gu, (_, command: string) => `\`/ops ${kept(command)}\``);
+  const rewritten = hint.replace(/`\/ops ([^`\n]+)`/gu, (_, command: string) => `\`/ops ${kept(command)}\``);
   const choices = refusal.choices?.map(({ label, command }) => ({ label, command: kept(command) }));
-  return said === refusal.hint && !isDry
+  return rewritten === refusal.hint && !isDry
     ? refusal
-    : { ...refusal, ...refuse(refusal.code, refusal.message, said, choices) };
+    : { ...refusal, ...refuse(refusal.code, refusal.message, rewritten, choices) };
 }
 
 const sentences = (first: string, next: string): string =>
@@ -50,17 +50,17 @@ const sentences = (first: string, next: string): string =>
 
 function formatNextStep({ text, parsed, verbs }: Typed, refusal: Refusal): string {
   const { code, message, hint, choices = [], instead, wrongFlag } = refusal;
-  if (refusal.isOffer || choices.length > 0 || commandsIn(`${message} ${hint}`).length > 0) return "";
+  if (refusal.isOffer || choices.length > 0 || findCommands(`${message} ${hint}`).length > 0) return "";
   const suggest = (lead: string, all: readonly Parsed[]): string | null => {
     const commands = all.map(withInvalidAsPlaceholders).filter(isTypable).map(wholeText);
     const whole = commands.filter(
-      (one) => !/[`\n]/.test(one) && one.length <= maxSuggestionLength && !isRefusal(parse(one, verbs)),
+      (command) => !/[`\n]/.test(command) && command.length <= maxSuggestionLength && !isRefusal(parse(command, verbs)),
     );
     return whole.length === 0 ? null : `${lead} ${orCommands(whole.slice(0, 3))}`;
   };
   if (isRefusal(parsed)) {
-    const { mended, lead, verb } = withFlagFixed(text, wrongFlag, verbs);
-    return suggest(lead, mended) ?? (verb === null ? "" : usage(verb));
+    const { fixed, lead, verb } = withFlagFixed(text, wrongFlag, verbs);
+    return suggest(lead, fixed) ?? (verb === null ? "" : usage(verb));
   }
   const asAsked = suggest("Type", instead?.flatMap((values) => withValues(parsed, values)) ?? []);
   if (asAsked !== null) return asAsked;

@@ -50,7 +50,7 @@ export function noSuchNamespace(
 }
 
 export function wrongKind(wanted: TargetQuery, resource: string): Refusal {
-  return refuse("wrong-kind", `${wanted.verb} does not support ${resource}.`, `It supports ${kindsOf(wanted)}.`);
+  return refuse("wrong-kind", `${wanted.verb} does not support ${resource}.`, `It supports ${formatKinds(wanted)}.`);
 }
 
 /** `what` says what they have in common. */
@@ -66,7 +66,7 @@ export function ambiguous(wanted: TargetQuery, what: string, all: readonly Objec
 }
 
 /** Formats kinds as people type them: `cronjobs`, not `cronjobs.batch`. */
-const kindsOf = ({ spec }: TargetQuery): string =>
+const formatKinds = ({ spec }: TargetQuery): string =>
   [...new Set([...spec.kinds, ...(takesRollouts(spec) ? [rolloutResource] : [])])].map(withoutGroup).join(", ");
 
 const withoutGroup = (resource: string): string => resource.split(".")[0] ?? resource;
@@ -78,7 +78,7 @@ function notOfKind(wanted: TargetQuery, object: ObjectRef): Refusal {
     `${wanted.verb} does not support ${object.kind.kind} objects such as ${fullName(object)}.`,
     wanted.verb === "promote"
       ? `For the images of the environment before, type \`/ops promote ${fullName(object)} to ENVIRONMENT\``
-      : `It supports ${kindsOf(wanted)}.`,
+      : `It supports ${formatKinds(wanted)}.`,
   );
 }
 
@@ -91,12 +91,12 @@ export async function notFound(
   const { candidates } = seen;
   const namespace = await missingNamespace(clusters, wanted, parts, candidates);
   if (namespace !== null) return namespace;
-  const namesakes = (await workloadsIn(clusters, parts, candidates)).filter((object) => object.name === parts.name);
+  const namesakes = (await listWorkloads(clusters, parts, candidates)).filter((object) => object.name === parts.name);
   const [other] = shownObjects(wanted, namesakes);
   if (other !== undefined && parts.kind === null) return notOfKind(wanted, other);
   const known = wanted.spec.scope === "object-or-scope" && parts.namespace === null && parts.kind === null;
   const begun = shownObjects(wanted, seen.near);
-  const near = begun.length > 0 ? begun : await similar(clusters, wanted, parts, candidates);
+  const near = begun.length > 0 ? begun : await findSimilar(clusters, wanted, parts, candidates);
   const names = near.slice(0, maxSuggestions);
   const where = candidates.map((info) => info.name + (parts.namespace === null ? "" : `:${parts.namespace}/`));
   const [onlyKind, ...otherKinds] = wanted.spec.kinds.map(withoutGroup);
@@ -143,14 +143,14 @@ async function missingNamespace(
 }
 
 /** Workloads of similar names, of those that the asker may see. */
-async function similar(
+async function findSimilar(
   clusters: Clusters,
   wanted: TargetQuery,
   parts: TargetParts,
   candidates: readonly ClusterInfo[],
 ): Promise<readonly ObjectRef[]> {
   const { kinds } = wanted.spec;
-  const workloads = (await workloadsIn(clusters, parts, candidates)).filter(
+  const workloads = (await listWorkloads(clusters, parts, candidates)).filter(
     (object) => kinds.length === 0 || kinds.includes(`${object.kind.resource}.${object.kind.group}`),
   );
   const searched = takesRollouts(wanted.spec) || kinds.includes(rolloutResource) ? candidates : [];
@@ -164,12 +164,12 @@ async function similar(
   );
 }
 
-async function workloadsIn(
+async function listWorkloads(
   clusters: Clusters,
   { namespace }: TargetParts,
   candidates: readonly ClusterInfo[],
 ): Promise<readonly ObjectRef[]> {
-  const seen = await Promise.all(candidates.map(({ name }) => clusters.get(name)?.lookOver({ kind: "cluster" })));
+  const seen = await Promise.all(candidates.map(({ name }) => clusters.get(name)?.loadOverview({ kind: "cluster" })));
   return seen
     .flatMap((one) => (one === undefined || one === null || isRefusal(one) ? [] : one.workloads))
     .map((row) => row.object)

@@ -28,9 +28,9 @@ export function parse(slackText: string, verbs: Verbs): Parsed | Refusal {
   if (asTyped !== null) return asTyped;
   const words = tokenize(text);
   if (isRefusal(words)) return words;
-  const said = fromDataosCtl(withoutProgram(words));
-  if (isRefusal(said)) return said;
-  const command = questionAsCommand(said);
+  const translated = fromDataosCtl(withoutProgram(words));
+  if (isRefusal(translated)) return translated;
+  const command = questionAsCommand(translated);
   const spelledOut = withRunbook(command);
   const found = findVerb(spelledOut, verbs);
   if (isRefusal(found)) return found;

@@ -4,7 +4,7 @@ import { aDay, asks, asksForChanges, fillers, marks, questionAsCommand, sinceWhe
 import { plainText } from "./tokens.ts";
 
 /** The words of a question that its command does not have: “and payments” in “why are cart and payments slow”. */
-export function passedOverIn(slackText: string): readonly string[] {
+export function findSkippedWords(slackText: string): readonly string[] {
   if (!/^\W*(?:[\w-]+ )?(?:why|what|is|are)/i.test(slackText)) return [];
   const words = plainText(slackText)
     .replace(/^(?:(?:\$|\/[\w-]+) +)+/, "")

@@ -30,10 +30,10 @@ export function inEnvironment(search: Search, parsed: Parsed, key: string): Sear
   const there = clusters.all().filter((info) => info.environment === environment);
   if (there.length === 0) {
     const known = [...new Set(clusters.all().map((info) => info.environment))];
-    const says = `No cluster has the environment “${environment}”.`;
+    const message = `No cluster has the environment “${environment}”.`;
     const near = nearest(environment, known);
     const instead = (near.length > 0 ? near : known).map((one) => ({ [param]: one }));
-    return { ...refuse("not-promotable", says, `Environments: ${known.join(", ")}`), instead };
+    return { ...refuse("not-promotable", message, `Environments: ${known.join(", ")}`), instead };
   }
   if (parsed.cluster !== null || /^[^/]*:/.test(parsed.typed[key] ?? "")) return search;
   const cluster = there.find(({ name }) => name === context.cluster)?.name ?? null;

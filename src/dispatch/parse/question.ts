@@ -39,22 +39,23 @@ export const marks = /(?<![?!.])[?!.]+$/;
 export function questionAsCommand(words: readonly string[]): readonly string[] {
   const flagAt = words.findIndex((word) => word.startsWith("-"));
   const flags = flagAt === -1 ? [] : words.slice(flagAt);
-  const said = words.slice(0, flagAt === -1 ? undefined : flagAt);
-  const text = said.join(" ").toLowerCase().replace(marks, "");
-  const [isAsked, deed, kind, namespace] = asksWho.exec(text) ?? [];
-  if (isAsked !== undefined && deed !== undefined && kind !== undefined)
-    return ["who-can", deed, kind, ...(namespace === undefined ? [] : ["-n", namespace]), ...flags];
+  const positional = words.slice(0, flagAt === -1 ? undefined : flagAt);
+  const text = positional.join(" ").toLowerCase().replace(marks, "");
+  const [isAsked, action, kind, namespace] = asksWho.exec(text) ?? [];
+  if (isAsked !== undefined && action !== undefined && kind !== undefined)
+    return ["who-can", action, kind, ...(namespace === undefined ? [] : ["-n", namespace]), ...flags];
   const isState = states.has(text.split(" ").at(-1) ?? "") ? /^(?:is|are) /.exec(text)?.[0] : undefined;
   const ask = isState ?? asks.map((one) => one.exec(`${text}`)?.[0]).find((one) => one !== undefined);
-  if (ask !== undefined) return ["diagnose", ...targetIn(text.slice(ask.length).split(" "), said), ...flags];
+  if (ask !== undefined)
+    return ["diagnose", ...findTargetWords(text.slice(ask.length).split(" "), positional), ...flags];
   const changed = asksForChanges.exec(text)?.[0];
   if (changed !== undefined) {
     const rest = text.slice(changed.length);
     const since = sinceWhen.exec(rest)?.[1] ?? (aDay.test(rest) ? "24h" : undefined);
-    const target = targetIn(rest.replace(sinceWhen, "").replace(aDay, "").split(" "), said);
+    const target = findTargetWords(rest.replace(sinceWhen, "").replace(aDay, "").split(" "), positional);
     return ["changes", ...target, ...(since === undefined ? [] : ["--since", since]), ...flags];
   }
-  const [first, second = "", ...others] = said;
+  const [first, second = "", ...others] = positional;
   // `why r-4k7m2qx` asks about a request, also where its id is mistyped.
   const isWhy = first?.toLowerCase() === "why" && second !== "" && others.length === 0;
   return isWhy && parseRequestId(second) === null && !/^r-/i.test(second)
@@ -63,7 +64,7 @@ export function questionAsCommand(words: readonly string[]): readonly string[] {
 }
 
 /** Returns the words as typed, because pasted names may hold capitals. */
-function targetIn(rest: readonly string[], said: readonly string[]): readonly string[] {
+function findTargetWords(rest: readonly string[], said: readonly string[]): readonly string[] {
   const until = rest.findIndex((word) => states.has(word));
   const left = rest.slice(0, until === -1 ? undefined : until).filter((word) => word !== "" && !fillers.has(word));
   const [first, second] = left;

@@ -6,7 +6,7 @@ import type { AnyAction } from "../../core/verbs/action.ts";
 import { noUndoOfVerb } from "../../core/verbs/undo-if-worse.ts";
 import { flagName } from "./command-text.ts";
 import { flagHabits } from "./habits.ts";
-import { commonFlags, placeholderOf } from "./usage.ts";
+import { commonFlags, formatPlaceholder } from "./usage.ts";
 
 export interface Flags {
   readonly typed: Readonly<Record<string, string>>;
@@ -50,11 +50,11 @@ export function readFlags(
   const left: string[] = [];
   const all = [...words];
   for (let at = 0; at < all.length; at += 1) {
-    if (unknown === "strict") all.splice(at, 1, ...apart(action, all[at] ?? ""));
+    if (unknown === "strict") all.splice(at, 1, ...splitFlags(action, all[at] ?? ""));
     const word = all[at] ?? "";
     const match = flagPattern.exec(word);
     const isText = match === null || (unknown === "known-only" && match[1] === undefined);
-    const spec = isText ? null : specOf(action, match);
+    const spec = isText ? null : flagSpec(action, match);
     // This also applies after `because`, so that nobody thinks that a change undoes itself when it does not.
     if (!isText && spec === null && action.kind === "change" && match[1]?.toLowerCase() === "undo-if-worse")
       return noUndoOfVerb(action);
@@ -70,7 +70,7 @@ export function readFlags(
     }
     const wrong = wrongValue(action, spec, value);
     if (wrong !== null)
-      return { ...wrong, wrongFlag: { verb: action.name, typed: word, meant: rightly(action, spec, value) } };
+      return { ...wrong, wrongFlag: { verb: action.name, typed: word, meant: correctSpelling(action, spec, value) } };
     const before = spec.key === null ? common.get(spec.name) : typed[spec.key];
     const merged = mergedValue(action, spec, [before, value ?? ""]);
     if (merged === null) repeated.push({ key: spec.key, name: spec.name, value: value ?? "" });
@@ -97,10 +97,10 @@ const isOpen = (value: string): boolean => /\\$|=\{[^}]*$/.test(value.replaceAll
 const flagPattern = /^(?:--([^=]+)|-([A-Za-z]))(?:=(.*))?$/s;
 
 /** kubectl's `-nshop` is `-n shop`, and `-pc app` is `-p -c app`. */
-function apart(action: AnyAction, word: string): readonly string[] {
+function splitFlags(action: AnyAction, word: string): readonly string[] {
   const [, letter = "", rest = ""] = /^-([A-Za-z])([^=].*)$/s.exec(word) ?? [];
   const match = letter === "" ? null : flagPattern.exec(`-${letter}`);
-  const spec = match === null ? null : specOf(action, match);
+  const spec = match === null ? null : flagSpec(action, match);
   if (spec === null) return [word];
   return spec.takesValue ? [`-${letter}=${rest}`] : [`-${letter}`, `-${rest}`];
 }
@@ -122,14 +122,18 @@ function wrongValue(action: AnyAction, spec: Spec, value: string | undefined): R
 const isOff = (name: string, value = ""): boolean => name !== "dry-run" && /^(?:false|no)$/i.test(value);
 
 /** `--full=false` must not become `--full`, and `--dry-run=none` stays a dry run. */
-function rightly({ params }: AnyAction, { key, name, takesValue }: Spec, value: string | undefined): string | null {
-  if (takesValue) return `--${name} ${placeholderOf(key ?? name, key === null ? undefined : params[key])}`;
+function correctSpelling(
+  { params }: AnyAction,
+  { key, name, takesValue }: Spec,
+  value: string | undefined,
+): string | null {
+  if (takesValue) return `--${name} ${formatPlaceholder(key ?? name, key === null ? undefined : params[key])}`;
   if (isOff(name, value)) return "";
   return name === "dry-run" || /^(?:true|yes)$/i.test(value ?? "") ? `--${name}` : null;
 }
 
 /** A word that a verb takes in order may be given by its name too: `scale checkout --replicas=5`. */
-function specOf(action: AnyAction, match: RegExpExecArray): Spec | null {
+function flagSpec(action: AnyAction, match: RegExpExecArray): Spec | null {
   const typed = match[1]?.toLowerCase() ?? match[2] ?? "";
   // As in dataos-ctl, where a verb has workspaces.
   const name = typed === "w" && "workspace" in action.params ? "workspace" : (otherNames.get(typed) ?? typed);

@@ -24,8 +24,8 @@ export async function resolveTarget(clusters: Clusters, wanted: TargetQuery): Pr
   if (wanted.text === undefined)
     return wanted.spec.isTypedOnly === true
       ? { kind: "everything" }
-      : ((await ofIncident(clusters, wanted)) ?? fromContext(clusters, wanted));
-  const known = await kindNamesOf(clusters, wanted.text);
+      : ((await incidentTarget(clusters, wanted)) ?? fromContext(clusters, wanted));
+  const known = await readKindNames(clusters, wanted.text);
   const read = readTarget(
     wanted.text,
     (word) => word.includes(".") || known.has(word.toLowerCase()) || isBuiltInKind(word),
@@ -55,7 +55,7 @@ async function namespaceAlone(clusters: Clusters, wanted: TargetQuery): Promise<
 }
 
 /** Returns null if there is no incident, another place is named, or the verb can't work on its service. */
-async function ofIncident(clusters: Clusters, wanted: TargetQuery): Promise<Target | Refusal | null> {
+async function incidentTarget(clusters: Clusters, wanted: TargetQuery): Promise<Target | Refusal | null> {
   const { service: text } = wanted.context;
   if (text === undefined || wanted.cluster !== null || wanted.namespace !== null) return null;
   const found = await resolveTarget(clusters, { ...wanted, text });
@@ -85,20 +85,20 @@ function isWhere(object: ObjectRef, { cluster, namespace }: TargetQuery): boolea
 }
 
 function fits(object: Pick<ObjectRef, "kind">, spec: TargetSpec): boolean {
-  return spec.kinds.length === 0 || [...spec.kinds, ...otherKindsOf(spec)].includes(resourceName(object));
+  return spec.kinds.length === 0 || [...spec.kinds, ...otherKinds(spec)].includes(resourceName(object));
 }
 
 /** Whether the verb takes the object if its kind is typed. */
 export const fitsWithKind = (object: Pick<ObjectRef, "kind">, spec: TargetSpec): boolean =>
   fits(object, spec) || spec.withKind?.includes(resourceName(object)) === true;
 
-function otherKindsOf(spec: TargetSpec): readonly string[] {
+function otherKinds(spec: TargetSpec): readonly string[] {
   const all = new Set([...(spec.otherwise ?? []), ...(takesRollouts(spec) ? [rolloutResource] : [])]);
   return [...all].filter((resource) => !spec.kinds.includes(resource));
 }
 
 /** Returns the clusters' own kind names, if the text's first word is neither a built-in kind nor a namespace. */
-async function kindNamesOf(clusters: Clusters, text: string): Promise<ReadonlySet<string>> {
+async function readKindNames(clusters: Clusters, text: string): Promise<ReadonlySet<string>> {
   const [first = "", ...others] = text.slice(text.indexOf(":") + 1).split("/");
   const words = new Set<string>();
   if (others.length !== 1 || isBuiltInKind(first)) return words;
@@ -141,11 +141,11 @@ async function findObject(
   if (fromPlace !== null) {
     const there = await search(clusters, wanted, { ...parts, namespace: fromPlace }, candidates);
     if (isRefusal(there)) return there;
-    if (there.exact.length > 0) return oneOf(wanted, there.exact);
+    if (there.exact.length > 0) return chooseOne(wanted, there.exact);
   }
   const found = await search(clusters, wanted, { ...parts, namespace: given }, candidates);
   if (isRefusal(found)) return found;
-  if (found.exact.length > 0) return oneOf(wanted, found.exact);
+  if (found.exact.length > 0) return chooseOne(wanted, found.exact);
   const gone = await gonePod(clusters, wanted, { ...parts, namespace: given ?? fromPlace }, candidates);
   return gone ?? notFound(clusters, wanted, { ...parts, namespace: given }, { near: found.others, candidates });
 }
@@ -165,10 +165,10 @@ async function inClusterOrNamespace(
   const others = candidates.filter(({ name }) => name !== parts.namespace);
   const inNamespace = await search(clusters, wanted, parts, others);
   const more = isRefusal(inNamespace) ? [] : inNamespace.exact;
-  return oneOf(wanted, [...inCluster.exact, ...more]);
+  return chooseOne(wanted, [...inCluster.exact, ...more]);
 }
 
-function oneOf(wanted: TargetQuery, exact: readonly ObjectRef[]): Target | Refusal {
+function chooseOne(wanted: TargetQuery, exact: readonly ObjectRef[]): Target | Refusal {
   const [first] = exact;
   if (exact.length === 1 && first !== undefined) return { kind: "object", object: first };
   return ambiguous(wanted, `${exact.length} objects are named “${wanted.text}”.`, exact);
@@ -216,12 +216,12 @@ async function findIn(
     const resource = resourceName({ kind });
     if (!fitsWithKind({ kind }, wanted.spec)) return wrongKind(wanted, resource);
     const isPlain = !parts.kind.includes(".") && kinds.length === 0;
-    kinds = [resource, ...(isPlain ? await namesakesOf(cluster, kind) : [])];
+    kinds = [resource, ...(isPlain ? await findNamesakes(cluster, kind) : [])];
   }
   const { namespace, name } = parts;
   const words = { ...(namespace === null ? {} : { namespace }), ...(name === null ? {} : { name }) };
   const found = await cluster.find(words, kinds);
-  const otherwise = otherKindsOf(wanted.spec);
+  const otherwise = otherKinds(wanted.spec);
   if (isRefusal(found) || otherwise.length === 0 || parts.kind !== null) return found;
   const exact = found.filter((one) => one.name === name);
   if (exact.length > 0) {
@@ -248,7 +248,7 @@ function inFull(cluster: Cluster, { namespace, name }: TargetParts, kind: string
  * The kinds of other groups that the same word could mean: `service` is Kubernetes' own, and Knative has Services too, often of the
  * same name. Where both are there, the person picks one.
  */
-async function namesakesOf(cluster: Cluster, kind: Kind): Promise<readonly string[]> {
+async function findNamesakes(cluster: Cluster, kind: Kind): Promise<readonly string[]> {
   if (kind.namesakes !== true || !isBuiltInGroup(kind.group)) return [];
   const kinds = await cluster.kinds();
   if (isRefusal(kinds)) return [];

@@ -10,19 +10,21 @@ import type { Parsed, Verbs } from "./parsed.ts";
 type Known = Pick<Deps, "verbs" | "systems" | "manifests">;
 
 /** From here on it is as if the verb's own name had been typed. `kubectl get operators` stays Kubernetes'. */
-export async function respelled(
+export async function respell(
   deps: Known,
   input: CommandInput,
   parsed: Parsed | Refusal,
 ): Promise<{ readonly input: CommandInput; readonly parsed: Parsed | Refusal }> {
-  const text = /^[\s`]*(\/[\w-]+\s+)?(get|describe|apply)\b/i.test(input.text) ? await meant(deps, input) : null;
+  const text = /^[\s`]*(\/[\w-]+\s+)?(get|describe|apply)\b/i.test(input.text)
+    ? await findMeantVerb(deps, input)
+    : null;
   return text === null ? { input, parsed } : { input: { ...input, text }, parsed: parse(text, deps.verbs) };
 }
 
 /** The same for a command that comes without a manifest; null where it has no other spelling. */
 export function spelledOut({ verbs, systems }: Omit<Known, "manifests">, text: string): string | null {
   return byWords(
-    offeredOf(verbs, (system) => systems.instances(system).length > 0),
+    offeredVerbs(verbs, (system) => systems.instances(system).length > 0),
     text,
   );
 }
@@ -33,13 +35,13 @@ export function checkUnambiguous(
   verbs: Verbs,
   isConfigured: (system: string) => boolean,
 ): Refusal | null {
-  const own = byWords(offeredOf(verbs, isConfigured), text)?.trim();
+  const own = byWords(offeredVerbs(verbs, isConfigured), text)?.trim();
   if (own === undefined) return null;
   const ofCluster = isRefusal(parse(text, verbs)) ? "" : ` For a kind in Kubernetes, write “kubectl ${bare(text)}”.`;
   return refuse("bad-argument", `“${text}” works only when a person types it.`, `Write “${own}”.${ofCluster}`);
 }
 
-const offeredOf = (verbs: Verbs, isConfigured: (system: string) => boolean): readonly AnyAction[] =>
+const offeredVerbs = (verbs: Verbs, isConfigured: (system: string) => boolean): readonly AnyAction[] =>
   [...verbs.values()].filter(({ alsoTyped, system = "" }) => alsoTyped !== undefined && isConfigured(system));
 
 const bare = (text: string): string =>
@@ -69,12 +71,15 @@ function byWords(offered: readonly AnyAction[], text: string): string | null {
   );
 }
 
-async function meant({ verbs, systems, manifests }: Known, { text, document }: CommandInput): Promise<string | null> {
-  const offered = offeredOf(verbs, (system) => systems.instances(system).length > 0);
+async function findMeantVerb(
+  { verbs, systems, manifests }: Known,
+  { text, document }: CommandInput,
+): Promise<string | null> {
+  const offered = offeredVerbs(verbs, (system) => systems.instances(system).length > 0);
   if (offered.length === 0) return null;
-  const said = byWords(offered, text);
+  const matched = byWords(offered, text);
   const [, after] = /^apply(\s.*|)$/is.exec(bare(text)) ?? [];
-  if (said !== null || after === undefined) return said;
+  if (matched !== null || after === undefined) return matched;
   // Spares the manifests of clusters a second reading.
   if (!offered.some(({ alsoTyped }) => alsoTyped?.applyOf && document?.text.toLowerCase().includes(alsoTyped.applyOf)))
     return null;

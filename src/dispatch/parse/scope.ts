@@ -32,7 +32,7 @@ export async function findScope(
   if (parts.namespace !== null || wanted.namespace !== null) return null;
   if (parts.cluster === null && clusters.get(parts.name) !== null) return { kind: "cluster", cluster: parts.name };
   const having = await clustersWith(clusters, parts.name, candidates);
-  return having.names.length === 0 ? null : oneOf(wanted, parts.name, having.names);
+  return having.names.length === 0 ? null : chooseOne(wanted, parts.name, having.names);
 }
 
 /** `diagnose cluster`. Where a text ends with the word, as in `search lost cluster`, it stays text. */
@@ -57,11 +57,11 @@ async function inClusters(
   candidates: readonly ClusterInfo[],
 ): Promise<Target | Refusal> {
   const having = await clustersWith(clusters, namespace, candidates);
-  if (having.names.length > 0) return oneOf(wanted, namespace, having.names);
+  if (having.names.length > 0) return chooseOne(wanted, namespace, having.names);
   return having.refusal ?? noSuchNamespace(wanted, namespace, having.known);
 }
 
-interface Having {
+interface MatchingClusters {
   readonly names: readonly string[];
   readonly known: ReadonlyMap<string, readonly string[]>;
   readonly refusal: Refusal | null;
@@ -71,7 +71,7 @@ async function clustersWith(
   clusters: Clusters,
   namespace: string,
   candidates: readonly ClusterInfo[],
-): Promise<Having> {
+): Promise<MatchingClusters> {
   const known = new Map<string, readonly string[]>();
   let refusal: Refusal | null = null;
   for (const { name } of candidates) {
@@ -82,7 +82,7 @@ async function clustersWith(
   return { names: [...known].filter(([, all]) => all.includes(namespace)).map(([name]) => name), known, refusal };
 }
 
-function oneOf(wanted: TargetQuery, namespace: string, having: readonly string[]): Target | Refusal {
+function chooseOne(wanted: TargetQuery, namespace: string, having: readonly string[]): Target | Refusal {
   const [only] = having;
   if (having.length === 1 && only !== undefined) return { kind: "namespace", cluster: only, namespace };
   const scopes = having.flatMap((cluster) =>

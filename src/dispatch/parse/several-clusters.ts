@@ -2,7 +2,7 @@
 import type { Clusters } from "../../core/ports/clusters.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import type { Target } from "../../core/verbs/params.ts";
-import { clusterNamesIn } from "../../core/verbs/several-clusters.ts";
+import { parseClusterNames } from "../../core/verbs/several-clusters.ts";
 import { resolveTarget } from "./resolve.ts";
 import type { TargetQuery } from "./target-query.ts";
 
@@ -11,7 +11,7 @@ export async function resolveInClusters(clusters: Clusters, wanted: TargetQuery)
   if (wanted.cluster === null) return withAllClusters(wanted, await resolveTarget(clusters, wanted));
   const all = clusters.all().map(({ name }) => name);
   let first: Refusal | null = null;
-  for (const cluster of clusterNamesIn(wanted.cluster, all)) {
+  for (const cluster of parseClusterNames(wanted.cluster, all)) {
     const found = await resolveTarget(clusters, { ...wanted, cluster });
     if (!isRefusal(found) || !/^no-such-(?:target|namespace)$/.test(found.code)) return found;
     first ??= found;

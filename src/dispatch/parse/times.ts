@@ -82,7 +82,7 @@ export function findTimes(line: string): readonly Timed[] {
     const to = from + said.replace(/[\s.!?]+$/, "").length;
     const last = isAfterMoment && text.slice(found.at(-1)?.to, from).trim() === "" ? found.at(-1) : undefined;
     isAfterMoment = groups.moment !== undefined;
-    const kind = groups.span === undefined ? kindOf(said, isAfterMoment ? "time" : "condition") : "end";
+    const kind = groups.span === undefined ? timeKind(said, isAfterMoment ? "time" : "condition") : "end";
     // “until tomorrow at 9” is one time.
     if (last !== undefined && kind === "time") found.splice(-1, 1, { ...last, to, text: text.slice(last.from, to) });
     else found.push({ kind, text: text.slice(from, to), from, to });
@@ -90,11 +90,11 @@ export function findTimes(line: string): readonly Timed[] {
   return found;
 }
 
-function kindOf(said: string, otherwise: "time" | "condition"): Timed["kind"] {
-  if (/^(?:(?:but|only|just) )*(?:until|till?|while) /i.test(said)) return "end";
+function timeKind(text: string, otherwise: "time" | "condition"): Timed["kind"] {
+  if (/^(?:(?:but|only|just) )*(?:until|till?|while) /i.test(text)) return "end";
   const isOther =
     otherwise === "time" ? /^(?:to|since|of) |\b(?:yesterday|last|ago)\b/i : /^(?:(?:but|just|right) )*before /i;
-  return isOther.test(said) ? "other" : otherwise;
+  return isOther.test(text) ? "other" : otherwise;
 }
 
 /** The line with spaces in their place, so that all else stays where it is. */

@@ -34,10 +34,10 @@ function entityText(inner: string): string {
   if (target.startsWith("!subteam^")) return `@${target.slice("!subteam^".length)}`;
   if (target.startsWith("!")) return `@${target.slice(1)}`;
   // Slack links `checkout.shop` and `registry.local/app:1` by itself; the label is what the person typed.
-  return label !== "" && bare(target) === bare(label) ? label : target.replace(/^(mailto|tel):/, "");
+  return label !== "" && unwrapLink(target) === unwrapLink(label) ? label : target.replace(/^(mailto|tel):/, "");
 }
 
-function bare(link: string): string {
+function unwrapLink(link: string): string {
   return link.replace(/^(https?:\/\/|mailto:|tel:)/, "").replace(/\/$/, "");
 }
 
@@ -74,7 +74,7 @@ function endOfWord(text: string, start: number): number | Refusal {
       at += 1;
       continue;
     }
-    const close = closing(text, at + 1, char);
+    const close = findClosingQuote(text, at + 1, char);
     if (close === -1) {
       return refuse(
         "unclosed-quote",
@@ -88,7 +88,7 @@ function endOfWord(text: string, start: number): number | Refusal {
 }
 
 /** A closing quote precedes a space, a comma or the end. Other quotes are apostrophes. */
-function closing(text: string, from: number, quote: string): number {
+function findClosingQuote(text: string, from: number, quote: string): number {
   for (let at = text.indexOf(quote, from); at !== -1; at = text.indexOf(quote, at + 1)) {
     if (at + 1 >= text.length || text[at + 1] === " " || text[at + 1] === ",") return at;
   }

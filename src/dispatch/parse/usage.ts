@@ -18,11 +18,11 @@ export const commonFlags = {
 } as const satisfies Record<AnyAction["kind"], readonly { name: string; usage: string; summary: string }[]>;
 
 /** Returns one word in capitals as the placeholder for a value. */
-export function placeholderOf(key: string, param: Param<unknown> | undefined): string {
+export function formatPlaceholder(key: string, param: Param<unknown> | undefined): string {
   return /^@?(?:N|[A-Z]{2,})$/.test(param?.usage ?? "") ? (param?.usage ?? "") : flagName(key).toUpperCase();
 }
 
-export function usageOf(action: AnyAction): string {
+export function formatUsage(action: AnyAction): string {
   const words = Object.entries(action.params).map(([key, param]) => usageWord(key, param));
   return [verbWord(action.name), ...words.filter((word) => word !== "")].join(" ");
 }
@@ -31,8 +31,8 @@ function usageWord(key: string, param: Param<unknown>): string {
   switch (param.place) {
     case "word":
     case "target": {
-      const said = param.after === undefined ? param.usage : `${param.after} ${param.usage}`;
-      return param.optional ? `[${said}]` : said;
+      const usageText = param.after === undefined ? param.usage : `${param.after} ${param.usage}`;
+      return param.optional ? `[${usageText}]` : usageText;
     }
     case "rest":
       return param.optional ? `[${param.usage}…]` : `${param.usage}…`;
@@ -47,7 +47,7 @@ function usageWord(key: string, param: Param<unknown>): string {
 }
 
 /** The words of its phrases, without the samples' notation. */
-function keywordsOf({ phrases = [] }: AnyAction): string {
+function verbKeywords({ phrases = [] }: AnyAction): string {
   const texts = phrases.flatMap(({ synonyms = "", samples = [], statements = [] }) => [
     synonyms,
     ...samples,
@@ -56,7 +56,7 @@ function keywordsOf({ phrases = [] }: AnyAction): string {
   return texts.join(" ").replaceAll(/!\S+|[^a-z]/g, " ");
 }
 
-export function entryOf(action: AnyAction): VerbEntry {
+export function toVerbEntry(action: AnyAction): VerbEntry {
   const own = Object.entries(action.params)
     .filter(([, param]) => param.place === "flag" || param.place === "switch")
     .map(([key, param]) => ({ name: flagName(key), usage: param.usage, summary: param.summary }));
@@ -69,9 +69,9 @@ export function entryOf(action: AnyAction): VerbEntry {
     kind: action.kind,
     summary: action.summary,
     get keywords() {
-      return keywordsOf(action);
+      return verbKeywords(action);
     },
-    usage: usageOf(action),
+    usage: formatUsage(action),
     flags: [...own, ...commonFlags[action.kind]],
     examples: action.examples.map(shownExample),
   };

@@ -2,13 +2,13 @@
 
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import type { AnyAction } from "../../core/verbs/action.ts";
-import { commandsIn, shownExample } from "../../core/verbs/command-text.ts";
+import { findCommands, shownExample } from "../../core/verbs/command-text.ts";
 import type { Param } from "../../core/verbs/params.ts";
 import { commandText } from "./command-text.ts";
 import { isBuiltInKind } from "./kind-names.ts";
 import { parse } from "./parse.ts";
 import type { Parsed } from "./parsed.ts";
-import { placeholderOf } from "./usage.ts";
+import { formatPlaceholder } from "./usage.ts";
 
 /** `typed` holds what was found since, such as the object that the thread is about. */
 export type Incomplete = Parsed;
@@ -16,8 +16,8 @@ export type Incomplete = Parsed;
 /**
  * Improves the refusal for a target that is missing, or has only a kind or namespace. Other refusals stay as they are.
  */
-export function needsTarget(said: Incomplete, key: string, refusal: Refusal): Refusal {
-  const { action, typed, namespace } = said;
+export function needsTarget(incomplete: Incomplete, key: string, refusal: Refusal): Refusal {
+  const { action, typed, namespace } = incomplete;
   const text = typed[key];
   if (text === undefined && refusal.code === "missing-argument") {
     // In `drill start checkout`, the target took the place of the word that is really missing.
@@ -25,10 +25,10 @@ export function needsTarget(said: Incomplete, key: string, refusal: Refusal): Re
     const word = param?.place === "word" && typed[first] !== undefined ? param.read(typed[first]) : null;
     if (isRefusal(word)) return word;
     const what = `${action.name} needs a target (${action.params[key]?.summary ?? ""}).`;
-    return refuse("missing-argument", what, exampleText(said));
+    return refuse("missing-argument", what, exampleText(incomplete));
   }
   if (text === undefined) return refusal;
-  const withName = `Type ${wholeCommand(said, { [key]: `${text.replace(/\/$/, "")}/NAME` })}`;
+  const withName = `Type ${wholeCommand(incomplete, { [key]: `${text.replace(/\/$/, "")}/NAME` })}`;
   if (refusal.code === "missing-argument") return { ...refusal, hint: withName };
   if (refusal.code !== "no-such-target" || !isBuiltInKind(text)) return refusal;
   const list = `\`/ops get ${text}${namespace === null ? "" : ` -n ${namespace}`}\``;
@@ -42,43 +42,47 @@ export function formatMissingArgument({ action, typed }: Incomplete): string | n
   return missing === undefined ? null : `${action.name} needs ${missing.usage} (${missing.summary}).`;
 }
 
-export function exampleText(said: Incomplete): string {
-  const { action, typed, cluster, namespace } = said;
+export function exampleText(incomplete: Incomplete): string {
+  const { action, typed, cluster, namespace } = incomplete;
   const [example] = action.examples;
   const isBare = Object.keys(typed).length === 0 && cluster === null && namespace === null;
   // Where nothing was typed, an example that is whole: `metrics errors` alone would be refused again.
-  return `Example: ${isBare && example !== undefined ? `\`/ops ${shownExample(example)}\`` : wholeCommand(said)}`;
+  return `Example: ${isBare && example !== undefined ? `\`/ops ${shownExample(example)}\`` : wholeCommand(incomplete)}`;
 }
 
 /** Adds the command as typed to the refusal, with a placeholder for the wrong value, so that no guess is pasted. */
-export function withWholeCommand(said: Incomplete, refusal: Refusal): Refusal {
-  const { action, typed } = said;
+export function withWholeCommand(incomplete: Incomplete, refusal: Refusal): Refusal {
+  const { action, typed } = incomplete;
   const wrong = Object.entries(action.params).filter(
     ([key, { place, read }]) => place !== "target" && typed[key] !== undefined && isRefusal(read(typed[key])),
   );
   // A fixed example or the usage gives way to the person's command, where that has more than the wrong word.
-  const saysMore = Object.keys(typed).length > wrong.length || said.cluster !== null || said.namespace !== null;
+  const saysMore =
+    Object.keys(typed).length > wrong.length || incomplete.cluster !== null || incomplete.namespace !== null;
   const hint = saysMore ? refusal.hint.replace(/ ?(?:Example|Usage): `[^`]+`$/u, "") : refusal.hint;
-  if (wrong.length === 0 || commandsIn(hint).length > 0) return refusal;
-  const whole = wholeCommand(said, Object.fromEntries(wrong.map(([key, param]) => [key, placeholderOf(key, param)])));
-  const [command = ""] = commandsIn(whole);
+  if (wrong.length === 0 || findCommands(hint).length > 0) return refusal;
+  const whole = wholeCommand(
+    incomplete,
+    Object.fromEntries(wrong.map(([key, param]) => [key, formatPlaceholder(key, param)])),
+  );
+  const [command = ""] = findCommands(whole);
   if (whole !== `\`/ops ${command}\`` || isRefusal(parse(command, new Map([[action.name, action]])))) return refusal;
   return refuse(refusal.code, refusal.message, `${hint} Type ${whole}`.trim());
 }
 
-function wholeCommand(said: Incomplete, instead: Readonly<Record<string, string>> = {}): string {
-  const { action, typed, cluster, namespace } = said;
+function wholeCommand(incomplete: Incomplete, instead: Readonly<Record<string, string>> = {}): string {
+  const { action, typed, cluster, namespace } = incomplete;
   const missing = Object.entries(action.params).flatMap(([key, param]) =>
-    isNeeded(param) && (typed[key] ?? "") === "" ? [[key, sampleOf(action, key) ?? param.usage] as const] : [],
+    isNeeded(param) && (typed[key] ?? "") === "" ? [[key, sampleCommand(action, key) ?? param.usage] as const] : [],
   );
   const whole = { ...typed, ...Object.fromEntries(missing), ...instead };
-  return `\`/ops ${commandText(action, whole, { ...said, place: { cluster, namespace } })}\``;
+  return `\`/ops ${commandText(action, whole, { ...incomplete, place: { cluster, namespace } })}\``;
 }
 
 const isNeeded = ({ optional, place }: Param<unknown>): boolean => !optional && place !== "document";
 
 /** Returns the value that the verb's own examples use there. */
-export function sampleOf(action: AnyAction, key: string): string | undefined {
+export function sampleCommand(action: AnyAction, key: string): string | undefined {
   const alone = new Map([[action.name, action]]);
   for (const example of action.examples) {
     const parsed = parse(example, alone);

@@ -2,7 +2,7 @@
 
 import type { Ports } from "../../core/ports/index.ts";
 import type { DryRunDraft } from "../../core/ports/owner.ts";
-import { commitIn } from "../../core/records/git.ts";
+import { findCommit } from "../../core/records/git.ts";
 import { releaseIn } from "../../core/records/helm.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { viaIn } from "../../core/verbs/via.ts";
@@ -16,7 +16,7 @@ export function checkVia(
   const via = viaIn(args);
   if (via === undefined || isRefusal(routed) || commandContext.owner === "cluster") return routed;
   const hint = "Type it without --via.";
-  if (commitIn(routed.changes) !== undefined)
+  if (findCommit(routed.changes) !== undefined)
     return refuse("unsupported-strategy", "An app takes this from Git, so --via can't choose another way.", hint);
   if (via === "cluster" || releaseIn(routed.changes) !== undefined) return routed;
   if (helmOwner === undefined)

@@ -6,7 +6,7 @@ import { digestOf } from "../../core/json/digest.ts";
 import { ruleJson } from "../../core/kube/rights.ts";
 import { objectChanges, type Plan, type PlannedChange } from "../../core/records/plan.ts";
 import { fieldDifferences } from "../../kubernetes/diff.ts";
-import { sidesOf } from "../../kubernetes/omitted-zeros.ts";
+import { changeSides } from "../../kubernetes/omitted-zeros.ts";
 import { riskContent } from "./plan-digest.ts";
 
 const maxLines = 30;
@@ -15,9 +15,9 @@ const maxLines = 30;
 export function planChanges(before: Plan, after: Plan): readonly string[] {
   const lines: string[] = [];
   if (before.title !== after.title) lines.push(`“${before.title}” became “${after.title}”`);
-  const old = new Map(before.changes.map((change) => [nameOf(change), change]));
+  const old = new Map(before.changes.map((change) => [changeName(change), change]));
   for (const change of after.changes) {
-    const name = nameOf(change);
+    const name = changeName(change);
     const known = old.get(name);
     if (known === undefined) lines.push(`${name} would be changed too`);
     else lines.push(...otherwise(known, change).map((line) => `${name} ${line}`));
@@ -35,17 +35,19 @@ export function planChanges(before: Plan, after: Plan): readonly string[] {
 function otherwise(before: PlannedChange, after: PlannedChange): readonly string[] {
   const [was, is] = [changeView(before), changeView(after)];
   const [then, now] = [was.lines(), is.lines()];
-  const fields = new Set(now.map(fieldOf));
-  const kept = then.filter((line) => !fields.has(fieldOf(line))).map((line) => `would keep ${fieldOf(line)} as it is`);
+  const fields = new Set(now.map(changedField));
+  const kept = then
+    .filter((line) => !fields.has(changedField(line)))
+    .map((line) => `would keep ${changedField(line)} as it is`);
   const bound = before.kind === "object" && after.kind === "object" ? boundDifferences(before, after) : [];
   const different = [...bound, ...now.filter((line) => !then.includes(line)), ...kept];
   const [call, again] = [was.call(), is.call()];
   if (different.length > 0 || call === null || again === null) return different;
   const isSame = digestOf(call.content) === digestOf(again.content);
-  return isSame ? [] : [`would be written by another call: ${again.says}`];
+  return isSame ? [] : [`would be written by another call: ${again.summary}`];
 }
 
-const fieldOf = (line: string): string => line.split(": ")[0] ?? line;
+const changedField = (line: string): string => line.split(": ")[0] ?? line;
 
 function riskLines(before: Plan, after: Plan): readonly string[] {
   const [then, now] = [new Set(before.risks.map(riskContent)), new Set(after.risks.map(riskContent))];
@@ -55,10 +57,7 @@ function riskLines(before: Plan, after: Plan): readonly string[] {
   ];
 }
 
-/**
- * Lists the other approved facts: when it starts, when it counts as done, what follows, and which rights are given for
- * how long.
- */
+/** Lists the other approved facts: its start, when it is done, what follows, and which rights it gives for how long. */
 function otherLines(before: Plan, after: Plan): readonly string[] {
   const parts = (plan: Plan) => ({
     "when it starts": plan.notBefore ?? null,
@@ -78,19 +77,19 @@ function otherLines(before: Plan, after: Plan): readonly string[] {
 
 /** Lists changed fields that the calls do not touch and the digest does not cover. For the audit log. */
 export function planDrift(before: Plan, after: Plan): readonly string[] {
-  const now = new Map(objectChanges(after.changes).map((change) => [nameOf(change), change]));
+  const now = new Map(objectChanges(after.changes).map((change) => [changeName(change), change]));
   return objectChanges(before.changes).flatMap((change) => {
-    const again = now.get(nameOf(change));
+    const again = now.get(changeName(change));
     if (again === undefined) return [];
     // If a plan was made before its objects were redacted, its values are not known to be harmless.
     const hides = change.shown !== undefined || again.shown !== undefined;
-    const then = sidesOf({ ...change, shown: { before: change.before, after: again.before } });
+    const then = changeSides({ ...change, shown: { before: change.before, after: again.before } });
     return fieldDifferences(then.before, then.after).map((one) =>
       hides
-        ? `${nameOf(change)} ${one.path} changed`
-        : `${nameOf(change)} ${one.path}: ${briefValue(one.before)} → ${briefValue(one.after)}`,
+        ? `${changeName(change)} ${one.path} changed`
+        : `${changeName(change)} ${one.path}: ${briefValue(one.before)} → ${briefValue(one.after)}`,
     );
   });
 }
 
-const nameOf = (change: PlannedChange): string => changeView(change).exactName;
+const changeName = (change: PlannedChange): string => changeView(change).exactName;

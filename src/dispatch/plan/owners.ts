@@ -5,7 +5,7 @@ import { mapConcurrently } from "../../core/async/map-concurrently.ts";
 import { mapAt, numberAt, textAt } from "../../core/json/json.ts";
 import { fullName, isEviction } from "../../core/kube/kube.ts";
 import type { Cluster, Clusters } from "../../core/ports/clusters.ts";
-import { commitIn } from "../../core/records/git.ts";
+import { findCommit } from "../../core/records/git.ts";
 import { releaseIn } from "../../core/records/helm.ts";
 import type { PreviewedChange } from "../../core/records/object-change.ts";
 import { objectChanges, type Plan } from "../../core/records/plan.ts";
@@ -13,7 +13,7 @@ import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { formatDuration, hourMs } from "../../core/time/duration.ts";
 import type { CommandContext } from "../../core/verbs/context.ts";
 import { appTitle, isArgo, syncsByItself } from "../../kubernetes/gitops/app.ts";
-import { claimsOf, controllerNotes } from "../../kubernetes/gitops/claimed-owners.ts";
+import { controllerNotes, ownerClaims } from "../../kubernetes/gitops/claimed-owners.ts";
 import { argoMayHoldBack, contestedFields, correctsWithinMs, type Edit } from "../../kubernetes/gitops/reverts.ts";
 import type { Live } from "../../kubernetes/live/live.ts";
 import { provenOwner, readIfPossible, readSourceText } from "../../kubernetes/live/owners.ts";
@@ -32,26 +32,26 @@ export async function askOwners(
   commandContext: CommandContext,
 ): Promise<readonly string[] | Refusal> {
   // An earlier step of the run may suspend the owner, and a plan with a commit does that itself.
-  if (commandContext.isAhead === true || commitIn(changes) !== undefined) return [];
+  if (commandContext.isAhead === true || findCommit(changes) !== undefined) return [];
   const objects = objectChanges(changes);
   const claimed = objects.filter(
     ({ before, object, call }) =>
       before !== null &&
       !isEviction(call) &&
       // A Scale shows no annotations, but the verb has seen those of its workload.
-      (claimsOf(before, object).length > 0 ||
+      (ownerClaims(before, object).length > 0 ||
         risks.some((risk) => risk.kind === "gitops-owns" && risk.object === fullName(object))),
   );
   // An app may have taken over a release. Only the live objects show that.
   const ofHelm = releaseIn(changes)?.objects.filter(({ before }) => before !== null) ?? [];
   const answers = (
     await mapConcurrently([...claimed, ...ofHelm], atOnce, (change) =>
-      ownersOf(clusters, { ...change, isManifest: ofHelm.includes(change) }, commandContext),
+      findOwners(clusters, { ...change, isManifest: ofHelm.includes(change) }, commandContext),
     )
   ).flat();
   return (
     answers.find(isRefusal) ?? [
-      ...new Set([...answers.filter((one) => typeof one === "string"), ...objects.flatMap(notesOnController)]),
+      ...new Set([...answers.filter((answer) => typeof answer === "string"), ...objects.flatMap(notesOnController)]),
     ]
   );
 }
@@ -63,7 +63,7 @@ function notesOnController({ before, operation, object }: PreviewedChange): read
   return operation === "delete" && !["Pod", "Job"].includes(object.kind.kind) ? controllerNotes(before, operation) : [];
 }
 
-async function ownersOf(
+async function findOwners(
   clusters: Clusters,
   { object: ref, after, isManifest }: PreviewedChange & { readonly isManifest: boolean },
   { requestedAt: now, person }: CommandContext,
@@ -78,12 +78,12 @@ async function ownersOf(
   };
   const whole = isManifest && after !== null ? mergedValues(normalizeObject(live), after) : after;
   const edit = { ref, live, after: after?.kind === "Scale" ? scaled : whole };
-  const answers = claimsOf(live, ref).map(async (claim) => {
+  const answers = ownerClaims(live, ref).map(async (claim) => {
     const app = await provenOwner(cluster, claim, ref);
     if (app === null || isRefusal(app)) return [];
     // An app that deploys itself reverts nothing once it is suspended.
     if (app.ref.uid === ref.uid && whole !== null && !syncsByItself(whole)) return [];
-    return answerOf({
+    return formatOwners({
       cluster,
       app,
       edit,
@@ -103,7 +103,7 @@ interface Owned {
   readonly first: () => Promise<Live>;
 }
 
-async function answerOf(owned: Owned): Promise<readonly (string | Refusal)[]> {
+async function formatOwners(owned: Owned): Promise<readonly (string | Refusal)[]> {
   const { cluster, app, edit, now } = owned;
   const [path] = contestedFields(app.object, edit);
   if (path === undefined) return [];

@@ -2,7 +2,7 @@
 
 import type { Identities } from "../../changes/change-view.ts";
 import { effectGoalContent } from "../../changes/effect.ts";
-import { hmacTextValues, identityOf } from "../../changes/object-content.ts";
+import { hmacTextValues, identityFields } from "../../changes/object-content.ts";
 import { changeView } from "../../changes/view.ts";
 import { type Digest, digestOf } from "../../core/json/digest.ts";
 import type { Json, JsonObject } from "../../core/json/json.ts";
@@ -76,7 +76,7 @@ function goalContent(goal: Goal, changes: readonly PlannedChange[], identities: 
   if (goal.kind === "commit")
     return { kind: goal.kind, afterwards: goal.afterwards.map((one) => goalContent(one, changes, identities)) };
   if (goal.kind === "effect") return effectGoalContent(goal, changes);
-  const object = identityOf(goal.object, identities);
+  const object = identityFields(goal.object, identities);
   // Leaves out the groups: they come from the IdP, and may differ at execution.
   if (goal.kind === "access") return { kind: goal.kind, object, user: goal.subject.user };
   return { ...goal, object };

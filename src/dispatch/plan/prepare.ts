@@ -10,8 +10,8 @@ import type { Ports } from "../../core/ports/index.ts";
 import type { DryRunDraft } from "../../core/ports/owner.ts";
 import { noSpans } from "../../core/ports/spans.ts";
 import { undoIfWorseParam } from "../../core/records/auto-undo.ts";
-import { commitIn } from "../../core/records/git.ts";
-import { membershipIn } from "../../core/records/membership.ts";
+import { findCommit } from "../../core/records/git.ts";
+import { findMembership } from "../../core/records/membership.ts";
 import { type Draft, effectChanges, objectChanges, type Plan, type PlannedChange } from "../../core/records/plan.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import type { AnyAction } from "../../core/verbs/action.ts";
@@ -19,38 +19,38 @@ import type { CommandContext } from "../../core/verbs/context.ts";
 import type { Deps } from "../deps.ts";
 import { planSchema } from "../known-version.ts";
 import { checkVia } from "./check-via.ts";
+import { keptPodNotes, withoutPodCounts, withoutSparedBudgets } from "./kept-pods.ts";
 import { askOwners } from "./owners.ts";
 import { planDigest } from "./plan-digest.ts";
 import type { PlanInput } from "./plan-input.ts";
-import { stayingNotes, withoutPodCounts, withoutSparedBudgets } from "./pods-that-stay.ts";
 import { noSuchCluster, previewAll } from "./preview.ts";
 import { ReadsOnce } from "./reads-once.ts";
 import { withRestoration } from "./restoration.ts";
 import { routeEdits } from "./route-edits.ts";
 import { throughRollouts } from "./through-rollouts.ts";
 import { checkMayCreateToken } from "./token-right.ts";
-import { typedObjectsOf } from "./typed-objects.ts";
+import { readTypedObjects } from "./typed-objects.ts";
 import { withUndo } from "./with-undo.ts";
 import { withoutSecrets } from "./without-secrets.ts";
 
 export type { PlanInput };
 
-type Planning = Pick<Deps, "config" | "spans" | "effects">;
+type PlanContext = Pick<Deps, "config" | "spans" | "effects">;
 
 /**
  * The same world, arguments and request time give the same plan, whoever computes it: Slack, the CLI, the executor. The ports
  * are the requester's: rights that the calls take and the requester would lack, even approved, are a refusal here.
  */
-export function preparePlan(deps: Planning, given: Ports, input: PlanInput): Promise<Plan | Refusal> {
+export function preparePlan(deps: PlanContext, given: Ports, input: PlanInput): Promise<Plan | Refusal> {
   const ports = new ReadsOnce().through(given);
   const about = { "countersign.verb": input.action.name };
   return (deps.spans ?? noSpans).within({ name: "plan", request: null, about }, async () => {
-    const plan = await planOf(deps, ports, input);
+    const plan = await buildPlan(deps, ports, input);
     if (isRefusal(plan) || (input.args as Readonly<Record<string, unknown>>)[undoIfWorseParam] !== true)
       return withoutEdits(plan);
     const { config, effects } = deps;
     return withoutEdits(
-      await withUndo({ config, effects, ports, plan: (seen, undo) => planOf(deps, seen, undo) }, input, plan),
+      await withUndo({ config, effects, ports, plan: (seen, undo) => buildPlan(deps, seen, undo) }, input, plan),
     );
   });
 }
@@ -67,20 +67,20 @@ async function observeAndDecide(ports: Ports, { action, args, commandContext }: 
   return isRefusal(facts) ? facts : action.decide(facts, args, commandContext);
 }
 
-async function planDirectly({ config }: Planning, ports: Ports, input: PlanInput): Promise<DryRunDraft | Refusal> {
+async function planDirectly({ config }: PlanContext, ports: Ports, input: PlanInput): Promise<DryRunDraft | Refusal> {
   const { approved } = input.commandContext;
   const decided = await observeAndDecide(ports, input);
   if (isRefusal(decided)) return decided;
   const changes = await previewAll(
     { config, clusters: ports.clusters, isApproved: approved !== undefined },
-    decided.changes.map((one) => asApproved(one, approved)),
+    decided.changes.map((change) => asApproved(change, approved)),
   );
   if (isRefusal(changes)) return changes;
   const draft = await throughRollouts(ports.clusters, decided, changes);
   return isRefusal(draft) ? draft : { draft, changes };
 }
 
-async function planOf(deps: Planning, ports: Ports, input: PlanInput): Promise<Plan | Refusal> {
+async function buildPlan(deps: PlanContext, ports: Ports, input: PlanInput): Promise<Plan | Refusal> {
   const { action, commandContext } = input;
   const decide = (context: CommandContext) => observeAndDecide(ports, { ...input, commandContext: context });
   const direct = await planDirectly(deps, ports, input);
@@ -91,13 +91,13 @@ async function planOf(deps: Planning, ports: Ports, input: PlanInput): Promise<P
   if (isRefusal(ownerNotes)) return ownerNotes;
   const noToken = await checkMayCreateToken(ports.clusters, draft);
   if (noToken !== null) return noToken;
-  const identities = await identitiesOf(deps, ports, draft);
+  const identities = await readIdentities(deps, ports, draft);
   if (isRefusal(identities)) return identities;
   const bound = changes.map((change) => boundTo(change, identities));
   const { restores = commandContext.restores, ...kept } = draft;
   const whole = complete({ action, draft: kept, changes: bound, key: input.digestKey, identities });
   const plan = await withRestoration(ports.clusters, whole, restores);
-  const typed = await typedObjectsOf(ports.clusters, input, plan);
+  const typed = await readTypedObjects(ports.clusters, input, plan);
   return withoutSecrets({ ...plan, ...typed, notes: [...plan.notes, ...ownerNotes] }, ports.clusters);
 }
 
@@ -124,7 +124,7 @@ function complete({ action, draft, changes, key, identities }: Parts): Plan {
   };
   // A manifest's content appears in the invocation and in the next stage too, not only in the changes.
   const sensitive = takesDocument(action) || changes.some((change) => changeView(change).holdsSecrets);
-  const notes = [...stayingNotes(changes), ...draft.notes];
+  const notes = [...keptPodNotes(changes), ...draft.notes];
   const lasting = [...riskFactsOf(withoutPodCounts(changes), draft.access), ...draft.risks];
   const digest = planDigest({ ...meaning, risks: lasting }, key, identities);
   return { ...draft, ...meaning, notes, digest, sensitive };
@@ -147,7 +147,7 @@ export function pickPorts(ports: Ports, needs: readonly (keyof Ports)[]): Partia
 }
 
 /** Identifies the clusters and systems, so that an approval never applies to another one that took over the name. */
-async function identitiesOf(
+async function readIdentities(
   { effects }: Pick<Deps, "effects">,
   { clusters }: Pick<Ports, "clusters">,
   { changes, goals }: Draft,
@@ -155,13 +155,13 @@ async function identitiesOf(
   const identities = new Map<string, string>();
   for (const change of effectChanges(changes)) {
     // Digests of memberships name the system alone.
-    if (membershipIn(change) !== null) continue;
+    if (findMembership(change) !== null) continue;
     const system = effects.get(change.system);
     if (system === null) return noSuchSystem(change.system);
     identities.set(systemKey(change.system), system.identity);
   }
   const objects = [...objectChanges(changes), ...goals].flatMap((one) => ("object" in one ? [one.object] : []));
-  const commit = commitIn(changes);
+  const commit = findCommit(changes);
   const ofCommit = commit === undefined ? [] : commit.apps.map(({ app }) => app);
   for (const { cluster: name } of [...objects, ...ofCommit, ...changes.filter((change) => change.kind === "release")]) {
     if (identities.has(name)) continue;

@@ -11,9 +11,9 @@ import { fieldDifferences } from "../../kubernetes/diff.ts";
 import { normalizeForChange } from "../../kubernetes/normalise.ts";
 import { clusterConfig } from "../cluster-config.ts";
 import type { Deps } from "../deps.ts";
-import { podsOf } from "./pods-that-stay.ts";
+import { countKeptPods } from "./kept-pods.ts";
 
-interface Previewing extends Pick<Deps, "config"> {
+interface PreviewContext extends Pick<Deps, "config"> {
   readonly clusters: Clusters;
   /** The changes are approved, and planned again before they run. */
   readonly isApproved: boolean;
@@ -23,11 +23,11 @@ interface Previewing extends Pick<Deps, "config"> {
 const atOnce = 8;
 
 export async function previewAll(
-  previewing: Previewing,
+  context: PreviewContext,
   changes: readonly Change[],
 ): Promise<readonly PlannedChange[] | Refusal> {
   const planned = await mapConcurrently(changes, atOnce, async (change) =>
-    change.kind === "object" ? preview(previewing, change) : change,
+    change.kind === "object" ? preview(context, change) : change,
   );
   const refusal = planned.find(isRefusal);
   return refusal ?? planned.filter((one): one is PlannedChange => !isRefusal(one));
@@ -37,11 +37,11 @@ export async function previewAll(
  * A value that differs between two dry runs can't be promised. An approved change always gets both runs. Any other gets
  * the second only if the server may write values of its own.
  */
-async function preview(previewing: Previewing, change: ObjectChange): Promise<PreviewedChange | Refusal> {
-  const { clusters, isApproved } = previewing;
+async function preview(context: PreviewContext, change: ObjectChange): Promise<PreviewedChange | Refusal> {
+  const { clusters, isApproved } = context;
   const cluster = clusters.get(change.object.cluster);
   if (cluster === null) return noSuchCluster(change.object.cluster);
-  const allowed = clusterConfig(previewing, change.object.cluster)?.unstablePaths ?? [];
+  const allowed = clusterConfig(context, change.object.cluster)?.unstablePaths ?? [];
   const dryRun = () => cluster.preview(change.call);
   const [first, beside] = await Promise.all([dryRun(), isApproved || allowed.length > 0 ? dryRun() : undefined]);
   // The dry run needs the same rights as the call. The review only says which one is missing, and who can give it.
@@ -57,18 +57,18 @@ async function preview(previewing: Previewing, change: ObjectChange): Promise<Pr
   const surprising = unstable.filter((path) => !allowed.includes(path));
   if (surprising.length > 0) return unstableRefusal(change, surprising);
   const steady = unstable.length === 0 ? after : withoutPaths(after, again, change.before);
-  return { ...change, after: steady, ...(await podsOf(clusters, change, first)) };
+  return { ...change, after: steady, ...(await countKeptPods(clusters, change, first)) };
 }
 
 /** Whether a changed field has a value that the call does not hold: a default, or what a webhook wrote. */
 function hasServerValues({ before, call }: ObjectChange, after: KubeObject): boolean {
-  const sent = new Set(valuesIn(call.body));
-  return fieldDifferences(before, after).some((field) => valuesIn(field.after).some((value) => !sent.has(value)));
+  const sent = new Set(collectValues(call.body));
+  return fieldDifferences(before, after).some((field) => collectValues(field.after).some((value) => !sent.has(value)));
 }
 
-function valuesIn(value: Json | undefined): readonly Json[] {
+function collectValues(value: Json | undefined): readonly Json[] {
   if (value === undefined || value === null) return [];
-  return typeof value === "object" ? Object.values(value).flatMap(valuesIn) : [value];
+  return typeof value === "object" ? Object.values(value).flatMap(collectValues) : [value];
 }
 
 export function noSuchCluster(name: string): Refusal {

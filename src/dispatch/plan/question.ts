@@ -1,25 +1,25 @@
 // Builds the question for the policy, about a plan with all its objects or about the scope of a read.
 
 import { typedWordQuestions } from "../../approvals/policy/implied.ts";
-import { questionOf } from "../../approvals/policy/question.ts";
+import { toQuestion } from "../../approvals/policy/question.ts";
 import type { ChangePlaceContext } from "../../changes/change-view.ts";
 import { impliedByPlan, withTypedPlaces } from "../../changes/implied-verbs.ts";
 import { changeView } from "../../changes/view.ts";
 import { isHuman, type Person } from "../../core/person.ts";
 import type { PolicyRequester, Question, StepQuestion } from "../../core/policy/policy.ts";
-import { policyRequesterOf } from "../../core/policy/question.ts";
+import { toPolicyRequester } from "../../core/policy/question.ts";
 import type { Clusters } from "../../core/ports/clusters.ts";
 import type { Effects } from "../../core/ports/effects.ts";
 import type { People } from "../../core/ports/people.ts";
 import { undoIfWorseParam } from "../../core/records/auto-undo.ts";
-import { commitIn } from "../../core/records/git.ts";
+import { findCommit } from "../../core/records/git.ts";
 import { helmUpgradeVerb, releaseIn } from "../../core/records/helm.ts";
-import { type Invocation, objectChanges, type Plan, runbookChangeIn } from "../../core/records/plan.ts";
+import { findRunbookChange, type Invocation, objectChanges, type Plan } from "../../core/records/plan.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import type { AnyAction } from "../../core/verbs/action.ts";
 import { type RisksAsked, risksAsked } from "./risks-asked.ts";
 import { asTypedUpgrade, sideEffectQuestions } from "./side-effects.ts";
-import { stepQuestions, typedPlacesOf } from "./step-questions.ts";
+import { stepQuestions, typedPlaces } from "./step-questions.ts";
 
 /** The part of an invocation that the policy needs. A stored one has no more than this once its verb is gone. */
 export interface Verb {
@@ -44,7 +44,7 @@ export interface QuestionDeps {
 }
 
 /** Looks up the beneficiary's current identity, and refuses if that fails, so that nobody gains access unchecked. */
-export async function questionAbout(
+export async function buildQuestion(
   { clusters, people, effects }: QuestionDeps,
   invoked: Verb,
   plan: Plan,
@@ -54,8 +54,8 @@ export async function questionAbout(
   const isRequester = gains === undefined || isHuman(asked.person, gains.human);
   const beneficiary = isRequester ? null : await known(people, gains.userId);
   if (isRefusal(beneficiary)) return beneficiary;
-  const procedure = runbookChangeIn(plan);
-  const where = whereOf({ clusters, effects });
+  const procedure = findRunbookChange(plan);
+  const where = placeContext({ clusters, effects });
   const about = aboutPlan(plan, where);
   const named = asked.runbook === undefined ? {} : { runbook: asked.runbook };
   const decided = plan.decidedAs === undefined ? invoked : { ...invoked, invocation: plan.decidedAs };
@@ -84,11 +84,11 @@ export async function questionAbout(
   const words = [invoked.action.name === plan.typedAs?.verb ? undefined : invoked.action.name, plan.typedWord];
   const implied = [
     ...ofPlan,
-    ...withTypedPlaces([], command, typedPlacesOf(procedure?.steps ?? [])),
+    ...withTypedPlaces([], command, typedPlaces(procedure?.steps ?? [])),
     ...typedWordQuestions(words, { ...command, ...about }, base(invoked, asked).args),
   ];
-  const repository = commitIn(plan.changes)?.repository;
-  return questionOf({
+  const repository = findCommit(plan.changes)?.repository;
+  return toQuestion({
     ...base(decided, asked),
     ...(repository !== undefined && { repository }),
     verb: command.verb,
@@ -104,7 +104,7 @@ export async function questionAbout(
 /** Returns the questions that a typed undo would get, as steps of the question about its change. */
 export function undoQuestions(deps: Omit<QuestionDeps, "people">, undo: Verb, plan: Plan): readonly StepQuestion[] {
   const { verb, args } = undo.invocation;
-  const where = whereOf(deps);
+  const where = placeContext(deps);
   const about = aboutPlan(plan, where);
   const implied = impliedByPlan(plan, { verb, args, intent: undo.action.intent }, where.environmentOf);
   const own = { ...about, verb, args, verbKind: "change", ...(implied.length === 0 ? {} : { implied }) } as const;
@@ -117,7 +117,10 @@ export function alsoAsked(
   plan: Pick<Plan, "alsoDecidedAs" | "changes">,
   about: ReturnType<typeof aboutPlan>,
 ): readonly StepQuestion[] {
-  const planned = [plan.alsoDecidedAs ?? [], (releaseIn(plan.changes) ?? commitIn(plan.changes))?.sameAs ?? []].flat();
+  const planned = [
+    plan.alsoDecidedAs ?? [],
+    (releaseIn(plan.changes) ?? findCommit(plan.changes))?.sameAs ?? [],
+  ].flat();
   const { target } = invocation.args;
   const declared = (action.alsoDecidedAs ?? [])
     .filter((verb) => !planned.some((one) => one.verb === verb))
@@ -125,7 +128,10 @@ export function alsoAsked(
   return [...planned, ...declared].map((one) => ({ ...about, ...one, step: one.verb, verbKind: "change" }));
 }
 
-export function whereOf({ clusters, effects }: Omit<QuestionDeps, "people">): Omit<ChangePlaceContext, "namespace"> {
+export function placeContext({
+  clusters,
+  effects,
+}: Omit<QuestionDeps, "people">): Omit<ChangePlaceContext, "namespace"> {
   return {
     environmentOf: (cluster) => clusters.get(cluster)?.info.environment ?? "",
     clustersOf: (system) => effects.get(system)?.clusters ?? [],
@@ -135,17 +141,17 @@ export function whereOf({ clusters, effects }: Omit<QuestionDeps, "people">): Om
 /** Returns the parts of a question that come from a plan: a place for each state of each object, and the risks. */
 export function aboutPlan(
   plan: Pick<Plan, "changes" | "access" | "risks">,
-  world: Omit<ChangePlaceContext, "namespace">,
+  snapshot: Omit<ChangePlaceContext, "namespace">,
 ): Pick<Question, "places"> & RisksAsked {
   const grantedIn = plan.access?.credential === "token" ? placeOfBinding(plan) : undefined;
-  const where = { ...world, ...(grantedIn === undefined ? {} : { namespace: grantedIn }) };
+  const where = { ...snapshot, ...(grantedIn === undefined ? {} : { namespace: grantedIn }) };
   const places = plan.changes.flatMap((change) => changeView(change).places(where));
   return { places, ...risksAsked(plan.risks) };
 }
 
 export async function known(people: QuestionDeps["people"], userId: string): Promise<PolicyRequester | Refusal> {
   const person = await people.person(userId);
-  return isRefusal(person) ? person : policyRequesterOf(person);
+  return isRefusal(person) ? person : toPolicyRequester(person);
 }
 
 /**
@@ -161,7 +167,7 @@ export function base(invoked: Verb, asked: QuestionContext): Omit<Question, "pla
     verb: invoked.action.name,
     verbKind: invoked.action.kind,
     args: runbook === undefined ? withoutDocuments(invoked) : { ...withoutDocuments(invoked), runbook },
-    who: policyRequesterOf(person),
+    who: toPolicyRequester(person),
     dryRun,
     now,
     ...(reason === undefined ? {} : { reason }),

@@ -1,12 +1,12 @@
 // Builds the policy's question for a read, and for a verb that runs at once.
 
-import { questionOf } from "../../approvals/policy/question.ts";
+import { toQuestion } from "../../approvals/policy/question.ts";
 import type { Place, Question } from "../../core/policy/policy.ts";
 import type { Clusters } from "../../core/ports/clusters.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import type { SystemPlace } from "../../core/verbs/context.ts";
 import type { Target } from "../../core/verbs/params.ts";
-import { placesOf } from "../../kubernetes/live/places.ts";
+import { resolvePlaces } from "../../kubernetes/live/places.ts";
 import type { Invoked } from "../parse/invoke.ts";
 import { base, known, type QuestionContext, type QuestionDeps } from "./question.ts";
 
@@ -19,21 +19,21 @@ export function questionOfRead(
 ): Question {
   const targets = looked ?? Object.values(invoked.targets);
   const named = targets.flatMap((target) =>
-    target.kind === "system" ? systemPlaces(clusters, target) : placesOf(clusters, target),
+    target.kind === "system" ? systemPlaces(clusters, target) : resolvePlaces(clusters, target),
   );
   const { cluster, namespace } = invoked.invocation.args;
   const places =
     named.length > 0 || cluster === undefined
       ? named
-      : placesOf(
+      : resolvePlaces(
           clusters,
           namespace === undefined ? { kind: "cluster", cluster } : { kind: "namespace", cluster, namespace },
         );
-  return questionOf({ ...base(invoked, asked), beneficiary: null, places, risks: [] });
+  return toQuestion({ ...base(invoked, asked), beneficiary: null, places, risks: [] });
 }
 
 function systemPlaces(clusters: Clusters, { system, cluster, of }: SystemPlace): readonly Place[] {
-  if (of !== undefined) return placesOf(clusters, of).map((place) => ({ ...place, keptIn: system }));
+  if (of !== undefined) return resolvePlaces(clusters, of).map((place) => ({ ...place, keptIn: system }));
   const environment = cluster === null ? "" : (clusters.get(cluster)?.info.environment ?? "");
   return [inSystem(system, { cluster: cluster ?? "", environment })];
 }
@@ -53,5 +53,5 @@ export async function questionOfImmediate(
   const to = invoked.action.name === "delegate" ? invoked.invocation.args.to?.replace("@", "") : undefined;
   if (to === undefined || !/^[UW][A-Z0-9]+$/.test(to)) return question;
   const beneficiary = await known(people, to);
-  return isRefusal(beneficiary) ? beneficiary : questionOf({ ...question, beneficiary });
+  return isRefusal(beneficiary) ? beneficiary : toQuestion({ ...question, beneficiary });
 }

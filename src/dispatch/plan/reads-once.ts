@@ -22,7 +22,7 @@ export class ReadsOnce {
 
   /** The resourceVersion that the planning saw; empty if it did not read or find the object. */
   async versionOf(object: Locator): Promise<string> {
-    const seen = await this.#objects.get(keyOf(object.cluster, object));
+    const seen = await this.#objects.get(readKey(object.cluster, object));
     return isRefusal(seen) ? "" : textAt(seen, "metadata", "resourceVersion");
   }
 
@@ -32,7 +32,7 @@ export class ReadsOnce {
       read: (object) =>
         isSecret(object.kind)
           ? cluster.read(object)
-          : once(this.#objects, keyOf(name, object), () => cluster.read(object)),
+          : once(this.#objects, readKey(name, object), () => cluster.read(object)),
       list: (query) =>
         isSecret(query.kind)
           ? cluster.list(query)
@@ -41,7 +41,7 @@ export class ReadsOnce {
   }
 }
 
-const keyOf = (cluster: string, object: Locator): string => `${cluster} ${pathOf(object)}`;
+const readKey = (cluster: string, object: Locator): string => `${cluster} ${pathOf(object)}`;
 
 /** Each view of a cluster learns the values that it must hide by reading them itself. */
 const isSecret = ({ group, kind }: Kind): boolean => group === "" && kind === "Secret";

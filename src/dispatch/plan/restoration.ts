@@ -4,7 +4,7 @@ import { mapConcurrently } from "../../core/async/map-concurrently.ts";
 import { type Json, type JsonObject, listAt, mapAt, textAt } from "../../core/json/json.ts";
 import { fullName } from "../../core/kube/kube.ts";
 import type { Clusters } from "../../core/ports/clusters.ts";
-import { commitIn } from "../../core/records/git.ts";
+import { findCommit } from "../../core/records/git.ts";
 import { releaseIn } from "../../core/records/helm.ts";
 import type { PreviewedChange } from "../../core/records/object-change.ts";
 import { objectChanges, type Plan } from "../../core/records/plan.ts";
@@ -12,15 +12,15 @@ import type { Restores } from "../../core/records/restored.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import type { FieldDifference } from "../../kubernetes/diff.ts";
 import { argoManager } from "../../kubernetes/gitops/reverts.ts";
-import { imagesOf } from "../../kubernetes/history.ts";
+import { templateImages } from "../../kubernetes/history.ts";
 import { readLive } from "../../kubernetes/live/live.ts";
 import { notRestoredLines, templateDifferences } from "../../kubernetes/not-restored.ts";
 import { onlyOwned } from "../../kubernetes/owned-fields.ts";
-import { merged } from "../../kubernetes/three-way-merge.ts";
+import { mergeValue } from "../../kubernetes/three-way-merge.ts";
 import type { PlanInput } from "./plan-input.ts";
 import { changesTemplate, restoredByHelm } from "./restored-by-helm.ts";
 
-const templateOf = (object: Json | undefined): JsonObject => mapAt(object, "spec", "template");
+const podTemplate = (object: Json | undefined): JsonObject => mapAt(object, "spec", "template");
 
 /** Any other plan is returned as it is, without a call. */
 export async function withRestoration(clusters: Clusters, plan: Plan, restores: Restores | undefined): Promise<Plan> {
@@ -31,39 +31,39 @@ export async function withRestoration(clusters: Clusters, plan: Plan, restores: 
     );
     const ranBefore = Object.fromEntries(each.map(({ name, images }) => [name, images]));
     const lines = each.flatMap((one) => one.lines);
-    return { ...plan, ...keptOf(restores), ranBefore, ...(lines.length > 0 && { notRestored: lines }) };
+    return { ...plan, ...storedRestoration(restores), ranBefore, ...(lines.length > 0 && { notRestored: lines }) };
   }
   if (restores === undefined) return plan;
   const { object, revision, template } = restores;
-  const outcome = outcomeOf(plan, restores);
+  const outcome = resultingTemplate(plan, restores);
   const differences = outcome === null ? await leftBySync(clusters, restores) : templateDifferences(outcome, template);
   const lines = notRestoredLines(`revision ${revision} of ${object.name}`, differences);
   const unknown = `The pod template comes from the app's source. The result names what then differs from revision ${revision} of ${object.name}.`;
   return {
     ...plan,
-    ...keptOf(restores),
-    ranBefore: { [fullName(object)]: imagesOf(template) },
+    ...storedRestoration(restores),
+    ranBefore: { [fullName(object)]: templateImages(template) },
     ...(lines.length > 0 && { notRestored: lines }),
     ...(outcome === null && { highlights: [...(plan.highlights ?? []), unknown] }),
   };
 }
 
 /** A plan is stored and shown, and a template may hold secrets. */
-const keptOf = (restores: Restores | undefined): Pick<Plan, "restored"> =>
+const storedRestoration = (restores: Restores | undefined): Pick<Plan, "restored"> =>
   restores === undefined
     ? {}
     : { restored: { object: restores.object, revision: restores.revision, name: restores.name } };
 
 /** null where the plan has no preview of the workload. A commit outlasts a direct change that comes before it. */
-function outcomeOf({ changes }: Plan, restores: Restores): JsonObject | null {
+function resultingTemplate({ changes }: Plan, restores: Restores): JsonObject | null {
   const isIt = ({ object }: PreviewedChange): boolean => fullName(object) === fullName(restores.object);
-  const commit = commitIn(changes);
+  const commit = findCommit(changes);
   const own = commit?.objects.find(isIt) ?? objectChanges(changes).find(isIt);
   if (own === undefined) return null;
   const waiting = commit?.waiting.objects.find(isIt);
-  if (waiting === undefined) return templateOf(own.after);
+  if (waiting === undefined) return podTemplate(own.after);
   // The commit is made on top of those that wait.
-  return templateOf(merged(waiting.after, own.before, own.after));
+  return podTemplate(mergeValue(waiting.after, own.before, own.after));
 }
 
 /** Argo CD leaves the fields that only others have written. */
@@ -72,20 +72,20 @@ async function leftBySync(clusters: Clusters, { object, template }: Restores): P
   if (isRefusal(live)) return [];
   const entries = listAt(live.object, "metadata", "managedFields");
   const pathsOf = (entry: Json): readonly string[] =>
-    templateDifferences(templateOf(onlyOwned(live.object, mapAt(entry, "fieldsV1"))), template).flatMap(
+    templateDifferences(podTemplate(onlyOwned(live.object, mapAt(entry, "fieldsV1"))), template).flatMap(
       ({ path, before }) => (before === undefined ? [] : [path]),
     );
-  const ofArgo = entries.filter((one) => textAt(one, "manager") === argoManager).flatMap(pathsOf);
+  const ofArgo = entries.filter((entry) => textAt(entry, "manager") === argoManager).flatMap(pathsOf);
   const ofAny = entries.flatMap(pathsOf);
-  return templateDifferences(templateOf(live.object), template).filter(
+  return templateDifferences(podTemplate(live.object), template).filter(
     ({ path }) => ofAny.includes(path) && !ofArgo.includes(path),
   );
 }
 
 /** Tells the owner's verb which revision the plain rollback would restore. */
-export function restoringAs<T extends Pick<PlanInput, "commandContext">>({ restored, changes }: Plan, occasion: T): T {
+export function restoringAs<T extends Pick<PlanInput, "commandContext">>({ restored, changes }: Plan, context: T): T {
   const [change] = objectChanges(changes);
-  if (restored === undefined || change === undefined) return occasion;
-  const restores = { ...restored, template: templateOf(change.after) };
-  return { ...occasion, commandContext: { ...occasion.commandContext, restores } };
+  if (restored === undefined || change === undefined) return context;
+  const restores = { ...restored, template: podTemplate(change.after) };
+  return { ...context, commandContext: { ...context.commandContext, restores } };
 }

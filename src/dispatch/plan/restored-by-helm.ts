@@ -1,6 +1,6 @@
 // Works out what a Helm rollback leaves in one workload's pod template. Helm keeps what no manifest of its sets.
 
-import { mergePatch, patchOf } from "../../changes/drafts/change.ts";
+import { mergePatch, patchChange } from "../../changes/drafts/change.ts";
 import { at, type JsonObject, mapAt } from "../../core/json/json.ts";
 import { fullName } from "../../core/kube/kube.ts";
 import type { Clusters } from "../../core/ports/clusters.ts";
@@ -10,10 +10,10 @@ import { isRefusal } from "../../core/refusal.ts";
 import { type Live, readLive } from "../../kubernetes/live/live.ts";
 import { listRevisions } from "../../kubernetes/live/revisions.ts";
 import { isRollout } from "../../kubernetes/live/rollouts.ts";
-import { mergePatchOf } from "../../kubernetes/merge-patch.ts";
+import { buildMergePatch } from "../../kubernetes/merge-patch.ts";
 import { normalizeObject } from "../../kubernetes/normalise.ts";
 import { notRestoredLines, templateDifferences } from "../../kubernetes/not-restored.ts";
-import { merged } from "../../kubernetes/three-way-merge.ts";
+import { mergeValue } from "../../kubernetes/three-way-merge.ts";
 
 interface Found {
   readonly name: string;
@@ -40,11 +40,11 @@ export async function restoredByHelm(
   const meant = restores !== undefined && fullName(restores.object) === name ? restores : null;
   const [now, old, next] = [normalizeObject(live.object), before, after].map((one) => at(one, "spec", "template"));
   const [outcome, wanted, revisions] = await Promise.all([
-    asStored(clusters, live, mapAt(merged(now, old, next))),
+    asStored(clusters, live, mapAt(mergeValue(now, old, next))),
     meant?.template ?? asStored(clusters, live, mapAt(next)),
     listRevisions(clusters, live),
   ]);
-  const images = isRefusal(revisions) ? [] : [...new Set(revisions.flatMap((one) => one.images))];
+  const images = isRefusal(revisions) ? [] : [...new Set(revisions.flatMap((revision) => revision.images))];
   if (outcome === null || wanted === null) return { name, images, lines: unknown };
   const from =
     meant === null ? `Helm revision ${base} in ${object.name}` : `revision ${meant.revision} of ${object.name}`;
@@ -53,8 +53,8 @@ export async function restoredByHelm(
 
 /** The server adds its defaults and rewrites quantities, so only its dry runs can be compared. */
 async function asStored(clusters: Clusters, live: Live, template: JsonObject): Promise<JsonObject | null> {
-  const patch = mergePatchOf(mapAt(normalizeObject(live.object), "spec", "template"), template);
-  const { call } = patchOf(live, { spec: { template: patch } });
+  const patch = buildMergePatch(mapAt(normalizeObject(live.object), "spec", "template"), template);
+  const { call } = patchChange(live, { spec: { template: patch } });
   const tried = await clusters.get(live.ref.cluster)?.preview({ ...call, contentType: mergePatch });
   return !tried || isRefusal(tried) ? null : mapAt(tried, "spec", "template");
 }

@@ -6,9 +6,9 @@ import type { RiskFact } from "../../core/policy/risk.ts";
 export type RisksAsked = Pick<Question, "risks" | "newRisks" | "cataloguedRisks">;
 
 export function risksAsked(risks: readonly RiskFact[]): RisksAsked {
-  const told = new Set(risks.filter((risk) => risk.catalogued !== true).map((risk) => risk.kind));
+  const known = new Set(risks.filter((risk) => risk.catalogued !== true).map((risk) => risk.kind));
   const all = [...new Set(risks.map((risk) => risk.kind))];
-  const catalogued = all.filter((kind) => !told.has(kind));
+  const catalogued = all.filter((kind) => !known.has(kind));
   const brought = all.filter((kind) =>
     risks.some((risk) => risk.kind === kind && (risk.isKnown !== true || risk.countsAsNew)),
   );

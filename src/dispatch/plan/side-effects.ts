@@ -7,13 +7,13 @@ import { isReleaseField } from "../../changes/release-fields.ts";
 import { exactName, fullName } from "../../core/kube/kube.ts";
 import type { StepQuestion } from "../../core/policy/policy.ts";
 import type { RiskFact, RiskKind } from "../../core/policy/risk.ts";
-import { type CommitChange, commitIn } from "../../core/records/git.ts";
+import { type CommitChange, findCommit } from "../../core/records/git.ts";
 import { helmUpgradeVerb, isEditViaHelm, releaseIn, type SameAs } from "../../core/records/helm.ts";
 import type { PreviewedChange } from "../../core/records/object-change.ts";
 import type { Invocation, Plan } from "../../core/records/plan.ts";
 import { promotionVerb } from "../../core/records/promotion.ts";
 import { fieldDifferences } from "../../kubernetes/diff.ts";
-import { changedImages } from "../../kubernetes/images-in.ts";
+import { changedImages } from "../../kubernetes/find-images.ts";
 import { risksAsked } from "./risks-asked.ts";
 
 interface Context {
@@ -23,13 +23,13 @@ interface Context {
 }
 
 export function sideEffectQuestions(context: Context): readonly StepQuestion[] {
-  const commit = commitIn(context.plan.changes);
+  const commit = findCommit(context.plan.changes);
   if (commit === undefined) return ofUpgradeForEdits(context);
-  const waiting = commit.waiting.objects.flatMap((change) => ofWaitingObject(context, commit, change));
+  const waiting = commit.waiting.objects.flatMap((change) => waitingQuestions(context, commit, change));
   const syncs = waiting.length === 0 ? [] : commit.sameAs.filter(({ verb }) => verb === "sync");
   return [
-    ...commit.objects.flatMap((change) => ofCommittedObject(context, change)),
-    ...syncs.flatMap((sync) => ofSync(context, commit, sync)),
+    ...commit.objects.flatMap((change) => committedObjectQuestions(context, change)),
+    ...syncs.flatMap((sync) => syncQuestions(context, commit, sync)),
     ...waiting,
   ];
 }
@@ -37,7 +37,7 @@ export function sideEffectQuestions(context: Context): readonly StepQuestion[] {
 const waits = "The sync would also deploy commits that wait in the branch";
 
 /** A value in Git may reach several objects, or several containers of one. */
-function ofCommittedObject(context: Context, change: PreviewedChange): readonly StepQuestion[] {
+function committedObjectQuestions(context: Context, change: PreviewedChange): readonly StepQuestion[] {
   const { asked } = context;
   const target = exactName(change.object);
   const cause = `The commit also changes ${change.object.name}`;
@@ -60,7 +60,7 @@ function ofCommittedObject(context: Context, change: PreviewedChange): readonly 
 }
 
 /** Leaves out the fields that the bot's own commit overwrites: they never reach the cluster. */
-function ofWaitingObject(context: Context, commit: CommitChange, change: PreviewedChange): readonly StepQuestion[] {
+function waitingQuestions(context: Context, commit: CommitChange, change: PreviewedChange): readonly StepQuestion[] {
   const own = commit.objects.find(({ object }) => fullName(object) === fullName(change.object));
   const overwritten =
     own?.operation === "update" ? fieldDifferences(own.before, own.after).map(({ path }) => path) : [];
@@ -82,7 +82,7 @@ function ofWaitingObject(context: Context, commit: CommitChange, change: Preview
 }
 
 /** The questions that a typed `sync` of the app raises. */
-function ofSync({ plan }: Context, { apps }: CommitChange, { args, places }: SameAs): readonly StepQuestion[] {
+function syncQuestions({ plan }: Context, { apps }: CommitChange, { args, places }: SameAs): readonly StepQuestion[] {
   const app = apps.find((one) => exactName(one.app) === args.target)?.app;
   const risks = plan.risks.filter(({ object }) => app === undefined || object === fullName(app));
   const shared = { verbKind: "change", typed: "sync", places, ...risksAsked(risks), sideEffect: waits } as const;

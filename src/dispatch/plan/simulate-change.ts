@@ -1,7 +1,7 @@
 // Simulates the policy question of a change from the verb's definition alone, without a plan.
 import { countsAsApply, withTypedPlaces } from "../../changes/implied-verbs.ts";
 import { singularOf } from "../../core/kube/kube.ts";
-import type { Implied, Place, Question } from "../../core/policy/policy.ts";
+import type { ImpliedQuestion, Place, Question } from "../../core/policy/policy.ts";
 import type { AnyAction } from "../../core/verbs/action.ts";
 
 type Definition = Pick<AnyAction, "name" | "intent" | "access">;
@@ -30,12 +30,12 @@ function madeFrom({ access = [] }: Definition, place: Place): Place | null {
       ? [singularOf(`${rule.resource}.${rule.group}`)]
       : [],
   );
-  const kind = kinds.find((one) => groupOf(one) === groupOf(place.kind));
+  const kind = kinds.find((one) => kindGroup(one) === kindGroup(place.kind));
   if (place.name === "" || kind === undefined || kinds.includes(place.kind)) return null;
   return { ...place, kind, name: `${place.name}-r-0000000`, operation: "create" };
 }
 
-const groupOf = (kind: string): string => kind.split(".").slice(1).join(".");
+const kindGroup = (kind: string): string => kind.split(".").slice(1).join(".");
 
 /** Unless the question names the pods, any pod of the cluster may be evicted. */
 function evictedFrom({ access = [] }: Definition, places: readonly Place[]): readonly Place[] {
@@ -52,10 +52,12 @@ function evictedFrom({ access = [] }: Definition, places: readonly Place[]): rea
   }));
 }
 
-function impliedAt({ intent, access }: Definition, place: Place, args: Question["args"]): readonly Implied[] {
+function impliedAt({ intent, access }: Definition, place: Place, args: Question["args"]): readonly ImpliedQuestion[] {
   const { cluster, namespace, operation, replicas } = place;
   const target = `${cluster}:${namespace === null ? "" : `${namespace}/`}${place.kind}/${place.name}`;
-  const as = (verb: string, given: Question["args"]): readonly Implied[] => [{ verb, args: given, places: [place] }];
+  const as = (verb: string, given: Question["args"]): readonly ImpliedQuestion[] => [
+    { verb, args: given, places: [place] },
+  ];
   if (access === undefined) return [];
   if (operation === "delete") return as("delete", { target });
   const isScaled = operation === "update" && replicas !== undefined && replicas.before !== replicas.after;

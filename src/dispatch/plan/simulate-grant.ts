@@ -79,13 +79,13 @@ const anyRole: RoleConfig = {
 };
 
 const kinds: GrantKinds = {
-  serviceAccount: kindOf("", "ServiceAccount", true),
-  secret: kindOf("", "Secret", true),
-  roleBinding: kindOf("rbac.authorization.k8s.io", "RoleBinding", true),
-  clusterRoleBinding: kindOf("rbac.authorization.k8s.io", "ClusterRoleBinding", false),
+  serviceAccount: makeKind("", "ServiceAccount", true),
+  secret: makeKind("", "Secret", true),
+  roleBinding: makeKind("rbac.authorization.k8s.io", "RoleBinding", true),
+  clusterRoleBinding: makeKind("rbac.authorization.k8s.io", "ClusterRoleBinding", false),
 };
 
-function kindOf(group: string, kind: string, namespaced: boolean): Kind {
+function makeKind(group: string, kind: string, namespaced: boolean): Kind {
   const singular = kind.toLowerCase();
   return {
     group,

@@ -4,7 +4,7 @@ import { boundRules } from "../../changes/grants/catalogue-role.ts";
 import { placesOfChange } from "../../changes/object-places.ts";
 import type { Person } from "../../core/person.ts";
 import type { Place, PolicyRequester, Question } from "../../core/policy/policy.ts";
-import { policyRequesterOf } from "../../core/policy/question.ts";
+import { toPolicyRequester } from "../../core/policy/question.ts";
 import type { Clusters } from "../../core/ports/clusters.ts";
 import type { SimulatedCommand } from "../../core/ports/requests.ts";
 import type { AccessConfig } from "../../core/records/access.ts";
@@ -12,7 +12,7 @@ import { isRefusal, type Refusal, refuse, withFixes } from "../../core/refusal.t
 import type { AnyAction } from "../../core/verbs/action.ts";
 import type { Target } from "../../core/verbs/params.ts";
 import { readLive } from "../../kubernetes/live/live.ts";
-import { placesOf } from "../../kubernetes/live/places.ts";
+import { resolvePlaces } from "../../kubernetes/live/places.ts";
 import type { Deps } from "../deps.ts";
 import { fitsWithKind } from "../parse/resolve.ts";
 import { simulateQuestion } from "./simulate.ts";
@@ -49,7 +49,7 @@ async function placesOfKind(
   const spec = action?.params.target?.target;
   const places: Place[] = [];
   let unknown: Refusal | null = null;
-  for (const place of placesOf(clusters, target)) {
+  for (const place of resolvePlaces(clusters, target)) {
     const kind = await clusters.get(place.cluster)?.kindOf(word);
     if (kind === undefined) continue;
     if (isRefusal(kind)) {
@@ -83,7 +83,7 @@ export async function simulateAtPlaces(
   { verb, target, args, gains, waiting }: SimulatedCommand,
   { person, places }: SimulationTarget,
 ): Promise<Question | Refusal> {
-  const beneficiary = await whoGains(deps, gains);
+  const beneficiary = await findBeneficiary(deps, gains);
   if (isRefusal(beneficiary)) return beneficiary;
   const environmentOf = (cluster: string) => deps.clusters.get(cluster)?.info.environment ?? "";
   const clusters = deps.clusters.as({ kind: "person", person, role: null });
@@ -96,7 +96,7 @@ export async function simulateAtPlaces(
       beneficiary,
       risks: [],
       dryRun: false,
-      who: policyRequesterOf(person),
+      who: toPolicyRequester(person),
       now: deps.clock.now(),
       places: places(deps.verbs.get(waiting ?? verb)?.intent === "delete" ? "delete" : "update"),
       ...(waiting === undefined ? {} : { waiting }),
@@ -104,20 +104,20 @@ export async function simulateAtPlaces(
   );
 }
 
-async function whoGains(
+async function findBeneficiary(
   { people }: LiveSimulationDeps,
   userId: string | null,
 ): Promise<PolicyRequester | null | Refusal> {
   if (userId === null) return null;
   const person = await people.person(userId);
-  return isRefusal(person) ? person : policyRequesterOf(person);
+  return isRefusal(person) ? person : toPolicyRequester(person);
 }
 
 type PlacesFor = (operation: "update" | "delete") => readonly Place[];
 
 /** Reads the object once, with the requester's own rights. Anything that they may not see counts as unknown. */
 export async function placesSeen(clusters: Clusters, target: Target): Promise<PlacesFor> {
-  const places = placesOf(clusters, target);
+  const places = resolvePlaces(clusters, target);
   const live = target.kind === "object" ? await readLive(clusters, target.object) : null;
   if (live === null || isRefusal(live)) return () => places;
   const { object, ref } = live;

@@ -1,6 +1,6 @@
 // Simulates the policy question of a command that nobody ran, for `can-i`, `freezes`, `policy why` and policy tests.
 import { typedWordQuestions } from "../../approvals/policy/implied.ts";
-import { type QuestionInput, questionOf } from "../../approvals/policy/question.ts";
+import { type QuestionInput, toQuestion } from "../../approvals/policy/question.ts";
 import type { Place, Question } from "../../core/policy/policy.ts";
 import type { AccessConfig } from "../../core/records/access.ts";
 import type { AnyAction } from "../../core/verbs/action.ts";
@@ -37,7 +37,7 @@ export function simulateQuestion(
     return words.length === 0 ? question : { ...question, implied: [...(question.implied ?? []), ...words] };
   }
   // Break-glass has no place of its own. It is decided on the plan of the waiting request.
-  if (waiting === undefined) return questionOf({ ...others, verbKind: action.kind });
+  if (waiting === undefined) return toQuestion({ ...others, verbKind: action.kind });
   const plan = simulateQuestion(simulating, { ...others, verb: waiting });
   return { ...plan, verb: asked.verb, verbKind: action.kind, waiting: plan.verb };
 }
@@ -52,7 +52,7 @@ function simulateVerb(
     const plan = simulateGrant(access, asked);
     const about = aboutPlan(plan, { environmentOf, clustersOf: () => [] });
     const args = { ...scopeArg(places), ...asked.args };
-    return questionOf({
+    return toQuestion({
       ...asked,
       verb: "grant",
       typed: "grant",
@@ -62,12 +62,12 @@ function simulateVerb(
     });
   }
   if (verb === "reschedule")
-    return questionOf({ ...asked, ...placesFor(action, asked), verb: "schedule", typed: "schedule" });
+    return toQuestion({ ...asked, ...placesFor(action, asked), verb: "schedule", typed: "schedule" });
   const about = { ...placesFor(action, asked), risks: asked.risks };
   const { implied: _, ...shared } = about;
   const also = alsoAsked({ action, invocation: asked }, { changes: [] }, shared);
   const steps = also.map((one) => ({ ...one, typed: verb, args: { ...windowArgs(asked), ...one.args } }));
-  return questionOf({ ...asked, ...about, ...(steps.length === 0 ? {} : { steps }) });
+  return toQuestion({ ...asked, ...about, ...(steps.length === 0 ? {} : { steps }) });
 }
 
 /** A window is a freeze of everything else. */

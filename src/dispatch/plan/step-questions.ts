@@ -3,7 +3,7 @@
 import { typedWordQuestions } from "../../approvals/policy/implied.ts";
 import { withTypedPlaces } from "../../changes/implied-verbs.ts";
 import { placesOfSteps } from "../../changes/runbook.ts";
-import { backAt } from "../../core/cron/times.ts";
+import { undoTime } from "../../core/cron/times.ts";
 import type { Place, StepQuestion } from "../../core/policy/policy.ts";
 import type { ApprovedStep, RunbookChange } from "../../core/records/planned-runbook.ts";
 
@@ -11,7 +11,7 @@ export function stepQuestions(procedure: RunbookChange): readonly StepQuestion[]
   const { runbook, repeat, steps } = procedure;
   const named = runbook === null ? {} : { runbook: runbook.name };
   const first = repeat?.times[0];
-  const back = repeat === null || first === undefined ? null : backAt(repeat.timing, first);
+  const back = repeat === null || first === undefined ? null : undoTime(repeat.timing, first);
   const temporary = (at: number | undefined) => (at === undefined ? {} : { at });
   const all = steps.flatMap(({ asks, alsoAsks = [], role }): readonly StepQuestion[] => {
     if (asks === null) return [];
@@ -30,7 +30,7 @@ export function stepQuestions(procedure: RunbookChange): readonly StepQuestion[]
     const start = { verb: "run runbook", args: named };
     const isShorthand = repeat !== null && !/\brun\s+runbook\s/i.test(repeat.command);
     const implied = [
-      ...withTypedPlaces([], start, typedPlacesOf(steps)),
+      ...withTypedPlaces([], start, typedPlaces(steps)),
       ...typedWordQuestions(isShorthand ? ["run"] : [], { ...start, places: about.places }),
     ];
     all.push({
@@ -46,7 +46,7 @@ export function stepQuestions(procedure: RunbookChange): readonly StepQuestion[]
 }
 
 /** The objects that steps name and do not change. */
-export function typedPlacesOf(steps: readonly ApprovedStep[]): readonly Place[] {
+export function typedPlaces(steps: readonly ApprovedStep[]): readonly Place[] {
   return steps.flatMap(({ asks }) =>
     (asks?.implied ?? []).flatMap(({ verb, places }) => (verb === asks?.verb ? places : [])),
   );

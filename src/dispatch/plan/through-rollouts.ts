@@ -1,14 +1,14 @@
 // Makes any plan that changes a Deployment name and watch the Argo Rollouts that run its pods.
 
-import { rolloutOf } from "../../changes/drafts/rollout.ts";
+import { rolloutGoalsAndNotes } from "../../changes/drafts/rollout.ts";
 import { fullName, type ObjectRef } from "../../core/kube/kube.ts";
 import type { Clusters } from "../../core/ports/clusters.ts";
 import type { PreviewedChange } from "../../core/records/object-change.ts";
 import { allObjectChanges, type Draft, type Goal, type PlannedChange } from "../../core/records/plan.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { fieldDifferences } from "../../kubernetes/diff.ts";
-import { goalOf } from "../../kubernetes/judges/argo-rollout.ts";
-import { clusterOf, type Live } from "../../kubernetes/live/live.ts";
+import { rolloutGoal } from "../../kubernetes/judges/argo-rollout.ts";
+import { type Live, requireCluster } from "../../kubernetes/live/live.ts";
 import { isRollout } from "../../kubernetes/live/rollouts.ts";
 import {
   checkWithoutRollouts,
@@ -17,7 +17,7 @@ import {
   listReferringRollouts,
   refersTo,
 } from "../../kubernetes/live/workload-ref.ts";
-import { asNewlyKnown, restartRisk, withChangedRollouts } from "./of-rollouts.ts";
+import { asNewlyKnown, restartRisk, withChangedRollouts } from "./rollout-goals.ts";
 
 /** The same draft where it changes neither a Rollout nor a Deployment that one refers to. */
 export async function throughRollouts(
@@ -46,7 +46,7 @@ async function throughNamespace(
 ): Promise<Draft | Refusal> {
   const [first] = deployments;
   if (first === undefined) return draft;
-  const cluster = clusterOf(clusters, first.object.cluster);
+  const cluster = requireCluster(clusters, first.object.cluster);
   if (isRefusal(cluster)) return cluster;
   const live = await listReferringRollouts(cluster, first.object.namespace);
   if (!isRefusal(live)) {
@@ -74,9 +74,9 @@ function afterPlan(live: readonly Live[], all: readonly PreviewedChange[]): read
 
 function withRollouts(draft: Draft, change: PreviewedChange, candidates: readonly Live[]): Draft {
   const { object: ref, before, after } = change;
-  const rollouts = candidates.filter((one) => refersTo(one, ref));
+  const rollouts = candidates.filter((candidate) => refersTo(candidate, ref));
   if (rollouts.length === 0) return draft;
-  const named = rollouts.map((one) => `Rollout ${one.ref.name}`).join(" and ");
+  const named = rollouts.map((rollout) => `Rollout ${rollout.ref.name}`).join(" and ");
   const runBy = `The pods of Deployment ${ref.name} are run by ${named} (workloadRef).`;
   if (after === null) return withHighlights(draft, [`${runBy} Without the Deployment, it has no pod template.`]);
   const own = hasOwnPods(after) ? " The Deployment's own replicas run beside them." : "";
@@ -85,18 +85,18 @@ function withRollouts(draft: Draft, change: PreviewedChange, candidates: readonl
   if (!isRelease) return withHighlights(draft, [`${runBy} This change does not reach them.${own}`]);
   // `undo` follows its Rollout itself.
   const unfollowed = rollouts.filter(
-    (one) => !draft.goals.some((goal) => goal.kind === "status" && isAbout(goal, one.ref)),
+    (rollout) => !draft.goals.some((goal) => goal.kind === "status" && isAbout(goal, rollout.ref)),
   );
-  const restarts = rollouts.flatMap((one) =>
-    unfollowed.includes(one) ? restartRisk(one) : restartRisk(one).map(asNewlyKnown),
+  const restarts = rollouts.flatMap((rollout) =>
+    unfollowed.includes(rollout) ? restartRisk(rollout) : restartRisk(rollout).map(asNewlyKnown),
   );
-  const ordinary = rolloutOf(after, ref);
+  const ordinary = rolloutGoalsAndNotes(after, ref);
   return {
     ...withHighlights(draft, [`${runBy} The change goes through its steps, and is done when fully promoted.${own}`]),
     goals: [
       ...draft.goals.filter((goal) => !isAbout(goal, ref)),
       ...(hasOwnPods(after) ? ordinary.goals : []),
-      ...unfollowed.map((one) => goalOf(one, { after: "template", hash: "", deployment: ref.name })),
+      ...unfollowed.map((one) => rolloutGoal(one, { after: "template", hash: "", deployment: ref.name })),
     ],
     risks: [...draft.risks, ...(before === null ? [] : restarts)],
     notes: hasOwnPods(after) ? draft.notes : draft.notes.filter((note) => !ordinary.notes.includes(note)),

@@ -9,7 +9,7 @@ export async function checkMayCreateToken(
   clusters: Clusters,
   draft: Pick<Draft, "access" | "changes">,
 ): Promise<Refusal | null> {
-  const account = draft.access?.credential === "token" ? objectOf(draft.changes, "ServiceAccount") : undefined;
+  const account = draft.access?.credential === "token" ? findTokenObject(draft.changes, "ServiceAccount") : undefined;
   if (account === undefined) return null;
   const call: Call = {
     method: "POST",
@@ -22,7 +22,7 @@ export async function checkMayCreateToken(
   return (await clusters.get(account.cluster)?.mayWrite(call)) ?? null;
 }
 
-export function objectOf(changes: readonly Change[], kind: string): ObjectRef | undefined {
+export function findTokenObject(changes: readonly Change[], kind: string): ObjectRef | undefined {
   return objectChanges(changes)
     .map(({ object }) => object)
     .find((one) => one.kind.kind === kind);

@@ -6,7 +6,7 @@ import type { Clusters } from "../../core/ports/clusters.ts";
 import { allObjectChanges, changedObjects, type Plan, type TypedObject } from "../../core/records/plan.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import type { AnyAction } from "../../core/verbs/action.ts";
-import { imagesIn } from "../../kubernetes/images-in.ts";
+import { findImages } from "../../kubernetes/find-images.ts";
 import { readLive } from "../../kubernetes/live/live.ts";
 import { isRollout } from "../../kubernetes/live/rollouts.ts";
 
@@ -19,7 +19,7 @@ const deployments = {
   shortNames: [],
 };
 
-export async function typedObjectsOf(
+export async function readTypedObjects(
   clusters: Clusters,
   { action, args }: { readonly action: AnyAction; readonly args: unknown },
   { changes, goals }: Pick<Plan, "changes" | "goals">,
@@ -58,5 +58,5 @@ async function deploymentsBehind(
 async function read(clusters: Clusters, object: ObjectRef): Promise<TypedObject> {
   const live = await readLive(clusters, object);
   if (isRefusal(live)) return { object, labels: null, images: [] };
-  return { object, labels: labelsOf(live.object), images: imagesIn(live.object) };
+  return { object, labels: labelsOf(live.object), images: findImages(live.object) };
 }

@@ -30,7 +30,7 @@ export async function withUndo(planning: UndoPlanning, input: PlanInput, plan: P
   const { enabled, windowMs } = config.afterChange;
   if (!enabled) return noExactUndo("The check after a change is switched off (afterChange.enabled).");
   const change = editedIn(plan);
-  const obstacle = obstacleOf(plan);
+  const obstacle = findObstacle(plan);
   if (obstacle !== null || change === undefined || plan.undo.kind === "none") return noExactUndo(obstacle ?? "");
   const unfit = await checkRestorable(ports, change.object, goalsFor(plan));
   if (unfit !== null) return unfit;
@@ -48,7 +48,7 @@ export async function withUndo(planning: UndoPlanning, input: PlanInput, plan: P
   if (isRefusal(direct)) return { ...direct, message: `Its undo would be refused: ${direct.message}` };
   const bad = direct.risks.find(({ kind }) => kind === "bad-revision");
   if (bad !== undefined) return knownBadUndo(change.object, bad.says);
-  const inexact = obstacleOf(direct);
+  const inexact = findObstacle(direct);
   if (inexact !== null) return noExactUndo(inexact);
   const undo = isDirect
     ? asDirectUndo(change, direct)
@@ -81,7 +81,7 @@ function goalsFor(plan: Plan): readonly Goal[] {
     .filter((goal) => "object" in goal && fullName(goal.object) === fullName(change.object));
 }
 
-function obstacleOf(plan: Plan): string | null {
+function findObstacle(plan: Plan): string | null {
   const { verb, changes, undo, risks, end, followUp, edits } = plan;
   if (changes.length !== 1 || end !== undefined || followUp !== null) return "It is more than one change.";
   if (edits?.differsInCluster === true)

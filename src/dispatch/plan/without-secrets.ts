@@ -5,10 +5,10 @@ import { asShown } from "../../changes/release.ts";
 import { isJsonObject, type Json } from "../../core/json/json.ts";
 import type { Kind } from "../../core/kube/kube.ts";
 import type { Clusters } from "../../core/ports/clusters.ts";
-import { commitIn } from "../../core/records/git.ts";
+import { findCommit } from "../../core/records/git.ts";
 import { releaseIn } from "../../core/records/helm.ts";
 import { objectChanges, type Plan, withObjects } from "../../core/records/plan.ts";
-import { secretValuesIn } from "../../kubernetes/redact-values.ts";
+import { collectSecretValues } from "../../kubernetes/redact-values.ts";
 
 /**
  * A Secret's values are hidden in all objects of the plan. The digest covers the real objects, and a plan that holds
@@ -18,7 +18,7 @@ export function withoutSecrets(plan: Plan, clusters: Clusters): Plan {
   // A release is the only change of its plan.
   const release = releaseIn(plan.changes);
   if (release !== undefined) return { ...plan, changes: [asShown(release)] };
-  if (commitIn(plan.changes) === undefined) return withObjectsShown(plan, clusters);
+  if (findCommit(plan.changes) === undefined) return withObjectsShown(plan, clusters);
   const changes = plan.changes.map((change) => (change.kind === "commit" ? commitAsShown(change) : change));
   return withObjectsShown({ ...plan, changes }, clusters);
 }
@@ -35,7 +35,7 @@ function withObjectsShown(plan: Plan, clusters: Clusters): Plan {
     return isSame ? change : { ...change, shown: { before: objectOf(before), after: objectOf(after) } };
   });
   // Copies of other manifests are not secret, so such a plan keeps its command after its end, and can be undone.
-  const isSensitive = objects.some((change) => isSecret(change.object.kind)) || secretValuesIn(all).length > 0;
+  const isSensitive = objects.some((change) => isSecret(change.object.kind)) || collectSecretValues(all).length > 0;
   return { ...plan, changes, sensitive: plan.sensitive || isSensitive };
 }
 

@@ -14,7 +14,7 @@ import { returnsRequests } from "./read-ports.ts";
 import { Visibility } from "./visibility.ts";
 
 /** The id of a schedule's run is that of its request with a number. */
-function requestsIn(deps: Pick<Deps, "features">, { action, typed }: Parsed): readonly string[] {
+function findRequestIds(deps: Pick<Deps, "features">, { action, typed }: Parsed): readonly string[] {
   if (!action.needs.some((port) => returnsRequests(deps, port))) return [];
   // Any seven letters can be an id. A read must not wait for the store because of them, and its ports hide the request anyway.
   return Object.entries(typed).flatMap(([key, text]) =>
@@ -25,8 +25,8 @@ function requestsIn(deps: Pick<Deps, "features">, { action, typed }: Parsed): re
 }
 
 /** A sentence about the private request that the command names and must not show; else null. */
-export async function hiddenIn(deps: Deps, parsed: Parsed, commandContext: CommandContext): Promise<string | null> {
-  const ids = requestsIn(deps, parsed);
+export async function findHidden(deps: Deps, parsed: Parsed, commandContext: CommandContext): Promise<string | null> {
+  const ids = findRequestIds(deps, parsed);
   if (ids.length === 0) return null;
   // A change gets a card, which is public unless it is requested in the incident's channel.
   const reader = parsed.action.kind === "change" ? { ...commandContext, isShared: true } : commandContext;
@@ -43,7 +43,7 @@ export function withoutDetails(reply: Reply, verb: string, hidden: string): Repl
 }
 
 /** Returns audit details that keep a private command's text out of the audit channel and out of `audit`. */
-export async function privacyOf(deps: Deps, parsed: Parsed, channelId: string): Promise<JsonObject> {
+export async function privacyDetails(deps: Deps, parsed: Parsed, channelId: string): Promise<JsonObject> {
   const { incidents } = deps.store;
   // The id of a follow-up begins with that of its incident.
   const ofFollowUp = parsed.action.needs.includes("followUps") ? /^(.+)\./.exec(parsed.typed.id ?? "")?.[1] : undefined;
@@ -51,7 +51,7 @@ export async function privacyOf(deps: Deps, parsed: Parsed, channelId: string): 
   const [here, meant, requests] = await Promise.all([
     incidents.inChannel(channelId),
     isRefusal(named) ? null : incidents.get(named),
-    incidents.ofPrivate(requestsIn(deps, parsed)),
+    incidents.privateIncidentsFor(findRequestIds(deps, parsed)),
   ]);
   const incident = [meant, here].find((one) => one?.isPrivate)?.id ?? [...requests.values()][0];
   if (incident !== undefined) return { incident, isPrivate: true };

@@ -11,8 +11,8 @@ import type { OutboxMessage } from "../../core/records/outbox.ts";
 import type { Request } from "../../core/records/request.ts";
 import { cardKey, requestOfCard } from "../request/card-key.ts";
 import { belongsTo, idOnly } from "./messages.ts";
-import { isParty } from "./of-request.ts";
 import { directKey } from "./private-cards.ts";
+import { isParty } from "./request-incident.ts";
 
 /** How many requests are cached as belonging to no incident. That never changes, so their messages cost no read. */
 const maxPublicCached = 10_000;
@@ -42,41 +42,48 @@ export function guardedStore(store: Store): Store {
 async function put(tx: Tx, given: OutboxMessage, id: RequestId): Promise<void> {
   // Its incident may become private at any time, and a held message would then still be posted in public.
   const { routine: _, ...one } = given;
-  const of = (await tx.incidents.ofPrivate([id])).get(id);
-  if (of === undefined) return tx.outbox.put(one);
-  const incident = await tx.incidents.get(of);
-  if (incident === null) throw new Error(`${of} of ${id} is not stored`);
+  const incidentId = (await tx.incidents.privateIncidentsFor([id])).get(id);
+  if (incidentId === undefined) return tx.outbox.put(one);
+  const incident = await tx.incidents.get(incidentId);
+  if (incident === null) throw new Error(`${incidentId} of ${id} is not stored`);
   const request = await tx.requests.get(id);
-  for (const each of [...routed(one, incident, request), ...directCopies(one, request)]) await tx.outbox.put(each);
+  for (const each of [...routeMessage(one, incident, request), ...directCopies(one, request)])
+    await tx.outbox.put(each);
 }
 
-function routed(one: OutboxMessage, incident: Incident, request: Request | null): readonly OutboxMessage[] {
-  const { channelId } = one.to;
+function routeMessage(message: OutboxMessage, incident: Incident, request: Request | null): readonly OutboxMessage[] {
+  const { channelId } = message.to;
   const incidentChannel = channelOf(incident);
-  if (channelId === incidentChannel || (request !== null && isParty(request, channelId))) return [one];
-  if (!incident.formerChannels.includes(channelId)) return [{ ...one, message: reduced(one, incident) }];
+  if (channelId === incidentChannel || (request !== null && isParty(request, channelId))) return [message];
+  if (!incident.formerChannels.includes(channelId)) return [{ ...message, message: reduceMessage(message, incident) }];
   // Under its old key, a living message would be updated in its old channel.
   return incidentChannel === null
     ? []
-    : [{ ...one, key: `moved:${incidentChannel}:${one.key}`, to: { channelId: incidentChannel, thread: null } }];
+    : [
+        {
+          ...message,
+          key: `moved:${incidentChannel}:${message.key}`,
+          to: { channelId: incidentChannel, thread: null },
+        },
+      ];
 }
 
-function reduced({ key, lane, message, request }: OutboxMessage, { id }: Incident): Message {
+function reduceMessage({ key, lane, message, request }: OutboxMessage, { id }: Incident): Message {
   // The summary of an audit line is the record's number, code and request.
   if (lane === "audit") return notice("lock", [`${message.summary} · private incident ${id}`]);
   if (!key.startsWith("break-glass:")) return idOnly(`${request}`, id);
-  const says = key.startsWith("break-glass:used:") ? "Break-glass was used." : "There is news on a break-glass review.";
-  return notice("warn", [`${says} ${belongsTo(`${request}`, id)} A member must invite its reviewers.`]);
+  const text = key.startsWith("break-glass:used:") ? "Break-glass was used." : "There is news on a break-glass review.";
+  return notice("warn", [`${text} ${belongsTo(`${request}`, id)} A member must invite its reviewers.`]);
 }
 
-function directCopies(one: OutboxMessage, request: Request | null): readonly OutboxMessage[] {
-  if (request?.directTo === undefined || requestOfCard(one.key) === null) return [];
-  const isAsking = request.state === "pending" && one.key === cardKey(request) && request.diffInForm !== true;
+function directCopies(message: OutboxMessage, request: Request | null): readonly OutboxMessage[] {
+  if (request?.directTo === undefined || requestOfCard(message.key) === null) return [];
+  const isAsking = request.state === "pending" && message.key === cardKey(request) && request.diffInForm !== true;
   const attachments = isAsking ? diffAttachment(request.plan, `${request.id}-v${request.version}`) : [];
   return request.directTo.map((userId) => ({
-    ...one,
-    key: directKey(one.key, userId),
+    ...message,
+    key: directKey(message.key, userId),
     to: { channelId: userId, thread: null },
-    message: { ...one.message, attachments },
+    message: { ...message.message, attachments },
   }));
 }

@@ -10,8 +10,8 @@ export const belongsTo = (id: string, incident: string): string => `${id} belong
 
 export const idOnly = (id: string, incident: string): Message => notice("lock", [belongsTo(id, incident)]);
 
-export const privateRefusal = (says: string): Refusal =>
-  refuse("private-incident", says, "Type this in its private channel. A member can invite you.");
+export const privateRefusal = (message: string): Refusal =>
+  refuse("private-incident", message, "Type this in its private channel. A member can invite you.");
 
 /** The reason as it is written into clusters, outside systems and the bot's settings. */
 export function reasonOutside(incident: Incident | null | undefined, reason: string | null): string | null {

@@ -5,7 +5,7 @@ import { channelOf } from "../../core/records/incident.ts";
 import type { Request } from "../../core/records/request.ts";
 
 /** While the incident has no channel, the requester gets the card. */
-export function inChannelOf(incident: Incident, request: Request): Request {
+export function inIncidentChannel(incident: Incident, request: Request): Request {
   const card = { channelId: channelOf(incident) ?? request.requester.userId, ts: null };
   return { ...request, card, askedIn: request.askedIn.channelId === card.channelId ? request.askedIn : card };
 }

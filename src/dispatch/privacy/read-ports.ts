@@ -17,20 +17,24 @@ const maxNamed = 20;
 export function readPorts(
   { features }: Pick<Deps, "features">,
   ports: Ports,
-  { sight, left }: { readonly sight: Visibility; readonly left: Set<string> },
+  { visibility, left }: { readonly visibility: Visibility; readonly left: Set<string> },
 ): Ports {
   const { requests, breakGlass, audit } = ports;
   const own = ({ id }: { readonly id: string }) => id;
   const parent = ({ request }: { readonly request: string }) => request;
-  const some = async <T>(all: readonly T[], idOf: (one: T) => string, isNamed = true): Promise<readonly T[]> => {
-    const hidden = await sight.hidden(all.map(idOf));
+  const filterHidden = async <T>(
+    all: readonly T[],
+    idOf: (one: T) => string,
+    isNamed = true,
+  ): Promise<readonly T[]> => {
+    const hidden = await visibility.hidden(all.map(idOf));
     if (isNamed) for (const [id, incident] of hidden) left.add(`${id} (${incident})`);
     return all.filter((one) => !hidden.has(idOf(one)));
   };
   const one = async <T>(found: T | null, idOf: (one: T) => string): Promise<T | null> =>
-    found === null ? null : ((await some([found], idOf))[0] ?? null);
+    found === null ? null : ((await filterHidden([found], idOf))[0] ?? null);
   const wrap = <K extends keyof Ports>({ privatePorts }: Feature, name: K) =>
-    privatePorts?.[name]?.(ports[name], { one, some });
+    privatePorts?.[name]?.(ports[name], { one, some: filterHidden });
   const ofFeatures = features.flatMap((feature) =>
     (Object.keys(feature.privatePorts ?? {}) as (keyof Ports)[]).map((name) => [name, wrap(feature, name)]),
   );
@@ -45,15 +49,15 @@ export function readPorts(
         const all = await requests.list(filter);
         if (all.every(({ incident }) => incident === undefined)) return all;
         // Verbs search past requests for a place or a time, so most of these would not be in the answer anyway.
-        return some(all, own, filter.states?.includes("done") === false);
+        return filterHidden(all, own, filter.states?.includes("done") === false);
       },
     },
     breakGlass: {
       ...breakGlass,
-      reviews: async (limit) => some(await breakGlass.reviews(limit), parent),
-      reviewsOf: async (id) => some(await breakGlass.reviewsOf(id), parent),
+      reviews: async (limit) => filterHidden(await breakGlass.reviews(limit), parent),
+      reviewsOf: async (id) => filterHidden(await breakGlass.reviewsOf(id), parent),
     },
-    audit: { ...audit, search: (question) => audit.search({ ...question, shown: (all) => sight.records(all) }) },
+    audit: { ...audit, search: (question) => audit.search({ ...question, shown: (all) => visibility.records(all) }) },
   };
 }
 

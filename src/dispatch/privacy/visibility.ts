@@ -6,7 +6,7 @@ import type { AuditRecord } from "../../core/records/audit.ts";
 import type { CommandContext } from "../../core/verbs/context.ts";
 import type { Deps } from "../deps.ts";
 import { mayKnow } from "./members.ts";
-import { isParty } from "./of-request.ts";
+import { isParty } from "./request-incident.ts";
 
 type Reader = Pick<CommandContext, "person" | "channelId" | "isShared">;
 
@@ -25,7 +25,7 @@ export class Visibility {
   /** Those of the requests that the answer must not show, each with its incident. */
   async hidden(ids: readonly string[]): Promise<ReadonlyMap<string, string>> {
     const hidden = new Map<string, string>();
-    for (const [id, incident] of await this.#deps.store.incidents.ofPrivate([...new Set(ids)]))
+    for (const [id, incident] of await this.#deps.store.incidents.privateIncidentsFor([...new Set(ids)]))
       if (!(await this.#knows("get", incident)) && !(await this.#isConcerned(id))) hidden.set(id, incident);
     return hidden;
   }

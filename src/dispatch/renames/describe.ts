@@ -7,7 +7,7 @@ import { type ClusterSelector, type KnownCluster, selects } from "../../core/rec
 import type { ClusterRecord } from "../feature.ts";
 import type { ClusterChange } from "./compare.ts";
 
-export interface Affected {
+export interface AffectedRecords {
   /** All freezes that have not ended, whatever their scope. */
   readonly freezes: readonly StoredFreeze[];
   /** What else is stored under the cluster's old name. */
@@ -22,15 +22,15 @@ export interface Description extends ClusterChangeText {
 }
 
 /** Returns null if the change affects nothing beyond its diff. */
-export function describeChange(change: ClusterChange, affected: Affected): Description | null {
+export function describeChange(change: ClusterChange, affected: AffectedRecords): Description | null {
   const held = affected.freezes.filter(({ scope }) => selects(scope, change.from));
-  const { opening, follows = [], losses } = partsOf(change, { ...affected, freezes: held });
+  const { opening, follows = [], losses } = describeParts(change, { ...affected, freezes: held });
   const lost = losses.flat();
   if (lost.length === 0 && change.kind !== "renamed" && change.kind !== "removed") return null;
   const ending =
     change.kind === "removed" ? held.filter(isLocal) : held.filter((one) => !keeps(change, one, change.to));
   return {
-    says: [opening, ...follows, ...lost].join(" "),
+    message: [opening, ...follows, ...lost].join(" "),
     freezes: ending.map(({ name }) => name),
     hasLoss: lost.length > 0,
   };
@@ -42,15 +42,15 @@ interface Parts {
   readonly losses: readonly (readonly string[])[];
 }
 
-function partsOf(change: ClusterChange, affected: Affected): Parts {
+function describeParts(change: ClusterChange, affected: AffectedRecords): Parts {
   const { name, environment } = change.from;
-  const of = (fate: ClusterRecord["fate"]) =>
-    affected.records.filter((one) => one.fate === fate).map(({ what }) => what);
+  const recordsWith = (fate: ClusterRecord["onRename"]) =>
+    affected.records.filter((record) => record.onRename === fate).map(({ what }) => what);
   const named = affected.freezes.filter(({ scope }) => scope.clusters.includes(name)).map(freezeText);
-  const following = [...named, ...of("clean-up"), ...of("follows")];
-  const askAgain = list("Approved for the old name, and so ending", of("ends"));
-  const byHand = list("The bot can't clean up there", of("clean-up"));
-  const lostAs = (to: KnownCluster, lead: string) => list(lead, noLongerHolding(change, affected, to));
+  const following = [...named, ...recordsWith("clean-up"), ...recordsWith("follows")];
+  const askAgain = list("Approved for the old name, and so ending", recordsWith("ends"));
+  const byHand = list("The bot can't clean up there", recordsWith("clean-up"));
+  const lostAs = (to: KnownCluster, lead: string) => list(lead, endedFreezes(change, affected, to));
   switch (change.kind) {
     case "renamed":
       return {
@@ -71,14 +71,14 @@ function partsOf(change: ClusterChange, affected: Affected): Parts {
     case "replaced":
       return {
         opening: `The name ${name} leaves the cluster with the uid ${change.from.uid}.`,
-        losses: [byHand, list("Staying with the name", [...named, ...of("follows")]), askAgain],
+        losses: [byHand, list("Staying with the name", [...named, ...recordsWith("follows")]), askAgain],
       };
     case "removed": {
       const { candidates } = change;
       const opening = `Cluster ${name} is no longer configured.`;
-      const ending = [...affected.freezes.filter(isLocal).map(freezeText), ...of("follows")];
+      const ending = [...affected.freezes.filter(isLocal).map(freezeText), ...recordsWith("follows")];
       if (candidates.length === 0) return { opening, losses: [list("Ending for it", ending), byHand, askAgain] };
-      const names = candidates.map((one) => one.name).join(" or ");
+      const names = candidates.map((candidate) => candidate.name).join(" or ");
       const otherwise = `Otherwise they end${byHand.length === 0 ? "" : ", and the bot can't clean up there"}.`;
       return {
         opening,
@@ -106,19 +106,23 @@ function keeps({ kind, from }: ClusterChange, freeze: StoredFreeze, to: KnownClu
 }
 
 /** The configuration can't name an unknown cluster, but a pattern or an environment can stop matching. */
-function noLongerHolding(change: ClusterChange, { freezes, source }: Affected, to: KnownCluster): readonly string[] {
+function endedFreezes(
+  change: ClusterChange,
+  { freezes, source }: AffectedRecords,
+  to: KnownCluster,
+): readonly string[] {
   const ofPolicy = (section: string, what: string) =>
     listAt(source, "policy", section)
-      .filter((one) => selects(selectorOf(one), change.from) && !selects(selectorOf(one), to))
+      .filter((one) => selects(toSelector(one), change.from) && !selects(toSelector(one), to))
       .map((one) => `${what} ${textAt(one, "name")}`);
   return [
-    ...freezes.filter((one) => !keeps(change, one, to)).map(freezeText),
+    ...freezes.filter((freeze) => !keeps(change, freeze, to)).map(freezeText),
     ...ofPolicy("freezes", "the policy's freeze"),
     ...ofPolicy("rules", "rule"),
   ];
 }
 
-function selectorOf(entry: Json): ClusterSelector {
+function toSelector(entry: Json): ClusterSelector {
   const names = (key: string) => [at(entry, "when", key) ?? []].flat().map(String);
   return { clusters: names("clusters"), environments: names("environments") };
 }
@@ -127,7 +131,7 @@ function selectorOf(entry: Json): ClusterSelector {
 const maxShown = 10;
 
 function list(lead: string, items: readonly string[]): readonly string[] {
-  const count = Math.max(maxShown, items.findLastIndex((one) => /freeze |window /.test(one)) + 1);
+  const count = Math.max(maxShown, items.findLastIndex((item) => /freeze |window /.test(item)) + 1);
   const more = items.length > count ? ` and ${items.length - count} more` : "";
   return items.length === 0 ? [] : [`${lead}: ${items.slice(0, count).join(", ")}${more}.`];
 }

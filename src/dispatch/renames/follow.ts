@@ -4,24 +4,24 @@ import { asClusterName } from "../../core/ids.ts";
 import { canonicalJson } from "../../core/json/digest.ts";
 import { type Json, mapAt } from "../../core/json/json.ts";
 import type { Store } from "../../core/ports/store.ts";
-import { identitiesIn, type ReplacedCluster } from "../../core/records/cluster-identity.ts";
+import { parseIdentities, type ReplacedCluster } from "../../core/records/cluster-identity.ts";
 import type { KnownCluster } from "../../core/records/known-clusters.ts";
-import { configuredClusters, knownClustersIn } from "../../core/records/stored-clusters.ts";
+import { configuredClusters, parseKnownClusters } from "../../core/records/stored-clusters.ts";
 import { readStoredFreezes } from "../../core/records/stored-freezes.ts";
 import { appendAudit } from "../append-audit.ts";
 import { plainEvent } from "../audit-events.ts";
 import type { Deps } from "../deps.ts";
 import { type ClusterChange, compareClusters } from "./compare.ts";
 import { type Description, describeChange } from "./describe.ts";
-import { recordsOf, renameRecords } from "./records.ts";
+import { listClusterRecords, renameRecords } from "./records.ts";
 
-type Described = ClusterChange & Description;
+type DescribedChange = ClusterChange & Description;
 
 /** Uses the stored policy, so that a replica which has not restarted yet moves nothing back. */
 async function readState({ settings }: Pick<Store, "settings">) {
-  const identities = identitiesIn(await settings.get("cluster-identities"));
+  const identities = parseIdentities(await settings.get("cluster-identities"));
   const source = mapAt(await settings.get("policy"), "source");
-  const known = knownClustersIn(await settings.get("known-clusters"));
+  const known = parseKnownClusters(await settings.get("known-clusters"));
   const accepted = configuredClusters(source, identities);
   const freezes = readStoredFreezes(await settings.get("freezes")) ?? [];
   // An earlier version stored no list, and its first start on this one may bring a new name.
@@ -41,17 +41,20 @@ export async function followRenames(deps: Deps): Promise<void> {
   const described = await describeAll(deps, changes, state);
   const next = nextKnown(state, described, deps.clock.now());
   if (state.accepted.length === 0 || canonicalJson(next) === canonicalJson(state.known)) return;
-  const names = new Map(changes.flatMap((one) => (one.kind === "renamed" ? [[one.from.name, one.to.name]] : [])));
+  const names = new Map(
+    changes.flatMap((change) => (change.kind === "renamed" ? [[change.from.name, change.to.name]] : [])),
+  );
   const keyOf = ({ known, accepted, freezes }: State) => JSON.stringify([known, accepted, freezes]);
   const isStored = await deps.store.transact(async (tx) => {
     if (keyOf(await readState(tx)) !== keyOf(state)) return false;
-    for (const one of described) await appendAudit(tx, eventOf(one), deps.channels.audit);
+    for (const one of described) await appendAudit(tx, buildEvent(one), deps.channels.audit);
     if (names.size > 0) await renameRecords(deps, tx, (name) => asClusterName(names.get(name) ?? name));
     await tx.settings.set("known-clusters", next);
     return true;
   });
   if (!isStored) return followRenames(deps);
-  for (const { from, says } of described) deps.log.warn("a cluster has changed", { cluster: from.name, says });
+  for (const { from, message } of described)
+    deps.log.warn("a cluster has changed", { cluster: from.name, says: message });
   if (names.size > 0) for (const feature of deps.features) feature.clusterRecords?.afterRename?.(deps);
   if (described.length > 0) deps.nudge();
 }
@@ -74,11 +77,11 @@ async function describeAll(
   deps: Deps,
   changes: readonly ClusterChange[],
   state: Pick<State, "freezes"> & { readonly source: Json },
-): Promise<readonly Described[]> {
+): Promise<readonly DescribedChange[]> {
   const freezes = state.freezes.filter(({ until }) => until > deps.clock.now());
-  const described: Described[] = [];
+  const described: DescribedChange[] = [];
   for (const change of changes) {
-    const records = await recordsOf(deps, change.from.name);
+    const records = await listClusterRecords(deps, change.from.name);
     const description = describeChange(change, { freezes, records, source: state.source });
     if (description !== null) described.push({ ...change, ...description });
   }
@@ -86,22 +89,30 @@ async function describeAll(
 }
 
 /** A removed cluster stays in the list until it answers under some name. */
-function nextKnown({ before, accepted }: State, described: readonly Described[], at: number): readonly KnownCluster[] {
+function nextKnown(
+  { before, accepted }: State,
+  described: readonly DescribedChange[],
+  at: number,
+): readonly KnownCluster[] {
   const isRenamed = (name: string) => described.some(({ kind, from }) => kind === "renamed" && from.name === name);
   const removed = before
     .filter(({ name }) => !accepted.some((one) => one.name === name) && !isRenamed(name))
     .map((one): KnownCluster => ({ ...one, isRemoved: true }));
   return [...accepted, ...removed].map((cluster) => {
-    const news = described.filter((one) => (one.kind === "removed" ? one.from : one.to).name === cluster.name);
-    const level = news.some(({ hasLoss }) => hasLoss) ? "warn" : "ok";
+    const changed = described.filter((one) => (one.kind === "removed" ? one.from : one.to).name === cluster.name);
+    const level = changed.some(({ hasLoss }) => hasLoss) ? "warn" : "ok";
     const earlier = before.find(({ name, isRemoved }) => name === cluster.name && isRemoved === cluster.isRemoved);
-    if (news.length > 0) return { ...cluster, change: { at, level, says: news.map(({ says }) => says).join(" ") } };
+    if (changed.length > 0)
+      return { ...cluster, change: { at, level, says: changed.map(({ message }) => message).join(" ") } };
     return earlier?.change === undefined ? cluster : { ...cluster, change: earlier.change };
   });
 }
 
-function eventOf(change: Described) {
-  const { kind, from, says, freezes } = change;
+function buildEvent(change: DescribedChange) {
+  const { kind, from, message, freezes } = change;
   const name = change.kind === "removed" ? null : change.to.name;
-  return plainEvent("cluster.changed", { actor: null, details: { cluster: from.name, kind, name, freezes, says } });
+  return plainEvent("cluster.changed", {
+    actor: null,
+    details: { cluster: from.name, kind, name, freezes, says: message },
+  });
 }

@@ -14,18 +14,19 @@ import { endEarly } from "../temporary/record.ts";
 const maxRequests = 1_000;
 
 /** The result excludes freezes. */
-export async function recordsOf(deps: Deps, cluster: string): Promise<readonly ClusterRecord[]> {
+export async function listClusterRecords(deps: Deps, cluster: string): Promise<readonly ClusterRecord[]> {
   const records: ClusterRecord[] = [];
   for (const { id, object, outcome } of await deps.store.temporaryChanges.all())
-    if (object.cluster === cluster && outcome === null) records.push({ what: `the undo of ${id}`, fate: "clean-up" });
+    if (object.cluster === cluster && outcome === null)
+      records.push({ what: `the undo of ${id}`, onRename: "clean-up" });
   for (const feature of deps.features) records.push(...((await feature.clusterRecords?.list(deps, cluster)) ?? []));
   for (const { id, plan } of await deps.store.requests.list({ states: openStates, limit: maxRequests }))
-    if (changesCluster(plan, cluster)) records.push({ what: `request ${id}`, fate: "ends" });
+    if (changesCluster(plan, cluster)) records.push({ what: `request ${id}`, onRename: "ends" });
   const checks = { kinds: ["after-change"], by: Number.MAX_SAFE_INTEGER, limit: maxRequests } as const;
-  for (const id of new Set((await deps.store.jobs.standing(checks)).map(({ request }) => request))) {
+  for (const id of new Set((await deps.store.jobs.listDue(checks)).map(({ request }) => request))) {
     const change = await deps.store.requests.get(id);
     if (change?.autoUndo?.state === "armed" && changesCluster(change.plan, cluster))
-      records.push({ what: `the automatic undo of ${id}`, fate: "ends" });
+      records.push({ what: `the automatic undo of ${id}`, onRename: "ends" });
   }
   return records;
 }

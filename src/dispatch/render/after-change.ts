@@ -19,12 +19,12 @@ export function verdictParts(request: Request): readonly Part[] {
   const verdict = request.afterChange?.verdict;
   return verdict === undefined
     ? []
-    : [{ kind: "text", icon: icons[verdict.kind], text: sentence(lineOf(request, verdict, true)) }];
+    : [{ kind: "text", icon: icons[verdict.kind], text: sentence(verdictLine(request, verdict, true)) }];
 }
 
-function lineOf({ id, directTo }: Request, verdict: ChangeVerdict, isAtCard: boolean): string {
-  const says = isAtCard && directTo === undefined ? verdictOnCard(verdict) : verdict.brief;
-  return says === verdict.says ? says : `${says} Figures: \`/ops request ${id}\``;
+function verdictLine({ id, directTo }: Request, verdict: ChangeVerdict, isAtCard: boolean): string {
+  const message = isAtCard && directTo === undefined ? verdictOnCard(verdict) : verdict.brief;
+  return message === verdict.says ? message : `${message} Figures: \`/ops request ${id}\``;
 }
 
 /** It requests the undo for whoever presses it. After somebody's later change, it would undo that one too. */
@@ -47,7 +47,7 @@ export function troubleMessage(
   { undoCommand, isAtCard }: { readonly undoCommand: string | null; readonly isAtCard: boolean },
 ): Message {
   const { id, requester, plan, afterChange } = request;
-  const line = afterChange?.verdict === undefined ? "" : lineOf(request, afterChange.verdict, isAtCard);
+  const line = afterChange?.verdict === undefined ? "" : verdictLine(request, afterChange.verdict, isAtCard);
   const text = [person(requester.userId), " ", code(id), ` ${plan.title}. `, ...sentence(line)];
   const isMixed = afterChange?.verdict?.kind === "mixed";
   const isWaiting = isMixed && request.autoUndo?.state === "armed";

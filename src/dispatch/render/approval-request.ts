@@ -11,12 +11,12 @@ export function approvalRequestMessage(request: Request, ringing: Escalation): M
   const mentions: Text = mentioned.flatMap(({ userId }) => [person(userId), " "]);
   const names = named.length === 0 ? [] : [bold(formatNameList(named.map(({ name }) => name))), " "];
   const isLater = ringing.ring === 2 || ringing.ring === 3;
-  const says = `${request.plan.title} (${request.id}) ${isLater ? "still needs" : "needs"} ${request.says}.`;
-  return message(says, [
+  const text = `${request.plan.title} (${request.id}) ${isLater ? "still needs" : "needs"} ${request.says}.`;
+  return message(text, [
     {
       kind: "text",
       icon: isLater ? "warn" : "wait",
-      text: [...mentions, ...names, `${says} ${formatWhyAsked(ringing)} Open until `, time(request.expiresAt), "."],
+      text: [...mentions, ...names, `${text} ${formatWhyAsked(ringing)} Open until `, time(request.expiresAt), "."],
     },
   ]);
 }
@@ -37,8 +37,8 @@ function formatWhyAsked({ ring, why }: Escalation): string {
 /** Posted in the approvals channel if there is nobody else to escalate to. It mentions nobody. */
 export function unansweredMessage(request: Request, linkTo: LinkTo): Message {
   const link = linkTo(request.card);
-  const says = `Nobody has answered yet: ${request.plan.title} (${request.id}) still needs ${request.says}.`;
-  return message(says, [
+  const text = `Nobody has answered yet: ${request.plan.title} (${request.id}) still needs ${request.says}.`;
+  return message(text, [
     {
       kind: "text",
       icon: "warn",

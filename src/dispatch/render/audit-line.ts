@@ -1,7 +1,7 @@
 // Renders an audit record as one readable line for the audit channel.
 
 import { Names } from "../../audit/sentences/phrases.ts";
-import { clauseOf, sentence } from "../../audit/sentences/sentence.ts";
+import { renderClause, sentence } from "../../audit/sentences/sentence.ts";
 import { textAt } from "../../core/json/json.ts";
 import { type Message, message } from "../../core/messages/message.ts";
 import { notice } from "../../core/messages/notice.ts";
@@ -19,7 +19,7 @@ export function auditLine(record: AuditRecord): Message {
     {
       kind: "text",
       text: [
-        ...sentence(clauseOf(record, new Names())),
+        ...sentence(renderClause(record, new Names())),
         opens ? about : "",
         " · ",
         { kind: "code", text: record.code },

@@ -25,8 +25,8 @@ export function offerMessage(request: Request, missing: string): Message {
 
 /** Renders the alarm: who, what, why, how dangerous, and how to stop it. Every recipient gets the same text. */
 export function alarmMessage(request: Request, review: Review, untold: readonly string[]): Message {
-  const glass = activeBreakGlassUse(request);
-  const skipped = glass?.skipped ?? "its approvals";
+  const breakGlass = activeBreakGlassUse(request);
+  const skipped = breakGlass?.skipped ?? "its approvals";
   const parts: Part[] = [
     { kind: "heading", icon: "high", text: `Break-glass: ${request.plan.title}` },
     {
@@ -36,7 +36,7 @@ export function alarmMessage(request: Request, review: Review, untold: readonly 
         " used break-glass: ",
         code(request.id),
         ` runs without ${skipped}.`,
-        glass?.throughFreezes === true ? " It ignores freezes." : "",
+        breakGlass?.throughFreezes === true ? " It ignores freezes." : "",
       ],
     },
     { kind: "quote", by: review.by.userId, text: review.reason },

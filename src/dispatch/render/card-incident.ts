@@ -1,7 +1,7 @@
 // Renders the lines about a request's incident on its card and in the vote form.
 
 import type { Piece } from "../../core/messages/message.ts";
-import { runbookChangeIn } from "../../core/records/plan.ts";
+import { findRunbookChange } from "../../core/records/plan.ts";
 import type { Request } from "../../core/records/request.ts";
 import { visible } from "../../core/text/visible.ts";
 
@@ -13,7 +13,7 @@ export function incidentParts(request: Request): readonly Piece[] {
 
 function formatEnd({ endsWith, incident, plan }: Request): string | undefined {
   if (endsWith !== undefined) return `It ends early if ${endsWith} is resolved.`;
-  const procedure = runbookChangeIn(plan);
+  const procedure = findRunbookChange(plan);
   if (incident === undefined || procedure?.repeat !== null) return undefined;
   return procedure.steps.some(({ asks }) => asks?.verb === "silence" || asks?.verb === "grant")
     ? `Silences and grants that it makes during ${incident} end when that is resolved.`

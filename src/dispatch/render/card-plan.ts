@@ -4,7 +4,7 @@ import type { IsMatched } from "../../approvals/policy/matched-risks.ts";
 import type { ChangeCardContent } from "../../changes/change-view.ts";
 import { commitSummary } from "../../changes/commit.ts";
 import { changeDisplay } from "../../changes/display/index.ts";
-import { moreInDiff, operationLabelOf, operationLine, valueText } from "../../changes/format.ts";
+import { moreInDiff, operationLabel, operationLine, valueText } from "../../changes/format.ts";
 import { groupedParts } from "../../changes/render/grouped-changes.ts";
 import { accessParts, highlightParts, linesParts, riskParts } from "../../changes/render/request.ts";
 import { isSmallPlan } from "../../changes/render/small-plan.ts";
@@ -12,13 +12,13 @@ import { fullName } from "../../core/kube/kube.ts";
 import type { Piece } from "../../core/messages/message.ts";
 import type { RiskFact } from "../../core/policy/risk.ts";
 import { canaryTerms } from "../../core/records/canary.ts";
-import { commitIn } from "../../core/records/git.ts";
+import { findCommit } from "../../core/records/git.ts";
 import type { PreviewedChange } from "../../core/records/object-change.ts";
 import { objectChanges, type Plan, type PlannedChange } from "../../core/records/plan.ts";
 import { counted } from "../../core/text/plural.ts";
 import { sentence } from "../../core/verbs/command-text.ts";
 import { type FieldDifference, fieldDifferences } from "../../kubernetes/diff.ts";
-import { sidesOf } from "../../kubernetes/omitted-zeros.ts";
+import { changeSides } from "../../kubernetes/omitted-zeros.ts";
 
 /** This many differences fit a phone. Further ones are only counted. */
 const linesShown = 8;
@@ -26,7 +26,7 @@ const objectsShown = 5;
 
 export function cardChangeParts(plan: Plan): readonly Piece[] {
   const direct = objectChanges(plan.changes);
-  const committed = (commitIn(plan.changes)?.objects ?? []).filter(
+  const committed = (findCommit(plan.changes)?.objects ?? []).filter(
     ({ object }) => !direct.some((one) => fullName(one.object) === fullName(object)),
   );
   const objects = [...direct, ...committed];
@@ -50,7 +50,7 @@ export function isWholeOnCard(plan: Plan): boolean {
   return (
     isSmallPlan(plan) &&
     objectChanges(plan.changes).every((change) => {
-      const { before, after } = sidesOf(change);
+      const { before, after } = changeSides(change);
       return !fieldDifferences(before, after).some(({ path }) => bookkeeping.test(path));
     })
   );
@@ -82,12 +82,12 @@ export function foldedRiskParts({ risks }: Plan, folded: readonly RiskFact[]): r
 }
 
 /** Every changed field, as the card has only some. It is shortened only where nothing else could be meant. */
-export function formLinesOf(change: PlannedChange): ChangeCardContent {
+export function formLines(change: PlannedChange): ChangeCardContent {
   const whole = changeDisplay(change).card();
   if (change.kind !== "object" || whole.kind !== "lines") return whole;
-  const title = `${operationLabelOf(change)} ${fullName(change.object)}`;
+  const title = `${operationLabel(change)} ${fullName(change.object)}`;
   if (change.operation !== "update") return { ...whole, title };
-  const { before, after } = sidesOf(change);
+  const { before, after } = changeSides(change);
   const lines = fieldDifferences(before, after).map((field, index) => {
     if (/^spec\.template\.spec\.containers\[[^\]]+\]\.image$/.test(field.path))
       return differenceLine(field, change.object.name);
@@ -105,10 +105,8 @@ function changeLines(objects: readonly PreviewedChange[], isAccess: boolean): re
   const [only] = objects;
   const isOne = objects.length === 1 && only?.operation === "update";
   const lines = objects.flatMap((change) => {
-    const differences = differencesOf(change);
-    return isOne
-      ? differences
-      : [`${operationLabelOf(change)} ${fullName(change.object)}`, ...differences.map(indented)];
+    const differences = listDifferences(change);
+    return isOne ? differences : [`${operationLabel(change)} ${fullName(change.object)}`, ...differences.map(indented)];
   });
   if (lines.length === 0) return [];
   const hidden = lines.length - linesShown;
@@ -118,9 +116,9 @@ function changeLines(objects: readonly PreviewedChange[], isAccess: boolean): re
 
 const indented = (line: string): string => `  ${line}`;
 
-function differencesOf(change: PreviewedChange): readonly string[] {
+function listDifferences(change: PreviewedChange): readonly string[] {
   if (change.operation !== "update") return [];
-  const { before, after } = sidesOf(change);
+  const { before, after } = changeSides(change);
   // Facts about the object come after what the change does.
   const fields = fieldDifferences(before, after).filter(({ path }) => !bookkeeping.test(path));
   return fields

@@ -6,14 +6,14 @@ import { autoUndoParts, mayStillUndo } from "../../changes/render/auto-undo.ts";
 import {
   deadlineText,
   diffAttachment,
+  formatNotice,
+  formatState,
   lookingParts,
-  noticeOf,
   notRestoredParts,
   plannedStartText,
   riskParts,
   sentence,
   stateIcons,
-  stateOf,
   stepParts,
   undoText,
   voteParts,
@@ -35,7 +35,7 @@ import {
 import { buttonRow } from "../../core/messages/notice.ts";
 import type { Progress } from "../../core/ports/clusters.ts";
 import type { ApprovalStatus } from "../../core/ports/requests.ts";
-import { runbookChangeIn } from "../../core/records/plan.ts";
+import { findRunbookChange } from "../../core/records/plan.ts";
 import { activeVotes, awaitsMerge, isOver, isUnmerged, type Request } from "../../core/records/request.ts";
 import { visible } from "../../core/text/visible.ts";
 import { sentence as commands } from "../../core/verbs/command-text.ts";
@@ -51,7 +51,7 @@ import { accessText, denialText, saysText, unusualStepParts } from "./outcome.ts
 export interface CardFacts {
   readonly request: Request;
   /** null when nobody is waited for. */
-  readonly standing: ApprovalStatus | null;
+  readonly approvalStatus: ApprovalStatus | null;
   readonly progress: Progress | null;
   /** The undo as a command to type, when there is one. */
   readonly undoCommand: string | null;
@@ -73,7 +73,7 @@ export function requestCard(facts: CardFacts): Message {
     { kind: "small", text: [...deadline, deadline.length === 0 ? "" : " · ", code(request.id)] },
   ];
   const attachments = needsDiff(request) ? diffAttachment(plan, `${request.id}-v${request.version}`) : [];
-  return message(noticeOf(request), parts, attachments);
+  return message(formatNotice(request), parts, attachments);
 }
 
 /** The whole diff is attached when a card is first posted, unless the card shows all of it. */
@@ -160,10 +160,10 @@ function diffInFormParts({ diffInForm, state, id }: Request): readonly Part[] {
 
 /** An earlier version's card: without buttons, with what changed since. */
 export function replacedCard(request: Request, changed: readonly string[]): Message {
-  const says = "The plan changed, so votes on this card no longer count. Vote on its new card below.";
+  const text = "The plan changed, so votes on this card no longer count. Vote on its new card below.";
   return message(`${request.plan.title}: version ${request.version} is replaced (${request.id})`, [
     { kind: "heading", icon: "undo", text: request.plan.title },
-    { kind: "text", text: [bold("Replaced."), ` ${says}`] },
+    { kind: "text", text: [bold("Replaced."), ` ${text}`] },
     { kind: "code", text: changed.join("\n") },
     ...whyParts(request, contextOnCard(request)),
     ...riskParts(request.plan.risks.filter(({ isKnown }) => isKnown !== true)),
@@ -176,7 +176,7 @@ function runParts({ under, plan, state, askedIn, restoredAt }: Request): readonl
   const restored = "This request is from a restored backup. Its earlier card shows whether it has run or ended since.";
   if (restoredAt !== undefined && (state === "planned" || state === "pending"))
     return [{ kind: "text", icon: "warn", text: [restored] }];
-  if (state === "verifying" && (runbookChangeIn(plan)?.repeat === null || plan.end?.canary !== undefined))
+  if (state === "verifying" && (findRunbookChange(plan)?.repeat === null || plan.end?.canary !== undefined))
     return [{ kind: "text", text: ["Its progress is in ", { kind: "channel", channelId: askedIn.channelId }, "."] }];
   if (under === undefined) return [];
   const why = visible(under.why ?? "The policy now asks for more approvals.");
@@ -193,21 +193,21 @@ function runParts({ under, plan, state, askedIn, restoredAt }: Request): readonl
   ];
 }
 
-function stateText({ request, standing, progress }: CardFacts): Text {
-  if (standing !== null && standing.missing !== "")
-    return [`Waiting for ${withoutCalled(standing.missing, request)}.`, ...plannedStartText(request)];
+function stateText({ request, approvalStatus, progress }: CardFacts): Text {
+  if (approvalStatus !== null && approvalStatus.missing !== "")
+    return [`Waiting for ${withoutCalled(approvalStatus.missing, request)}.`, ...plannedStartText(request)];
   const access = accessText(request);
   if (access !== null) return [bold("Done and verified."), " ", ...access];
   const denial = denialText(request);
   if (denial !== null) return denial;
-  const state = stateOf(request).replace(/^(?:is|was) /, "");
+  const state = formatState(request).replace(/^(?:is|was) /, "");
   const words: Text = [bold(sentence(state)), ...plannedStartText(request)];
   // While it runs, the bar shows its progress.
   const isTold = request.says === "" || (progress !== null && progressParts(request, progress).length > 0);
   if (isTold) return words;
   // "Cancelled by ben" says that it was cancelled.
-  const says = saysText(request);
-  return request.says.startsWith(state) ? says : [...words, ...spaced(says)];
+  const message = saysText(request);
+  return request.says.startsWith(state) ? message : [...words, ...spaced(message)];
 }
 
 /** Where all who can approve were called, the line that says so names them. */
@@ -231,8 +231,8 @@ function demandParts({ requirement, state }: Request): readonly Part[] {
 
 function progressParts(request: Request, progress: Progress | null): readonly Part[] {
   if (progress === null || (request.state !== "verifying" && request.state !== "executing")) return [];
-  const { done, total, says, broken } = progress;
-  const bar: Part = { kind: "progress", done, total, label: says };
+  const { done, total, message, broken } = progress;
+  const bar: Part = { kind: "progress", done, total, label: message };
   if (broken === undefined) return [bar];
   const why = " is broken, and its StatefulSet replaces it only once it is deleted.";
   return [bar, { kind: "text", icon: "warn", text: ["Pod ", code(broken.name), why] }];
@@ -241,7 +241,7 @@ function progressParts(request: Request, progress: Progress | null): readonly Pa
 function buttonParts({ request, progress, undoCommand }: CardFacts): readonly Part[] {
   const value = `${request.id}:${request.version}`;
   if (request.state === "pending" || request.state === "approved") return [votingButtons(request, value)];
-  if (request.state === "verifying" && runbookChangeIn(request.plan) !== undefined)
+  if (request.state === "verifying" && findRunbookChange(request.plan) !== undefined)
     return [{ kind: "buttons", buttons: [{ action: "run-command", label: "Progress", value: `runs ${request.id}` }] }];
   if (request.state === "verifying" && request.plan.end?.canary !== undefined)
     return [{ kind: "buttons", buttons: [stopButton(request.id)] }];
@@ -311,7 +311,7 @@ function votingButtons(request: Request, value: string): Part {
 
 export interface AskedFacts {
   readonly request: Request;
-  readonly standing: ApprovalStatus | null;
+  readonly approvalStatus: ApprovalStatus | null;
   readonly approvalsChannel: string;
   /** Why nothing starts now, even if approved; null if nothing is halted. */
   readonly halted: string | null;
@@ -320,7 +320,7 @@ export interface AskedFacts {
 }
 
 /** The immediate reply to the requester, where they typed the command. */
-export function askedMessage({ request, standing, approvalsChannel, halted, isShared }: AskedFacts): Message {
+export function askedMessage({ request, approvalStatus, approvalsChannel, halted, isShared }: AskedFacts): Message {
   const hold: readonly Part[] = halted === null ? [] : [{ kind: "text", icon: "stop", text: commands(halted) }];
   if (request.requirement === null && halted !== null)
     return message(`${request.id} is on hold: ${request.plan.title}`, [
@@ -341,7 +341,7 @@ export function askedMessage({ request, standing, approvalsChannel, halted, isSh
       },
     ]);
   }
-  const missing = standing === null || standing.missing === "" ? "approvals" : standing.missing;
+  const missing = approvalStatus === null || approvalStatus.missing === "" ? "approvals" : approvalStatus.missing;
   return message(`${request.id} waits for ${missing}`, [
     // The requester may not mean it, and may never open the card.
     ...riskParts(request.plan.risks.filter(({ kind }) => kind === "bad-revision")),
@@ -376,15 +376,15 @@ export function resultMessage(request: Request, undoCommand: string | null): Mes
   ];
   if (undoCommand !== null && request.execution !== null)
     parts.push({ kind: "buttons", buttons: endButtons(request, undoCommand) });
-  return message(noticeOf(request), parts);
+  return message(formatNotice(request), parts);
 }
 
 function resultText(request: Request): Text {
   const { plan, says, alreadyDone } = request;
   const access = accessText(request);
-  if (access !== null) return [`${stateOf(request)}: `, ...access];
+  if (access !== null) return [`${formatState(request)}: `, ...access];
   // "Denied by ben" and "Cancelled by ben" name the state themselves.
-  const isStateTold = says.startsWith(stateOf(request).replace(/^was /, "")) && alreadyDone === undefined;
+  const isStateTold = says.startsWith(formatState(request).replace(/^was /, "")) && alreadyDone === undefined;
   if (isStateTold) return [`${plan.title}. `, ...(denialText(request) ?? saysText(request))];
-  return [`${stateOf(request)}: ${plan.title}.`, ...(alreadyDone === undefined ? spaced(saysText(request)) : [])];
+  return [`${formatState(request)}: ${plan.title}.`, ...(alreadyDone === undefined ? spaced(saysText(request)) : [])];
 }

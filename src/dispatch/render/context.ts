@@ -16,7 +16,7 @@ export interface ShownContext {
 export interface ShownFinding {
   readonly at: number;
   /** null where a reader may not read it, or where that is not known. */
-  readonly says: string | null;
+  readonly message: string | null;
   readonly isBackground?: true | undefined;
   /** The reader's rights could not be looked up. */
   readonly isUnknown?: true;
@@ -29,7 +29,7 @@ export function contextOnCard({ context, moves, state, version }: Request): Show
   const isCurrent = (state === "planned" || state === "pending") && lookups?.version === version;
   return {
     incident,
-    finding: finding && { at: finding.at, says: finding.onCard, isBackground: finding.isBackground },
+    finding: finding && { at: finding.at, message: finding.onCard, isBackground: finding.isBackground },
     lookups: isCurrent ? lookups : undefined,
   };
 }
@@ -80,9 +80,9 @@ function findingText(finding: ShownContext["finding"]): Text {
   const hidden = finding.isUnknown
     ? "its finding could not be looked up in time. Open the form again."
     : "its finding is only for those who may read it.";
-  const says = finding.says === null ? hidden : visible(sentence(finding.says));
+  const message = finding.message === null ? hidden : visible(sentence(finding.message));
   const role = finding.isBackground ? ", as background and not as advice for this change" : "";
-  return ["Diagnosis (", time(finding.at), `)${role}: ${says}`];
+  return ["Diagnosis (", time(finding.at), `)${role}: ${message}`];
 }
 
 export function lookupParts(lookups: Lookups | undefined, place: "card" | "form"): readonly Piece[] {

@@ -18,7 +18,7 @@ export function digestMessage(requests: readonly Request[], linkTo: LinkTo): Mes
   const [first] = shown;
   const count = counted(requests.length, "request waits for you", "requests wait for you");
   const severity = first?.called?.severity === undefined ? "" : `${first.called.severity}: `;
-  const says = `${severity}${count}${requests.length === 1 ? `: ${first?.plan.title}` : ""}`;
+  const text = `${severity}${count}${requests.length === 1 ? `: ${first?.plan.title}` : ""}`;
   const parts: Part[] = [
     { kind: "text", icon: "wait", text: [bold(`${count}.`)] },
     ...shown.flatMap((request): readonly Part[] => [
@@ -31,7 +31,7 @@ export function digestMessage(requests: readonly Request[], linkTo: LinkTo): Mes
       kind: "small",
       text: [`And ${requests.length - shown.length} more. See all: `, code("/ops approvals")],
     });
-  return message(says, parts);
+  return message(text, parts);
 }
 
 export const isUrgent = ({ called }: Request): boolean => called?.severity !== undefined;

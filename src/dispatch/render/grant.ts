@@ -11,10 +11,10 @@ const extendBy = "30m";
 
 export type GrantNews = "active" | "extended" | "ended" | "ends-soon";
 
-export function grantNews(grant: Grant, news: GrantNews, leftMs = 0): Message {
+export function grantUpdateMessage(grant: Grant, update: GrantNews, leftMs = 0): Message {
   const what = `${grant.role} in ${grant.where}`;
   const until: readonly Span[] = grant.endsAt === null ? [] : [" until ", time(grant.endsAt)];
-  switch (news) {
+  switch (update) {
     case "active":
       return holderMessage(
         `You have ${what}`,
@@ -28,10 +28,10 @@ export function grantNews(grant: Grant, news: GrantNews, leftMs = 0): Message {
         grant,
       );
     case "ends-soon": {
-      const says = `${what} ends in ${formatDuration(Math.max(60_000, Math.round(leftMs / minuteMs) * minuteMs))}`;
+      const message = `${what} ends in ${formatDuration(Math.max(60_000, Math.round(leftMs / minuteMs) * minuteMs))}`;
       return holderMessage(
-        says,
-        [code(grant.id), ` ${says}, at `, time(grant.endsAt ?? 0), ". To keep it longer, press “Extend”."],
+        message,
+        [code(grant.id), ` ${message}, at `, time(grant.endsAt ?? 0), ". To keep it longer, press “Extend”."],
         grant,
       );
     }

@@ -23,8 +23,8 @@ export function denialText(request: Request): Text | null {
 
 /** Returns what was read back, or why it ended. "As written" is left out, because it adds nothing to "verified". */
 export function saysText({ state, says }: Request): Text {
-  const news = state === "done" ? says.replaceAll(/\S+ is as written\. ?/g, "").trim() : says;
-  return news === "" ? [] : sentenceText(news);
+  const detail = state === "done" ? says.replaceAll(/\S+ is as written\. ?/g, "").trim() : says;
+  return detail === "" ? [] : sentenceText(detail);
 }
 
 /** The outcome for each object, unless all went as approved and no step has more to say. */

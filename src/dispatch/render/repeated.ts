@@ -1,6 +1,6 @@
 // Renders the replies to a command whose request already exists.
 
-import { stateOf } from "../../changes/render/request.ts";
+import { formatState } from "../../changes/render/request.ts";
 import { code, type Message, message, type Text, time } from "../../core/messages/message.ts";
 import { formatRequester } from "../../core/records/agent-names.ts";
 import type { Request } from "../../core/records/request.ts";
@@ -12,9 +12,9 @@ export function askedBeforeMessage(
   { missing, link }: { readonly missing: string; readonly link: string | null },
 ): Message {
   const waits = first.state === "planned" || first.state === "pending";
-  const standing = waits ? `waits for ${missing || "approvals"}` : stateOf(first);
+  const statusText = waits ? `waits for ${missing || "approvals"}` : formatState(first);
   const card: Text = link === null ? ["The card is in "] : [{ kind: "link", url: link, text: "Its card" }, " is in "];
-  return message(`You already requested this: ${first.id} ${standing}`, [
+  return message(`You already requested this: ${first.id} ${statusText}`, [
     {
       kind: "text",
       icon: "info",
@@ -23,7 +23,7 @@ export function askedBeforeMessage(
         time(first.createdAt),
         ": ",
         code(first.id),
-        ` ${first.plan.title}. It ${standing}. `,
+        ` ${first.plan.title}. It ${statusText}. `,
         ...card,
         { kind: "channel", channelId: first.card.channelId },
         ...(waits
@@ -40,13 +40,13 @@ export function duplicateMessage(
   { missing, link }: { readonly missing: string; readonly link: string | null },
 ): Message {
   const waits = first.state === "planned" || first.state === "pending";
-  const standing = waits ? `waits for ${missing || "approvals"}` : stateOf(first);
+  const statusText = waits ? `waits for ${missing || "approvals"}` : formatState(first);
   const asked = `${visible(formatRequester(first.requester))} already asked for this: `;
   const card: Text = link === null ? ["The card is in "] : [{ kind: "link", url: link, text: "Its card" }, " is in "];
   const channel = { kind: "channel", channelId: first.card.channelId } as const;
   const noVote = waits ? ". Your command is not a vote. If that request does not go through, ask again." : ".";
-  return message(`${asked}${first.id} ${standing}`, [
-    { kind: "text", icon: "info", text: [asked, code(first.id), `. It ${standing}. `, ...card, channel, noVote] },
+  return message(`${asked}${first.id} ${statusText}`, [
+    { kind: "text", icon: "info", text: [asked, code(first.id), `. It ${statusText}. `, ...card, channel, noVote] },
   ]);
 }
 

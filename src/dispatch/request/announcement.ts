@@ -8,12 +8,12 @@ import type { CardOrigin } from "../../core/ports/surface.ts";
 import { isOver, type Request } from "../../core/records/request.ts";
 import type { Deps } from "../deps.ts";
 
-const keyOf = (id: RequestId): string => `announce:${id}`;
+const announcementKey = (id: RequestId): string => `announce:${id}`;
 
 /** Answers bypass the outbox, so this records where the message is. Its vote button works from now on. */
 export async function recordAnnouncement(deps: Deps, { channelId, ts }: CardOrigin, id: RequestId): Promise<void> {
   const { store, clock } = deps;
-  const sent = { key: keyOf(id), channelId, ts, sentAt: clock.now() };
+  const sent = { key: announcementKey(id), channelId, ts, sentAt: clock.now() };
   await store.outbox.markSent([], sent, { living: false, isNew: false });
   // Slack may have taken longer than the request.
   const request = await store.requests.get(id);
@@ -26,7 +26,7 @@ export async function recordAnnouncement(deps: Deps, { channelId, ts }: CardOrig
 export async function closeAnnouncement(tx: Tx, request: Request): Promise<void> {
   const { id, incident, askedIn, moves, plan, card } = request;
   if (!isOver(request) || moves !== undefined || (incident === undefined && askedIn.ts === null)) return;
-  const sent = await tx.outbox.sent(keyOf(id));
+  const sent = await tx.outbox.sent(announcementKey(id));
   if (sent === null) return;
   const where = { kind: "channel", channelId: card.channelId } as const;
   await tx.outbox.put({

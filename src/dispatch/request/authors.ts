@@ -1,6 +1,6 @@
 // Finds who wrote a request's manifest or triggered its deployment, since they may not approve it.
 
-import { type Person, type PersonRef, refOf } from "../../core/person.ts";
+import { type Person, type PersonRef, toPersonRef } from "../../core/person.ts";
 import type { CommandInput } from "../../core/ports/surface.ts";
 import type { Plan } from "../../core/records/plan.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
@@ -11,7 +11,7 @@ import { whoTriggered } from "./deployments.ts";
  * Lists all but the requester. Refuses for an author who is unknown or no member: they could not be kept from
  * approving.
  */
-export async function authorsOf(
+export async function findAuthors(
   deps: Pick<Deps, "people" | "store">,
   document: CommandInput["document"],
   requester: Person,
@@ -26,7 +26,7 @@ export async function authorsOf(
     // A scheduled run keeps the name of somebody who has left, and who can no longer vote.
     if (isRefusal(author) && author.code === "not-a-member" && triggered.includes(userId)) continue;
     if (isRefusal(author)) return author;
-    authors.push(refOf(author));
+    authors.push(toPersonRef(author));
   }
   return authors;
 }

@@ -10,10 +10,10 @@ import type { Tx } from "../../core/ports/store.ts";
 import { type Incident, isWorse } from "../../core/records/incident.ts";
 import { isOngoing, serviceText } from "../../core/records/incident-status.ts";
 import { changedObjects } from "../../core/records/plan.ts";
-import type { Called, Request } from "../../core/records/request.ts";
+import type { NotifiedApprovers, Request } from "../../core/records/request.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
-import { candidatesOf, withCandidates } from "../decide/eligibility.ts";
-import { ongoingIncidents, survivorOf } from "../decide/incident-guard.ts";
+import { listCandidates, withCandidates } from "../decide/eligibility.ts";
+import { followMerges, ongoingIncidents } from "../decide/incident-guard.ts";
 import type { Deps } from "../deps.ts";
 import { onCallByGroup } from "./card-status.ts";
 import { remindDirectly } from "./direct-cards.ts";
@@ -24,10 +24,10 @@ import { toAsk } from "./whom-to-ask.ts";
 const isUrgent = (incident: Incident | null): boolean =>
   incident !== null && isOngoing(incident) && !incident.isDrill && isWorse(incident.severity, "P2");
 
-const urgencyOf = (incident: Incident | null): Pick<Called, "severity"> =>
+const incidentUrgency = (incident: Incident | null): Pick<NotifiedApprovers, "severity"> =>
   incident !== null && isUrgent(incident) ? { severity: incident.severity } : {};
 
-const incidentIdOf = ({ incident, powers }: Request): string | undefined => incident ?? powers?.incident;
+const requestIncidentId = ({ incident, powers }: Request): string | undefined => incident ?? powers?.incident;
 
 interface Situation {
   readonly incident: Incident | null;
@@ -41,18 +41,18 @@ function isAboutService({ service, isPrivate }: Incident, { plan }: Request): bo
 }
 
 async function ownIncident({ store }: Deps, request: Request): Promise<Incident | null> {
-  const id = incidentIdOf(request);
-  return id === undefined ? null : survivorOf(store, id);
+  const id = requestIncidentId(request);
+  return id === undefined ? null : followMerges(store, id);
 }
 
-async function incidentOf(deps: Deps, request: Request): Promise<Incident | null> {
+async function findIncident(deps: Deps, request: Request): Promise<Incident | null> {
   const own = await ownIncident(deps, request);
   if (own?.isPrivate === true || isUrgent(own) || changedObjects(request.plan.changes).length === 0) return own;
   return (await ongoingIncidents(deps.store)).find((one) => isUrgent(one) && isAboutService(one, request)) ?? own;
 }
 
-async function situationOf(deps: Deps, request: Request, incident: Incident | null): Promise<Situation | Refusal> {
-  const members = request.requirement === null ? [] : await candidatesOf(deps.people, request, request.requirement);
+async function readSituation(deps: Deps, request: Request, incident: Incident | null): Promise<Situation | Refusal> {
+  const members = request.requirement === null ? [] : await listCandidates(deps.people, request, request.requirement);
   if (isRefusal(members)) return members;
   // Where anybody may approve, the policy names nobody, but the incident does.
   const isAnybody = incident?.isPrivate === false && waitingFor(request, members).isAnybody;
@@ -74,7 +74,7 @@ async function choose(
   });
 }
 
-const idsOf = (people: readonly PersonRef[]): readonly string[] => people.map(({ userId }) => userId);
+const userIdsOf = (people: readonly PersonRef[]): readonly string[] => people.map(({ userId }) => userId);
 
 /**
  * A new request is stored with its call, so the first answer can name the people, and the transaction that records the
@@ -84,15 +84,15 @@ export async function withFirstCall(deps: Deps, request: Request): Promise<Reque
   const { requirement } = request;
   if (requirement === null) return request;
   const now = deps.clock.now();
-  const nobody = (skipReason: NonNullable<Called["skipReason"]>): Request => ({
+  const nobody = (skipReason: NonNullable<NotifiedApprovers["skipReason"]>): Request => ({
     ...request,
     called: { people: [], skipReason },
   });
   if (!isOpenAt(requirement.hours ?? [], now)) return nobody(requirement.ping === "none" ? "rule" : "hours");
-  const situation = await situationOf(deps, request, await incidentOf(deps, request));
+  const situation = await readSituation(deps, request, await findIncident(deps, request));
   if (isRefusal(situation)) return request;
   const { incident, candidates } = situation;
-  const urgency = urgencyOf(incident);
+  const urgency = incidentUrgency(incident);
   if (incident?.isPrivate === true && request.incident !== undefined) {
     // Each of them gets the card itself.
     const { eligible, lapsed } = waitingFor(request, candidates);
@@ -101,15 +101,15 @@ export async function withFirstCall(deps: Deps, request: Request): Promise<Reque
   }
   if (requirement.ping === "none") return nobody("rule");
   const mentioned = (await toAsk(deps, request, { ring: 1, candidates })).people;
-  const chosen = await choose(deps, request, { ...situation, notified: idsOf(mentioned), isReminder: false });
-  const others = chosen.filter(({ userId }) => !idsOf(mentioned).includes(userId));
+  const chosen = await choose(deps, request, { ...situation, notified: userIdsOf(mentioned), isReminder: false });
+  const others = chosen.filter(({ userId }) => !userIdsOf(mentioned).includes(userId));
   const people = [...mentioned, ...others];
   if (people.length === 0) return nobody("unknown");
-  const alerted = isUrgent(incident) ? { alerted: { at: now, userIds: idsOf(chosen) } } : {};
+  const alerted = isUrgent(incident) ? { alerted: { at: now, userIds: userIdsOf(chosen) } } : {};
   return {
     ...request,
     called: { people, ...urgency, ...alerted },
-    ...(others.length === 0 ? {} : { asked: { rung: 0, userIds: idsOf(others) } }),
+    ...(others.length === 0 ? {} : { asked: { rung: 0, userIds: userIdsOf(others) } }),
   };
 }
 
@@ -125,7 +125,7 @@ export async function callMissing(
   if (request.state === "planned") return "soon";
   if (request.state !== "pending" || request.requirement === null || request.requirement.ping === "none") return null;
   // The first call has just looked for other incidents, and a raise since then has its own job.
-  const incident = await (after === "posting" && request.called?.skipReason === undefined ? ownIncident : incidentOf)(
+  const incident = await (after === "posting" && request.called?.skipReason === undefined ? ownIncident : findIncident)(
     deps,
     request,
   );
@@ -135,7 +135,7 @@ export async function callMissing(
   if (!isRaised && isCalled && (after !== "change" || isPrivate)) return null;
   const { hours = [] } = request.requirement;
   if (!isOpenAt(hours, deps.clock.now())) return nextOpening(hours, deps.clock.now());
-  const situation = await situationOf(deps, request, incident);
+  const situation = await readSituation(deps, request, incident);
   if (isRefusal(situation)) return "soon";
   const notified = request.asked?.userIds ?? [];
   const people = await choose(deps, request, { ...situation, notified, isReminder: false });
@@ -144,7 +144,7 @@ export async function callMissing(
   await transition(
     deps,
     request.id,
-    { ...event, ...urgencyOf(incident) },
+    { ...event, ...incidentUrgency(incident) },
     {
       also: (tx, next) => remindIfPrivate(tx, next, isRaised ? people : []),
     },
@@ -154,7 +154,7 @@ export async function callMissing(
 
 /** A private request is in nobody's list of waiting requests. */
 async function remindIfPrivate(tx: Tx, request: Request, people: readonly PersonRef[]): Promise<null> {
-  const isPrivate = request.incident !== undefined && (await tx.incidents.ofPrivate([request.id])).size > 0;
+  const isPrivate = request.incident !== undefined && (await tx.incidents.privateIncidentsFor([request.id])).size > 0;
   if (isPrivate) await remindDirectly(tx, request, people);
   return null;
 }
@@ -163,7 +163,7 @@ async function remindIfPrivate(tx: Tx, request: Request, people: readonly Person
 export async function remind(deps: Deps, request: Request, by: Person): Promise<readonly PersonRef[] | Refusal> {
   const wrong = checkRemind(request, by, deps.clock.now());
   if (wrong !== null) return wrong;
-  const situation = await situationOf(deps, request, await incidentOf(deps, request));
+  const situation = await readSituation(deps, request, await findIncident(deps, request));
   if (isRefusal(situation)) return situation;
   const notified = request.asked?.userIds ?? [];
   const people = await choose(deps, request, { ...situation, notified, isReminder: true });
@@ -185,7 +185,8 @@ const maxWaiting = 500;
 export async function callIfRaised(deps: Deps, tx: Tx, before: Incident | null, after: Incident): Promise<void> {
   if (!isUrgent(after) || (isUrgent(before) && before?.merged.length === after.merged.length)) return;
   for (const request of await tx.requests.list({ states: ["planned", "pending"], limit: maxWaiting })) {
-    const isIts = [after.id, ...after.merged].includes(incidentIdOf(request) ?? "") || isAboutService(after, request);
+    const isIts =
+      [after.id, ...after.merged].includes(requestIncidentId(request) ?? "") || isAboutService(after, request);
     if (!isIts) continue;
     const id = escalationJobId(request, `raised-${after.id}-${after.revision}`);
     await tx.jobs.put({ id, kind: "remind", request: request.id, dueAt: deps.clock.now() });

@@ -4,12 +4,12 @@ import type { OnCallByGroup } from "../../approvals/lifecycle/approvers-to-notif
 import { unreadable } from "../../approvals/lifecycle/unreadable.ts";
 import { inAnotherWay, waitingFor } from "../../approvals/quorum/eligible.ts";
 import { formatWhoCanApprove } from "../../approvals/quorum/format-approvers.ts";
-import { groupsOf } from "../../approvals/quorum/quorum.ts";
+import { needGroups } from "../../approvals/quorum/quorum.ts";
 import type { GroupName } from "../../core/ids.ts";
 import type { ApprovalStatus } from "../../core/ports/requests.ts";
 import type { Request } from "../../core/records/request.ts";
 import { isRefusal } from "../../core/refusal.ts";
-import { candidatesOf } from "../decide/eligibility.ts";
+import { listCandidates } from "../decide/eligibility.ts";
 import type { Deps } from "../deps.ts";
 
 /** "1 approval from payments-leads (Chloe is on call; Ben or Ana can too)"; without names where the directory is unreachable. */
@@ -21,11 +21,11 @@ export async function cardStatus(
   const plain = { missing: request.says, eligible: [], because: "" };
   if (request.isUnreadable === true) return { ...plain, missing: unreadable(request).message };
   if (requirement === null) return { ...plain, missing: "" };
-  const candidates = await candidatesOf(deps.people, request, requirement);
+  const candidates = await listCandidates(deps.people, request, requirement);
   if (isRefusal(candidates)) return plain;
-  const { eligible, easiest, says, needed, isAnybody, unsure } = waitingFor(request, candidates);
+  const { eligible, easiest, message, needed, isAnybody, unsure } = waitingFor(request, candidates);
   // Where anybody can nobody is named.
-  if (isAnybody) return { ...plain, missing: says };
+  if (isAnybody) return { ...plain, missing: message };
   const shifts = await onCallByGroup(deps, request);
   const onShift = new Set([...shifts.values()].flatMap((users) => [...(users ?? [])]));
   const later = unsure === 0 ? "" : `; ${unsure} more once they sign in`;
@@ -39,7 +39,7 @@ export async function onCallByGroup(
   deps: Pick<Deps, "policy" | "onCall" | "clock">,
   request: Pick<Request, "requirement">,
 ): Promise<OnCallByGroup> {
-  const names = request.requirement === null ? [] : groupsOf(request.requirement.need);
+  const names = request.requirement === null ? [] : needGroups(request.requirement.need);
   const shifts = new Map<GroupName, ReadonlySet<string> | null>();
   for (const group of deps.policy().groups) {
     if (group.onCall === undefined || !names.includes(group.name)) continue;

@@ -7,7 +7,7 @@ import type { Thread } from "../../core/messages/thread.ts";
 import type { PersonRef } from "../../core/person.ts";
 import type { Decision, Question } from "../../core/policy/policy.ts";
 import type { Tx } from "../../core/ports/store.ts";
-import type { Proposing } from "../../core/records/agent.ts";
+import type { ProposalOptions } from "../../core/records/agent.ts";
 import type { UndoneChange } from "../../core/records/auto-undo.ts";
 import { postTo } from "../../core/records/outbox.ts";
 import type { Plan } from "../../core/records/plan.ts";
@@ -17,15 +17,15 @@ import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import type { CommandContext } from "../../core/verbs/context.ts";
 import { checkDemandedUndo } from "../decide/demanded-undo.ts";
 import { votersFor } from "../decide/eligibility.ts";
-import { endsWithOf } from "../decide/incident-guard.ts";
+import { boundIncidentId } from "../decide/incident-guard.ts";
+import { isFirst } from "../dedupe.ts";
 import type { Deps } from "../deps.ts";
 import { onTransition } from "../hooks.ts";
 import { cardContext, type FindCause } from "../lookups/for-card.ts";
-import { isFirst } from "../once.ts";
 import type { Invoked } from "../parse/invoke.ts";
 import { idOnly } from "../privacy/messages.ts";
-import { privateIncidentOf } from "../privacy/of-request.ts";
-import { inChannelOf } from "../privacy/private-cards.ts";
+import { inIncidentChannel } from "../privacy/private-cards.ts";
+import { findPrivateIncident } from "../privacy/request-incident.ts";
 import { withFirstCall } from "./calls.ts";
 import { checkDeploymentNotRequested, notAsStep } from "./deployments.ts";
 import { duplicatedBy, isStricter } from "./duplicates.ts";
@@ -48,7 +48,7 @@ export interface NewRequest {
   readonly digestKey: string;
   /** The same for every retry of one delivery, so that a retry creates no request. */
   readonly deliveryKey: string;
-  readonly proposal?: Proposing | undefined;
+  readonly proposal?: ProposalOptions | undefined;
   /** A command of a person or an agent, which can be answered by pointing to anybody's request for the same change. */
   readonly isTyped?: true;
   /** Finds what a diagnosis says about it, for its card. */
@@ -112,7 +112,7 @@ export async function createRequest(
     undoes: asked.undoes,
     incident,
     powers: "powers" in asked.decision ? asked.decision.powers : undefined,
-    endsWith: await endsWithOf(deps, asked.plan, incident),
+    endsWith: await boundIncidentId(deps, asked.plan, incident),
   });
   if (isRefusal(opened)) return opened;
   const withCall = await withFirstCall(deps, opened.request);
@@ -121,10 +121,10 @@ export async function createRequest(
     if (!(await (step?.claim(tx, opened.request) ?? isFirst(tx, asked.deliveryKey, deps.clock))))
       return { kind: "seen", waiting: await waitingBy(tx.requests, opened.request) };
     // Read here, since the incident may have become private while the plan was made.
-    const hiding = await privateIncidentOf(tx, opened.request);
+    const hiding = await findPrivateIncident(tx, opened.request);
     const own = await firstOf(deps, tx, opened.request, asked);
     if (isRefusal(own)) return own;
-    const isShown = own !== null && (await privateIncidentOf(tx, own))?.id === hiding?.id;
+    const isShown = own !== null && (await findPrivateIncident(tx, own))?.id === hiding?.id;
     const decided = { policy: deps.policy(), question: asked.question };
     // An agent is always answered with its own earlier plan, which has counted the repetition.
     if (isShown && (asked.proposal !== undefined || !isStricter(own, opened.request)))
@@ -138,7 +138,7 @@ export async function createRequest(
     const request =
       hiding === null
         ? asProposed({ ...withCall, ...context.known }, asked.proposal)
-        : { ...inChannelOf(hiding, withCall), ...(reasonInPlan ? { reasonInPlan } : {}) };
+        : { ...inIncidentChannel(hiding, withCall), ...(reasonInPlan ? { reasonInPlan } : {}) };
     if (hiding !== null) await tx.incidents.putPrivate(request.id, hiding.id);
     await tx.requests.insert(request);
     if (hiding !== null && requirement !== null)

@@ -2,7 +2,7 @@
 
 import { newDelegationId } from "../../core/ids.ts";
 import { bold, code, type Message, message, type Part, time } from "../../core/messages/message.ts";
-import { isHuman, type Person, refOf } from "../../core/person.ts";
+import { isHuman, type Person, toPersonRef } from "../../core/person.ts";
 import type { DelegationRequest, Delegations } from "../../core/ports/delegations.ts";
 import type { Tx } from "../../core/ports/store.ts";
 import { type Delegation, isInForce } from "../../core/records/delegation.ts";
@@ -24,7 +24,7 @@ export function delegationsPort(deps: Deps): Delegations {
       return deps.inForce().limits.delegationMs;
     },
     inForce,
-    async lend(lend) {
+    async delegate(lend) {
       const to = await deps.people.person(lend.toUserId);
       if (isRefusal(to)) return to;
       const wrong = checkDelegation(lend, to, { maxMs: deps.inForce().limits.delegationMs, known: await inForce() });
@@ -40,7 +40,7 @@ export function delegationsPort(deps: Deps): Delegations {
       deps.nudge();
       return delegation;
     },
-    async takeBack(id, by) {
+    async revoke(id, by) {
       const delegation = (await inForce()).find((one) => one.id === id);
       if (delegation === undefined) return noDelegation(id);
       const { from, to, groups } = delegation;
@@ -69,7 +69,7 @@ function made(
   { random, clock }: Pick<Deps, "random" | "clock">,
 ): Delegation {
   const madeAt = clock.now();
-  const people = { from: refOf(from), to: refOf(to) };
+  const people = { from: toPersonRef(from), to: toPersonRef(to) };
   return { id: newDelegationId(random), ...people, groups, reason, madeAt, until: madeAt + forMs, endedAt: null };
 }
 
@@ -143,15 +143,15 @@ function delegationMessage(
   const lent = groups.join(", ");
   const [who, whose] = isDelegate ? ["You stand", `${from.name}'s`] : [`${to.name} stands`, "your"];
   if (what === "taken back") {
-    const says = `${isDelegate ? "You no longer stand" : `${to.name} no longer stands`} in for ${isDelegate ? from.name : "you"} in ${lent}.`;
-    return message(says, [{ kind: "text", icon: "undo", text: [says, " (", code(id), ")"] }]);
+    const text = `${isDelegate ? "You no longer stand" : `${to.name} no longer stands`} in for ${isDelegate ? from.name : "you"} in ${lent}.`;
+    return message(text, [{ kind: "text", icon: "undo", text: [text, " (", code(id), ")"] }]);
   }
-  const says = `${who} in for ${isDelegate ? from.name : "you"} in ${lent}`;
+  const text = `${who} in for ${isDelegate ? from.name : "you"} in ${lent}`;
   const parts: Part[] = [
     {
       kind: "text",
       icon: "info",
-      text: [bold(says), " until ", time(until), `, for approvals only (“${reason}”).`],
+      text: [bold(text), " until ", time(until), `, for approvals only (“${reason}”).`],
     },
     {
       kind: "small",
@@ -162,5 +162,5 @@ function delegationMessage(
       ],
     },
   ];
-  return message(`${says}.`, parts);
+  return message(`${text}.`, parts);
 }

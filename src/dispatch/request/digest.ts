@@ -7,9 +7,9 @@ import type { OutboxMessage } from "../../core/records/outbox.ts";
 import { hasExpired, type Request } from "../../core/records/request.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { minuteMs } from "../../core/time/duration.ts";
-import { candidatesOf, withCandidates } from "../decide/eligibility.ts";
+import { listCandidates, withCandidates } from "../decide/eligibility.ts";
 import type { Deps } from "../deps.ts";
-import { privateIncidentOf } from "../privacy/of-request.ts";
+import { findPrivateIncident } from "../privacy/request-incident.ts";
 import { digestMessage, movedMessage, quietMessage } from "../render/digest.ts";
 
 /** A request within this time is added to the existing message. A later one gets a new message, which notifies. */
@@ -64,8 +64,8 @@ async function askedAndAble(deps: Deps, request: Request): Promise<readonly stri
   if (state !== "pending" || requirement === null || asked === undefined || hasExpired(request, deps.clock.now()))
     return [];
   // Its approvers have the card itself in their direct messages.
-  if ((await privateIncidentOf(deps.store, request)) !== null) return [];
-  const members = await candidatesOf(deps.people, request, requirement);
+  if ((await findPrivateIncident(deps.store, request)) !== null) return [];
+  const members = await listCandidates(deps.people, request, requirement);
   if (isRefusal(members)) return members;
   const { eligible } = waitingFor(request, await withCandidates(deps.people, members, asked.userIds));
   return eligible.map(({ userId }) => userId).filter((userId) => asked.userIds.includes(userId));
@@ -74,7 +74,7 @@ async function askedAndAble(deps: Deps, request: Request): Promise<readonly stri
 async function publicPending(tx: Tx): Promise<readonly Request[]> {
   const all = await tx.requests.list({ states: ["pending"], limit: maxRequests });
   const ofIncidents = all.flatMap(({ id, incident }) => (incident === undefined ? [] : [id]));
-  const hidden = ofIncidents.length === 0 ? new Map() : await tx.incidents.ofPrivate(ofIncidents);
+  const hidden = ofIncidents.length === 0 ? new Map() : await tx.incidents.privateIncidentsFor(ofIncidents);
   return all.filter(({ id }) => !hidden.has(id));
 }
 

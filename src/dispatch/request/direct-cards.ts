@@ -8,7 +8,7 @@ import { postTo } from "../../core/records/outbox.ts";
 import type { Request } from "../../core/records/request.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import type { Deps } from "../deps.ts";
-import { cardOf } from "./messages.ts";
+import { buildCard } from "./messages.ts";
 import { haltFor } from "./on-hold.ts";
 
 /** People with a veto get it too. While they can't be looked up, this sends nothing and returns false. Idempotent. */
@@ -29,7 +29,7 @@ export async function sendDirectCards(deps: Deps, request: Request, able: readon
 export async function storeWithCard(deps: Deps, tx: Tx, next: Request): Promise<void> {
   if (!(await tx.requests.replace(next, next.revision - 1)))
     throw new Error(`request ${next.id} changed within its own transaction`);
-  await tx.outbox.put(cardOf(deps, next, { halted: await haltFor(tx, next.requester) }));
+  await tx.outbox.put(buildCard(deps, next, { halted: await haltFor(tx, next.requester) }));
 }
 
 /** A mention in a private channel notifies nobody outside it. */
@@ -38,7 +38,7 @@ export async function remindDirectly(tx: Tx, request: Request, people: readonly 
     const hasCard = request.directTo?.includes(userId) === true;
     const next = hasCard ? "Its card is above." : "Please find somebody who can approve it.";
     const text = [`The private request ${request.id} still needs ${request.says}. ${next}`];
-    const said = notice("warn", text, hasCard ? [reviewButton(request)] : []);
-    await tx.outbox.put(postTo(userId, `remind:${request.id}:${request.revision}:${userId}`, said));
+    const reminder = notice("warn", text, hasCard ? [reviewButton(request)] : []);
+    await tx.outbox.put(postTo(userId, `remind:${request.id}:${request.revision}:${userId}`, reminder));
   }
 }

@@ -9,7 +9,7 @@ import type { RequestReads, Tx } from "../../core/ports/store.ts";
 import { releaseIn } from "../../core/records/helm.ts";
 import { changedObjects } from "../../core/records/plan.ts";
 import type { Request, RequestState } from "../../core/records/request.ts";
-import { privateIncidentOf } from "../privacy/of-request.ts";
+import { findPrivateIncident } from "../privacy/request-incident.ts";
 import { isRepeatable, isSameChange } from "./same-change.ts";
 
 export const waitingStates: readonly RequestState[] = ["planned", "pending"];
@@ -42,7 +42,7 @@ export async function duplicatedBy(tx: Tx, next: Request, decided: Decided): Pro
     if (first.under !== undefined || !isSameChange(first, next) || wouldHoldUp(first, next, decided)) continue;
     // A restart that has begun does not pick up what the second requester has changed since.
     if (first.execution !== null && isRepeatable(next)) continue;
-    if ((await privateIncidentOf(tx, first))?.id !== (await privateIncidentOf(tx, next))?.id) continue;
+    if ((await findPrivateIncident(tx, first))?.id !== (await findPrivateIncident(tx, next))?.id) continue;
     return first;
   }
   return null;

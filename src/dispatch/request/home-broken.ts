@@ -22,36 +22,42 @@ const maxAlerts = 3;
 /** The requests that wait for the person must be shown even while a cluster or Alertmanager hangs. */
 const timeoutMs = 2_000;
 
-export async function brokenParts(handling: CommandDeps, person: Person): Promise<readonly Part[]> {
-  const { clusters, clock } = handling.deps;
+export async function brokenParts(commandDeps: CommandDeps, person: Person): Promise<readonly Part[]> {
+  const { clusters, clock } = commandDeps.deps;
   const over = new AbortController();
   const late = clock.wait(timeoutMs, over.signal).then(() => null);
   const inEach = <T>(read: (cluster: string) => Promise<T>): Promise<readonly (T | null)[]> =>
     Promise.all(clusters.all().map(({ name }) => Promise.race([read(name), late])));
   const [workloads, alerts] = await Promise.all([
-    inEach((cluster) => workloadRows(handling, person, cluster)),
-    inEach((cluster) => alertRows(handling, person, cluster)),
+    inEach((cluster) => workloadRows(commandDeps, person, cluster)),
+    inEach((cluster) => alertRows(commandDeps, person, cluster)),
   ]).finally(() => over.abort());
   // One Alertmanager may serve several clusters.
   const firing = new Map(alerts.flatMap((rows) => rows ?? []).map((row) => [JSON.stringify(row), row]));
   return [
-    ...firstOf(
+    ...firstRows(
       workloads.flatMap((rows) => rows ?? []),
       maxWorkloads,
       "status",
     ),
-    ...firstOf([...firing.values()], maxAlerts, "alerts"),
-    ...(workloads.includes(null) ? [unread("Not all clusters answered", "status")] : []),
-    ...(alerts.includes(null) ? [unread("Alerts could not be read", "alerts")] : []),
+    ...firstRows([...firing.values()], maxAlerts, "alerts"),
+    ...(workloads.includes(null) ? [unreadableNote("Not all clusters answered", "status")] : []),
+    ...(alerts.includes(null) ? [unreadableNote("Alerts could not be read", "alerts")] : []),
   ];
 }
 
 type Row = readonly Piece[];
 
-const unread = (says: string, verb: string): Piece => ({ kind: "small", text: [`${says}: `, code(`/ops ${verb}`)] });
+const unreadableNote = (message: string, verb: string): Piece => ({
+  kind: "small",
+  text: [`${message}: `, code(`/ops ${verb}`)],
+});
 
-function firstOf(rows: readonly Row[], max: number, verb: string): readonly Piece[] {
-  return [...rows.slice(0, max).flat(), ...(rows.length > max ? [unread(`And ${rows.length - max} more`, verb)] : [])];
+function firstRows(rows: readonly Row[], max: number, verb: string): readonly Piece[] {
+  return [
+    ...rows.slice(0, max).flat(),
+    ...(rows.length > max ? [unreadableNote(`And ${rows.length - max} more`, verb)] : []),
+  ];
 }
 
 /** Asks the policy as if the person had typed the verb with this object. */
@@ -66,18 +72,18 @@ export function mayRead(deps: Deps, person: Person, verb: string, object: Object
 }
 
 /** From the watch caches, which show only what the person may list. Null while they know nothing of the cluster. */
-async function workloadRows(handling: CommandDeps, person: Person, cluster: string): Promise<readonly Row[] | null> {
-  const { deps } = handling;
+async function workloadRows(commandDeps: CommandDeps, person: Person, cluster: string): Promise<readonly Row[] | null> {
+  const { deps } = commandDeps;
   const status = deps.verbs.get("status");
   if (status === undefined || checkEverAllowed(deps, status, person) !== null) return [];
-  const overview = await handling.portsFor(person, status).clusters.get(cluster)?.lookOver({ kind: "cluster" });
+  const overview = await commandDeps.portsFor(person, status).clusters.get(cluster)?.loadOverview({ kind: "cluster" });
   if (overview === null) return null;
   if (overview === undefined || isRefusal(overview)) return [];
   return overview.workloads
     .filter((row) => isBroken(row, overview) && mayRead(deps, person, "status", row.object))
     .map((row): Row => {
       const { object, ready, desired, health } = row;
-      const reason = troubledPodOf(row, overview)?.reason ?? health;
+      const reason = findUnhealthyPod(row, overview)?.reason ?? health;
       const name = `${deps.clusters.all().length > 1 ? `${cluster}:` : ""}${object.namespace}/${object.name}`;
       const age = overview.live ? [] : [" (as of ", time(overview.asOf), ")"];
       const why = { action: "run-command", label: "Why?", value: `diagnose ${fullName(object)}` } as const;
@@ -96,25 +102,25 @@ async function workloadRows(handling: CommandDeps, person: Person, cluster: stri
 function isBroken(row: WorkloadRow, overview: Overview): boolean {
   const { health } = row;
   if (health === "stuck" || health === "degraded") return true;
-  return (health === "progressing" || health === "paused") && troubledPodOf(row, overview) !== undefined;
+  return (health === "progressing" || health === "paused") && findUnhealthyPod(row, overview) !== undefined;
 }
 
-function troubledPodOf({ object }: WorkloadRow, { troubled }: Overview): UnhealthyPod | undefined {
+function findUnhealthyPod({ object }: WorkloadRow, { troubled }: Overview): UnhealthyPod | undefined {
   const name = `${object.kind.kind}/${object.name}`;
   return troubled.find(({ namespace, workload }) => namespace === object.namespace && workload === name);
 }
 
 /** The rows of the verb `alerts`, so its rules hold. Null if Alertmanager does not answer. */
-async function alertRows(handling: CommandDeps, person: Person, cluster: string): Promise<readonly Row[] | null> {
-  const { deps } = handling;
+async function alertRows(commandDeps: CommandDeps, person: Person, cluster: string): Promise<readonly Row[] | null> {
+  const { deps } = commandDeps;
   if (deps.systems.instances("alertmanager").length === 0) return [];
   const parsed = parse(`alerts --cluster ${cluster}`, deps.verbs);
   if (isRefusal(parsed) || checkEverAllowed(deps, parsed.action, person) !== null) return [];
-  const ports = handling.portsFor(person, parsed.action);
+  const ports = commandDeps.portsFor(person, parsed.action);
   const invoked = await invoke(ports.clusters, parsed, { objects: [], cluster: null, namespace: null });
   if (isRefusal(invoked)) return [];
   const commandContext = { person, channelId: "", requestedAt: deps.clock.now() };
-  const answer = await readAs(handling, { person, ports, invoked, commandContext });
+  const answer = await readAs(commandDeps, { person, ports, invoked, commandContext });
   if (isRefusal(answer)) return answer.code.startsWith("target-") ? null : [];
   return answer.parts.flatMap((part) => (part.kind === "list" ? part.rows : []));
 }

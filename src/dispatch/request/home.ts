@@ -3,7 +3,7 @@
 import { unreadable } from "../../approvals/lifecycle/unreadable.ts";
 import { decidePolicy } from "../../approvals/policy/policy.ts";
 import { grantParts } from "../../changes/render/grant.ts";
-import { lookingParts, stateIcons, stateOf } from "../../changes/render/request.ts";
+import { formatState, lookingParts, stateIcons } from "../../changes/render/request.ts";
 import { calledText, remindButtons, reviewButton } from "../../changes/render/review.ts";
 import { fullName } from "../../core/kube/kube.ts";
 import {
@@ -18,11 +18,11 @@ import {
 } from "../../core/messages/message.ts";
 import { buttonRow } from "../../core/messages/notice.ts";
 import type { Person } from "../../core/person.ts";
-import { policyRequesterOf } from "../../core/policy/question.ts";
+import { toPolicyRequester } from "../../core/policy/question.ts";
 import { changedObjects } from "../../core/records/plan.ts";
 import { isOver, type Request } from "../../core/records/request.ts";
 import { sentence } from "../../core/verbs/command-text.ts";
-import { missingApprovalsOf } from "../decide/eligibility.ts";
+import { findMissingApprovals } from "../decide/eligibility.ts";
 import { expiredGroupsParts } from "../decide/expired-groups.ts";
 import type { Deps } from "../deps.ts";
 import type { CommandDeps } from "../handling.ts";
@@ -42,15 +42,15 @@ const maxMine = 5;
 const maxTargets = 5;
 
 /** A section without rows is left out, and so is one that the person may not read. */
-export async function renderHome(handling: CommandDeps, person: Person): Promise<Message> {
-  const { deps } = handling;
+export async function renderHome(commandDeps: CommandDeps, person: Person): Promise<Message> {
+  const { deps } = commandDeps;
   const me = person.account.userId;
   const [pending, mine, access, lately, broken] = await Promise.all([
     deps.store.requests.list({ states: ["pending"], limit: 100 }),
     deps.store.requests.list({ requesterUserId: me, limit: 20 }),
     deps.store.grants.list({ states: ["planned", "active", "ending"], beneficiaryUserId: me, limit: maxGrants }),
     deps.store.requests.list({ states: ["done", "failed", "unconfirmed", "unknown"], limit: 5 }),
-    brokenParts(handling, person),
+    brokenParts(commandDeps, person),
   ]);
   const unseen = await new Visibility(deps, { person, channelId: "" }).hidden(
     [...pending, ...lately].flatMap(({ id, incident }) => (incident === undefined ? [] : [id])),
@@ -99,7 +99,7 @@ const workloadKinds: readonly string[] = ["Deployment", "StatefulSet", "DaemonSe
 function targetButtons(deps: Deps, person: Person, mine: readonly Request[]): readonly Button[] {
   const objects = mine.flatMap(({ plan }) => changedObjects(plan.changes));
   const byName = new Map(
-    objects.filter(({ kind }) => workloadKinds.includes(kind.kind)).map((one) => [fullName(one), one]),
+    objects.filter(({ kind }) => workloadKinds.includes(kind.kind)).map((object) => [fullName(object), object]),
   );
   const cluster = (name: string): string => (deps.clusters.all().length > 1 ? `${name}:` : "");
   return [...byName]
@@ -115,7 +115,7 @@ function targetButtons(deps: Deps, person: Person, mine: readonly Request[]): re
 /** Everybody has a Home, so general sections need a rule that allows the same read. */
 function isAllowed(deps: Deps, person: Person, verb: string): boolean {
   const about = { args: {}, places: [], risks: [], dryRun: false, now: deps.clock.now() };
-  const decision = decidePolicy(deps.policy(), { ...about, verb, verbKind: "read", who: policyRequesterOf(person) });
+  const decision = decidePolicy(deps.policy(), { ...about, verb, verbKind: "read", who: toPolicyRequester(person) });
   return decision.kind !== "deny";
 }
 
@@ -129,7 +129,7 @@ async function waitingFor(deps: Deps, person: Person, pending: readonly Request[
   const me = person.account.userId;
   const found = await Promise.all(
     pending.map(async (request): Promise<readonly ForMe[]> => {
-      const { eligible } = await missingApprovalsOf(deps.people, request, person);
+      const { eligible } = await findMissingApprovals(deps.people, request, person);
       if (!eligible.some(({ userId }) => userId === me)) return [];
       const shifts = await onCallByGroup(deps, request);
       const isOnShift = person.groups.some((group) => shifts.get(group)?.has(me) === true);
@@ -179,6 +179,6 @@ function line(request: Request): Part {
   return {
     kind: "text",
     icon: stateIcons[request.state],
-    text: [code(request.id), ` ${stateOf(request)}: ${request.plan.title}${by}`, ...unreadableText(request)],
+    text: [code(request.id), ` ${formatState(request)}: ${request.plan.title}${by}`, ...unreadableText(request)],
   };
 }

@@ -7,11 +7,11 @@ import type { Origin, Reply } from "../../core/ports/surface.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { appendAudit } from "../append-audit.ts";
 import { requestEvent } from "../audit-events.ts";
+import { checkFirstDelivery } from "../dedupe.ts";
 import type { Deps } from "../deps.ts";
-import { checkFirstDelivery } from "../once.ts";
 import { transition } from "./transition.ts";
 
-interface Pressed {
+interface ButtonPress {
   readonly person: Person;
   readonly origin: Origin;
   readonly id: RequestId;
@@ -19,7 +19,7 @@ interface Pressed {
 }
 
 /** Refused presses are events too. */
-export async function handleLookingButton(deps: Deps, { person, origin, id, kind }: Pressed): Promise<Reply> {
+export async function handleLookingButton(deps: Deps, { person, origin, id, kind }: ButtonPress): Promise<Reply> {
   const { userId } = person.account;
   const also = (tx: Tx) => checkFirstDelivery(tx, origin.deliveryKey, deps.clock);
   const done = await transition(deps, id, { kind, by: person }, { byUserId: userId, also });
@@ -32,14 +32,14 @@ export async function handleLookingButton(deps: Deps, { person, origin, id, kind
     if (event !== null) await deps.store.transact((tx) => appendAudit(tx, event, deps.channels.audit));
     return { kind: "refusal", refusal: done };
   }
-  const says =
+  const text =
     kind === "look"
       ? ". Others get their reminder later. This ends when you vote, press “Not me”, or after 15 minutes."
       : " any more. Others who can approve it are reminded as planned.";
   const first = kind === "look" ? "The card says that you are looking at " : "You are not looking at ";
   return {
     kind: "message",
-    message: message(`${first}${id}.`, [{ kind: "text", icon: "info", text: [first, code(id), says] }]),
+    message: message(`${first}${id}.`, [{ kind: "text", icon: "info", text: [first, code(id), text] }]),
     audience: "asker",
   };
 }

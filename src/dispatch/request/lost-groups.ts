@@ -16,7 +16,7 @@ export async function endWithoutGroups(deps: Deps, signal: AbortSignal): Promise
   for (let round = 0; !signal.aborted; round += 1) {
     const { digest } = deps.policy();
     try {
-      if (digest !== looked || round % everyRounds === 0) await lookOver(deps, signal);
+      if (digest !== looked || round % everyRounds === 0) await checkRequests(deps, signal);
       looked = digest;
     } catch (error) {
       deps.log.warn("requests could not be held to the groups of the policy", {
@@ -27,12 +27,12 @@ export async function endWithoutGroups(deps: Deps, signal: AbortSignal): Promise
   }
 }
 
-async function lookOver(deps: Deps, signal: AbortSignal): Promise<void> {
+async function checkRequests(deps: Deps, signal: AbortSignal): Promise<void> {
   const known = new Set(deps.policy().groups.map(({ name }) => name));
   for (const request of await deps.store.requests.list({ states: ["planned", "pending"], limit: maxRequests })) {
     const lost = request.requirement === null ? [] : lostGroups(request.requirement.need, known);
     if (lost.length === 0 || signal.aborted) continue;
-    const says = `the policy no longer has the group ${lost.join(" or ")}: request it again`;
-    await transition(deps, request.id, { kind: "groups-lost", says });
+    const message = `the policy no longer has the group ${lost.join(" or ")}: request it again`;
+    await transition(deps, request.id, { kind: "groups-lost", message });
   }
 }

@@ -22,7 +22,7 @@ import { asHalted, formatHalt } from "./on-hold.ts";
 export type CardDeps = Pick<Deps, "verbs" | "policy">;
 
 /** Returns the messages for one effect of a transition. Jobs and locks have none. */
-export function messagesOf(
+export function requestMessages(
   deps: CardDeps & Pick<Deps, "linkTo">,
   request: Request,
   { effect, halted }: { readonly effect: Effect; readonly halted: Json | null },
@@ -30,20 +30,23 @@ export function messagesOf(
   if (isApprovedWithRun(request)) return [];
   switch (effect.kind) {
     case "audit":
-      return effect.event.code === "vote.cast" ? noteOf(request) : [];
+      return effect.event.code === "vote.cast" ? noteMessages(request) : [];
     case "tell":
-      return effect.whom.map(({ userId }) => threadNotification(request, userId, effect.says));
+      return effect.recipients.map(({ userId }) => threadNotification(request, userId, effect.message));
     case "ask": {
       // If there is nobody to name, the approvals channel itself is notified.
       const isAnybody = effect.mentioned.length + effect.named.length > 0;
       const asks = isAnybody ? approvalRequestMessage(request, effect) : unansweredMessage(request, deps.linkTo);
-      const says = { ...asks, parts: [...asks.parts, ...buttonRow(isAnybody ? [reviewButton(request)] : [])] };
+      const message = { ...asks, parts: [...asks.parts, ...buttonRow(isAnybody ? [reviewButton(request)] : [])] };
       return [
-        { ...inThread(request, `ask:${request.id}:${request.revision}`, says), ...(isAnybody ? {} : atTop(request)) },
+        {
+          ...inThread(request, `ask:${request.id}:${request.revision}`, message),
+          ...(isAnybody ? {} : atTop(request)),
+        },
       ];
     }
     case "card":
-      return [stepCardOf(deps, request, { halted }), ...(isOver(request) ? resultOf(deps, request) : [])];
+      return [buildStepCard(deps, request, { halted }), ...(isOver(request) ? resultMessages(deps, request) : [])];
     default:
       return [];
   }
@@ -56,7 +59,7 @@ export interface CardState {
   readonly missing?: string | undefined;
 }
 
-export function cardOf(
+export function buildCard(
   deps: CardDeps,
   stored: Request,
   { halted, progress = null, missing }: CardState,
@@ -64,8 +67,8 @@ export function cardOf(
   const request = asHalted(stored, formatHalt(halted));
   const isWaiting = request.state === "pending" || request.state === "planned";
   const needed = missing ?? (isWaiting ? request.says : undefined);
-  const standing = needed === undefined ? null : { missing: needed, eligible: [], because: "" };
-  const facts = { request, standing, progress, undoCommand: undoCommandOf(deps, request) };
+  const approvalStatus = needed === undefined ? null : { missing: needed, eligible: [], because: "" };
+  const facts = { request, approvalStatus, progress, undoCommand: undoCommand(deps, request) };
   const isMatched: IsMatched = (risk) => matchedRisks(deps.policy(), request)(risk);
   return card(request, requestCard({ ...facts, isMatched }));
 }
@@ -74,18 +77,18 @@ export function cardOf(
  * The card after a step of its request. It is held for the next step, unless people wait for it: the complete card that
  * they can first vote on, break-glass, a halt, and the end.
  */
-export function stepCardOf(deps: CardDeps, request: Request, state: CardState): OutboxMessage {
+export function buildStepCard(deps: CardDeps, request: Request, state: CardState): OutboxMessage {
   const opensVote = request.state === "pending" && request.votes.length === 0 && state.missing !== undefined;
   const isAwaited = opensVote || request.brokenGlass !== undefined || state.halted !== null || isOver(request);
-  return { ...cardOf(deps, request, state), routine: !isAwaited };
+  return { ...buildCard(deps, request, state), routine: !isAwaited };
 }
 
 /** The card that was voted on says that it no longer counts, and keeps what it showed. */
-export function replacedCardOf(request: Request, changed: readonly string[]): OutboxMessage {
+export function buildReplacedCard(request: Request, changed: readonly string[]): OutboxMessage {
   return card(request, replacedCard(request, changed));
 }
 
-export function undoCommandOf(deps: Pick<Deps, "verbs">, request: Request): string | null {
+export function undoCommand(deps: Pick<Deps, "verbs">, request: Request): string | null {
   const { undo } = request.plan;
   // Neither the undo of an automatic undo is offered, nor one that has run.
   const state = request.autoUndo?.state;
@@ -95,36 +98,36 @@ export function undoCommandOf(deps: Pick<Deps, "verbs">, request: Request): stri
   return action === undefined ? null : `${commandText(action, undo.invocation.args)} --dry-run`;
 }
 
-function card(request: Request, says: OutboxMessage["message"]): OutboxMessage {
+function card(request: Request, message: OutboxMessage["message"]): OutboxMessage {
   return {
     key: cardKey(request),
     living: true,
     ...atTop(request),
-    message: says,
+    message,
     request: request.id,
     lane: "card",
   };
 }
 
 /** Also reports the outcome where the request was made, unless that is the card's own channel. */
-function resultOf(deps: CardDeps, request: Request): readonly OutboxMessage[] {
+function resultMessages(deps: CardDeps, request: Request): readonly OutboxMessage[] {
   const { askedIn, card: posted } = request;
   if (askedIn.channelId === posted.channelId) return [];
   // The card of its automatic undo is posted there, and has more detail.
   if (request.state === "superseded" && ["requested", "held"].includes(request.autoUndo?.state ?? "")) return [];
   const to = whereAsked(request);
-  const says = resultMessage(request, undoCommandOf(deps, request));
-  return [{ key: `result:${request.id}`, living: false, to, message: says, request: request.id, lane: "answer" }];
+  const message = resultMessage(request, undoCommand(deps, request));
+  return [{ key: `result:${request.id}`, living: false, to, message, request: request.id, lane: "answer" }];
 }
 
 /** Passes on the note of the vote that was just cast. An agent reads it in its plan, so its person gets it directly. */
-function noteOf(request: Request): readonly OutboxMessage[] {
+function noteMessages(request: Request): readonly OutboxMessage[] {
   const { id, askedIn, card: posted, requester } = request;
-  const says = voteNoteMessage(request);
+  const message = voteNoteMessage(request);
   const isAtCard = askedIn.channelId === posted.channelId;
   // The result quotes a denial that ends the request.
-  if (says === null || (request.state === "denied" && !isAtCard)) return [];
-  const note = { ...inThread(request, `note:${id}:${request.revision}`, says), lane: "answer" } as const;
+  if (message === null || (request.state === "denied" && !isAtCard)) return [];
+  const note = { ...inThread(request, `note:${id}:${request.revision}`, message), lane: "answer" } as const;
   if (requester.agent !== undefined) return [{ ...note, to: { channelId: requester.userId, thread: null } }];
   return [isAtCard ? note : { ...note, to: whereAsked(request) }];
 }
@@ -135,14 +138,14 @@ const whereAsked = ({ askedIn: { channelId, ts } }: Request): OutboxMessage["to"
 });
 
 /** Mentions the person in the card's thread, so that they are notified and the message stays with the request. */
-function threadNotification(request: Request, userId: string, says: string): OutboxMessage {
-  const parts = [{ kind: "text", icon: "info", text: [person(userId), " ", ...sentence(says)] }] as const;
-  return inThread(request, `tell:${request.id}:${request.revision}:${userId}`, message(says, parts));
+function threadNotification(request: Request, userId: string, text: string): OutboxMessage {
+  const parts = [{ kind: "text", icon: "info", text: [person(userId), " ", ...sentence(text)] }] as const;
+  return inThread(request, `tell:${request.id}:${request.revision}:${userId}`, message(text, parts));
 }
 
-function inThread(request: Request, key: string, says: OutboxMessage["message"]): OutboxMessage {
+function inThread(request: Request, key: string, message: OutboxMessage["message"]): OutboxMessage {
   const to = { channelId: request.card.channelId, thread: { key: cardKey(request) } };
-  return { key, living: false, to, message: says, request: request.id, lane: "story" };
+  return { key, living: false, to, message, request: request.id, lane: "story" };
 }
 
 function atTop({ card: { channelId } }: Request): Pick<OutboxMessage, "to"> {

@@ -6,9 +6,9 @@ import type { PersonRef } from "../../core/person.ts";
 import type { Job } from "../../core/ports/store.ts";
 import { hasExpired, type Request } from "../../core/records/request.ts";
 import { isRefusal } from "../../core/refusal.ts";
-import { candidatesOf } from "../decide/eligibility.ts";
+import { listCandidates } from "../decide/eligibility.ts";
 import type { Deps } from "../deps.ts";
-import { privateIncidentOf } from "../privacy/of-request.ts";
+import { findPrivateIncident } from "../privacy/request-incident.ts";
 import { callMissing } from "./calls.ts";
 import { gatherMs, markNotified } from "./digest.ts";
 import { remindDirectly, sendDirectCards } from "./direct-cards.ts";
@@ -26,12 +26,12 @@ export async function notifyDueApprovers(deps: Deps, job: Job): Promise<undefine
   const request = await deps.store.requests.get(job.request);
   if (request === null || request.requirement === null || hasExpired(request, deps.clock.now())) return undefined;
   if (due === null) return isRaisedJob(job.id) ? callOthers(deps, request, "raise") : undefined;
-  const isPrivate = (await privateIncidentOf(deps.store, request)) !== null;
+  const isPrivate = (await findPrivateIncident(deps.store, request)) !== null;
   // It can be vetoed until it starts.
   if (isPrivate && request.state === "approved" && !(await sendDirectCards(deps, request, [])))
     return { againAt: deps.clock.now() + retryDelayMs };
   if (request.state !== "pending" || request.version !== due.version) return undefined;
-  const candidates = await candidatesOf(deps.people, request, request.requirement);
+  const candidates = await listCandidates(deps.people, request, request.requirement);
   if (isRefusal(candidates)) return { againAt: deps.clock.now() + retryDelayMs };
 
   if (isPrivate) {

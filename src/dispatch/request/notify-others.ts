@@ -1,5 +1,5 @@
 // Notifies the channels, people and groups that a request's policy names, once, after its card is posted.
-import { noticeOf, requesterText, stateOf } from "../../changes/render/request.ts";
+import { formatNotice, formatState, requesterText } from "../../changes/render/request.ts";
 import { code, type Message, message, time } from "../../core/messages/message.ts";
 import type { Job, Tx } from "../../core/ports/store.ts";
 import { hasExpired, isOver, type Request } from "../../core/records/request.ts";
@@ -26,7 +26,7 @@ export async function notifyOthers(
 ): Promise<undefined | { readonly againAt: number }> {
   const request = await deps.store.requests.get(job.request);
   if (request === null || hasExpired(request, deps.clock.now())) return undefined;
-  const { to, isWhole } = await recipientsOf(deps, request);
+  const { to, isWhole } = await findRecipients(deps, request);
   await deps.store.transact(async (tx) => {
     for (const channelId of to) await notifyOne(tx, request, channelId);
   });
@@ -41,9 +41,9 @@ interface Recipients {
   readonly isWhole: boolean;
 }
 
-async function recipientsOf(deps: Pick<Deps, "people" | "log">, request: Request): Promise<Recipients> {
+async function findRecipients(deps: Pick<Deps, "people" | "log">, request: Request): Promise<Recipients> {
   const { tell = [], tellPeople = [], tellGroups = [] } = request.requirement ?? {};
-  const channels = await Promise.all(tell.map((name) => channelOf(deps, request, name)));
+  const channels = await Promise.all(tell.map((name) => resolveChannel(deps, request, name)));
   const members = await Promise.all(tellGroups.map((group) => deps.people.members(group)));
   for (const [index, found] of members.entries())
     if (isRefusal(found))
@@ -54,12 +54,12 @@ async function recipientsOf(deps: Pick<Deps, "people" | "log">, request: Request
   ];
   const others = people.filter((userId) => userId !== request.requester.userId);
   const found = channels.flatMap((id) => (id === null || id === "unknown" ? [] : [id]));
-  const isWhole = !channels.includes("unknown") && !members.some((one) => isRefusal(one));
+  const isWhole = !channels.includes("unknown") && !members.some((member) => isRefusal(member));
   return { to: [...new Set([...found, ...others])], isWhole };
 }
 
 /** Null if the bot sees no such channel. The card is in the approvals channel anyway. */
-async function channelOf(
+async function resolveChannel(
   deps: Pick<Deps, "people" | "log">,
   request: Request,
   name: string,
@@ -92,13 +92,13 @@ async function notifyOne(tx: Tx, request: Request, channelId: string): Promise<v
 /** It may have gone on while the names were looked up. */
 function notificationMessage(request: Request): Message {
   const waits = request.state === "pending";
-  return message(noticeOf(request), [
+  return message(formatNotice(request), [
     {
       kind: "text",
       icon: "info",
       text: [
         code(request.id),
-        ` ${stateOf(request)}: ${request.plan.title}. Requested by `,
+        ` ${formatState(request)}: ${request.plan.title}. Requested by `,
         ...requesterText(request.requester),
         ". Its card is in ",
         { kind: "channel", channelId: request.card.channelId },

@@ -24,19 +24,19 @@ export async function haltFor({ settings }: Settings, { agent }: Requester): Pro
 }
 
 /** Which of the two a stored halt is. */
-export function haltKindOf(halted: Json): HaltSetting {
+export function haltSetting(halted: Json): HaltSetting {
   return textAt(halted, "of") === "agents" ? "agents-halted" : "halted";
 }
 
 /** Describes who halted, since when, why, and how to resume. Returns null if nothing is halted. */
 export function formatHalt(halted: Json | null): string | null {
   if (!isJsonObject(halted)) return null;
-  const { message, hint } = refusalOf(halted);
+  const { message, hint } = haltRefusal(halted);
   return `${message} ${hint}`;
 }
 
-function refusalOf(halted: Json): Refusal {
-  const { what, unhalt } = haltTexts[haltKindOf(halted)];
+function haltRefusal(halted: Json): Refusal {
+  const { what, unhalt } = haltTexts[haltSetting(halted)];
   const by = visible(textAt(halted, "by") || "somebody");
   const reason = visible(textAt(halted, "reason") || "no reason given");
   const since = plainTime(numberAt(halted, 0, "at"));
@@ -60,7 +60,7 @@ export async function otherHalt({ store }: Halted, ended: HaltSetting): Promise<
 /** Why no agent is answered now. A halt of all changes is not among the reasons: reads and votes go on under it. */
 export async function agentsHalted({ settings }: Settings): Promise<Refusal | null> {
   const halted = await settings.get("agents-halted");
-  return halted === null ? null : refusalOf(halted);
+  return halted === null ? null : haltRefusal(halted);
 }
 
 /** Shows an approved request as on hold during a halt, even before its execution notices. */

@@ -10,21 +10,28 @@ const maxRequests = 50;
 
 export function pastChangesPort(deps: Pick<Deps, "store">): PastChanges {
   return {
-    async of(object) {
+    async list(object) {
       const written = (await deps.store.requests.list({ object, states, limit: maxRequests })).filter(hasWrittenAll);
-      const hidden = await deps.store.incidents.ofPrivate(written.map(({ id }) => id));
+      const hidden = await deps.store.incidents.privateIncidentsFor(written.map(({ id }) => id));
       return written.map((request) => {
         const { invocation, plan, state } = request;
         const isWorse = request.afterChange?.verdict?.kind === "worse";
         const isUndone = request.autoUndo?.state === "undone";
-        return { invocation, plan, state, isWorse, isUndone, credit: hidden.has(request.id) ? "" : creditOf(request) };
+        return {
+          invocation,
+          plan,
+          state,
+          isWorse,
+          isUndone,
+          credit: hidden.has(request.id) ? "" : formatCredit(request),
+        };
       });
     },
-    async creditOf(text) {
+    async creditFor(text) {
       const id = parseRequestId(text);
       const request = id === null ? null : await deps.store.requests.get(id);
-      const isShown = request !== null && (await deps.store.incidents.ofPrivate([request.id])).size === 0;
-      return isShown ? creditOf(request) : "";
+      const isShown = request !== null && (await deps.store.incidents.privateIncidentsFor([request.id])).size === 0;
+      return isShown ? formatCredit(request) : "";
     },
     held: async () =>
       (await deps.store.temporaryChanges.all())
@@ -36,4 +43,5 @@ export function pastChangesPort(deps: Pick<Deps, "store">): PastChanges {
 const hasWrittenAll = ({ execution, plan }: Request): boolean =>
   execution?.steps.filter(({ state }) => state === "written" || state === "found-done").length === plan.changes.length;
 
-const creditOf = ({ id, incident }: Request): string => `${incident === undefined ? "" : ` in ${incident}`} by ${id}`;
+const formatCredit = ({ id, incident }: Request): string =>
+  `${incident === undefined ? "" : ` in ${incident}`} by ${id}`;

@@ -63,7 +63,7 @@ export async function adoptPosted(deps: Deps, signal: AbortSignal): Promise<void
   while (!signal.aborted) {
     try {
       const found: readonly Request[] = await deps.store.requests.unplaced({ after, limit: page });
-      for (const request of found) if (!signal.aborted) await adopt(deps, request).catch(passOver(deps, request));
+      for (const request of found) if (!signal.aborted) await adopt(deps, request).catch(ignoreError(deps, request));
       if (found.length < page) return;
       after = found.at(-1) ?? null;
     } catch (error) {
@@ -90,7 +90,7 @@ export async function sweepCards(deps: Deps, signal: AbortSignal): Promise<void>
 }
 
 /** One request's failure does not stop the others. A store outage stops them all. */
-function passOver({ log }: Deps, { id }: Request): (error: unknown) => void {
+function ignoreError({ log }: Deps, { id }: Request): (error: unknown) => void {
   return (error) => {
     if (error instanceof StoreUnavailable) throw error;
     log.error("a posted card was not recorded", { request: id, error: error instanceof Error ? error : undefined });

@@ -24,7 +24,7 @@ export async function recheckIncidentPowers(deps: Deps, request: Request): Promi
   const next = await transition(
     deps,
     id,
-    isDenied ? { kind: "called-off", says: decision.reason } : { kind: "decided-again", decision },
+    isDenied ? { kind: "called-off", message: decision.reason } : { kind: "decided-again", decision },
   );
   return isRefusal(next) ? request : next;
 }

@@ -5,15 +5,15 @@ import {
   type AgentsConfig,
   agentsOff,
   type ProposalKey,
-  type Proposing,
-  proposalsOf,
+  type ProposalOptions,
+  proposalsKey,
 } from "../../core/records/agent.ts";
 import type { Request } from "../../core/records/request.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { hourMs, minuteMs } from "../../core/time/duration.ts";
 import type { Deps } from "../deps.ts";
 import { waitingStates } from "./duplicates.ts";
-import { cardOf } from "./messages.ts";
+import { buildCard } from "./messages.ts";
 import { isErased, isSameProposal, isStillMeant, underWayStates } from "./repeated-command.ts";
 
 /** Each is stored with the request. An agent that needs more is in a loop. */
@@ -22,7 +22,7 @@ const maxKeys = 100;
 /** null where the key is new. */
 export async function proposedWith(
   requests: Pick<RequestReads, "list">,
-  { key, manifest }: Proposing,
+  { key, manifest }: ProposalOptions,
 ): Promise<Request | Refusal | null> {
   if (key === null) return null;
   const [first] = await requests.list({ object: key.name, limit: 1 });
@@ -41,7 +41,7 @@ export async function proposedWith(
 
 type Limits = AgentsConfig["limits"];
 
-export function asProposed(request: Request, proposal: Proposing | undefined): Request {
+export function asProposed(request: Request, proposal: ProposalOptions | undefined): Request {
   if (proposal === undefined) return request;
   return { ...request, proposed: { count: 1, keys: proposal.key === null ? [] : [proposal.key] } };
 }
@@ -54,21 +54,21 @@ export async function proposedBefore(
   deps: Deps,
   tx: Tx,
   next: Request,
-  proposing: Proposing,
+  proposalOptions: ProposalOptions,
 ): Promise<Request | Refusal | null> {
   const limits = deps.inForce().agents?.limits;
   if (limits === undefined) return agentsOff();
   if (next.requirement === null) throw new Error("an agent's proposal must never run without an approval");
-  const known = await proposedWith(tx.requests, proposing);
+  const known = await proposedWith(tx.requests, proposalOptions);
   if (known !== null) return known;
   const first = await repeated(tx.requests, next, limits);
   if (first === null) return checkProposalLimits(tx.requests, next, limits);
-  const counted = withOneMore(first, proposing.key);
+  const counted = withOneMore(first, proposalOptions.key);
   if (isRefusal(counted)) return counted;
   if (!(await tx.requests.replace(counted, first.revision)))
     throw new Error(`request ${first.id} changed within its own transaction`);
   // The card of one that waits is refreshed afterwards, with who can approve.
-  if (isTurnedDown(counted)) await tx.outbox.put(cardOf(deps, counted, { halted: null }));
+  if (isTurnedDown(counted)) await tx.outbox.put(buildCard(deps, counted, { halted: null }));
   return counted;
 }
 
@@ -77,15 +77,15 @@ export async function proposedBefore(
  * is asked twice.
  */
 async function repeated(requests: RequestReads, next: Request, limits: Limits): Promise<Request | null> {
-  const object = proposalsOf(next.requester.userId);
+  const object = proposalsKey(next.requester.userId);
   const open = await requests.list({
     object,
     states: [...waitingStates, ...underWayStates],
     limit: limits.openProposals + 20,
   });
   const ended = await requests.list({ object, states: ["denied", "cancelled"], limit: limits.proposalsPerHour });
-  const isLike = (one: Request) =>
-    one.requester.agent?.client === next.requester.agent?.client && isSameProposal(one, next);
+  const isLike = (request: Request) =>
+    request.requester.agent?.client === next.requester.agent?.client && isSameProposal(request, next);
   for (const one of open.filter(isLike)) if (await isStillMeant(requests, one, next)) return one;
   return ended.filter(isTurnedDown).find((one) => isLike(one) && next.createdAt - (one.endedAt ?? 0) < hourMs) ?? null;
 }
@@ -106,7 +106,7 @@ function withOneMore(first: Request, key: ProposalKey | null): Request | Refusal
 
 async function checkProposalLimits(requests: RequestReads, next: Request, limits: Limits): Promise<Refusal | null> {
   const { userId, name } = next.requester;
-  const object = proposalsOf(userId);
+  const object = proposalsKey(userId);
   const open = await requests.list({ object, states: waitingStates, limit: limits.openProposals });
   if (open.length >= limits.openProposals)
     return refuse(

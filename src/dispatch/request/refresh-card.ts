@@ -5,7 +5,7 @@ import type { Request } from "../../core/records/request.ts";
 import { isApprovedWithRun } from "../../core/records/request.ts";
 import type { Deps } from "../deps.ts";
 import { cardStatus } from "./card-status.ts";
-import { type CardDeps, stepCardOf } from "./messages.ts";
+import { buildStepCard, type CardDeps } from "./messages.ts";
 import { haltFor } from "./on-hold.ts";
 
 export type RefreshCardDeps = Pick<Deps, "store" | "people" | "policy" | "onCall" | "clock"> & CardDeps;
@@ -22,7 +22,7 @@ export async function refreshCard(deps: RefreshCardDeps, request: Request, progr
       const isCurrent = progress === null ? now.revision === request.revision : now.state === request.state;
       if (!isCurrent) return;
       const halted = await haltFor(tx, now.requester);
-      await tx.outbox.put(stepCardOf(deps, now, { halted, progress, missing }));
+      await tx.outbox.put(buildStepCard(deps, now, { halted, progress, missing }));
     },
     { request: request.id },
   );

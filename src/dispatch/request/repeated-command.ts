@@ -6,7 +6,7 @@ import { type Json, mapAt } from "../../core/json/json.ts";
 import { fullName, type KubeObject } from "../../core/kube/kube.ts";
 import type { RequestReads } from "../../core/ports/store.ts";
 import type { PreviewedChange } from "../../core/records/object-change.ts";
-import { changedObjects, objectChanges, shownOf } from "../../core/records/plan.ts";
+import { changedObjects, displayedChange, objectChanges } from "../../core/records/plan.ts";
 import type { Request, RequestState } from "../../core/records/request.ts";
 import { minuteMs } from "../../core/time/duration.ts";
 import { fieldDifferences } from "../../kubernetes/diff.ts";
@@ -26,7 +26,7 @@ type Reads = Pick<RequestReads, "list">;
 
 /** The request of the same person for the very same change that is not over, or null. */
 export async function findRepeatedRequest(requests: Reads, next: Request): Promise<Request | null> {
-  const [change] = objectsOf(next);
+  const [change] = requestObjects(next);
   const alike = await requests.list({
     states: [...waitingStates, ...underWayStates],
     requesterUserId: next.requester.userId,
@@ -67,7 +67,8 @@ async function isOvertaken(requests: Reads, first: Request): Promise<boolean> {
 
 /** A person's typed command never equals their agent's request, because other rules apply to it. */
 function isSame(first: Request, next: Request): boolean {
-  const statuses = (request: Request) => canonicalJson(objectsOf(request).map(({ before }) => mapAt(before, "status")));
+  const statuses = (request: Request) =>
+    canonicalJson(requestObjects(request).map(({ before }) => mapAt(before, "status")));
   return (
     first.requester.agent?.client === next.requester.agent?.client &&
     (next.reason === null || next.reason === first.reason) &&
@@ -82,7 +83,8 @@ function isSameChange(first: Request, next: Request): boolean {
     first.isUnreadable !== true &&
     first.plan.title === next.plan.title &&
     JSON.stringify(sorted(first)) === JSON.stringify(sorted(next)) &&
-    canonicalJson(objectsOf(first).map(meaningOf)) === canonicalJson(objectsOf(next).map(meaningOf))
+    canonicalJson(requestObjects(first).map(comparableMeaning)) ===
+      canonicalJson(requestObjects(next).map(comparableMeaning))
   );
 }
 
@@ -93,8 +95,9 @@ function isSameChange(first: Request, next: Request): boolean {
 export function isSameProposal(first: Request, next: Request): boolean {
   if (first.isUnreadable === true || first.plan.title !== next.plan.title.replaceAll(next.id, first.id)) return false;
   if (!isErased(first)) return JSON.stringify(sorted(first)) === JSON.stringify(sorted(next));
-  const shown = (request: Request) => objectsOf(request).map((one) => meaningOf({ ...one, ...shownOf(one) }));
-  return objectsOf(first).length > 0 && canonicalJson(shown(first)) === canonicalJson(shown(next));
+  const shown = (request: Request) =>
+    requestObjects(request).map((one) => comparableMeaning({ ...one, ...displayedChange(one) }));
+  return requestObjects(first).length > 0 && canonicalJson(shown(first)) === canonicalJson(shown(next));
 }
 
 /** Whether the store has dropped its arguments, as it does with every manifest. */
@@ -105,11 +108,11 @@ function sorted({ invocation }: Request): readonly unknown[] {
   return [invocation.verb, ...Object.entries(invocation.args).sort(([one], [other]) => (one < other ? -1 : 1))];
 }
 
-function objectsOf({ plan }: Request): readonly PreviewedChange[] {
+function requestObjects({ plan }: Request): readonly PreviewedChange[] {
   return objectChanges(plan.changes);
 }
 
-function meaningOf({ object, before, after }: PreviewedChange): Json {
+function comparableMeaning({ object, before, after }: PreviewedChange): Json {
   const fields = fieldDifferences(withoutDate(before), withoutDate(after));
   return [object.uid, ...fields.map((field) => [field.path, field.before ?? null, field.after ?? null])];
 }

@@ -6,16 +6,16 @@ import { type Json, mapAt } from "../../core/json/json.ts";
 import { fullName, type KubeObject } from "../../core/kube/kube.ts";
 import { type ReleaseChange, releaseIn } from "../../core/records/helm.ts";
 import type { PreviewedChange } from "../../core/records/object-change.ts";
-import { objectChanges, type PlannedChange, runbookChangeIn } from "../../core/records/plan.ts";
+import { findRunbookChange, objectChanges, type PlannedChange } from "../../core/records/plan.ts";
 import type { Request } from "../../core/records/request.ts";
-import { statementIn } from "../../core/records/statement.ts";
+import { findStatementChange } from "../../core/records/statement.ts";
 import { fieldDifferences } from "../../kubernetes/diff.ts";
 
 /** Whether both would make the same change, with the same terms. */
 export function isSameChange(one: Request, other: Request): boolean {
-  if (!isComparable(one) || !isComparable(other) || termsOf(one) !== termsOf(other)) return false;
+  if (!isComparable(one) || !isComparable(other) || termsKey(one) !== termsKey(other)) return false;
   // Changes can hold the requester's name or reason, so the same command with the same title counts too.
-  return contentOf(one) === contentOf(other) || commandOf(one) === commandOf(other);
+  return contentKey(one) === contentKey(other) || commandKey(one) === commandKey(other);
 }
 
 /**
@@ -24,7 +24,7 @@ export function isSameChange(one: Request, other: Request): boolean {
  */
 export function isRepeatable(request: Request): boolean {
   const { plan, invocation } = request;
-  if (runbookChangeIn(plan) !== undefined || releaseIn(plan.changes)?.action === "test") return true;
+  if (findRunbookChange(plan) !== undefined || releaseIn(plan.changes)?.action === "test") return true;
   // Spark and outside systems number their runs themselves.
   if (/\b(re)?run$/.test(plan.verb)) return true;
   // A sync carries its id only so that it can be followed.
@@ -34,7 +34,7 @@ export function isRepeatable(request: Request): boolean {
 }
 
 /** Whether `done` left the state that `request` asks for, even if it started from another one. */
-export function reachesGoalOf(done: Request, request: Request): boolean {
+export function reachesSameGoal(done: Request, request: Request): boolean {
   if (isSameChange(done, request)) return true;
   const [left, wanted] = [releaseIn(done.plan.changes), releaseIn(request.plan.changes)];
   if (wanted !== undefined) return left !== undefined && left.action !== "test" && leavesSame(left, wanted);
@@ -72,23 +72,25 @@ function isComparable({ plan, isUnreadable }: Request): boolean {
   const hasSecrets = plan.changes.some((change) =>
     change.kind === "object" ? holdsSecrets(change) : change.kind === "effect" && change.unshown !== undefined,
   );
-  return isUnreadable !== true && !hasSecrets && statementIn(plan) === undefined && plan.triggeredBy === undefined;
+  return (
+    isUnreadable !== true && !hasSecrets && findStatementChange(plan) === undefined && plan.triggeredBy === undefined
+  );
 }
 
-function termsOf(request: Request): string {
+function termsKey(request: Request): string {
   const { end, notBefore, access, followUp, commit, isInDrill, drill, undoIfWorse } = request.plan;
   const granted = access && [access.kind, access.role, access.where, access.beneficiary.userId, access.lengthMs];
   const terms = [end, notBefore, granted, followUp, commit, isInDrill, drill !== undefined, request.endsWith];
   return withoutStamps(JSON.stringify([...terms, undoIfWorse?.title]), request);
 }
 
-function commandOf(request: Request): string {
+function commandKey(request: Request): string {
   const { invocation, plan } = request;
   const objects = objectChanges(plan.changes).map(({ object, before }) => [object.uid, mapAt(before, "status")]);
   return withoutStamps(canonicalJson([invocation.verb, invocation.args, plan.title, objects]), request);
 }
 
-function contentOf(request: Request): string {
+function contentKey(request: Request): string {
   const content = canonicalJson(request.plan.changes.map(contentOfChange));
   return withoutStamps(content, request).replaceAll(`countersign:${request.requester.userId}`, "*");
 }

@@ -11,8 +11,8 @@ import { haltTexts } from "../../core/records/halt.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { visible } from "../../core/text/visible.ts";
 import type { Deps } from "../deps.ts";
-import { freezesKnown } from "../emergencies/known-freezes.ts";
-import { type Halted, haltKindOf } from "./on-hold.ts";
+import { listFreezes } from "../emergencies/known-freezes.ts";
+import { type Halted, haltSetting } from "./on-hold.ts";
 
 /** Renders the halts and freezes that apply to everybody. */
 export async function haltAndFreezeParts(deps: TemporaryView): Promise<readonly Part[]> {
@@ -26,9 +26,9 @@ async function haltsNow({ store }: Halted): Promise<readonly JsonObject[]> {
 /** For `temp`. */
 export async function haltThings(deps: Halted): Promise<readonly TemporaryThing[]> {
   return (await haltsNow(deps)).map((halted) => {
-    const { what, unhalt } = haltTexts[haltKindOf(halted)];
-    const says = `${what} are halted by ${visible(textAt(halted, "by"))}: ${visible(textAt(halted, "reason"))}`;
-    return { id: unhalt.slice("un".length), what: says, userId: null, from: null, until: null };
+    const { what, unhalt } = haltTexts[haltSetting(halted)];
+    const message = `${what} are halted by ${visible(textAt(halted, "by"))}: ${visible(textAt(halted, "reason"))}`;
+    return { id: unhalt.slice("un".length), what: message, userId: null, from: null, until: null };
   });
 }
 
@@ -52,7 +52,7 @@ export async function delegationParts(
 function haltPart(halted: JsonObject): Part {
   const [by, reason] = [textAt(halted, "by"), textAt(halted, "reason")];
   const why = reason === "" ? "" : ` (“${visible(reason)}”)`;
-  const { what, unhalt } = haltTexts[haltKindOf(halted)];
+  const { what, unhalt } = haltTexts[haltSetting(halted)];
   const text = [
     bold(`${what} are halted`),
     ` by ${visible(by)} since `,
@@ -75,7 +75,7 @@ async function frozenNow(deps: TemporaryView): Promise<readonly FreezeTimes[]> {
 }
 
 async function frozenOrToCome(deps: TemporaryView): Promise<readonly FreezeTimes[]> {
-  const all = await freezesKnown(deps, deps.clock.now());
+  const all = await listFreezes(deps, deps.clock.now());
   return isRefusal(all) ? [] : all;
 }
 

@@ -1,6 +1,6 @@
 // Applies one event to a request, and stores the new state with all its effects in one durable transaction.
 
-import type { Effect, LifecycleContext, LifecycleEvent, Stepped } from "../../approvals/lifecycle/events.ts";
+import type { Applied, Effect, LifecycleContext, LifecycleEvent } from "../../approvals/lifecycle/events.ts";
 import { stepThrough } from "../../approvals/lifecycle/step-through.ts";
 import type { RequestId } from "../../core/ids.ts";
 import type { Tx } from "../../core/ports/store.ts";
@@ -11,14 +11,14 @@ import { errorMessage } from "../../core/text/error-message.ts";
 import { prunedRefusal } from "../../core/verbs/find-request.ts";
 import { scheduleCheck } from "../after-change/schedule.ts";
 import { syncAutoUndo } from "../auto-undo/record.ts";
-import { lookUpVoters, type VoterLookup, votersOf } from "../decide/voters.ts";
+import { lookUpVoters, type VoterLookup, voterUserIds } from "../decide/voters.ts";
 import type { Deps } from "../deps.ts";
 import { onTransition } from "../hooks.ts";
 import { lockKeys } from "../plan/lock-keys.ts";
 import { recordAudit } from "../record-audit.ts";
 import { stopSyncLater } from "../syncs/started.ts";
 import { syncTemporaryChange } from "../temporary/record.ts";
-import { haltFor, haltKindOf } from "./on-hold.ts";
+import { haltFor, haltSetting } from "./on-hold.ts";
 
 export interface TransitionOptions {
   /** This user is looked up too, in addition to those who voted. */
@@ -62,7 +62,8 @@ export async function transition(
       const refreshed = deps.messages.refreshCard(deps, stepped.request, null);
       // The voter gets an answer from the record, and does not wait for the card's data about the others.
       if (options.byUserId === undefined) await refreshed;
-      else refreshed.catch((error: unknown) => deps.log.warn("a card was not refreshed", { id, ...whyOf(error) }));
+      else
+        refreshed.catch((error: unknown) => deps.log.warn("a card was not refreshed", { id, ...errorDetails(error) }));
     }
     deps.nudge();
     return stepped.request;
@@ -91,18 +92,18 @@ async function stepStored(
   deps: Deps,
   id: RequestId,
   { event, options, looked }: Step,
-): Promise<Stepped | Refusal | "look-again" | "not-there"> {
+): Promise<Applied | Refusal | "look-again" | "not-there"> {
   return deps.store.transact(
     async (tx) => {
       const request = await tx.requests.get(id);
       if (request === null) return "not-there";
-      if (looked !== null && votersOf(request).some((userId) => !looked.userIds.has(userId))) return "look-again";
+      if (looked !== null && voterUserIds(request).some((userId) => !looked.userIds.has(userId))) return "look-again";
       const halt = await haltFor(tx, request.requester);
       const context: LifecycleContext = {
         now: deps.clock.now(),
         eligibilities: looked?.eligibilities ?? new Map(),
         halted: halt !== null,
-        halt: haltKindOf(halt),
+        halt: haltSetting(halt),
       };
       const next = stepThrough(request, [event, ...(options.followedBy ?? [])], context);
       if (isRefusal(next)) return next;
@@ -118,7 +119,7 @@ async function stepStored(
 }
 
 /** `before` must have been read in this transaction. */
-export async function storeStep(deps: Deps, tx: Tx, step: { before: Request; next: Stepped; now: number }) {
+export async function storeStep(deps: Deps, tx: Tx, step: { before: Request; next: Applied; now: number }) {
   const { request, effects } = step.next;
   if (!(await tx.requests.replace(request, step.before.revision)))
     throw new Error(`request ${request.id} changed within its own transaction`);
@@ -134,7 +135,7 @@ export async function storeStep(deps: Deps, tx: Tx, step: { before: Request; nex
 /** Writes the effects of a transition in their order: audit records, jobs, locks and messages. */
 export async function writeEffects(deps: Deps, tx: Tx, request: Request, effects: readonly Effect[]): Promise<void> {
   const halted = effects.some(({ kind }) => kind === "card") ? await haltFor(tx, request.requester) : null;
-  const told = await withAccessEnd(tx, request);
+  const withEnd = await withAccessEnd(tx, request);
   const records: AuditRecord[] = [];
   for (const effect of effects) {
     if (effect.kind === "audit") records.push(await recordAudit(deps, tx, effect.event));
@@ -147,7 +148,7 @@ export async function writeEffects(deps: Deps, tx: Tx, request: Request, effects
         dueAt: effect.dueAt,
         ...(effect.job === "execute" ? { targets: lockKeys(request.plan) } : {}),
       });
-    for (const outgoing of deps.messages.messagesOf(deps, told, { effect, halted })) await tx.outbox.put(outgoing);
+    for (const outgoing of deps.messages.messagesOf(deps, withEnd, { effect, halted })) await tx.outbox.put(outgoing);
   }
   if (effects.some(({ kind }) => kind === "card")) await deps.messages.closeAnnouncement(tx, request);
   for (const feature of deps.features) await feature.onRecorded?.(deps, tx, request, records);
@@ -160,7 +161,7 @@ async function withAccessEnd(tx: Tx, request: Request): Promise<Request> {
   return grant?.state === "active" && grant.endsAt !== null ? { ...request, accessUntil: grant.endsAt } : request;
 }
 
-function whyOf(error: unknown): { readonly why: string } {
+function errorDetails(error: unknown): { readonly why: string } {
   return { why: errorMessage(error) };
 }
 

@@ -19,7 +19,7 @@ export async function toAsk(
 ): Promise<ReturnType<typeof approversToNotify>> {
   const requirement = request.requirement ?? { ping: "none" };
   const { eligible, lapsed } = waitingFor(request, candidates);
-  const able = [...eligible, ...lapsed].map((person) => ({ person, groups: groupsIn(candidates, person) }));
+  const able = [...eligible, ...lapsed].map((person) => ({ person, groups: requiredGroups(candidates, person) }));
   const shifts = await onCallByGroup(deps, request);
   const skipsOnCall = requirement.ping !== "none" && (await hasDeactivatedShift(deps, shifts));
   return approversToNotify(ring, {
@@ -41,9 +41,9 @@ async function hasDeactivatedShift({ people }: Deps, shifts: OnCallByGroup): Pro
   return false;
 }
 
-function groupsIn(candidates: readonly Candidate[], person: PersonRef): readonly GroupName[] {
+function requiredGroups(candidates: readonly Candidate[], person: PersonRef): readonly GroupName[] {
   return candidates
-    .filter((one) => one.person.human === person.human)
+    .filter((candidate) => candidate.person.human === person.human)
     .flatMap(({ groups, lapsedGroups = [] }) => [...groups, ...lapsedGroups]);
 }
 

@@ -1,6 +1,6 @@
 // After a restore, leaves no request that can run by the backup's approvals, and none that could run a second time.
 
-import { endedByRestore, reopened } from "../../approvals/lifecycle/restored.ts";
+import { endedByRestore, reopen } from "../../approvals/lifecycle/restored.ts";
 import { newNonce } from "../../core/ids.ts";
 import type { JobKind, Tx } from "../../core/ports/store.ts";
 import { awaitsFollowUp, openStates, type Request } from "../../core/records/request.ts";
@@ -19,7 +19,7 @@ export async function resetRequests(deps: Deps, tx: Tx): Promise<void> {
     const request = await tx.requests.get(id);
     if (request === null) continue;
     const nonce = newNonce(deps.random);
-    const next = mayAskAgain(request, now) ? reopened(request, { nonce, now }) : endedByRestore(request, now);
+    const next = mayAskAgain(request, now) ? reopen(request, { nonce, now }) : endedByRestore(request, now);
     await storeStep(deps, tx, { before: request, next, now });
   }
   for await (const change of withJob(tx, "auto-undo")) {
@@ -47,7 +47,7 @@ export function mayAskAgain(request: Request, now: number): boolean {
 }
 
 async function* withJob(tx: Tx, kind: JobKind): AsyncGenerator<Request> {
-  for (const job of await tx.jobs.standing({ kinds: [kind], by: Number.MAX_SAFE_INTEGER, limit: everything })) {
+  for (const job of await tx.jobs.listDue({ kinds: [kind], by: Number.MAX_SAFE_INTEGER, limit: everything })) {
     const request = await tx.requests.get(job.request);
     if (request !== null) yield request;
   }

@@ -3,8 +3,8 @@
 
 import type { Tx } from "../../core/ports/store.ts";
 import type { Delegation } from "../../core/records/delegation.ts";
-import { restoreIn } from "../../core/records/store-restore.ts";
-import { ended } from "../../identity/linking.ts";
+import { parseRestore } from "../../core/records/store-restore.ts";
+import { endLink } from "../../identity/linking.ts";
 import { plainEvent } from "../audit-events.ts";
 import type { Deps } from "../deps.ts";
 import { resetRequests } from "./requests.ts";
@@ -13,7 +13,7 @@ import { resetRequests } from "./requests.ts";
 export async function resetAfterRestore(deps: Deps): Promise<void> {
   const delegations = await deps.store.delegations.inForce(deps.clock.now());
   await deps.store.transact(async (tx) => {
-    const restore = restoreIn(await tx.settings.get("restored"));
+    const restore = parseRestore(await tx.settings.get("restored"));
     if (restore === null || restore.isReset === true) return;
     await tx.outbox.dropEdits();
     for (const feature of deps.features) await feature.onRestore?.(deps, tx);
@@ -29,7 +29,7 @@ export async function resetAfterRestore(deps: Deps): Promise<void> {
 async function signEverybodyOut({ clock }: Deps, tx: Tx): Promise<void> {
   await tx.signIns.removeAll();
   for (const link of await tx.links.all()) {
-    if (link.endedAt !== null || !(await tx.links.replace(ended(link, clock.now()), link.revision))) continue;
+    if (link.endedAt !== null || !(await tx.links.replace(endLink(link, clock.now()), link.revision))) continue;
     const { issuer, subject } = link.link;
     const details = { userId: link.account.userId, issuer, subject, why: "the store was restored" };
     await tx.audit.append(plainEvent("identity.unlinked", { actor: null, details }));

@@ -40,7 +40,7 @@ export interface LinkDeps {
   readonly log: Log;
   /** The directory, with account links applied. */
   readonly people: People;
-  readonly book: LinkCache;
+  readonly linkCache: LinkCache;
   /** Returns the groups of the policy in force. */
   readonly groups: () => readonly GroupConfig[];
   readonly channels: { readonly audit: string };

@@ -17,8 +17,8 @@ import { formatNewLinkHint } from "../../identity/sign-in-hints.ts";
 import { appendAudit } from "../append-audit.ts";
 import { plainEvent } from "../audit-events.ts";
 import type { SignInDeps } from "./deps.ts";
-import { type ConsentText, type PageText, type Purposes, purposeOf } from "./purposes.ts";
-import { type Leg, refusals } from "./refused.ts";
+import { bindPurpose, type ConsentText, type PageText, type Purposes } from "./purposes.ts";
+import { createRefusalRecorder, type Leg } from "./refused.ts";
 import { hashOf, newSecret, newSecrets } from "./secrets.ts";
 
 /** Fixed: registered with the providers as redirect URIs, one each (RFC 9700 section 4.4, mix-up). */
@@ -32,7 +32,7 @@ export const signInPaths = {
 
 export interface SignInFlow {
   /** Starts and records a sign-in. Show the returned address only to that person. */
-  begin(of: {
+  begin(input: {
     readonly account: SlackAccount;
     readonly name: string;
     readonly purpose: SignInPurpose;
@@ -54,32 +54,32 @@ interface Bound {
   readonly cookie: string;
 }
 
-interface Here {
+interface CurrentSignIn {
   readonly signIn: SignIn;
   readonly half: SignInProgress;
 }
 
 export function signInFlow(deps: SignInDeps, purposes: Purposes): SignInFlow {
   const { store, clock, random, config, providers, channels } = deps;
-  const refused = refusals(deps);
+  const refused = createRefusalRecorder(deps);
   const address = (path: string): string => `${config.baseUrl}${path}`;
 
   /** Returns this browser's sign-in, if it is in the state that this leg expects. */
-  async function here(cookie: string | null, leg: Leg, state: SignIn["state"]): Promise<Here | Refusal> {
+  async function here(cookie: string | null, leg: Leg, state: SignIn["state"]): Promise<CurrentSignIn | Refusal> {
     const signIn = cookie === null ? null : await store.signIns.byBrowser(hashOf(cookie));
     if (signIn === null) return refused(null, leg, otherBrowser());
     const over = checkSignInOpen(signIn, clock.now());
     if (over !== null) return refused(signIn, leg, over);
     if (signIn.state !== state) return refused(signIn, leg, outOfOrderRefusal(signIn));
     const { half } = signIn;
-    return half === null ? refused(signIn, leg, forgotten(signIn)) : { signIn, half };
+    return half === null ? refused(signIn, leg, refuseForgotten(signIn)) : { signIn, half };
   }
 
   /**
    * Verifies a provider's callback. The leg's secrets are used up first, durably, so only one of two identical
    * callbacks goes on, at any replica.
    */
-  async function cameBack(at: Here, leg: Leg, back: Back): Promise<CameBack | Refusal> {
+  async function cameBack(at: CurrentSignIn, leg: Leg, back: Back): Promise<CameBack | Refusal> {
     const { secrets } = at.half;
     // Reject the response of another sign-in before it can use up this one's secrets.
     if (secrets === null || !isSameSecret(back.url.searchParams.get("state"), secrets.state))
@@ -121,7 +121,7 @@ export function signInFlow(deps: SignInDeps, purposes: Purposes): SignInFlow {
       if (signIn === null) return refused(null, "link", unknownLink());
       const over = checkSignInOpen(signIn, clock.now());
       if (over !== null) return refused(signIn, "link", over);
-      const text = await purposeOf(purposes, signIn).landing();
+      const text = await bindPurpose(purposes, signIn).landing();
       return isRefusal(text) ? refused(signIn, "link", text) : text;
     },
 
@@ -149,7 +149,7 @@ export function signInFlow(deps: SignInDeps, purposes: Purposes): SignInFlow {
       const wrong = checkAccount(signIn, proven.slack);
       if (wrong !== null) return refused(signIn, "slack", wrong, "ends");
       const secrets = newSecrets(random);
-      const { demands } = purposeOf(purposes, signIn);
+      const { demands } = bindPurpose(purposes, signIn);
       const to = await providers.company.begin(secrets, address(signInPaths.companyCallback), demands);
       if (isRefusal(to)) return refused(signIn, "company", to);
       const next = await move(signIn, { kind: "slack-proven", secrets }, "slack");
@@ -159,7 +159,7 @@ export function signInFlow(deps: SignInDeps, purposes: Purposes): SignInFlow {
     async backFromCompany(cookie, url) {
       const at = await here(cookie, "company", "at-provider");
       if (isRefusal(at)) return at;
-      const { demands, consent } = purposeOf(purposes, at.signIn);
+      const { demands, consent } = bindPurpose(purposes, at.signIn);
       const back = { from: providers.company, url, path: signInPaths.companyCallback, demands };
       const came = await cameBack(at, "company", back);
       if (isRefusal(came)) return came;
@@ -174,8 +174,8 @@ export function signInFlow(deps: SignInDeps, purposes: Purposes): SignInFlow {
       const at = await here(cookie, "agree", "to-confirm");
       if (isRefusal(at)) return at;
       const { proven, formToken } = at.half;
-      if (proven === null || formToken === null) return refused(at.signIn, "agree", forgotten(at.signIn));
-      const text = await purposeOf(purposes, at.signIn).consent(proven);
+      if (proven === null || formToken === null) return refused(at.signIn, "agree", refuseForgotten(at.signIn));
+      const text = await bindPurpose(purposes, at.signIn).consent(proven);
       return isRefusal(text) ? refused(at.signIn, "agree", text, "ends") : { ...text, formToken };
     },
 
@@ -184,10 +184,10 @@ export function signInFlow(deps: SignInDeps, purposes: Purposes): SignInFlow {
       if (isRefusal(at)) return at;
       const { proven } = at.half;
       if (!isSameSecret(at.half.formToken, formToken)) return refused(at.signIn, "agree", otherForm(at.signIn));
-      if (proven === null) return refused(at.signIn, "agree", forgotten(at.signIn));
+      if (proven === null) return refused(at.signIn, "agree", refuseForgotten(at.signIn));
       const next = step(at.signIn, { kind: "agreed" }, clock.now());
       if (isRefusal(next)) return refused(at.signIn, "agree", next);
-      const done = await purposeOf(purposes, at.signIn).finish(next, proven);
+      const done = await bindPurpose(purposes, at.signIn).finish(next, proven);
       return isRefusal(done) ? refused(at.signIn, "agree", done, "ends") : done;
     },
   };
@@ -223,7 +223,7 @@ function otherBrowser(): Refusal {
   );
 }
 
-function forgotten({ purpose }: SignIn): Refusal {
+function refuseForgotten({ purpose }: SignIn): Refusal {
   const what = "This sign-in was interrupted, and its data was deleted.";
   return refuse("sign-in-over", what, formatNewLinkHint(purpose));
 }

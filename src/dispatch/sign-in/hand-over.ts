@@ -31,7 +31,7 @@ export function handOverPurpose(deps: SignInDeps): Purpose<HandOverPurpose> {
       return {
         title: `Your kubeconfig for ${grant.id}`,
         lines: [
-          `It gives ${grant.role} in ${grant.where} until ${utc(grant.endsAt ?? 0)}. Anybody who has the file can use it.`,
+          `It gives ${grant.role} in ${grant.where} until ${formatUtc(grant.endsAt ?? 0)}. Anybody who has the file can use it.`,
           "The next page shows it once. Save it where only you can read it.",
           `You are signed in as ${proven.name} (${proven.subject}) at ${title}, and as @${signIn.name} (${signIn.account.userId}) in Slack.`,
           "If you did not just ask for it in Slack, stop here and tell your security team.",
@@ -51,7 +51,7 @@ export function handOverPurpose(deps: SignInDeps): Purpose<HandOverPurpose> {
         title: `Your kubeconfig for ${grant.id}`,
         lines: [
           `Save it as ${fileName}, readable only by you (chmod 600). Then: \`kubectl --kubeconfig ${fileName} get pods\``,
-          `It is shown only now and expires at ${utc(expiresAt)}. If you lose it, or somebody else sees it, type in Slack: \`/ops revoke ${grant.id}\``,
+          `It is shown only now and expires at ${formatUtc(expiresAt)}. If you lose it, or somebody else sees it, type in Slack: \`/ops revoke ${grant.id}\``,
         ],
         file: { name: fileName, text: kubeconfig },
       };
@@ -59,14 +59,14 @@ export function handOverPurpose(deps: SignInDeps): Purpose<HandOverPurpose> {
   };
 }
 
-interface Proving {
+interface ProofContext {
   readonly signIn: SignIn;
   readonly purpose: HandOverPurpose;
   readonly proven: Authentication;
 }
 
-async function check(deps: SignInDeps, { signIn, purpose, proven }: Proving): Promise<Grant | Refusal> {
-  const wrong = checkSubject(signIn, deps.book.ofAccount(signIn.account), proven);
+async function check(deps: SignInDeps, { signIn, purpose, proven }: ProofContext): Promise<Grant | Refusal> {
+  const wrong = checkSubject(signIn, deps.linkCache.forAccount(signIn.account), proven);
   if (wrong !== null) return wrong;
   const person = await deps.people.person(signIn.account.userId);
   return isRefusal(person) ? person : grantFor(deps, person, purpose.grant);
@@ -83,9 +83,9 @@ async function grantFor(deps: LinkDeps, person: Person, id: RequestId): Promise<
 export async function beginHandOver(
   deps: LinkDeps,
   flow: SignInFlow,
-  of: { readonly person: Person; readonly grant: RequestId },
+  input: { readonly person: Person; readonly grant: RequestId },
 ): Promise<SignInOffer | Refusal> {
-  const { person, grant: id } = of;
+  const { person, grant: id } = input;
   const grant = await grantFor(deps, person, id);
   if (isRefusal(grant)) return grant;
   const purpose = { kind: "hand-over", grant: id } as const;
@@ -93,6 +93,6 @@ export async function beginHandOver(
   return { url, expiresAt };
 }
 
-function utc(ms: number): string {
+function formatUtc(ms: number): string {
   return `${new Date(ms).toISOString().slice(0, 16).replace("T", " ")} UTC`;
 }

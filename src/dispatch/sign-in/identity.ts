@@ -6,7 +6,7 @@ import type { EndedLink, Identity } from "../../core/ports/identity.ts";
 import type { IdentityProvider } from "../../core/ports/identity-provider.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
 import { sentence } from "../../core/verbs/command-text.ts";
-import { ended } from "../../identity/linking.ts";
+import { endLink } from "../../identity/linking.ts";
 import { describeMembership, formatExpiredGroups } from "../../identity/membership.ts";
 import { appendAudit } from "../append-audit.ts";
 import { plainEvent } from "../audit-events.ts";
@@ -31,7 +31,7 @@ export function identityPort(deps: LinkDeps, options: IdentityOptions): Identity
   return {
     provider: provider?.title ?? null,
     async begin(person) {
-      if (signIns === null) return off();
+      if (signIns === null) return refuseSignInOff();
       const { url, expiresAt } = await signIns.flow.begin({
         account: person.account,
         name: person.name,
@@ -40,8 +40,8 @@ export function identityPort(deps: LinkDeps, options: IdentityOptions): Identity
       return { url, expiresAt };
     },
     handOver: async (person, grant) =>
-      signIns === null ? off() : beginHandOver(deps, signIns.flow, { person, grant }),
-    standing(person) {
+      signIns === null ? refuseSignInOff() : beginHandOver(deps, signIns.flow, { person, grant }),
+    groupSources(person) {
       const facts = {
         groups: deps.groups(),
         userId: person.account.userId,
@@ -75,9 +75,9 @@ async function end(
   provider: IdentityProvider | null,
   { account, by, reason }: End,
 ): Promise<EndedLink | Refusal> {
-  const { book, clock, store, channels } = deps;
+  const { linkCache, clock, store, channels } = deps;
   const isOwn = by.account.userId === account.userId;
-  const link = book.ofAccount(account) ?? book.outdated(account);
+  const link = linkCache.forAccount(account) ?? linkCache.outdated(account);
   if (link === null) return notLinked(isOwn ? null : account.userId);
   const { issuer, subject, linkedAt } = link.link;
   const direct = isOwn ? null : await deps.directChannel(account.userId).catch(() => null);
@@ -86,7 +86,7 @@ async function end(
     // Another replica may have renewed it a moment ago.
     const current = (await tx.links.get(link.id)) ?? link;
     const held = await tx.refreshTokens.get(current);
-    const next = ended(current, clock.now());
+    const next = endLink(current, clock.now());
     if (!(await tx.links.replace(next, current.revision))) return null;
     await appendAudit(tx, plainEvent("identity.unlinked", { actor: by, details }), channels.audit);
     const words = `An admin signed you out: your Slack account is no longer linked with ${subject}. To sign in again: \`/ops login\``;
@@ -95,7 +95,7 @@ async function end(
     return { next, held };
   });
   if (stored === null) return notLinked(isOwn ? null : account.userId);
-  book.keep(stored.next);
+  linkCache.keep(stored.next);
   deps.nudge();
   // The token is erased already, so the answer does not wait for the provider.
   if (stored.held !== null && provider?.issuer === issuer)
@@ -105,7 +105,7 @@ async function end(
   return { issuer, subject, linkedAt };
 }
 
-function off(): Refusal {
+function refuseSignInOff(): Refusal {
   return refuse(
     "sign-in-off",
     "This bot has no sign-in: it knows people only by their Slack accounts.",

@@ -10,12 +10,12 @@ import type { AccountLink, SignIn } from "../../core/records/sign-in.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { formatMinutesToDays } from "../../core/time/format-age.ts";
 import { sentence } from "../../core/verbs/command-text.ts";
-import { decideLink, type Linking } from "../../identity/linking.ts";
+import { decideLink, type LinkInput } from "../../identity/linking.ts";
 import { appendAudit } from "../append-audit.ts";
 import { plainEvent } from "../audit-events.ts";
 import { scheduleRecounts } from "../request/recount.ts";
 import type { SignInDeps } from "./deps.ts";
-import { directChannelOf, notifyDirectly } from "./notify.ts";
+import { directChannelId, notifyDirectly } from "./notify.ts";
 import type { Purpose } from "./purposes.ts";
 
 /** Thrown on a concurrent write between deciding and storing. It rolls the transaction back. */
@@ -57,19 +57,19 @@ export function linkPurpose(deps: SignInDeps): Purpose<{ readonly kind: "link" }
     },
     async finish({ signIn, next, proven }) {
       // Another replica may have renewed the link a moment ago.
-      if (renewGroupsForMs !== undefined) for (const link of await deps.store.links.all()) deps.book.keep(link);
+      if (renewGroupsForMs !== undefined) for (const link of await deps.store.links.all()) deps.linkCache.keep(link);
       const decided = await decide(deps, signIn, proven);
       const person = await deps.people.person(signIn.account.userId);
       if (isRefusal(decided)) return decided;
       if (isRefusal(person)) return person;
       try {
-        const direct = await directChannelOf(deps, signIn.account.userId);
+        const direct = await directChannelId(deps, signIn.account.userId);
         await deps.store.transact((tx) => store(deps, tx, { decided, next, before: signIn, person, proven, direct }));
       } catch (error) {
-        if (error instanceof Overtaken) return overtaken();
+        if (error instanceof Overtaken) return refuseConcurrentChange();
         throw error;
       }
-      for (const link of [...decided.ends, decided.made]) deps.book.keep(link);
+      for (const link of [...decided.ends, decided.made]) deps.linkCache.keep(link);
       deps.nudge();
       if (renewGroupsForMs !== undefined && proven.refreshToken === undefined)
         deps.log.warn("the identity provider sent no refresh token: allow the bot's client the scope offline_access");
@@ -84,29 +84,29 @@ export function linkPurpose(deps: SignInDeps): Purpose<{ readonly kind: "link" }
   };
 }
 
-async function decide(deps: SignInDeps, { account }: SignIn, proven: Authentication): Promise<Linking | Refusal> {
-  const { book, clock, random } = deps;
-  const ofSubject = book.ofSubject(proven);
+async function decide(deps: SignInDeps, { account }: SignIn, proven: Authentication): Promise<LinkInput | Refusal> {
+  const { linkCache, clock, random } = deps;
+  const ofSubject = linkCache.ofSubject(proven);
   return decideLink({
     id: newNonce(random),
     account,
     proven,
     ofSubject,
-    ofAccount: book.ofAccount(account),
-    outdated: book.outdated(account),
-    otherAccount: ofSubject === null ? "gone" : await stateOf(deps, ofSubject),
+    ofAccount: linkCache.forAccount(account),
+    outdated: linkCache.outdated(account),
+    otherAccount: ofSubject === null ? "gone" : await accountState(deps, ofSubject),
     now: clock.now(),
   });
 }
 
-async function stateOf({ people }: SignInDeps, { account }: AccountLink): Promise<"active" | "gone" | "unknown"> {
+async function accountState({ people }: SignInDeps, { account }: AccountLink): Promise<"active" | "gone" | "unknown"> {
   const person = await people.person(account.userId);
   if (!isRefusal(person)) return "active";
   return person.code === "not-a-member" ? "gone" : "unknown";
 }
 
 interface Stored {
-  readonly decided: Linking;
+  readonly decided: LinkInput;
   readonly before: SignIn;
   readonly next: SignIn;
   readonly person: Person;
@@ -115,8 +115,8 @@ interface Stored {
 }
 
 /** The sign-in's end, the link, its record and the message to the person: all or nothing. */
-async function store(deps: SignInDeps, tx: Tx, of: Stored): Promise<void> {
-  const { decided, before, next, person, proven, direct } = of;
+async function store(deps: SignInDeps, tx: Tx, stored: Stored): Promise<void> {
+  const { decided, before, next, person, proven, direct } = stored;
   const { made, ends, kind } = decided;
   if (!(await tx.signIns.replace(next, before.revision))) throw new Overtaken();
   for (const link of ends) if (!(await tx.links.replace(link, link.revision - 1))) throw new Overtaken();
@@ -144,7 +144,7 @@ async function store(deps: SignInDeps, tx: Tx, of: Stored): Promise<void> {
   });
 }
 
-function overtaken(): Refusal {
+function refuseConcurrentChange(): Refusal {
   return refuse(
     "sign-in-over",
     "This sign-in was finished in another window, or one of the accounts was linked meanwhile.",

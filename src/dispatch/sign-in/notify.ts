@@ -5,19 +5,19 @@ import type { LinkDeps } from "./deps.ts";
 
 export function notifyDirectly(
   tx: Tx,
-  of: { readonly key: string; readonly channelId: string; readonly message: Message },
+  input: { readonly key: string; readonly channelId: string; readonly message: Message },
 ): Promise<void> {
   return tx.outbox.put({
-    key: of.key,
+    key: input.key,
     living: false,
-    to: { channelId: of.channelId, thread: null },
-    message: of.message,
+    to: { channelId: input.channelId, thread: null },
+    message: input.message,
     request: null,
     lane: "answer",
   });
 }
 
-export async function directChannelOf(
+export async function directChannelId(
   { directChannel: open, log }: Pick<LinkDeps, "directChannel" | "log">,
   userId: string,
 ): Promise<string> {

@@ -30,7 +30,7 @@ export interface Purpose<P extends SignInPurpose> {
    * The person agreed. `next` is the finished sign-in: it is stored by compare-and-set in the same transaction as the effect and
    * its record, so that both happen once or not at all.
    */
-  finish(of: {
+  finish(input: {
     readonly signIn: SignIn;
     readonly next: SignIn;
     readonly purpose: P;
@@ -44,15 +44,15 @@ export type Purposes = {
 };
 
 /** Binds a sign-in to the handlers of its purpose, so that callers need not tell purposes apart. */
-export function purposeOf(purposes: Purposes, signIn: SignIn): BoundPurpose {
+export function bindPurpose(purposes: Purposes, signIn: SignIn): BoundPurpose {
   const { purpose } = signIn;
   switch (purpose.kind) {
     case "link":
-      return bound(purposes.link, purpose, signIn);
+      return bindHandlers(purposes.link, purpose, signIn);
     case "vote":
-      return bound(purposes.vote, purpose, signIn);
+      return bindHandlers(purposes.vote, purpose, signIn);
     case "hand-over":
-      return bound(purposes["hand-over"], purpose, signIn);
+      return bindHandlers(purposes["hand-over"], purpose, signIn);
   }
 }
 
@@ -63,7 +63,7 @@ export interface BoundPurpose {
   finish(next: SignIn, proven: Authentication): Promise<PageText | Refusal>;
 }
 
-function bound<P extends SignInPurpose>(how: Purpose<P>, purpose: P, signIn: SignIn): BoundPurpose {
+function bindHandlers<P extends SignInPurpose>(how: Purpose<P>, purpose: P, signIn: SignIn): BoundPurpose {
   return {
     landing: () => how.landing(signIn, purpose),
     demands: how.demands(purpose),

@@ -15,9 +15,14 @@ export type Leg = "link" | "slack" | "company" | "agree";
 const recordedPerMinute = 60;
 
 /** Records the refusal and returns it. With `ends`, the sign-in can no longer be used. */
-export type Refused = (signIn: SignIn | null, leg: Leg, said: Refusal, how?: "ends" | "goes on") => Promise<Refusal>;
+export type RecordRefusal = (
+  signIn: SignIn | null,
+  leg: Leg,
+  refusal: Refusal,
+  how?: "ends" | "goes on",
+) => Promise<Refusal>;
 
-export function refusals(deps: SignInDeps): Refused {
+export function createRefusalRecorder(deps: SignInDeps): RecordRefusal {
   const { store, clock, channels, log } = deps;
   const rate = personRate("refused sign-ins", recordedPerMinute);
   return async (signIn, leg, said, how = "goes on") => {

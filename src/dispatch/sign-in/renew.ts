@@ -5,13 +5,13 @@ import { type HeldRefreshToken, StoreUnavailable, type Tx } from "../../core/por
 import type { AccountLink } from "../../core/records/sign-in.ts";
 import { minuteMs } from "../../core/time/duration.ts";
 import { isStale } from "../../identity/membership.ts";
-import { hasChanged, isDue, type RenewalSettings, renewed, withoutRenewal } from "../../identity/renewal.ts";
+import { hasChanged, isDue, type RenewalSettings, renewedLink, withoutRenewal } from "../../identity/renewal.ts";
 import { appendAudit } from "../append-audit.ts";
 import { plainEvent } from "../audit-events.ts";
 import { scheduleRecounts } from "../request/recount.ts";
 import type { LinkDeps } from "./deps.ts";
 
-export type TokenDeps = Pick<LinkDeps, "store" | "clock" | "log" | "book" | "channels" | "nudge">;
+export type TokenDeps = Pick<LinkDeps, "store" | "clock" | "log" | "linkCache" | "channels" | "nudge">;
 
 export interface RenewDeps extends TokenDeps {
   readonly provider: IdentityProvider;
@@ -33,52 +33,58 @@ export async function renewLink(deps: RenewDeps, id: string): Promise<Renewal["k
   const { link, held } = claimed;
   const answer = await deps.provider.renew(held.token, link.link);
   if (answer.kind !== "renewed")
-    deps.log.warn("groups were not renewed", { userId: link.account.userId, why: answer.says });
+    deps.log.warn("groups were not renewed", { userId: link.account.userId, why: answer.message });
   const now = await storeUntil(deps, held.claimedUntil, (tx) => settle(deps, tx, claimed, answer));
-  deps.book.keep(now);
+  deps.linkCache.keep(now);
   deps.nudge();
   // After a logout in between, nobody else knows the new token.
   if (now.endedAt !== null || now.link.renewal === "refused") await deps.provider.revoke(answer.refreshToken);
   return answer.kind;
 }
 
-interface Claimed {
+interface ClaimedToken {
   readonly link: AccountLink;
   readonly held: HeldRefreshToken;
 }
 
-async function claim(deps: RenewDeps, id: string): Promise<Claimed | null> {
-  const { store, clock, book, settings } = deps;
+async function claim(deps: RenewDeps, id: string): Promise<ClaimedToken | null> {
+  const { store, clock, linkCache, settings } = deps;
   const { link, held } = await store.transact(async (tx) => {
     const link = await storedLink(tx, id);
     const now = clock.now();
     if (!isRenewing(link) || !isDue(link.link, settings, now)) return { link, held: null };
     const found = await tx.refreshTokens.get(link);
-    if (found === null) return { link: await end(deps, tx, link, { how: "stopped", says: undecryptable }), held: null };
+    if (found === null)
+      return { link: await end(deps, tx, link, { how: "stopped", message: undecryptable }), held: null };
     if (found.claimedUntil > now) return { link, held: null };
     const held = { token: found.token, claimedUntil: now + claimMs };
     await tx.refreshTokens.put(link, held);
     return { link, held };
   });
-  book.keep(link);
+  linkCache.keep(link);
   return held === null ? null : { link, held };
 }
 
 const undecryptable = "The refresh token can't be decrypted with requests.key.";
 
 /** Returns the link as it is afterwards. An answer counts only while its claim is still the stored one. */
-async function settle(deps: RenewDeps, tx: Tx, { link: { id }, held }: Claimed, answer: Renewal): Promise<AccountLink> {
+async function settle(
+  deps: RenewDeps,
+  tx: Tx,
+  { link: { id }, held }: ClaimedToken,
+  answer: Renewal,
+): Promise<AccountLink> {
   const link = await storedLink(tx, id);
   if ((await tx.refreshTokens.get(link))?.claimedUntil !== held.claimedUntil) return link;
-  if (answer.kind === "refused") return end(deps, tx, link, { how: "refused", says: answer.says });
+  if (answer.kind === "refused") return end(deps, tx, link, { how: "refused", message: answer.message });
   const claimedUntil = answer.kind === "failed" ? held.claimedUntil : 0;
   await tx.refreshTokens.put(link, { token: answer.refreshToken, claimedUntil });
   if (answer.kind === "failed") return link;
   const now = deps.clock.now();
-  const next = renewed(link, answer, now);
+  const next = renewedLink(link, answer, now);
   await replace(tx, next);
   if (hasChanged(link.link, next.link)) {
-    const details = { ...subjectOf(link), groups: next.link.groups };
+    const details = { ...subjectDetails(link), groups: next.link.groups };
     await appendAudit(tx, plainEvent("identity.renewed", { actor: null, details }), deps.channels.audit);
   }
   if (isStale({ ...deps.settings, link: link.link, now })) await scheduleRecounts(tx, now);
@@ -106,12 +112,12 @@ export async function stopRenewing(
 ): Promise<string | null> {
   const { link, token } = await deps.store.transact(async (tx) => {
     const link = await storedLink(tx, id);
-    const says = isRenewing(link) ? reasonOf(link) : null;
-    if (says === null) return { link, token: null };
+    const message = isRenewing(link) ? reasonOf(link) : null;
+    if (message === null) return { link, token: null };
     const token = (await tx.refreshTokens.get(link))?.token ?? null;
-    return { link: await end(deps, tx, link, { how: "stopped", says }), token };
+    return { link: await end(deps, tx, link, { how: "stopped", message }), token };
   });
-  deps.book.keep(link);
+  deps.linkCache.keep(link);
   deps.nudge();
   return token;
 }
@@ -120,11 +126,11 @@ async function end(
   { channels }: TokenDeps,
   tx: Tx,
   link: AccountLink,
-  { how, says }: { readonly how: "refused" | "stopped"; readonly says: string },
+  { how, message }: { readonly how: "refused" | "stopped"; readonly message: string },
 ): Promise<AccountLink> {
   const next = withoutRenewal(link, how);
   await replace(tx, next);
-  const details = { ...subjectOf(link), says };
+  const details = { ...subjectDetails(link), says: message };
   const outcome = how === "refused" ? "refused" : "ok";
   await appendAudit(tx, plainEvent("identity.unrenewed", { actor: null, outcome, details }), channels.audit);
   return next;
@@ -145,6 +151,6 @@ async function replace(tx: Tx, next: AccountLink): Promise<void> {
     throw new Error(`link ${next.id} changed within its own transaction`);
 }
 
-function subjectOf({ account, link }: AccountLink): JsonObject {
+function subjectDetails({ account, link }: AccountLink): JsonObject {
   return { userId: account.userId, issuer: link.issuer, subject: link.subject };
 }

@@ -18,20 +18,20 @@ export interface Renewals {
   stop(): Promise<void>;
 }
 
-const everyMs = 10_000;
-const atOnce = 8;
+const intervalMs = 10_000;
+const batchSize = 8;
 
 /** Every replica runs it. While nothing is due, it reads only the links in memory. */
 export function startRenewals(deps: RenewalsDeps): Renewals {
   const { clock, log } = deps;
   const stopping = new AbortController();
-  const settings = settingsOf(deps.signIn?.config ?? null);
-  const logged = (error: unknown): void =>
+  const settings = renewalSettings(deps.signIn?.config ?? null);
+  const logFailure = (error: unknown): void =>
     log.warn("could not renew groups", { error: error instanceof Error ? error : undefined });
   const failedAt = new Map<string, number>();
   let sweptAt = Number.NEGATIVE_INFINITY;
   const round = async (): Promise<void> => {
-    await giveUpTokens(deps, settings);
+    await discardTokens(deps, settings);
     await renewDue(deps, settings, { stopping: stopping.signal, failedAt });
     if (settings === null || clock.now() - sweptAt < hourMs) return;
     // A sign-in that was abandoned on its last page also holds a refresh token.
@@ -40,9 +40,9 @@ export function startRenewals(deps: RenewalsDeps): Renewals {
   };
   const run = async (): Promise<void> => {
     while (!stopping.signal.aborted) {
-      await round().catch(logged);
-      if (settings === null && deps.book.renewing().length === 0) return;
-      await clock.wait(Math.min(everyMs, (settings?.groupMaxAgeMs ?? hourMs) / 8), stopping.signal);
+      await round().catch(logFailure);
+      if (settings === null && deps.linkCache.renewing().length === 0) return;
+      await clock.wait(Math.min(intervalMs, (settings?.groupMaxAgeMs ?? hourMs) / 8), stopping.signal);
     }
   };
   const running = run();
@@ -53,12 +53,12 @@ export function startRenewals(deps: RenewalsDeps): Renewals {
       // Only this run can still revoke at a provider that the new settings no longer name.
       const next = deps.accepted();
       if (next?.provider.issuer !== deps.signIn?.provider.issuer)
-        await giveUpTokens(deps, settingsOf(next)).catch(logged);
+        await discardTokens(deps, renewalSettings(next)).catch(logFailure);
     },
   };
 }
 
-function settingsOf(config: IdentityConfig | null): RenewalSettings | null {
+function renewalSettings(config: IdentityConfig | null): RenewalSettings | null {
   if (config?.renewGroupsForMs === undefined) return null;
   const { provider, groupMaxAgeMs, renewGroupsForMs } = config;
   return { issuer: provider.issuer, groupMaxAgeMs, renewGroupsForMs };
@@ -75,44 +75,46 @@ async function renewDue(
   settings: RenewalSettings | null,
   { stopping, failedAt }: Round,
 ): Promise<void> {
-  const { signIn, book, clock } = deps;
+  const { signIn, linkCache, clock } = deps;
   if (signIn === null || settings === null) return;
   const renewing = { ...deps, provider: signIn.provider, settings, stopping };
   const isWanted = ({ link }: AccountLink): boolean =>
     reasonToStop(link, settings, clock.now()) === null && isDue(link, settings, clock.now());
-  const due = book.renewing().filter(isWanted);
+  const due = linkCache.renewing().filter(isWanted);
   const dueIds = new Set(due.map(({ id }) => id));
   for (const id of failedAt.keys()) if (!dueIds.has(id)) failedAt.delete(id);
-  for (const some of batchesOf(due.toSorted((a, b) => (failedAt.get(a.id) ?? 0) - (failedAt.get(b.id) ?? 0)))) {
+  for (const batch of toBatches(due.toSorted((a, b) => (failedAt.get(a.id) ?? 0) - (failedAt.get(b.id) ?? 0)))) {
     if (stopping.aborted) return;
-    const settled = await Promise.allSettled(some.map(({ id }) => renewLink(renewing, id)));
+    const settled = await Promise.allSettled(batch.map(({ id }) => renewLink(renewing, id)));
     const outcomes = settled.map((one) => {
       if (one.status === "rejected") throw one.reason;
       return one.value;
     });
-    for (const [index, { id }] of some.entries()) if (outcomes[index] === "failed") failedAt.set(id, clock.now());
+    for (const [index, { id }] of batch.entries()) if (outcomes[index] === "failed") failedAt.set(id, clock.now());
     // Stop if the provider is down, instead of calling it for every link.
     if (outcomes.includes("failed") && !outcomes.includes("renewed")) return;
   }
 }
 
 /** Erases all tokens first, then revokes them. Revoking stops if the provider rejects a whole batch. */
-async function giveUpTokens(deps: RenewalsDeps, settings: RenewalSettings | null): Promise<void> {
+async function discardTokens(deps: RenewalsDeps, settings: RenewalSettings | null): Promise<void> {
   const provider = deps.signIn?.provider;
   const reasonOf = ({ link }: AccountLink): string | null => reasonToStop(link, settings, deps.clock.now());
   const tokens: string[] = [];
-  for (const { id, link } of deps.book.renewing().filter((one) => reasonOf(one) !== null)) {
+  for (const { id, link } of deps.linkCache.renewing().filter((one) => reasonOf(one) !== null)) {
     const token = await stopRenewing(deps, id, reasonOf);
     // Send a token only to the provider that issued it.
     if (token !== null && link.issuer === provider?.issuer) tokens.push(token);
   }
-  for (const some of batchesOf(tokens)) {
-    if ((await Promise.all(some.map((token) => provider?.revoke(token)))).includes(true)) continue;
+  for (const batch of toBatches(tokens)) {
+    if ((await Promise.all(batch.map((token) => provider?.revoke(token)))).includes(true)) continue;
     deps.log.warn("refresh tokens were erased, but the identity provider did not revoke them");
     return;
   }
 }
 
-function batchesOf<T>(all: readonly T[]): readonly (readonly T[])[] {
-  return Array.from({ length: Math.ceil(all.length / atOnce) }, (_, at) => all.slice(at * atOnce, (at + 1) * atOnce));
+function toBatches<T>(all: readonly T[]): readonly (readonly T[])[] {
+  return Array.from({ length: Math.ceil(all.length / batchSize) }, (_, at) =>
+    all.slice(at * batchSize, (at + 1) * batchSize),
+  );
 }

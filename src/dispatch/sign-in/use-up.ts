@@ -9,7 +9,7 @@ import { appendAudit } from "../append-audit.ts";
 import { plainEvent } from "../audit-events.ts";
 import type { SignInDeps } from "./deps.ts";
 
-export interface Finishing {
+export interface FinishContext {
   readonly signIn: SignIn;
   /** The same, finished. */
   readonly next: SignIn;
@@ -17,7 +17,7 @@ export interface Finishing {
 }
 
 /** Returns the person once the sign-in's end and its audit record are durable. A second use is refused. */
-export async function useUp(deps: SignInDeps, { signIn, next, proven }: Finishing): Promise<Person | Refusal> {
+export async function useUp(deps: SignInDeps, { signIn, next, proven }: FinishContext): Promise<Person | Refusal> {
   const { store, people, channels } = deps;
   const person = await people.person(signIn.account.userId);
   if (isRefusal(person)) return person;

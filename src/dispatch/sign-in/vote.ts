@@ -10,7 +10,7 @@ import { visible } from "../../core/text/visible.ts";
 import { checkSubject } from "../../identity/session.ts";
 import { formatNewLinkHint } from "../../identity/sign-in-hints.ts";
 import type { SignInDeps } from "./deps.ts";
-import { directChannelOf, notifyDirectly } from "./notify.ts";
+import { directChannelId, notifyDirectly } from "./notify.ts";
 import type { Purpose } from "./purposes.ts";
 import { useUp } from "./use-up.ts";
 
@@ -71,20 +71,20 @@ export function votePurpose(deps: SignInDeps): Purpose<VotePurpose> {
   };
 }
 
-interface Proving {
+interface ProofContext {
   readonly signIn: SignIn;
   readonly purpose: VotePurpose;
   readonly proven: Authentication;
 }
 
-interface Checked {
+interface CheckedVote {
   readonly request: Request;
   readonly proof: StepUpProof;
 }
 
 /** Checks everything that the sign-in is bound to against the current state. Changes nothing. */
-async function check(deps: SignInDeps, { signIn, purpose, proven }: Proving): Promise<Checked | Refusal> {
-  const wrong = checkSubject(signIn, deps.book.ofAccount(signIn.account), proven);
+async function check(deps: SignInDeps, { signIn, purpose, proven }: ProofContext): Promise<CheckedVote | Refusal> {
+  const wrong = checkSubject(signIn, deps.linkCache.forAccount(signIn.account), proven);
   if (wrong !== null) return wrong;
   const request = await sameRequest(deps, purpose);
   if (isRefusal(request)) return request;
@@ -111,22 +111,22 @@ async function sameRequest({ store }: SignInDeps, purpose: VotePurpose): Promise
 }
 
 /** Notifies the voter by direct message, and notes on their link that they signed in freshly. */
-async function noteStepUp(deps: SignInDeps, signIn: SignIn, { request, proof }: Checked): Promise<void> {
-  const { store, book, clock, config } = deps;
-  const link = book.ofAccount(signIn.account);
+async function noteStepUp(deps: SignInDeps, signIn: SignIn, { request, proof }: CheckedVote): Promise<void> {
+  const { store, linkCache, clock, config } = deps;
+  const link = linkCache.forAccount(signIn.account);
   const isFresh = clock.now() - proof.at < config.stepUpFreshForMs;
   const last = link?.link.steppedUpAt ?? null;
   const next =
     link === null || !isFresh || (last !== null && last >= proof.at)
       ? null
       : { ...link, link: { ...link.link, steppedUpAt: proof.at }, revision: link.revision + 1 };
-  const channelId = await directChannelOf(deps, signIn.account.userId);
+  const channelId = await directChannelId(deps, signIn.account.userId);
   const words = `You approved ${request.id} with a fresh sign-in. If this was not you, press “Take my vote back” on its card and tell your security team.`;
   const put = message(words, [{ kind: "text", icon: "lock", text: [words] }]);
   const isNoted = await store.transact(async (tx) => {
     await notifyDirectly(tx, { key: `approved-by:${signIn.id}`, channelId, message: put });
     return next !== null && tx.links.replace(next, next.revision - 1);
   });
-  if (next !== null && isNoted) book.keep(next);
+  if (next !== null && isNoted) linkCache.keep(next);
   deps.nudge();
 }

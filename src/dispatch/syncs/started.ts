@@ -14,7 +14,7 @@ export interface StartedSync {
 }
 
 /** Read from the goal, because the call of a sensitive plan is erased when it ends. */
-export function syncOf({ goals }: Pick<Plan, "goals">): StartedSync | null {
+export function plannedSync({ goals }: Pick<Plan, "goals">): StartedSync | null {
   for (const goal of goals)
     if (goal.kind === "status" && goal.judge === argoSync.name)
       return { object: goal.object, token: textAt(goal.expected, "token") };
@@ -22,9 +22,9 @@ export function syncOf({ goals }: Pick<Plan, "goals">): StartedSync | null {
 }
 
 /** The sync of its plan, or else the last one that the bot started for its commit. */
-export function startedSyncOf({ id, plan, execution }: Request): StartedSync | null {
+export function findStartedSync({ id, plan, execution }: Request): StartedSync | null {
   const last = execution?.commit?.syncs?.at(-1);
-  return syncOf(plan) ?? (last === undefined ? null : { object: last.app, token: id });
+  return plannedSync(plan) ?? (last === undefined ? null : { object: last.app, token: id });
 }
 
 export const stopPrefix = "stop-";
@@ -35,6 +35,6 @@ export const stopClaim = (id: RequestId): string => `${stopPrefix}${id}`;
 /** Runs in the transaction of each request transition, so that a crash can't separate the request's end from the job. */
 export async function stopSyncLater(tx: Tx, request: Request, now: number): Promise<void> {
   const { id, state, execution } = request;
-  if (!isOver(request) || state === "done" || !execution?.steps.length || startedSyncOf(request) === null) return;
+  if (!isOver(request) || state === "done" || !execution?.steps.length || findStartedSync(request) === null) return;
   await tx.jobs.put({ id: `stop-sync:${id}`, kind: "stop-sync", request: id, dueAt: now });
 }

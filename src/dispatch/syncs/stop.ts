@@ -10,13 +10,13 @@ import type { Request } from "../../core/records/request.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { minuteMs } from "../../core/time/duration.ts";
 import { nextStopStep } from "../../kubernetes/gitops/stop-operation.ts";
-import { clusterOf } from "../../kubernetes/live/live.ts";
-import { checkSamePerson, requesterOf } from "../decide/requester.ts";
+import { requireCluster } from "../../kubernetes/live/live.ts";
+import { checkSamePerson, lookUpRequester } from "../decide/requester.ts";
 import type { Deps } from "../deps.ts";
 import { clustersAs, writeDeadlineMs } from "../execute/context.ts";
 import { fence } from "../execute/unknown-outcome.ts";
-import { hasIntent, recordDelay, recordEnd, recordIntent, type Stopping } from "./record.ts";
-import { startedSyncOf, stopClaim } from "./started.ts";
+import { hasIntent, recordDelay, recordEnd, recordIntent, type StopContext } from "./record.ts";
+import { findStartedSync, stopClaim } from "./started.ts";
 
 const pollMs = 3_000;
 const recheckMs = 15_000;
@@ -29,7 +29,7 @@ const maxAttempts = 5;
 /** The job repeats until a read shows that the sync is over. It is idempotent. */
 export async function stopSync(deps: Deps, job: Job): Promise<undefined | { readonly againAt: number }> {
   const request = await deps.store.requests.get(job.request);
-  const sync = request && startedSyncOf(request);
+  const sync = request && findStartedSync(request);
   if (request === null || sync === null) return undefined;
   const stopping = { request, ...sync };
   const result = await tryToStop(deps, stopping);
@@ -43,8 +43,8 @@ export async function stopSync(deps: Deps, job: Job): Promise<undefined | { read
 }
 
 /** `over`: it ended without the bot. After a write, the next poll reads the result. */
-async function tryToStop(deps: Deps, stopping: Stopping): Promise<"over" | "stopped" | "under-way" | Refusal> {
-  const { request, object, token } = stopping;
+async function tryToStop(deps: Deps, context: StopContext): Promise<"over" | "stopped" | "under-way" | Refusal> {
+  const { request, object, token } = context;
   const cluster = await clusterAs(deps, request, object);
   if (isRefusal(cluster)) return cluster;
   for (let attempt = 1; attempt <= maxAttempts; attempt += 1) {
@@ -58,12 +58,12 @@ async function tryToStop(deps: Deps, stopping: Stopping): Promise<"over" | "stop
       const fenced = isSame && mayLandLate(request) && (await fence(cluster, { change: { object }, fresh, request }));
       if (fenced && fenced.kind === "refused") return fenced.refusal;
       if (fenced && fenced.kind !== "written") continue;
-      await recordEnd(deps, stopping, step.phase);
-      return (await hasIntent(deps, stopping)) ? "stopped" : "over";
+      await recordEnd(deps, context, step.phase);
+      return (await hasIntent(deps, context)) ? "stopped" : "over";
     }
-    await recordIntent(deps, stopping, step.kind);
+    await recordIntent(deps, context, step.kind);
     const options = { fresh, requestId: stopClaim(request.id), deadlineMs: writeDeadlineMs };
-    const sent = await cluster.write(callOf(object, step.patch), options);
+    const sent = await cluster.write(buildStopCall(object, step.patch), options);
     if (sent.kind === "refused") return sent.refusal;
     if (sent.kind !== "stale") break;
   }
@@ -74,7 +74,7 @@ const mayLandLate = ({ execution }: Request): boolean =>
   execution?.steps.some(({ state }) => state === "intended" || state === "unknown") === true ||
   execution?.commit?.syncs?.at(-1)?.isAnswered === false;
 
-const callOf = (object: ObjectRef, body: JsonObject): Call => ({
+const buildStopCall = (object: ObjectRef, body: JsonObject): Call => ({
   method: "PATCH",
   path: pathOf(object),
   query: { fieldManager, fieldValidation: "Strict" },
@@ -86,9 +86,9 @@ const callOf = (object: ObjectRef, body: JsonObject): Call => ({
 /** Uses the rights that started the sync. They outlast the requester's membership and sign-in. */
 async function clusterAs(deps: Deps, request: Request, { cluster }: ObjectRef): Promise<Cluster | Refusal> {
   const stored = request.execution?.as;
-  const person = stored ?? (await requesterOf(deps, request));
+  const person = stored ?? (await lookUpRequester(deps, request));
   if (isRefusal(person)) return person;
   const another = stored === undefined ? checkSamePerson(request.requester, person) : null;
   const verb = request.execution?.commit === undefined ? request.plan.verb : "sync";
-  return another ?? clusterOf(clustersAs(deps.clusters, person, verb), cluster);
+  return another ?? requireCluster(clustersAs(deps.clusters, person, verb), cluster);
 }

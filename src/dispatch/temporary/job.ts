@@ -3,7 +3,7 @@
 import type { Job } from "../../core/ports/stored-jobs.ts";
 import type { TemporaryChange } from "../../core/records/temporary-change.ts";
 import type { Deps } from "../deps.ts";
-import { firstOf } from "../hooks.ts";
+import { firstResult } from "../hooks.ts";
 import { endEarly } from "./record.ts";
 import { undoTemporaryChange, watchTemporaryChange } from "./undo.ts";
 
@@ -34,7 +34,7 @@ export async function advanceTemporaryChange(
 
 function watch(deps: Deps, temporary: TemporaryChange): Promise<void> {
   return (
-    firstOf(deps, (feature) => feature.temporaryChanges?.watch?.(deps, temporary)) ??
+    firstResult(deps, (feature) => feature.temporaryChanges?.watch?.(deps, temporary)) ??
     watchTemporaryChange(deps, temporary)
   );
 }

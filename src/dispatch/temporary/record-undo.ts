@@ -24,14 +24,14 @@ export async function recordIntent(deps: Deps, temporary: TemporaryChange): Prom
   await whileOpen(deps, temporary, async (now, tx) => {
     if (now.isUndoing) return;
     await tx.temporaryChanges.put({ ...now, isUndoing: true });
-    const says = `${now.ending?.why} The bot sets ${fieldText(now)} back to ${beforeText(now)}.`;
-    await appendAudit(tx, eventOf("undo.intended", now, says), deps.channels.audit);
+    const message = `${now.ending?.why} The bot sets ${fieldText(now)} back to ${beforeText(now)}.`;
+    await appendAudit(tx, buildEvent("undo.intended", now, message), deps.channels.audit);
   });
   return { ...temporary, isUndoing: true };
 }
 
 export function recordOutcome(deps: Deps, temporary: TemporaryChange, kind: TemporaryChangeOutcome): Promise<void> {
-  const says = {
+  const message = {
     undone:
       temporary.canary !== undefined
         ? `The weights are back at ${beforeText(temporary)}.`
@@ -43,12 +43,16 @@ export function recordOutcome(deps: Deps, temporary: TemporaryChange, kind: Temp
   }[kind];
   return whileOpen(deps, temporary, async (now, tx) => {
     if (isOvertaken(temporary, now)) return;
-    const ended = { ...now, outcome: { kind, at: deps.clock.now(), says } };
+    const ended = { ...now, outcome: { kind, at: deps.clock.now(), says: message } };
     await tx.temporaryChanges.put(ended);
-    await appendAudit(tx, eventOf(kind === "kept" ? "canary.passed" : "undo.ended", now, says), deps.channels.audit);
+    await appendAudit(
+      tx,
+      buildEvent(kind === "kept" ? "canary.passed" : "undo.ended", now, message),
+      deps.channels.audit,
+    );
     await onTemporaryChange(deps, tx, ended);
     if (now.canary !== undefined && now.trouble === null) return;
-    await notify(deps, tx, now, notice("undo", [`${now.title} (${now.id}). ${says}`]));
+    await notify(deps, tx, now, notice("undo", [`${now.title} (${now.id}). ${message}`]));
   });
 }
 
@@ -69,7 +73,7 @@ export function recordUndoProblem(deps: Deps, temporary: TemporaryChange, why: s
     const troubled = { ...now, trouble: { at, says: why } };
     await tx.temporaryChanges.put(troubled);
     await onTemporaryChange(deps, tx, troubled);
-    await appendAudit(tx, { ...eventOf("undo.delayed", now, why), outcome: "failed" }, deps.channels.audit);
+    await appendAudit(tx, { ...buildEvent("undo.delayed", now, why), outcome: "failed" }, deps.channels.audit);
     const byHand = `To do it by hand, set ${fieldText(now)} to ${beforeText(now)}.`;
     await notify(
       deps,
@@ -91,28 +95,28 @@ function whileOpen(
   });
 }
 
-function eventOf(
+function buildEvent(
   code: `undo.${"intended" | "ended" | "delayed"}` | "canary.passed",
   { id, object, drill }: TemporaryChange,
-  says: string,
+  message: string,
 ) {
   const details = {
     object: fullName(object),
-    says,
+    says: message,
     ...(code === "canary.passed" ? {} : { isDrill: drill !== undefined }),
   };
   return { ...plainEvent(code, { actor: null, details }), request: id };
 }
 
 /** The approvers and the requester are notified of a failing undo, and of its end. */
-async function notify(deps: Deps, tx: Tx, temporary: TemporaryChange, said: Message): Promise<void> {
+async function notify(deps: Deps, tx: Tx, temporary: TemporaryChange, message: Message): Promise<void> {
   let isPosted = false;
   for (const feature of deps.features)
-    isPosted ||= (await feature.temporaryChanges?.notify?.(deps, tx, temporary, said)) ?? false;
+    isPosted ||= (await feature.temporaryChanges?.notify?.(deps, tx, temporary, message)) ?? false;
   const alarmed = temporary.trouble === null ? [] : [deps.channels.approvals, temporary.as.person.account.userId];
   for (const to of new Set([...alarmed, ...(isPosted ? [] : [temporary.channelId])]))
     await tx.outbox.put({
-      ...postTo(to, `undo:${temporary.id}:${deps.clock.now()}:${to}`, said),
+      ...postTo(to, `undo:${temporary.id}:${deps.clock.now()}:${to}`, message),
       request: temporary.id,
     });
 }

@@ -2,13 +2,13 @@
 
 import type { RequestId } from "../../core/ids.ts";
 import { fullName, type ObjectRef } from "../../core/kube/kube.ts";
-import { roleOf } from "../../core/kube/role.ts";
+import { roleForVerb } from "../../core/kube/role.ts";
 import type { Person } from "../../core/person.ts";
 import type { RowReads } from "../../core/ports/rows.ts";
 import type { Tx } from "../../core/ports/store.ts";
 import type { Job } from "../../core/ports/stored-jobs.ts";
 import type { TemporaryThing } from "../../core/records/access.ts";
-import { commitIn } from "../../core/records/git.ts";
+import { findCommit } from "../../core/records/git.ts";
 import { objectChanges } from "../../core/records/plan.ts";
 import { isOver, type Request, type StepRecord } from "../../core/records/request.ts";
 import type { TemporaryChange } from "../../core/records/temporary-change.ts";
@@ -59,7 +59,7 @@ export async function storeTemporaryChange(
   if (end === undefined) return null;
   const [change] = objectChanges(plan.changes);
   if (change === undefined || change !== plan.changes[0]) throw new Error(`${id} must change an object first`);
-  const { object, call, role = roleOf(plan.verb) } = change;
+  const { object, call, role = roleForVerb(plan.verb) } = change;
   const taken = await checkNoTemporaryChange(tx.temporaryChanges, object, id);
   if (taken !== null) return taken;
   const now = deps.clock.now();
@@ -67,7 +67,7 @@ export async function storeTemporaryChange(
     ...end,
     id,
     // People must not read that the rest of the plan was undone.
-    title: commitIn(plan.changes) === undefined ? title : `Suspend ${object.name} until Git has the change`,
+    title: findCommit(plan.changes) === undefined ? title : `Suspend ${object.name} until Git has the change`,
     object,
     call,
     channelId: askedIn.channelId,
@@ -101,7 +101,7 @@ export async function syncTemporaryChange(deps: Deps, tx: Tx, request: Request):
   if (temporary === null) return;
   const write = writes[request.execution?.steps.findLast(({ index }) => index === 0)?.state ?? "not-started"];
   // An app that is resumed before it has the commit would undo the rollback.
-  const isReplaced = request.state === "superseded" && commitIn(request.plan.changes) === undefined;
+  const isReplaced = request.state === "superseded" && findCommit(request.plan.changes) === undefined;
   // A canary runs only as long as its request.
   const isCutShort = isReplaced || (isOver(request) && (write !== "made" || temporary.canary !== undefined));
   if (isCutShort) return endEarly(deps, tx, { ...temporary, write }, "Its request did not finish.");

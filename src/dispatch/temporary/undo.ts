@@ -6,8 +6,8 @@ import type { KubeObject } from "../../core/kube/kube.ts";
 import type { Cluster, WriteOutcome } from "../../core/ports/clusters.ts";
 import type { TemporaryChange, TemporaryChangeOutcome } from "../../core/records/temporary-change.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
-import { clusterOf } from "../../kubernetes/live/live.ts";
-import { splitOf, splitPatch } from "../../kubernetes/routes.ts";
+import { requireCluster } from "../../kubernetes/live/live.ts";
+import { routeSplit, splitPatch } from "../../kubernetes/routes.ts";
 import type { Deps } from "../deps.ts";
 import { writeDeadlineMs } from "../execute/context.ts";
 import { fence } from "../execute/unknown-outcome.ts";
@@ -23,23 +23,23 @@ export async function readTemporaryTarget(
   { clusters }: Deps,
   { as, object }: TemporaryChange,
 ): Promise<LiveTarget | Refusal> {
-  const cluster = clusterOf(clusters.as({ kind: "person", ...as }), object.cluster);
+  const cluster = requireCluster(clusters.as({ kind: "person", ...as }), object.cluster);
   if (isRefusal(cluster)) return cluster;
   const live = await cluster.readToWrite(object);
   if (isRefusal(live)) return live;
   return { cluster, live: textAt(live, "metadata", "uid") === object.uid ? live : null };
 }
 
-export const holds = (live: KubeObject, { field, canary }: TemporaryChange, value: Json): boolean =>
-  canonicalJson(canary === undefined ? (at(live, ...field) ?? null) : splitOf(live, canary.to)) ===
+export const hasValue = (live: KubeObject, { field, canary }: TemporaryChange, value: Json): boolean =>
+  canonicalJson(canary === undefined ? (at(live, ...field) ?? null) : routeSplit(live, canary.to)) ===
   canonicalJson(value);
 
 /** Returns null while the change is still in place. */
-export function outcomeOf(temporary: TemporaryChange, live: KubeObject | null): TemporaryChangeOutcome | null {
+export function undoOutcome(temporary: TemporaryChange, live: KubeObject | null): TemporaryChangeOutcome | null {
   if (live === null) return "gone";
-  if (holds(live, temporary, temporary.during)) return null;
-  if (temporary.course?.next && holds(live, temporary, temporary.course.next)) return null;
-  if (!holds(live, temporary, temporary.before)) return "changed";
+  if (hasValue(live, temporary, temporary.during)) return null;
+  if (temporary.course?.next && hasValue(live, temporary, temporary.course.next)) return null;
+  if (!hasValue(live, temporary, temporary.before)) return "changed";
   if (temporary.isUndoing) return "undone";
   return temporary.write === "made" ? "changed" : "never-made";
 }
@@ -48,12 +48,12 @@ export function outcomeOf(temporary: TemporaryChange, live: KubeObject | null): 
 export async function watchTemporaryChange(deps: Deps, temporary: TemporaryChange): Promise<void> {
   if (temporary.write !== "made") return;
   const seen = await readTemporaryTarget(deps, temporary);
-  const outcome = isRefusal(seen) ? null : outcomeOf(temporary, seen.live);
+  const outcome = isRefusal(seen) ? null : undoOutcome(temporary, seen.live);
   if (outcome !== null) await recordOutcome(deps, temporary, outcome);
 }
 
 export async function undoTemporaryChange(deps: Deps, temporary: TemporaryChange): Promise<void> {
-  const end = temporary.write === "none" && !temporary.isUndoing ? "never-made" : await putBack(deps, temporary);
+  const end = temporary.write === "none" && !temporary.isUndoing ? "never-made" : await restoreField(deps, temporary);
   await (typeof end === "string"
     ? recordOutcome(deps, temporary, end)
     : recordUndoProblem(deps, temporary, end.message));
@@ -63,7 +63,7 @@ export async function undoTemporaryChange(deps: Deps, temporary: TemporaryChange
 const maxRounds = 5;
 
 /** Each write is guarded by the version that was just read, and the next round reads it back. */
-async function putBack(
+async function restoreField(
   deps: Deps,
   stored: TemporaryChange,
 ): Promise<TemporaryChangeOutcome | Pick<Refusal, "message">> {
@@ -73,7 +73,7 @@ async function putBack(
     if (isRefusal(seen)) return seen;
     const { cluster, live: fresh } = seen;
     if (fresh === null) return "gone";
-    const outcome = outcomeOf(temporary, fresh);
+    const outcome = undoOutcome(temporary, fresh);
     if (outcome !== null && outcome !== "never-made") return outcome;
     if (outcome === null) temporary = await recordIntent(deps, temporary);
     // The change may still be in flight. Bumping the object's version makes it fail.

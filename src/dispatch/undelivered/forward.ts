@@ -9,11 +9,11 @@ import { channelOf } from "../../core/records/incident.ts";
 import { isOngoing } from "../../core/records/incident-status.ts";
 import type { OutboxRow } from "../../core/records/outbox.ts";
 import { approvingUsers, type Request } from "../../core/records/request.ts";
+import { isFirst } from "../dedupe.ts";
 import type { Deps } from "../deps.ts";
-import { isFirst } from "../once.ts";
 import { requestOfCard } from "../request/card-key.ts";
 
-export interface Dropped {
+export interface DroppedMessage {
   readonly row: OutboxRow;
   readonly reason: string;
   /** The incident in whose channel it was to be posted. */
@@ -23,33 +23,33 @@ export interface Dropped {
 const isDirect = (channelId: string): boolean => /^[UWD]/.test(channelId);
 
 /** Copies keep the row's request, so the outbox's guard hides a private one from outsiders. Throws `TryLater`. */
-export async function forward(deps: Deps, tx: Tx, dropped: Dropped): Promise<void> {
+export async function forward(deps: Deps, tx: Tx, dropped: DroppedMessage): Promise<void> {
   const { row, incident } = dropped;
   const { key, living, to, request, lane } = row;
   // The audit log already holds an audit line, and a direct message is only for its recipient.
   if (lane === "audit" || isDirect(to.channelId)) return;
   // An incident posts these in each new channel by itself, and `incident show` has them.
   if (/^(?:summary|checklist):/.test(key)) return;
-  const newChannel = newChannelOf(dropped);
+  const newChannel = findNewChannel(dropped);
   if (newChannel !== null && incident?.isPrivate === true && requestOfCard(key) !== null) return;
   if (!(await isFirst(tx, `undelivered:${row.id}:${row.createdAt}`, deps.clock))) return;
-  const copy = (channelId: string, name: string, said: Message) =>
+  const copy = (channelId: string, name: string, message: Message) =>
     tx.outbox.put({
       key: `${name}:${channelId}:${key}`,
       living,
       to: { channelId, thread: null },
-      message: said,
+      message,
       request,
       lane,
     });
   if (newChannel !== null) return copy(newChannel, "moved", withoutCardButtons(row.message));
   const stored = request === null ? null : await tx.requests.get(request);
-  for (const userId of new Set(recipientsOf(dropped, stored)))
+  for (const userId of new Set(findRecipients(dropped, stored)))
     await copy(userId, "undelivered", withReason(dropped, stored));
 }
 
 /** null where the incident has not moved on from the row's channel. */
-function newChannelOf({ row, incident }: Dropped): string | null {
+function findNewChannel({ row, incident }: DroppedMessage): string | null {
   if (incident === null || !isOngoing(incident) || row.to.ephemeralTo !== undefined) return null;
   if (!incident.formerChannels.includes(row.to.channelId)) return null;
   const newChannel = channelOf(incident);
@@ -57,7 +57,7 @@ function newChannelOf({ row, incident }: Dropped): string | null {
   return newChannel;
 }
 
-function recipientsOf({ row, incident }: Dropped, request: Request | null): readonly string[] {
+function findRecipients({ row, incident }: DroppedMessage, request: Request | null): readonly string[] {
   if (row.to.ephemeralTo !== undefined) return [row.to.ephemeralTo];
   if (request !== null) {
     const all = [request.requester.userId, ...(row.notifyApprovers === true ? approvingUsers(request) : [])];
@@ -69,7 +69,7 @@ function recipientsOf({ row, incident }: Dropped, request: Request | null): read
   return [roles.lead?.userId ?? "", ...people].filter((userId) => people.includes(userId)).slice(0, 1);
 }
 
-function withReason({ row, reason, incident }: Dropped, request: Request | null): Message {
+function withReason({ row, reason, incident }: DroppedMessage, request: Request | null): Message {
   const isUnposted = request?.state === "planned" && requestOfCard(row.key) !== null;
   const hint: Text = isUnposted
     ? [" Nobody can approve it. Request it again once that is fixed, after ", code(`/ops cancel ${request.id}`)]
@@ -90,16 +90,16 @@ function withReason({ row, reason, incident }: Dropped, request: Request | null)
       parts: [why, { kind: "text", text: [row.message.summary] }],
       attachments: [],
     };
-  const said = withoutCardButtons(row.message);
-  return { ...said, parts: [why, ...said.parts], attachments: row.living ? [] : said.attachments };
+  const copy = withoutCardButtons(row.message);
+  return { ...copy, parts: [why, ...copy.parts], attachments: row.living ? [] : copy.attachments };
 }
 
 /** Votes count only on the card itself. */
-function withoutCardButtons(said: Message): Message {
-  const parts = said.parts.flatMap((part): readonly Part[] =>
+function withoutCardButtons(message: Message): Message {
+  const parts = message.parts.flatMap((part): readonly Part[] =>
     part.kind === "list"
       ? [part]
       : keepButtons([part], ({ action }) => action === "run-command" || action === "show-request"),
   );
-  return { ...said, parts };
+  return { ...message, parts };
 }

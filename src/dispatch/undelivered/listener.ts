@@ -13,8 +13,8 @@ import {
 } from "../../core/records/outbox.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { hourMs } from "../../core/time/duration.ts";
+import { isFirst } from "../dedupe.ts";
 import type { Deps } from "../deps.ts";
-import { isFirst } from "../once.ts";
 import { storeWithCard } from "../request/direct-cards.ts";
 import { forward } from "./forward.ts";
 

@@ -2,7 +2,7 @@
 
 import { parseRequestId, type RequestId } from "../../core/ids.ts";
 import type { Message } from "../../core/messages/message.ts";
-import { mapVoteValues, voteValuesOf } from "../../core/messages/vote-buttons.ts";
+import { mapVoteValues, voteButtonValues } from "../../core/messages/vote-buttons.ts";
 import type { CardOrigin } from "../../core/ports/surface.ts";
 import { summaryKey } from "../../core/records/incident.ts";
 import type { Request } from "../../core/records/request.ts";
@@ -34,7 +34,7 @@ export async function isOwnCard({ store }: Deps, request: Request, card: CardOri
   return key === cardKey(request) || request.directTo.some((userId) => key === directKey(cardKey(request), userId));
 }
 
-interface Pressed {
+interface ButtonPress {
   readonly userId: string;
   readonly token: string;
   readonly card: CardOrigin;
@@ -44,7 +44,11 @@ interface Pressed {
 const recordedWithinMs = [0, 100, 300, 600];
 
 /** Whether the bot itself showed this request there. A message must be on record; a private view must carry the token. */
-export async function isOwnButton(deps: Deps, request: Request, { userId, token, card }: Pressed): Promise<boolean> {
+export async function isOwnButton(
+  deps: Deps,
+  request: Request,
+  { userId, token, card }: ButtonPress,
+): Promise<boolean> {
   if (card.isPrivate === true) return isButtonToken(token, request, userId);
   for (const waitMs of recordedWithinMs) {
     if (waitMs > 0) await deps.clock.wait(waitMs);
@@ -93,7 +97,7 @@ export async function recordAnswer(
 
 /** Gives each vote button of an answer this person's token. The surface takes it out again if the answer is to stay. */
 export async function withButtonTokens({ store }: Deps, message: Message, userId: string): Promise<Message> {
-  const values = voteValuesOf(message);
+  const values = voteButtonValues(message);
   if (values.length === 0) return message;
   const tokens = new Map<string, string>();
   for (const value of values) {

@@ -2,10 +2,10 @@
 
 import { unreadable } from "../../approvals/lifecycle/unreadable.ts";
 import { matchedRisks } from "../../approvals/policy/matched-risks.ts";
-import { examplesOf } from "../../approvals/policy/reason.ts";
+import { formatExamples } from "../../approvals/policy/reason.ts";
 import { checkVote } from "../../approvals/quorum/may-vote.ts";
 import { stepUpFor } from "../../approvals/quorum/step-up.ts";
-import { sentence, stateOf } from "../../changes/render/request.ts";
+import { formatState, sentence } from "../../changes/render/request.ts";
 import type { RequestId } from "../../core/ids.ts";
 import { code, type Message, message, person } from "../../core/messages/message.ts";
 import type { Person } from "../../core/person.ts";
@@ -16,10 +16,10 @@ import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { appendAudit } from "../append-audit.ts";
 import { plainEvent, requestEvent } from "../audit-events.ts";
 import { lookUpVoters } from "../decide/voters.ts";
+import { checkFirstDelivery } from "../dedupe.ts";
 import type { Deps, PendingStepUp } from "../deps.ts";
 import type { DiagnoseAs } from "../lookups/finding-for-voter.ts";
 import { formContext } from "../lookups/for-form.ts";
-import { checkFirstDelivery } from "../once.ts";
 import { belongsTo, privateRefusal } from "../privacy/messages.ts";
 import { directKey } from "../privacy/private-cards.ts";
 import { Visibility } from "../privacy/visibility.ts";
@@ -88,7 +88,7 @@ async function checkMayOpenVote(deps: Deps, wanted: Wanted): Promise<Refusal | n
   if (request.state !== "pending" && request.state !== "approved") {
     return refuse(
       "request-over",
-      `Votes on ${request.id} no longer count: it ${stateOf(request)}.`,
+      `Votes on ${request.id} no longer count: it ${formatState(request)}.`,
       `See how it stands: \`/ops request ${request.id}\``,
     );
   }
@@ -110,7 +110,7 @@ async function checkMayOpenVote(deps: Deps, wanted: Wanted): Promise<Refusal | n
 
 /** A forged message collects no votes, and nobody votes on a request whose card the others can't see. */
 async function checkAwayFromCard(deps: Deps, { voter, request, token, card }: Wanted): Promise<Refusal | null> {
-  if (!(await isOwnButton(deps, request, { userId: voter.account.userId, token, card }))) return forged(request.id);
+  if (!(await isOwnButton(deps, request, { userId: voter.account.userId, token, card }))) return isForged(request.id);
   if (request.card.ts === null) return notPosted(request);
   if (request.incident === undefined) return null;
   // The button may be older than the incident's privacy, or than the person's removal from it.
@@ -139,14 +139,14 @@ async function isStillPosted(
 
 /** The value names no stored request. It is still recorded, since somebody forged it. */
 async function forgery(deps: Deps, voter: Person, value: string, channel: string): Promise<Refusal> {
-  const refusal = forged(value);
+  const refusal = isForged(value);
   const details = { refusal: refusal.code, says: refusal.message };
   const event = plainEvent("vote.refused", { actor: voter, channel, outcome: "refused", details });
   await deps.store.transact((tx) => appendAudit(tx, event, deps.channels.audit));
   return refusal;
 }
 
-function forged(value: string): Refusal {
+function isForged(value: string): Refusal {
   return refuse(
     "forged-vote",
     `This message is not the bot's own card of a request (${value.slice(0, 40)}).`,
@@ -158,7 +158,7 @@ function reasonHint(request: Request, choice: "approve" | "deny"): string {
   if (choice === "deny") return "Why not? The requester sees this.";
   const rule = request.requirement?.reasonToApprove;
   if (rule?.kind !== "pattern") return "Why is this change right?";
-  return `For example: ${examplesOf(rule)}`;
+  return `For example: ${formatExamples(rule)}`;
 }
 
 /**
@@ -174,14 +174,14 @@ export async function vote(deps: Deps, voter: Person, input: VoteInput, proof?: 
   if (isRefusal(voted)) {
     await recordRefused(deps, request, voter, voted, origin.channelId);
     if (voted.code !== "step-up-required" || proof !== undefined) return { kind: "refusal", refusal: voted };
-    return signInOffered(deps, { voter, request, input, demands: await demandsOf(deps, request, voter) });
+    return signInOffered(deps, { voter, request, input, demands: await stepUpDemands(deps, request, voter) });
   }
   // Tell the voter if their denial does not end the request.
   const closesForm = choice === "approve" || voted.state === "denied";
   return { kind: "message", message: thanks(voted, choice), audience: "asker", closesForm };
 }
 
-async function demandsOf({ people, clock }: Deps, request: Request, voter: Person): Promise<StepUp | null> {
+async function stepUpDemands({ people, clock }: Deps, request: Request, voter: Person): Promise<StepUp | null> {
   const { eligibilities } = await lookUpVoters(people, request, voter.account.userId);
   return stepUpFor(request, { human: voter.human, assurance: voter.assurance, at: clock.now() }, eligibilities);
 }
@@ -239,12 +239,12 @@ async function cast(deps: Deps, { voter, request, input, proof }: VoteAttempt): 
 }
 
 export function thanks(request: Request, choice: "approve" | "deny"): Message {
-  const says = afterVote(request, choice);
+  const text = afterVote(request, choice);
   return message(`Your ${choice === "approve" ? "approval" : "denial"} of ${request.id} is recorded.`, [
     {
       kind: "text",
       icon: choice === "approve" ? "ok" : "stop",
-      text: [`Your ${choice === "approve" ? "approval" : "denial"} of `, code(request.id), ` is recorded. ${says}`],
+      text: [`Your ${choice === "approve" ? "approval" : "denial"} of `, code(request.id), ` is recorded. ${text}`],
     },
   ]);
 }

@@ -15,43 +15,43 @@ import { isRefusal } from "../../core/refusal.ts";
 import { dayMs } from "../../core/time/duration.ts";
 import { appendAudit } from "../../dispatch/append-audit.ts";
 import { plainEvent } from "../../dispatch/audit-events.ts";
-import { requesterOf } from "../../dispatch/decide/requester.ts";
+import { lookUpRequester } from "../../dispatch/decide/requester.ts";
 import type { Deps } from "../../dispatch/deps.ts";
 import type { CommandDeps } from "../../dispatch/handling.ts";
 import { checkNotOwnAccess } from "../access/model/may-review.ts";
 import { gatherAccess } from "./model/gather.ts";
 import { accessReviewMessage, formatAccessReviewSummary } from "./render.ts";
 import { advanceRevocation } from "./revoke.ts";
-import { accessReviewIdOf, decideItem, endAccessReview, storeAccessReview, storedAccessReview } from "./stored.ts";
+import { decideItem, endAccessReview, reviewIdForItem, storeAccessReview, storedAccessReview } from "./stored.ts";
 
 /** How long after the deadline it waits for revocations. */
 const graceMs = dayMs;
 const retryMs = 60_000;
 
 export async function advanceAccessReview(
-  handling: CommandDeps,
+  commandDeps: CommandDeps,
   job: Job,
 ): Promise<undefined | { readonly againAt: number }> {
-  const { deps } = handling;
+  const { deps } = commandDeps;
   const [id = "", answeredAt] = jobIdParts(job.id);
   const review = await storedAccessReview(deps.store);
-  if (review?.id !== accessReviewIdOf(id) || review.state === "over") return undefined;
+  if (review?.id !== reviewIdForItem(id) || review.state === "over") return undefined;
   const now = deps.clock.now();
   if (deps.checkChangesAllowed() !== null) return { againAt: now + retryMs };
-  if (answeredAt !== undefined) return advanceRevocation(handling, review, { id, at: Number(answeredAt) });
+  if (answeredAt !== undefined) return advanceRevocation(commandDeps, review, { id, at: Number(answeredAt) });
   if (review.state === "gathering") {
-    await gather(handling, review);
+    await gather(commandDeps, review);
     return { againAt: now };
   }
   if (now < review.until) return { againAt: await remind(deps, review, now) };
-  if (review.state === "open") await step(deps, review, (tx, current) => close(deps, tx, current));
+  if (review.state === "open") await advanceReview(deps, review, (tx, current) => close(deps, tx, current));
   else if (now >= (review.closedAt ?? 0) + graceMs)
-    await step(deps, review, (tx, current) => endAccessReview(deps, tx, current, null));
+    await advanceReview(deps, review, (tx, current) => endAccessReview(deps, tx, current, null));
   return { againAt: (review.closedAt ?? now) + graceMs };
 }
 
 /** Does nothing if the review has moved on since it was read. */
-async function step(
+async function advanceReview(
   deps: Deps,
   seen: AccessReview,
   work: (tx: Tx, current: AccessReview) => Promise<void>,
@@ -66,7 +66,7 @@ async function step(
 
 /** This completes the approved request, so it reads with the requester's rights. */
 async function gather({ deps, portsFor }: CommandDeps, review: AccessReview): Promise<void> {
-  const person = await requesterOf(deps, { requester: review.by });
+  const person = await lookUpRequester(deps, { requester: review.by });
   const read = isRefusal(person)
     ? { found: [], gaps: [person.message] }
     : await gatherAccess({ person, ports: portsFor(person, { kind: "read", name: "access review" }) }, review);
@@ -87,7 +87,7 @@ async function gather({ deps, portsFor }: CommandDeps, review: AccessReview): Pr
     gaps,
     says: `${formatAccessReviewSummary(open)} ${formatUnansweredRule(open)}`,
   };
-  await step(deps, review, async (tx) => {
+  await advanceReview(deps, review, async (tx) => {
     const event = plainEvent("campaign.started", {
       actor: isRefusal(person) ? null : person,
       outcome: gaps.length > 0 ? "failed" : "ok",
@@ -107,16 +107,16 @@ async function remind(deps: Deps, review: AccessReview, now: number): Promise<nu
   const members = await deps.people.members(review.reviewers);
   if (isRefusal(members)) return now + retryMs;
   const people = await Promise.all(members.map(({ userId }) => deps.people.person(userId)));
-  await step(deps, review, async (tx, current) => {
+  await advanceReview(deps, review, async (tx, current) => {
     for (const person of people) {
       if (isRefusal(person)) continue;
       const { length } = current.items.filter(
-        (one) => needsAnswer(one) && checkNotOwnAccess(one, person, deps.clusterNamesOf)?.code !== "own-request",
+        (item) => needsAnswer(item) && checkNotOwnAccess(item, person, deps.clusterNamesOf)?.code !== "own-request",
       );
-      const says = `${remindedAt === 0 ? "Access" : "Reminder of access"} review ${id}: ${length} for you to answer.`;
+      const message = `${remindedAt === 0 ? "Access" : "Reminder of access"} review ${id}: ${length} for you to answer.`;
       const { userId } = person.account;
       if (length > 0)
-        await tx.outbox.put(postTo(userId, `campaign:${id}:${userId}:${now}`, accessReviewMessage(current, says)));
+        await tx.outbox.put(postTo(userId, `campaign:${id}:${userId}:${now}`, accessReviewMessage(current, message)));
     }
     await storeAccessReview(deps, tx, { ...current, remindedAt: now });
   });

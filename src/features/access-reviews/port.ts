@@ -5,7 +5,7 @@ import type { Store, Tx } from "../../core/ports/store.ts";
 import { type AccessReview, needsAnswer } from "../../core/records/access-review.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import type { Deps } from "../../dispatch/deps.ts";
-import { entryOf } from "../../dispatch/execute/setting-entry.ts";
+import { findEntry } from "../../dispatch/execute/setting-entry.ts";
 import { checkIsAccessReviewer, checkNotOwnAccess } from "../access/model/may-review.ts";
 import type { AccessReviews } from "./model/port.ts";
 import { decideItem, endAccessReview, storeAccessReview, storedAccessReview, withItem } from "./stored.ts";
@@ -17,7 +17,7 @@ export function accessReviewsPort(deps: Deps): AccessReviews {
     const done =
       deps.checkAuditWritable() ??
       (await deps.store.transact(async (tx) => {
-        const review = await running(tx);
+        const review = await requireRunningReview(tx);
         return isRefusal(review) ? review : work(tx, review);
       }));
     deps.nudge();
@@ -26,8 +26,8 @@ export function accessReviewsPort(deps: Deps): AccessReviews {
   return {
     async toReplace() {
       // Read first: if another review begins in between, these terms no longer match and nothing is replaced.
-      const terms = entryOf(await deps.store.settings.get("access-review"), "latest");
-      const review = await running(deps.store);
+      const terms = findEntry(await deps.store.settings.get("access-review"), "latest");
+      const review = await requireRunningReview(deps.store);
       return isRefusal(review)
         ? terms
         : refuse(
@@ -37,10 +37,10 @@ export function accessReviewsPort(deps: Deps): AccessReviews {
           );
     },
     async waitingFor(person) {
-      const review = await running(deps.store);
+      const review = await requireRunningReview(deps.store);
       if (isRefusal(review)) return review;
       const items = review.items.filter(
-        (one) => needsAnswer(one) && checkNotOwnAccess(one, person, deps.clusterNamesOf) === null,
+        (item) => needsAnswer(item) && checkNotOwnAccess(item, person, deps.clusterNamesOf) === null,
       );
       return checkIsAccessReviewer(review, person) ?? checkOpen(deps, review) ?? { campaign: review, items };
     },
@@ -70,8 +70,8 @@ export function accessReviewsPort(deps: Deps): AccessReviews {
         const isSaved =
           review.unanswered === "revoke" &&
           review.items.some(
-            (one) =>
-              one.state === "unanswered" && checkNotOwnAccess(one, by, deps.clusterNamesOf)?.code === "own-request",
+            (item) =>
+              item.state === "unanswered" && checkNotOwnAccess(item, by, deps.clusterNamesOf)?.code === "own-request",
           );
         if (isSaved)
           return refuse(
@@ -85,7 +85,7 @@ export function accessReviewsPort(deps: Deps): AccessReviews {
   };
 }
 
-async function running(from: Pick<Store, "settings">): Promise<AccessReview | Refusal> {
+async function requireRunningReview(from: Pick<Store, "settings">): Promise<AccessReview | Refusal> {
   const review = await storedAccessReview(from);
   if (review !== null && review.state !== "over") return review;
   return refuse(

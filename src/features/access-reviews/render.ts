@@ -14,7 +14,7 @@ export function formatAccessReviewSummary(review: AccessReview): string {
   return `Access review ${review.id} of ${formatAccessReviewScope(review)} ${stands}: ${counts.join(", ") || "no items"}.`;
 }
 
-export function accessReviewMessage(review: AccessReview, says = formatAccessReviewSummary(review)): Message {
+export function accessReviewMessage(review: AccessReview, text = formatAccessReviewSummary(review)): Message {
   const question: Part[] = [
     {
       kind: "text",
@@ -30,8 +30,8 @@ export function accessReviewMessage(review: AccessReview, says = formatAccessRev
       buttons: [{ action: "run-command", label: "Review", style: "primary", value: "access review" }],
     },
   ];
-  return message(says, [
-    { kind: "text", icon: "info", text: [says] },
+  return message(text, [
+    { kind: "text", icon: "info", text: [text] },
     ...notRead(review.gaps),
     ...(review.state === "open" ? question : []),
   ]);

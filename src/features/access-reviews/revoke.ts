@@ -21,14 +21,14 @@ import { unattendedIdentity } from "../../dispatch/decide/unattended.ts";
 import { replyAs } from "../../dispatch/handle.ts";
 import type { CommandDeps } from "../../dispatch/handling.ts";
 import { parse } from "../../dispatch/parse/parse.ts";
-import { clusterOf } from "../../kubernetes/live/live.ts";
+import { requireCluster } from "../../kubernetes/live/live.ts";
 import { bindingDigest } from "./model/gather.ts";
 import { recordItem, storeAccessReview, storedAccessReview, withItem } from "./stored.ts";
 import { deleteUnanswered, endUnanswered } from "./unanswered.ts";
 
 type Result = Pick<AccessReviewItem, "state" | "request" | "says">;
 
-interface Revoking {
+interface Revocation {
   readonly handling: CommandDeps;
   readonly campaign: AccessReview;
   readonly item: AccessReviewItem;
@@ -45,16 +45,17 @@ const transientCodes: readonly Refusal["code"][] = [
 ];
 
 export async function advanceRevocation(
-  handling: CommandDeps,
+  commandDeps: CommandDeps,
   review: AccessReview,
-  of: { readonly id: string; readonly at: number },
+  input: { readonly id: string; readonly at: number },
 ): Promise<undefined | { readonly againAt: number }> {
-  const { deps } = handling;
-  const isIt = (one: AccessReviewItem): boolean => one.id === of.id && one.answer?.at === of.at && isRevoking(one);
+  const { deps } = commandDeps;
+  const isIt = (one: AccessReviewItem): boolean =>
+    one.id === input.id && one.answer?.at === input.at && isRevoking(one);
   const item = review.items.find(isIt);
   if (item?.answer === undefined) return undefined;
   const { access, answer } = item;
-  const revoking = { handling, campaign: review, item, answer };
+  const revoking = { handling: commandDeps, campaign: review, item, answer };
   const next = {
     ...item,
     ...(await (access.kind === "grant" ? endGrant(revoking, access.id) : deleteBinding(revoking, access))),
@@ -64,12 +65,12 @@ export async function advanceRevocation(
       const current = await storedAccessReview(tx);
       if (current === null || !current.items.some(isIt)) return;
       await recordItem(tx, next);
-      const said = notice(next.state === "not revoked" ? "warn" : "info", [
+      const update = notice(next.state === "not revoked" ? "warn" : "info", [
         `${item.id} is ${isRevoking(next) ? "not revoked yet" : next.state}: ${visible(item.what)}. `,
         ...sentence(next.says ?? ""),
       ]);
       if (answer.by !== null)
-        await tx.outbox.put(postTo(answer.by.userId, `campaign:${of.id}:${of.at}:${next.state}`, said));
+        await tx.outbox.put(postTo(answer.by.userId, `campaign:${input.id}:${input.at}:${next.state}`, update));
       await storeAccessReview(deps, tx, withItem(current, next));
     });
     deps.nudge();
@@ -77,31 +78,31 @@ export async function advanceRevocation(
   return isRevoking(next) ? { againAt: deps.clock.now() + pollIntervalMs } : undefined;
 }
 
-const refused = ({ code, message, hint }: Refusal): Result =>
+const refusedResult = ({ code, message, hint }: Refusal): Result =>
   transientCodes.includes(code) ? pending : { state: "not revoked", says: `${message} ${hint}`.trim() };
 
-async function endGrant(revoking: Revoking, id: RequestId): Promise<Result> {
-  const state = async () => (await revoking.handling.deps.store.grants.get(id))?.state ?? "ended";
+async function endGrant(revocation: Revocation, id: RequestId): Promise<Result> {
+  const state = async () => (await revocation.handling.deps.store.grants.get(id))?.state ?? "ended";
   if ((await state()) === "active") {
-    const person = await revoker(revoking);
-    if (isRefusal(person)) return refused(person);
-    const refusal = await (revoking.answer.by === null
-      ? endUnanswered(revoking, person, id)
-      : type(revoking, person, `revoke ${id}`));
-    if (refusal !== null && refusal.code !== "grant-over") return refused(refusal);
+    const person = await findRevoker(revocation);
+    if (isRefusal(person)) return refusedResult(person);
+    const refusal = await (revocation.answer.by === null
+      ? endUnanswered(revocation, person, id)
+      : runRevokeCommand(revocation, person, `revoke ${id}`));
+    if (refusal !== null && refusal.code !== "grant-over") return refusedResult(refusal);
   }
   return (await state()) === "ended" ? { state: "revoked", says: "The grant has ended." } : pending;
 }
 
 async function deleteBinding(
-  revoking: Revoking,
+  revocation: Revocation,
   { object, content }: Extract<ReviewedAccess, { kind: "binding" }>,
 ): Promise<Result> {
   const {
     handling: { deps },
     item,
     answer,
-  } = revoking;
+  } = revocation;
   // This also finds a request whose process died before it could record it.
   const requested = async (): Promise<Request | null> => {
     if (item.request !== undefined) return deps.store.requests.get(item.request);
@@ -109,12 +110,12 @@ async function deleteBinding(
     return all.find((one) => one.invocation.verb === "delete" && (one.createdAt >= answer.at || !isOver(one))) ?? null;
   };
   const earlier = await requested();
-  if (earlier !== null || item.request !== undefined) return resultOf(earlier);
-  const person = await revoker(revoking);
-  if (isRefusal(person)) return refused(person);
-  const cluster = clusterOf(deps.clusters.as({ kind: "person", person, role: null }), object.cluster);
+  if (earlier !== null || item.request !== undefined) return requestResult(earlier);
+  const person = await findRevoker(revocation);
+  if (isRefusal(person)) return refusedResult(person);
+  const cluster = requireCluster(deps.clusters.as({ kind: "person", person, role: null }), object.cluster);
   const live = isRefusal(cluster) ? cluster : await cluster.read(object);
-  if (isRefusal(live)) return refused(live);
+  if (isRefusal(live)) return refusedResult(live);
   if (live === null) return { state: "revoked", says: "The binding is gone." };
   const command = `delete ${typedName(object)}`;
   if (bindingDigest(live) !== content)
@@ -126,27 +127,27 @@ async function deleteBinding(
   if (!/^[\w.:@-]+$/.test(object.name))
     return { state: "not revoked", says: "Its name can't be typed in a command. Delete it with kubectl." };
   const refusal = await (answer.by === null
-    ? deleteUnanswered(revoking, person, object)
-    : type(revoking, person, command));
-  return refusal === null ? resultOf(await requested()) : refused(refusal);
+    ? deleteUnanswered(revocation, person, object)
+    : runRevokeCommand(revocation, person, command));
+  return refusal === null ? requestResult(await requested()) : refusedResult(refusal);
 }
 
-function resultOf(request: Request | null): Result {
+function requestResult(request: Request | null): Result {
   if (request === null) return { state: "not revoked", says: "The bot found no request that deletes it." };
   const { id, state } = request;
   if (!isOver(request)) return { ...pending, request: id, says: `It waits for ${id}.` };
   return { state: state === "done" ? "revoked" : "not revoked", request: id, says: `${id} ended as ${state}.` };
 }
 
-async function revoker({ handling, campaign, item, answer }: Revoking): Promise<Person | Refusal> {
+async function findRevoker({ handling, campaign, item, answer }: Revocation): Promise<Person | Refusal> {
   if (answer.by === null && item.access.kind === "binding") return unattendedIdentity(handling.deps, campaign.by);
   const who = answer.by ?? campaign.by;
   const person = await handling.deps.people.person(who.userId);
   return isRefusal(person) ? person : (checkSamePerson(who, person) ?? person);
 }
 
-async function type(
-  { handling, campaign, item, answer }: Revoking,
+async function runRevokeCommand(
+  { handling, campaign, item, answer }: Revocation,
   person: Person,
   text: string,
 ): Promise<Refusal | null> {

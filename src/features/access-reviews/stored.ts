@@ -2,7 +2,7 @@
 
 import { noRequest } from "../../core/ids.ts";
 import type { Json, JsonObject } from "../../core/json/json.ts";
-import { type Person, refOf } from "../../core/person.ts";
+import { type Person, toPersonRef } from "../../core/person.ts";
 import type { Store, Tx } from "../../core/ports/store.ts";
 import {
   type AccessReview,
@@ -25,13 +25,14 @@ export async function storedAccessReview({ settings }: Pick<Store, "settings">):
   return (await settings.get("campaign")) as unknown as AccessReview | null;
 }
 
-const put = (tx: Tx, review: AccessReview): Promise<void> => tx.settings.set("campaign", review as unknown as Json);
+const storeReview = (tx: Tx, review: AccessReview): Promise<void> =>
+  tx.settings.set("campaign", review as unknown as Json);
 
 /** Runs in the transaction that stores the approved terms. */
 export async function beginAccessReview({ clock }: Deps, tx: Tx, request: Request, approved: Json): Promise<void> {
   const terms = approved as unknown as AccessReviewTerms;
   const from = clock.now();
-  await put(tx, {
+  await storeReview(tx, {
     ...terms,
     request: request.id,
     by: request.requester,
@@ -50,7 +51,7 @@ export const accessReviewRecords: ClusterRecordHooks = {
   async list({ store }, cluster) {
     const review = await storedAccessReview(store);
     if (review === null || review.state === "over" || (review.cluster ?? cluster) !== cluster) return [];
-    return [{ what: `its part of access review ${review.id}`, fate: "follows" }];
+    return [{ what: `its part of access review ${review.id}`, onRename: "follows" }];
   },
   async rename(_deps, tx, rename) {
     const review = await storedAccessReview(tx);
@@ -59,7 +60,11 @@ export const accessReviewRecords: ClusterRecordHooks = {
       if (access.kind === "grant") return { ...item, access };
       return { ...item, access: { ...access, object: { ...access.object, cluster: rename(access.object.cluster) } } };
     });
-    await put(tx, { ...review, items, ...(review.cluster !== undefined && { cluster: rename(review.cluster) }) });
+    await storeReview(tx, {
+      ...review,
+      items,
+      ...(review.cluster !== undefined && { cluster: rename(review.cluster) }),
+    });
   },
 };
 
@@ -73,22 +78,22 @@ export async function storeAccessReview(deps: Deps, tx: Tx, review: AccessReview
   const { state, items } = review;
   if (!items.some(isRevoking) && (state === "closing" || !items.some(needsAnswer)))
     return endAccessReview(deps, tx, review, null);
-  await put(tx, review);
+  await storeReview(tx, review);
   await show(tx, review);
 }
 
 export async function endAccessReview(deps: Deps, tx: Tx, review: AccessReview, actor: Person | null): Promise<void> {
   const over: AccessReview = { ...review, state: "over" };
   for (const item of over.items) await recordItem(tx, item);
-  const says = `${formatAccessReviewSummary(over)}${actor === null ? "" : ` ${actor.name} stopped it.`}`;
+  const message = `${formatAccessReviewSummary(over)}${actor === null ? "" : ` ${actor.name} stopped it.`}`;
   await appendAudit(
     tx,
-    plainEvent("campaign.ended", { actor, details: { campaign: over.id, says } }),
+    plainEvent("campaign.ended", { actor, details: { campaign: over.id, says: message } }),
     deps.channels.audit,
   );
   await show(tx, over);
-  await tx.outbox.put(postTo(over.by.userId, `campaign:${over.id}:end`, accessReviewMessage(over, says)));
-  await put(tx, { ...over, items: [] });
+  await tx.outbox.put(postTo(over.by.userId, `campaign:${over.id}:end`, accessReviewMessage(over, message)));
+  await storeReview(tx, { ...over, items: [] });
 }
 
 function show(tx: Tx, review: AccessReview): Promise<void> {
@@ -98,11 +103,11 @@ function show(tx: Tx, review: AccessReview): Promise<void> {
   });
 }
 
-export const accessReviewIdOf = (item: string): string => item.split("-", 2).join("-");
+export const reviewIdForItem = (item: string): string => item.split("-", 2).join("-");
 
-function detailsOf({ id, what, state, answer, request, says }: AccessReviewItem): JsonObject {
+function auditDetails({ id, what, state, answer, request, says }: AccessReviewItem): JsonObject {
   return redactJson({
-    campaign: accessReviewIdOf(id),
+    campaign: reviewIdForItem(id),
     item: id,
     what,
     state,
@@ -114,7 +119,7 @@ function detailsOf({ id, what, state, answer, request, says }: AccessReviewItem)
 
 export async function recordItem(tx: Tx, item: AccessReviewItem): Promise<void> {
   const outcome = item.state === "not revoked" ? "failed" : "ok";
-  await tx.audit.append(plainEvent("campaign.item", { actor: null, outcome, details: detailsOf(item) }));
+  await tx.audit.append(plainEvent("campaign.item", { actor: null, outcome, details: auditDetails(item) }));
 }
 
 /** `by` is null at the deadline. */
@@ -122,14 +127,20 @@ export async function decideItem(
   deps: Deps,
   tx: Tx,
   { id, what, access }: AccessReviewItem,
-  said: Omit<AccessReviewAnswer, "by"> & { readonly by: Person | null },
+  answer: Omit<AccessReviewAnswer, "by"> & { readonly by: Person | null },
 ): Promise<AccessReviewItem> {
   const at = deps.clock.now();
-  const state = said.choice === "keep" ? "kept" : "revocation not confirmed";
-  const item: AccessReviewItem = { id, what, access, state, answer: { ...said, by: said.by && refOf(said.by), at } };
+  const state = answer.choice === "keep" ? "kept" : "revocation not confirmed";
+  const item: AccessReviewItem = {
+    id,
+    what,
+    access,
+    state,
+    answer: { ...answer, by: answer.by && toPersonRef(answer.by), at },
+  };
   await appendAudit(
     tx,
-    plainEvent("campaign.decided", { actor: said.by, details: detailsOf(item) }),
+    plainEvent("campaign.decided", { actor: answer.by, details: auditDetails(item) }),
     deps.channels.audit,
   );
   if (isRevoking(item))

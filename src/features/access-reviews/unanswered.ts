@@ -9,30 +9,30 @@ import type { AccessReview, AccessReviewItem } from "../../core/records/access-r
 import { objectChanges } from "../../core/records/plan.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { decideNow } from "../../dispatch/decide/decide-now.ts";
-import { denied } from "../../dispatch/decide/denied.ts";
+import { refuseDenied } from "../../dispatch/decide/denied.ts";
 import { withIncidents } from "../../dispatch/decide/with-incidents.ts";
+import { isFirst } from "../../dispatch/dedupe.ts";
 import type { CommandDeps } from "../../dispatch/handling.ts";
-import { isFirst } from "../../dispatch/once.ts";
-import { questionAbout } from "../../dispatch/plan/question.ts";
+import { buildQuestion } from "../../dispatch/plan/question.ts";
 import { questionOfRead } from "../../dispatch/plan/read-question.ts";
 import { createRequest } from "../../dispatch/request/create.ts";
-import { clusterOf } from "../../kubernetes/live/live.ts";
+import { requireCluster } from "../../kubernetes/live/live.ts";
 import { checkMayEndGrant } from "../access/model/may-end.ts";
-import { isApproverOf } from "../access/port.ts";
+import { isRequestApprover } from "../access/port.ts";
 import { changeGrant } from "../access/store-grant.ts";
 import { invokeStep, planStep } from "../runbooks/plan-step.ts";
 
-interface Unanswered {
+interface UnansweredItem {
   readonly handling: CommandDeps;
   readonly campaign: AccessReview;
   readonly item: AccessReviewItem;
 }
 
-const reasonOf = ({ id }: AccessReviewItem): string => `access review ${id}: nobody answered in time`;
+const deletionReason = ({ id }: AccessReviewItem): string => `access review ${id}: nobody answered in time`;
 
 /** The bot ends it by itself, as it ends a grant that expires. */
 export async function endUnanswered(
-  { handling, campaign, item }: Unanswered,
+  { handling, campaign, item }: UnansweredItem,
   person: Person,
   id: RequestId,
 ): Promise<Refusal | null> {
@@ -45,11 +45,11 @@ export async function endUnanswered(
   if (isRefusal(found)) return found;
   const decision = await decideNow(deps, questionOfRead(deps.clusters, found.invoked, { person, now, dryRun: false }));
   if (isRefusal(decision)) return decision;
-  if (decision.kind === "deny") return denied(decision, command);
+  if (decision.kind === "deny") return refuseDenied(decision, command);
   const refusal = checkMayEndGrant(
     grant,
     "revoked",
-    { person, isApprover: await isApproverOf(deps, id, person) },
+    { person, isApprover: await isRequestApprover(deps, id, person) },
     deps.inForce().access,
   );
   // The original message names the holder, and the grant may be private.
@@ -59,18 +59,18 @@ export async function endUnanswered(
       message: `${person.name} may not end ${id}.`,
       hint: `An access admin can: \`/ops revoke ${id}\``,
     };
-  const ending = await changeGrant(deps, id, { kind: "end", how: "revoked", by: null, reason: reasonOf(item) });
+  const ending = await changeGrant(deps, id, { kind: "end", how: "revoked", by: null, reason: deletionReason(item) });
   return isRefusal(ending) && ending.code !== "already-so" ? ending : null;
 }
 
 /** `person` runs as the account. The votes for the review do not count for the deletion. */
 export async function deleteUnanswered(
-  { handling, campaign, item }: Unanswered,
+  { handling, campaign, item }: UnansweredItem,
   person: Person,
   binding: Locator,
 ): Promise<Refusal | null> {
   const { deps } = handling;
-  const [now, reason, { channelId }] = [deps.clock.now(), reasonOf(item), campaign];
+  const [now, reason, { channelId }] = [deps.clock.now(), deletionReason(item), campaign];
   const commandContext = { person, requestedAt: now, channelId, requestId: newRequestId(deps.random), reason };
   const command = { verb: "delete", typed: { target: exactName(binding) }, cluster: null, namespace: null };
   const found = await invokeStep(handling, command, commandContext);
@@ -80,18 +80,18 @@ export async function deleteUnanswered(
   const plan = await planStep(deps, found, { commandContext, digestKey });
   if (isRefusal(plan)) return plan;
   const { runsAs: _, ...requester } = person;
-  const cluster = clusterOf(handling.portsFor(requester, invoked.action).clusters, binding.cluster);
+  const cluster = requireCluster(handling.portsFor(requester, invoked.action).clusters, binding.cluster);
   if (isRefusal(cluster)) return cluster;
   for (const { call } of objectChanges(plan.changes)) {
     const lacking = await cluster.mayWrite(call);
     if (lacking !== null) return lacking;
   }
-  const about = await questionAbout(deps, invoked, plan, { person, now, dryRun: false, reason });
+  const about = await buildQuestion(deps, invoked, plan, { person, now, dryRun: false, reason });
   const question = await withIncidents(deps, about, undefined);
   if (isRefusal(question)) return question;
   const decision = await decideNow(deps, question);
   if (isRefusal(decision)) return decision;
-  if (decision.kind === "deny") return denied(decision, command);
+  if (decision.kind === "deny") return refuseDenied(decision, command);
   const deliveryKey = `campaign:${item.id}:unanswered`;
   const account = deps.inForce().schedules?.account ?? "";
   const asked = await createRequest(deps, {

@@ -14,17 +14,17 @@ export const grantRecords: ClusterRecordHooks = {
   list: async ({ store }, cluster) =>
     (await openGrants(store.grants))
       .filter((grant) => grant.state !== "planned" && clusterOfGrant(grant) === cluster)
-      .map(({ id }) => ({ what: `grant ${id}`, fate: "clean-up" })),
+      .map(({ id }) => ({ what: `grant ${id}`, onRename: "clean-up" })),
   async rename(_deps, tx, rename) {
     for (const grant of await openGrants(tx.grants)) {
-      const moved = renamed(grant, rename);
+      const moved = renameGrantCluster(grant, rename);
       if (moved !== null && !(await tx.grants.replace(moved, grant.revision)))
         throw new Error(`grant ${grant.id} changed within its own transaction`);
     }
   },
 };
 
-function renamed(grant: Grant, rename: Rename): Grant | null {
+function renameGrantCluster(grant: Grant, rename: Rename): Grant | null {
   const binding = grant.objects.at(-1);
   if (binding === undefined || rename(binding.cluster) === binding.cluster) return null;
   const cluster = rename(binding.cluster);

@@ -25,14 +25,14 @@ export async function endGrant(deps: Deps, job: Job): Promise<Again> {
   const grant = await deps.store.grants.get(job.request);
   if (grant === null || grant.state === "ended" || grant.state === "planned" || job.id !== endJob(grant).id)
     return undefined;
-  if (grant.state === "ending") return (await finishEnding(deps, grant)) ? undefined : later(deps, grant.ending);
+  if (grant.state === "ending") return (await finishEnding(deps, grant)) ? undefined : retryLater(deps, grant.ending);
   if (deps.clock.now() < (grant.endsAt ?? 0)) return { againAt: grant.endsAt ?? 0 };
-  if (await isBeingExtended(deps, grant)) return later(deps);
+  if (await isBeingExtended(deps, grant)) return retryLater(deps);
   const ending = await changeGrant(deps, grant.id, { kind: "end", how: "expired", by: null, reason: null });
-  return isRefusal(ending) ? later(deps) : undefined;
+  return isRefusal(ending) ? retryLater(deps) : undefined;
 }
 
-function later(deps: Deps, ending: Grant["ending"] = null): Again {
+function retryLater(deps: Deps, ending: Grant["ending"] = null): Again {
   const now = deps.clock.now();
   return { againAt: now + endRetryDelayMs(ending, now) };
 }
@@ -41,11 +41,11 @@ function later(deps: Deps, ending: Grant["ending"] = null): Again {
 async function finishEnding(deps: Deps, grant: Grant): Promise<boolean> {
   const removal = await removeGrant(deps, grant);
   if (removal.kind === "not-yet") {
-    deps.log.warn("a grant has not ended yet", { grant: grant.id, says: removal.says });
+    deps.log.warn("a grant has not ended yet", { grant: grant.id, says: removal.message });
     return false;
   }
   if (await wasRenamed(deps, grant)) return false;
-  const ended = await changeGrant(deps, grant.id, { kind: "gone", says: removal.says });
+  const ended = await changeGrant(deps, grant.id, { kind: "gone", message: removal.message });
   return !isRefusal(ended) || ended.code === "grant-over";
 }
 

@@ -20,11 +20,11 @@ export async function handOverKubeconfig(deps: Deps, id: RequestId, to: Person):
   if (locked !== null) return locked;
   const taken = await deps.store.transact((tx) => take(deps, tx, id, to));
   if (isRefusal(taken)) {
-    if (taken.code === "no-token") await recordLost(deps, id, { to, says: taken.message });
+    if (taken.code === "no-token") await recordLost(deps, id, { to, message: taken.message });
     return taken;
   }
   deps.nudge();
-  const { cluster, namespace } = locationOf(taken.grant);
+  const { cluster, namespace } = grantLocation(taken.grant);
   const kubeconfig = kubeconfigText({ grant: id, cluster, namespace, issued: taken.issued });
   return { fileName: `${cluster}-${id}.kubeconfig`, kubeconfig, expiresAt: taken.issued.expiresAt };
 }
@@ -51,9 +51,9 @@ async function take(
 async function recordLost(
   deps: Deps,
   id: RequestId,
-  lost: { readonly to: Person; readonly says: string },
+  lost: { readonly to: Person; readonly message: string },
 ): Promise<void> {
-  const { to, says } = lost;
+  const { to, message } = lost;
   await deps.store.transact(async (tx) => {
     const grant = await tx.grants.get(id);
     if (grant === null) return;
@@ -62,7 +62,7 @@ async function recordLost(
       where: grant.where,
       holder: grant.beneficiary.userId,
       until: grant.endsAt ?? 0,
-      says,
+      says: message,
     };
     const event = grantEvent(grant, { code: "grant.handed-over", by: to, outcome: "failed", details });
     await appendAudit(tx, event, deps.channels.audit);
@@ -79,7 +79,7 @@ function noToken({ id }: Grant): Refusal {
 }
 
 /** The grant's namespace is that of its binding. The first object is the service account. */
-function locationOf(grant: Grant): { readonly cluster: string; readonly namespace: string | null } {
+function grantLocation(grant: Grant): { readonly cluster: string; readonly namespace: string | null } {
   const binding = grant.objects.at(-1);
   return { cluster: binding?.cluster ?? "", namespace: binding?.namespace ?? null };
 }
@@ -88,13 +88,13 @@ function locationOf(grant: Grant): { readonly cluster: string; readonly namespac
  * Builds a kubeconfig for one cluster and one token. The output is JSON, which kubectl reads as YAML. The result
  * contains the token. Give it only to the grant's holder.
  */
-function kubeconfigText(of: {
+function kubeconfigText(input: {
   readonly grant: string;
   readonly cluster: string;
   readonly namespace: string | null;
   readonly issued: IssuedToken;
 }): string {
-  const { grant, cluster, namespace, issued } = of;
+  const { grant, cluster, namespace, issued } = input;
   const authority = issued.certificateAuthority;
   const ca =
     authority === null ? {} : { "certificate-authority-data": Buffer.from(authority, "utf8").toString("base64") };

@@ -1,6 +1,6 @@
 // The feature for temporary access: grants begin with an approved request, and end by themselves.
 
-import { membershipIn } from "../../core/records/membership.ts";
+import { findMembership } from "../../core/records/membership.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import type { Feature } from "../../dispatch/feature.ts";
 import { noSuchSystem } from "../../dispatch/plan/prepare.ts";
@@ -13,18 +13,18 @@ import { grantsPort } from "./port.ts";
 import { activateGrant, readActivation, syncGrantWithRequest } from "./sync-with-request.ts";
 import { watchAccess } from "./watch-access.ts";
 
-const idOf = ({ id }: { readonly id: string }): string => id;
+const jobGrantId = ({ id }: { readonly id: string }): string => id;
 
 export const accessFeature: Feature = {
   name: "access",
   // Built for each verb, because it holds the catalogue of roles that is in force.
-  ports: (handling) => () => ({ grants: grantsPort(handling) }),
+  ports: (commandDeps) => () => ({ grants: grantsPort(commandDeps) }),
   privatePorts: {
     grants: (grants, { one, some }) => ({
       ...grants,
-      get: async (id) => one(await grants.get(id), idOf),
-      list: async (filter) => some(await grants.list(filter), idOf),
-      temporary: async () => some(await grants.temporary(), idOf),
+      get: async (id) => one(await grants.get(id), jobGrantId),
+      list: async (filter) => some(await grants.list(filter), jobGrantId),
+      temporary: async () => some(await grants.temporary(), jobGrantId),
     }),
   },
   jobs: {
@@ -37,7 +37,7 @@ export const accessFeature: Feature = {
   onTransition: syncGrantWithRequest,
   beforeChange: makeTokenFirst,
   effect(deps, id, change) {
-    const membership = membershipIn(change);
+    const membership = findMembership(change);
     if (membership === null) return null;
     const target = deps.accessTargets.get(change.system);
     return target === null ? noSuchSystem(change.system) : membershipEffect(deps, target, { id, change: membership });

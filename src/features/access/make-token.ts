@@ -19,7 +19,7 @@ import { leaseMs } from "../../dispatch/execute/context.ts";
 import { checkMayWrite } from "../../dispatch/execute/may-write.ts";
 import type { NextChange } from "../../dispatch/feature.ts";
 import type { CutShort, ExecutionContext } from "../../dispatch/handling.ts";
-import { objectOf } from "../../dispatch/plan/token-right.ts";
+import { findTokenObject } from "../../dispatch/plan/token-right.ts";
 import { transition } from "../../dispatch/request/transition.ts";
 
 /** A stored token is reused if its expiry is this close to the wanted one, as after a short interruption. */
@@ -30,56 +30,56 @@ const nearMs = 5_000;
  * and never outlives the period that starts then. If a crash loses the token, nobody has seen it, so another is made.
  */
 export async function makeTokenFirst(
-  acting: ExecutionContext,
+  execution: ExecutionContext,
   request: Request,
   { index, holder, isResumed }: NextChange,
 ): Promise<null | CutShort> {
   const { plan } = request;
   if (plan.access?.credential !== "token" || index !== plan.changes.length - 1) return null;
-  const { deps } = acting;
+  const { deps } = execution;
   const grant = await deps.store.grants.get(plan.access.grant);
-  if (grant === null) return stopped(noSuchGrant(plan.access.grant));
+  if (grant === null) return cutShortBy(noSuchGrant(plan.access.grant));
   const waiting = await deps.store.grantTokens.expiresAt(request.id);
-  const lastsMs = lengthOf(plan, grant, deps.clock.now());
+  const lastsMs = tokenLifetimeMs(plan, grant, deps.clock.now());
   const isGood = waiting !== null && (isResumed || Math.abs(waiting - deps.clock.now() - lastsMs) <= nearMs);
   if (isGood) return null;
   const alive = await transition(deps, request.id, { kind: "heartbeat", ...holder, leaseMs: 2 * leaseMs });
-  if (isRefusal(alive)) return { kind: "lost", says: alive.message };
-  const wanted = await wantedFor(acting, plan, lastsMs);
-  if (isRefusal(wanted)) return stopped(wanted);
-  await note(deps, request, wanted, { code: "write.intended" });
+  if (isRefusal(alive)) return { kind: "lost", message: alive.message };
+  const wanted = await buildTokenRequest(execution, plan, lastsMs);
+  if (isRefusal(wanted)) return cutShortBy(wanted);
+  await recordTokenCall(deps, request, wanted, { code: "write.intended" });
   const forbids = await checkMayWrite(deps, alive, { throughFreezes: goesThroughFreezes(deps, alive) });
   if (forbids !== null) {
-    await note(deps, request, wanted, { code: "write.failed", says: `Not sent: ${forbids.message}` });
-    return stopped(forbids);
+    await recordTokenCall(deps, request, wanted, { code: "write.failed", message: `Not sent: ${forbids.message}` });
+    return cutShortBy(forbids);
   }
   const issued = await wanted.cluster.tokenFor(wanted.token);
   if (isRefusal(issued)) {
-    await note(deps, request, wanted, { code: "write.failed", says: issued.message });
-    return stopped(issued);
+    await recordTokenCall(deps, request, wanted, { code: "write.failed", message: issued.message });
+    return cutShortBy(issued);
   }
   return storeToken(deps, request, { holder, wanted, issued });
 }
 
 /** For a grant, its whole duration, which starts with the binding. For an extension, the time that is left. */
-function lengthOf({ access }: Plan, grant: Grant, now: number): number {
+function tokenLifetimeMs({ access }: Plan, grant: Grant, now: number): number {
   const lengthMs = access?.lengthMs ?? 0;
   return access?.kind === "extension" ? (grant.activeAt ?? now) + lengthMs - now : lengthMs;
 }
 
-interface Wanted {
+interface TokenRequest {
   readonly cluster: Cluster;
   readonly account: ObjectRef;
   readonly token: TokenSpec;
 }
 
-async function wantedFor(
+async function buildTokenRequest(
   { clusters }: ExecutionContext,
   { changes }: Plan,
   lastsMs: number,
-): Promise<Wanted | Refusal> {
-  const account = objectOf(changes, "ServiceAccount");
-  const secret = objectOf(changes, "Secret");
+): Promise<TokenRequest | Refusal> {
+  const account = findTokenObject(changes, "ServiceAccount");
+  const secret = findTokenObject(changes, "Secret");
   const cluster = account === undefined ? null : clusters.get(account.cluster);
   if (account === undefined || secret === undefined || cluster === null)
     return refuse("no-such-cluster", "The cluster of this grant is no longer configured.", "Ask the admin of the bot.");
@@ -97,32 +97,32 @@ async function wantedFor(
 async function storeToken(
   deps: Deps,
   request: Request,
-  made: { readonly holder: Holder; readonly wanted: Wanted; readonly issued: IssuedToken },
+  made: { readonly holder: Holder; readonly wanted: TokenRequest; readonly issued: IssuedToken },
 ): Promise<null | CutShort> {
   const { holder, wanted, issued } = made;
   const kept = await deps.store.transact(async (tx) => {
     const now = await tx.requests.get(request.id);
     if (now?.state !== "executing" || now.execution?.fence !== holder.fence) return false;
     await tx.grantTokens.put(request.id, issued);
-    const says = `It ends at ${new Date(issued.expiresAt).toISOString()}.`;
-    await appendAudit(tx, noted(request, wanted, { code: "write.done", says }), deps.channels.audit);
+    const message = `It ends at ${new Date(issued.expiresAt).toISOString()}.`;
+    await appendAudit(tx, tokenCallEvent(request, wanted, { code: "write.done", message }), deps.channels.audit);
     return true;
   });
   deps.nudge();
-  return kept ? null : { kind: "lost", says: "another replica took over the request while its token was made" };
+  return kept ? null : { kind: "lost", message: "another replica took over the request while its token was made" };
 }
 
-interface Noted {
+interface TokenCall {
   readonly code: "write.intended" | "write.done" | "write.failed";
-  readonly says?: string;
+  readonly message?: string;
 }
 
-async function note(deps: Deps, request: Request, making: Wanted, what: Noted): Promise<void> {
-  await deps.store.transact((tx) => appendAudit(tx, noted(request, making, what), deps.channels.audit));
+async function recordTokenCall(deps: Deps, request: Request, making: TokenRequest, what: TokenCall): Promise<void> {
+  await deps.store.transact((tx) => appendAudit(tx, tokenCallEvent(request, making, what), deps.channels.audit));
 }
 
 /** The token's call is an extra step that the plan does not list. It is sent before the last change. */
-function noted(request: Request, { account }: Wanted, { code, says }: Noted): AuditEvent {
+function tokenCallEvent(request: Request, { account }: TokenRequest, { code, message }: TokenCall): AuditEvent {
   const call = code === "write.intended" ? { method: "POST", path: `${pathOf(account)}/token` } : {};
   return requestEvent(code, request, {
     actor: null,
@@ -131,11 +131,11 @@ function noted(request: Request, { account }: Wanted, { code, says }: Noted): Au
       index: request.plan.changes.length,
       object: `${fullName(account)}/token`,
       ...call,
-      ...(says === undefined ? {} : { says }),
+      ...(message === undefined ? {} : { says: message }),
     },
   });
 }
 
-function stopped(refusal: Refusal): CutShort {
-  return { kind: "stopped", outcome: "failed", says: `No token was made: ${refusal.message} ${refusal.hint}` };
+function cutShortBy(refusal: Refusal): CutShort {
+  return { kind: "stopped", outcome: "failed", message: `No token was made: ${refusal.message} ${refusal.hint}` };
 }

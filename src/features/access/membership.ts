@@ -20,10 +20,10 @@ export function membershipEffect(
   const { member, role, before, after } = change;
   const others = () => overlappingGrants(deps, { id, membership: change });
   return {
-    again: "if-undone",
+    retry: "if-undone",
     // An ending grant may have sent its removal before this execution began. It sends none during the execution.
     isMoving: async () => (await others()).some(({ stands }) => stands === "ending"),
-    async look() {
+    async readState() {
       const now = await target.observe(member, role);
       if (isRefusal(now)) return now;
       if (now.isMember !== after) return now.isMember === before ? "undone" : "other";

@@ -4,26 +4,26 @@ import { message } from "../../core/messages/message.ts";
 import type { Tx } from "../../core/ports/store.ts";
 import type { Grant } from "../../core/records/access.ts";
 import { sentence } from "../../core/verbs/command-text.ts";
-import { endedText, type GrantNews, grantNews } from "../../dispatch/render/grant.ts";
+import { endedText, type GrantNews, grantUpdateMessage } from "../../dispatch/render/grant.ts";
 
-export async function notifyGrantHolder(tx: Tx, grant: Grant, news: GrantNews, leftMs = 0): Promise<void> {
-  const times = news === "ends-soon" ? `:${grant.endsAt}:${leftMs}` : "";
+export async function notifyGrantHolder(tx: Tx, grant: Grant, update: GrantNews, leftMs = 0): Promise<void> {
+  const times = update === "ends-soon" ? `:${grant.endsAt}:${leftMs}` : "";
   await tx.outbox.put({
-    key: `grant:${grant.id}:${news}:${grant.revision}${times}`,
+    key: `grant:${grant.id}:${update}:${grant.revision}${times}`,
     living: false,
     // chat.postMessage takes a person's id for the direct messages with them.
     to: { channelId: grant.beneficiary.userId, thread: null },
-    message: grantNews(grant, news, leftMs),
+    message: grantUpdateMessage(grant, update, leftMs),
     request: grant.id,
     lane: "answer",
   });
-  if (news !== "ended") return;
-  const says = `${grant.role} of ${grant.beneficiary.name} in ${grant.where} has ended: ${endedText(grant)}`;
+  if (update !== "ended") return;
+  const text = `${grant.role} of ${grant.beneficiary.name} in ${grant.where} has ended: ${endedText(grant)}`;
   await tx.outbox.put({
     key: `grant:${grant.id}:story:${grant.revision}`,
     living: false,
     to: { channelId: grant.card.channelId, thread: grant.card.ts === null ? null : { ts: grant.card.ts } },
-    message: message(says, [{ kind: "text", icon: "lock", text: sentence(says) }]),
+    message: message(text, [{ kind: "text", icon: "lock", text: sentence(text) }]),
     request: grant.id,
     lane: "story",
   });

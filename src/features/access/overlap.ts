@@ -16,12 +16,12 @@ export interface OverlappingGrant {
 /** Other grants of the same membership that have begun and are not over. */
 export async function overlappingGrants(
   { store }: Pick<Deps, "store">,
-  of: { readonly id: RequestId; readonly membership: HeldMembership },
+  input: { readonly id: RequestId; readonly membership: HeldMembership },
 ): Promise<readonly OverlappingGrant[]> {
   const open = await store.grants.list({ states: ["planned", "active", "ending"], limit: maxGrants });
   const others: OverlappingGrant[] = [];
   for (const { id, state, membership } of open) {
-    if (id === of.id || !isSameMembership(membership, of.membership)) continue;
+    if (id === input.id || !isSameMembership(membership, input.membership)) continue;
     const request = state === "planned" ? await store.requests.get(id) : null;
     if (state === "ending") others.push({ id, stands: "ending" });
     if (state === "active" || request?.state === "verifying") others.push({ id, stands: "given" });

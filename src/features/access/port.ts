@@ -29,7 +29,7 @@ export function grantsPort(executing: ExecutionDeps): Grants {
     clusterNamesOf: (person, cluster) => deps.clusterNamesOf(person, cluster),
     end: (id, by, said) => endNow(deps, id, by, said),
     shorten: (id, by, lengthMs) => shortenGrant(executing, { id, by, lengthMs }),
-    temporary: () => temporary(deps),
+    temporary: () => listTemporary(deps),
   };
 }
 
@@ -44,7 +44,7 @@ async function endNow(
   const grant = await deps.store.grants.get(id);
   if (grant === null) return noSuchGrant(id);
   if (grant.state === "ended") return grantOverRefusal(grant);
-  const isApprover = await isApproverOf(deps, id, by);
+  const isApprover = await isRequestApprover(deps, id, by);
   const refusal = checkMayEndGrant(grant, how, { person: by, isApprover }, deps.inForce().access);
   if (refusal !== null) return refusal;
   if (grant.state === "planned" && !(await isWritten(deps, id)))
@@ -63,7 +63,7 @@ async function isWritten(deps: Deps, id: RequestId): Promise<boolean> {
   return (await deps.store.requests.get(id))?.state === "verifying";
 }
 
-export async function isApproverOf(deps: Deps, id: RequestId, person: Person): Promise<boolean> {
+export async function isRequestApprover(deps: Deps, id: RequestId, person: Person): Promise<boolean> {
   const requirement = (await deps.store.requests.get(id))?.requirement ?? null;
   if (requirement === null) return false;
   return canFill(requirement.need, person.groups) || isVetoer(requirement, person.groups);
@@ -83,12 +83,12 @@ async function untilGone(deps: Deps, ending: Grant): Promise<Grant> {
 const maxListed = 200;
 
 /** Lists grants, planned starts and everything else that ends by itself, soonest end first. */
-async function temporary(deps: Deps): Promise<readonly TemporaryThing[]> {
+async function listTemporary(deps: Deps): Promise<readonly TemporaryThing[]> {
   const grants = await deps.store.grants.list({ states: ["planned", "active", "ending"], limit: maxListed });
   const starts = await deps.store.requests.list({ states: ["approved"], limit: maxListed });
   const others = await Promise.all([
     ...(deps.temporary ?? []).map((provide) => provide()),
-    ...deps.features.map((one) => one.temporary?.(deps) ?? []),
+    ...deps.features.map((feature) => feature.temporary?.(deps) ?? []),
   ]);
   const now = deps.clock.now();
   const planned = starts
@@ -97,7 +97,7 @@ async function temporary(deps: Deps): Promise<readonly TemporaryThing[]> {
       return { id, what: plan.title, userId: requester.userId, from: plan.notBefore ?? null, until: null };
     });
   const all = [
-    ...grants.map((grant) => thingOf(grant)),
+    ...grants.map((grant) => toTemporaryThing(grant)),
     ...planned,
     ...(await temporaryChangeThings(deps)),
     ...others.flat(),
@@ -105,7 +105,7 @@ async function temporary(deps: Deps): Promise<readonly TemporaryThing[]> {
   return all.sort((a, b) => (a.until ?? a.from ?? 0) - (b.until ?? b.from ?? 0));
 }
 
-function thingOf(grant: Grant): TemporaryThing {
+function toTemporaryThing(grant: Grant): TemporaryThing {
   const { id, role, where, beneficiary, notBefore, lengthMs, endsAt } = grant;
   const isPlanned = grant.state === "planned";
   const until = endsAt ?? (notBefore === null ? null : notBefore + lengthMs);

@@ -2,7 +2,7 @@
 // The bot does this under its own account, because access must end even when its holder and its requester have left.
 
 import { mapAt, textAt } from "../../core/json/json.ts";
-import { grantIdIn } from "../../core/kube/installation.ts";
+import { readGrantId } from "../../core/kube/installation.ts";
 import { type Call, fullName, type KubeObject, type ObjectRef, pathOf } from "../../core/kube/kube.ts";
 import type { Cluster, WriteOutcome } from "../../core/ports/clusters.ts";
 import type { Grant, HeldMembership } from "../../core/records/access.ts";
@@ -11,21 +11,21 @@ import { appendAudit } from "../../dispatch/append-audit.ts";
 import type { Deps } from "../../dispatch/deps.ts";
 import { writeDeadlineMs } from "../../dispatch/execute/context.ts";
 import { noSuchSystem } from "../../dispatch/plan/prepare.ts";
-import { grantNamedIn } from "./model/grant-overlap.ts";
+import { findNamedGrant } from "./model/grant-overlap.ts";
 import { overlappingGrants } from "./overlap.ts";
 import { grantEvent } from "./store-grant.ts";
 
 export type Removal =
   /** Nothing is left, and the cluster denies the probe, or allows it for another reason than this grant. */
-  { readonly kind: "gone"; readonly says: string } | { readonly kind: "not-yet"; readonly says: string };
+  { readonly kind: "gone"; readonly message: string } | { readonly kind: "not-yet"; readonly message: string };
 
 /** The binding first: the right ends with it, whatever becomes of the rest. */
 export async function removeGrant(deps: Deps, grant: Grant): Promise<Removal> {
   const locked = deps.checkAuditWritable();
-  if (locked !== null) return { kind: "not-yet", says: locked.message };
+  if (locked !== null) return { kind: "not-yet", message: locked.message };
   for (const [index, object] of grant.objects.toReversed().entries()) {
     const left = await removeOne(deps, grant, { object, index });
-    if (left !== null) return { kind: "not-yet", says: left };
+    if (left !== null) return { kind: "not-yet", message: left };
   }
   return grant.membership === undefined
     ? verifyAccessGone(deps, grant)
@@ -39,37 +39,37 @@ async function removeMembership(
   { target: name, role, member }: HeldMembership,
 ): Promise<Removal> {
   const target = deps.accessTargets.get(name);
-  if (target === null) return { kind: "not-yet", says: noSuchSystem(name).message };
+  if (target === null) return { kind: "not-yet", message: noSuchSystem(name).message };
   const before = await target.observe(member, role);
-  if (isRefusal(before)) return { kind: "not-yet", says: before.message };
-  if (!before.isMember) return { kind: "gone", says: `Read back: no member of ${role} on ${name}.` };
+  if (isRefusal(before)) return { kind: "not-yet", message: before.message };
+  if (!before.isMember) return { kind: "gone", message: `Read back: no member of ${role} on ${name}.` };
   const others = await overlappingGrants(deps, { id: grant.id, membership: { target: name, role, member } });
   const keeper = others.find(({ stands }) => stands === "given");
   if (keeper !== undefined)
     return {
       kind: "gone",
-      says: `${member.name} stays a member of ${role} through ${keeper.id}. To end that too: \`/ops revoke ${keeper.id}\``,
+      message: `${member.name} stays a member of ${role} through ${keeper.id}. To end that too: \`/ops revoke ${keeper.id}\``,
     };
   if (others.some(({ stands }) => stands === "being-made"))
-    return { kind: "not-yet", says: "another grant of the same membership is being made" };
+    return { kind: "not-yet", message: "another grant of the same membership is being made" };
   const object = `membership of ${role} on ${name} for ${member.id}`;
   await recordWrite(deps, grant, { code: "write.intended", outcome: "ok", details: { index: 0, object } });
   const outcome = await target.remove(member, role, writeDeadlineMs);
-  const says =
+  const message =
     outcome.kind === "done" ? "Removed." : outcome.kind === "refused" ? outcome.refusal.message : outcome.says;
   const done = outcome.kind === "done";
   await recordWrite(deps, grant, {
     code: done ? "write.done" : "write.failed",
     outcome: done ? "ok" : outcome.kind === "refused" ? "refused" : "failed",
-    details: { index: 0, object, says },
+    details: { index: 0, object, says: message },
   });
   const after = await target.observe(member, role);
-  if (isRefusal(after)) return { kind: "not-yet", says: after.message };
-  if (!after.isMember) return { kind: "gone", says: `Read back: no member of ${role} on ${name}.` };
+  if (isRefusal(after)) return { kind: "not-yet", message: after.message };
+  if (!after.isMember) return { kind: "gone", message: `Read back: no member of ${role} on ${name}.` };
   // This grant does not end a membership that has another source.
   if (done && after.otherwise !== "")
-    return { kind: "gone", says: `Removed. ${member.name} is still a member of ${role}: ${after.otherwise}` };
-  return { kind: "not-yet", says };
+    return { kind: "gone", message: `Removed. ${member.name} is still a member of ${role}: ${after.otherwise}` };
+  return { kind: "not-yet", message };
 }
 
 /** Returns null if the object is gone, or else why that is not confirmed. */
@@ -80,30 +80,34 @@ async function removeOne(
 ): Promise<string | null> {
   const cluster = deps.clusters.get(object.cluster);
   if (cluster === null) return `the cluster ${object.cluster} is no longer configured`;
-  const live = await ownObject(cluster, grant, object);
+  const live = await readOwnObject(cluster, grant, object);
   if (live === null || typeof live === "string") return live;
   const intent = { index, object: fullName(object), method: "DELETE", path: pathOf(object) };
   await recordWrite(deps, grant, { code: "write.intended", outcome: "ok", details: intent });
-  const outcome = await cluster.write(deletionOf(object), {
+  const outcome = await cluster.write(buildDeleteCall(object), {
     fresh: live,
     requestId: grant.id,
     deadlineMs: writeDeadlineMs,
   });
-  const says =
-    outcome.kind === "written" ? "Deleted." : outcome.kind === "refused" ? outcome.refusal.message : notSaid(outcome);
+  const message =
+    outcome.kind === "written"
+      ? "Deleted."
+      : outcome.kind === "refused"
+        ? outcome.refusal.message
+        : unconfirmedText(outcome);
   const done = outcome.kind === "written";
   await recordWrite(deps, grant, {
     code: done ? "write.done" : "write.failed",
     outcome: done ? "ok" : outcome.kind === "refused" ? "refused" : "failed",
-    details: { index, object: fullName(object), state: done ? "written" : outcome.kind, says },
+    details: { index, object: fullName(object), state: done ? "written" : outcome.kind, says: message },
   });
-  const after = await ownObject(cluster, grant, object);
+  const after = await readOwnObject(cluster, grant, object);
   if (after === null || typeof after === "string") return after;
-  return done ? `${fullName(object)} is still there` : says;
+  return done ? `${fullName(object)} is still there` : message;
 }
 
 /** An object with the same name, another uid and no label of this grant belongs to somebody else and is left alone. */
-async function ownObject(cluster: Cluster, grant: Grant, object: ObjectRef): Promise<KubeObject | null | string> {
+async function readOwnObject(cluster: Cluster, grant: Grant, object: ObjectRef): Promise<KubeObject | null | string> {
   const live = await cluster.read(object);
   if (isRefusal(live)) return live.message;
   return live !== null && isOfGrant(live, grant, object) ? live : null;
@@ -112,10 +116,10 @@ async function ownObject(cluster: Cluster, grant: Grant, object: ObjectRef): Pro
 /** Anyone who may write the object can remove its label, but its uid stays. */
 export function isOfGrant(live: KubeObject, grant: Grant, object: ObjectRef): boolean {
   const isSame = object.uid !== "" && textAt(live, "metadata", "uid") === object.uid;
-  return isSame || grantIdIn(mapAt(live, "metadata", "labels")) === grant.id;
+  return isSame || readGrantId(mapAt(live, "metadata", "labels")) === grant.id;
 }
 
-function deletionOf(object: ObjectRef): Call {
+function buildDeleteCall(object: ObjectRef): Call {
   return {
     method: "DELETE",
     path: pathOf(object),
@@ -145,27 +149,27 @@ async function recordWrite(
 async function verifyAccessGone(deps: Deps, grant: Grant): Promise<Removal> {
   const { probe } = grant;
   const cluster = probe === null ? null : deps.clusters.get(probe.cluster);
-  if (probe === null || cluster === null) return { kind: "gone", says: "Checked: it is gone." };
+  if (probe === null || cluster === null) return { kind: "gone", message: "Checked: it is gone." };
   const answer = await cluster.mayDo(probe.subject, probe.access);
-  if (isRefusal(answer)) return { kind: "not-yet", says: answer.message };
-  if (!answer.allowed) return { kind: "gone", says: "Checked: the cluster no longer allows it." };
+  if (isRefusal(answer)) return { kind: "not-yet", message: answer.message };
+  if (!answer.allowed) return { kind: "gone", message: "Checked: the cluster no longer allows it." };
   const { verb, resource } = probe.access;
   const names = grant.objects.map((object) => object.name);
   if (names.some((name) => answer.reason.includes(name)))
-    return { kind: "not-yet", says: `the cluster still allows ${grant.beneficiary.name} to ${verb} ${resource}` };
-  const other = grantNamedIn(answer.reason);
+    return { kind: "not-yet", message: `the cluster still allows ${grant.beneficiary.name} to ${verb} ${resource}` };
+  const other = findNamedGrant(answer.reason);
   if (other !== null)
     return {
       kind: "gone",
-      says: `It is gone. ${grant.beneficiary.name} can still ${verb} ${resource} through ${other}. To end that too: \`/ops revoke ${other}\``,
+      message: `It is gone. ${grant.beneficiary.name} can still ${verb} ${resource} through ${other}. To end that too: \`/ops revoke ${other}\``,
     };
   const otherwise = answer.reason === "" ? "through other rights" : `through other rights: ${answer.reason}`;
   return {
     kind: "gone",
-    says: `It is gone. ${grant.beneficiary.name} can still ${verb} ${resource} ${otherwise}`,
+    message: `It is gone. ${grant.beneficiary.name} can still ${verb} ${resource} ${otherwise}`,
   };
 }
 
-function notSaid(outcome: Exclude<WriteOutcome, { readonly kind: "written" | "refused" }>): string {
+function unconfirmedText(outcome: Exclude<WriteOutcome, { readonly kind: "written" | "refused" }>): string {
   return "says" in outcome ? outcome.says : "The cluster had no room for the call, and did nothing.";
 }

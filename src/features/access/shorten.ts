@@ -16,7 +16,7 @@ import type { ExecutionDeps } from "../../dispatch/handling.ts";
 import { invokeAgain } from "../../dispatch/parse/invoke-again.ts";
 import { planChanges } from "../../dispatch/plan/drift.ts";
 import { preparePlan } from "../../dispatch/plan/prepare.ts";
-import { questionAbout } from "../../dispatch/plan/question.ts";
+import { buildQuestion } from "../../dispatch/plan/question.ts";
 import { transition } from "../../dispatch/request/transition.ts";
 
 export interface ShortenInput {
@@ -39,11 +39,11 @@ export async function shortenGrant(executing: ExecutionDeps, shorter: ShortenInp
   const action = deps.verbs.get(invocation.verb);
   if (action === undefined)
     return refuse("no-such-verb", `The command “${invocation.verb}” no longer exists.`, requestAgainHint(request));
-  const acting = await actAs(executing, request);
-  if (isRefusal(acting)) return acting;
-  const { requester } = acting;
+  const execution = await actAs(executing, request);
+  if (isRefusal(execution)) return execution;
+  const { requester } = execution;
   if (isRefusal(requester)) return requester;
-  const invoked = await invokeAgain(acting.clusters, action, invocation);
+  const invoked = await invokeAgain(execution.clusters, action, invocation);
   if (isRefusal(invoked)) return invoked;
   const commandContext = commandContextOfRequest(request, requester);
   const { digestKey } = request;
@@ -51,7 +51,7 @@ export async function shortenGrant(executing: ExecutionDeps, shorter: ShortenInp
   const plan = await preparePlan(deps, ports, { action, args: invoked.args, commandContext, digestKey });
   if (isRefusal(plan)) return plan;
   const asked = { person: requester, now: deps.clock.now(), dryRun: false };
-  const question = await withIncidents(deps, await questionAbout(deps, invoked, plan, asked), requestedIn(request));
+  const question = await withIncidents(deps, await buildQuestion(deps, invoked, plan, asked), requestedIn(request));
   if (isRefusal(question)) return question;
   const decision = decidePolicy(deps.policy(), question);
   if (decision.kind === "deny") return refuse(decision.code, decision.reason, `See why: \`/ops why ${request.id}\``);
@@ -89,7 +89,7 @@ function checkShorten(request: Request, { by, lengthMs }: ShortenInput, now: num
       `To end it early: \`/ops revoke ${request.id}\``,
     );
   const eligibilities = new Map([[by.human, eligibilityOf(by)]]);
-  const refusal = checkVote(request, { human: by.human, choice: "approve", deed: "shorten" }, { now, eligibilities });
+  const refusal = checkVote(request, { human: by.human, choice: "approve", action: "shorten" }, { now, eligibilities });
   if (refusal !== null) return refusal;
   if (lengthMs < access.lengthMs) return null;
   const asked = formatDuration(access.lengthMs);

@@ -4,7 +4,7 @@ import { textAt } from "../../core/json/json.ts";
 import { fullName, type ObjectRef } from "../../core/kube/kube.ts";
 import type { Tx } from "../../core/ports/store.ts";
 import type { Grant, PlannedAccess } from "../../core/records/access.ts";
-import { membershipIn } from "../../core/records/membership.ts";
+import { findMembership } from "../../core/records/membership.ts";
 import { objectChanges } from "../../core/records/plan.ts";
 import { isOver, type Request } from "../../core/records/request.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
@@ -40,7 +40,7 @@ export async function syncGrantWithRequest(deps: Deps, tx: Tx, request: Request)
     request.id,
     written
       ? { kind: "end", how: "not-confirmed", by: null, reason: null }
-      : { kind: "never-began", says: request.says },
+      : { kind: "never-began", message: request.says },
   );
 }
 
@@ -69,7 +69,7 @@ function plannedGrant(request: Request, revision: number): Grant {
     requester: request.requester,
     reason: request.reason,
     objects: objectChanges(changes).map(({ object }) => object),
-    ...membershipOf(changes),
+    ...plannedMembership(changes),
     plannedAt: request.createdAt,
     notBefore: notBefore ?? null,
     activeAt: null,
@@ -83,8 +83,8 @@ function plannedGrant(request: Request, revision: number): Grant {
   };
 }
 
-function membershipOf(changes: Request["plan"]["changes"]): Pick<Grant, "membership"> {
-  const [change] = changes.flatMap((one) => membershipIn(one) ?? []);
+function plannedMembership(changes: Request["plan"]["changes"]): Pick<Grant, "membership"> {
+  const [change] = changes.flatMap((one) => findMembership(one) ?? []);
   return change === undefined
     ? {}
     : { membership: { target: change.target, role: change.role, member: change.member } };
@@ -117,8 +117,9 @@ export async function readActivation(deps: Deps, request: Request): Promise<Acti
 async function checkNotEnded(deps: Deps, { kind, grant: id }: PlannedAccess): Promise<Refusal | null> {
   const grant = await deps.store.grants.get(id);
   if (grant?.state === (kind === "grant" ? "planned" : "active")) return null;
-  const says = kind === "grant" ? `${id} is ${grant?.state}: ${grant?.says}.` : `${id} ended before it was extended.`;
-  return refuse("grant-over", says, newGrant);
+  const message =
+    kind === "grant" ? `${id} is ${grant?.state}: ${grant?.says}.` : `${id} ended before it was extended.`;
+  return refuse("grant-over", message, newGrant);
 }
 
 async function madeToken(deps: Deps, { id }: Request): Promise<GrantToken | Refusal> {

@@ -13,15 +13,16 @@ const intervalMs = 500;
 
 export async function watchAccess(deps: Deps, goal: AccessGoal, signal: AbortSignal): Promise<GoalOutcome> {
   const cluster = deps.clusters.get(goal.object.cluster);
-  if (cluster === null) return { kind: "aborted", says: `The cluster ${goal.object.cluster} is no longer configured.` };
+  if (cluster === null)
+    return { kind: "aborted", message: `The cluster ${goal.object.cluster} is no longer configured.` };
   const { verb, resource } = goal.access;
   const what = `${verb} ${resource}`;
   let last = "the cluster was not asked";
   const outcome = await poll<GoalOutcome>({ clock: deps.clock, signal, intervalMs }, async () => {
     const answer = await cluster.mayDo(goal.subject, goal.access);
-    if (!isRefusal(answer) && answer.allowed) return { kind: "reached", says: `The cluster allows ${what}.` };
+    if (!isRefusal(answer) && answer.allowed) return { kind: "reached", message: `The cluster allows ${what}.` };
     last = isRefusal(answer) ? answer.message : `the cluster does not allow ${what}`;
     return null;
   });
-  return outcome ?? { kind: "aborted", says: last };
+  return outcome ?? { kind: "aborted", message: last };
 }

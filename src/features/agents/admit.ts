@@ -4,7 +4,7 @@ import type { AgentScope } from "../../core/config/agent-oauth.ts";
 import type { Person } from "../../core/person.ts";
 import type { AgentCall } from "../../core/ports/agents.ts";
 import type { AccountOf } from "../../core/ports/resource-server.ts";
-import { type AgentsConfig, agentOf, agentsOff } from "../../core/records/agent.ts";
+import { type AgentsConfig, agentsOff, identifyAgent } from "../../core/records/agent.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import type { Deps } from "../../dispatch/deps.ts";
 import { type PersonRate, personRate } from "../../dispatch/rate.ts";
@@ -33,7 +33,7 @@ export function makeAdmit(deps: Deps, accountOf: AccountOf): Admit {
         "They must type `/ops login` in Slack once. Then try again.",
       );
     const person = await deps.people.person(userId);
-    return isRefusal(person) ? person : { ...person, agent: agentOf(agents, bearer.client, ownName) };
+    return isRefusal(person) ? person : { ...person, agent: identifyAgent(agents, bearer.client, ownName) };
   };
 }
 

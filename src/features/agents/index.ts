@@ -10,13 +10,13 @@ export const agentsFeature: Feature = {
   name: "agents",
   serve({ handling, version, inForce, resourceServer, accountOf }) {
     const { config, clock, log, verbs } = handling.deps;
-    const { routes, bearerOf, lacksScope } = resourceServer;
+    const { routes, authenticate, lacksScope } = resourceServer;
     // The SDK is loaded with the first call that has a valid token.
     const endpoint = mcpEndpoint({
       version,
       clock,
       log,
-      bearerOf,
+      authenticate,
       lacksScope,
       verbs,
       agentService: makeAgentService(handling, accountOf),

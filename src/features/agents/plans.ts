@@ -1,7 +1,7 @@
 // Lets an agent read its own plans, wait for them to end, and withdraw them.
 
 import { checkReason } from "../../approvals/policy/reason.ts";
-import { diffAttachment, plannedStartText, stateOf } from "../../changes/render/request.ts";
+import { diffAttachment, formatState, plannedStartText } from "../../changes/render/request.ts";
 import { backoffMs } from "../../core/async/backoff.ts";
 import { parseRequestId } from "../../core/ids.ts";
 import { plainText } from "../../core/messages/plain-text.ts";
@@ -9,12 +9,12 @@ import { isHuman, type Person } from "../../core/person.ts";
 import type { PlanView, Wait } from "../../core/ports/agents.ts";
 import { isOnlyAnswered } from "../../core/ports/effects.ts";
 import type { Agent } from "../../core/records/agent.ts";
-import { remarksOf, runbookChangeIn } from "../../core/records/plan.ts";
+import { findRunbookChange, planRemarks } from "../../core/records/plan.ts";
 import { activeVotes, awaitsFollowUp, isOver, type Request } from "../../core/records/request.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { credentialKinds, credentialRefusal } from "../../core/secrets/credentials.ts";
 import { verdictFor } from "../../dispatch/after-change/readers.ts";
-import { missingApprovalsOf } from "../../dispatch/decide/eligibility.ts";
+import { findMissingApprovals } from "../../dispatch/decide/eligibility.ts";
 import type { CommandDeps } from "../../dispatch/handling.ts";
 import { haltNow } from "../../dispatch/request/on-hold.ts";
 import { transition } from "../../dispatch/request/transition.ts";
@@ -23,31 +23,31 @@ const maxWaitMs = 30_000;
 
 /** Reads the store again, because another replica may run the request. */
 export async function getAgentPlan(
-  handling: CommandDeps,
+  commandDeps: CommandDeps,
   person: Person,
   id: string,
   wait?: Wait,
 ): Promise<PlanView | Refusal> {
-  const { clock } = handling.deps;
+  const { clock } = commandDeps.deps;
   const until = clock.now() + Math.min(wait?.ms ?? 0, maxWaitMs);
   for (let attempt = 0; ; attempt += 1) {
-    const found = await ownPlan(handling, person, id);
+    const found = await findOwnPlan(commandDeps, person, id);
     if (isRefusal(found)) return found;
     const left = until - clock.now();
     if (wait === undefined || wait.signal.aborted || left <= 0 || hasEnded(found.request))
-      return viewOf(handling, person, found);
+      return buildPlanView(commandDeps, person, found);
     await clock.wait(Math.min(backoffMs(attempt, { firstMs: 100, maxMs: 1_000 }), left), wait.signal);
   }
 }
 
 export async function withdraw(
-  handling: CommandDeps,
+  commandDeps: CommandDeps,
   person: Person,
   { id, reason }: { readonly id: string; readonly reason: string | null },
 ): Promise<PlanView | Refusal> {
-  const found = await ownPlan(handling, person, id);
+  const found = await findOwnPlan(commandDeps, person, id);
   if (isRefusal(found)) return found;
-  if (found.request.state === "cancelled") return viewOf(handling, person, found);
+  if (found.request.state === "cancelled") return buildPlanView(commandDeps, person, found);
   // People approved a step with its run, and an undo with its change, so only they can stop it.
   const parent = found.request.under ?? found.request.undoes;
   if (parent !== undefined) return hasStarted({ id: parent.request });
@@ -58,8 +58,8 @@ export async function withdraw(
   // request may be starting.
   const also = async (_: unknown, next: Request) => (next.execution === null ? null : hasStarted(next));
   const event = { kind: "cancel", by: person, reason: reason?.trim() || null } as const;
-  const cancelled = await transition(handling.deps, found.request.id, event, { also });
-  if (!isRefusal(cancelled)) return viewOf(handling, person, { ...found, request: cancelled });
+  const cancelled = await transition(commandDeps.deps, found.request.id, event, { also });
+  if (!isRefusal(cancelled)) return buildPlanView(commandDeps, person, { ...found, request: cancelled });
   return cancelled.code === "execution-started" ? hasStarted(found.request) : cancelled;
 }
 
@@ -77,9 +77,9 @@ interface Own {
 }
 
 /** Somebody else's plan is reported as missing, so that ids can't be probed. */
-async function ownPlan(handling: CommandDeps, person: Person, typed: string): Promise<Own | Refusal> {
+async function findOwnPlan(commandDeps: CommandDeps, person: Person, typed: string): Promise<Own | Refusal> {
   const id = parseRequestId(typed);
-  const { requests } = handling.portsFor(person, { kind: "read", name: "request" });
+  const { requests } = commandDeps.portsFor(person, { kind: "read", name: "request" });
   const request = id === null ? null : await requests.get(id);
   const agent = request?.requester.agent;
   if (request && agent && agent.client === person.agent?.client && isHuman(person, request.requester.human))
@@ -91,10 +91,10 @@ async function ownPlan(handling: CommandDeps, person: Person, typed: string): Pr
   );
 }
 
-async function viewOf({ deps }: CommandDeps, person: Person, { request, agent }: Own): Promise<PlanView> {
+async function buildPlanView({ deps }: CommandDeps, person: Person, { request, agent }: Own): Promise<PlanView> {
   const { id, version, state, plan, createdAt, expiresAt, endedAt } = request;
-  const { missing, eligible } = await missingApprovalsOf(deps.people, request);
-  const says = missing === "" ? request.says || `It ${stateOf(request)}.` : `Waiting for ${missing}.`;
+  const { missing, eligible } = await findMissingApprovals(deps.people, request);
+  const message = missing === "" ? request.says || `It ${formatState(request)}.` : `Waiting for ${missing}.`;
   // An approved plan reports itself what blocks it.
   const halted = missing === "" ? null : await haltNow(deps, request.requester);
   const more = [halted, await verdictFor(deps, request, person)].flatMap((one) => (one === null ? [] : [` ${one}`]));
@@ -110,11 +110,11 @@ async function viewOf({ deps }: CommandDeps, person: Person, { request, agent }:
     title: plan.title,
     isOver: hasEnded(request),
     ...(request.alreadyDone && { isAlreadyDone: true }),
-    reach: reachOf(request),
+    reach: verificationReach(request),
     nextPlan: request.followUpId ?? null,
-    says: says + plainText(plannedStartText(request)) + more.join(""),
+    says: message + plainText(plannedStartText(request)) + more.join(""),
     diff: diffAttachment(plan, id)[0]?.text ?? "",
-    notes: remarksOf(plan),
+    notes: planRemarks(plan),
     risks: plan.risks.map(({ kind, level, says, isKnown }) => ({
       kind,
       level,
@@ -131,8 +131,8 @@ async function viewOf({ deps }: CommandDeps, person: Person, { request, agent }:
 
 const hasEnded = (request: Request): boolean => isOver(request) && !awaitsFollowUp(request);
 
-function reachOf({ plan }: Request): PlanView["reach"] {
+function verificationReach({ plan }: Request): PlanView["reach"] {
   if (plan.followUp !== null) return "first-part";
   if (plan.changes.some(isOnlyAnswered)) return "answer";
-  return runbookChangeIn(plan)?.repeat ? "schedule" : "whole";
+  return findRunbookChange(plan)?.repeat ? "schedule" : "whole";
 }

@@ -17,13 +17,13 @@ import { runAgentCommand } from "./run-command.ts";
 export const attemptsPerMinute = 20;
 
 export async function propose(
-  handling: CommandDeps,
+  commandDeps: CommandDeps,
   { person, attempts }: { readonly person: Person; readonly attempts: PersonRate },
   proposal: Proposal,
 ): Promise<{ readonly id: RequestId; readonly isUncompared: boolean } | Refusal> {
-  const proposing = { key: keyOf(person, proposal), manifest: proposal.manifest };
+  const proposing = { key: proposalKey(person, proposal), manifest: proposal.manifest };
   // Look up the key before planning. After the change is made, the same command may mean another change, or none.
-  const known = await proposedWith(handling.deps.store.requests, proposing);
+  const known = await proposedWith(commandDeps.deps.store.requests, proposing);
   if (known !== null)
     return isRefusal(known) ? known : { id: known.id, isUncompared: isErased(known) && proposal.manifest !== null };
   const reason = proposal.reason.trim();
@@ -31,14 +31,14 @@ export async function propose(
   const refused = checkReason({ kind: "optional" }, reason, "ask for") ?? (await attempts.take(person.account.userId));
   if (refused !== null) return refused;
   const taken = (parsed: Parsed) => asProposal(parsed, reason);
-  const answer = await runAgentCommand(handling, person, { ...proposal, proposal: proposing, taken });
+  const answer = await runAgentCommand(commandDeps, person, { ...proposal, proposal: proposing, taken });
   if (isRefusal(answer)) return answer;
   if (answer.request === undefined) throw new Error("a proposal was answered without its request");
   return { id: answer.request, isUncompared: false };
 }
 
 /** A key belongs to one agent. The same text from another person or client is a different key. */
-function keyOf({ human, agent }: Person, { key, command }: Proposal): ProposalKey | null {
+function proposalKey({ human, agent }: Person, { key, command }: Proposal): ProposalKey | null {
   if (key === null) return null;
   return {
     name: `agent-key:${digestOf([human, agent?.client ?? "", key])}`,

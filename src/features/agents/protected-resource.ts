@@ -21,7 +21,7 @@ export interface ProtectedResource {
 
 export const metadataPaths = [`${resourceMetadataPath}${mcpPath}`, resourceMetadataPath];
 
-export function metadataOf({ resource, issuer, agents: { oauth } }: ProtectedResource): WebResponse {
+export function metadataResponse({ resource, issuer, agents: { oauth } }: ProtectedResource): WebResponse {
   const login: LoginMetadata = {
     ...(oauth.loginClientId !== undefined && { client_id: oauth.loginClientId }),
     ...(oauth.loginPort !== undefined && { port: oauth.loginPort }),
@@ -36,7 +36,7 @@ export function metadataOf({ resource, issuer, agents: { oauth } }: ProtectedRes
     bearer_methods_supported: ["header"],
     countersign_login: login,
   };
-  return json(200, metadata, { "access-control-allow-origin": "*" });
+  return jsonResponse(200, metadata, { "access-control-allow-origin": "*" });
 }
 
 export async function authenticateBearer(
@@ -44,25 +44,28 @@ export async function authenticateBearer(
   { headers, query }: Pick<WebRequest, "headers" | "query">,
 ): Promise<Bearer | WebResponse> {
   if (query.has("access_token")) {
-    const says = "A token in the address ends up in logs. Send it in the header Authorization only.";
-    return challenge(at, { status: 400, error: "invalid_request", says });
+    const message = "A token in the address ends up in logs. Send it in the header Authorization only.";
+    return challenge(at, { status: 400, error: "invalid_request", message });
   }
   const [scheme = "", token = "", ...more] = (headers.get("authorization") ?? "").split(/ +/);
   // RFC 6750, section 3.1: no error code for a client that did not know that it needs a token.
   if (scheme.toLowerCase() !== "bearer")
-    return challenge(at, { status: 401, says: "Sign in, and send the access token as Authorization: Bearer TOKEN." });
+    return challenge(at, {
+      status: 401,
+      message: "Sign in, and send the access token as Authorization: Bearer TOKEN.",
+    });
   if (more.length > 0 || !/^[\x21-\x7e]+$/.test(token))
-    return challenge(at, { status: 401, error: "invalid_token", says: "The header Authorization holds no token." });
+    return challenge(at, { status: 401, error: "invalid_token", message: "The header Authorization holds no token." });
   const bearer = await at.tokens.check(token);
   if ("kind" in bearer) {
-    if (bearer.kind === "invalid") return challenge(at, { status: 401, error: "invalid_token", says: bearer.why });
+    if (bearer.kind === "invalid") return challenge(at, { status: 401, error: "invalid_token", message: bearer.why });
     // A 401 would make clients throw away a token that may be good.
-    const says = `The access token cannot be checked now. ${bearer.why} Try again in a minute.`;
-    return json(503, { error: "temporarily_unavailable", error_description: says }, { "retry-after": "10" });
+    const message = `The access token cannot be checked now. ${bearer.why} Try again in a minute.`;
+    return jsonResponse(503, { error: "temporarily_unavailable", error_description: message }, { "retry-after": "10" });
   }
   if (!isListed(at.agents, bearer.client)) {
-    const says = "This client is not allowed here. Ask the bot's admin to add its client id to agents.clients.";
-    return json(403, { error: "unauthorized_client", error_description: says });
+    const message = "This client is not allowed here. Ask the bot's admin to add its client id to agents.clients.";
+    return jsonResponse(403, { error: "unauthorized_client", error_description: message });
   }
   return bearer.scopes.length === 0 ? insufficientScope(at, "read") : bearer;
 }
@@ -73,31 +76,31 @@ function isListed({ oauth, clients }: ProtectedResource["agents"], client: strin
 
 /** Lists `read` together with `propose`, so that a client that signs in again with these scopes keeps what it had. */
 export function insufficientScope(at: ProtectedResource, scope: AgentScope): WebResponse {
-  const says = `The access token lacks the scope ${requestedScope(at.agents.oauth, scope)}.`;
+  const message = `The access token lacks the scope ${requestedScope(at.agents.oauth, scope)}.`;
   const scopes = scope === "read" ? [scope] : agentScopes;
-  return challenge(at, { status: 403, error: "insufficient_scope", says, scopes });
+  return challenge(at, { status: 403, error: "insufficient_scope", message, scopes });
 }
 
 interface Challenge {
   readonly status: number;
   readonly error?: string;
-  readonly says: string;
+  readonly message: string;
   readonly scopes?: readonly AgentScope[];
 }
 
-function challenge(at: ProtectedResource, { status, error, says, scopes = agentScopes }: Challenge): WebResponse {
+function challenge(at: ProtectedResource, { status, error, message, scopes = agentScopes }: Challenge): WebResponse {
   const parts = {
     // Keep only the characters that RFC 6750, section 3, allows, because the sentence contains settings.
-    ...(error !== undefined && { error, error_description: says.replace(/[^\x20-\x7e]|["\\]/g, "?") }),
+    ...(error !== undefined && { error, error_description: message.replace(/[^\x20-\x7e]|["\\]/g, "?") }),
     scope: scopes.map((scope) => requestedScope(at.agents.oauth, scope)).join(" "),
     resource_metadata: new URL(`${resourceMetadataPath}${mcpPath}`, at.resource).href,
   };
   const header = Object.entries(parts).map(([name, value]) => `${name}="${value}"`);
-  const body = { error: error ?? "unauthorized", error_description: says };
-  return json(status, body, { "www-authenticate": `Bearer ${header.join(", ")}` });
+  const body = { error: error ?? "unauthorized", error_description: message };
+  return jsonResponse(status, body, { "www-authenticate": `Bearer ${header.join(", ")}` });
 }
 
-function json(status: number, body: object, more: WebResponse["headers"] = {}): WebResponse {
+function jsonResponse(status: number, body: object, more: WebResponse["headers"] = {}): WebResponse {
   const headers = { "content-type": "application/json", "cache-control": "no-store", ...more };
   return { status, headers, body: `${JSON.stringify(body)}\n` };
 }

@@ -11,8 +11,8 @@ import type { CommandDeps } from "../../dispatch/handling.ts";
 import { withNextCommand } from "../../dispatch/parse/next-command.ts";
 import { parse } from "../../dispatch/parse/parse.ts";
 import type { Parsed } from "../../dispatch/parse/parsed.ts";
-import { respelled } from "../../dispatch/parse/respell.ts";
-import { entryOf } from "../../dispatch/parse/usage.ts";
+import { respell } from "../../dispatch/parse/respell.ts";
+import { toVerbEntry } from "../../dispatch/parse/usage.ts";
 
 export interface AgentCommand extends Pick<CommandInput, "proposal"> {
   readonly command: string;
@@ -28,39 +28,39 @@ const maxCommandLength = 40_000;
 export type Answer = Extract<Reply, { kind: "message" }>;
 
 export async function runAgentCommand(
-  handling: CommandDeps,
+  commandDeps: CommandDeps,
   person: Person,
-  said: AgentCommand,
+  command: AgentCommand,
 ): Promise<Answer | Refusal> {
-  const { deps } = handling;
-  if (said.command.length > maxCommandLength)
+  const { deps } = commandDeps;
+  if (command.command.length > maxCommandLength)
     return refuse(
       "bad-argument",
-      `The command has ${said.command.length} characters.`,
+      `The command has ${command.command.length} characters.`,
       `Use at most ${maxCommandLength}. A manifest belongs in “manifest”.`,
     );
-  const typed = inputOf(handling, person, said);
-  const { input, parsed } = await respelled(deps, typed, parse(typed.text, deps.verbs));
-  const leak = credentialInCommand(input, parsed) ?? credentialRefusal("reason", credentialKinds(said.reason ?? ""));
+  const typed = buildCommandInput(commandDeps, person, command);
+  const { input, parsed } = await respell(deps, typed, parse(typed.text, deps.verbs));
+  const leak = credentialInCommand(input, parsed) ?? credentialRefusal("reason", credentialKinds(command.reason ?? ""));
   if (leak !== null) {
     const command = isRefusal(parsed) ? "a command" : parsed.action.name;
     await reportCredential(deps, input.origin, { command, refusal: leak, by: person });
     return leak;
   }
   const withFix = (refusal: Refusal) => withNextCommand({ text: input.text, parsed, verbs: deps.verbs }, refusal);
-  if (isRefusal(parsed)) return namesFile.test(said.command) ? noFiles() : withFix(parsed);
-  const taken = said.taken(parsed);
+  if (isRefusal(parsed)) return namesFile.test(command.command) ? refuseFiles() : withFix(parsed);
+  const taken = command.taken(parsed);
   if (isRefusal(taken)) return taken;
-  const wrong = checkManifest(taken, said.manifest);
+  const wrong = checkManifest(taken, command.manifest);
   if (wrong !== null) return wrong;
-  const reply = await replyAs(handling, input, { parsed: taken, person });
+  const reply = await replyAs(commandDeps, input, { parsed: taken, person });
   if (reply.kind === "nothing") throw new Error(`${taken.action.name} gave an agent no answer`);
-  if (reply.kind === "form") return incomplete(taken);
+  if (reply.kind === "form") return refuseIncomplete(taken);
   if (reply.kind === "message") return reply;
   return input.document === null ? withFix(reply.refusal) : reply.refusal;
 }
 
-function inputOf(
+function buildCommandInput(
   { deps }: CommandDeps,
   { account }: Person,
   { command, manifest, proposal }: AgentCommand,
@@ -85,7 +85,7 @@ function checkManifest({ action }: Parsed, manifest: string | null): Refusal | n
 const namesFile = /\bapply\b.*\s(-f|--filename)\b/;
 
 /** The usual refusal mentions a form and an attachment, which an agent can't use. */
-function noFiles(): Refusal {
+function refuseFiles(): Refusal {
   return refuse(
     "unknown-flag",
     "The bot can't read your files.",
@@ -94,10 +94,10 @@ function noFiles(): Refusal {
 }
 
 /** A person would get a form here. */
-function incomplete({ action }: Parsed): Refusal {
+function refuseIncomplete({ action }: Parsed): Refusal {
   return refuse(
     "missing-argument",
-    `${action.name} needs more arguments: ${entryOf(action).usage}.`,
+    `${action.name} needs more arguments: ${toVerbEntry(action).usage}.`,
     `Example: \`/ops ${action.examples[0]}\``,
   );
 }

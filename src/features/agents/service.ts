@@ -16,8 +16,8 @@ import { getAgentPlan, withdraw } from "./plans.ts";
 import { attemptsPerMinute, propose } from "./propose.ts";
 import { runAgentCommand } from "./run-command.ts";
 
-export function makeAgentService(handling: CommandDeps, accountOf: AccountOf): AgentService {
-  const { deps } = handling;
+export function makeAgentService(commandDeps: CommandDeps, accountOf: AccountOf): AgentService {
+  const { deps } = commandDeps;
   const admit = makeAdmit(deps, accountOf);
   const attempts = personRate("proposals", attemptsPerMinute, "all agents of one person");
   const as = <T>(call: AgentCall, scopes: readonly AgentScope[], work: (person: Person) => Promise<T>) =>
@@ -33,18 +33,18 @@ export function makeAgentService(handling: CommandDeps, accountOf: AccountOf): A
     admit: (call, scope) => unlessHalted(call, scope, async () => null),
     read: (call, command, manifest) =>
       unlessHalted(call, "read", async (person) => {
-        const answer = await runAgentCommand(handling, person, { command, manifest, taken: asRead });
+        const answer = await runAgentCommand(commandDeps, person, { command, manifest, taken: asRead });
         return isRefusal(answer) ? answer : answer.message;
       }),
     propose: (call, proposal) =>
       unlessHalted(call, "propose", async (person) => {
-        const found = await propose(handling, { person, attempts }, proposal);
+        const found = await propose(commandDeps, { person, attempts }, proposal);
         if (isRefusal(found)) return found;
-        const plan = await getAgentPlan(handling, person, found.id);
+        const plan = await getAgentPlan(commandDeps, person, found.id);
         return isRefusal(plan) || !found.isUncompared ? plan : { ...plan, isUncompared: true };
       }),
-    plan: (call, id, wait) => as(call, ["read", "propose"], (person) => getAgentPlan(handling, person, id, wait)),
-    withdraw: (call, id, reason) => as(call, ["propose"], (person) => withdraw(handling, person, { id, reason })),
+    plan: (call, id, wait) => as(call, ["read", "propose"], (person) => getAgentPlan(commandDeps, person, id, wait)),
+    withdraw: (call, id, reason) => as(call, ["propose"], (person) => withdraw(commandDeps, person, { id, reason })),
   };
 }
 

@@ -2,7 +2,7 @@
 
 import { serviceSection } from "../../core/config/approval-service.ts";
 import type { Config } from "../../core/config/config.ts";
-import { sectionIn } from "../../core/config/settings.ts";
+import { readSection } from "../../core/config/settings.ts";
 import { readLimited } from "../../core/files/read-limited.ts";
 import type { Caller } from "../../core/ports/statements.ts";
 import type { ServeContext } from "../../dispatch/feature.ts";
@@ -11,7 +11,7 @@ import type { KnownCaller } from "./http/callers.ts";
 const minTokenLength = 16;
 
 /** Empty if the service is off. Throws if a caller is misconfigured, or could pass for another. */
-function callersOf(config: Config, secrets: ServeContext["secrets"]): readonly KnownCaller[] {
+function loadCallers(config: Config, secrets: ServeContext["secrets"]): readonly KnownCaller[] {
   const callers = withTokens(config, secrets);
   const why = callers.map((caller) => checkCaller(caller, callers, config)).find((one) => one !== null);
   if (why !== undefined) throw new Error(why);
@@ -19,13 +19,13 @@ function callersOf(config: Config, secrets: ServeContext["secrets"]): readonly K
 }
 
 /** Skips misconfigured callers: a replica may lack the token of a caller that was accepted at another replica. */
-export function usableCallersOf(config: Config, secrets: ServeContext["secrets"]): readonly KnownCaller[] {
+export function loadUsableCallers(config: Config, secrets: ServeContext["secrets"]): readonly KnownCaller[] {
   const callers = withTokens(config, secrets);
   return callers.filter((caller) => checkCaller(caller, callers, config) === null);
 }
 
 function withTokens({ file }: Config, { named }: ServeContext["secrets"]): readonly KnownCaller[] {
-  const callers = sectionIn(serviceSection, file)?.callers ?? [];
+  const callers = readSection(serviceSection, file)?.callers ?? [];
   return callers.map((caller) => ({ ...caller, token: named?.(caller.tokenEnv)?.trim() ?? "" }));
 }
 
@@ -39,14 +39,14 @@ function checkCaller(caller: KnownCaller, all: readonly KnownCaller[], { cluster
   return lost === undefined ? null : `The caller ${name} is about the cluster “${lost}”, which is not configured`;
 }
 
-/** Like `callersOf`, and also checks that their CA files can be read. */
-export function checkedCallers(config: Config, secrets: ServeContext["secrets"]): readonly KnownCaller[] {
-  const callers = callersOf(config, secrets);
-  for (const caller of callers) trustOf(caller);
+/** Like `loadCallers`, and also checks that their CA files can be read. */
+export function loadCheckedCallers(config: Config, secrets: ServeContext["secrets"]): readonly KnownCaller[] {
+  const callers = loadCallers(config, secrets);
+  for (const caller of callers) tlsOptions(caller);
   return callers;
 }
 
-export function trustOf({ name, caFile }: Caller): { readonly ca?: string } {
+export function tlsOptions({ name, caFile }: Caller): { readonly ca?: string } {
   try {
     return caFile === undefined ? {} : { ca: readLimited(caFile).toString() };
   } catch (cause) {

@@ -1,6 +1,6 @@
 // Signs the statement of an approved approval-service request, after the same last checks as any other change.
 import { haltedRefusal } from "../../approvals/lifecycle/messages.ts";
-import { countingVotes, quorumOf } from "../../approvals/quorum/counting-votes.ts";
+import { countingVotes, solveQuorum } from "../../approvals/quorum/counting-votes.ts";
 import { parseRequestId } from "../../core/ids.ts";
 import { plainTime } from "../../core/messages/plain-text.ts";
 import type { Effect, EffectSystem, SendOutcome } from "../../core/ports/effects.ts";
@@ -21,46 +21,46 @@ export function callerSystem(deps: Deps, system: string): EffectSystem | null {
   return {
     identity: settings.issuer,
     clusters: caller.clusters,
-    open: (change, key) => signing(deps, { caller, change }, key),
+    open: (change, key) => signingEffect(deps, { caller, change }, key),
   };
 }
 
-interface Signing {
+interface SigningContext {
   readonly caller: Caller;
   readonly change: EffectChange;
 }
 
-function signing(deps: Deps, of: Signing, key: string): Effect | null {
+function signingEffect(deps: Deps, context: SigningContext, key: string): Effect | null {
   const id = parseRequestId(key.replace(/-\d+$/, ""));
   if (id === null) return null;
   const stored = () => deps.store.requests.get(id);
   return {
-    again: "if-undone",
-    look: async () => ((await stored())?.statement?.decision === "approved" ? "done" : "undone"),
+    retry: "if-undone",
+    readState: async () => ((await stored())?.statement?.decision === "approved" ? "done" : "undone"),
     send: async () => {
       const request = await stored();
-      return request === null ? refused(ended(id)) : sign(deps, request, of);
+      return request === null ? refusedOutcome(refuseEnded(id)) : sign(deps, request, context);
     },
     async follow() {
       const statement = (await stored())?.statement;
-      if (statement?.decision !== "approved") return { kind: "failed", says: "No approval is stored." };
+      if (statement?.decision !== "approved") return { kind: "failed", message: "No approval is stored." };
       const valid = `It is valid until ${plainTime(statement.expiresAt)}.`;
-      return { kind: "reached", says: `${valid} The bot does not see what ${of.caller.name} does with it.` };
+      return { kind: "reached", message: `${valid} The bot does not see what ${context.caller.name} does with it.` };
     },
   };
 }
 
 /** The statement names exactly the approvals that count at this moment. */
-async function sign(deps: Deps, seen: Request, { caller, change }: Signing): Promise<SendOutcome> {
+async function sign(deps: Deps, seen: Request, { caller, change }: SigningContext): Promise<SendOutcome> {
   const { eligibilities, unknown } = await lookUpVoters(deps.people, seen);
   if (unknown !== null) return { kind: "unknown", says: unknown.message };
   const votes = countingVotes(seen, "approve", eligibilities);
-  if (votes.length === 0 || !quorumOf(seen, eligibilities).met)
-    return refused(refuse("not-eligible", "Its approvals no longer count.", "The caller must ask again."));
+  if (votes.length === 0 || !solveQuorum(seen, eligibilities).met)
+    return refusedOutcome(refuse("not-eligible", "Its approvals no longer count.", "The caller must ask again."));
   const refusal = await deps.store.transact(async (tx) => {
     const request = await tx.requests.get(seen.id);
     if (request?.statement?.decision === "approved") return null;
-    if (request?.state !== "executing") return ended(seen.id);
+    if (request?.state !== "executing") return refuseEnded(seen.id);
     // People were looked up since the last check.
     if ((await tx.settings.get("halted")) !== null) return haltedRefusal("halted");
     const decided = { decision: "approved", votes, policy: deps.policy().digest, now: deps.clock.now() } as const;
@@ -68,8 +68,9 @@ async function sign(deps: Deps, seen: Request, { caller, change }: Signing): Pro
     return null;
   });
   deps.nudge();
-  return refusal === null ? { kind: "done", says: "Signed." } : refused(refusal);
+  return refusal === null ? { kind: "done", says: "Signed." } : refusedOutcome(refusal);
 }
 
-const refused = (refusal: Refusal): SendOutcome => ({ kind: "refused", refusal });
-const ended = (id: string): Refusal => refuse("request-over", `${id} has already ended.`, "The caller must ask again.");
+const refusedOutcome = (refusal: Refusal): SendOutcome => ({ kind: "refused", refusal });
+const refuseEnded = (id: string): Refusal =>
+  refuse("request-over", `${id} has already ended.`, "The caller must ask again.");

@@ -1,12 +1,12 @@
 // The feature for the approval service: other programs ask for approval over HTTP, and get a signed statement.
 import type { Feature } from "../../dispatch/feature.ts";
 import { callBack } from "./callback.ts";
-import { checkedCallers, usableCallersOf } from "./callers.ts";
+import { loadCheckedCallers, loadUsableCallers } from "./callers.ts";
 import { callerSystem } from "./effect.ts";
 import { approvalRoutes } from "./http/service.ts";
 import { issueIfUnapproved } from "./issue.ts";
 import { statement } from "./model/verb.ts";
-import { approvalServiceOf } from "./service.ts";
+import { createApprovalService } from "./service.ts";
 
 export const approvalServiceFeature: Feature = {
   name: "approval-service",
@@ -16,9 +16,9 @@ export const approvalServiceFeature: Feature = {
     const { statements, clock } = handling.deps;
     if (statements === undefined) throw new Error("dispatch was opened without statements");
     // A missing token stops the start, and not the first call.
-    checkedCallers(inForce(), secrets);
-    const service = approvalServiceOf(handling, statements);
-    const callers = () => usableCallersOf(inForce(), secrets);
+    loadCheckedCallers(inForce(), secrets);
+    const service = createApprovalService(handling, statements);
+    const callers = () => loadUsableCallers(inForce(), secrets);
     return { routes: approvalRoutes({ service, clock, jwks: statements.jwks, callers }) };
   },
   onRecorded: issueIfUnapproved,

@@ -3,12 +3,12 @@ import { digestOfText } from "../../core/json/digest.ts";
 import type { Tx } from "../../core/ports/store.ts";
 import type { EffectChange } from "../../core/records/plan.ts";
 import { activeVotes, isOver, type Request } from "../../core/records/request.ts";
-import { statementIn } from "../../core/records/statement.ts";
+import { findStatementChange } from "../../core/records/statement.ts";
 import { dayMs } from "../../core/time/duration.ts";
 import { appendAudit } from "../../dispatch/append-audit.ts";
 import { requestEvent } from "../../dispatch/audit-events.ts";
 import type { Deps } from "../../dispatch/deps.ts";
-import { claimsOf, type Decided, outcomeOf } from "./model/claims.ts";
+import { buildClaims, type DecidedRequest, unapprovedOutcome } from "./model/claims.ts";
 
 /** The callback of a refusal is retried for this long. */
 const refusalValidForMs = dayMs;
@@ -17,10 +17,10 @@ const refusalValidForMs = dayMs;
 export async function issueStatement(
   { statements, channels }: Deps,
   tx: Tx,
-  { request, change, ...decided }: Decided & { readonly request: Request; readonly change: EffectChange },
+  { request, change, ...decided }: DecidedRequest & { readonly request: Request; readonly change: EffectChange },
 ): Promise<void> {
   if (statements === undefined) throw new Error(`there is no key for the statement of ${request.id}`);
-  const claims = claimsOf(request, change, decided);
+  const claims = buildClaims(request, change, decided);
   const { decision, aud: caller, digest } = claims;
   const statement = { decision, jws: await statements.sign(claims), expiresAt: claims.exp * 1_000 };
   const details = {
@@ -40,12 +40,12 @@ export async function issueStatement(
 
 /** Runs at each transition of any request. A caller's request that ends unapproved also gets a statement. */
 export async function issueIfUnapproved(deps: Deps, tx: Tx, request: Request): Promise<void> {
-  const change = statementIn(request.plan);
+  const change = findStatementChange(request.plan);
   if (change === undefined || !isOver(request) || request.statement !== undefined) return;
   await issueStatement(deps, tx, {
     request,
     change,
-    decision: outcomeOf(request.state),
+    decision: unapprovedOutcome(request.state),
     policy: request.policyDigest,
     votes: activeVotes(request).filter(({ choice }) => choice === "deny"),
     now: deps.clock.now(),

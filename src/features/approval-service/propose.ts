@@ -2,7 +2,7 @@
 import { recordedQuestion } from "../../approvals/simulate/recorded-question.ts";
 import { newRequestId } from "../../core/ids.ts";
 import { canonicalJson, digestOf } from "../../core/json/digest.ts";
-import { type Person, type PersonRef, refOf } from "../../core/person.ts";
+import { type Person, type PersonRef, toPersonRef } from "../../core/person.ts";
 import type { Question } from "../../core/policy/policy.ts";
 import type { People } from "../../core/ports/people.ts";
 import type { Caller, Statements } from "../../core/ports/statements.ts";
@@ -17,10 +17,10 @@ import type { Deps } from "../../dispatch/deps.ts";
 import type { CommandDeps } from "../../dispatch/handling.ts";
 import { invokeAgain } from "../../dispatch/parse/invoke-again.ts";
 import { preparePlan } from "../../dispatch/plan/prepare.ts";
-import { questionAbout } from "../../dispatch/plan/question.ts";
+import { buildQuestion } from "../../dispatch/plan/question.ts";
 import { createRequest, type NewRequest } from "../../dispatch/request/create.ts";
 import type { ApprovalBody } from "./model/request-body.ts";
-import { shown } from "./model/strict-json.ts";
+import { displayValue } from "./model/strict-json.ts";
 import { statement } from "./model/verb.ts";
 
 export interface Call {
@@ -46,18 +46,18 @@ export async function propose(
   if (isRefusal(person)) return { refusal: person };
   const authors = await authorsNamed(deps, statements, { ...call.asked, person });
   if (isRefusal(authors)) return { refusal: authors, person };
-  const invoked = await invokeAgain(deps.clusters, statement, { verb: statementVerb, args: argsOf(call) });
+  const invoked = await invokeAgain(deps.clusters, statement, { verb: statementVerb, args: callArgs(call) });
   if (isRefusal(invoked)) return { refusal: invoked, person };
   const [requestId, now, channelId] = [newRequestId(deps.random), deps.clock.now(), deps.channels.approvals];
   const commandContext = { person, requestedAt: now, channelId, requestId, reason };
   const digestKey = Buffer.from(deps.random(32)).toString("base64url");
   const plan = await preparePlan(deps, portsFor(person, statement), { ...invoked, commandContext, digestKey });
   if (isRefusal(plan)) return { refusal: plan, person };
-  const question = await questionAbout(deps, invoked, plan, { person, now, dryRun: false, reason });
+  const question = await buildQuestion(deps, invoked, plan, { person, now, dryRun: false, reason });
   if (isRefusal(question)) return { refusal: question, person };
   const decision = await decideNow(deps, question);
   if (isRefusal(decision)) return { refusal: decision, person };
-  if (decision.kind === "deny") return { refusal: deniedTo(call, decision), person, question };
+  if (decision.kind === "deny") return { refusal: refuseDenied(call, decision), person, question };
   const made = await createRequest(deps, {
     invoked,
     plan,
@@ -76,7 +76,7 @@ export async function propose(
   return { refusal: isRefusal(made) ? made : refuse("busy", "It is being asked already.", "Send it again."), person };
 }
 
-function argsOf({ caller, asked, key }: Call): Readonly<Record<string, string>> {
+function callArgs({ caller, asked, key }: Call): Readonly<Record<string, string>> {
   const { action, risk, title, digest, parameters, body, callback } = asked;
   return {
     caller: caller.name,
@@ -101,12 +101,12 @@ async function authorsNamed(
   for (const who of authors) {
     const author = await personNamed(people, statements, who);
     if (isRefusal(author)) return author;
-    if (author.account.userId !== person.account.userId) others.set(author.account.userId, refOf(author));
+    if (author.account.userId !== person.account.userId) others.set(author.account.userId, toPersonRef(author));
   }
   return [...others.values()];
 }
 
-function deniedTo({ asked }: Call, { code, reason, rule }: Denial): Refusal {
+function refuseDenied({ asked }: Call, { code, reason, rule }: Denial): Refusal {
   if (code === "frozen")
     return refuse(code, `${asked.action} is blocked by the freeze ${rule}: ${reason}`, "Until when: `/ops freezes`");
   const signIn = code === "not-linked" || code === "groups-too-old";
@@ -147,7 +147,10 @@ async function personNamed(people: People, statements: Statements, who: string):
   if (isRefusal(userId)) return userId;
   const person = await people.person(userId);
   if (!isRefusal(person) || person.code !== "not-a-member") return person;
-  return unknown(`“${shown(who)}” is not an active, full member of the Slack workspace.`, "Name a person who is.");
+  return refuseUnknownPerson(
+    `“${displayValue(who)}” is not an active, full member of the Slack workspace.`,
+    "Name a person who is.",
+  );
 }
 
 /** Names and e-mail addresses are not accepted, because their owners can change them. */
@@ -157,19 +160,22 @@ function accountNamed(statements: Statements, who: string): string | Refusal {
   if (issuer !== undefined && subject !== undefined)
     return (
       statements.accountOf({ issuer, subject }) ??
-      unknown(`Nobody in Slack has signed in as “${shown(who)}”.`, "That person must sign in first: `/ops login`")
+      refuseUnknownPerson(
+        `Nobody in Slack has signed in as “${displayValue(who)}”.`,
+        "That person must sign in first: `/ops login`",
+      )
     );
   if (!who.startsWith("github:"))
-    return unknown(
-      `The bot can't tell who “${shown(who)}” is.`,
+    return refuseUnknownPerson(
+      `The bot can't tell who “${displayValue(who)}” is.`,
       "Send a Slack member id such as U024BE7LH, a sign-in as ISSUER#SUB, or github:LOGIN.",
     );
   const [userId, ...others] = statements.accountsOfGithub(who.slice("github:".length));
   if (userId !== undefined && others.length === 0) return userId;
-  return unknown(
-    `The configuration names ${userId === undefined ? "nobody" : "several people"} for “${shown(who)}”.`,
+  return refuseUnknownPerson(
+    `The configuration names ${userId === undefined ? "nobody" : "several people"} for “${displayValue(who)}”.`,
     "The bot's admin must give this login one person under “people” of github-actions.",
   );
 }
 
-const unknown = (message: string, hint: string): Refusal => refuse("not-a-member", message, hint);
+const refuseUnknownPerson = (message: string, hint: string): Refusal => refuse("not-a-member", message, hint);

@@ -2,15 +2,15 @@
 import { parseRequestId } from "../../core/ids.ts";
 import type { Caller, Statements } from "../../core/ports/statements.ts";
 import type { Request } from "../../core/records/request.ts";
-import { callerKey, statementIn } from "../../core/records/statement.ts";
+import { callerKey, findStatementChange } from "../../core/records/statement.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import type { Deps } from "../../dispatch/deps.ts";
 import type { CommandDeps } from "../../dispatch/handling.ts";
 import { asHalted, haltNow } from "../../dispatch/request/on-hold.ts";
 import { transition } from "../../dispatch/request/transition.ts";
-import { type Sent, type Taken, takeApprovalCall } from "./take.ts";
+import { type Sent, type Taken, takeApprovalCall } from "./handle-call.ts";
 
-interface Waiting {
+interface WaitOptions {
   readonly forMs: number;
   readonly signal: AbortSignal;
 }
@@ -19,7 +19,7 @@ interface Waiting {
 export interface ApprovalService {
   take(sent: Sent): Promise<Taken | Refusal>;
   /** Resolves as soon as the request has its statement, or when the wait is over. */
-  get(caller: Caller, id: string, waiting: Waiting): Promise<Request | Refusal>;
+  get(caller: Caller, id: string, waitOptions: WaitOptions): Promise<Request | Refusal>;
   /** Idempotent. */
   withdraw(caller: Caller, id: string): Promise<Request | Refusal>;
 }
@@ -27,14 +27,14 @@ export interface ApprovalService {
 /** The store is polled, because another replica may sign the statement. */
 const pollIntervalMs = 250;
 
-export function approvalServiceOf(handling: CommandDeps, statements: Statements): ApprovalService {
-  const { deps } = handling;
+export function createApprovalService(commandDeps: CommandDeps, statements: Statements): ApprovalService {
+  const { deps } = commandDeps;
   return {
-    take: (sent) => takeApprovalCall(handling, statements, sent),
+    take: (sent) => takeApprovalCall(commandDeps, statements, sent),
     async get(caller, id, { forMs, signal }) {
       const until = deps.clock.now() + forMs;
       for (;;) {
-        const request = await own(deps, caller, id);
+        const request = await findOwnRequest(deps, caller, id);
         if (isRefusal(request) || request.statement !== undefined) return request;
         if (deps.clock.now() >= until) return asHalted(request, await haltNow(deps));
         await deps.clock.wait(pollIntervalMs, signal);
@@ -46,10 +46,10 @@ export function approvalServiceOf(handling: CommandDeps, statements: Statements)
 }
 
 /** Somebody else's request is reported as missing. */
-async function own({ store }: Deps, { name }: Caller, typed: string): Promise<Request | Refusal> {
+async function findOwnRequest({ store }: Deps, { name }: Caller, typed: string): Promise<Request | Refusal> {
   const id = parseRequestId(typed);
   const request = id === null ? null : await store.requests.get(id);
-  if (request !== null && statementIn(request.plan)?.system === callerKey(name)) return request;
+  if (request !== null && findStatementChange(request.plan)?.system === callerKey(name)) return request;
   return refuse(
     "no-such-request",
     `The caller ${name} has no request ${id ?? "with such an id"}.`,
@@ -58,12 +58,12 @@ async function own({ store }: Deps, { name }: Caller, typed: string): Promise<Re
 }
 
 async function withdraw(deps: Deps, caller: Caller, typed: string): Promise<Request | Refusal> {
-  const before = await own(deps, caller, typed);
+  const before = await findOwnRequest(deps, caller, typed);
   if (isRefusal(before)) return before;
-  const says = `cancelled by the caller ${caller.name}`;
+  const message = `cancelled by the caller ${caller.name}`;
   const also = async (_tx: unknown, next: Request) => (next.statement === undefined ? null : tooLate(next));
-  await transition(deps, before.id, { kind: "called-off", says }, { also });
-  const after = await own(deps, caller, typed);
+  await transition(deps, before.id, { kind: "called-off", message }, { also });
+  const after = await findOwnRequest(deps, caller, typed);
   return isRefusal(after) || after.statement?.decision === "withdrawn" ? after : tooLate(after);
 }
 

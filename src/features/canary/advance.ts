@@ -13,14 +13,14 @@ import type { Deps } from "../../dispatch/deps.ts";
 import { clustersAs, writeDeadlineMs } from "../../dispatch/execute/context.ts";
 import { endEarly } from "../../dispatch/temporary/record.ts";
 import { recordOutcome } from "../../dispatch/temporary/record-undo.ts";
-import { holds, outcomeOf, readTemporaryTarget } from "../../dispatch/temporary/undo.ts";
+import { hasValue, readTemporaryTarget, undoOutcome } from "../../dispatch/temporary/undo.ts";
 import { checkRouteAccepted } from "../../kubernetes/route-status.ts";
 import { splitAt, splitPatch } from "../../kubernetes/routes.ts";
 import { measureCanary, stillAllowed } from "./measure.ts";
 import { showCanary } from "./show.ts";
-import { verdictOf } from "./verdict.ts";
+import { judgeTraffic } from "./verdict.ts";
 
-type Running = TemporaryChange & { readonly canary: PlannedCanary; readonly course: CanaryProgress };
+type RunningCanary = TemporaryChange & { readonly canary: PlannedCanary; readonly course: CanaryProgress };
 
 /** These refusals may be transient, so the step waits as it does for missing data. */
 const transientCodes = ["identity-unknown", "freezes-unknown"];
@@ -31,21 +31,21 @@ export async function advanceCanary(deps: Deps, temporary: TemporaryChange): Pro
   if (course === undefined) return beginStep(deps, temporary, null);
   const running = { ...temporary, canary, course };
   const seen = await readTemporaryTarget(deps, temporary);
-  if (isRefusal(seen)) return void (await judge(deps, running, seen.message));
+  if (isRefusal(seen)) return void (await judgeStep(deps, running, seen.message));
   const { live } = seen;
-  const outcome = outcomeOf(temporary, live);
+  const outcome = undoOutcome(temporary, live);
   if (outcome !== null || live === null) return recordOutcome(deps, temporary, outcome ?? "gone");
-  if (course.next !== null && holds(live, temporary, course.next)) return beginStep(deps, temporary, course.next);
+  if (course.next !== null && hasValue(live, temporary, course.next)) return beginStep(deps, temporary, course.next);
   return runStep(deps, running, live);
 }
 
-async function runStep(deps: Deps, temporary: Running, live: KubeObject): Promise<void> {
+async function runStep(deps: Deps, temporary: RunningCanary, live: KubeObject): Promise<void> {
   const { canary, course, object: route } = temporary;
   const request = await deps.store.requests.get(temporary.id);
   if (request === null) return goBack(deps, temporary, "Its request is no longer stored.");
   const person = await stillAllowed(deps, request);
   if (isRefusal(person))
-    return void (await (transientCodes.includes(person.code) ? judge : goBack)(deps, temporary, person.message));
+    return void (await (transientCodes.includes(person.code) ? judgeStep : goBack)(deps, temporary, person.message));
   const cluster = clustersAs(deps.clusters, person, request.plan.verb).get(route.cluster);
   const untilMs = deps.clock.now();
   const isKnown = typeof course.readings.at(-1)?.errors === "number";
@@ -54,45 +54,45 @@ async function runStep(deps: Deps, temporary: Running, live: KubeObject): Promis
   if (typeof served !== "string" && "broken" in served) return goBack(deps, temporary, served.broken);
   const waits = checkRouteAccepted(live);
   if (waits !== null)
-    return void (await judge(deps, { ...temporary, course: { ...course, countsFrom: untilMs } }, waits));
-  if (!(await judge(deps, temporary, served, untilMs))) return;
+    return void (await judgeStep(deps, { ...temporary, course: { ...course, countsFrom: untilMs } }, waits));
+  if (!(await judgeStep(deps, temporary, served, untilMs))) return;
   const percent = canary.steps[course.step + 1];
   return percent === undefined
     ? recordOutcome(deps, temporary, "kept")
-    : shift(deps, temporary, { cluster, live, request, percent });
+    : shiftTraffic(deps, temporary, { cluster, live, request, percent });
 }
 
 /** Long steps ask Prometheus and update Slack less often. */
-function isDue({ canary, course }: Running, now: number): boolean {
+function isDue({ canary, course }: RunningCanary, now: number): boolean {
   return now - (course.readings.at(-1)?.at ?? 0) >= Math.min(canary.everyMs / 10, 15_000);
 }
 
 /** Stores the reading. True if the step has passed. */
-async function judge(
+async function judgeStep(
   deps: Deps,
-  temporary: Running,
-  served: Parameters<typeof verdictOf>[2],
+  temporary: RunningCanary,
+  served: Parameters<typeof judgeTraffic>[2],
   now = deps.clock.now(),
 ): Promise<boolean> {
   const { canary, course } = temporary;
-  const { kind, says } = verdictOf(canary, { ...course, now }, served);
+  const { kind, message } = judgeTraffic(canary, { ...course, now }, served);
   const reading = {
     at: now,
     percent: canary.steps[course.step] ?? 0,
     errors: typeof served === "string" ? null : served.errors,
   };
-  const isStored = await inSameStep(deps, temporary, async (stored, tx) => {
-    const isNews = says !== course.says || isDue(temporary, now);
-    const readings = isNews ? [...thinned(course.readings), reading] : course.readings;
-    const read = { ...stored, course: { ...course, next: stored.course?.next ?? null, readings, says } };
-    if (kind === "fail") return endEarly(deps, tx, read, says);
+  const isStored = await isInSameStep(deps, temporary, async (stored, tx) => {
+    const isNews = message !== course.says || isDue(temporary, now);
+    const readings = isNews ? [...downsample(course.readings), reading] : course.readings;
+    const read = { ...stored, course: { ...course, next: stored.course?.next ?? null, readings, says: message } };
+    if (kind === "fail") return endEarly(deps, tx, read, message);
     return isNews ? store(tx, read) : tx.temporaryChanges.put(read);
   });
   return isStored && kind === "pass";
 }
 
 const maxReadings = 400;
-const thinned = (all: readonly CanaryReading[]) =>
+const downsample = (all: readonly CanaryReading[]) =>
   all.length < maxReadings ? all : all.filter((_one, index) => index % 2 === 0);
 
 interface Shift {
@@ -103,12 +103,16 @@ interface Shift {
 }
 
 /** `live` was read before the intent is stored, and its version guards the write. So a late write can't land after the undo. */
-async function shift(deps: Deps, temporary: Running, { cluster, live, request, percent }: Shift): Promise<void> {
+async function shiftTraffic(
+  deps: Deps,
+  temporary: RunningCanary,
+  { cluster, live, request, percent }: Shift,
+): Promise<void> {
   const { id, canary, call, object } = temporary;
   const next = splitAt(live, canary.to, percent);
   // Prometheus may have taken seconds. The next check acts on a refusal.
   if (isRefusal(await stillAllowed(deps, request))) return;
-  const isIntended = await inSameStep(deps, temporary, async (stored, tx) => {
+  const isIntended = await isInSameStep(deps, temporary, async (stored, tx) => {
     if (stored.course?.next !== null) return;
     await tx.temporaryChanges.put({ ...stored, course: { ...stored.course, next } });
     const details = { object: fullName(object), says: `${stored.course.says} ${canary.to} gets ${percent}% next.` };
@@ -118,12 +122,12 @@ async function shift(deps: Deps, temporary: Running, { cluster, live, request, p
   const body = splitPatch(live, canary.to, next);
   const sent = await cluster.write({ ...call, body }, { fresh: live, requestId: id, deadlineMs: writeDeadlineMs });
   if (sent.kind === "refused") await goBack(deps, temporary, sent.refusal.message);
-  if (sent.kind === "written" && holds(sent.stored ?? {}, temporary, next)) await beginStep(deps, temporary, next);
+  if (sent.kind === "written" && hasValue(sent.stored ?? {}, temporary, next)) await beginStep(deps, temporary, next);
 }
 
 /** `written` is null for the first step, which the request wrote. */
 async function beginStep(deps: Deps, temporary: TemporaryChange, written: Split | null): Promise<void> {
-  await inSameStep(deps, temporary, (stored, tx) => {
+  await isInSameStep(deps, temporary, (stored, tx) => {
     const now = deps.clock.now();
     const { step = -1, readings = [] } = stored.course ?? {};
     const course = {
@@ -139,7 +143,7 @@ async function beginStep(deps: Deps, temporary: TemporaryChange, written: Split 
 }
 
 async function goBack(deps: Deps, temporary: TemporaryChange, why: string): Promise<void> {
-  await inSameStep(deps, temporary, (stored, tx) => endEarly(deps, tx, stored, why));
+  await isInSameStep(deps, temporary, (stored, tx) => endEarly(deps, tx, stored, why));
 }
 
 async function store(tx: Tx, temporary: TemporaryChange): Promise<void> {
@@ -148,7 +152,7 @@ async function store(tx: Tx, temporary: TemporaryChange): Promise<void> {
 }
 
 /** False if somebody stopped the canary, or another replica moved it on. */
-function inSameStep(
+function isInSameStep(
   deps: Deps,
   seen: TemporaryChange,
   work: (stored: TemporaryChange, tx: Tx) => Promise<void>,

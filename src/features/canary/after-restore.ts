@@ -9,14 +9,14 @@ import { plainEvent } from "../../dispatch/audit-events.ts";
 import type { Deps } from "../../dispatch/deps.ts";
 import { showCanary } from "./show.ts";
 
-const says =
+const message =
   "The bot's store was restored from a backup. The canary may have passed after that backup, so the bot leaves the weights as they are. Check them.";
 
 export async function leaveCanariesAfterRestore({ clock, channels }: Deps, tx: Tx): Promise<void> {
   for (const temporary of (await tx.temporaryChanges.all()).filter(mayHavePassed)) {
-    const left = { ...temporary, outcome: { kind: "changed", at: clock.now(), says } } as const;
+    const left = { ...temporary, outcome: { kind: "changed", at: clock.now(), says: message } } as const;
     await tx.temporaryChanges.put(left);
-    const details = { object: fullName(left.object), says, isDrill: false };
+    const details = { object: fullName(left.object), says: message, isDrill: false };
     await appendAudit(tx, { ...plainEvent("undo.ended", { actor: null, details }), request: left.id }, channels.audit);
     await showCanary(tx, left);
   }

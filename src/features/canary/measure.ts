@@ -4,14 +4,14 @@ import { numberAt, textAt } from "../../core/json/json.ts";
 import type { ObjectRef } from "../../core/kube/kube.ts";
 import type { Person } from "../../core/person.ts";
 import type { Cluster } from "../../core/ports/clusters.ts";
-import type { Served } from "../../core/ports/gauge.ts";
+import type { ServedRequests } from "../../core/ports/gauge.ts";
 import type { PlannedCanary } from "../../core/records/canary.ts";
 import type { Request } from "../../core/records/request.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { readServed } from "../../dispatch/after-change/metrics.ts";
 import { decideAgain } from "../../dispatch/decide/decide-again.ts";
-import { denied } from "../../dispatch/decide/denied.ts";
-import { checkSamePerson, requesterOf } from "../../dispatch/decide/requester.ts";
+import { refuseDenied } from "../../dispatch/decide/denied.ts";
+import { checkSamePerson, lookUpRequester } from "../../dispatch/decide/requester.ts";
 import type { Deps } from "../../dispatch/deps.ts";
 import { goesThroughFreezes } from "../../dispatch/emergencies/read-freezes.ts";
 import { checkMayWrite } from "../../dispatch/execute/may-write.ts";
@@ -19,16 +19,16 @@ import { checkMayWrite } from "../../dispatch/execute/may-write.ts";
 /** Returns the requester's current state, if the canary may continue. */
 export async function stillAllowed(deps: Deps, request: Request): Promise<Person | Refusal> {
   const how = { throughFreezes: goesThroughFreezes(deps, request) };
-  const person = (await checkMayWrite(deps, request, how)) ?? (await requesterOf(deps, request));
+  const person = (await checkMayWrite(deps, request, how)) ?? (await lookUpRequester(deps, request));
   if (isRefusal(person)) return person;
   const decision = checkSamePerson(request.requester, person) ?? (await decideAgain(deps, request, request.plan, how));
   if (isRefusal(decision)) return decision;
-  if (decision.kind === "deny") return denied(decision, { verb: request.plan.verb });
+  if (decision.kind === "deny") return refuseDenied(decision, { verb: request.plan.verb });
   if (isEnough(request.requirement, decision)) return person;
   return refuse("not-eligible", "The policy now asks for more approvals.", "Request it again.");
 }
 
-interface Measuring {
+interface MeasureContext {
   readonly cluster: Cluster;
   readonly route: ObjectRef;
   readonly person: Person;
@@ -40,8 +40,8 @@ interface Measuring {
 export async function measureCanary(
   deps: Deps,
   { workload: { name, uid, ...workload }, server: key }: PlannedCanary,
-  { cluster, route, person, ...range }: Measuring,
-): Promise<Served | string | { readonly broken: string }> {
+  { cluster, route, person, ...range }: MeasureContext,
+): Promise<ServedRequests | string | { readonly broken: string }> {
   const kind = await cluster.kindOfManifest("apps/v1", workload.kind);
   if (isRefusal(kind)) return kind.message;
   const ref = { ...route, kind, name, uid };

@@ -1,9 +1,9 @@
 // Implements the port through which verbs choose a canary's Prometheus server and stop a canary.
-import { checkOneCluster, viewOf } from "../../core/config/cluster-scope.ts";
+import { checkOneCluster, narrowToCluster } from "../../core/config/cluster-scope.ts";
 import { fullName } from "../../core/kube/kube.ts";
 import type { Person } from "../../core/person.ts";
 import { refuse } from "../../core/refusal.ts";
-import { checkMayReadMetrics, gaugesOf } from "../../dispatch/after-change/metrics.ts";
+import { checkMayReadMetrics, gaugeServers } from "../../dispatch/after-change/metrics.ts";
 import { appendAudit } from "../../dispatch/append-audit.ts";
 import { plainEvent } from "../../dispatch/audit-events.ts";
 import type { Deps } from "../../dispatch/deps.ts";
@@ -15,14 +15,14 @@ export function canariesPort(deps: Deps, person: Person): Canaries {
   return {
     checkRouteFree: (route, request) => checkNoTemporaryChange(deps.store.temporaryChanges, route, request),
     serverFor(cluster, instance) {
-      const [server, other] = gaugesOf(deps, cluster).filter(({ name }) => name === (instance ?? name));
+      const [server, other] = gaugeServers(deps, cluster).filter(({ name }) => name === (instance ?? name));
       if (server === undefined)
         return refuse(
           "no-such-system",
           `${cluster} has no Prometheus${instance === undefined ? "" : ` “${instance}”`}, so the bot can't check a canary.`,
           "The bot's admin can add one to the configuration.",
         );
-      const mixed = checkOneCluster(server.title, viewOf(server.clusterScope, cluster));
+      const mixed = checkOneCluster(server.title, narrowToCluster(server.clusterScope, cluster));
       if (other === undefined)
         return checkMayReadMetrics(deps, server, { person, query: "errors" }) ?? mixed ?? server.key;
       return refuse(

@@ -25,23 +25,23 @@ export async function showCanary(tx: Tx, temporary: TemporaryChange): Promise<vo
   const where = { to: { channelId, thread: null }, request: id, lane: "card" } as const;
   await tx.outbox.put({ ...where, key: `canary:${id}`, living: true, message: canaryMessage(temporary, canary) });
   if (outcome === null || course === undefined || course.readings.every(({ errors }) => errors === null)) return;
-  const plot = plotOf(temporary, canary, course.readings);
-  const said = message(plot.title, [{ kind: "small", text: [`${plot.title} in `, code(id)] }], [plot]);
-  await tx.outbox.put({ ...where, key: `canary-plot:${id}`, living: false, message: said });
+  const plot = buildPlot(temporary, canary, course.readings);
+  const plotMessage = message(plot.title, [{ kind: "small", text: [`${plot.title} in `, code(id)] }], [plot]);
+  await tx.outbox.put({ ...where, key: `canary-plot:${id}`, living: false, message: plotMessage });
 }
 
 function canaryMessage(temporary: TemporaryChange, canary: PlannedCanary): Message {
   const { id, title, course, ending, outcome } = temporary;
-  const [icon, state] = stateOf(temporary, canary);
+  const [icon, state] = stateLabel(temporary, canary);
   const isRunning = ending === null && outcome === null;
   return message(`${title}: ${state} (canary ${id})`, [
     { kind: "heading", icon, text: title },
     { kind: "text", text: [bold(`${state}.`), ` ${isRunning ? course?.says : formatCanaryEnd(temporary)}`] },
-    ...bar(temporary, canary),
+    ...weightBar(temporary, canary),
     {
       kind: "steps",
       title: `Share of traffic, ${formatDuration(canary.everyMs)} each`,
-      steps: stepsOf(temporary, canary),
+      steps: listSteps(temporary, canary),
     },
     ...sparkline(course?.readings ?? [], canary),
     ...(isRunning ? [{ kind: "buttons", buttons: [stopButton(id)] } as const] : []),
@@ -52,7 +52,7 @@ function canaryMessage(temporary: TemporaryChange, canary: PlannedCanary): Messa
 export const formatCanaryEnd = ({ ending, outcome, trouble }: TemporaryChange): string =>
   [ending?.why, outcome?.says ?? trouble?.says].filter(Boolean).join(" ");
 
-function stateOf(
+function stateLabel(
   { course, ending, outcome, trouble }: TemporaryChange,
   { steps }: PlannedCanary,
 ): readonly [Icon, string] {
@@ -65,7 +65,7 @@ function stateOf(
 }
 
 /** The step at which a canary ended did not pass, whether its check or a person ended it. */
-function stepsOf({ course, ending, outcome }: TemporaryChange, { steps }: PlannedCanary): readonly Step[] {
+function listSteps({ course, ending, outcome }: TemporaryChange, { steps }: PlannedCanary): readonly Step[] {
   const current = outcome?.kind === "kept" ? steps.length : (course?.step ?? 0);
   const isRunning = ending === null && outcome === null;
   return steps.map((percent, index) => {
@@ -78,7 +78,7 @@ function stepsOf({ course, ending, outcome }: TemporaryChange, { steps }: Planne
 }
 
 /** Shows no bar once somebody else has set the weights. */
-function bar({ outcome, before, during }: TemporaryChange, { to, workload }: PlannedCanary): readonly Part[] {
+function weightBar({ outcome, before, during }: TemporaryChange, { to, workload }: PlannedCanary): readonly Part[] {
   if (outcome !== null && outcome.kind !== "kept" && outcome.kind !== "undone") return [];
   const shares = listAt(outcome?.kind === "undone" ? before : during).map(
     (rule) => numberAt(rule, 0, to) / Object.values(mapAt(rule)).reduce<number>((sum, one) => sum + Number(one), 0),
@@ -99,7 +99,7 @@ function sparkline(readings: readonly CanaryReading[], { maxErrorPercent }: Plan
   return [{ kind: "code", text: `Error rate, 0 to ${formatShare(top)}\n${line}` }];
 }
 
-function plotOf({ as }: TemporaryChange, canary: PlannedCanary, readings: readonly CanaryReading[]): Attachment {
+function buildPlot({ as }: TemporaryChange, canary: PlannedCanary, readings: readonly CanaryReading[]): Attachment {
   const title = `Error rate of ${canary.workload.name}`;
   const margin = canary.everyMs / 10;
   return {

@@ -12,10 +12,12 @@ export async function watchCanary({ store, clock }: Deps, { id }: Request, signa
   const outcome = await poll<GoalOutcome>({ clock, signal, intervalMs }, async () => {
     const temporary = await store.temporaryChanges.get(id);
     if (temporary?.outcome)
-      return { kind: temporary.outcome.kind === "kept" ? "reached" : "failed", says: formatCanaryEnd(temporary) };
+      return { kind: temporary.outcome.kind === "kept" ? "reached" : "failed", message: formatCanaryEnd(temporary) };
     return null;
   });
-  return outcome ?? { kind: "aborted", says: "The weights are not back yet. The bot keeps trying: `/ops temporary`" };
+  return (
+    outcome ?? { kind: "aborted", message: "The weights are not back yet. The bot keeps trying: `/ops temporary`" }
+  );
 }
 
 export async function isCanaryAwaited({ store }: Deps, { id, canary }: TemporaryChange): Promise<boolean> {

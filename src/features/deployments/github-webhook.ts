@@ -1,7 +1,7 @@
 // Serves `POST /github`, the webhook for GitHub's deployment protection rules.
 // A delivery only names a run: the bot reads the rest from GitHub, and never calls a URL from the body.
 
-import { plain, type Route } from "../../core/http/route.ts";
+import { plainResponse, type Route } from "../../core/http/route.ts";
 import { digestOfText } from "../../core/json/digest.ts";
 import { textAt } from "../../core/json/json.ts";
 import { readJson } from "../../core/json/read-json.ts";
@@ -15,7 +15,7 @@ export interface GithubWebhook {
 }
 
 const signatureHeader = "x-hub-signature-256";
-const unsigned = () => plain(401, "the signature is missing or wrong\n");
+const unsignedResponse = () => plainResponse(401, "the signature is missing or wrong\n");
 
 export function githubRoute({ gates, take }: GithubWebhook): Route {
   return {
@@ -24,26 +24,26 @@ export function githubRoute({ gates, take }: GithubWebhook): Route {
     maxBodyBytes: 1024 * 1024,
     refuses(headers) {
       if (gates().every(({ isSigned }) => isSigned === null))
-        return plain(404, "the webhook is off: see webhookSecretEnv of github-actions in the configuration\n");
-      return headers.has(signatureHeader) ? null : unsigned();
+        return plainResponse(404, "the webhook is off: see webhookSecretEnv of github-actions in the configuration\n");
+      return headers.has(signatureHeader) ? null : unsignedResponse();
     },
     async answer({ headers, body }) {
       const signed = gates().filter(({ isSigned }) => isSigned?.(body, headers.get(signatureHeader) ?? ""));
-      if (signed.length === 0) return unsigned();
-      if (headers.get("x-github-event") !== "deployment_protection_rule") return plain(200, "ignored\n");
+      if (signed.length === 0) return unsignedResponse();
+      if (headers.get("x-github-event") !== "deployment_protection_rule") return plainResponse(200, "ignored\n");
       const read = readJson(body);
-      if (read.kind === "over-limit") return plain(400, `the body ${read.problem}\n`);
+      if (read.kind === "over-limit") return plainResponse(400, `the body ${read.problem}\n`);
       // The event has the run's id nowhere else.
       const callback = read.kind === "json" ? textAt(read.value, "deployment_callback_url") : "";
       const [, named, run] =
         /\/repos\/([^/]+\/[^/]+)\/actions\/runs\/(\d{1,15})\/deployment_protection_rule$/.exec(callback) ?? [];
-      if (named === undefined) return plain(400, "the body is not JSON with a deployment_callback_url\n");
+      if (named === undefined) return plainResponse(400, "the body is not JSON with a deployment_callback_url\n");
       for (const { instance, repositories } of signed) {
         const repository = repositories.find((one) => one.toLowerCase() === named.toLowerCase());
         if (repository !== undefined)
           await take({ instance, repository, run: Number(run), digest: digestOfText(body) });
       }
-      return plain(202, "accepted\n");
+      return plainResponse(202, "accepted\n");
     },
   };
 }

@@ -1,6 +1,6 @@
 // The feature for GitHub deployments: one that waits for a protection rule becomes a request that people approve.
 
-import { gatesIn } from "../../core/ports/systems.ts";
+import { listGates } from "../../core/ports/systems.ts";
 import type { Feature } from "../../dispatch/feature.ts";
 import { githubRoute } from "./github-webhook.ts";
 import { pollDeployments, syncDeployments, takeDelivery } from "./job.ts";
@@ -10,6 +10,6 @@ export const deploymentsFeature: Feature = {
   jobs: { deployments: syncDeployments },
   onConfig: pollDeployments,
   serve: ({ handling: { deps } }) => ({
-    routes: [githubRoute({ gates: () => gatesIn(deps.systems), take: (delivery) => takeDelivery(deps, delivery) })],
+    routes: [githubRoute({ gates: () => listGates(deps.systems), take: (delivery) => takeDelivery(deps, delivery) })],
   }),
 };

@@ -2,12 +2,12 @@
 import { jobIdParts, noRequest } from "../../core/ids.ts";
 import type { NamedGate, WaitingDeployment } from "../../core/ports/pipelines.ts";
 import type { Job } from "../../core/ports/store.ts";
-import { gatesIn } from "../../core/ports/systems.ts";
+import { listGates } from "../../core/ports/systems.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { formatDuration } from "../../core/time/duration.ts";
+import { isFirst } from "../../dispatch/dedupe.ts";
 import type { Deps } from "../../dispatch/deps.ts";
 import type { CommandDeps } from "../../dispatch/handling.ts";
-import { isFirst } from "../../dispatch/once.ts";
 import { endedUnapproved, requestFor } from "../../dispatch/request/deployments.ts";
 import { offerKey, propose } from "./propose.ts";
 import { reject } from "./reject.ts";
@@ -21,7 +21,7 @@ export interface Delivery {
 }
 
 /** The id is `deployments:INSTANCE:REPOSITORY`; a delivery adds `:RUN:DIGEST`. */
-function jobOf(parts: readonly (string | number)[], dueAt: number): Job {
+function buildJob(parts: readonly (string | number)[], dueAt: number): Job {
   return { id: ["deployments", ...parts].join(":"), kind: "deployments", request: noRequest, dueAt };
 }
 
@@ -31,8 +31,8 @@ export async function pollDeployments({
   clock,
   systems,
 }: Pick<Deps, "store" | "clock" | "systems">): Promise<void> {
-  const jobs = gatesIn(systems).flatMap(({ instance, repositories }) =>
-    repositories.map((one) => jobOf([instance, one], clock.now())),
+  const jobs = listGates(systems).flatMap(({ instance, repositories }) =>
+    repositories.map((repository) => buildJob([instance, repository], clock.now())),
   );
   if (jobs.length === 0) return;
   await store.transact(async (tx) => {
@@ -42,7 +42,7 @@ export async function pollDeployments({
 
 /** Durable when it resolves. */
 export async function takeDelivery(deps: Deps, { instance, repository, run, digest }: Delivery): Promise<void> {
-  const job = jobOf([instance, repository, run, digest], deps.clock.now());
+  const job = buildJob([instance, repository, run, digest], deps.clock.now());
   await deps.store.transact(async (tx) => {
     if (await isFirst(tx, job.id, deps.clock)) await tx.jobs.put(job);
   });
@@ -50,24 +50,24 @@ export async function takeDelivery(deps: Deps, { instance, repository, run, dige
 }
 
 export async function syncDeployments(
-  handling: CommandDeps,
+  commandDeps: CommandDeps,
   job: Job,
   signal: AbortSignal,
 ): Promise<undefined | { againAt: number }> {
-  const { deps } = handling;
+  const { deps } = commandDeps;
   const [instance, repository = "", run] = jobIdParts(job.id);
-  const gate = gatesIn(deps.systems).find((one) => one.instance === instance);
+  const gate = listGates(deps.systems).find((one) => one.instance === instance);
   if (gate === undefined || !gate.repositories.includes(repository)) return undefined;
   for (const one of await gate.waiting(repository, run === undefined ? undefined : Number(run))) {
     if (signal.aborted || deps.checkChangesAllowed() !== null) break;
     if (isRefusal(one)) deps.log.warn("waiting deployments could not be read", { repository, says: one.message });
-    else await advance(handling, gate, one);
+    else await advance(commandDeps, gate, one);
   }
   return run === undefined ? { againAt: deps.clock.now() + gate.pollEveryMs } : undefined;
 }
 
-async function advance(handling: CommandDeps, gate: NamedGate, deployment: WaitingDeployment): Promise<void> {
-  const { deps } = handling;
+async function advance(commandDeps: CommandDeps, gate: NamedGate, deployment: WaitingDeployment): Promise<void> {
+  const { deps } = commandDeps;
   const request = await requestFor(deps.store.requests, deployment.key);
   if (request !== undefined) {
     const why = `Request ${request.id} ended as ${request.state}.`;
@@ -75,7 +75,7 @@ async function advance(handling: CommandDeps, gate: NamedGate, deployment: Waiti
     return;
   }
   const offer = await deps.store.outbox.sent(offerKey(deployment));
-  if (offer === null) return propose(handling, gate, deployment);
+  if (offer === null) return propose(commandDeps, gate, deployment);
   if (deps.clock.now() >= offer.sentAt + gate.adoptWithinMs)
     await reject(deps, gate, { deployment, why: `Nobody adopted it within ${formatDuration(gate.adoptWithinMs)}.` });
 }

@@ -5,9 +5,9 @@ import { deploymentName, type NamedGate, type WaitingDeployment } from "../../co
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { formatDuration } from "../../core/time/duration.ts";
 import { sentence } from "../../core/verbs/command-text.ts";
+import { isFirst } from "../../dispatch/dedupe.ts";
 import { replyAs } from "../../dispatch/handle.ts";
 import type { CommandDeps } from "../../dispatch/handling.ts";
-import { isFirst } from "../../dispatch/once.ts";
 import { parse } from "../../dispatch/parse/parse.ts";
 
 export const offerKey = ({ key }: WaitingDeployment): string => `adopt:${key}`;
@@ -21,13 +21,13 @@ const transientCodes: ReadonlySet<Refusal["code"]> = new Set([
   "already-so",
 ]);
 
-export async function propose(handling: CommandDeps, gate: NamedGate, deployment: WaitingDeployment): Promise<void> {
-  const { deps } = handling;
+export async function propose(commandDeps: CommandDeps, gate: NamedGate, deployment: WaitingDeployment): Promise<void> {
+  const { deps } = commandDeps;
   const { userId, login, key } = deployment;
   const command = `${deployment.command} --instance ${gate.instance}`;
   let why = `No known person triggered it. GitHub names ${login}.`;
   if (userId !== null) {
-    const refusal = await requestAs(handling, { userId, command, key });
+    const refusal = await requestAs(commandDeps, { userId, command, key });
     if (refusal === null || transientCodes.has(refusal.code)) return;
     why = `It could not be requested for ${login}. ${refusal.message}`;
   }
@@ -46,10 +46,10 @@ export async function propose(handling: CommandDeps, gate: NamedGate, deployment
 }
 
 async function requestAs(
-  handling: CommandDeps,
+  commandDeps: CommandDeps,
   { userId, command, key }: Record<"userId" | "command" | "key", string>,
 ): Promise<Refusal | null> {
-  const { people, verbs, channels } = handling.deps;
+  const { people, verbs, channels } = commandDeps.deps;
   const person = await people.person(userId);
   if (isRefusal(person)) return person;
   const parsed = parse(command, verbs);
@@ -61,7 +61,7 @@ async function requestAs(
     surface: "slash",
     deliveryKey: key,
   } as const;
-  const reply = await replyAs(handling, { origin, text: command, document: null }, { parsed, person });
+  const reply = await replyAs(commandDeps, { origin, text: command, document: null }, { parsed, person });
   return reply.kind === "refusal" ? reply.refusal : null;
 }
 

@@ -4,8 +4,8 @@ import { deploymentName, type Gate, type WaitingDeployment } from "../../core/po
 import type { Request } from "../../core/records/request.ts";
 import { appendAudit } from "../../dispatch/append-audit.ts";
 import { plainEvent, requestEvent } from "../../dispatch/audit-events.ts";
+import { isFirst } from "../../dispatch/dedupe.ts";
 import type { Deps } from "../../dispatch/deps.ts";
-import { isFirst } from "../../dispatch/once.ts";
 import { offerKey } from "./propose.ts";
 
 interface Rejection {
@@ -22,8 +22,8 @@ export async function reject(deps: Deps, gate: Gate, { deployment, request, why 
   const { store, clock, channels } = deps;
   const key = `reject:${deployment.key}`;
   const name = deploymentName(deployment);
-  const event = (outcome: "ok" | "refused", says: string) => {
-    const recorded = { actor: null, outcome, details: { deployment: name, says } };
+  const event = (outcome: "ok" | "refused", message: string) => {
+    const recorded = { actor: null, outcome, details: { deployment: name, says: message } };
     return request === undefined
       ? plainEvent("deployment.rejected", recorded)
       : requestEvent("deployment.rejected", request, recorded);
@@ -44,14 +44,14 @@ export async function reject(deps: Deps, gate: Gate, { deployment, request, why 
       );
       return;
     }
-    const says = `The deployment of ${name} is rejected in GitHub. ${why}`;
+    const text = `The deployment of ${name} is rejected in GitHub. ${why}`;
     const { channelId, ts } = request?.card ?? { channelId: channels.approvals, ts: null };
     await tx.outbox.put({
       ...(request === undefined
         ? { key: offerKey(deployment), living: true, request: null }
         : { key, living: false, request: request.id }),
       to: { channelId, thread: ts === null ? null : { ts } },
-      message: message(says, [{ kind: "text", icon: "stop", text: [says] }]),
+      message: message(text, [{ kind: "text", icon: "stop", text: [text] }]),
       lane: "answer",
     });
   });

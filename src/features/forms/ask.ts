@@ -4,40 +4,48 @@ import type { Reply } from "../../core/ports/surface.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
 import type { CommandDeps } from "../../dispatch/handling.ts";
 import { exampleText, formatMissingArgument } from "../../dispatch/parse/whole-command.ts";
-import { type Asking, formFor } from "./form.ts";
+import { buildForm, type FormContext } from "./form.ts";
 import { checksItsOwn } from "./questions.ts";
-import { valuesOf } from "./values.ts";
+import { toFormValues } from "./values.ts";
 
 /** The length that a button's value and a form's state can carry, with room to spare. */
 const maxCommandLength = 1_500;
 
 /** Returns null if the refusal should be shown instead. Runbooks, schedules and agents always get the refusal. */
-export async function askForMissing(handling: CommandDeps, asking: Asking, refusal: Refusal): Promise<Reply | null> {
-  return refusal.code === "missing-argument" ? ask(handling, asking, refusal) : null;
+export async function askForMissing(
+  commandDeps: CommandDeps,
+  context: FormContext,
+  refusal: Refusal,
+): Promise<Reply | null> {
+  return refusal.code === "missing-argument" ? ask(commandDeps, context, refusal) : null;
 }
 
 /** For the few verbs that find out themselves what is missing. `run` handles the command. */
-export async function orForm(handling: CommandDeps, asking: Asking, run: () => Promise<Reply>): Promise<Reply> {
-  const { parsed } = asking;
+export async function orForm(
+  commandDeps: CommandDeps,
+  context: FormContext,
+  run: () => Promise<Reply>,
+): Promise<Reply> {
+  const { parsed } = context;
   if (!checksItsOwn(parsed.action)) return run();
   // In `freeze for 2h`, the verb would take "for" as the place.
-  if (parsed.action.name === "freeze" && valuesOf(parsed).scope === undefined) {
+  if (parsed.action.name === "freeze" && toFormValues(parsed).scope === undefined) {
     const bare = { ...parsed, typed: {} };
     const lacks = refuse("missing-argument", formatMissingArgument(bare) ?? "", exampleText(bare));
-    return (await ask(handling, asking, lacks)) ?? run();
+    return (await ask(commandDeps, context, lacks)) ?? run();
   }
   const reply = await run();
   if (reply.kind !== "refusal") return reply;
   const { code } = reply.refusal;
   const lacks = code === "missing-argument" || (code === "reason-required" && parsed.action.name === "delegate");
-  return (lacks ? await ask(handling, asking, reply.refusal) : null) ?? reply;
+  return (lacks ? await ask(commandDeps, context, reply.refusal) : null) ?? reply;
 }
 
-async function ask(handling: CommandDeps, asking: Asking, refusal: Refusal): Promise<Reply | null> {
-  const { input, parsed } = asking;
+async function ask(commandDeps: CommandDeps, context: FormContext, refusal: Refusal): Promise<Reply | null> {
+  const { input, parsed } = context;
   const isTyped = input.isFromPerson === true && input.values === undefined && input.document === null;
   if (!isTyped || input.text.length > maxCommandLength) return null;
   // A choice among the thread's objects or the clusters is quicker than a form.
   if (refusal.choices !== undefined && refusal.choices.length > 0) return null;
-  return { kind: "form", form: { ...(await formFor(handling, asking, valuesOf(parsed))), lacks: refusal } };
+  return { kind: "form", form: { ...(await buildForm(commandDeps, context, toFormValues(parsed))), lacks: refusal } };
 }

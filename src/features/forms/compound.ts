@@ -2,7 +2,7 @@
 
 import type { FormValues } from "../../core/ports/surface.ts";
 import { refuse } from "../../core/refusal.ts";
-import { optionalWordOf, type Params, word, wordOf } from "../../core/verbs/params.ts";
+import { optionalParsedWord, type Params, parsedWord, word } from "../../core/verbs/params.ts";
 import { readDuration } from "../../core/verbs/read-args.ts";
 
 interface Compound {
@@ -28,8 +28,8 @@ const compounds: ReadonlyMap<string, Compound> = new Map<string, Compound>([
     {
       key: "scope",
       parts: {
-        scope: wordOf({ usage: "SCOPE", summary: "an environment, a cluster or a namespace" }, readNames),
-        for: optionalWordOf({ usage: "DURATION", summary: "4h if left out" }, readDuration),
+        scope: parsedWord({ usage: "SCOPE", summary: "an environment, a cluster or a namespace" }, readNames),
+        for: optionalParsedWord({ usage: "DURATION", summary: "4h if left out" }, readDuration),
       },
       pattern: /^(?<scope>.*?)(?:(?:^| )for (?<for>.*))?$/is,
       join: (values) => `${values.scope ?? ""}${after("for", values.for)}`,
@@ -40,8 +40,8 @@ const compounds: ReadonlyMap<string, Compound> = new Map<string, Compound>([
     {
       key: "terms",
       parts: {
-        groups: optionalWordOf({ usage: "GROUPS", summary: "all of yours if left out" }, readNames),
-        for: wordOf({ usage: "DURATION", summary: "" }, readDuration),
+        groups: optionalParsedWord({ usage: "GROUPS", summary: "all of yours if left out" }, readNames),
+        for: parsedWord({ usage: "DURATION", summary: "" }, readDuration),
         reason: word({ usage: "REASON", summary: "" }),
       },
       pattern: /^(?<groups>.*?)(?:(?:^| )for (?<for>.*?))?(?:(?:^| )because (?<reason>.*))?$/is,
@@ -50,11 +50,11 @@ const compounds: ReadonlyMap<string, Compound> = new Map<string, Compound>([
   ],
 ]);
 
-export const compoundOf = (verb: string): Compound | null => compounds.get(verb) ?? null;
+export const findCompound = (verb: string): Compound | null => compounds.get(verb) ?? null;
 
 /** Typed arguments as the values of fields. */
 export function split(verb: string, typed: FormValues): FormValues {
-  const compound = compoundOf(verb);
+  const compound = findCompound(verb);
   if (compound === null) return typed;
   const { [compound.key]: text = "", ...others } = typed;
   const parts = Object.entries(compound.pattern.exec(text)?.groups ?? {}).filter(([, value]) => Boolean(value));
@@ -62,8 +62,8 @@ export function split(verb: string, typed: FormValues): FormValues {
 }
 
 /** The values of fields as typed arguments. */
-export function joined(verb: string, values: FormValues): FormValues {
-  const compound = compoundOf(verb);
+export function joinValues(verb: string, values: FormValues): FormValues {
+  const compound = findCompound(verb);
   if (compound === null) return values;
   const others = Object.entries(values).filter(([key]) => !Object.hasOwn(compound.parts, key));
   return { ...Object.fromEntries(others), [compound.key]: compound.join(values) };

@@ -1,6 +1,6 @@
 // Builds the form of any verb from its parameters, filled in with what is known.
 
-import { within } from "../../core/async/within.ts";
+import { withTimeout } from "../../core/async/within.ts";
 import type { ObjectRef } from "../../core/kube/kube.ts";
 import type { Person } from "../../core/person.ts";
 import type { CommandInput, FieldOption, Form, FormField, FormValues } from "../../core/ports/surface.ts";
@@ -11,36 +11,36 @@ import { verbWord } from "../../core/verbs/verb-aliases.ts";
 import { mayShow } from "../../dispatch/decide/may-read.ts";
 import type { CommandDeps } from "../../dispatch/handling.ts";
 import { statusRights } from "../../dispatch/lookups/health.ts";
-import { audienceOf } from "../../dispatch/lookups/readers.ts";
+import { createAudience } from "../../dispatch/lookups/readers.ts";
 import { commandText } from "../../dispatch/parse/command-text.ts";
 import type { Parsed } from "../../dispatch/parse/parsed.ts";
 import { resolveTarget } from "../../dispatch/parse/resolve.ts";
 import type { DefaultScope } from "../../dispatch/parse/target-query.ts";
-import { capitalized, hintOf, labelOf } from "./labels.ts";
+import { capitalize, fieldHint, fieldLabel } from "./labels.ts";
 import { objectOption, revisionOptions, roleOptions } from "./options.ts";
-import { type Question, questionsOf } from "./questions.ts";
-import { textOf, withValues } from "./values.ts";
+import { formQuestions, type Question } from "./questions.ts";
+import { formCommandText, withValues } from "./values.ts";
 
-export interface Asking {
+export interface FormContext {
   readonly input: CommandInput;
   readonly person: Person;
   readonly parsed: Parsed;
   readonly context: DefaultScope;
 }
 
-export async function formFor(handling: CommandDeps, asking: Asking, given: FormValues): Promise<Form> {
-  const { parsed } = asking;
+export async function buildForm(commandDeps: CommandDeps, context: FormContext, given: FormValues): Promise<Form> {
+  const { parsed } = context;
   const { action } = parsed;
-  const questions = questionsOf(action, given);
-  const found = await targetOf(handling, asking, { questions, given });
+  const questions = formQuestions(action, given);
+  const found = await targetField(commandDeps, context, { questions, given });
   const values = found === null ? given : { ...given, [found.key]: found.option?.value ?? "" };
-  const fields = await Promise.all(questions.map((one) => fieldOf(handling, { ...asking, values }, one)));
-  const text = textOf(parsed);
+  const fields = await Promise.all(questions.map((one) => buildField(commandDeps, { ...context, values }, one)));
+  const text = formCommandText(parsed);
   const kept = text.slice(verbWord(action.name).length).trim();
-  const count = action.name === "scale" && found?.object ? await presentCount(handling, asking, found.object) : "";
+  const count = action.name === "scale" && found?.object ? await presentCount(commandDeps, context, found.object) : "";
   return {
     verb: action.name,
-    title: action.name === "cancel" ? "Cancel a request" : capitalized(verbWord(action.name)),
+    title: action.name === "cancel" ? "Cancel a request" : capitalize(verbWord(action.name)),
     intro: `${action.summary}.${kept && ` With: ${kept}`}`,
     submit: submitLabel(parsed),
     text,
@@ -69,12 +69,12 @@ function submitLabel({ action, dryRun }: Parsed): string {
 const countWithinMs = 300;
 
 /** From the watch cache, for somebody who may read its status. It names the workload, since another can be picked. */
-async function presentCount({ deps }: CommandDeps, { person }: Asking, object: ObjectRef): Promise<string> {
+async function presentCount({ deps }: CommandDeps, { person }: FormContext, object: ObjectRef): Promise<string> {
   const overview = deps.clusters.get(object.cluster)?.overview({ kind: "workload", object });
   const row = overview?.live === true ? overview.workloads[0] : undefined;
   if (row === undefined) return "";
-  const mayRead = audienceOf(deps, [person])(statusRights(object)).catch(() => false);
-  return (await within(deps.clock, countWithinMs, mayRead, () => false))
+  const mayRead = createAudience(deps, [person])(statusRights(object)).catch(() => false);
+  return (await withTimeout(deps.clock, countWithinMs, mayRead, () => false))
     ? `${object.name} has ${row.desired} now.`
     : "";
 }
@@ -83,31 +83,34 @@ async function presentCount({ deps }: CommandDeps, { person }: Asking, object: O
  * Returns the object that the typed name, the thread or the incident refers to. There is no option if the text is only
  * a kind or a namespace. null leaves the text unchanged.
  */
-async function targetOf(
-  handling: CommandDeps,
-  { parsed, person, context }: Asking,
+async function targetField(
+  commandDeps: CommandDeps,
+  { parsed, person, context }: FormContext,
   { questions, given }: { readonly questions: readonly Question[]; readonly given: FormValues },
 ): Promise<{ readonly key: string; readonly option?: FieldOption; readonly object?: ObjectRef } | null> {
   const { key, param } = questions.find((one) => one.param.target?.scope === "object") ?? {};
   if (key === undefined || param?.target === undefined) return null;
   const { action, cluster, namespace } = parsed;
   const wanted = { verb: action.name, text: given[key], cluster, namespace, spec: param.target, context };
-  const target = await resolveTarget(handling.portsFor(person, action).clusters, { ...wanted, commandWith: () => "" });
+  const target = await resolveTarget(commandDeps.portsFor(person, action).clusters, {
+    ...wanted,
+    commandWith: () => "",
+  });
   if (isRefusal(target)) return target.code === "missing-argument" ? { key } : null;
-  const isShown = target.kind === "object" && mayShow(handling.deps, person, target);
+  const isShown = target.kind === "object" && mayShow(commandDeps.deps, person, target);
   return isShown ? { key, option: objectOption(target.object), object: target.object } : null;
 }
 
-type Filling = Asking & { readonly values: FormValues };
+type FieldContext = FormContext & { readonly values: FormValues };
 
-async function fieldOf(handling: CommandDeps, filling: Filling, question: Question): Promise<FormField> {
-  const { parsed, person, values } = filling;
+async function buildField(commandDeps: CommandDeps, context: FieldContext, question: Question): Promise<FormField> {
+  const { parsed, person, values } = context;
   const { key, picker, isRequired } = question;
   const initial = values[key] ?? "";
   const field: FormField = {
     name: key,
-    label: labelOf(parsed.action, question),
-    hint: hintOf(parsed.action, question),
+    label: fieldLabel(parsed.action, question),
+    hint: fieldHint(parsed.action, question),
     kind: "text",
     optional: !isRequired,
     choices: [],
@@ -118,7 +121,7 @@ async function fieldOf(handling: CommandDeps, filling: Filling, question: Questi
       return field;
     case "name": {
       const isInCluster = ({ bound }: RoleConfig): boolean => bound.kind !== "membership";
-      const needsPlace = parsed.action.name === "grant" && handling.deps.inForce().access.roles.every(isInCluster);
+      const needsPlace = parsed.action.name === "grant" && commandDeps.deps.inForce().access.roles.every(isInCluster);
       return { ...field, kind: "search", ...(needsPlace && { optional: false, hint: "" }) };
     }
     case "place":
@@ -136,15 +139,15 @@ async function fieldOf(handling: CommandDeps, filling: Filling, question: Questi
         picker.choices.map((value) => ({ value, label: value })),
       );
     case "role":
-      return withOptions(field, roleOptions(handling.deps, person));
+      return withOptions(field, roleOptions(commandDeps.deps, person));
     case "revision": {
-      const history = handling.deps.verbs.get(picker.history);
+      const history = commandDeps.deps.verbs.get(picker.history);
       const name = values[picker.of] ?? "";
       if (history === undefined || name === "")
         return { ...field, hint: `${field.hint} Revisions are listed after your choice above.` };
-      const reader = { ...filling, channelId: filling.input.origin.channelId };
+      const reader = { ...context, channelId: context.input.origin.channelId };
       const options = await revisionOptions(
-        handling,
+        commandDeps,
         reader,
         withValues({ ...parsed, action: history }, { [picker.of]: name }),
       );

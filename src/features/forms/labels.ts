@@ -2,7 +2,7 @@
 
 import type { AnyAction } from "../../core/verbs/action.ts";
 import { flagName } from "../../dispatch/parse/command-text.ts";
-import { sampleOf } from "../../dispatch/parse/whole-command.ts";
+import { sampleCommand } from "../../dispatch/parse/whole-command.ts";
 import type { Question } from "./questions.ts";
 
 const byPlaceholder: ReadonlyMap<string, string> = new Map([
@@ -44,9 +44,9 @@ const byParam: ReadonlyMap<string, string> = new Map([
   ["backup.target", "Backup schedule"],
 ]);
 
-export const capitalized = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);
+export const capitalize = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);
 
-export function labelOf({ name }: AnyAction, { key, param }: Question): string {
+export function fieldLabel({ name }: AnyAction, { key, param }: Question): string {
   const [family] = name.split(" ");
   const own = byParam.get(`${name}.${key}`) ?? byParam.get(`${family}.${key}`);
   if (param.target !== undefined && param.target.scope !== "object") return "Where";
@@ -55,21 +55,21 @@ export function labelOf({ name }: AnyAction, { key, param }: Question): string {
     return (param.usage === "DURATION" && key !== "for" ? undefined : byPlaceholder.get(param.usage)) ?? formatKey(key);
   // "the workload or Rollout"
   const kinds = /^(?:the|an?) ([^,;]{1,40})(?:,|$)/.exec(param.summary)?.[1];
-  return key === "target" && kinds !== undefined ? capitalized(kinds.replace(/ or an? /, " or ")) : formatKey(key);
+  return key === "target" && kinds !== undefined ? capitalize(kinds.replace(/ or an? /, " or ")) : formatKey(key);
 }
 
-const formatKey = (key: string): string => capitalized(flagName(key).replaceAll("-", " "));
+const formatKey = (key: string): string => capitalize(flagName(key).replaceAll("-", " "));
 
 const aboutTyping = /[,;] in quotes.*|, …$|^which revision; |^how long(: 30m, 2h$|; )/;
 
 /** "" where the summary would only repeat the label, or explain how to type what is picked here. */
-export function hintOf(action: AnyAction, question: Question): string {
+export function fieldHint(action: AnyAction, question: Question): string {
   const { key, param, picker, isRequired } = question;
   if (["person", "role", "choice", "request", "grant"].includes(picker.kind)) return "";
   if ((picker.kind === "name" && isRequired) || param.target?.endsText !== undefined) return "";
-  const repeats = param.summary.replace(/^(the|an?) /, "").toLowerCase() === labelOf(action, question).toLowerCase();
+  const repeats = param.summary.replace(/^(the|an?) /, "").toLowerCase() === fieldLabel(action, question).toLowerCase();
   const summary = repeats || param.summary === "why" ? "" : param.summary.replace(aboutTyping, "");
   const needsSample = picker.kind === "text" && isRequired && param.usage !== "N" && !/such as|:/.test(summary);
-  const sample = needsSample && key !== "reason" ? sampleOf(action, key) : undefined;
-  return [summary && `${capitalized(summary)}.`, sample && `For example: ${sample}`].filter(Boolean).join(" ");
+  const sample = needsSample && key !== "reason" ? sampleCommand(action, key) : undefined;
+  return [summary && `${capitalize(summary)}.`, sample && `For example: ${sample}`].filter(Boolean).join(" ");
 }

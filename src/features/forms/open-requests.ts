@@ -19,33 +19,34 @@ const limit = 100;
 
 /** The person's own requests come first, then those of others that `approvals` would show them. */
 export async function requestOptions(
-  handling: CommandDeps,
+  commandDeps: CommandDeps,
   person: Person,
   { name }: AnyAction,
 ): Promise<readonly FieldOption[]> {
-  const { deps } = handling;
+  const { deps } = commandDeps;
   const { userId } = person.account;
   const filter = { states: ["planned", "pending", "approved"], limit } as const;
   const own = await deps.store.requests.list({ ...filter, requesterUserId: userId });
-  const all = name !== "remind" && (await mayListAll(handling, person)) ? await deps.store.requests.list(filter) : [];
+  const all =
+    name !== "remind" && (await mayListAll(commandDeps, person)) ? await deps.store.requests.list(filter) : [];
   const others = all.filter(({ requester }) => requester.userId !== userId);
   const inIncidents = others.filter(({ incident }) => incident !== undefined).map(({ id }) => id);
-  const sight = new Visibility(deps, { person, channelId: "", isShared: false });
-  const hidden = inIncidents.length === 0 ? null : await sight.hidden(inIncidents);
-  return [...own, ...others.filter(({ id }) => hidden?.has(id) !== true)].map(optionOf);
+  const visibility = new Visibility(deps, { person, channelId: "", isShared: false });
+  const hidden = inIncidents.length === 0 ? null : await visibility.hidden(inIncidents);
+  return [...own, ...others.filter(({ id }) => hidden?.has(id) !== true)].map(requestOption);
 }
 
-const optionOf = ({ id, plan, requester }: Request): FieldOption => ({
+const requestOption = ({ id, plan, requester }: Request): FieldOption => ({
   value: id,
   label: plan.title,
   detail: `${id}, requested by ${formatRequester(requester)}`,
 });
 
-async function mayListAll(handling: CommandDeps, person: Person): Promise<boolean> {
-  const { deps } = handling;
+async function mayListAll(commandDeps: CommandDeps, person: Person): Promise<boolean> {
+  const { deps } = commandDeps;
   const parsed = parse("approvals", deps.verbs);
   if (isRefusal(parsed) || checkEverAllowed(deps, parsed.action, person) !== null) return false;
-  const { clusters } = handling.portsFor(person, parsed.action);
+  const { clusters } = commandDeps.portsFor(person, parsed.action);
   const invoked = await invoke(clusters, parsed, { objects: [], cluster: null, namespace: null });
   if (isRefusal(invoked)) return false;
   const question = questionOfRead(deps.clusters, invoked, { person, now: deps.clock.now(), dryRun: false }, null);

@@ -20,7 +20,7 @@ import type { DefaultScope } from "../../dispatch/parse/target-query.ts";
 import { pickPorts } from "../../dispatch/plan/prepare.ts";
 import { questionOfRead } from "../../dispatch/plan/read-question.ts";
 import { type KnownName, knownNames, matchNames } from "../guessing/names/known-names.ts";
-import { capitalized } from "./labels.ts";
+import { capitalize } from "./labels.ts";
 import { grantOptions, requestOptions } from "./open-requests.ts";
 import type { Picker } from "./picker.ts";
 
@@ -35,23 +35,23 @@ interface Search {
 
 /** The best matches first. */
 export async function searchOptions(
-  handling: CommandDeps,
+  commandDeps: CommandDeps,
   person: Person,
   { action, picker, query }: Search,
 ): Promise<readonly FieldOption[]> {
-  if (picker.kind === "duration") return containing(durations(handling.deps, action), query);
-  if (picker.kind === "place") return containing(await places(handling, person, action), query);
-  if (picker.kind === "request") return containing(await requestOptions(handling, person, action), query);
-  if (picker.kind === "grant") return containing(await grantOptions(handling.deps, person), query);
+  if (picker.kind === "duration") return filterOptions(durationOptions(commandDeps.deps, action), query);
+  if (picker.kind === "place") return filterOptions(await placeOptions(commandDeps, person, action), query);
+  if (picker.kind === "request") return filterOptions(await requestOptions(commandDeps, person, action), query);
+  if (picker.kind === "grant") return filterOptions(await grantOptions(commandDeps.deps, person), query);
   if (picker.kind !== "name") return [];
-  const names = (await knownNames(handling, person, picker.names))
+  const names = (await knownNames(commandDeps, person, picker.names))
     .filter(({ object }) => !object || picker.resources.length === 0 || picker.resources.includes(resourceName(object)))
     .toSorted((a, b) => Number(b.kind === "runbook") - Number(a.kind === "runbook") || a.name.localeCompare(b.name));
-  const optionOf = (one: KnownName): FieldOption => nameOption(one, picker.names.length > 1);
-  return [...matchNames(names, query).map(optionOf), ...containing(names.map(optionOf), query)];
+  const optionOf = (name: KnownName): FieldOption => nameOption(name, picker.names.length > 1);
+  return [...matchNames(names, query).map(optionOf), ...filterOptions(names.map(optionOf), query)];
 }
 
-function containing(options: readonly FieldOption[], query: string): readonly FieldOption[] {
+function filterOptions(options: readonly FieldOption[], query: string): readonly FieldOption[] {
   const words = query.toLowerCase().split(" ");
   return options.filter(({ label, value }) => words.every((word) => `${label} ${value}`.toLowerCase().includes(word)));
 }
@@ -67,17 +67,21 @@ function nameOption({ kind, name, cluster, namespace, typed, object }: KnownName
   if (kind === "release")
     return { value: `${cluster}:${namespace}/${name}`, label: `${namespace}/${name} on ${cluster}` };
   const value = kind === "runbook" && isMixed ? `${runbookMark}${name}` : typed;
-  return { value, label: kind === "namespace" ? `${name} on ${cluster}` : name, detail: capitalized(kind) };
+  return { value, label: kind === "namespace" ? `${name} on ${cluster}` : name, detail: capitalize(kind) };
 }
 
-async function places(handling: CommandDeps, person: Person, { name }: AnyAction): Promise<readonly FieldOption[]> {
-  const clusters = handling.deps.clusters.all();
-  const namespaces = await knownNames(handling, person, ["namespace"]);
+async function placeOptions(
+  commandDeps: CommandDeps,
+  person: Person,
+  { name }: AnyAction,
+): Promise<readonly FieldOption[]> {
+  const clusters = commandDeps.deps.clusters.all();
+  const namespaces = await knownNames(commandDeps, person, ["namespace"]);
   const option = (value: string, detail: string): FieldOption => ({ value, label: value, detail });
   return [
     ...clusters.flatMap(({ environment }) => (environment === "" ? [] : [option(environment, "Environment")])),
     ...clusters.map((cluster) => option(cluster.name, "Cluster")),
-    ...namespaces.map((one) => option(`${one.cluster}/${one.name}`, "Namespace")),
+    ...namespaces.map((namespace) => option(`${namespace.cluster}/${namespace.name}`, "Namespace")),
     ...(name === "freeze" ? [option("everything", "All clusters")] : []),
   ];
 }
@@ -94,7 +98,7 @@ const usualLengths = [
   ["7d", "7 days"],
 ] as const;
 
-function durations(deps: Deps, { intent }: AnyAction): readonly FieldOption[] {
+function durationOptions(deps: Deps, { intent }: AnyAction): readonly FieldOption[] {
   const limits = intent === "grant" ? deps.inForce().access.roles.map(({ maxForMs }) => maxForMs) : [Infinity];
   return usualLengths
     .filter(([value]) => (parseDuration(value) ?? 0) <= Math.max(...limits))
@@ -140,14 +144,14 @@ interface Reader {
 
 /** Returns the revisions that `history` or `helm history` would show this person. Empty if that would be refused. */
 export async function revisionOptions(
-  handling: CommandDeps,
+  commandDeps: CommandDeps,
   { person, channelId, context }: Reader,
   history: Parsed,
 ): Promise<readonly FieldOption[]> {
-  const { deps } = handling;
+  const { deps } = commandDeps;
   const { action } = history;
   if (checkEverAllowed(deps, action, person) !== null) return [];
-  const all = handling.portsFor(person, action);
+  const all = commandDeps.portsFor(person, action);
   const ports = pickPorts(all, action.needs);
   const invoked = await invoke(all.clusters, history, context);
   if (isRefusal(invoked)) return [];
@@ -158,6 +162,6 @@ export async function revisionOptions(
   if (decidePolicy(deps.policy(), question).kind === "deny") return [];
   const asked: CommandContext = { person, channelId, requestedAt: now, isShared: false };
   const facts = await action.observe?.(ports, invoked.args, asked);
-  handling.reads.note(person, action.name, channelId, isRefusal(facts) ? "refused" : "ok");
+  commandDeps.reads.note(person, action.name, channelId, isRefusal(facts) ? "refused" : "ok");
   return isRefusal(facts) ? [] : (action.revisions?.(facts, now) ?? []);
 }

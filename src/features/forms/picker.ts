@@ -20,8 +20,8 @@ export type Picker =
   /** `place`: where a freeze or a window applies. */
   | { readonly kind: "place" | "role" | "request" | "grant" | "duration" | "person" | "text" };
 
-const names = (...kinds: readonly NameKind[]): Picker => ({ kind: "name", names: kinds, resources: [] });
-const choice = (...choices: readonly string[]): Picker => ({ kind: "choice", choices });
+const namePicker = (...kinds: readonly NameKind[]): Picker => ({ kind: "name", names: kinds, resources: [] });
+const choicePicker = (...choices: readonly string[]): Picker => ({ kind: "choice", choices });
 
 const byPlaceholder: ReadonlyMap<string, Picker> = new Map<string, Picker>([
   ["DURATION", { kind: "duration" }],
@@ -32,23 +32,23 @@ const byPlaceholder: ReadonlyMap<string, Picker> = new Map<string, Picker>([
   ["ROLE", { kind: "role" }],
   ["SCOPE", { kind: "place" }],
   ["PLACE", { kind: "place" }],
-  ["RELEASE", names("release")],
-  ["TARGET", names("workload", "rollout", "namespace", "cluster")],
-  ["P0..P3", choice(...severities)],
-  ["METHOD", choice("GET", "POST", "PUT", "PATCH", "DELETE")],
-  ["FAULT", choice("service-down", "low-capacity")],
+  ["RELEASE", namePicker("release")],
+  ["TARGET", namePicker("workload", "rollout", "namespace", "cluster")],
+  ["P0..P3", choicePicker(...severities)],
+  ["METHOD", choicePicker("GET", "POST", "PUT", "PATCH", "DELETE")],
+  ["FAULT", choicePicker("service-down", "low-capacity")],
 ]);
 
 /** By verb and parameter, where the placeholder says too little. */
 const byParam: ReadonlyMap<string, Picker> = new Map<string, Picker>([
-  [`${runRunbookVerb}.runbook`, names("runbook")],
-  ["run.target", names("runbook", "cronjob")],
+  [`${runRunbookVerb}.runbook`, namePicker("runbook")],
+  ["run.target", namePicker("runbook", "cronjob")],
   // Their requests no longer wait.
   ["review.request", { kind: "text" }],
   ["canary stop.id", { kind: "text" }],
-  ["watch.until", choice("healthy")],
-  ["incident role.role", choice("lead", "communications", "scribe")],
-  ...["validate", "quarantine", "unquarantine"].map((verb) => [`${verb}.target`, names("dataset")] as const),
+  ["watch.until", choicePicker("healthy")],
+  ["incident role.role", choicePicker("lead", "communications", "scribe")],
+  ...["validate", "quarantine", "unquarantine"].map((verb) => [`${verb}.target`, namePicker("dataset")] as const),
   ...["rollback", "undo"].map(
     (verb) => [`${verb}.to`, { kind: "revision", of: "target", history: "history" }] as const,
   ),
@@ -57,11 +57,11 @@ const byParam: ReadonlyMap<string, Picker> = new Map<string, Picker>([
   ),
 ]);
 
-export function pickerOf({ name }: AnyAction, key: string, { target, usage }: Param<unknown>): Picker {
+export function choosePicker({ name }: AnyAction, key: string, { target, usage }: Param<unknown>): Picker {
   const own = byParam.get(`${name}.${key}`);
   if (own !== undefined) return own;
   if (target !== undefined) return targetPicker(target);
-  if (/^[a-z-]+(\|[a-z-]+)+$/.test(usage)) return choice(...usage.split("|"));
+  if (/^[a-z-]+(\|[a-z-]+)+$/.test(usage)) return choicePicker(...usage.split("|"));
   return byPlaceholder.get(usage) ?? { kind: "text" };
 }
 
@@ -77,7 +77,7 @@ const listedAs: readonly (readonly [NameKind, readonly string[]])[] = [
 
 /** Nobody lists the names of other kinds, such as Secrets, so those are typed. */
 function targetPicker(spec: TargetSpec): Picker {
-  if (spec.scope === "place") return names("namespace", "cluster");
+  if (spec.scope === "place") return namePicker("namespace", "cluster");
   const resources = spec.kinds.length === 0 ? [] : [...spec.kinds, ...(takesRollouts(spec) ? [rolloutResource] : [])];
   const kinds = listedAs
     .filter(([, all]) => resources.length === 0 || all.some((resource) => resources.includes(resource)))

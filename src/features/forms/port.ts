@@ -5,26 +5,26 @@ import type { CommandInput, FieldOption, Forms, OptionGroup, Reply, Suggestion }
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import type { AnyAction } from "../../core/verbs/action.ts";
 import { verbWord } from "../../core/verbs/verb-aliases.ts";
-import { commandContextOf } from "../../dispatch/command-context.ts";
+import { buildCommandContext } from "../../dispatch/command-context.ts";
 import { checkEverAllowed } from "../../dispatch/decide/ever-allowed.ts";
 import type { Deps } from "../../dispatch/deps.ts";
 import { guard } from "../../dispatch/guard.ts";
 import { handle } from "../../dispatch/handle.ts";
 import type { CommandDeps } from "../../dispatch/handling.ts";
-import { defaultScopeOf } from "../../dispatch/parse/default-scope.ts";
+import { findDefaultScope } from "../../dispatch/parse/default-scope.ts";
 import { parse } from "../../dispatch/parse/parse.ts";
 import { personRate } from "../../dispatch/rate.ts";
 import { refusal } from "../../dispatch/refused.ts";
-import { formFor } from "./form.ts";
+import { buildForm } from "./form.ts";
 import { mayUse, searchOptions } from "./options.ts";
 import { allQuestions } from "./questions.ts";
-import { cleaned, valuesOf } from "./values.ts";
+import { cleanValues, toFormValues } from "./values.ts";
 
 /** Slack asks again as a person types. This is apart from the limit on commands, so that searching uses none up. */
 export const searchesPerMinute = 120;
 
-export function makeForms(handling: CommandDeps): Forms {
-  const { deps } = handling;
+export function makeForms(commandDeps: CommandDeps): Forms {
+  const { deps } = commandDeps;
   const rate = personRate("searches", searchesPerMinute);
   const as = <T>(userId: string, work: (person: Person) => Promise<T | Refusal>): Promise<T | Refusal> =>
     guard(deps, async () => {
@@ -35,9 +35,9 @@ export function makeForms(handling: CommandDeps): Forms {
   return {
     verbs: async ({ account }) => orNone(await as(account.userId, async (person) => verbsFor(deps, person))),
     suggest: async ({ account }, wanted) =>
-      orNone(await as(account.userId, (person) => suggest(handling, person, wanted))),
+      orNone(await as(account.userId, (person) => suggest(commandDeps, person, wanted))),
     async open(input) {
-      const reply = await as(input.origin.account.userId, (person) => openForm(handling, person, input));
+      const reply = await as(input.origin.account.userId, (person) => openForm(commandDeps, person, input));
       return isRefusal(reply) ? refusal(reply) : reply;
     },
   };
@@ -54,14 +54,14 @@ function verbsFor(deps: Deps, person: Person): readonly OptionGroup[] {
 }
 
 async function suggest(
-  handling: CommandDeps,
+  commandDeps: CommandDeps,
   person: Person,
   { verb, field, query }: Suggestion,
 ): Promise<readonly FieldOption[]> {
-  const action = handling.deps.verbs.get(verb);
-  if (action === undefined || checkEverAllowed(handling.deps, action, person) !== null) return [];
+  const action = commandDeps.deps.verbs.get(verb);
+  if (action === undefined || checkEverAllowed(commandDeps.deps, action, person) !== null) return [];
   const picker = allQuestions(action).find(({ key }) => key === field)?.picker;
-  return picker === undefined ? [] : searchOptions(handling, person, { action, picker, query: query.trim() });
+  return picker === undefined ? [] : searchOptions(commandDeps, person, { action, picker, query: query.trim() });
 }
 
 /** Typed alone, these verbs do nothing but open a form of their own. */
@@ -72,19 +72,19 @@ function hasOwnForm({ kind, form, params }: AnyAction): boolean {
 }
 
 /** Shows the form even if the command is complete. */
-export async function openForm(handling: CommandDeps, person: Person, input: CommandInput): Promise<Reply> {
-  const { deps } = handling;
+export async function openForm(commandDeps: CommandDeps, person: Person, input: CommandInput): Promise<Reply> {
+  const { deps } = commandDeps;
   const { origin } = input;
   const parsed = parse(input.text, deps.verbs);
   if (isRefusal(parsed)) return refusal(parsed);
-  if (hasOwnForm(parsed.action) && input.text === parsed.action.name) return handle(handling, input, parsed);
+  if (hasOwnForm(parsed.action) && input.text === parsed.action.name) return handle(commandDeps, input, parsed);
   const channel = checkEverAllowed(deps, parsed.action, person) ?? (await deps.people.channel(origin.channelId));
   if (isRefusal(channel)) return refusal(channel);
-  const here = await commandContextOf(deps, input, { parsed, person, channel });
+  const here = await buildCommandContext(deps, input, { parsed, person, channel });
   if (isRefusal(here)) return refusal(here);
   // Anybody can name a channel in a form, so a private incident's service is not filled in.
   const service = here.incident?.isPrivate === false ? here.incident.service : null;
-  const context = await defaultScopeOf(deps, origin, { channelName: channel.name, service });
-  const values = input.values === undefined ? valuesOf(parsed) : cleaned(parsed, input.values);
-  return { kind: "form", form: await formFor(handling, { input, person, parsed, context }, values) };
+  const context = await findDefaultScope(deps, origin, { channelName: channel.name, service });
+  const values = input.values === undefined ? toFormValues(parsed) : cleanValues(parsed, input.values);
+  return { kind: "form", form: await buildForm(commandDeps, { input, person, parsed, context }, values) };
 }

@@ -3,8 +3,8 @@
 import type { FormValues } from "../../core/ports/surface.ts";
 import type { AnyAction } from "../../core/verbs/action.ts";
 import { optionalWord, type Param } from "../../core/verbs/params.ts";
-import { compoundOf } from "./compound.ts";
-import { type Picker, pickerOf } from "./picker.ts";
+import { findCompound } from "./compound.ts";
+import { choosePicker, type Picker } from "./picker.ts";
 
 export interface Question {
   /** The parameter's name, or that of a part of a compound one. */
@@ -23,7 +23,7 @@ const alsoNeeded: ReadonlyMap<string, readonly string[]> = new Map([
 ]);
 
 /** Whether the verb itself may find that an argument is missing. */
-export const checksItsOwn = ({ name }: AnyAction): boolean => alsoNeeded.has(name) || compoundOf(name) !== null;
+export const checksItsOwn = ({ name }: AnyAction): boolean => alsoNeeded.has(name) || findCompound(name) !== null;
 
 /** Parameters that a form leaves in the text of its command. */
 export const staysInText = (key: string, { place }: Param<unknown>): boolean =>
@@ -33,20 +33,20 @@ const reason = optionalWord({ usage: "REASON", summary: "approvers read it" });
 
 /** Every field that a form of this verb can have, in order. */
 export function allQuestions(action: AnyAction): readonly Question[] {
-  const compound = compoundOf(action.name);
+  const compound = findCompound(action.name);
   const params = Object.entries(action.params)
     .filter(([key, param]) => param.place !== "document" && !staysInText(key, param))
     .flatMap(([key, param]) => (key === compound?.key ? Object.entries(compound.parts) : [[key, param] as const]));
   return [...params, ...(action.kind === "change" ? [["reason", reason] as const] : [])].map(([key, param]) => ({
     key,
     param,
-    picker: pickerOf(action, key, param),
+    picker: choosePicker(action, key, param),
     isRequired: !param.optional || (action.name === "note" && key === "text"),
   }));
 }
 
 /** The arguments, the flags that people look for, and whatever has a value: nothing is submitted unseen. */
-export function questionsOf(action: AnyAction, values: FormValues): readonly Question[] {
+export function formQuestions(action: AnyAction, values: FormValues): readonly Question[] {
   return allQuestions(action).filter(({ key, param, picker }) => {
     if (param.place === "field") return false;
     if (Object.hasOwn(values, key) || alsoNeeded.get(action.name)?.includes(key)) return true;

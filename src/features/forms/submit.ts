@@ -14,18 +14,18 @@ import type { Parsed, Verbs } from "../../dispatch/parse/parsed.ts";
 import { runbookMark } from "./options.ts";
 import type { Picker } from "./picker.ts";
 import { allQuestions } from "./questions.ts";
-import { checkValues, cleaned, withValues } from "./values.ts";
+import { checkValues, cleanValues, withValues } from "./values.ts";
 
-export async function handleForm(handling: CommandDeps, input: CommandInput): Promise<Reply> {
-  const { deps } = handling;
+export async function handleForm(commandDeps: CommandDeps, input: CommandInput): Promise<Reply> {
+  const { deps } = commandDeps;
   const { origin, values: submitted = {} } = input;
   const bare = parse(input.text, deps.verbs);
   if (isRefusal(bare)) return { kind: "refusal", refusal: bare };
-  const values = cleaned(bare, submitted);
+  const values = cleanValues(bare, submitted);
   for (const [key, value] of Object.entries(values)) {
     const leak = credentialRefusal("form", credentialKinds(value));
     if (leak === null) continue;
-    const limited = await handling.commandRate.take(origin.account.userId);
+    const limited = await commandDeps.commandRate.take(origin.account.userId);
     if (limited === null) await reportCredential(deps, origin, { command: bare.action.name, refusal: leak });
     return refusalAt(bare, new Map([[key, leak]]), leak);
   }
@@ -33,9 +33,9 @@ export async function handleForm(handling: CommandDeps, input: CommandInput): Pr
   const [first] = wrong.values();
   if (first !== undefined) return refusalAt(bare, wrong, first);
   const parsed = asRunbook(withValues(bare, withMe(bare, values, origin.account.userId)), deps.verbs);
-  const reply = await handle(handling, input, withOwnTarget(parsed));
+  const reply = await handle(commandDeps, input, withOwnTarget(parsed));
   if (reply.kind !== "refusal") return reply;
-  const field = fieldOf(bare, { submitted, values }, reply.refusal);
+  const field = findField(bare, { submitted, values }, reply.refusal);
   return field === undefined ? reply : refusalAt(bare, new Map([[field, reply.refusal]]), reply.refusal);
 }
 
@@ -80,7 +80,7 @@ const aboutNames: readonly RefusalCode[] = [
 ];
 
 /** A refusal of the whole command, such as a freeze, is shown under the first field. */
-function fieldOf(
+function findField(
   { action }: Parsed,
   { submitted, values }: { readonly submitted: FormValues; readonly values: FormValues },
   { code, message }: Refusal,

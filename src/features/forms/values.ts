@@ -6,15 +6,15 @@ import { escapedText } from "../../core/verbs/command-text.ts";
 import { commandText } from "../../dispatch/parse/command-text.ts";
 import type { Parsed } from "../../dispatch/parse/parsed.ts";
 import { plainText } from "../../dispatch/parse/tokens.ts";
-import { joined, split } from "./compound.ts";
+import { joinValues, split } from "./compound.ts";
 import { allQuestions, type Question, staysInText } from "./questions.ts";
 
-export function valuesOf({ action, typed, reason }: Parsed): FormValues {
+export function toFormValues({ action, typed, reason }: Parsed): FormValues {
   return { ...split(action.name, typed), ...(reason === null ? {} : { reason }) };
 }
 
 /** The part of the command that has no field: the verb, its switches and where it looks. */
-export function textOf(parsed: Parsed): string {
+export function formCommandText(parsed: Parsed): string {
   const { action, typed, dryRun, share } = parsed;
   const kept = Object.entries(action.params).filter(([key, param]) => staysInText(key, param) && key in typed);
   const switches = Object.fromEntries(kept.map(([key]) => [key, typed[key] ?? ""]));
@@ -22,7 +22,7 @@ export function textOf(parsed: Parsed): string {
 }
 
 /** The verb's own fields that are filled in, with the quotes and spaces that a typed command would have. */
-export function cleaned({ action }: Parsed, values: FormValues): FormValues {
+export function cleanValues({ action }: Parsed, values: FormValues): FormValues {
   return Object.fromEntries(
     allQuestions(action).flatMap(({ key }) => {
       const value = Object.hasOwn(values, key) ? plainText(escapedText(values[key] ?? "")) : "";
@@ -36,7 +36,7 @@ export function checkValues({ action }: Parsed, values: FormValues): ReadonlyMap
   return new Map(
     allQuestions(action).flatMap((question) => {
       const { key, param } = question;
-      const read = param.place === "target" ? null : param.read(argumentsOf(question, values[key])[key]);
+      const read = param.place === "target" ? null : param.read(toArguments(question, values[key])[key]);
       if (!isRefusal(read)) return [];
       // A reader names the parameter by its placeholder, which a form does not show.
       return [[key, { ...read, message: read.message.replace(/^[A-Z]+ must /, "It must ") }] as const];
@@ -47,14 +47,14 @@ export function checkValues({ action }: Parsed, values: FormValues): ReadonlyMap
 /** `parsed` is the form's `text`. */
 export function withValues(parsed: Parsed, values: FormValues): Parsed {
   const { action } = parsed;
-  const given = Object.assign({}, ...allQuestions(action).map((one) => argumentsOf(one, values[one.key])));
-  if (action.kind !== "change") return { ...parsed, typed: { ...parsed.typed, ...joined(action.name, given) } };
+  const given = Object.assign({}, ...allQuestions(action).map((one) => toArguments(one, values[one.key])));
+  if (action.kind !== "change") return { ...parsed, typed: { ...parsed.typed, ...joinValues(action.name, given) } };
   const { reason = null, ...args } = given;
-  return { ...parsed, typed: { ...parsed.typed, ...joined(action.name, args) }, reason };
+  return { ...parsed, typed: { ...parsed.typed, ...joinValues(action.name, args) }, reason };
 }
 
 /** A release is one name in a form, `CLUSTER:NAMESPACE/NAME`, and three arguments of a verb. */
-function argumentsOf({ key, param }: Question, value: string | undefined): FormValues {
+function toArguments({ key, param }: Question, value: string | undefined): FormValues {
   if (value === undefined) return {};
   const whole = param.usage === "RELEASE" ? /^(?:([^:/\s]+):)?([a-z0-9-]+)\/([^/]+)$/.exec(value) : null;
   if (whole === null) return { [key]: value };

@@ -24,6 +24,7 @@ export const gitFeature: Feature = {
   goals: { commit: async (...goal) => (await import("./run/follow.ts")).followCommit(...goal) },
   onRecorded: closeLater,
   jobs: {
-    "close-pull-request": async (handling, job) => (await import("./run/close.ts")).closePullRequest(handling, job),
+    "close-pull-request": async (commandDeps, job) =>
+      (await import("./run/close.ts")).closePullRequest(commandDeps, job),
   },
 };

@@ -2,7 +2,7 @@
 
 import type { Failed } from "../../dispatch/handling.ts";
 import { isQuestion } from "../../dispatch/inexact-text.ts";
-import { exceptionIn } from "../../dispatch/parse/extra-words.ts";
+import { findException } from "../../dispatch/parse/extra-words.ts";
 import type { Parsed } from "../../dispatch/parse/parsed.ts";
 import type { Understood } from "./phrases/understand.ts";
 
@@ -41,7 +41,7 @@ export function isMeant({ text, typed, meant, isRefused }: Lines, { isExplained,
     const { target = "" } = typed.typed;
     if (isQuestion(text) && !isRefused && (kept.includes(target) || beginsTime.test(target))) return true;
     // As a filter, an exception would find nothing.
-    if (!isRefused && exceptionIn(text) !== undefined) return true;
+    if (!isRefused && findException(text) !== undefined) return true;
     return isExplained && (isSentence || isQuestion(text) || !Object.entries(typed.typed).some(isLost));
   }
   // A line that was not refused keeps its verb, unless it asks what a person changed.

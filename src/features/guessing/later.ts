@@ -1,15 +1,15 @@
 // Explains what the bot can do with a command that is meant for later: schedule it, or nothing. Pure.
 
 import { dayMs } from "../../core/time/duration.ts";
-import { shownAt } from "../../core/time/zone.ts";
+import { wallTimeAt } from "../../core/time/zone.ts";
 import type { Parsed } from "../../dispatch/parse/parsed.ts";
 import { hasValidArgs } from "../../dispatch/parse/positional-args.ts";
 import { type Timed, zonePattern } from "../../dispatch/parse/times.ts";
-import { placeholderOf } from "../../dispatch/parse/usage.ts";
-import { textOf } from "./names/asking.ts";
+import { formatPlaceholder } from "../../dispatch/parse/usage.ts";
+import { formatParsed } from "./names/asking.ts";
 import { limitFlag } from "./phrases/ranges.ts";
-import { type Here, type ScheduleTime, scheduleTimes, timeOf } from "./phrases/schedule-time.ts";
-import { quoted } from "./reply.ts";
+import { type Here, type ScheduleTime, scheduleTimes, toScheduleTime } from "./phrases/schedule-time.ts";
+import { quote } from "./reply.ts";
 
 export interface Wanted {
   readonly parsed: Parsed;
@@ -26,13 +26,13 @@ export interface Answer {
 }
 
 const noEnd = (end: string | null): readonly string[] =>
-  end === null ? [] : [`Left out: ${quoted([end])}. The bot can't wait for that, and undoes nothing then.`];
+  end === null ? [] : [`Left out: ${quote([end])}. The bot can't wait for that, and undoes nothing then.`];
 
 export function answerFor({ parsed, waitsFor, end }: Wanted, here: Here): Answer {
-  if (waitsFor.length === 0) return { commands: [textOf(parsed)], notes: noEnd(end) };
-  const said = waitsFor.map(({ text }) => text);
-  const flags = said.flatMap((one) => limitFlag(one) ?? []);
-  const moment = said.filter((one) => limitFlag(one) === null).join(" ");
+  if (waitsFor.length === 0) return { commands: [formatParsed(parsed)], notes: noEnd(end) };
+  const texts = waitsFor.map(({ text }) => text);
+  const flags = texts.flatMap((one) => limitFlag(one) ?? []);
+  const moment = texts.filter((one) => limitFlag(one) === null).join(" ");
   const start = waitsFor.every(({ kind }) => kind === "time") ? moment : null;
   const zone = start === null ? null : unknownZone(start, here);
   if (zone !== null) return { commands: [], ...zone };
@@ -42,39 +42,39 @@ export function answerFor({ parsed, waitsFor, end }: Wanted, here: Here): Answer
   const [time] = times;
   const ends =
     time !== undefined && withEnd(time) !== undefined && commands[0]?.startsWith("schedule ") ? [] : noEnd(end);
-  const now = `\`/ops ${textOf(withPlaceholders(parsed))}\``;
+  const now = `\`/ops ${formatParsed(withPlaceholders(parsed))}\``;
   if (time === undefined || commands[0] === undefined) {
     const [example] = start === null ? [] : scheduleTimes("tomorrow", here);
     const other = example && later(withPlaceholders(parsed), example, here);
     const orLater = other ? [`Or name a day and a time to come, as in \`/ops ${other}\`.`] : [];
     return {
       commands: [],
-      why: `The bot can't wait for ${quoted(said)}`,
+      why: `The bot can't wait for ${quote(texts)}`,
       notes: [`When it is time, type ${now}.`, ...orLater, ...ends],
     };
   }
   if (time.isExample)
     return {
       commands: [],
-      why: `The bot can't wait for ${quoted(said)} without a time of day`,
+      why: `The bot can't wait for ${quote(texts)} without a time of day`,
       notes: [`Name one, as in \`/ops ${commands[0]}\`.`, ...ends],
     };
   if (!hasValidArgs(parsed.action, parsed.typed))
     return {
       commands: [],
-      why: `The bot can't wait for ${quoted(said)} without the whole command`,
+      why: `The bot can't wait for ${quote(texts)} without the whole command`,
       notes: [`Fill it in: \`/ops ${commands[0]}\`.`, ...ends],
     };
   return {
     commands,
-    notes: [`${quoted([moment])} was read as ${times.map(({ words }) => words).join(" or ")}.`, ...ends],
+    notes: [`${quote([moment])} was read as ${times.map(({ words }) => words).join(" or ")}.`, ...ends],
   };
 }
 
 /** A schedule puts back what it found at a time of day. */
 function withUntil(time: ScheduleTime, end: string | null, here: Here): ScheduleTime | undefined {
   const [, until] = /^(?:until|till?) (.+)$/i.exec(end ?? "") ?? [];
-  return until === undefined ? undefined : timeOf(`${time.when} until ${until}`, here);
+  return until === undefined ? undefined : toScheduleTime(`${time.when} until ${until}`, here);
 }
 
 function withPlaceholders(parsed: Parsed): Parsed {
@@ -83,7 +83,7 @@ function withPlaceholders(parsed: Parsed): Parsed {
   );
   return {
     ...parsed,
-    typed: { ...parsed.typed, ...Object.fromEntries(missing.map(([key, one]) => [key, placeholderOf(key, one)])) },
+    typed: { ...parsed.typed, ...Object.fromEntries(missing.map(([key, one]) => [key, formatPlaceholder(key, one)])) },
   };
 }
 
@@ -98,12 +98,14 @@ function later(
   flags: readonly string[] = [],
 ): string | null {
   const { action, typed, reason, dryRun } = parsed;
-  const first = new Date(shownAt(firstAt, zone)).toISOString();
+  const first = new Date(wallTimeAt(firstAt, zone)).toISOString();
   if (action.params.from?.usage === "TIME")
-    return words.startsWith("once ") ? textOf({ ...parsed, typed: { ...typed, from: first.slice(0, 16) } }) : null;
-  const command = textOf({ ...parsed, reason: null, dryRun: false, share: false });
+    return words.startsWith("once ")
+      ? formatParsed({ ...parsed, typed: { ...typed, from: first.slice(0, 16) } })
+      : null;
+  const command = formatParsed({ ...parsed, reason: null, dryRun: false, share: false });
   if (!action.usableBy.includes("schedules") || command.includes('"')) return null;
-  const isFar = firstAt - now >= defaultDays * dayMs && !flags.some((one) => one.startsWith("--ends"));
+  const isFar = firstAt - now >= defaultDays * dayMs && !flags.some((flag) => flag.startsWith("--ends"));
   const ends = isFar ? [`--ends ${first.slice(0, 10)}`] : [];
   const last = [...ends, ...flags, ...(dryRun ? ["--dry-run"] : []), ...(reason === null ? [] : [`because ${reason}`])];
   return [`schedule "${command}" ${when}`, ...last].join(" ");
@@ -132,7 +134,7 @@ function unknownZone(time: string, here: Here): { readonly why: string; readonly
     zoneExamples.find(([words]) => words.test(said))?.[1] ??
     "Europe/Berlin";
   return {
-    why: `The bot can't tell which time zone ${quoted([said])} is`,
+    why: `The bot can't tell which time zone ${quote([said])} is`,
     notes: [
       `Write the zone as Area/City, such as ${example}, or as UTC. Without one, it is that of your Slack profile.`,
     ],

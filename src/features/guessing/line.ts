@@ -10,7 +10,7 @@ import { nameKinds } from "./names/name.ts";
 import { type Known, maxPhraseLength } from "./phrases/understand.ts";
 
 /** Returns the text without a leading prompt or slash command. */
-export const phraseOf = ({ input }: Failed): string => plainText(input.text).replace(/^(?:(?:\$|\/[\w-]+) +)+/, "");
+export const typedPhrase = ({ input }: Failed): string => plainText(input.text).replace(/^(?:(?:\$|\/[\w-]+) +)+/, "");
 
 /** The data that is looked up once for a line, however it is read. */
 export interface Line {
@@ -20,9 +20,9 @@ export interface Line {
 }
 
 /** Returns null unless the text is a phrase typed by a member. */
-export async function lineOf(handling: CommandDeps, failed: Failed): Promise<Line | null> {
-  const text = phraseOf(failed);
-  const asker = text.length > maxPhraseLength ? null : await askerAt(handling, failed.input.origin);
+export async function readLine(commandDeps: CommandDeps, failed: Failed): Promise<Line | null> {
+  const text = typedPhrase(failed);
+  const asker = text.length > maxPhraseLength ? null : await askerAt(commandDeps, failed.input.origin);
   return asker && { asker, text, known: await knownTo(asker, text) };
 }
 
@@ -48,7 +48,9 @@ async function knownTo(asker: Asker, text: string): Promise<Known> {
 async function imagesFor({ handling, person }: Asker, text: string): Promise<ReadonlyMap<string, readonly string[]>> {
   if (!/\bv\d|\d\.\d/i.test(text)) return new Map();
   const clusters = handling.deps.clusters.as({ kind: "person", person, role: null });
-  const seen = await Promise.all(clusters.all().map(({ name }) => clusters.get(name)?.lookOver({ kind: "cluster" })));
+  const seen = await Promise.all(
+    clusters.all().map(({ name }) => clusters.get(name)?.loadOverview({ kind: "cluster" })),
+  );
   const rows = seen.flatMap((one) => (one === undefined || one === null || isRefusal(one) ? [] : one.workloads));
   return new Map(rows.map(({ object, images }) => [fullName(object), images]));
 }

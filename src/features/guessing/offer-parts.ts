@@ -5,7 +5,7 @@ import type { RefusalCode } from "../../core/refusal-codes.ts";
 import { orCommands } from "../../core/verbs/command-text.ts";
 import { answerFor, type Wanted } from "./later.ts";
 import type { Here } from "./phrases/schedule-time.ts";
-import { choicesOf, leftOutNote } from "./reply.ts";
+import { leftOutNote, toChoices } from "./reply.ts";
 
 export interface Offered {
   /** For each part, the commands that it may mean. */
@@ -33,7 +33,7 @@ export function offerParts({ parts, leftOut, notes }: Offered, code: RefusalCode
     message:
       offers.length > 0 ? `Did you mean ${offers.map(orCommands).join(" and ")}?` : `${why}, so nothing was requested.`,
     hint: [...new Set(hint)].filter((one) => one !== "").join("\n"),
-    choices: choicesOf([...new Set(offers.flat())]),
+    choices: toChoices([...new Set(offers.flat())]),
     isOffer: true,
   };
 }

@@ -2,7 +2,7 @@
 
 import { isRefusal } from "../../core/refusal.ts";
 import type { Failed } from "../../dispatch/handling.ts";
-import { exceptionIn } from "../../dispatch/parse/extra-words.ts";
+import { findException } from "../../dispatch/parse/extra-words.ts";
 import type { Parsed } from "../../dispatch/parse/parsed.ts";
 import { findTimes, type Timed } from "../../dispatch/parse/times.ts";
 import { isCommandLine } from "./is-meant.ts";
@@ -16,7 +16,7 @@ export function isOneCommand(failed: Failed, text: string): boolean {
   const { parsed, code } = failed;
   if (code === null || isRefusal(parsed)) return false;
   const order = text.replace(/\bbecause\b.*/is, "").trim();
-  if (joiner.test(order.replaceAll(values, "_")) || exceptionIn(order) !== undefined) return false;
+  if (joiner.test(order.replaceAll(values, "_")) || findException(order) !== undefined) return false;
   const times = findTimes(order);
   const others = times.filter((time) => !isArgument(time, parsed));
   if (others.some(({ kind }) => kind === "time" || kind === "condition")) return false;

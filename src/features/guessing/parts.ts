@@ -8,14 +8,14 @@ import { parse } from "../../dispatch/parse/parse.ts";
 import { findTimes } from "../../dispatch/parse/times.ts";
 import { refusal } from "../../dispatch/refused.ts";
 import type { Wanted } from "./later.ts";
-import { type Line, phraseOf } from "./line.ts";
-import { type Asker, textOf } from "./names/asking.ts";
+import { type Line, typedPhrase } from "./line.ts";
+import { type Asker, formatParsed } from "./names/asking.ts";
 import { exactCommands } from "./names/exact-commands.ts";
 import { offerParts } from "./offer-parts.ts";
 import { isOneCommand } from "./one-command.ts";
 import { type Parts, readParts } from "./phrases/parts.ts";
 import type { Part } from "./phrases/read-part.ts";
-import { quoted } from "./reply.ts";
+import { quote } from "./reply.ts";
 
 /** More buttons do not fit a phone's screen. The others are named as left out. */
 const maxParts = 8;
@@ -31,8 +31,8 @@ const takesAllWords = ({ parsed }: Failed): boolean =>
 /** A shorter line needs no names for that. */
 export const mayHaveParts = (failed: Failed): boolean =>
   !takesAllWords(failed) &&
-  !isOneCommand(failed, phraseOf(failed)) &&
-  (phraseOf(failed).split(/[ ,]+/).length > 2 || findTimes(phraseOf(failed)).length > 0);
+  !isOneCommand(failed, typedPhrase(failed)) &&
+  (typedPhrase(failed).split(/[ ,]+/).length > 2 || findTimes(typedPhrase(failed)).length > 0);
 
 export async function replyByParts({ asker, text, known }: Line, failed: Failed): Promise<Reply | null> {
   const parts = readParts(text, known);
@@ -73,10 +73,10 @@ function whyNot(read: Exclude<Parts, { readonly kind: "parts" }>): readonly [why
       "Put each number beside its target, as in “web to 6 and api to 1”.",
     ];
   if (read.kind === "exception")
-    return [`make the exception ${quoted([read.said])}`, "Name each target that you mean, as in “web and api”."];
-  const mention = quoted([`@${read.said}`]);
+    return [`make the exception ${quote([read.said])}`, "Name each target that you mean, as in “web and api”."];
+  const mention = quote([`@${read.said}`]);
   return [
-    `tell who ${quoted([read.said])} is`,
+    `tell who ${quote([read.said])} is`,
     `Write a mention, such as ${mention}, and pick the person from Slack's list. For yourself, write “give me access”.`,
   ];
 }
@@ -89,9 +89,9 @@ interface Resolved {
 
 /** The resolver chooses each command's verb by the kind of its target, so that a button is what really runs. */
 async function resolve(asker: Asker, part: Part): Promise<Resolved> {
-  const reading = await exactCommands(asker, escapedText(textOf(part.parsed)), "for-button");
+  const reading = await exactCommands(asker, escapedText(formatParsed(part.parsed)), "for-button");
   if (isRefusal(reading)) return { ways: [], leftOut: [part.said], note: reading.message };
-  const commands = reading?.commands.slice(0, reading.isSure ? 1 : maxWays) ?? [textOf(part.parsed)];
+  const commands = reading?.commands.slice(0, reading.isSure ? 1 : maxWays) ?? [formatParsed(part.parsed)];
   const ways = commands.flatMap((command) => {
     const parsed = parse(escapedText(command), asker.handling.deps.verbs);
     return isRefusal(parsed) ? [] : [{ ...part, parsed }];

@@ -12,30 +12,30 @@ import { tokenize } from "../../dispatch/parse/tokens.ts";
 import { translate } from "../../dispatch/parse/tools/translate.ts";
 import { refusal } from "../../dispatch/refused.ts";
 import { isMeant } from "./is-meant.ts";
-import { type Line, phraseOf } from "./line.ts";
-import { type Asker, askerAt, textOf } from "./names/asking.ts";
+import { type Line, typedPhrase } from "./line.ts";
+import { type Asker, askerAt, formatParsed } from "./names/asking.ts";
 import { exactCommands } from "./names/exact-commands.ts";
 import { nothing, type Understood, understand } from "./phrases/understand.ts";
-import { type Guess, leftOutNote, quoted, replyToGuess } from "./reply.ts";
+import { type Guess, leftOutNote, quote, replyToGuess } from "./reply.ts";
 
-export async function replyToToolLine(handling: CommandDeps, failed: Failed): Promise<Reply | null> {
-  const words = tokenize(withoutCodeFormat(phraseOf(failed), null));
-  const { verbs } = handling.deps;
-  const [, topic] = /^([a-z][a-z -]*?) (?:--help|-h)$/.exec(phraseOf(failed)) ?? [];
+export async function replyToToolLine(commandDeps: CommandDeps, failed: Failed): Promise<Reply | null> {
+  const words = tokenize(withoutCodeFormat(typedPhrase(failed), null));
+  const { verbs } = commandDeps.deps;
+  const [, topic] = /^([a-z][a-z -]*?) (?:--help|-h)$/.exec(typedPhrase(failed)) ?? [];
   if (topic !== undefined && verbs.has(topic))
     return replyToGuess({ ...failed, verbs, code: "unknown-flag" }, { commands: [`help ${topic}`], isSure: true });
   const translated = isRefusal(words) || failed.code === null ? null : translate(words, verbs);
   if (translated === null || isSameLine(translated.command, failed, verbs)) return null;
   const { command, note, isInstead } = translated;
   if (isInstead) return refusal({ ...refuse("no-such-verb", note, "", [{ label: command, command }]), isOffer: true });
-  const asker = await askerAt(handling, failed.input.origin);
+  const asker = await askerAt(commandDeps, failed.input.origin);
   return asker && replyWith(asker, failed, { commands: [command], isSure: true, note });
 }
 
 export async function replyToPhrase({ asker, text, known }: Line, failed: Failed): Promise<Reply | null> {
   const { verbs } = known;
   const { parsed, code } = failed;
-  const understood = familyOf(text, verbs) ?? understand(text, known);
+  const understood = understandFamily(text, verbs) ?? understand(text, known);
   const { commands, isSure, ifTypo, leftOut } = understood;
   const [first, ...others] = commands;
   if (ifTypo !== null) return isRefusal(parsed) ? refusal(typo(ifTypo, failed)) : null;
@@ -59,13 +59,13 @@ export async function replyToPhrase({ asker, text, known }: Line, failed: Failed
 
 /** Answers a question as the parser read it, and names the words that it passed over. */
 export async function replyToQuestion(
-  handling: CommandDeps,
+  commandDeps: CommandDeps,
   failed: Failed,
   leftOut: readonly string[],
 ): Promise<Reply | null> {
-  const asker = await askerAt(handling, failed.input.origin);
+  const asker = await askerAt(commandDeps, failed.input.origin);
   if (asker === null || isRefusal(failed.parsed)) return null;
-  return replyWith(asker, failed, { commands: [textOf(failed.parsed)], isSure: true, leftOut: [leftOut] });
+  return replyWith(asker, failed, { commands: [formatParsed(failed.parsed)], isSure: true, leftOut: [leftOut] });
 }
 
 const notUnderstood = (): Refusal =>
@@ -81,11 +81,11 @@ const typo = (command: string, { code }: Failed): Refusal =>
 
 function isSameLine(command: string, { parsed }: Failed, verbs: Verbs): boolean {
   const meant = parse(escapedText(command), verbs);
-  return isRefusal(meant) || (!isRefusal(parsed) && textOf(meant) === textOf(parsed));
+  return isRefusal(meant) || (!isRefusal(parsed) && formatParsed(meant) === formatParsed(parsed));
 }
 
 /** `helm` alone lists the verbs that begin with it. */
-function familyOf(text: string, verbs: Verbs): Understood | null {
+function understandFamily(text: string, verbs: Verbs): Understood | null {
   const word = text.toLowerCase().replace(/ (?:help|--help|-h)$/, "");
   const family = [...verbs.keys()].filter((name) => name.startsWith(`${word} `));
   return family.length < 2 ? null : { ...nothing, commands: [`help ${word}`], isSure: true, isExplained: true };
@@ -101,7 +101,7 @@ function noteOn(commands: readonly (string | undefined)[], leftOut: Understood["
   const each = commands.flatMap((command, at) => (command === undefined ? [] : [{ command, said: leftOut[at] ?? [] }]));
   if (new Set(each.map(({ said }) => said.join())).size === 1) return leftOutNote(each[0]?.said ?? []);
   return each
-    .flatMap(({ command, said }) => (said.length === 0 ? [] : `\`/ops ${command}\` leaves out ${quoted(said)}.`))
+    .flatMap(({ command, said }) => (said.length === 0 ? [] : `\`/ops ${command}\` leaves out ${quote(said)}.`))
     .join("\n");
 }
 
@@ -113,10 +113,10 @@ async function replyWith(asker: Asker, failed: Failed, guess: Meant): Promise<Re
   const [best] = readings;
   if (isRefusal(best)) return failed.refused(best);
   const [first, ...others] = new Set(
-    readings.flatMap((one, at) => (isRefusal(one) ? [] : (one?.commands ?? wanted[at] ?? []))),
+    readings.flatMap((reading, at) => (isRefusal(reading) ? [] : (reading?.commands ?? wanted[at] ?? []))),
   );
   if (first === undefined) return null;
-  const shown = readings.map((one, at) => (isRefusal(one) ? undefined : (one?.commands[0] ?? wanted[at])));
+  const shown = readings.map((reading, at) => (isRefusal(reading) ? undefined : (reading?.commands[0] ?? wanted[at])));
   const note = [noteOn(shown, guess.leftOut ?? []), guess.note, best?.note].filter((one) => one).join(" ");
   const isSure = guess.isSure && best?.isSure !== false;
   return replyToGuess(

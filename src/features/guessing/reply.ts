@@ -51,22 +51,23 @@ function offer(code: RefusalCode, { commands, isSure, note = "" }: Guess): Refus
     code,
     message: `Did you mean ${orCommands(offered)}?`,
     hint: note,
-    choices: choicesOf(offered),
+    choices: toChoices(offered),
     isOffer: true,
   };
 }
 
 /** People's words, in quotes. A backtick in them must not make a command of the bot's. */
-export const quoted = (said: readonly string[]): string =>
-  [...new Set(said)].map((one) => `“${one.replaceAll("`", "'").replaceAll(/ +/g, " ")}”`).join(", ");
+export const quote = (texts: readonly string[]): string =>
+  [...new Set(texts)].map((one) => `“${one.replaceAll("`", "'").replaceAll(/ +/g, " ")}”`).join(", ");
 
-export const leftOutNote = (said: readonly string[]): string => (said.length === 0 ? "" : `Left out: ${quoted(said)}.`);
+export const leftOutNote = (texts: readonly string[]): string =>
+  texts.length === 0 ? "" : `Left out: ${quote(texts)}.`;
 
 /** Slack's limit for a button's value. */
 const maxValueLength = 2_000;
 
 /** No button for a command that would not come back as it is: too long, or with a secret that redaction replaces. */
-export const choicesOf = (commands: readonly string[]): readonly Choice[] =>
+export const toChoices = (commands: readonly string[]): readonly Choice[] =>
   commands
     .map((command) => ({ label: command, command: escapedText(command) }))
     .filter(({ label, command }) => command.length <= maxValueLength && redact(label) === label);

@@ -6,57 +6,57 @@ import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import type { CommandDeps, Failed } from "../../dispatch/handling.ts";
 import { isQuestion, mayGuess } from "../../dispatch/inexact-text.ts";
 import type { Parsed } from "../../dispatch/parse/parsed.ts";
-import { passedOverIn } from "../../dispatch/parse/passed-over.ts";
+import { findSkippedWords } from "../../dispatch/parse/passed-over.ts";
 import { findTimes } from "../../dispatch/parse/times.ts";
 import { replyWithoutEmphasis } from "./emphasis.ts";
 import { looksInexact, replyByNames } from "./names/reply.ts";
 
 /** null: the line means nothing else. */
-export async function reread(handling: CommandDeps, failed: Failed): Promise<Reply | null> {
+export async function reread(commandDeps: CommandDeps, failed: Failed): Promise<Reply | null> {
   const { input, parsed, code } = failed;
   if (!mayGuess(input) || input.isReread === true || input.document !== null) return null;
   // A verb alone is not a phrase. It opens its form, for which Slack allows three seconds.
   const isVerbAlone = !isRefusal(parsed) && input.text.trim().toLowerCase() === parsed.action.name;
-  if (code !== null && (isVerbAlone || !aboutWords.test(code))) return replyByNames(handling, { ...failed, code });
+  if (code !== null && (isVerbAlone || !aboutWords.test(code))) return replyByNames(commandDeps, { ...failed, code });
   // Loaded only now, so that the start does not wait for the index of phrases.
   const [
-    { lineOf, phraseOf },
+    { readLine, typedPhrase },
     { isCommandLine },
     { mayHaveParts, replyByParts },
     { replyToPhrase, replyToQuestion, replyToToolLine },
   ] = await Promise.all([import("./line.ts"), import("./is-meant.ts"), import("./parts.ts"), import("./phrase.ts")]);
-  let looked: ReturnType<typeof lineOf> | undefined;
+  let looked: ReturnType<typeof readLine> | undefined;
   const withLine = async (reply: typeof replyToPhrase): Promise<Reply | null> => {
-    looked ??= lineOf(handling, failed);
+    looked ??= readLine(commandDeps, failed);
     const line = await looked;
     return line && reply(line, failed);
   };
   const byParts = async () => (mayHaveParts(failed) ? withLine(replyByParts) : null);
-  const byPhrase = async () => (isCommandLine(failed, phraseOf(failed)) ? null : withLine(replyToPhrase));
+  const byPhrase = async () => (isCommandLine(failed, typedPhrase(failed)) ? null : withLine(replyToPhrase));
   if (code === null) {
-    const passedOver = passedOverIn(input.text);
+    const passedOver = findSkippedWords(input.text);
     if (passedOver.length > 0)
-      return (await byParts()) ?? (await byPhrase()) ?? replyToQuestion(handling, failed, passedOver);
+      return (await byParts()) ?? (await byPhrase()) ?? replyToQuestion(commandDeps, failed, passedOver);
     if (!isRefusal(parsed) && hasStopWords(parsed, input)) return (await byParts()) ?? byPhrase();
-    return replyByNames(handling, { ...failed, code: "bad-argument" });
+    return replyByNames(commandDeps, { ...failed, code: "bad-argument" });
   }
   // “stop argo from syncing” is a phrase, although `stop` does not work on a namespace called argocd.
   const isVerbAndName = input.text.trim().split(/ +/).length <= 2;
-  const refused = async (said: Refusal) =>
-    (isVerbAndName ? null : ((await byParts()) ?? (await byPhrase()))) ?? failed.refused(said);
-  const byNames = () => replyByNames(handling, { ...failed, code, refused });
+  const refused = async (refusal: Refusal) =>
+    (isVerbAndName ? null : ((await byParts()) ?? (await byPhrase()))) ?? failed.refused(refusal);
+  const byNames = () => replyByNames(commandDeps, { ...failed, code, refused });
   // The resolver of names knows no times: it would make one a name, or a part of a text.
-  const isTimed = findTimes(phraseOf(failed).replace(/\bbecause\b.*/is, "")).some(({ kind }) => kind !== "end");
+  const isTimed = findTimes(typedPhrase(failed).replace(/\bbecause\b.*/is, "")).some(({ kind }) => kind !== "end");
   const ways = isQuestion(input.text)
     ? [byParts, byPhrase, byNames]
     : isTimed
       ? [byParts, byNames, byPhrase]
       : [byNames, byParts, byPhrase];
-  for (const way of [() => replyToToolLine(handling, failed), ...ways]) {
+  for (const way of [() => replyToToolLine(commandDeps, failed), ...ways]) {
     const reply = await way();
     if (reply !== null) return reply;
   }
-  return replyWithoutEmphasis({ ...failed, code, verbs: handling.deps.verbs });
+  return replyWithoutEmphasis({ ...failed, code, verbs: commandDeps.deps.verbs });
 }
 
 const aboutWords =
@@ -67,7 +67,7 @@ const stopWordPattern =
 
 /** Such a line is valid, and would not do what it says. */
 export const wouldBeMisread = (parsed: Parsed, input: CommandInput): boolean =>
-  looksInexact(parsed) || hasStopWords(parsed, input) || passedOverIn(input.text).length > 0;
+  looksInexact(parsed) || hasStopWords(parsed, input) || findSkippedWords(input.text).length > 0;
 
 /** `alerts for checkout` would look for the word “for”. */
 function hasStopWords({ action, typed }: Parsed, { text }: CommandInput): boolean {

@@ -9,7 +9,7 @@ import type { DryRunDraft } from "../../core/ports/owner.ts";
 import { ownerRisks } from "../../core/records/git.ts";
 import type { ReleaseChange } from "../../core/records/helm.ts";
 import type { Draft, Undo } from "../../core/records/plan.ts";
-import { aboutPlan, whereOf, withoutDocuments } from "../../dispatch/plan/question.ts";
+import { aboutPlan, placeContext, withoutDocuments } from "../../dispatch/plan/question.ts";
 import { differenceLines, type ManualChange, manualChanges } from "./differences.ts";
 import { type HelmEdit, hasViaFlag, type OwningRelease, type Planner, withVia } from "./edit.ts";
 
@@ -59,7 +59,7 @@ function typedQuestion(
   own: DryRunDraft & Pick<Draft, "risks">,
 ): StepQuestion {
   if (invocation === undefined) throw new Error(`${action.name} was planned through Helm without its command`);
-  const where = whereOf(deps);
+  const where = placeContext(deps);
   const command = own.draft.decidedAs ?? { verb: action.name, args: withoutDocuments({ action, invocation }) };
   const implied = impliedByPlan(own, { ...command, intent: action.intent }, where.environmentOf);
   return { ...command, ...aboutPlan(own, where), step: command.verb, verbKind: "change", implied };

@@ -37,7 +37,7 @@ export async function findOwningRelease(planner: Planner, edit: HelmEdit): Promi
   const { name, namespace } = edit.release;
   const found = await findChangeable(upgradePorts(planner, edit), { release: name, namespace, cluster: ref.cluster });
   if (isRefusal(found)) return found;
-  const declared = found.current.objects.find((one) => isManifestOf(one, ref, namespace));
+  const declared = found.current.objects.find((object) => isManifestOf(object, ref, namespace));
   if (declared !== undefined) return { ...found, declared };
   const hint = `Its objects: \`/ops helm status ${found.words}\``;
   return refuse("unsupported-strategy", `${fullName(ref)} names ${found.title}, which does not have it.`, hint);

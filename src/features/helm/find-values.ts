@@ -54,7 +54,7 @@ function onlyEditedFields(
   before: readonly KubeObject[],
   after: readonly KubeObject[],
 ): readonly KubeObject[] {
-  const isEdited = (one: KubeObject): boolean => isManifestOf(one, edits.object, release.namespace);
+  const isEdited = (object: KubeObject): boolean => isManifestOf(object, edits.object, release.namespace);
   const rendered = edits.fields.map(({ path }) => ({ path, after: valueAt(after.find(isEdited), path) }));
   return before.map((one) => (isEdited(one) ? applyEdits(one, rendered) : one));
 }

@@ -2,7 +2,7 @@
 
 import { isRefusal } from "../../core/refusal.ts";
 import type { Feature } from "../../dispatch/feature.ts";
-import { helmReleaseOf } from "../../kubernetes/gitops/claimed-owners.ts";
+import { claimedHelmRelease } from "../../kubernetes/gitops/claimed-owners.ts";
 import { readLive } from "../../kubernetes/live/live.ts";
 
 export const helmFeature: Feature = {
@@ -11,7 +11,7 @@ export const helmFeature: Feature = {
     async helmOwner(input) {
       const live = await readLive(input.clusters, input.edits.object);
       if (isRefusal(live)) return live;
-      const release = helmReleaseOf(live.object);
+      const release = claimedHelmRelease(live.object);
       if (release === null) return null;
       const action = planner.deps.verbs.get(verb.name);
       if (action === undefined) throw new Error(`${verb.name} returns edits, and is no verb`);

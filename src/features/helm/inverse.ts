@@ -35,7 +35,7 @@ export async function planInverse(
   const after: OwningRelease = {
     ...found,
     current,
-    declared: current.objects.find((one) => isManifestOf(one, edit.live.ref, change.namespace)) ?? {},
+    declared: current.objects.find((object) => isManifestOf(object, edit.live.ref, change.namespace)) ?? {},
     cluster: clusterAfter(found.cluster, change),
     helm: {
       ...found.helm,
@@ -43,7 +43,9 @@ export async function planInverse(
         found.helm.render(head, { ...wanted, assignments: [...assignments, ...wanted.assignments], isTrial: true }),
     },
   };
-  const fields = invertEdits(edit.edits.fields.map((one) => ({ ...one, before: valueAt(found.declared, one.path) })));
+  const fields = invertEdits(
+    edit.edits.fields.map((field) => ({ ...field, before: valueAt(found.declared, field.path) })),
+  );
   const back = { ...edit, edits: { ...edit.edits, fields } };
   const planned = await planValues(after, back, { repositories, approved: [] });
   if (isRefusal(planned)) return noExactUndo(`Its undo would be refused: ${planned.message}`);

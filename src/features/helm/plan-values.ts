@@ -6,8 +6,8 @@ import { helmUpgradeVerb, type ReleaseChange, releaseIn } from "../../core/recor
 import type { Change, Draft } from "../../core/records/plan.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { isApplied } from "../../kubernetes/edits.ts";
+import { changedImages } from "../../kubernetes/find-images.ts";
 import { isSameImage } from "../../kubernetes/images.ts";
-import { changedImages } from "../../kubernetes/images-in.ts";
 import type { HelmEdit, OwningRelease } from "./edit.ts";
 import { asSetting, findValues, type Trial } from "./find-values.ts";
 import { planUpgrade } from "./model/upgrade.ts";

@@ -41,7 +41,7 @@ interface Facts {
   readonly trusted: Readonly<Record<string, unknown>>;
 }
 
-export async function alertChangesOf(
+export async function findAlertChanges(
   incidents: IncidentReads,
   delivered: readonly SentAlert[],
   facts: Facts,
@@ -58,7 +58,7 @@ export async function alertChangesOf(
     const before = known.get(one.key);
     if (!one.isFiring) return [];
     if (before === undefined) return [{ ...one, firedIn: firedIn.get(fingerprintOf(one)) }];
-    return stillFiring.has(fingerprintOf(one)) ? [] : firedAgain(one, before, facts);
+    return stillFiring.has(fingerprintOf(one)) ? [] : findRefired(one, before, facts);
   });
   const ended: EndedAlert[] = [];
   const updated: KnownAlert[] = [];
@@ -79,7 +79,7 @@ function isOver(before: KnownAlert, sent: SentAlert, { listing }: Facts): boolea
 }
 
 /** After a gap in Prometheus's sending, an alert is resolved and then fires with the same start. A late copy looks the same. */
-function firedAgain(sent: SentAlert, before: KnownAlert, { now, listing }: Facts): BegunAlert[] {
+function findRefired(sent: SentAlert, before: KnownAlert, { now, listing }: Facts): BegunAlert[] {
   const again = { ...sent, firedIn: before.incident, isCounted: true };
   const listed = listing?.firing.get(fingerprintOf(sent));
   if (listed !== undefined) return [{ ...again, listedBy: listed.listedBy }];

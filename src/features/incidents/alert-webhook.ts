@@ -2,11 +2,11 @@
 // Alertmanager retries a delivery after a 5xx, and gives it up after a 4xx.
 
 import { createHash, timingSafeEqual } from "node:crypto";
-import { firedAlert } from "../../core/alerts/fired-alert.ts";
+import { parseFiredAlert } from "../../core/alerts/fired-alert.ts";
 import { mapInSlices } from "../../core/async/event-loop.ts";
 import type { ClusterScope } from "../../core/config/covered-clusters.ts";
 import type { Route } from "../../core/http/route.ts";
-import { plain } from "../../core/http/route.ts";
+import { plainResponse } from "../../core/http/route.ts";
 import { digestOfText } from "../../core/json/digest.ts";
 import type { Json } from "../../core/json/json.ts";
 import { at, listAt, mapAt, numberAt, textAt } from "../../core/json/json.ts";
@@ -34,15 +34,17 @@ export function alertRoute({ token, senders, take }: AlertWebhook): Route {
     maxBodyBytes: 32 * 1024 * 1024,
     refuses(headers) {
       const wanted = token();
-      if (wanted === null) return plain(404, "the webhook is off: see incidents.alerts in the configuration\n");
+      if (wanted === null) return plainResponse(404, "the webhook is off: see incidents.alerts in the configuration\n");
       const given = /^Bearer +(.+)$/i.exec(headers.get("authorization") ?? "")?.[1] ?? "";
-      return timingSafeEqual(hash(given), hash(wanted)) ? null : plain(401, "the bearer token is missing or wrong\n");
+      return timingSafeEqual(hash(given), hash(wanted))
+        ? null
+        : plainResponse(401, "the bearer token is missing or wrong\n");
     },
     async answer({ body }) {
       const alerts = await readDelivery(body, senders());
-      if (typeof alerts === "string") return plain(400, `${alerts}\n`);
+      if (typeof alerts === "string") return plainResponse(400, `${alerts}\n`);
       await take(alerts);
-      return plain(200, "ok\n");
+      return plainResponse(200, "ok\n");
     },
   };
 }
@@ -89,7 +91,7 @@ function readAlert(alert: Json, senders: readonly ClusterScope[]): SentAlert | s
     key: `${fingerprint}@${since}`,
     isFiring: status === "firing",
     ...(labels.alertname === "TestAlert" && labels.instance === "Grafana" ? { isTest: true } : {}),
-    alert: firedAlert(
+    alert: parseFiredAlert(
       {
         labels,
         annotations: texts("annotations"),

@@ -1,6 +1,6 @@
 // Archives the public channel that an incident left when it became private, along with the private one.
 
-import { isFirst } from "../../dispatch/once.ts";
+import { isFirst } from "../../dispatch/dedupe.ts";
 import { changeIncident } from "./record/store-step.ts";
 import type { TaskHandler } from "./task-handler.ts";
 

@@ -15,17 +15,17 @@ import { refusalNotice } from "./model/message-parts.ts";
 import { withPeople } from "./model/step.ts";
 import { catchUp } from "./model/summary.ts";
 import { syncEditedMessage } from "./notes.ts";
-import { incidentIn } from "./record/find.ts";
+import { findChannelIncident } from "./record/find.ts";
 import { changeIncident } from "./record/store-step.ts";
 
 /** A person who joins sooner than this has missed nothing and gets no summary. */
 const lateMs = 60_000;
 
-export async function handleChannelEvent(handling: CommandDeps, event: ChatEvent): Promise<void> {
-  const { deps } = handling;
+export async function handleChannelEvent(commandDeps: CommandDeps, event: ChatEvent): Promise<void> {
+  const { deps } = commandDeps;
   if (event.kind === "edited" || event.kind === "deleted") return syncEditedMessage(deps, event);
   const { channelId, userId } = event;
-  const incident = await incidentIn(deps, channelId, await deps.people.channel(channelId));
+  const incident = await findChannelIncident(deps, channelId, await deps.people.channel(channelId));
   if (incident?.room.channelId !== channelId) return;
   if (event.kind === "left") {
     const without = (all: readonly string[]) => all.filter((one) => one !== userId);
@@ -36,27 +36,29 @@ export async function handleChannelEvent(handling: CommandDeps, event: ChatEvent
   }
   const actor = await deps.people.person(userId);
   if (isRefusal(actor)) return;
-  await (event.kind === "marked" ? mark(handling, actor, event) : joined(deps, incident, { actor, channelId }));
+  await (event.kind === "marked"
+    ? mark(commandDeps, actor, event)
+    : welcomeMember(deps, incident, { actor, channelId }));
 }
 
 /** A reaction is a command like any other, so the policy and the rate limit apply to it. */
 async function mark(
-  handling: CommandDeps,
+  commandDeps: CommandDeps,
   { account }: Person,
   { channelId, ts, at }: Extract<ChatEvent, { kind: "marked" }>,
 ): Promise<void> {
   const deliveryKey = `marked:${channelId}:${ts}:${account.userId}:${at}`;
   const origin = { account, channelId, threadTs: null, surface: "shortcut", deliveryKey } as const;
-  const reply = await handle(handling, { origin, text: `incident mark ${ts}`, document: null });
+  const reply = await handle(commandDeps, { origin, text: `incident mark ${ts}`, document: null });
   if (reply.kind !== "message" && reply.kind !== "refusal") return;
-  const said =
+  const answer =
     reply.kind === "message" ? reply.message : refusalNotice("The message is not in the timeline.", reply.refusal);
-  await handling.deps.store.transact((tx) =>
-    tx.outbox.put(onlyFor(account.userId, postTo(channelId, deliveryKey, said))),
+  await commandDeps.deps.store.transact((tx) =>
+    tx.outbox.put(ephemeralMessage(account.userId, postTo(channelId, deliveryKey, answer))),
   );
 }
 
-async function joined(
+async function welcomeMember(
   deps: Deps,
   { id }: Incident,
   { actor, channelId }: { readonly actor: Person; readonly channelId: string },
@@ -74,13 +76,13 @@ async function joined(
         kinds: ["note", "state", "severity"],
         limit: 3,
       });
-      await tx.outbox.put(onlyFor(userId, postTo(channelId, key, catchUp(incident, recent, now))));
+      await tx.outbox.put(ephemeralMessage(userId, postTo(channelId, key, catchUp(incident, recent, now))));
     }
     return { incident, happened: [{ kind: "join", key, text: `${actor.name} joined.` }] };
   });
 }
 
-const onlyFor = (ephemeralTo: string, post: OutboxMessage): OutboxMessage => ({
+const ephemeralMessage = (ephemeralTo: string, post: OutboxMessage): OutboxMessage => ({
   ...post,
   to: { ...post.to, ephemeralTo },
 });

@@ -7,10 +7,10 @@ import type { Incident } from "../../core/records/incident.ts";
 import { channelOf, summaryKey } from "../../core/records/incident.ts";
 import type { Refusal } from "../../core/refusal.ts";
 import { isRefusal, refuse } from "../../core/refusal.ts";
+import { isFirst } from "../../dispatch/dedupe.ts";
 import type { Deps } from "../../dispatch/deps.ts";
-import { isFirst } from "../../dispatch/once.ts";
 import { moveWork } from "./make-private.ts";
-import { refusalNotice, topicOf } from "./model/message-parts.ts";
+import { channelTopic, refusalNotice } from "./model/message-parts.ts";
 import { changeIncident } from "./record/store-step.ts";
 import { postFinalReport } from "./reports/post.ts";
 import type { TaskHandler } from "./task-handler.ts";
@@ -85,7 +85,7 @@ export async function reportChannelProblem(
 
 export const setTopic: TaskHandler = async ({ deps }, incident) => {
   const { room } = incident;
-  const topic = topicOf(incident);
+  const topic = channelTopic(incident);
   if (room.channelId === null || room.isArchived || room.topic === topic) return undefined;
   await reportChannelProblem(
     deps,
@@ -137,13 +137,13 @@ export const pinSummary: TaskHandler = async ({ deps }, incident) => {
   return { againAt: now + Math.round(Math.min(60_000, Math.max(300, (now - room.wantedAt) / 20))) };
 };
 
-export const archiveIncidentChannel: TaskHandler = async (handling, incident) => {
-  const { deps } = handling;
+export const archiveIncidentChannel: TaskHandler = async (commandDeps, incident) => {
+  const { deps } = commandDeps;
   const { room, endedAt } = incident;
   if (room.channelId === null || endedAt === null) return undefined;
   const due = endedAt + deps.inForce().incidents.archiveAfterMs;
   if (due > deps.clock.now()) return { againAt: due };
-  const againAt = await postFinalReport(handling, incident);
+  const againAt = await postFinalReport(commandDeps, incident);
   if (againAt !== null) return { againAt };
   // Slack may not list an archived channel, and the bot may have missed that somebody was removed.
   const members = incident.isPrivate && !room.isArchived ? await deps.incidentChannels.members(room.channelId) : null;

@@ -27,24 +27,24 @@ export async function checkAlerts(deps: Deps): Promise<undefined | { readonly ag
   if (deps.inForce().incidents.alerts === undefined || alertSources(deps).length === 0) return undefined;
   const incidents = await withAlerts(deps);
   const listing = incidents.length === 0 ? null : await listAlerts(deps);
-  if (listing !== null) for (const incident of incidents) await correct(deps, incident, listing);
+  if (listing !== null) for (const incident of incidents) await correctAlerts(deps, incident, listing);
   return { againAt: deps.clock.now() + checkEveryMs };
 }
 
-async function correct(deps: Deps, seen: Incident, listing: AlertListing): Promise<void> {
-  const { begun, ended, updated } = await differences(deps.store.incidents, seen, listing);
+async function correctAlerts(deps: Deps, seen: Incident, listing: AlertListing): Promise<void> {
+  const { begun, ended, updated } = await findDifferences(deps.store.incidents, seen, listing);
   const isQuiet = await isQuietAfterTruncation(deps, seen, listing);
   if (begun.length + ended.length + updated.length === 0 && !isQuiet) return;
-  await withAlertTx(deps, async (taking) => {
-    const incident = await taking.tx.incidents.get(seen.id);
+  await withAlertTx(deps, async (alertTx) => {
+    const incident = await alertTx.tx.incidents.get(seen.id);
     if (incident === null || !isOngoing(incident)) return;
-    if (isQuiet && incident.revision === seen.revision) await setTruncatedGroups(taking, incident.id, []);
-    await storeAlertChanges(taking, await differences(taking.tx.incidents, incident, listing));
+    if (isQuiet && incident.revision === seen.revision) await setTruncatedGroups(alertTx, incident.id, []);
+    await storeAlertChanges(alertTx, await findDifferences(alertTx.tx.incidents, incident, listing));
   });
   deps.nudge();
 }
 
-async function differences(
+async function findDifferences(
   incidents: IncidentReads,
   { id, isPrivate }: Incident,
   listing: AlertListing,

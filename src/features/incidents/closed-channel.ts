@@ -31,8 +31,8 @@ export async function leaveClosedChannel(deps: Deps, incident: Incident): Promis
       };
     const next = inNewChannel(now, deps.clock.now());
     const text = `${closed} It is not resolved, so it goes on in #${next.room.name}.`;
-    const said = notice("warn", [bold(headline(now)), ` · ${text}`], now.isPrivate ? [] : [joinButton(now)]);
-    for (const to of toNotify(now)) await tx.outbox.put(postTo(to, `${now.id}:closed:${now.revision}:${to}`, said));
+    const warning = notice("warn", [bold(headline(now)), ` · ${text}`], now.isPrivate ? [] : [joinButton(now)]);
+    for (const to of toNotify(now)) await tx.outbox.put(postTo(to, `${now.id}:closed:${now.revision}:${to}`, warning));
     return { incident: next, happened: [{ kind: "setting", text }] };
   });
 }

@@ -5,18 +5,18 @@ import { counted } from "../../core/text/plural.ts";
 import type { ClusterRecordHooks } from "../../dispatch/feature.ts";
 import { storeIncidentStep } from "./record/store-step.ts";
 
-const ongoing = (incidents: IncidentReads) => incidents.list({ states: ongoingStates, limit: maxOngoingIncidents });
+const listOngoing = (incidents: IncidentReads) => incidents.list({ states: ongoingStates, limit: maxOngoingIncidents });
 
 export const incidentRecords: ClusterRecordHooks = {
   async list({ store }, cluster) {
     // Everybody reads the card, so it must not reveal a private incident.
-    const { length } = (await ongoing(store.incidents)).filter(
+    const { length } = (await listOngoing(store.incidents)).filter(
       ({ service, isPrivate }) => service?.cluster === cluster && !isPrivate,
     );
-    return length === 0 ? [] : [{ what: counted(length, "ongoing incident"), fate: "follows" }];
+    return length === 0 ? [] : [{ what: counted(length, "ongoing incident"), onRename: "follows" }];
   },
   async rename(deps, tx, rename) {
-    for (const before of await ongoing(tx.incidents)) {
+    for (const before of await listOngoing(tx.incidents)) {
       const { service, alert } = before;
       if (service === null || rename(service.cluster) === service.cluster) continue;
       const cluster = rename(service.cluster);

@@ -1,7 +1,7 @@
 // Declares an incident for a person. It is stored first, and jobs then create its channel and do the rest.
 
 import type { Person } from "../../core/person.ts";
-import { refOf } from "../../core/person.ts";
+import { toPersonRef } from "../../core/person.ts";
 import type { SeveritySource } from "../../core/records/incident.ts";
 import { isOngoing, maxOngoingIncidents } from "../../core/records/incident-status.ts";
 import { isRefusal, refuse } from "../../core/refusal.ts";
@@ -14,8 +14,8 @@ import type { IncidentActionContext } from "./model/step.ts";
 import { storeIncidentStep } from "./record/store-step.ts";
 import { namedService, serviceInTitle } from "./service.ts";
 
-export function occasionOf(deps: Deps, by: Person): IncidentActionContext {
-  return { by: refOf(by), now: deps.clock.now(), config: deps.inForce().incidents };
+export function actionContext(deps: Deps, by: Person): IncidentActionContext {
+  return { by: toPersonRef(by), now: deps.clock.now(), config: deps.inForce().incidents };
 }
 
 /** A channel that the bot can't find must not keep an incident from opening. */
@@ -47,7 +47,7 @@ export async function declareIncident(
   if (isRefusal(service)) return service;
   // Anyone with the bot's token can forge a button, so a severity set by a button gives no powers.
   const severityBy: SeveritySource =
-    commandContext.isPressed === true ? { kind: "proposed" } : { kind: "person", person: refOf(actor) };
+    commandContext.isPressed === true ? { kind: "proposed" } : { kind: "person", person: toPersonRef(actor) };
   const declared = {
     title,
     service,
@@ -68,7 +68,7 @@ export async function declareIncident(
         `${open.length} incidents are open, and the limit is ${maxOngoingIncidents}.`,
         `Resolve or merge some, such as the oldest: \`/ops incident show ${open.at(-1)?.id}\``,
       );
-    const step = openIncident(await tx.incidents.nextId(), declared, occasionOf(deps, actor));
+    const step = openIncident(await tx.incidents.nextId(), declared, actionContext(deps, actor));
     return { incident: await storeIncidentStep(deps, tx, step, { actor, before: null }), isNew: true };
   });
 }

@@ -8,7 +8,7 @@ import { isRefusal } from "../../core/refusal.ts";
 import { redact } from "../../core/secrets/secrets.ts";
 import type { Deps } from "../../dispatch/deps.ts";
 import { writeDeadlineMs } from "../../dispatch/execute/context.ts";
-import { effectOf } from "../../dispatch/execute/effects.ts";
+import { openEffect } from "../../dispatch/execute/effects.ts";
 import { recheckIncidentPowers } from "../../dispatch/request/powers.ts";
 import { changeGrant } from "../access/store-grant.ts";
 import { changeIncident } from "./record/store-step.ts";
@@ -40,7 +40,7 @@ export const endBound: TaskHandler = async ({ deps }, { id }, job) => {
   }
   // One that had already expired is not reported.
   const begun = await Promise.all(
-    (["ending", "failed"] as const).map((stage) => deps.store.incidents.entries(keyOf(request, stage))),
+    (["ending", "failed"] as const).map((stage) => deps.store.incidents.entries(requestKey(request, stage))),
   );
   if (begun.flat().length > 0)
     await recordOnce(deps, bound, "ended", `ended with ${id}. The bot checked that it is gone.`);
@@ -63,7 +63,7 @@ async function endAccess(deps: Deps, bound: Bound): Promise<Outcome> {
 async function endEffects(deps: Deps, bound: Bound): Promise<Outcome> {
   for (const [index, change] of bound.request.plan.changes.entries()) {
     if (change.kind !== "effect") continue;
-    const effect = effectOf(deps, bound.request, { change, index });
+    const effect = openEffect(deps, bound.request, { change, index });
     if (isRefusal(effect)) return { failed: effect.message };
     const outcome = effect.ending === undefined ? "gone" : await endEffect(deps, bound, effect.ending);
     if (outcome !== "gone") return outcome;
@@ -72,29 +72,29 @@ async function endEffects(deps: Deps, bound: Bound): Promise<Outcome> {
 }
 
 async function endEffect(deps: Deps, bound: Bound, ending: NonNullable<Effect["ending"]>): Promise<Outcome> {
-  const before = await ending.look();
+  const before = await ending.readState();
   if (before !== "undone") return isRefusal(before) ? { failed: before.message } : "gone";
   await recordIntent(deps, bound);
   const sent = await ending.send(writeDeadlineMs, deps.clock.now());
-  const after = await ending.look();
+  const after = await ending.readState();
   if (after !== "undone") return isRefusal(after) ? { failed: after.message } : "gone";
   return { failed: sent.kind === "refused" ? sent.refusal.message : "It is still in force." };
 }
 
 type Stage = "ending" | "failed" | "ended";
 
-const keyOf = ({ id }: Request, stage: Stage): string => `bound:${id}:${stage}`;
+const requestKey = ({ id }: Request, stage: Stage): string => `bound:${id}:${stage}`;
 
 const recordIntent = (deps: Deps, bound: Bound) =>
   recordOnce(deps, bound, "ending", `is being ended, because ${bound.incident} was resolved.`);
 
 async function recordOnce(deps: Deps, { incident: id, request }: Bound, stage: Stage, words: string): Promise<void> {
-  const key = keyOf(request, stage);
+  const key = requestKey(request, stage);
   const text = redact(`“${request.plan.title}” (${request.id}) ${words}`);
   await changeIncident(deps, { id, actor: null }, async (incident, tx) => {
     if ((await tx.incidents.entries(key)).length > 0) return null;
-    const says = stage === "ending" ? [] : [notice(stage === "ended" ? "ok" : "warn", [text])];
-    return { incident, happened: [{ kind: "setting", key, text }], says };
+    const message = stage === "ending" ? [] : [notice(stage === "ended" ? "ok" : "warn", [text])];
+    return { incident, happened: [{ kind: "setting", key, text }], says: message };
   });
   deps.nudge();
 }

@@ -13,12 +13,12 @@ import type { TaskHandler } from "./task-handler.ts";
 /** Each change of the incident edits these, and Slack rations edits. */
 const maxEarlierCalls = 10;
 
-interface Called {
+interface EscalationResult {
   /** The steps that are taken with this one. */
   readonly steps: number;
   readonly userIds: readonly string[];
   /** Sentences: who is called, and which schedules had nobody. */
-  readonly says: readonly string[];
+  readonly sentences: readonly string[];
 }
 
 export const escalate: TaskHandler = async ({ deps }, incident) => {
@@ -31,7 +31,7 @@ export const escalate: TaskHandler = async ({ deps }, incident) => {
   const {
     steps,
     userIds: called,
-    says,
+    sentences,
   } = await nextOnCall(deps, incident.isPrivate ? [] : schedulesFor(incident, config), incident.escalation.steps);
   await changeIncident(deps, { id: incident.id, actor: null }, (now) => {
     if (now.escalation.steps !== incident.escalation.steps || escalationDue(now, config) === null) return null;
@@ -40,7 +40,7 @@ export const escalate: TaskHandler = async ({ deps }, incident) => {
     const at = deps.clock.now();
     const userIds = [...new Set(called)];
     const next = withPeople({ ...now, escalation: { steps, at } }, userIds);
-    const text = [...(isLate ? [`Nobody leads after ${lengthText(at - now.openedAt)}.`] : []), ...says].join(" ");
+    const text = [...(isLate ? [`Nobody leads after ${lengthText(at - now.openedAt)}.`] : []), ...sentences].join(" ");
     if (text === "") return { incident: next };
     const buttons = now.roles.lead === undefined ? [leadButton(now)] : [];
     const everybody = now.isPrivate || now.announcedIn === null ? [] : [now.announcedIn];
@@ -63,8 +63,8 @@ async function nextOnCall(
   { onCall, clock, people }: Deps,
   schedules: readonly string[],
   taken: number,
-): Promise<Called> {
-  const says: string[] = [];
+): Promise<EscalationResult> {
+  const sentences: string[] = [];
   const userIds: string[] = [];
   for (const [index, schedule] of schedules.slice(taken).entries()) {
     const on = await onCall.onShift(schedule, clock.now());
@@ -73,17 +73,17 @@ async function nextOnCall(
         userId === null ? [] : people.person(userId).then((person) => ({ userId, label, person })),
       ),
     );
-    if (shifts.length === 0) says.push(isRefusal(on) ? on.message : `Nobody in Slack is on call for ${schedule}.`);
+    if (shifts.length === 0) sentences.push(isRefusal(on) ? on.message : `Nobody in Slack is on call for ${schedule}.`);
     const called = shifts.filter(({ person }) => !(isRefusal(person) && person.isDeactivated === true));
-    for (const { label } of shifts.filter((one) => !called.includes(one)))
-      says.push(`${label} is on call for ${schedule}, but their Slack account is deactivated.`);
+    for (const { label } of shifts.filter((shift) => !called.includes(shift)))
+      sentences.push(`${label} is on call for ${schedule}, but their Slack account is deactivated.`);
     if (called.length === 0) continue;
     const names = called.map(({ label, person }) => (isRefusal(person) ? label : person.name));
-    says.push(`Calling ${names.join(" and ")}, on call for ${schedule}.`);
+    sentences.push(`Calling ${names.join(" and ")}, on call for ${schedule}.`);
     userIds.push(...called.map(({ userId }) => userId));
     // A guest gets the call, but can't use the bot.
     if (called.some(({ person }) => !isRefusal(person) || person.code !== "not-a-member"))
-      return { steps: taken + index + 1, userIds, says };
+      return { steps: taken + index + 1, userIds, sentences };
   }
-  return { steps: Math.max(taken + 1, schedules.length), userIds, says };
+  return { steps: Math.max(taken + 1, schedules.length), userIds, sentences };
 }

@@ -19,50 +19,50 @@ import { dayMs, hourMs } from "../../core/time/duration.ts";
 import { sentence } from "../../core/verbs/command-text.ts";
 import type { Target } from "../../core/verbs/params.ts";
 import { readableSystems } from "../../dispatch/decide/readable-systems.ts";
+import { isFirst } from "../../dispatch/dedupe.ts";
 import type { Deps } from "../../dispatch/deps.ts";
 import type { CommandDeps } from "../../dispatch/handling.ts";
-import { isFirst } from "../../dispatch/once.ts";
 import { pagesAbout } from "../../kubernetes/live/related-pages.ts";
 import { signalsAbout } from "../../kubernetes/live/signals.ts";
 import { reportChannelProblem } from "./channel.ts";
 import type { RatedAlert } from "./model/alerts.ts";
-import { alertMessage, linksOf, withWorst, worstOf } from "./model/alerts.ts";
+import { alertBookmarks, alertMessage, withWorst, worstAlert } from "./model/alerts.ts";
 import { diagnosedTargets, incidentObject, isOtherCause } from "./model/diagnosed-targets.ts";
 import { commandButton, refusalNotice } from "./model/message-parts.ts";
-import { inZone } from "./model/plot.ts";
+import { withIncidentZone } from "./model/plot.ts";
 import type { IncidentStep } from "./model/step.ts";
 import { evidenceKey } from "./model/tasks.ts";
-import { readerOf, readForIncident } from "./read-for.ts";
+import { findReader, readForIncident } from "./read-for.ts";
 import { changeIncident } from "./record/store-step.ts";
 import type { TaskHandler } from "./task-handler.ts";
 
-export const postDiagnosis: TaskHandler = async (handling, incident) => {
-  const { deps } = handling;
+export const postDiagnosis: TaskHandler = async (commandDeps, incident) => {
+  const { deps } = commandDeps;
   const { service } = incident;
   if (channelOf(incident) === null) return undefined;
   if (service === null && incident.alert?.unknownCluster !== undefined) {
     const { alert } = incident;
     const why = formatUnknownCluster(incident.alert.unknownCluster, "alertmanager or incidents.alerts");
-    await once(deps, incident, "diagnosis", (now) => withUnknownCluster(now, alert, why));
+    await changeOnce(deps, incident, "diagnosis", (now) => withUnknownCluster(now, alert, why));
     return undefined;
   }
   const targets = diagnosedTargets(incident);
   const tried = targets ?? [service === null ? "" : serviceText(service)];
-  const read = await firstDiagnosis(handling, incident, tried);
+  const read = await firstDiagnosis(commandDeps, incident, tried);
   const zone = deps.inForce().incidents.timeZone;
-  await once(deps, incident, "diagnosis", (stored) => {
+  await changeOnce(deps, incident, "diagnosis", (stored) => {
     const now = { ...stored, diagnosed: { key: evidenceKey(stored), hasPlot: false, releases: [] } };
     const question = `Which service is it? Name it, and commands here need no target: \`/ops incident service ${now.id} NAME\``;
     const which = targets === null ? [notice("info", sentence(question))] : [];
-    if (read === null) return undiagnosed(now);
-    if (!isRefusal(read) && isOtherCause(now, read.gist?.cause ?? null)) return notTheNode(now, tried[0] ?? "");
-    if (!isRefusal(read)) return diagnosed(now, read, { isOwn: targets !== null, more: which, zone });
-    const said = refusalNotice("There is no diagnosis.", read);
+    if (read === null) return undiagnosedStep(now);
+    if (!isRefusal(read) && isOtherCause(now, read.gist?.cause ?? null)) return otherCauseStep(now, tried[0] ?? "");
+    if (!isRefusal(read)) return diagnosedStep(now, read, { isOwn: targets !== null, more: which, zone });
+    const noDiagnosis = refusalNotice("There is no diagnosis.", read);
     const again = buttonRow([commandButton("Diagnose", `diagnose ${tried[0]}`)]);
     return {
       incident: now,
       happened: [{ kind: "evidence", text: `There is no diagnosis. ${read.message}` }],
-      says: [{ ...said, parts: [...said.parts, ...again] }, ...which],
+      says: [{ ...noDiagnosis, parts: [...noDiagnosis.parts, ...again] }, ...which],
     };
   });
   return undefined;
@@ -70,19 +70,19 @@ export const postDiagnosis: TaskHandler = async (handling, incident) => {
 
 /** Returns null if `diagnose` can examine none of them. */
 async function firstDiagnosis(
-  handling: CommandDeps,
+  commandDeps: CommandDeps,
   incident: Incident,
   targets: readonly string[],
 ): Promise<Message | Refusal | null> {
   for (const target of targets) {
-    const read = await readForIncident(handling, incident, `diagnose ${target}`);
+    const read = await readForIncident(commandDeps, incident, `diagnose ${target}`);
     if (!isRefusal(read) || !["no-such-target", "no-such-kind", "wrong-kind"].includes(read.code)) return read;
   }
   return null;
 }
 
 /** Problems elsewhere are only offered. If they were posted here, their cause and fix would seem to be this incident's. */
-function undiagnosed(incident: Incident): IncidentStep {
+function undiagnosedStep(incident: Incident): IncidentStep {
   const { id, service, title } = incident;
   const object = incidentObject(incident);
   const what = object === null ? (service?.name ?? `what ${title} is about`) : formatAlertObject(object);
@@ -93,10 +93,10 @@ function undiagnosed(incident: Incident): IncidentStep {
   return { incident, happened: [{ kind: "evidence", text }], says: [notice("info", [text, ...next], [wider])] };
 }
 
-function notTheNode(incident: Incident, target: string): IncidentStep {
+function otherCauseStep(incident: Incident, target: string): IncidentStep {
   const text = "The diagnosis of the node first names a pod on it, which need not be the cause of this incident.";
-  const says = [notice("info", [text], [commandButton("Diagnose the node", `diagnose ${target}`)])];
-  return { incident, happened: [{ kind: "evidence", text }], says };
+  const message = [notice("info", [text], [commandButton("Diagnose the node", `diagnose ${target}`)])];
+  return { incident, happened: [{ kind: "evidence", text }], says: message };
 }
 
 function withUnknownCluster(incident: Incident, { name, namespace, workload }: FiredAlert, why: string): IncidentStep {
@@ -106,18 +106,18 @@ function withUnknownCluster(incident: Incident, { name, namespace, workload }: F
   return { incident, happened: [{ kind: "evidence", text }], says: [notice("warn", [text, ...next])] };
 }
 
-function diagnosed(
+function diagnosedStep(
   incident: Incident,
   answer: Message,
   { isOwn, more, zone }: { readonly isOwn: boolean; readonly more: readonly Message[]; readonly zone: string },
 ): IncidentStep {
   const { cause: found = null, since = null, symptoms = [], namespaces = [], releases = [] } = answer.gist ?? {};
   const own = incident.service?.namespace ?? null;
-  const others = own === null ? [] : namespaces.filter((one) => one !== own);
+  const others = own === null ? [] : namespaces.filter((namespace) => namespace !== own);
   // A problem somewhere in a namespace or cluster need not belong to this incident. A firing alert is not its own
   // cause.
   const cause = isOwn && !/^Alert .+ fires/.test(found ?? "") ? found : null;
-  const said = inZone(answer, zone);
+  const said = withIncidentZone(answer, zone);
   const pictures = said.attachments.flatMap(({ picture }) => picture ?? []);
   const metric = pictures[0]?.metric;
   return {
@@ -145,26 +145,26 @@ function withStart(incident: Incident, since: number | null): Incident {
   return counts ? { ...incident, startedAt: Math.min(incident.startedAt, since) } : incident;
 }
 
-export const postAlert: TaskHandler = async (handling, incident) => {
-  const { deps } = handling;
+export const postAlert: TaskHandler = async (commandDeps, incident) => {
+  const { deps } = commandDeps;
   const { service, room } = incident;
   if (channelOf(incident) === null) return undefined;
-  const reader = await readerOf(deps, incident);
+  const reader = await findReader(deps, incident);
   const systems = isRefusal(reader) ? noSystems : readableSystems(deps, reader, { name: "diagnose", kind: "read" });
   const found =
     incident.alerts.firing > 0 || service === null
       ? null
-      : await worstAbout(deps, systems, { ...service, title: incident.title });
+      : await findWorstAlert(deps, systems, { ...service, title: incident.title });
   const alert = found?.alert ?? (incident.alerts.all > 0 ? incident.alert : null);
   if (alert !== null) {
     const said = alertMessage(alert);
-    await once(deps, incident, "alert", (now) => {
+    await changeOnce(deps, incident, "alert", (now) => {
       const step = found === null ? { incident: now } : withWorst(now, found, deps.clock.now());
       const happened = [{ kind: "evidence", text: said.summary } as const, ...(step.happened ?? [])];
       return { incident: withStart(step.incident, alert.since), happened, says: [said] };
     });
   }
-  const links = [...linksOf(alert), ...pagesOf(systems, incident)];
+  const links = [...alertBookmarks(alert), ...buildBookmarks(systems, incident)];
   if (room.channelId === null || links.length === 0) return undefined;
   return reportChannelProblem(
     deps,
@@ -174,7 +174,7 @@ export const postAlert: TaskHandler = async (handling, incident) => {
   );
 };
 
-async function worstAbout(
+async function findWorstAlert(
   deps: Deps,
   systems: Systems,
   { cluster, namespace, name, title }: Service & Pick<Incident, "title">,
@@ -186,11 +186,11 @@ async function worstAbout(
   const { signals } = await signalsAbout({ systems, clock: deps.clock }, target, { cluster, zone: config.timeZone });
   const isOwn = (alert: FiredAlert) => (name === null ? alertTitle(alert) === title : alert.workload === name);
   const alerts = signals.flatMap(({ alert, isSilenced }) => (alert && isOwn(alert) && !isSilenced ? [alert] : []));
-  return worstOf(alerts, config, {});
+  return worstAlert(alerts, config, {});
 }
 
 /** The times depend only on the incident, so that a retry adds the same bookmarks. */
-function pagesOf(systems: Systems, { service, openedAt }: Incident): readonly Bookmark[] {
+function buildBookmarks(systems: Systems, { service, openedAt }: Incident): readonly Bookmark[] {
   if (!service?.namespace) return [];
   const { cluster, namespace } = service;
   return pagesAbout(
@@ -200,7 +200,7 @@ function pagesOf(systems: Systems, { service, openedAt }: Incident): readonly Bo
   );
 }
 
-export async function once(
+export async function changeOnce(
   deps: Deps,
   incident: Incident,
   what: string,

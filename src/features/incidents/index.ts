@@ -15,13 +15,13 @@ import { advanceDrill, endDrillFaultIfNeeded } from "./drills/lifecycle.ts";
 import { drillsPort } from "./drills/port.ts";
 import { followUpsPort } from "./follow-ups/port.ts";
 import { incidentJob } from "./jobs.ts";
-import { inZone } from "./model/plot.ts";
+import { withIncidentZone } from "./model/plot.ts";
 import { incidentsPort } from "./port.ts";
 import { readableIncidents } from "./readable.ts";
 import { bindToIncident } from "./record/bound.ts";
 import { incidentHomeParts } from "./record/home.ts";
-import { asFinding, noteQuery } from "./record/of-queries.ts";
-import { noteRequestInIncident } from "./record/of-requests.ts";
+import { asFinding, noteQuery } from "./record/queries.ts";
+import { noteRequestInIncident } from "./record/requests.ts";
 import { storeIncidentStep } from "./record/store-step.ts";
 import { incidentReportsPort } from "./reports/port.ts";
 import { takeAlerts } from "./take-alerts.ts";
@@ -29,11 +29,11 @@ import { webhookToken } from "./webhook-token.ts";
 
 export const incidentsFeature: Feature = {
   name: "incidents",
-  ports(handling) {
-    const { deps } = handling;
+  ports(commandDeps) {
+    const { deps } = commandDeps;
     const all = {
       incidents: incidentsPort(deps),
-      incidentReports: incidentReportsPort(handling),
+      incidentReports: incidentReportsPort(commandDeps),
       followUps: followUpsPort(deps),
       drills: drillsPort(deps),
     };
@@ -73,7 +73,7 @@ export const incidentsFeature: Feature = {
     const answer = asFinding(given, commandContext);
     if (isRefusal(answer) || commandContext.incident === undefined) return answer;
     noteQuery(deps, commandContext, parsed, answer);
-    return inZone(answer, deps.inForce().incidents.timeZone);
+    return withIncidentZone(answer, deps.inForce().incidents.timeZone);
   },
   onChatEvent: handleChannelEvent,
   async onUndelivered(deps, channelId) {

@@ -52,13 +52,13 @@ const handlers: Readonly<Record<IncidentTask | BoundTask | "owner" | "ticket", T
   "archive-public": archivePublicChannel,
 };
 
-export async function incidentJob(handling: CommandDeps, job: Job): ReturnType<TaskHandler> {
+export async function incidentJob(commandDeps: CommandDeps, job: Job): ReturnType<TaskHandler> {
   const [id = "", task] = jobIdParts(job.id);
-  const { store, clock } = handling.deps;
+  const { store, clock } = commandDeps.deps;
   const incident = await store.incidents.get(id);
   if (incident === null) return undefined;
   try {
-    return await handlers[task as keyof typeof handlers](handling, incident, job);
+    return await handlers[task as keyof typeof handlers](commandDeps, incident, job);
   } catch (error) {
     if (error instanceof TryLater) return { againAt: clock.now() + error.afterMs };
     throw error;
@@ -72,8 +72,8 @@ const running = new WeakMap<Deps, { count: number }>();
  * for channels and escalation.
  */
 function withReadLimit(handler: TaskHandler): TaskHandler {
-  return async (handling, incident, job) => {
-    const { deps } = handling;
+  return async (commandDeps, incident, job) => {
+    const { deps } = commandDeps;
     const reads = running.get(deps) ?? { count: 0 };
     running.set(deps, reads);
     // Spread the retries over two seconds, so that the waiting tasks don't all return at once.
@@ -81,7 +81,7 @@ function withReadLimit(handler: TaskHandler): TaskHandler {
       return { againAt: deps.clock.now() + 200 + 8 * (deps.random(1)[0] ?? 0) };
     reads.count += 1;
     try {
-      return await handler(handling, incident, job);
+      return await handler(commandDeps, incident, job);
     } finally {
       reads.count -= 1;
     }

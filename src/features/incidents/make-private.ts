@@ -17,7 +17,7 @@ import type { Refusal } from "../../core/refusal.ts";
 import { refuse } from "../../core/refusal.ts";
 import type { Deps } from "../../dispatch/deps.ts";
 import { idOnly, oldMessagesStay } from "../../dispatch/privacy/messages.ts";
-import { inChannelOf } from "../../dispatch/privacy/private-cards.ts";
+import { inIncidentChannel } from "../../dispatch/privacy/private-cards.ts";
 import { cardKey } from "../../dispatch/request/card-key.ts";
 import { storeWithCard } from "../../dispatch/request/direct-cards.ts";
 import { writeEffects } from "../../dispatch/request/transition.ts";
@@ -41,11 +41,11 @@ export function makePrivate(deps: Deps, { id }: Incident, actor: Person): Promis
         "For real trouble, type `/ops incident --private`",
       );
     if (!isOngoing(before)) return refuseEndedIncident(before);
-    const reduce = (channelId: string, key: string, said: Message) =>
-      tx.outbox.put({ ...postTo(channelId, key, said), living: true });
+    const reduce = (channelId: string, key: string, message: Message) =>
+      tx.outbox.put({ ...postTo(channelId, key, message), living: true });
     for (const { to, key } of livingMessages(before, deps.inForce().incidents))
       await reduce(to.channelId, key, notice("lock", [`${id} is private.`]));
-    for await (const request of requestsOf(tx, id)) {
+    for await (const request of incidentRequests(tx, id)) {
       await tx.incidents.putPrivate(request.id, id);
       if (!isApprovedWithRun(request)) await reduce(request.card.channelId, cardKey(request), idOnly(request.id, id));
       for (const run of await tx.runs.list({ request: request.id, limit: all }))
@@ -53,8 +53,8 @@ export function makePrivate(deps: Deps, { id }: Incident, actor: Person): Promis
     }
     const text = `${actor.name} made ${id} private.`;
     const old = channelOf(before);
-    const said = notice("lock", [`${text} It does not go on here. ${oldMessagesStay}`]);
-    if (old !== null) await tx.outbox.put(postTo(old, `${id}:private`, said));
+    const farewell = notice("lock", [`${text} It does not go on here. ${oldMessagesStay}`]);
+    if (old !== null) await tx.outbox.put(postTo(old, `${id}:private`, farewell));
     // The first of its people gets its messages where Slack refuses the channel.
     const people = [...new Set([actor.account.userId, ...before.people])];
     return {
@@ -70,7 +70,7 @@ export async function moveWork(deps: Deps, tx: Tx, incident: Incident): Promise<
   // The guard of the outbox reads from the store where the incident is.
   await tx.incidents.put(incident);
   const now = deps.clock.now();
-  for await (const request of requestsOf(tx, incident.id)) {
+  for await (const request of incidentRequests(tx, incident.id)) {
     for (const run of await tx.runs.list({ request: request.id, states: activeRunStates, limit: all }))
       await tx.outbox.put({
         ...postTo(run.channelId, runKey(run), runMessage(run)),
@@ -82,7 +82,7 @@ export async function moveWork(deps: Deps, tx: Tx, incident: Incident): Promise<
     // People who have voted must still be able to withdraw their vote.
     const directTo = [...new Set([...(request.directTo ?? []), ...request.votes.map(({ voter }) => voter.userId)])];
     const next = {
-      ...inChannelOf(incident, request),
+      ...inIncidentChannel(incident, request),
       directTo,
       revision: request.revision + 1,
       moves: (request.moves ?? 0) + 1,
@@ -97,7 +97,7 @@ export async function moveWork(deps: Deps, tx: Tx, incident: Incident): Promise<
 }
 
 /** One at a time, since each may hold a large manifest. */
-async function* requestsOf(tx: Tx, incident: string): AsyncGenerator<Request> {
+async function* incidentRequests(tx: Tx, incident: string): AsyncGenerator<Request> {
   const entries = await tx.incidents.timeline([incident], { kinds: ["request"], limit: all });
   for (const id of new Set(entries.flatMap(({ request }) => request ?? []))) {
     const request = await tx.requests.get(id);

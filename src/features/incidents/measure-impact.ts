@@ -13,10 +13,10 @@ import { hourMs, minuteMs } from "../../core/time/duration.ts";
 import type { Deps } from "../../dispatch/deps.ts";
 import type { CommandDeps } from "../../dispatch/handling.ts";
 import { measuredTarget } from "./model/diagnosed-targets.ts";
-import { type Judged, judgeLook, type Look } from "./model/impact/judge.ts";
+import { type ImpactSample, type Judgement, judgeSample } from "./model/impact/judge.ts";
 import { type MetricReading, metricCandidates, readMetric, troubledMetric } from "./model/impact/metric.ts";
 import { recoveryMessage, relapseMessage } from "./model/impact/text.ts";
-import { incidentPicture, pictureIn } from "./model/plot.ts";
+import { findPicture, incidentPicture } from "./model/plot.ts";
 import { overIncident, plotText } from "./model/report/plots.ts";
 import type { IncidentStep } from "./model/step.ts";
 import { evidenceKey, isMeasurable, measureJobId } from "./model/tasks.ts";
@@ -27,59 +27,62 @@ import type { TaskHandler } from "./task-handler.ts";
 
 const lookEveryMs = minuteMs;
 /** Used just after a change, and while a recovery or a relapse is not confirmed yet. */
-const closeLookEveryMs = 15_000;
+const frequentCheckMs = 15_000;
 /** When nothing has happened in the incident for `quietAfterMs`. */
-const rareLookEveryMs = 5 * minuteMs;
+const rareCheckMs = 5 * minuteMs;
 const quietAfterMs = 6 * hourMs;
 /** The period before the incident provides the baseline. */
 const baselineMs = 30 * minuteMs;
 /** `metrics` then still gives a value every 45 seconds. */
 const maxPlotMs = 3 * hourMs;
 
-export const measureImpact: TaskHandler = async (handling, incident, job) => {
-  const { deps } = handling;
+export const measureImpact: TaskHandler = async (commandDeps, incident, job) => {
+  const { deps } = commandDeps;
   if (!isOngoing(incident) || job.id !== measureJobId(incident)) return undefined;
   // Keep the job, because a new one that is stored while this one ends would be lost.
   if (!isMeasurable(incident)) return { againAt: deps.clock.now() + lookEveryMs };
-  const { picture, ...look } = await lookAt(handling, incident);
-  const judged = judgeLook(incident.measured, look);
+  const { picture, ...look } = await measure(commandDeps, incident);
+  const judged = judgeSample(incident.measured, look);
   if (!isDeepStrictEqual(judged.measured, incident.measured)) await store(deps, incident, judged, picture);
   const now = deps.clock.now();
   const quietMs = now - Math.max(incident.changedAt, incident.openedAt);
   const isClose = (judged.dueAt !== undefined && judged.dueAt < now + 2 * minuteMs) || quietMs < minuteMs;
-  return { againAt: now + (isClose ? closeLookEveryMs : quietMs < quietAfterMs ? lookEveryMs : rareLookEveryMs) };
+  return { againAt: now + (isClose ? frequentCheckMs : quietMs < quietAfterMs ? lookEveryMs : rareCheckMs) };
 };
 
 /** A refusal counts as missing data. */
-async function readQuietly(handling: CommandDeps, incident: Incident, command: string): Promise<Message | null> {
-  const read = await readForIncident(handling, incident, command, { isRoutine: true });
+async function readQuietly(commandDeps: CommandDeps, incident: Incident, command: string): Promise<Message | null> {
+  const read = await readForIncident(commandDeps, incident, command, { isRoutine: true });
   return isRefusal(read) ? null : read;
 }
 
-async function lookAt(handling: CommandDeps, incident: Incident): Promise<Look & { readonly picture?: Picture }> {
+async function measure(
+  commandDeps: CommandDeps,
+  incident: Incident,
+): Promise<ImpactSample & { readonly picture?: Picture }> {
   const target = measuredTarget(incident);
-  const at = handling.deps.clock.now();
+  const at = commandDeps.deps.clock.now();
   const [status, metric] = await Promise.all([
-    target === null ? null : readQuietly(handling, incident, `status ${target}`),
-    lookAtMetric(handling, incident),
+    target === null ? null : readQuietly(commandDeps, incident, `status ${target}`),
+    measureMetric(commandDeps, incident),
   ]);
   return { at, pods: status?.pods ?? null, ...metric };
 }
 
 /** Once a metric has shown the problem, only that metric can show its end. */
-async function lookAtMetric(
-  handling: CommandDeps,
+async function measureMetric(
+  commandDeps: CommandDeps,
   incident: Incident,
 ): Promise<{ readonly reading: MetricReading | null; readonly picture?: Picture }> {
   const known = incident.measured?.metric ?? null;
   if (known !== null) {
-    const picture = await plotOf(handling, incident, known.query);
+    const picture = await buildPlot(commandDeps, incident, known.query);
     return { reading: readMetric(known, picture, incident), ...(picture && { picture }) };
   }
   // After a recovery of the pods, a metric without a clear present value would add nothing.
   const recoveredAt = incident.measured?.recoveredAt ?? null;
   for (const candidate of metricCandidates(incident)) {
-    const picture = await plotOf(handling, incident, candidate.query);
+    const picture = await buildPlot(commandDeps, incident, candidate.query);
     const metric = picture === undefined ? null : troubledMetric(candidate, picture, incident);
     if (picture === undefined || metric === null) continue;
     const reading = readMetric(metric, picture, incident);
@@ -88,20 +91,26 @@ async function lookAtMetric(
   return { reading: null };
 }
 
-async function plotOf(handling: CommandDeps, incident: Incident, query: string): Promise<Picture | undefined> {
-  const { systems, clock } = handling.deps;
+async function buildPlot(commandDeps: CommandDeps, incident: Incident, query: string): Promise<Picture | undefined> {
+  const { systems, clock } = commandDeps.deps;
   if (systems.gauges().length === 0) return undefined;
   // With a multiple of four minutes, the plot's last value is the current one.
   const minutes = 4 * Math.ceil(Math.min(maxPlotMs, clock.now() - incident.startedAt + baselineMs) / (4 * minuteMs));
-  const read = await readQuietly(handling, incident, `metrics ${query} --since ${minutes}m`);
+  const read = await readQuietly(commandDeps, incident, `metrics ${query} --since ${minutes}m`);
   // A server warns when a part of its data is missing.
   const isPartial = read?.parts.some((part) => part.kind === "text" && part.icon === "warn");
-  return read === null || isPartial ? undefined : pictureIn(read);
+  return read === null || isPartial ? undefined : findPicture(read);
 }
 
-async function store(deps: Deps, seen: Incident, { measured, news }: Judged, read: Picture | undefined): Promise<void> {
+async function store(
+  deps: Deps,
+  seen: Incident,
+  { measured, news }: Judgement,
+  read: Picture | undefined,
+): Promise<void> {
   if (measured === undefined) return;
-  const picture = news === undefined || read === undefined ? null : await marked(deps, { ...seen, measured }, read);
+  const picture =
+    news === undefined || read === undefined ? null : await withMarkers(deps, { ...seen, measured }, read);
   await changeIncident(deps, { id: seen.id, actor: null }, (stored): IncidentStep | null => {
     // Meanwhile the incident may have ended, moved or changed its service, or another replica may have stored a
     // measurement.
@@ -110,19 +119,19 @@ async function store(deps: Deps, seen: Incident, { measured, news }: Judged, rea
     const incident = { ...stored, measured };
     if (news === undefined) return { incident };
     const { recoveredAt } = measured;
-    const said =
+    const update =
       recoveredAt === null ? relapseMessage(incident, measured) : recoveryMessage(incident, measured, recoveredAt);
     const pictures = picture === null ? [] : [picture];
     return {
       incident: { ...incident, changedAt: deps.clock.now() },
-      happened: [{ kind: "evidence", text: said.summary, pictures }],
-      says: [{ ...said, attachments: pictures.map((one) => plotFile(one, plotText(one, one.zone))) }],
+      happened: [{ kind: "evidence", text: update.summary, pictures }],
+      says: [{ ...update, attachments: pictures.map((one) => plotFile(one, plotText(one, one.zone))) }],
     };
   });
 }
 
 /** Adds markers for the releases, the changes and the recovery. */
-async function marked(deps: Deps, incident: Incident, read: Picture): Promise<Picture> {
+async function withMarkers(deps: Deps, incident: Incident, read: Picture): Promise<Picture> {
   const facts = await reportFacts(deps, incident);
   const metric = incident.measured?.metric?.query ?? null;
   return overIncident(incidentPicture(read, incident, { metric, zone: facts.zone }), facts);

@@ -2,7 +2,7 @@
 // They are stored when they happen, because Slack's history omits replies, forgets edited text and is cut by retention.
 
 import { notice } from "../../core/messages/notice.ts";
-import { refOf } from "../../core/person.ts";
+import { toPersonRef } from "../../core/person.ts";
 import type { ChatEvent, ChatMessage } from "../../core/ports/incident-channels.ts";
 import { TryLater } from "../../core/ports/incident-channels.ts";
 import type { Incident } from "../../core/records/incident.ts";
@@ -16,10 +16,10 @@ import type { Deps } from "../../dispatch/deps.ts";
 import type { NewTimelineEntry } from "./model/step.ts";
 import { changeIncident, recordHappening } from "./record/store-step.ts";
 
-const keyOf = ({ channelId, ts }: Pick<ChatMessage, "channelId" | "ts">): string => `message:${channelId}:${ts}`;
+const noteKey = ({ channelId, ts }: Pick<ChatMessage, "channelId" | "ts">): string => `message:${channelId}:${ts}`;
 
 /** Returns the text after the verb, from `!note the cache is cold` or from a mention. */
-const noteTextOf = (text: string): string =>
+const noteText = (text: string): string =>
   oneLine(text.replace(/^\s*(?:!|<?@\S+)?\s*(?<=[!\s])note\s+/i, ""), maxNoteLength);
 
 export async function addNote(
@@ -28,33 +28,31 @@ export async function addNote(
   what: { readonly text: string } | { readonly ts: string },
   commandContext: Pick<CommandContext, "person" | "channelId" | "message">,
 ): Promise<Incident | Refusal> {
-  const happening =
-    "ts" in what ? await marked(deps, what.ts, commandContext) : noteOf(what.text, commandContext.message);
-  if (isRefusal(happening)) return happening;
+  const entry =
+    "ts" in what ? await pinnedEntry(deps, what.ts, commandContext) : noteEntry(what.text, commandContext.message);
+  if (isRefusal(entry)) return entry;
   return changeIncident(deps, { id, actor: commandContext.person }, async (incident, tx) => {
-    const known = happening.key === undefined ? [] : await tx.incidents.entries(happening.key);
+    const known = entry.key === undefined ? [] : await tx.incidents.entries(entry.key);
     if (known.some((entry) => entry.incident === id)) return null;
     // Nobody else has seen what was typed as a slash command.
-    const says =
-      happening.message === undefined
-        ? [notice("info", [`Note by ${commandContext.person.name}: ${happening.text}`])]
-        : [];
-    return { incident, happened: [happening], says };
+    const message =
+      entry.message === undefined ? [notice("info", [`Note by ${commandContext.person.name}: ${entry.text}`])] : [];
+    return { incident, happened: [entry], says: message };
   });
 }
 
-function noteOf(text: string, source: ChatMessage | undefined): NewTimelineEntry {
+function noteEntry(text: string, source: ChatMessage | undefined): NewTimelineEntry {
   if (source === undefined) return { kind: "note", text };
-  return { kind: "note", text, key: keyOf(source), message: { channelId: source.channelId, ts: source.ts } };
+  return { kind: "note", text, key: noteKey(source), message: { channelId: source.channelId, ts: source.ts } };
 }
 
 /** Accepts only a message in the person's own channel, because the bot can read channels that they can't. */
-async function marked(
+async function pinnedEntry(
   deps: Deps,
   ts: string,
   { channelId, message: given, person }: Pick<CommandContext, "person" | "channelId" | "message">,
 ): Promise<NewTimelineEntry | Refusal> {
-  const found = given?.ts === ts ? given : await fetched(deps, { channelId, ts, userId: person.account.userId });
+  const found = given?.ts === ts ? given : await fetchMessage(deps, { channelId, ts, userId: person.account.userId });
   if (isRefusal(found)) return found;
   if (found === null)
     return refuse(
@@ -66,13 +64,13 @@ async function marked(
   if (leak !== null) return leak;
   const author = found.userId === null ? null : await deps.people.person(found.userId);
   return {
-    ...noteOf(noteTextOf(found.text) || "(a file or a picture)", found),
+    ...noteEntry(noteText(found.text) || "(a file or a picture)", found),
     at: Math.floor(Number(ts) * 1_000),
-    by: author === null || isRefusal(author) ? null : refOf(author),
+    by: author === null || isRefusal(author) ? null : toPersonRef(author),
   };
 }
 
-async function fetched(
+async function fetchMessage(
   { incidentChannels }: Deps,
   { channelId, ts, userId }: { readonly channelId: string; readonly ts: string; readonly userId: string },
 ): Promise<ChatMessage | Refusal | null> {
@@ -94,15 +92,15 @@ export async function syncEditedMessage(
   deps: Deps,
   event: Extract<ChatEvent, { kind: "edited" | "deleted" }>,
 ): Promise<void> {
-  if ((await deps.store.incidents.entries(keyOf(event))).length === 0) return;
-  const text = event.kind === "edited" ? noteTextOf(event.text) : "";
+  if ((await deps.store.incidents.entries(noteKey(event))).length === 0) return;
+  const text = event.kind === "edited" ? noteText(event.text) : "";
   await deps.store.transact(async (tx) => {
-    for (const entry of await tx.incidents.entries(keyOf(event))) {
+    for (const entry of await tx.incidents.entries(noteKey(event))) {
       const incident = await tx.incidents.get(entry.incident);
       const isStale = event.kind === "edited" && (event.at < (entry.editedAt ?? 0) || text === entry.text);
       if (incident === null || entry.isDeleted === true || isStale) continue;
-      const says = `The message of record ${entry.seq} was ${event.kind}${text === "" ? "." : `: ${text}`}`;
-      await recordHappening(deps, tx, { kind: "note", text: says }, { incident, actor: null });
+      const message = `The message of record ${entry.seq} was ${event.kind}${text === "" ? "." : `: ${text}`}`;
+      await recordHappening(deps, tx, { kind: "note", text: message }, { incident, actor: null });
       await tx.incidents.putEntry({
         ...entry,
         text,

@@ -5,25 +5,25 @@ import { notice } from "../../core/messages/notice.ts";
 import { plotFile } from "../../core/messages/plot-file.ts";
 import { channelOf } from "../../core/records/incident.ts";
 import { isRefusal } from "../../core/refusal.ts";
-import { once } from "./evidence.ts";
-import { plottedOf, queryToPlot } from "./model/alerts.ts";
-import { incidentPicture, pictureIn } from "./model/plot.ts";
+import { changeOnce } from "./evidence.ts";
+import { plottedQuery, queryToPlot } from "./model/alerts.ts";
+import { findPicture, incidentPicture } from "./model/plot.ts";
 import { plotText } from "./model/report/plots.ts";
 import { lacksPlot } from "./model/tasks.ts";
 import { readForIncident } from "./read-for.ts";
 import type { TaskHandler } from "./task-handler.ts";
 
-export const postAlertPlot: TaskHandler = async (handling, incident) => {
-  const { deps } = handling;
+export const postAlertPlot: TaskHandler = async (commandDeps, incident) => {
+  const { deps } = commandDeps;
   const query = queryToPlot(incident.alert, incident.service);
   if (query === null || !lacksPlot(incident)) return undefined;
   if (channelOf(incident) === null || deps.systems.gauges().length === 0) return undefined;
-  const metric = plottedOf(query).query;
-  const read = await readForIncident(handling, incident, `metrics ${metric} --since 1h`);
+  const metric = plottedQuery(query).query;
+  const read = await readForIncident(commandDeps, incident, `metrics ${metric} --since 1h`);
   const zone = deps.inForce().incidents.timeZone;
-  await once(deps, incident, "plot", (now) => {
+  await changeOnce(deps, incident, "plot", (now) => {
     if (isRefusal(read)) return { incident: now, says: [notice("info", [`The alert has no plot: ${read.message}`])] };
-    const found = pictureIn(read);
+    const found = findPicture(read);
     if (found === undefined) return { incident: now };
     const picture = incidentPicture(found, now, { metric, zone });
     const text = `Plot of ${picture.title}`;

@@ -7,9 +7,9 @@ import { isRefusal } from "../../core/refusal.ts";
 import type { CommandContext } from "../../core/verbs/context.ts";
 import type { Deps } from "../../dispatch/deps.ts";
 import { leaveClosedChannel } from "./closed-channel.ts";
-import { declareIncident, occasionOf } from "./declare.ts";
+import { actionContext, declareIncident } from "./declare.ts";
 import { makePrivate } from "./make-private.ts";
-import { actOn } from "./model/lifecycle.ts";
+import { applyAct } from "./model/lifecycle.ts";
 import { mergeSteps } from "./model/merge.ts";
 import type { Incidents } from "./model/port.ts";
 import { addNote } from "./notes.ts";
@@ -38,7 +38,7 @@ export function incidentsPort(deps: Deps): Incidents {
       if (isRefusal(found)) return found;
       if (act.kind === "reopen") await leaveClosedChannel(deps, found).catch(ignoreOutage);
       return changeIncident(deps, { id: found.id, actor: commandContext.person }, (incident) =>
-        actOn(incident, act, occasionOf(deps, commandContext.person)),
+        applyAct(incident, act, actionContext(deps, commandContext.person)),
       );
     },
     makePrivate: (id, commandContext) =>
@@ -71,7 +71,7 @@ async function merge(
   const actor = commandContext.person;
   return changeIncident(deps, { id: other.id, actor }, async (into, tx) => {
     const from = (await tx.incidents.get(one.id)) ?? one;
-    const steps = mergeSteps(from, into, occasionOf(deps, actor));
+    const steps = mergeSteps(from, into, actionContext(deps, actor));
     if (isRefusal(steps)) return steps;
     await storeIncidentStep(deps, tx, steps[0], { actor, before: from });
     await tx.incidents.moveAlerts(from.id, into.id);

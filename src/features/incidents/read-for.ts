@@ -12,7 +12,7 @@ import type { Deps } from "../../dispatch/deps.ts";
 import type { CommandDeps } from "../../dispatch/handling.ts";
 import { readUnattended, type UnattendedRead } from "../../dispatch/read-unattended.ts";
 
-export async function readerOf(deps: Deps, { readAs: userId }: Incident): Promise<Person | Refusal> {
+export async function findReader(deps: Deps, { readAs: userId }: Incident): Promise<Person | Refusal> {
   if (!userId.startsWith(accountPrefix)) return deps.people.person(userId);
   const { accounts, incidents } = deps.inForce();
   const account = accounts.find(({ name }) => `${accountPrefix}${name}` === userId);
@@ -26,19 +26,19 @@ export async function readerOf(deps: Deps, { readAs: userId }: Incident): Promis
 
 /** A fault becomes a refusal: people wait for this answer, and its job would fail again without a word. */
 export async function readForIncident(
-  handling: CommandDeps,
+  commandDeps: CommandDeps,
   incident: Incident,
   command: string,
   how: Pick<UnattendedRead, "isRoutine"> = {},
 ): Promise<Message | Refusal> {
   try {
-    const person = await readerOf(handling.deps, incident);
+    const person = await findReader(commandDeps.deps, incident);
     if (isRefusal(person)) return person;
     const place = { channelId: channelOf(incident) ?? "", cluster: incident.service?.cluster ?? null };
-    return await readUnattended(handling, { person, ...place, ...how }, command);
+    return await readUnattended(commandDeps, { person, ...place, ...how }, command);
   } catch (error) {
     if (error instanceof StoreUnavailable) throw error;
-    handling.deps.log.error("evidence was not read", {
+    commandDeps.deps.log.error("evidence was not read", {
       incident: incident.id,
       error: error instanceof Error ? error : undefined,
     });

@@ -7,12 +7,12 @@ import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import type { Target } from "../../core/verbs/params.ts";
 import { deniedRead } from "../../dispatch/decide/readable-clusters.ts";
 import type { Deps } from "../../dispatch/deps.ts";
-import { placesOf } from "../../kubernetes/live/places.ts";
+import { resolvePlaces } from "../../kubernetes/live/places.ts";
 
 type IncidentPorts = Pick<Ports, "incidents" | "incidentReports">;
 
 /** These entries repeat the answer of a read. */
-const ofReads: readonly TimelineKind[] = ["evidence", "query"];
+const readEntryKinds: readonly TimelineKind[] = ["evidence", "query"];
 const leftOut = "Left out: the policy denies you reads there.";
 
 export function readableIncidents(
@@ -22,7 +22,7 @@ export function readableIncidents(
 ): IncidentPorts {
   const isDenied = ({ service, otherNamespaces = [] }: Incident): boolean => {
     const others = otherNamespaces.map((namespace) => service && { ...service, namespace });
-    const places = [service, ...others].flatMap((one) => placesOf(deps.clusters, scopeOf(one)));
+    const places = [service, ...others].flatMap((one) => resolvePlaces(deps.clusters, serviceScope(one)));
     const reads = ["diagnose", "logs"].map((verb) => ({ verb, args: {}, places }));
     return deniedRead(deps, person, reads) !== null;
   };
@@ -45,7 +45,9 @@ export function readableIncidents(
       async timeline(incident, limit) {
         const entries = await incidents.timeline(incident, limit);
         if (!isDenied(incident)) return entries;
-        return entries.map((one) => (ofReads.includes(one.kind) ? { ...one, text: leftOut, pictures: [] } : one));
+        return entries.map((entry) =>
+          readEntryKinds.includes(entry.kind) ? { ...entry, text: leftOut, pictures: [] } : entry,
+        );
       },
     },
     incidentReports: {
@@ -59,7 +61,7 @@ export function readableIncidents(
 }
 
 /** The bot may diagnose all of the namespace. */
-function scopeOf(service: Incident["service"]): Target {
+function serviceScope(service: Incident["service"]): Target {
   if (service === null) return { kind: "everything" };
   const { cluster, namespace } = service;
   return namespace === null ? { kind: "cluster", cluster } : { kind: "namespace", cluster, namespace };

@@ -11,7 +11,7 @@ import { isBuiltInKind } from "../../dispatch/parse/kind-names.ts";
 import { resolveTarget } from "../../dispatch/parse/resolve.ts";
 import { readTarget } from "../../dispatch/parse/target.ts";
 import type { DefaultScope } from "../../dispatch/parse/target-query.ts";
-import { namesIn } from "./model/open.ts";
+import { candidateNames } from "./model/open.ts";
 
 const timeoutMs = 1_500;
 /** More words of a title are not looked up. */
@@ -28,12 +28,12 @@ export async function serviceInTitle(
   title: string,
   commandContext: CommandContext,
 ): Promise<Service | null> {
-  const words = namesIn(title).slice(0, maxTitleWords);
+  const words = candidateNames(title).slice(0, maxTitleWords);
   const usual = await defaultScope(deps, commandContext);
   const named = words.find((word) => deps.clusters.get(word) !== null);
   const place = named === undefined || named === usual.cluster ? usual : { cluster: named, namespace: null };
   const answers = await Promise.all(words.map((word) => lookUp(deps, word, { commandContext, place })));
-  const found = answers.flatMap((one) => (one === null || isRefusal(one) ? [] : [one]));
+  const found = answers.flatMap((answer) => (answer === null || isRefusal(answer) ? [] : [answer]));
   const { cluster, namespace } = place;
   return (
     found.find(({ name }) => name !== null) ??

@@ -13,22 +13,22 @@ import { maxOngoingIncidents } from "../../core/records/incident-status.ts";
 import { postTo } from "../../core/records/outbox.ts";
 import { alertSources } from "../../dispatch/decide/alert-firing.ts";
 import { ongoingIncidents } from "../../dispatch/decide/incident-guard.ts";
+import { isFirst } from "../../dispatch/dedupe.ts";
 import type { Deps } from "../../dispatch/deps.ts";
-import { isFirst } from "../../dispatch/once.ts";
-import { type AlertChanges, alertChangesOf, type BegunAlert, type EndedAlert, needsCheck } from "./alert-changes.ts";
-import { announcementChannel, occasionOf } from "./declare.ts";
+import { type AlertChanges, type BegunAlert, type EndedAlert, findAlertChanges, needsCheck } from "./alert-changes.ts";
+import { actionContext, announcementChannel } from "./declare.ts";
 import { type AlertHome, callsTheSame, homeKey, takesAlert } from "./model/alert-home.ts";
-import { alertNews, allClear, flappingAfterEnd } from "./model/alert-news.ts";
+import { allClear, buildAlertUpdate, flappingAfterEnd } from "./model/alert-updates.ts";
 import type { RatedAlert } from "./model/alerts.ts";
 import {
   alertNames,
   alertObjects,
+  incidentSubject,
   opensIncident,
-  subjectOf,
   withoutAlerts,
   withSettingAlerts,
   withWorst,
-  worstOf,
+  worstAlert,
 } from "./model/alerts.ts";
 import { openIncident } from "./model/open.ts";
 import type { IncidentStep, NewTimelineEntry } from "./model/step.ts";
@@ -57,14 +57,14 @@ export async function takeAlerts(deps: Deps, delivered: readonly SentAlert[]): P
   const listing = isChecked ? await listAlerts(deps) : null;
   const config = deps.inForce().incidents;
   const trusted = config.alerts?.trusted ?? {};
-  await withAlertTx(deps, async (taking) => {
-    const { tx } = taking;
-    const news = await alertChangesOf(tx.incidents, delivered, { now: deps.clock.now(), listing, trusted });
-    const begun = news.begun.filter(({ alert, isTest }) => !isTest && opensIncident(alert, config));
-    await confirmTest(taking, delivered);
-    await storeAlertChanges(taking, { ...news, begun, ended: [] });
-    await noteTruncation(taking, delivered);
-    await storeAlertChanges(taking, { begun: [], ended: news.ended, updated: [] });
+  await withAlertTx(deps, async (alertTx) => {
+    const { tx } = alertTx;
+    const changes = await findAlertChanges(tx.incidents, delivered, { now: deps.clock.now(), listing, trusted });
+    const begun = changes.begun.filter(({ alert, isTest }) => !isTest && opensIncident(alert, config));
+    await confirmTest(alertTx, delivered);
+    await storeAlertChanges(alertTx, { ...changes, begun, ended: [] });
+    await noteTruncation(alertTx, delivered);
+    await storeAlertChanges(alertTx, { begun: [], ended: changes.ended, updated: [] });
     if (isChecked || begun.length > 0) for (const job of alertCheckJobs(deps)) await tx.jobs.put(job);
   });
   deps.nudge();
@@ -74,8 +74,8 @@ export async function takeAlerts(deps: Deps, delivered: readonly SentAlert[]): P
 async function confirmTest({ deps, tx, announcedIn }: AlertTx, delivered: readonly SentAlert[]): Promise<void> {
   const test = delivered.find(({ isTest, isFiring }) => isTest && isFiring);
   if (test === undefined || !(await isFirst(tx, `test-alert:${test.key}`, deps.clock))) return;
-  const said = notice("ok", ["Grafana's test notification arrived. It opens no incident."]);
-  await tx.outbox.put(postTo(announcedIn, `test-alert:${test.key}`, said));
+  const confirmation = notice("ok", ["Grafana's test notification arrived. It opens no incident."]);
+  await tx.outbox.put(postTo(announcedIn, `test-alert:${test.key}`, confirmation));
 }
 
 /** One job for all incidents; none where there is no Alertmanager to ask. */
@@ -85,7 +85,7 @@ export function alertCheckJobs(deps: Deps): readonly Job[] {
 }
 
 /** Runs the work in one transaction, as the webhook's account. */
-export async function withAlertTx(deps: Deps, work: (taking: AlertTx) => Promise<void>): Promise<void> {
+export async function withAlertTx(deps: Deps, work: (alertTx: AlertTx) => Promise<void>): Promise<void> {
   const { accounts, incidents: config } = deps.inForce();
   const account = accounts.find(({ name }) => name === config.alerts?.account);
   if (account === undefined) throw new Error("incidents.alerts names no account");
@@ -97,26 +97,26 @@ export async function withAlertTx(deps: Deps, work: (taking: AlertTx) => Promise
   });
 }
 
-export async function storeAlertChanges(taking: AlertTx, { begun, ended, updated }: AlertChanges): Promise<void> {
+export async function storeAlertChanges(alertTx: AlertTx, { begun, ended, updated }: AlertChanges): Promise<void> {
   const homes = Map.groupBy(begun, ({ firedIn = "" }) =>
-    taking.open.get(firedIn)?.isPrivate === false ? firedIn : null,
+    alertTx.open.get(firedIn)?.isPrivate === false ? firedIn : null,
   );
-  for (const [id, some] of homes) await (id === null ? begin(taking, some) : join(taking, id, some));
-  await taking.tx.incidents.putAlerts([...updated, ...ended.map((one) => ({ ...one, isFiring: false }))]);
-  for (const [id, some] of Map.groupBy(ended, ({ incident }) => incident)) await end(taking, id, some);
+  for (const [id, some] of homes) await (id === null ? begin(alertTx, some) : join(alertTx, id, some));
+  await alertTx.tx.incidents.putAlerts([...updated, ...ended.map((one) => ({ ...one, isFiring: false }))]);
+  for (const [id, some] of Map.groupBy(ended, ({ incident }) => incident)) await end(alertTx, id, some);
 }
 
 /** Alertmanager leaves out what is over `max_alerts`, and sends it once the group is small enough. */
-async function noteTruncation(taking: AlertTx, delivered: readonly SentAlert[]): Promise<void> {
+async function noteTruncation(alertTx: AlertTx, delivered: readonly SentAlert[]): Promise<void> {
   const group = delivered[0]?.group;
   if (group === undefined) return;
-  const known = group.isTruncated ? await taking.tx.incidents.alerts(delivered.map(({ key }) => key)) : [];
+  const known = group.isTruncated ? await alertTx.tx.incidents.alerts(delivered.map(({ key }) => key)) : [];
   const touched = new Set(known.map(({ incident }) => incident));
-  for (const { id, truncatedGroups: groups = [] } of [...taking.open.values()]) {
-    if (touched.has(id) && !groups.includes(group.key)) await setTruncatedGroups(taking, id, [...groups, group.key]);
+  for (const { id, truncatedGroups: groups = [] } of [...alertTx.open.values()]) {
+    if (touched.has(id) && !groups.includes(group.key)) await setTruncatedGroups(alertTx, id, [...groups, group.key]);
     if (!group.isTruncated && groups.includes(group.key))
       await setTruncatedGroups(
-        taking,
+        alertTx,
         id,
         groups.filter((key) => key !== group.key),
       );
@@ -124,18 +124,18 @@ async function noteTruncation(taking: AlertTx, delivered: readonly SentAlert[]):
 }
 
 export async function setTruncatedGroups(
-  taking: AlertTx,
+  alertTx: AlertTx,
   id: string,
   truncatedGroups: readonly string[],
 ): Promise<void> {
-  const before = taking.open.get(id);
+  const before = alertTx.open.get(id);
   if (before === undefined) return;
   const incident = { ...before, truncatedGroups };
-  await store(taking, { incident, says: allClear(incident) }, before);
+  await store(alertTx, { incident, says: allClear(incident) }, before);
 }
 
-async function begin(taking: AlertTx, fresh: readonly BegunAlert[]): Promise<void> {
-  const { deps, tx, open } = taking;
+async function begin(alertTx: AlertTx, fresh: readonly BegunAlert[]): Promise<void> {
+  const { deps, tx, open } = alertTx;
   const config = deps.inForce().incidents;
   // A private incident takes no alerts: an outage must not hide in it.
   const homes = new Map<AlertHome, string>();
@@ -146,54 +146,54 @@ async function begin(taking: AlertTx, fresh: readonly BegunAlert[]): Promise<voi
   const homeOf = (fits: (home: AlertHome) => boolean) => [...homes].find(([home]) => fits(home))?.[1];
   const joining = new Map<string, BegunAlert[][]>();
   for (const group of Map.groupBy(fresh, ({ alert }) => homeKey(alert)).values()) {
-    const worst = worstOf(
+    const worst = worstAlert(
       group.map(({ alert }) => alert),
       config,
       config.alerts?.trusted ?? {},
     );
     if (worst === null) continue;
-    const own = subjectOf(worst.alert);
+    const own = incidentSubject(worst.alert);
     const isFull = open.size >= maxOpenedByAlerts;
     let id =
       homeOf((home) => takesAlert(home, worst.alert) && callsTheSame(home, worst.alert, config)) ??
       homeOf(({ title, service }) => isFull && service === null && title === overflow.title);
     if (id === undefined) {
-      id = await opened(taking, isFull ? overflow : { ...own, ...worst });
+      id = await openForAlerts(alertTx, isFull ? overflow : { ...own, ...worst });
       homes.set(isFull ? overflow : { ...own, alert: worst.alert }, id);
     }
     if (!joining.has(id)) joining.set(id, []);
     joining.get(id)?.push(group);
   }
-  for (const [id, groups] of joining) await join(taking, id, groups.flat());
+  for (const [id, groups] of joining) await join(alertTx, id, groups.flat());
 }
 
-async function opened(taking: AlertTx, subject: AlertHome & Partial<RatedAlert>): Promise<string> {
-  const { deps, tx, actor, announcedIn, open } = taking;
-  const occasion = occasionOf(deps, actor);
+async function openForAlerts(alertTx: AlertTx, subject: AlertHome & Partial<RatedAlert>): Promise<string> {
+  const { deps, tx, actor, announcedIn, open } = alertTx;
+  const context = actionContext(deps, actor);
   const near = [...open.values()]
     .filter(
       ({ declaredBy, declaredAt, isPrivate }) =>
-        declaredBy.userId === occasion.by.userId && !isPrivate && occasion.now - declaredAt <= linkedWithinMs,
+        declaredBy.userId === context.by.userId && !isPrivate && context.now - declaredAt <= linkedWithinMs,
     )
     .filter(({ service }) => service?.cluster === subject.service?.cluster)
     .slice(0, maxLinks);
   const id = await tx.incidents.nextId();
-  await store(taking, openIncident(id, { ...subject, announcedIn, linked: near.map((one) => one.id) }, occasion), null);
+  await store(alertTx, openIncident(id, { ...subject, announcedIn, linked: near.map((one) => one.id) }, context), null);
   for (const other of near.filter(({ linked }) => linked.length < maxLinks))
-    await store(taking, { incident: { ...other, linked: [...other.linked, id] } }, other);
+    await store(alertTx, { incident: { ...other, linked: [...other.linked, id] } }, other);
   return id;
 }
 
-async function join(taking: AlertTx, id: string, sent: readonly BegunAlert[]): Promise<void> {
-  const { deps, tx, open } = taking;
+async function join(alertTx: AlertTx, id: string, sent: readonly BegunAlert[]): Promise<void> {
+  const { deps, tx, open } = alertTx;
   const before = open.get(id);
   if (before === undefined) throw new Error(`${id} is not open`);
-  const { config, now } = occasionOf(deps, taking.actor);
+  const { config, now } = actionContext(deps, alertTx.actor);
   const alerts = sent.map(({ alert }) => alert);
   // An alert gives powers over its own service only.
   const isOwn = (alert: FiredAlert) =>
-    before.service !== null && isDeepStrictEqual(subjectOf(alert).service, before.service);
-  const worst = worstOf(alerts, config, alerts.every(isOwn) ? (config.alerts?.trusted ?? {}) : {});
+    before.service !== null && isDeepStrictEqual(incidentSubject(alert).service, before.service);
+  const worst = worstAlert(alerts, config, alerts.every(isOwn) ? (config.alerts?.trusted ?? {}) : {});
   const { incident, happened = [] } = worst === null ? { incident: before } : withWorst(before, worst, now);
   await tx.incidents.putAlerts(
     sent.map(({ key, alert, isDoubted, listedBy = "" }) => ({
@@ -211,11 +211,11 @@ async function join(taking: AlertTx, id: string, sent: readonly BegunAlert[]): P
     text: `${alertNames(alerts)} began to fire${alertObjects(alerts)}.`,
   };
   const joining = sent.map(({ alert, firedIn }) => ({ alert, isBack: firedIn === id }));
-  const news = alertNews(before, joining, { now, first: incident.alert });
+  const news = buildAlertUpdate(before, joining, { now, first: incident.alert });
   // A trusted alert that flaps sets the same severity each time.
-  const told = news.isRepeat && incident.severity === before.severity ? [] : happened;
+  const messages = news.isRepeat && incident.severity === before.severity ? [] : happened;
   await store(
-    taking,
+    alertTx,
     {
       incident: {
         ...withSettingAlerts(before, incident, alerts.filter(isOwn)),
@@ -227,24 +227,24 @@ async function join(taking: AlertTx, id: string, sent: readonly BegunAlert[]): P
         ...(firing === 0 ? { changedAt: now } : {}),
       },
       happened: [began, ...happened],
-      says: [...news.says, ...told.map(({ text }) => notice("warn", [text]))],
+      says: [...news.messages, ...messages.map(({ text }) => notice("warn", [text]))],
     },
     before,
   );
 }
 
 /** Only a person ends the incident. */
-async function end(taking: AlertTx, id: string, alerts: readonly EndedAlert[]): Promise<void> {
-  const before = await taking.tx.incidents.get(id);
+async function end(alertTx: AlertTx, id: string, alerts: readonly EndedAlert[]): Promise<void> {
+  const before = await alertTx.tx.incidents.get(id);
   if (before === null) return;
   const firing = before.alerts.firing - alerts.length;
   const { incident, happened = [], says = [] } = withoutAlerts(before, alerts);
-  const now = taking.deps.clock.now();
+  const now = alertTx.deps.clock.now();
   const flapping = flappingAfterEnd(before, alerts, now);
   const next = { ...incident, alerts: { ...before.alerts, firing }, ...(flapping && { flapping }) };
   const clear = allClear(next);
   await store(
-    taking,
+    alertTx,
     {
       incident: clear.length === 0 ? next : { ...next, changedAt: now },
       happened: [{ kind: "alert", text: `${alertNames(alerts)} stopped firing${alertObjects(alerts)}.` }, ...happened],

@@ -5,7 +5,7 @@ import type { Incident } from "../../core/records/incident.ts";
 import type { CommandDeps } from "../../dispatch/handling.ts";
 
 export type TaskHandler = (
-  handling: CommandDeps,
+  commandDeps: CommandDeps,
   incident: Incident,
   job: Job,
 ) => Promise<undefined | { readonly againAt: number }>;

@@ -38,17 +38,17 @@ export async function sendUpdate(deps: Deps, { id }: Incident, text: string, act
         `${id} has no channel to send the update to.`,
         `See its state: \`/ops incident show ${id}\``,
       );
-    const said = message(`Update on ${id}: ${headline(incident)}`, [
+    const updateMessage = message(`Update on ${id}: ${headline(incident)}`, [
       { kind: "text", icon: incidentIcon(incident), text: [bold(headline(incident))] },
       { kind: "text", text: [text] },
       { kind: "small", text: [`Update from ${actor.name} · `, incidentChannelSpan(incident)] },
     ]);
     if (channelId !== channelOf(incident))
-      await tx.outbox.put(postTo(channelId, `${id}:update:${incident.revision}`, said));
+      await tx.outbox.put(postTo(channelId, `${id}:update:${incident.revision}`, updateMessage));
     return {
       incident: { ...incident, update: { at: deps.clock.now(), text, sentTo: channelId }, remindedAt: null },
       happened: [{ kind: "update", text }],
-      says: [said],
+      says: [updateMessage],
     };
   });
   return isRefusal(sent) ? sent : (readers(sent) ?? "");

@@ -1,6 +1,6 @@
 // Lists the commits between two versions of an image, for the card of a promotion.
 
-import { within } from "../../core/async/within.ts";
+import { withTimeout } from "../../core/async/within.ts";
 import type { ObjectRef } from "../../core/kube/kube.ts";
 import type { Person } from "../../core/person.ts";
 import { chartRepositoriesFor } from "../../core/ports/chart-system.ts";
@@ -26,7 +26,7 @@ export function commitLinesFor(deps: Reader, person: Person): Promotions["commit
   return async (workload, versions) =>
     deps.systems.repositories().length === 0
       ? []
-      : within(deps.clock, listWithinMs, commitLines(deps, { person, workload }, versions), () => [notListed]);
+      : withTimeout(deps.clock, listWithinMs, commitLines(deps, { person, workload }, versions), () => [notListed]);
 }
 
 async function commitLines(
@@ -35,8 +35,8 @@ async function commitLines(
   versions: Versions,
 ): Promise<readonly string[]> {
   const [from, to] = await Promise.all([
-    originOf(deps, workload, versions.from),
-    originOf(deps, workload, versions.to),
+    findOrigin(deps, workload, versions.from),
+    findOrigin(deps, workload, versions.to),
   ]);
   if (from === null || to === null || from.revision === to.revision) return [];
   // The destination must name it too. Otherwise whoever deploys to staging could read any configured repository.
@@ -66,19 +66,19 @@ interface Origin {
   readonly isOfImage: boolean;
 }
 
-async function originOf({ systems }: Reader, { cluster }: ObjectRef, build: Build): Promise<Origin | null> {
+async function findOrigin({ systems }: Reader, { cluster }: ObjectRef, build: Build): Promise<Origin | null> {
   const { tag, digest } = parseImage(build.image);
   const image = { repository: fullRepository(build.image), version: digest || tag || "latest" };
   for (const registry of chartRepositoriesFor(systems, cluster)) {
-    const found = originIn((await registry.imageLabels?.(image)) ?? {});
+    const found = parseOrigin((await registry.imageLabels?.(image)) ?? {});
     if (found !== null) return { ...found, isOfImage: true };
   }
-  const found = originIn(build.annotations);
+  const found = parseOrigin(build.annotations);
   return found && { ...found, isOfImage: false };
 }
 
 /** The revision becomes part of an address, so it must be a commit's full id. */
-function originIn(labels: Build["annotations"]): Omit<Origin, "isOfImage"> | null {
+function parseOrigin(labels: Build["annotations"]): Omit<Origin, "isOfImage"> | null {
   const { "org.opencontainers.image.source": source, "org.opencontainers.image.revision": revision = "" } = labels;
   return source !== undefined && /^[0-9a-f]{40,64}$/.test(revision) ? { source, revision } : null;
 }

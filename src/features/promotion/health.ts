@@ -2,7 +2,7 @@
 
 import { expandQuestion } from "../../approvals/policy/implied.ts";
 import { healthNeeded } from "../../approvals/policy/match-health.ts";
-import { stepQuestionsOf } from "../../approvals/policy/steps.ts";
+import { stepQuestions } from "../../approvals/policy/steps.ts";
 import { mapConcurrently } from "../../core/async/map-concurrently.ts";
 import type { Question, StepQuestion } from "../../core/policy/policy.ts";
 import type { Clusters } from "../../core/ports/clusters.ts";
@@ -27,10 +27,10 @@ export async function withHealth(deps: Reader, question: Question): Promise<Ques
   const { steps = [] } = question;
   const asked = imagesSetBy({ ...question, steps: steps.filter(({ sideEffect }) => sideEffect === undefined) });
   const isCommit = question.repository !== undefined;
-  const read = (parts: readonly Question[]) => healthOf(deps, clusters, { parts, needed, isCommit });
+  const read = (parts: readonly Question[]) => readHealth(deps, clusters, { parts, needed, isCommit });
   const withOwn = async (step: StepQuestion): Promise<StepQuestion> => {
     if (step.sideEffect === undefined) return step;
-    const own = stepQuestionsOf({ ...question, steps: [step] }).flatMap(imagesSetBy);
+    const own = stepQuestions({ ...question, steps: [step] }).flatMap(imagesSetBy);
     const hasNoWorkload = own.length > 0 && workloadImages(own, { isCommit }).length === 0;
     return { ...step, healthyMs: await read(hasNoWorkload ? [...own, ...asked] : own) };
   };
@@ -41,7 +41,7 @@ export async function withHealth(deps: Reader, question: Question): Promise<Ques
   };
 }
 
-interface Wanted {
+interface HealthQuery {
   /** The questions about `set image`. */
   readonly parts: readonly Question[];
   /** The environments whose health is needed. */
@@ -49,10 +49,10 @@ interface Wanted {
   readonly isCommit: boolean;
 }
 
-async function healthOf(
+async function readHealth(
   deps: Reader,
   clusters: Clusters,
-  { parts, needed, isCommit }: Wanted,
+  { parts, needed, isCommit }: HealthQuery,
 ): Promise<Readonly<Record<string, number>>> {
   const known = needed.map(async (environment) => {
     const elsewhere = parts.filter(({ places }) => places.some((place) => place.environment !== environment));

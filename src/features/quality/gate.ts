@@ -3,11 +3,11 @@ import { gatesNeeded } from "../../approvals/policy/match-gate.ts";
 import type { ObjectRef } from "../../core/kube/kube.ts";
 import type { Person } from "../../core/person.ts";
 import type { Question } from "../../core/policy/policy.ts";
-import { datasetIn, type GateResult } from "../../core/records/quality.ts";
+import { type GateResult, parseDataset } from "../../core/records/quality.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { asAccount } from "../../dispatch/decide/requester.ts";
 import type { Deps } from "../../dispatch/deps.ts";
-import { clusterOf } from "../../kubernetes/live/live.ts";
+import { requireCluster } from "../../kubernetes/live/live.ts";
 import { readDataset } from "./model/dataset.ts";
 import { readDatasetStatus } from "./model/find.ts";
 import type { Gate } from "./model/gate.ts";
@@ -17,8 +17,8 @@ import type { LogRules } from "./rights.ts";
 export type GateReader = Reader & Pick<Deps, "people" | "inForce">;
 
 export async function datasetNamed({ clusters }: Pick<Deps, "clusters">, text: string): Promise<ObjectRef | Refusal> {
-  const { cluster: name, ...place } = datasetIn(text);
-  const cluster = clusterOf(clusters, name);
+  const { cluster: name, ...place } = parseDataset(text);
+  const cluster = requireCluster(clusters, name);
   if (isRefusal(cluster)) return cluster;
   const kind = await cluster.kindOfManifest("batch/v1", "CronJob");
   return isRefusal(kind) ? kind : { cluster: cluster.info.name, kind, ...place, uid: "" };

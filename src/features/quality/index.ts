@@ -10,5 +10,5 @@ export const qualityFeature: Feature = {
     ({ deps }) =>
     (person) => ({ datasets: datasetsPort(deps, person) }),
   facts: withGates,
-  goals: { validation: (acting, goal, { signal }) => watchValidationResult(acting, { ...goal, signal }) },
+  goals: { validation: (execution, goal, { signal }) => watchValidationResult(execution, { ...goal, signal }) },
 };

@@ -8,9 +8,9 @@ import { maxValidations, type Validation } from "../../core/records/quality.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import type { Deps } from "../../dispatch/deps.ts";
 import { jobStatus } from "../../kubernetes/job-status.ts";
-import { type Listed, listerOf } from "../../kubernetes/live/list.ts";
-import { clusterOf } from "../../kubernetes/live/live.ts";
-import { formatOf, shortName } from "./model/dataset.ts";
+import { createLister, type Listed } from "../../kubernetes/live/list.ts";
+import { requireCluster } from "../../kubernetes/live/live.ts";
+import { resultFormat, shortName } from "./model/dataset.ts";
 import { hasPassed } from "./model/gate.ts";
 import type { Dataset, Datasets, Validations } from "./model/port.ts";
 import { createdAt, readJob } from "./model/read-job.ts";
@@ -22,7 +22,7 @@ export type Reader = Pick<Deps, "verbs" | "clusters" | "policy" | "clock" | "sto
 const maxLogs = 10;
 
 export function datasetsPort(deps: Reader, person: Person, rules: LogRules = logRulesOf(deps, person)): Datasets {
-  const clusterNamed = (name: string) => clusterOf(deps.clusters.as({ kind: "person", person, role: null }), name);
+  const clusterNamed = (name: string) => requireCluster(deps.clusters.as({ kind: "person", person, role: null }), name);
   return {
     async checkReadable(dataset, job) {
       const cluster = clusterNamed(dataset.cluster);
@@ -30,27 +30,27 @@ export function datasetsPort(deps: Reader, person: Person, rules: LogRules = log
     },
     async validations(dataset) {
       const cluster = clusterNamed(dataset.ref.cluster);
-      return isRefusal(cluster) ? cluster : validationsOf(deps, dataset, { cluster, person, rules });
+      return isRefusal(cluster) ? cluster : readValidations(deps, dataset, { cluster, person, rules });
     },
   };
 }
 
-interface Reading {
+interface ReadContext {
   readonly cluster: Cluster;
   readonly person: Person;
   readonly rules: LogRules;
 }
 
-async function validationsOf(deps: Reader, dataset: Dataset, reading: Reading): Promise<Validations | Refusal> {
-  const { cluster, rules } = reading;
-  const format = formatOf(dataset);
+async function readValidations(deps: Reader, dataset: Dataset, context: ReadContext): Promise<Validations | Refusal> {
+  const { cluster, rules } = context;
+  const format = resultFormat(dataset);
   if (isRefusal(format)) return format;
-  const jobs = await jobsOf(cluster, dataset);
+  const jobs = await listJobs(cluster, dataset);
   if (isRefusal(jobs)) return jobs;
   // Read the history after the Jobs, so that a Job that is read and deleted in between appears in one of the two.
-  const stored = await historyOf(deps, dataset.ref);
+  const stored = await readHistory(deps, dataset.ref);
   const logs = [...stored, ...jobs.map(({ ref }) => ({ job: ref.name, pod: null }))];
-  const refusal = await checkMayReadLogs(cluster, { ...reading, dataset: dataset.ref }, logs);
+  const refusal = await checkMayReadLogs(cluster, { ...context, dataset: dataset.ref }, logs);
   if (refusal !== null) return refusal;
   const over = jobs.filter(({ object }) => jobStatus(object).kind !== "running");
   // A failed Job may stay for months, long after its result has left the history.
@@ -74,8 +74,8 @@ async function validationsOf(deps: Reader, dataset: Dataset, reading: Reading): 
 }
 
 /** Newest first. Jobs do not inherit their CronJob's labels, so all of the namespace are listed. */
-async function jobsOf(cluster: Cluster, { ref }: Dataset): Promise<Listed["items"] | Refusal> {
-  const list = await listerOf(cluster, ref.namespace);
+async function listJobs(cluster: Cluster, { ref }: Dataset): Promise<Listed["items"] | Refusal> {
+  const list = await createLister(cluster, ref.namespace);
   if (isRefusal(list)) return list;
   const { items, gaps } = await list("jobs.batch");
   if (gaps.length > 0)
@@ -90,7 +90,7 @@ async function jobsOf(cluster: Cluster, { ref }: Dataset): Promise<Listed["items
 }
 
 /** The id uses the uid, so that a new CronJob with the same name does not inherit earlier results. */
-const idOf = ({ cluster, uid }: ObjectRef): string => `dataset ${cluster} ${uid}`;
+const historyId = ({ cluster, uid }: ObjectRef): string => `dataset ${cluster} ${uid}`;
 
 /** Newest first. Kubernetes counts in seconds: of two from the same second, the one that did not pass counts. */
 export function mergeValidations(stored: readonly Validation[], fresh: readonly Validation[]): readonly Validation[] {
@@ -99,8 +99,8 @@ export function mergeValidations(stored: readonly Validation[], fresh: readonly 
     .slice(0, maxValidations);
 }
 
-async function historyOf({ store }: Pick<Deps, "store">, dataset: ObjectRef): Promise<readonly Validation[]> {
-  return (await store.quality.get(idOf(dataset)))?.validations ?? [];
+async function readHistory({ store }: Pick<Deps, "store">, dataset: ObjectRef): Promise<readonly Validation[]> {
+  return (await store.quality.get(historyId(dataset)))?.validations ?? [];
 }
 
 /**
@@ -113,7 +113,7 @@ async function storeValidations(
   fresh: readonly Validation[],
 ): Promise<void> {
   if (fresh.length === 0) return;
-  const id = idOf(dataset);
+  const id = historyId(dataset);
   try {
     await store.transact(async (tx) => {
       const validations = mergeValidations((await tx.quality.get(id))?.validations ?? [], fresh);

@@ -23,31 +23,31 @@ const retryDelayMs = 2_000;
 const maxTries = 30;
 
 export async function watchValidationResult(
-  acting: ExecutionContext,
+  execution: ExecutionContext,
   following: ValidationWatch,
 ): Promise<GoalOutcome> {
   const { job, dataset, ended, signal } = following;
   if (ended.kind === "aborted") return ended;
   for (let tries = 1; ; tries++) {
-    const result = await resultOf(acting, following);
+    const result = await readValidation(execution, following);
     if (result !== undefined && !isRefusal(result)) {
       const isPassed = hasPassed(result) && ended.kind === "reached";
       const name = shortName({ ...job, name: dataset });
       return {
         kind: isPassed ? "reached" : "failed",
-        says: `${name} has ${isPassed ? "" : "not "}passed. ${formatValidationResult(result)}`,
+        message: `${name} has ${isPassed ? "" : "not "}passed. ${formatValidationResult(result)}`,
       };
     }
     if (result?.code !== "cluster-unreachable" || tries === maxTries || signal.aborted) {
-      const says = `${ended.says} Its result could not be read. ${result?.message ?? "The Job is gone."}`;
-      return { kind: ended.kind === "failed" ? "failed" : "aborted", says };
+      const message = `${ended.message} Its result could not be read. ${result?.message ?? "The Job is gone."}`;
+      return { kind: ended.kind === "failed" ? "failed" : "aborted", message };
     }
-    await acting.deps.clock.wait(retryDelayMs, signal);
+    await execution.deps.clock.wait(retryDelayMs, signal);
   }
 }
 
 /** Reads with the requester's own rights, because an approval lets nobody read a log. */
-async function resultOf(
+async function readValidation(
   { deps, requester }: ExecutionContext,
   { job, dataset }: ValidationWatch,
 ): Promise<Validation | undefined | Refusal> {

@@ -3,17 +3,17 @@
 import type { Job, Tx } from "../../core/ports/store.ts";
 import type { Run } from "../../core/records/run.ts";
 import { activeRunStates, isActive } from "../../core/records/run.ts";
-import { fill } from "../../core/runbooks/fill.ts";
+import { fillPlaceholders } from "../../core/runbooks/fill.ts";
 import { formatDuration, hourMs } from "../../core/time/duration.ts";
 import type { Deps } from "../../dispatch/deps.ts";
 import type { CommandDeps } from "../../dispatch/handling.ts";
-import { approvalOf } from "./approval-of.ts";
 import { endStep } from "./end-step.ts";
+import { findApproval } from "./find-approval.ts";
 import { checkStepGate, runConfirmStep, runMetricStep, runReadStep, runWaitStep } from "./passive-steps.ts";
 import { runApprovalStep, runChangeStep, runUndoStep } from "./request-step.ts";
-import { movedTo } from "./state-machine.ts";
+import { moveTo } from "./state-machine.ts";
 import type { StepContext, StepMove } from "./step-context.ts";
-import { isCalledOff, stepFailed, valuesAt } from "./step-context.ts";
+import { isCalledOff, runValues, stepFailed } from "./step-context.ts";
 import { mainJob, runOfJob, sharesTarget, storeRun } from "./store-run.ts";
 import { watchRequest, watchStepRequest } from "./watch-step.ts";
 
@@ -23,16 +23,16 @@ const pollIntervalMs = 30_000;
 const queuedForMs = 6 * hourMs;
 
 export async function advanceRun(
-  handling: CommandDeps,
+  commandDeps: CommandDeps,
   job: Job,
   signal: AbortSignal,
 ): Promise<undefined | { readonly againAt: number }> {
-  const { deps } = handling;
+  const { deps } = commandDeps;
   while (!signal.aborted) {
     const found = await deps.store.runs.get(runOfJob(job));
     if (found === null || !isActive(found)) return undefined;
     const { run, until } =
-      deps.checkChangesAllowed() === null ? await move(handling, found) : { run: found, until: Infinity };
+      deps.checkChangesAllowed() === null ? await move(commandDeps, found) : { run: found, until: Infinity };
     deps.nudge();
     const now = deps.clock.now();
     if (until <= now) continue;
@@ -43,20 +43,20 @@ export async function advanceRun(
   return { againAt: deps.clock.now() };
 }
 
-interface Moved {
+interface RunProgress {
   /** When to continue. 0 means at once. */
   readonly until: number;
   /** The run, positioned at the step that waits until then. */
   readonly run: Run;
 }
 
-async function move(handling: CommandDeps, run: Run): Promise<Moved> {
-  const { deps } = handling;
-  const approval = await approvalOf(deps.store, run.request);
+async function move(commandDeps: CommandDeps, run: Run): Promise<RunProgress> {
+  const { deps } = commandDeps;
+  const approval = await findApproval(deps.store, run.request);
   const now = deps.clock.now();
   if (run.state === "queued")
     return { run, until: await deps.store.transact((tx) => leaveQueue(deps, tx, { ...approval, run, now })) };
-  const at = atTurn({ handling, ...approval }, run);
+  const at = atTurn({ handling: commandDeps, ...approval }, run);
   return follow(at, await runCurrentStep(at));
 }
 
@@ -69,7 +69,7 @@ function atTurn(
   return { handling, approved, procedure, run, step, now: handling.deps.clock.now() };
 }
 
-async function follow(at: StepContext, moved: StepMove): Promise<Moved> {
+async function follow(at: StepContext, moved: StepMove): Promise<RunProgress> {
   const { handling, run } = at;
   const { deps } = handling;
   if (moved.kind === "again") return { run, until: 0 };
@@ -95,7 +95,7 @@ async function runCurrentStep(at: StepContext): Promise<StepMove> {
   switch (work.kind) {
     case "command": {
       const isRead = handling.deps.verbs.get(work.command.verb)?.kind === "read";
-      return (isRead ? runReadStep : runChangeStep)(at, fill(work.command, valuesAt(at)));
+      return (isRead ? runReadStep : runChangeStep)(at, fillPlaceholders(work.command, runValues(at)));
     }
     case "undo-of":
       return runUndoStep(at, work.position);
@@ -106,7 +106,7 @@ async function runCurrentStep(at: StepContext): Promise<StepMove> {
     case "metric":
       return runMetricStep(at, work);
     case "confirm":
-      return runConfirmStep(at, fill(work.question, valuesAt(at)));
+      return runConfirmStep(at, fillPlaceholders(work.question, runValues(at)));
     case "approval":
       return runApprovalStep(at, work);
   }
@@ -123,15 +123,15 @@ async function leaveQueue(
   const ahead = active.find((one, at) => at !== own && (at > own || one.state === "running") && sharesTarget(one, run));
   const deadline = { at: run.startedAt + queuedForMs, next: "Then the run fails." };
   if (run.trouble !== null || now >= deadline.at) {
-    const says = `${run.trouble?.says ?? `It could not start within ${formatDuration(queuedForMs)}.`} Nothing was changed.`;
-    await storeRun(deps, tx, { ...run, state: run.trouble?.end ?? "failed", endedAt: now, says });
+    const message = `${run.trouble?.says ?? `It could not start within ${formatDuration(queuedForMs)}.`} Nothing was changed.`;
+    await storeRun(deps, tx, { ...run, state: run.trouble?.end ?? "failed", endedAt: now, says: message });
     return 0;
   }
   if (ahead === undefined) {
-    await storeRun(deps, tx, movedTo(procedure, run, 0, now));
+    await storeRun(deps, tx, moveTo(procedure, run, 0, now));
     return 0;
   }
-  const says = `It waits for run ${ahead.id}, which works on the same target.`;
-  if (says !== run.turn.says) await storeRun(deps, tx, { ...run, turn: { ...run.turn, says, deadline } });
+  const message = `It waits for run ${ahead.id}, which works on the same target.`;
+  if (message !== run.turn.says) await storeRun(deps, tx, { ...run, turn: { ...run.turn, says: message, deadline } });
   return deadline.at;
 }

@@ -15,7 +15,7 @@ export const runbookRecords: ClusterRecordHooks = {
     const records: ClusterRecord[] = [];
     for (const { request, what } of all) {
       const approved = await store.requests.get(request);
-      if (approved !== null && changesCluster(approved.plan, cluster)) records.push({ what, fate: "ends" });
+      if (approved !== null && changesCluster(approved.plan, cluster)) records.push({ what, onRename: "ends" });
     }
     return records;
   },

@@ -5,7 +5,7 @@ import { mayStop } from "../../approvals/quorum/counting-votes.ts";
 import { stepTitle } from "../../changes/runbook.ts";
 import type { RequestId } from "../../core/ids.ts";
 import type { Person } from "../../core/person.ts";
-import { isHuman, refOf } from "../../core/person.ts";
+import { isHuman, toPersonRef } from "../../core/person.ts";
 import type { Tx } from "../../core/ports/store.ts";
 import type { Run, Schedule } from "../../core/records/run.ts";
 import { isActive, needsTakeover } from "../../core/records/run.ts";
@@ -44,18 +44,22 @@ export async function confirmRun(
     actor: steering.by,
     details: { step: stepTitle(turn), says: turn.says },
   });
-  return woken(deps, tx, { ...run, turn: { ...turn, confirmedBy: steering.by.name } });
+  return wakeRun(deps, tx, { ...run, turn: { ...turn, confirmedBy: steering.by.name } });
 }
 
 /** Anybody may take over, because the policy decides each further step for them, and approvers vote on it. */
 async function takeOver(deps: Deps, tx: Tx, run: Run, by: Person): Promise<Run> {
   const now = deps.clock.now();
-  const says = `${by.name} takes over the cleanup from ${run.requester.name}.`;
-  await recordOfRun(deps, tx, run, { code: "run.confirmed", actor: by, details: { step: stepTitle(run.turn), says } });
-  return woken(deps, tx, {
+  const message = `${by.name} takes over the cleanup from ${run.requester.name}.`;
+  await recordOfRun(deps, tx, run, {
+    code: "run.confirmed",
+    actor: by,
+    details: { step: stepTitle(run.turn), says: message },
+  });
+  return wakeRun(deps, tx, {
     ...run,
-    takeover: { until: run.takeover?.until ?? now, by: refOf(by) },
-    turn: { ...run.turn, says, since: now, tries: 0, deadline: undefined, needsTakeover: undefined },
+    takeover: { until: run.takeover?.until ?? now, by: toPersonRef(by) },
+    turn: { ...run.turn, says: message, since: now, tries: 0, deadline: undefined, needsTakeover: undefined },
   });
 }
 
@@ -64,12 +68,12 @@ export async function stopRun(deps: Deps, tx: Tx, steering: ControlInput): Promi
   if (isRefusal(run)) return run;
   if (needsTakeover(run)) {
     await recordOfRun(deps, tx, run, { code: "run.stopped", actor: steering.by });
-    return woken(deps, tx, { ...run, takeover: { until: deps.clock.now(), by: run.takeover?.by ?? null } });
+    return wakeRun(deps, tx, { ...run, takeover: { until: deps.clock.now(), by: run.takeover?.by ?? null } });
   }
   if (run.trouble !== null || run.turn.role !== "step")
     return refuse("already-so", `Run ${run.id} is already cleaning up.`, details(run));
   await recordOfRun(deps, tx, run, { code: "run.stopped", actor: steering.by });
-  return woken(deps, tx, {
+  return wakeRun(deps, tx, {
     ...run,
     trouble: { end: "stopped", says: `${steering.by.name} stopped it.`, undoes: true },
   });
@@ -83,7 +87,7 @@ export async function takeBackSchedule(
   const schedule = await tx.schedules.get(id);
   if (schedule === null || schedule.nextAt === null) return noSuchSchedule(id);
   const refusal = await checkRequesterOrApprover(tx, { ...schedule, request: id }, by);
-  if (refusal === null) await endSchedule(deps, tx, schedule, { says: `${by.name} ended it.`, by });
+  if (refusal === null) await endSchedule(deps, tx, schedule, { message: `${by.name} ended it.`, by });
   return refusal ?? schedule;
 }
 
@@ -110,7 +114,7 @@ export async function checkRequesterOrApprover(
   );
 }
 
-async function woken(deps: Deps, tx: Tx, run: Run): Promise<Run> {
+async function wakeRun(deps: Deps, tx: Tx, run: Run): Promise<Run> {
   await storeRun(deps, tx, run);
   await tx.jobs.put(wakeJob(run, String(run.revision), deps.clock.now()));
   return run;

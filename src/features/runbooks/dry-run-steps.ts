@@ -16,42 +16,49 @@ import type { ApprovedStep, Command, Step } from "../../core/records/planned-run
 import type { Refusal } from "../../core/refusal.ts";
 import { isRefusal, refuse } from "../../core/refusal.ts";
 import type { RefusalCode } from "../../core/refusal-codes.ts";
-import { builtInRunValues, fill } from "../../core/runbooks/fill.ts";
+import { builtInRunValues, fillPlaceholders } from "../../core/runbooks/fill.ts";
 import type { CommandContext } from "../../core/verbs/context.ts";
 import { asAccount } from "../../dispatch/decide/requester.ts";
-import { verbOf } from "../../dispatch/hooks.ts";
-import { aboutPlan, alsoAsked, whereOf, withoutDocuments } from "../../dispatch/plan/question.ts";
+import { findVerb } from "../../dispatch/hooks.ts";
+import { aboutPlan, alsoAsked, placeContext, withoutDocuments } from "../../dispatch/plan/question.ts";
 import { questionOfRead } from "../../dispatch/plan/read-question.ts";
 import { ReadsOnce } from "../../dispatch/plan/reads-once.ts";
 import { asTypedUpgrade } from "../../dispatch/plan/side-effects.ts";
 import { readLive } from "../../kubernetes/live/live.ts";
+import { stepRefusal } from "./build-steps.ts";
 import { checkGateOpen } from "./gate.ts";
 import { readMetric } from "./metric.ts";
 import { createStep } from "./model/step-verbs.ts";
 import type { Planner, StepInvoked } from "./plan-step.ts";
-import { invokeStep, planStep, reachOf, targetObjects, withExactTargets } from "./plan-step.ts";
-import { ofStep } from "./steps-of.ts";
+import { affectedTargets, invokeStep, planStep, targetObjects, withExactTargets } from "./plan-step.ts";
+import {
+  findRoute,
+  findRouteWithoutPlan,
+  noteSuspensions,
+  type RouteContext,
+  routeRisks,
+  type StepRoute,
+} from "./step-route.ts";
 import { withUnknownSize } from "./unknown-size.ts";
-import { noteSuspensions, risksOnWay, type Way, type WayContext, wayOf, wayWithoutPlan } from "./way.ts";
 
-interface DryRunContext extends WayContext {
+interface DryRunContext extends RouteContext {
   /** The context of the runbook's account. */
   readonly commandContext: CommandContext;
   readonly requester: Person;
   readonly runbook: string | undefined;
   /** The results of the earlier steps, in order. */
-  readonly earlier: Seen[];
+  readonly earlier: StepDryRun[];
   /** The objects that the earlier steps change, by full name, with the risks found there. */
   readonly touched: Map<string, readonly RiskFact[]>;
 }
 
-interface Seen {
+interface StepDryRun {
   readonly step: ApprovedStep;
   readonly risks: readonly RiskFact[];
   /** null where it changes nothing, or can't be planned before its turn. */
   readonly plan: Outline | null;
   /** Absent where it changes nothing. */
-  readonly way?: Way;
+  readonly route?: StepRoute;
   readonly found?: StepInvoked;
 }
 
@@ -79,7 +86,7 @@ export async function dryRunSteps(
   const person = asAccount(planner.deps, commandContext.person, account);
   if (isRefusal(person)) return person;
   const context: DryRunContext = {
-    planner: readingOnce(planner),
+    planner: withSharedReads(planner),
     runbook,
     requester: commandContext.person,
     commandContext: contextAhead({ ...commandContext, person }),
@@ -90,17 +97,17 @@ export async function dryRunSteps(
   const { earlier, touched } = context;
   for (const step of steps) {
     const seen = await dryRunStep(context, step);
-    if (isRefusal(seen)) return ofStep(step, seen);
+    if (isRefusal(seen)) return stepRefusal(step, seen);
     earlier.push(seen);
     for (const { object } of objectChanges(seen.plan?.changes ?? [])) touched.set(fullName(object), seen.risks);
     noteSuspensions(context, seen.step, seen.plan);
   }
-  const risks = earlier.flatMap(({ risks, way }) => risksOnWay(risks, way));
+  const risks = earlier.flatMap(({ risks, route }) => routeRisks(risks, route));
   return { steps: earlier.map(({ step }) => step), risks };
 }
 
 /** Nothing is written between the steps, so they share what they read, such as a namespace's autoscalers. */
-function readingOnce({ deps, portsFor }: Planner): Planner {
+function withSharedReads({ deps, portsFor }: Planner): Planner {
   const readsOf = memoizeWeak((_: Person) => new Map<string, ReadsOnce>());
   return {
     deps,
@@ -118,7 +125,7 @@ export function contextAhead({ approved: _, ...commandContext }: CommandContext)
   return { ...commandContext, isAhead: true };
 }
 
-async function dryRunStep(context: DryRunContext, step: Step): Promise<Seen | Refusal> {
+async function dryRunStep(context: DryRunContext, step: Step): Promise<StepDryRun | Refusal> {
   const { work } = step;
   const { deps } = context.planner;
   // A gate may be closed today. A gate that will never open, such as a misspelt one, is refused before people approve.
@@ -126,18 +133,21 @@ async function dryRunStep(context: DryRunContext, step: Step): Promise<Seen | Re
   if (closed !== null && closed.code !== "gate-closed") return closed;
   if (work.kind === "command") return dryRunCommand(context, step, work.command);
   if (work.kind === "undo-of") return dryRunUndo(context, step, context.earlier[work.position]);
-  if (work.kind !== "metric") return unchanging(step, "", null);
+  if (work.kind !== "metric") return dryRunReadOnlyStep(step, "", null);
   const read = await readMetric(deps, work, context.commandContext.person);
-  return isRefusal(read) ? read : unchanging(step, read.says, null);
+  return isRefusal(read) ? read : dryRunReadOnlyStep(step, read.message, null);
 }
 
-function unchanging(step: Step, today: string, asks: StepQuestion | null): Seen {
+function dryRunReadOnlyStep(step: Step, today: string, asks: StepQuestion | null): StepDryRun {
   return { step: { ...step, risks: [], reach: [], today, asks }, risks: [], plan: null };
 }
 
-async function dryRunCommand(context: DryRunContext, declared: Step, command: Command): Promise<Seen | Refusal> {
+async function dryRunCommand(context: DryRunContext, declared: Step, command: Command): Promise<StepDryRun | Refusal> {
   const { planner, commandContext, runbook } = context;
-  const filled = fill(command, builtInRunValues(commandContext.requestId ?? "run", commandContext.requestedAt));
+  const filled = fillPlaceholders(
+    command,
+    builtInRunValues(commandContext.requestId ?? "run", commandContext.requestedAt),
+  );
   // Nothing is approved yet, so the account may only resolve targets that the requester sees too.
   const seen = await invokeStep(planner, filled, { ...commandContext, person: context.requester });
   const found = isRefusal(seen)
@@ -151,30 +161,30 @@ async function dryRunCommand(context: DryRunContext, declared: Step, command: Co
   const plan = isRefusal(planned)
     ? ((await inNewNamespace(context, found)) ?? planned)
     : withUnknownSize(planned, context.touched);
-  const reach = await reachOf(found, isRefusal(plan) ? [] : plan.changes);
+  const reach = await affectedTargets(found, isRefusal(plan) ? [] : plan.changes);
   if (isRefusal(reach)) return reach;
   const asked = { verb: invoked.action.name, args: withoutDocuments(invoked) };
   if (!isRefusal(plan)) {
-    const way = await wayOf(context, found, plan);
-    const seen = changing(context, { ...step, reach, today: way.today }, plan, plan.decidedAs ?? asked);
-    return { ...seen, plan, way, found };
+    const route = await findRoute(context, found, plan);
+    const seen = dryRunChangingStep(context, { ...step, reach, today: route.today }, plan, plan.decidedAs ?? asked);
+    return { ...seen, plan, route, found };
   }
   const later = await asTheyAre(context, found, plan);
   if (isRefusal(later)) return later;
-  const way = await wayWithoutPlan(context, found, { says: `nothing. ${plan.message}`, like: later });
-  return { ...changing(context, { ...step, reach, today: way.today }, later, asked), way };
+  const route = await findRouteWithoutPlan(context, found, { message: `nothing. ${plan.message}`, like: later });
+  return { ...dryRunChangingStep(context, { ...step, reach, today: route.today }, later, asked), route };
 }
 
 async function dryRunRead(
   { commandContext }: DryRunContext,
   step: Step,
   { invoked, ports }: StepInvoked,
-): Promise<Seen | Refusal> {
+): Promise<StepDryRun | Refusal> {
   const looked = (await invoked.action.looksAt?.(ports, invoked.args)) ?? null;
   if (isRefusal(looked)) return looked;
   const asked = { person: commandContext.person, now: commandContext.requestedAt, dryRun: false };
   const { verb, verbKind, args, places } = questionOfRead(ports.clusters, invoked, asked, looked);
-  return unchanging(step, "", { step: stepTitle(step), verb, verbKind, args, places, risks: [] });
+  return dryRunReadOnlyStep(step, "", { step: stepTitle(step), verb, verbKind, args, places, risks: [] });
 }
 
 /** The server can't dry-run an object in a namespace that an earlier step creates, so the template serves as the result. */
@@ -200,7 +210,7 @@ async function asTheyAre(
   { touched }: DryRunContext,
   { invoked, ports }: StepInvoked,
   why: Refusal,
-): Promise<Changing | Refusal> {
+): Promise<ChangingStep | Refusal> {
   const [object] = targetObjects(invoked);
   if (object === undefined) return why;
   const risks = touched.get(fullName(object));
@@ -221,7 +231,11 @@ async function asTheyAre(
   return { changes, risks: [...(risks ?? []), ...riskFactsOf(changes)] };
 }
 
-async function dryRunUndo(context: DryRunContext, step: Step, done: Seen | undefined): Promise<Seen | Refusal> {
+async function dryRunUndo(
+  context: DryRunContext,
+  step: Step,
+  done: StepDryRun | undefined,
+): Promise<StepDryRun | Refusal> {
   const plan = done?.plan ?? null;
   // There is nothing to undo today. On another day the undo affects the same objects as the step.
   if (done?.step.asks?.verbKind === "change" && plan === null) {
@@ -242,12 +256,12 @@ async function dryRunUndo(context: DryRunContext, step: Step, done: Seen | undef
   }));
   const { says, invocation } = plan.undo;
   const risks = [...plan.risks, ...riskFactsOf(changes), ...(await risksToday(context, invocation))];
-  const way =
-    done.found === undefined || done.way?.isBlocked
-      ? { today: says, isThroughGit: done.way?.isThroughGit === true }
-      : await wayWithoutPlan(context, done.found, { says, like: plan });
-  const undone = { ...step, reach: done.step.reach, today: way.today };
-  return { ...changing(context, undone, { changes, risks }, invocation), way };
+  const route =
+    done.found === undefined || done.route?.isBlocked
+      ? { today: says, isThroughGit: done.route?.isThroughGit === true }
+      : await findRouteWithoutPlan(context, done.found, { message: says, like: plan });
+  const undone = { ...step, reach: done.step.reach, today: route.today };
+  return { ...dryRunChangingStep(context, undone, { changes, risks }, invocation), route };
 }
 
 /**
@@ -266,23 +280,23 @@ async function risksToday({ planner, commandContext }: DryRunContext, undo: Invo
   return isRefusal(plan) ? [] : plan.risks;
 }
 
-type Changing = Pick<Plan, "changes" | "risks" | "alsoDecidedAs" | "typedAs" | "typedObjects">;
+type ChangingStep = Pick<Plan, "changes" | "risks" | "alsoDecidedAs" | "typedAs" | "typedObjects">;
 
 /** The policy is asked about the risks that the runbook permits as if the step had them. */
-function changing(
+function dryRunChangingStep(
   { planner }: DryRunContext,
   step: Omit<ApprovedStep, "asks">,
-  plan: Changing,
+  plan: ChangingStep,
   { verb, args }: Invocation,
-): Seen {
+): StepDryRun {
   const permitted = step.risks.map((kind): RiskFact => {
-    const says = `The runbook permits the risk ${kind} in step “${stepTitle(step)}”.`;
-    return { kind, level: "high", says, object: "", catalogued: true };
+    const message = `The runbook permits the risk ${kind} in step “${stepTitle(step)}”.`;
+    return { kind, level: "high", says: message, object: "", catalogued: true };
   });
   const risks = [...plan.risks, ...permitted];
-  const where = whereOf(planner.deps);
+  const where = placeContext(planner.deps);
   const about = aboutPlan({ changes: plan.changes, risks }, where);
-  const action = verbOf(planner.deps, verb) ?? { name: verb, kind: "change", params: {}, intent: "other" };
+  const action = findVerb(planner.deps, verb) ?? { name: verb, kind: "change", params: {}, intent: "other" };
   const implied = impliedByPlan(plan, { verb, args, intent: action.intent }, where.environmentOf);
   const asks: StepQuestion = {
     step: stepTitle(step),

@@ -1,12 +1,12 @@
 // Dry-runs a whole runbook or scheduled command, and builds the change that people approve.
 
 import { fullName } from "../../core/kube/kube.ts";
-import { enginesIn } from "../../core/ports/systems.ts";
+import { listEngines } from "../../core/ports/systems.ts";
 import type { Command, Repeat, RunbookChange, Step } from "../../core/records/planned-runbook.ts";
 import { runRunbookVerb } from "../../core/records/run.ts";
 import type { Refusal } from "../../core/refusal.ts";
 import { isRefusal, refuse } from "../../core/refusal.ts";
-import { fill } from "../../core/runbooks/fill.ts";
+import { fillPlaceholders } from "../../core/runbooks/fill.ts";
 import type { Runbook } from "../../core/runbooks/runbook.ts";
 import { hourMs } from "../../core/time/duration.ts";
 import type { CommandContext } from "../../core/verbs/context.ts";
@@ -16,12 +16,12 @@ import { channelDefaults } from "../../dispatch/parse/default-scope.ts";
 import { parse } from "../../dispatch/parse/parse.ts";
 import { spelledOut } from "../../dispatch/parse/respell.ts";
 import { stepCommand } from "../../dispatch/parse/step-command.ts";
+import { buildSteps } from "./build-steps.ts";
 import { contextAhead, dryRunSteps } from "./dry-run-steps.ts";
 import { checkNoScopeFlags, chosenRunbook } from "./model/args.ts";
 import type { RunbookDryRun, TypedStep } from "./model/port.ts";
 import type { Planner } from "./plan-step.ts";
 import { invokeStep, planStep, withExactTargets } from "./plan-step.ts";
-import { stepsOf } from "./steps-of.ts";
 
 export async function dryRunRunbook(
   planner: Planner,
@@ -29,10 +29,10 @@ export async function dryRunRunbook(
   commandContext: CommandContext,
 ): Promise<RunbookDryRun | Refusal> {
   const { name, version, digest, account, objectives } = runbook;
-  const steps = stepsOf({ runbook, values, verbs: planner.deps.verbs });
+  const steps = buildSteps({ runbook, values, verbs: planner.deps.verbs });
   const seen = isRefusal(steps) ? steps : await dryRunSteps(planner, { steps, account, runbook: name }, commandContext);
   if (isRefusal(seen)) return seen;
-  const named = { title: fill(runbook.title, values), runbook: { name, version, digest } };
+  const named = { title: fillPlaceholders(runbook.title, values), runbook: { name, version, digest } };
   return {
     change: { kind: "procedure", ...named, values, account, objectives, steps: seen.steps, repeat: null },
     risks: seen.risks,
@@ -46,7 +46,7 @@ export async function dryRunSchedule(
 ): Promise<RunbookDryRun | Refusal> {
   const { deps } = planner;
   // For workloads other than a query engine's, `resize` means `scale`, and older policies may know only that verb.
-  const workers = enginesIn(deps.systems).map(({ engine }) => engine.workers.name);
+  const workers = listEngines(deps.systems).map(({ engine }) => engine.workers.name);
   const command = spelledOut(deps, repeat.command) ?? repeat.command;
   const text = command.replace(/^(resize|scale) (\S+) to (?:(\d+)|zero)\b/i, (_, verb, it, to = 0) =>
     verb.toLowerCase() === "resize" && workers.includes(it.split(/[:/]/).at(-1))
@@ -146,19 +146,19 @@ async function asThePerson(
     checkEverAllowed(deps, action, commandContext.person) ?? (await deps.people.channel(commandContext.channelId));
   if (isRefusal(channel)) return channel;
   const here = channelDefaults(deps, commandContext.channelId, channel.name);
-  const said = {
+  const typedCommand = {
     verb: action.name,
     typed,
     cluster: parsed.cluster ?? here.cluster,
     namespace: parsed.namespace ?? here.namespace,
   };
-  const found = await invokeStep(planner, said, commandContext);
+  const found = await invokeStep(planner, typedCommand, commandContext);
   if (isRefusal(found)) return found;
   const tried = await (action.kind === "read"
     ? action.observe?.(found.ports, found.invoked.args, commandContext)
     : planStep(deps, found, { commandContext: contextAhead(commandContext), digestKey: "rehearsal" }));
   if (isRefusal(tried)) return tried;
-  const command = withExactTargets(said, found.invoked);
+  const command = withExactTargets(typedCommand, found.invoked);
   const named = Object.entries(found.invoked.targets).flatMap(([key, one]) =>
     one.kind === "object" ? [[key, fullName(one.object)]] : [],
   );

@@ -3,13 +3,13 @@
 import { stepTitle } from "../../changes/runbook.ts";
 import type { Tx } from "../../core/ports/store.ts";
 import { isActive } from "../../core/records/run.ts";
-import { fill } from "../../core/runbooks/fill.ts";
+import { fillPlaceholders } from "../../core/runbooks/fill.ts";
 import { redact } from "../../core/secrets/secrets.ts";
 import { rememberIn } from "../checks/remember.ts";
 import { runChangeStep } from "./request-step.ts";
 import { afterResult } from "./state-machine.ts";
-import { type StepContext, type StepMove, valuesAt } from "./step-context.ts";
-import { inThreadOf, recordOfRun, storeRun } from "./store-run.ts";
+import { runValues, type StepContext, type StepMove } from "./step-context.ts";
+import { postInThread, recordOfRun, storeRun } from "./store-run.ts";
 
 type Next = Extract<StepMove, { kind: "requested" | "again" }>;
 
@@ -39,7 +39,7 @@ export async function endStep(at: StepContext, ended: Extract<StepMove, { kind: 
         await storeResult(tx);
         await storeRun(deps, tx, next);
         if (ended.answer !== undefined)
-          await inThreadOf(tx, run, `answer:${position}`, await rememberIn(tx, ended.answer));
+          await postInThread(tx, run, `answer:${position}`, await rememberIn(tx, ended.answer));
       });
   }
   return requested ?? { kind: "again" };
@@ -52,6 +52,6 @@ async function requestNext(before: StepContext): Promise<Next | null> {
   if (step?.role !== "step" || step.gate !== undefined || step.work.kind !== "command") return null;
   if (handling.deps.verbs.get(step.work.command.verb)?.kind === "read") return null;
   const at = { ...before, step };
-  const moved = await runChangeStep(at, fill(step.work.command, valuesAt(at)));
+  const moved = await runChangeStep(at, fillPlaceholders(step.work.command, runValues(at)));
   return moved.kind === "requested" ? moved : null;
 }

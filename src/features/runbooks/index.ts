@@ -1,6 +1,6 @@
 // The feature for runbooks and schedules: one approval starts a run, whose steps become requests of their own.
 
-import { runbookChangeIn } from "../../core/records/plan.ts";
+import { findRunbookChange } from "../../core/records/plan.ts";
 import { isOver } from "../../core/records/request.ts";
 import type { Feature } from "../../dispatch/feature.ts";
 import { advanceRun } from "./advance.ts";
@@ -15,13 +15,13 @@ import { startRunbook, watchRunbook } from "./start.ts";
 import { wakeJob } from "./store-run.ts";
 import { scheduleThings } from "./store-schedule.ts";
 
-const idOf = ({ id }: { readonly id: string }): string => id;
-const requestOf = ({ request }: { readonly request: string }): string => request;
+const jobRunId = ({ id }: { readonly id: string }): string => id;
+const jobRequestId = ({ request }: { readonly request: string }): string => request;
 
 export const runbooksFeature: Feature = {
   name: "runbooks",
-  ports(handling) {
-    const runbookService = runbooksPort(handling);
+  ports(commandDeps) {
+    const runbookService = runbooksPort(commandDeps);
     return () => ({ runbookService });
   },
   privatePorts: {
@@ -30,15 +30,15 @@ export const runbooksFeature: Feature = {
       return {
         ...runbookService,
         runs: {
-          get: async (id) => one(await runs.get(id), requestOf),
-          list: async (filter) => some(await runs.list(filter), requestOf),
+          get: async (id) => one(await runs.get(id), jobRequestId),
+          list: async (filter) => some(await runs.list(filter), jobRequestId),
         },
         results: async (id, person) =>
-          (await one(await runs.get(id), requestOf)) === null ? [] : runbookService.results(id, person),
+          (await one(await runs.get(id), jobRequestId)) === null ? [] : runbookService.results(id, person),
         schedules: {
           ...schedules,
-          get: async (id) => one(await schedules.get(id), idOf),
-          active: async (limit) => some(await schedules.active(limit), idOf),
+          get: async (id) => one(await schedules.get(id), jobRunId),
+          active: async (limit) => some(await schedules.active(limit), jobRunId),
         },
       };
     },
@@ -54,7 +54,7 @@ export const runbooksFeature: Feature = {
   },
   async onCancel(deps, tx, { id, plan }, by) {
     // Cancelling a runbook stops its run, and not only the watching of it.
-    if (runbookChangeIn(plan) !== undefined) await stopRun(deps, tx, { id, by });
+    if (findRunbookChange(plan) !== undefined) await stopRun(deps, tx, { id, by });
   },
   changes: { procedure: startRunbook },
   goals: { procedure: ({ deps }, _goal, { request, signal }) => watchRunbook(deps, request, signal) },

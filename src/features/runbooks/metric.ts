@@ -12,7 +12,7 @@ type Metric = Extract<Pause, { kind: "metric" }>;
 
 export interface MetricReading {
   readonly holds: boolean;
-  readonly says: string;
+  readonly message: string;
 }
 
 /** Refuses what waiting can't fix: a wrong query, a missing server, or a policy that denies the read. */
@@ -30,11 +30,11 @@ export async function readMetric(deps: Deps, metric: Metric, person: Person): Pr
   const forbidden = checkMayReadMetrics(deps, server, { person, query });
   if (forbidden !== null) return forbidden;
   const values = await server.gauge.values(query, now);
-  if (isRefusal(values)) return values.code === "bad-argument" ? values : { holds: false, says: values.message };
-  if (values.length === 0) return { holds: false, says: "The query has no data." };
+  if (isRefusal(values)) return values.code === "bad-argument" ? values : { holds: false, message: values.message };
+  if (values.length === 0) return { holds: false, message: "The query has no data." };
   const outside = values.find((value) => !(value >= (min ?? -Infinity) && value <= (max ?? Infinity)));
-  const says = `It is ${Number((outside ?? values[0] ?? 0).toPrecision(6))}, and must be ${formatBounds(metric)}.`;
-  return { holds: outside === undefined, says };
+  const message = `It is ${Number((outside ?? values[0] ?? 0).toPrecision(6))}, and must be ${formatBounds(metric)}.`;
+  return { holds: outside === undefined, message };
 }
 
 export function formatBounds({ min, max }: Metric): string {

@@ -5,7 +5,7 @@ import { mapConcurrently } from "../../core/async/map-concurrently.ts";
 import { textAt } from "../../core/json/json.ts";
 import type { KubeObject } from "../../core/kube/kube.ts";
 import type { Person } from "../../core/person.ts";
-import { policyRequesterOf } from "../../core/policy/question.ts";
+import { toPolicyRequester } from "../../core/policy/question.ts";
 import type { Cluster } from "../../core/ports/clusters.ts";
 import type { Plan } from "../../core/records/plan.ts";
 import { objectChanges } from "../../core/records/plan.ts";
@@ -15,8 +15,8 @@ import { isRefusal } from "../../core/refusal.ts";
 import { redact } from "../../core/secrets/secrets.ts";
 import { withoutColours } from "../../core/text/without-colours.ts";
 import type { Deps } from "../../dispatch/deps.ts";
-import { clusterOf } from "../../kubernetes/live/live.ts";
-import { placesOf } from "../../kubernetes/live/places.ts";
+import { requireCluster } from "../../kubernetes/live/live.ts";
+import { resolvePlaces } from "../../kubernetes/live/places.ts";
 import { isJobKind } from "./model/step-verbs.ts";
 import type { StepContext } from "./step-context.ts";
 import { personOfStep } from "./step-context.ts";
@@ -24,7 +24,7 @@ import { personOfStep } from "./step-context.ts";
 const logLimits = { tailLines: 100, limitBytes: 16_000 };
 
 /** null where the step ran no Job, or the policy does not let the requester read logs there. */
-export async function outputOf(at: StepContext, plan: Plan): Promise<Output | null> {
+export async function readOutput(at: StepContext, plan: Plan): Promise<Output | null> {
   const { deps } = at.handling;
   const job = objectChanges(plan.changes).find(
     (one) => one.operation === "create" && isJobKind(one.object.kind),
@@ -33,7 +33,7 @@ export async function outputOf(at: StepContext, plan: Plan): Promise<Output | nu
   const place = { cluster: job.cluster, namespace: job.namespace ?? "" };
   const person = await personOfStep(at);
   if (isRefusal(person) || !policyLets(deps, person, place)) return null;
-  const cluster = clusterOf(deps.clusters.as({ kind: "person", person, role: null }), job.cluster);
+  const cluster = requireCluster(deps.clusters.as({ kind: "person", person, role: null }), job.cluster);
   const text = isRefusal(cluster) ? cluster : await newestLog(cluster, place.namespace, job.name);
   return { ...place, text: isRefusal(text) ? `(The log was not kept: ${text.message})` : redact(withoutColours(text)) };
 }
@@ -59,10 +59,10 @@ async function newestLog(cluster: Cluster, namespace: string, job: string): Prom
 }
 
 function policyLets(deps: Deps, person: Person, { cluster, namespace }: Omit<Output, "text">): boolean {
-  const places = placesOf(deps.clusters, { kind: "namespace", cluster, namespace });
+  const places = resolvePlaces(deps.clusters, { kind: "namespace", cluster, namespace });
   const about = { args: {}, places, risks: [], dryRun: false, now: deps.clock.now() };
   return (
-    decidePolicy(deps.policy(), { verb: "logs", verbKind: "read", who: policyRequesterOf(person), ...about }).kind ===
+    decidePolicy(deps.policy(), { verb: "logs", verbKind: "read", who: toPolicyRequester(person), ...about }).kind ===
     "allow"
   );
 }

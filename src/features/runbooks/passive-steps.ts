@@ -2,17 +2,17 @@
 
 import type { Command } from "../../core/records/planned-runbook.ts";
 import { isRefusal } from "../../core/refusal.ts";
-import { fill } from "../../core/runbooks/fill.ts";
+import { fillPlaceholders } from "../../core/runbooks/fill.ts";
 import type { Pause } from "../../core/runbooks/runbook.ts";
 import { formatDuration } from "../../core/time/duration.ts";
 import { readAs } from "../../dispatch/handle-read.ts";
-import { privateIncidentOf } from "../../dispatch/privacy/of-request.ts";
+import { findPrivateIncident } from "../../dispatch/privacy/request-incident.ts";
 import { checkGateOpen } from "./gate.ts";
 import { readMetric } from "./metric.ts";
 import { invokeStep } from "./plan-step.ts";
-import { deadlineOf } from "./state-machine.ts";
+import { stepDeadline } from "./state-machine.ts";
 import type { StepContext, StepMove } from "./step-context.ts";
-import { afterRefusal, personOfStep, stepDone, stepFailed, valuesAt } from "./step-context.ts";
+import { afterRefusal, personOfStep, runValues, stepDone, stepFailed } from "./step-context.ts";
 
 export function runWaitStep({ now, run }: StepContext, until: number): StepMove {
   return now >= until ? stepDone(`It waited ${formatDuration(now - run.turn.since)}.`) : { kind: "wait", until };
@@ -20,7 +20,7 @@ export function runWaitStep({ now, run }: StepContext, until: number): StepMove 
 
 export function runConfirmStep({ run: { turn }, step, now }: StepContext, question: string): StepMove {
   if (typeof turn.confirmedBy === "string") return stepDone(`${turn.confirmedBy} confirmed.`);
-  const deadline = deadlineOf(step, turn.since + step.timeoutMs);
+  const deadline = stepDeadline(step, turn.since + step.timeoutMs);
   if (now >= deadline.at) return stepFailed(`Nobody confirmed within ${formatDuration(step.timeoutMs)}.`);
   return { kind: "wait", until: deadline.at, turn: { says: question, confirmedBy: null, deadline } };
 }
@@ -32,18 +32,20 @@ const maxGapMs = 60_000;
 export async function runMetricStep(at: StepContext, metric: Extract<Pause, { kind: "metric" }>): Promise<StepMove> {
   const { handling, run, step, now } = at;
   const person = await personOfStep(at);
-  const read = isRefusal(person) ? person : await readMetric(handling.deps, fill(metric, valuesAt(at)), person);
+  const read = isRefusal(person)
+    ? person
+    : await readMetric(handling.deps, fillPlaceholders(metric, runValues(at)), person);
   if (isRefusal(read)) return afterRefusal(at, read);
   const { holds } = run.turn;
   const since = holds !== undefined && now - holds.seenAt <= maxGapMs ? holds.since : now;
-  if (read.holds && now - since >= metric.forMs) return stepDone(read.says);
-  const deadline = deadlineOf(step, run.turn.since + metric.forMs + step.timeoutMs);
-  if (now >= deadline.at) return stepFailed(`The metric did not hold in time. ${read.says}`);
+  if (read.holds && now - since >= metric.forMs) return stepDone(read.message);
+  const deadline = stepDeadline(step, run.turn.since + metric.forMs + step.timeoutMs);
+  if (now >= deadline.at) return stepFailed(`The metric did not hold in time. ${read.message}`);
   const until = Math.min(now + pollIntervalMs, deadline.at, read.holds ? since + metric.forMs : Infinity);
   return {
     kind: "wait",
     until,
-    turn: { says: read.says, deadline, holds: read.holds ? { since, seenAt: now } : undefined },
+    turn: { says: read.message, deadline, holds: read.holds ? { since, seenAt: now } : undefined },
   };
 }
 
@@ -60,7 +62,7 @@ export async function runReadStep(at: StepContext, command: Command): Promise<St
   const person = await personOfStep(at);
   if (isRefusal(person)) return afterRefusal(at, person);
   const stepOf = at.procedure.repeat === null ? "runbook" : "schedule";
-  const channelId = (await privateIncidentOf(handling.deps.store, at.approved))?.room.channelId ?? run.channelId;
+  const channelId = (await findPrivateIncident(handling.deps.store, at.approved))?.room.channelId ?? run.channelId;
   const commandContext = { person, requestedAt: now, channelId, stepOf, isShared: true } as const;
   // A channel may have been shared with another company since.
   const channel = await handling.deps.people.channel(channelId);

@@ -14,7 +14,7 @@ import type { CommandContext } from "../../core/verbs/context.ts";
 import { withPolicyCause } from "../../dispatch/decide/missing-setup.ts";
 import type { Deps } from "../../dispatch/deps.ts";
 import type { ExecutionDeps } from "../../dispatch/handling.ts";
-import { verbOf } from "../../dispatch/hooks.ts";
+import { findVerb } from "../../dispatch/hooks.ts";
 import { planWithOptionalFetch } from "../../dispatch/optional-fetch.ts";
 import type { Invoked } from "../../dispatch/parse/invoke.ts";
 import { invoke } from "../../dispatch/parse/invoke.ts";
@@ -35,7 +35,7 @@ export async function invokeStep(
   commandContext: CommandContext,
 ): Promise<StepInvoked | Refusal> {
   const { verb, cluster, namespace } = command;
-  const action = verbOf(deps, verb);
+  const action = findVerb(deps, verb);
   if (action === undefined)
     return refuse("no-such-verb", `The command “${verb}” no longer exists.`, "List of commands: `/ops help`");
   const said = { now: commandContext.requestedAt, zone: commandContext.person.zone, cluster, namespace };
@@ -67,9 +67,9 @@ function hasPlace(target: string): boolean {
 export async function planStep(
   deps: Deps,
   { invoked, ports }: StepInvoked,
-  occasion: Pick<PlanInput, "commandContext" | "digestKey"> & { readonly runbook?: string | undefined },
+  context: Pick<PlanInput, "commandContext" | "digestKey"> & { readonly runbook?: string | undefined },
 ): Promise<Plan | Refusal> {
-  const plan = await planWithOptionalFetch(deps, ports, { ...occasion, invoked, isStep: true });
+  const plan = await planWithOptionalFetch(deps, ports, { ...context, invoked, isStep: true });
   if (isRefusal(plan)) return withPolicyCause(deps, invoked, plan);
   if (plan.followUp === null) return plan;
   return refuse("bad-argument", "Its manifest must be applied in two parts.", "Give each part a step of its own.");
@@ -89,7 +89,7 @@ export function targetObjects({ targets }: Invoked): readonly ObjectRef[] {
  * Returns the targets, or the changed objects if there are no targets. An object that does not exist yet has no uid, so
  * its cluster's uid is used.
  */
-export async function reachOf(
+export async function affectedTargets(
   { invoked, ports }: StepInvoked,
   changes: readonly PlannedChange[],
 ): Promise<readonly string[] | Refusal> {

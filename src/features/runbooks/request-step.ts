@@ -5,13 +5,13 @@
 
 import { haltedRefusal } from "../../approvals/lifecycle/messages.ts";
 import { isEnough } from "../../approvals/policy/steps.ts";
-import { meetingEach } from "../../approvals/policy/strictest.ts";
+import { requireEach } from "../../approvals/policy/strictest.ts";
 import { stepTitle } from "../../changes/runbook.ts";
 import { newRequestId, type RequestId } from "../../core/ids.ts";
 import { numberAt } from "../../core/json/json.ts";
 import { fullName, labelsOf } from "../../core/kube/kube.ts";
 import type { Question, Requirement } from "../../core/policy/policy.ts";
-import { commitIn } from "../../core/records/git.ts";
+import { findCommit } from "../../core/records/git.ts";
 import { releaseIn } from "../../core/records/helm.ts";
 import type { Plan } from "../../core/records/plan.ts";
 import { objectChanges } from "../../core/records/plan.ts";
@@ -24,25 +24,25 @@ import { isRefusal } from "../../core/refusal.ts";
 import type { Pause } from "../../core/runbooks/runbook.ts";
 import type { CommandContext } from "../../core/verbs/context.ts";
 import { decideNow } from "../../dispatch/decide/decide-now.ts";
-import { denied } from "../../dispatch/decide/denied.ts";
+import { refuseDenied } from "../../dispatch/decide/denied.ts";
 import { requestedIn, withIncidents } from "../../dispatch/decide/with-incidents.ts";
 import { noteJustPlanned } from "../../dispatch/execute/just-planned.ts";
-import { questionAbout } from "../../dispatch/plan/question.ts";
+import { buildQuestion } from "../../dispatch/plan/question.ts";
 import { ReadsOnce } from "../../dispatch/plan/reads-once.ts";
 import { reasonOutside } from "../../dispatch/privacy/messages.ts";
-import { privateIncidentOf } from "../../dispatch/privacy/of-request.ts";
+import { findPrivateIncident } from "../../dispatch/privacy/request-incident.ts";
 import type { NewRequest } from "../../dispatch/request/create.ts";
 import { createRequest } from "../../dispatch/request/create.ts";
-import { haltFor, haltKindOf } from "../../dispatch/request/on-hold.ts";
+import { haltFor, haltSetting } from "../../dispatch/request/on-hold.ts";
 import { approvalStep } from "./model/step-verbs.ts";
 import type { StepInvoked } from "./plan-step.ts";
-import { invokeStep, planStep, reachOf, targetObjects } from "./plan-step.ts";
-import { deadlineOf } from "./state-machine.ts";
+import { affectedTargets, invokeStep, planStep, targetObjects } from "./plan-step.ts";
+import { stepDeadline } from "./state-machine.ts";
 import type { StepContext, StepMove } from "./step-context.ts";
-import { afterRefusal, personOfStep, requesterAt, stepDone, stepFailed } from "./step-context.ts";
+import { afterRefusal, currentRequester, personOfStep, stepDone, stepFailed } from "./step-context.ts";
 import { storeRun } from "./store-run.ts";
 
-interface Planned extends StepInvoked {
+interface PlannedStep extends StepInvoked {
   readonly plan: Plan;
   readonly commandContext: CommandContext & { readonly requestId: RequestId };
   readonly digestKey: string;
@@ -64,15 +64,15 @@ export async function runChangeStep(at: StepContext, command: Command, undone?: 
   const { deps } = handling;
   if (step.role === "step" && now >= Math.min(run.turn.since + step.timeoutMs, run.backAt ?? Infinity))
     return stepFailed(`It could not start in time. ${run.turn.says === step.says ? "" : run.turn.says}`.trim());
-  const halted = await haltFor(deps.store, requesterAt(at));
-  const planned = halted === null ? await plannedNow(at, command) : haltedRefusal(haltKindOf(halted));
+  const halted = await haltFor(deps.store, currentRequester(at));
+  const planned = halted === null ? await planNow(at, command) : haltedRefusal(haltSetting(halted));
   if (isRefusal(planned)) {
     const isGone = undone !== undefined && gone.has(`${command.verb}: ${planned.code}`);
     return planned.code === "already-so" || isGone ? stepDone(planned.message) : afterRefusal(at, planned);
   }
   const decision = await decideNow(deps, planned.question);
   if (isRefusal(decision)) return afterRefusal(at, decision);
-  if (decision.kind === "deny") return afterRefusal(at, denied(decision, { verb: planned.question.verb }));
+  if (decision.kind === "deny") return afterRefusal(at, refuseDenied(decision, { verb: planned.question.verb }));
   const beyond = await beyondApproval(at, planned, undone);
   if (isRefusal(beyond)) return afterRefusal(at, beyond);
   const met = at.approved.requirement;
@@ -82,7 +82,7 @@ export async function runChangeStep(at: StepContext, command: Command, undone?: 
     checkNotTakenOver(at, met ?? asked) ??
     (isEnough(met, decision) ? null : "The policy now asks for more approvals.");
   if (why === null) return open(at, planned, { ...decision, kind: "allow" }, null);
-  const requirement = met !== null && asked !== null ? meetingEach(met, asked) : (met ?? asked);
+  const requirement = met !== null && asked !== null ? requireEach(met, asked) : (met ?? asked);
   if (requirement === null) return stepFailed(`${why} Request the run again to accept that.`);
   return open(at, planned, { ...decision, kind: "approvals", requirement }, why);
 }
@@ -108,7 +108,7 @@ export async function runApprovalStep(
 ): Promise<StepMove> {
   const { handling, run, step, approved } = at;
   const typed = { title: `Go on with “${run.title}” at step “${stepTitle(step)}”` };
-  const planned = await plannedNow(at, { verb: approvalStep.name, typed, cluster: null, namespace: null });
+  const planned = await planNow(at, { verb: approvalStep.name, typed, cluster: null, namespace: null });
   if (isRefusal(planned)) return afterRefusal(at, planned);
   const { defaults, digest: policy } = handling.deps.policy();
   const requirement: Requirement = {
@@ -126,7 +126,7 @@ export async function runApprovalStep(
   return open(at, planned, decision, "The runbook asks for an approval here.");
 }
 
-async function plannedNow(at: StepContext, command: Command): Promise<Planned | Refusal> {
+async function planNow(at: StepContext, command: Command): Promise<PlannedStep | Refusal> {
   const { handling, approved, procedure, run, now } = at;
   const { deps } = handling;
   const person = await personOfStep(at);
@@ -137,7 +137,7 @@ async function plannedNow(at: StepContext, command: Command): Promise<Planned | 
     requestedAt: now,
     channelId: run.channelId,
     requestId: newRequestId(deps.random),
-    reason: reasonOutside(await privateIncidentOf(deps.store, approved), reason),
+    reason: reasonOutside(await findPrivateIncident(deps.store, approved), reason),
   };
   const found = await invokeStep(handling, command, commandContext);
   if (isRefusal(found)) return found;
@@ -150,24 +150,24 @@ async function plannedNow(at: StepContext, command: Command): Promise<Planned | 
   // A schedule outlasts the incident in whose channel it was made.
   const incident = procedure.repeat === null ? approved.incident : undefined;
   const origin = { ...requestedIn(approved), incident, verb: command.verb };
-  const question = await withIncidents(deps, await questionAbout(deps, found.invoked, plan, asked), origin);
+  const question = await withIncidents(deps, await buildQuestion(deps, found.invoked, plan, asked), origin);
   return isRefusal(question) ? question : { ...found, plan, commandContext, digestKey, reads, question, incident };
 }
 
 /** Returns a sentence that says how the plan exceeds the approval, or null. */
 async function beyondApproval(
   { step, run, approved }: StepContext,
-  planned: Planned,
+  planned: PlannedStep,
   undone?: StepChanges,
 ): Promise<string | null | Refusal> {
   const { changes, risks } = planned.plan;
   // A run is planned ahead with direct changes, so its approvers saw no file.
-  if (commitIn(changes) !== undefined && approved.requirement !== null)
+  if (findCommit(changes) !== undefined && approved.requirement !== null)
     return "It is a commit, which was not approved.";
   const objects = objectChanges(changes);
   const reach =
     undone === undefined || objects.length === 0
-      ? await reachOf(planned, changes)
+      ? await affectedTargets(planned, changes)
       : objects
           .filter(
             ({ object, before }) => !undone.uids.includes(object.uid) && labelsOf(before ?? {})[runLabel] !== run.id,
@@ -197,7 +197,7 @@ async function beyondApproval(
 /** The request and the run's reference to it are stored in one transaction, so no step is requested twice. */
 async function open(
   at: StepContext,
-  planned: Planned,
+  planned: PlannedStep,
   decision: NewRequest["decision"],
   why: string | null,
 ): Promise<StepMove> {
@@ -213,9 +213,9 @@ async function open(
     ...(why === null ? {} : { why }),
   };
   const waitingFor = ({ id, plan, expiresAt }: Request): Run => {
-    const says = why === null ? plan.title : `${why} ${id} waits to be approved.`;
-    const deadline = deadlineOf(step, why === null ? now + step.timeoutMs : expiresAt);
-    const turn = { ...run.turn, says, deadline, request: id, tries: run.turn.tries + 1 };
+    const message = why === null ? plan.title : `${why} ${id} waits to be approved.`;
+    const deadline = stepDeadline(step, why === null ? now + step.timeoutMs : expiresAt);
+    const turn = { ...run.turn, says: message, deadline, request: id, tries: run.turn.tries + 1 };
     return { ...run, turn: { ...turn, givenUpAt: undefined, needsTakeover: undefined } };
   };
   if (decision.kind === "allow") await noteJustPlanned(deps, planned.commandContext.requestId, { ...planned, at: now });

@@ -1,8 +1,8 @@
 // The job of a schedule: at each due time it starts a run or says why not, and advances in the same transaction.
 
 import { haltedRefusal } from "../../approvals/lifecycle/messages.ts";
-import { backAt, isDayOf, nextTime } from "../../core/cron/times.ts";
-import { policyRequesterOf } from "../../core/policy/question.ts";
+import { isCalendarDay, nextTime, undoTime } from "../../core/cron/times.ts";
+import { toPolicyRequester } from "../../core/policy/question.ts";
 import type { Job } from "../../core/ports/store.ts";
 import type { Schedule } from "../../core/records/run.ts";
 import { isActive } from "../../core/records/run.ts";
@@ -13,14 +13,14 @@ import type { Timing } from "../../core/time/timing.ts";
 import { momentText } from "../../core/time/zone.ts";
 import { plainEvent } from "../../dispatch/audit-events.ts";
 import { decideNow } from "../../dispatch/decide/decide-now.ts";
-import { denied } from "../../dispatch/decide/denied.ts";
+import { refuseDenied } from "../../dispatch/decide/denied.ts";
 import type { Deps } from "../../dispatch/deps.ts";
 import { isTransient } from "../../dispatch/execute/execute.ts";
 import type { CommandDeps } from "../../dispatch/handling.ts";
 import { stepQuestions } from "../../dispatch/plan/step-questions.ts";
 import { agentsHalted, haltNow } from "../../dispatch/request/on-hold.ts";
-import type { Approval } from "./approval-of.ts";
-import { approvalOf } from "./approval-of.ts";
+import type { Approval } from "./find-approval.ts";
+import { findApproval } from "./find-approval.ts";
 import { personOfStep } from "./step-context.ts";
 import { beginRun } from "./store-run.ts";
 import { endSchedule, nextOrEnd, reportSchedule } from "./store-schedule.ts";
@@ -30,34 +30,34 @@ const lateMs = 5 * minuteMs;
 const retryMs = 5_000;
 
 export async function scheduleDue(
-  handling: CommandDeps,
+  commandDeps: CommandDeps,
   { request: id }: Job,
 ): Promise<undefined | { readonly againAt: number }> {
-  const { deps } = handling;
+  const { deps } = commandDeps;
   const schedule = await deps.store.schedules.get(id);
   if (schedule === null || schedule.nextAt === null) return undefined;
   const { nextAt, endsAt, timing } = schedule;
   const now = deps.clock.now();
   if (now < nextAt) return { againAt: nextAt };
   if (deps.checkChangesAllowed() !== null) return { againAt: now + retryMs };
-  const approval = await approvalOf(deps.store, id);
+  const approval = await findApproval(deps.store, id);
   const due = latestTime(timing, nextAt, now);
   const why =
     now >= endsAt
       ? null
-      : (skipReasonOfTime(deps, schedule, { due, now }) ?? (await skipReasonOfState(handling, schedule, approval)));
+      : (skipReasonOfTime(deps, schedule, { due, now }) ?? (await skipReasonOfState(commandDeps, schedule, approval)));
   if (isRefusal(why) && now - due <= lateMs - retryMs) return { againAt: now + retryMs };
   const againAt = nextOrEnd(schedule, now);
   await deps.store.transact(async (tx) => {
     if ((await tx.schedules.get(id))?.nextAt !== nextAt) return;
-    if (now >= endsAt) return endSchedule(deps, tx, schedule, { says: "Its end date has come.", by: null });
-    const skip = (at: number, says: string): Promise<void> => {
-      const event = plainEvent("schedule.skipped", { actor: null, details: { due: at, says } });
+    if (now >= endsAt) return endSchedule(deps, tx, schedule, { message: "Its end date has come.", by: null });
+    const skip = (at: number, message: string): Promise<void> => {
+      const event = plainEvent("schedule.skipped", { actor: null, details: { due: at, says: message } });
       return reportSchedule(
         deps,
         tx,
         { ...schedule, nextAt: at },
-        { event, says: `skipped ${momentText(at, timing.zone)}. ${says}` },
+        { event, message: `skipped ${momentText(at, timing.zone)}. ${message}` },
       );
     };
     if (due > nextAt)
@@ -65,7 +65,7 @@ export async function scheduleDue(
     const count = schedule.count + (why === null ? 1 : 0);
     await tx.schedules.put({ ...schedule, count, nextAt: againAt });
     if (why !== null) return skip(due, isRefusal(why) ? why.message : why);
-    await beginRun(deps, tx, { ...approval, id: `${id}-${count}`, backAt: backAt(timing, due) });
+    await beginRun(deps, tx, { ...approval, id: `${id}-${count}`, backAt: undoTime(timing, due) });
   });
   deps.nudge();
   return { againAt };
@@ -84,12 +84,12 @@ function skipReasonOfTime(
   { timing, missed, except }: Schedule,
   { due, now }: { due: number; now: number },
 ): string | null {
-  const isMissed = (missed === "skip" && now - due > lateMs) || now >= (backAt(timing, due) ?? Infinity);
+  const isMissed = (missed === "skip" && now - due > lateMs) || now >= (undoTime(timing, due) ?? Infinity);
   if (isMissed) return `The bot could not act until ${formatDuration(now - due)} later.`;
   if (except === null) return null;
   const calendar = deps.policy().calendars?.find(({ name }) => name === except);
   if (calendar === undefined) return `The calendar ${except} no longer exists.`;
-  return isDayOf(calendar, due) || isDayOf(calendar, now) ? `The day is in the calendar ${except}.` : null;
+  return isCalendarDay(calendar, due) || isCalendarDay(calendar, now) ? `The day is in the calendar ${except}.` : null;
 }
 
 /**
@@ -97,11 +97,11 @@ function skipReasonOfTime(
  * now.
  */
 async function skipReasonOfState(
-  handling: CommandDeps,
+  commandDeps: CommandDeps,
   { id, count }: Schedule,
   approval: Approval,
 ): Promise<string | null | Refusal> {
-  const { deps } = handling;
+  const { deps } = commandDeps;
   const { approved, procedure } = approval;
   const { runbook } = procedure;
   if (runbook !== null && !deps.inForce().runbooks.some(({ digest }) => digest === runbook.digest))
@@ -114,18 +114,18 @@ async function skipReasonOfState(
     return haltedRefusal("halted").message;
   if (approved.requester.agent !== undefined && (await agentsHalted(deps.store)) !== null)
     return haltedRefusal("agents-halted").message;
-  const person = await personOfStep({ handling, ...approval });
+  const person = await personOfStep({ handling: commandDeps, ...approval });
   if (isRefusal(person)) return isTransient(person) ? person : person.message;
   for (const step of steps) {
     const decision = await decideNow(deps, {
       ...step,
-      who: policyRequesterOf(person),
+      who: toPolicyRequester(person),
       now: deps.clock.now(),
       dryRun: false,
       reason: approved.reason,
     });
     if (isRefusal(decision)) return decision;
-    if (decision.kind === "deny") return denied(decision, { verb: step.verb }).message;
+    if (decision.kind === "deny") return refuseDenied(decision, { verb: step.verb }).message;
   }
   return null;
 }

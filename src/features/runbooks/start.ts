@@ -16,13 +16,13 @@ import { transition } from "../../dispatch/request/transition.ts";
 import { beginRun } from "./store-run.ts";
 import { beginSchedule } from "./store-schedule.ts";
 
-type Stepped = { readonly kind: "stepped"; readonly request: Request } | CutShort;
+type StepContext = { readonly kind: "stepped"; readonly request: Request } | CutShort;
 
 export async function startRunbook(
   { deps }: ExecutionDeps,
   approved: Request,
   one: ChangeStep<RunbookChange>,
-): Promise<Stepped> {
+): Promise<StepContext> {
   const { index, change: procedure, holder } = one;
   const { title, repeat } = procedure;
   const object = changeView(procedure).name;
@@ -35,18 +35,18 @@ export async function startRunbook(
   const begun = await transition(deps, approved.id, { kind: "step-recorded", ...holder, step }, { also });
   if (!isRefusal(begun)) return { kind: "stepped", request: begun };
   if (begun.code !== "no-such-schedule") return lostOrHalted(begun);
-  return { kind: "stopped", outcome: "failed", says: `${begun.message} Nothing was changed.` };
+  return { kind: "stopped", outcome: "failed", message: `${begun.message} Nothing was changed.` };
 }
 
 const intervalMs = 500;
 
 export async function watchRunbook({ store, clock }: Deps, { id }: Request, signal: AbortSignal): Promise<GoalOutcome> {
   if ((await store.schedules.get(id)) !== null)
-    return { kind: "reached", says: `It is scheduled. To end it: \`/ops unschedule ${id}\`` };
+    return { kind: "reached", message: `It is scheduled. To end it: \`/ops unschedule ${id}\`` };
   const outcome = await poll<GoalOutcome>({ clock, signal, intervalMs }, async () => {
     const run = await store.runs.get(id);
-    if (run !== null && !isActive(run)) return { kind: run.state === "done" ? "reached" : "failed", says: run.says };
+    if (run !== null && !isActive(run)) return { kind: run.state === "done" ? "reached" : "failed", message: run.says };
     return null;
   });
-  return outcome ?? { kind: "aborted", says: `The run goes on: \`/ops runs ${id}\`` };
+  return outcome ?? { kind: "aborted", message: `The run goes on: \`/ops runs ${id}\`` };
 }

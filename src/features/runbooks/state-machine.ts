@@ -15,7 +15,7 @@ export function afterResult(procedure: Procedure, run: Run, result: StepResult, 
   const step = procedure.steps[position];
   const hasFailed = outcome === "failed";
   const takenBack = step?.work.kind === "undo-of" ? step.work.position : step?.of;
-  const standing = run.standing.filter((one) => hasFailed || one !== takenBack);
+  const notUndone = run.standing.filter((one) => hasFailed || one !== takenBack);
   const stays = result.changed !== undefined && takenBack === undefined;
   const trouble: RunInterruption = {
     end: "failed",
@@ -24,29 +24,29 @@ export function afterResult(procedure: Procedure, run: Run, result: StepResult, 
   };
   const next: Run = {
     ...run,
-    standing: stays ? [...standing, position] : standing,
+    standing: stays ? [...notUndone, position] : notUndone,
     recent: [...run.recent, { name, role, outcome, says }].slice(-maxRecentResults),
     failed: hasFailed && (run.trouble === null || role !== "step") ? [...run.failed, stepTitle(result)] : run.failed,
     trouble: run.trouble ?? (hasFailed && step?.onFailure !== "continue" ? trouble : null),
-    restoredTo: (hasFailed ? null : restoredToIn(result.output?.text ?? "")) ?? run.restoredTo,
+    restoredTo: (hasFailed ? null : parseRestorePoint(result.output?.text ?? "")) ?? run.restoredTo,
   };
-  return movedTo(procedure, result.mayGoOn === true ? withoutUndo(next) : next, position + 1, now);
+  return moveTo(procedure, result.mayGoOn === true ? withoutUndo(next) : next, position + 1, now);
 }
 
 /** An application must not start while a restore is still writing. */
 function withoutUndo(run: Run): Run {
   if (run.trouble === null) return run;
-  const says = `${run.trouble.says} Its Job may still be running, so nothing more is undone.`;
-  return { ...run, trouble: { ...run.trouble, says, undoes: false } };
+  const message = `${run.trouble.says} Its Job may still be running, so nothing more is undone.`;
+  return { ...run, trouble: { ...run.trouble, says: message, undoes: false } };
 }
 
 /** Moves the run to the first due step at or after `from`, or to its end. */
-export function movedTo(procedure: Procedure, run: Run, from: number, now: number): Run {
+export function moveTo(procedure: Procedure, run: Run, from: number, now: number): Run {
   const position = procedure.steps.findIndex((step, at) => at >= from && isDue(step, run));
   const step = procedure.steps[position];
   const upcoming = upcomingSteps(procedure, run, position);
   if (step === undefined)
-    return { ...run, upcoming, state: run.trouble?.end ?? "done", endedAt: now, says: endOf(procedure, run, now) };
+    return { ...run, upcoming, state: run.trouble?.end ?? "done", endedAt: now, says: endText(procedure, run, now) };
   const { name, role, says } = step;
   return { ...run, state: "running", upcoming, turn: { position, name, role, says, since: now, tries: 0 } };
 }
@@ -63,41 +63,41 @@ function isDue({ role, of = -1 }: Step, { trouble, standing }: Run): boolean {
   return role === "finally" || (trouble?.undoes === true && standing.includes(of));
 }
 
-function endOf({ steps, objectives }: Procedure, run: Run, now: number): string {
+function endText({ steps, objectives }: Procedure, run: Run, now: number): string {
   const { trouble, failed, restoredTo, startedAt } = run;
   if (trouble === null) {
     const took = formatDuration(now - startedAt);
     const done =
       failed.length === 0
         ? `All steps are done, in ${took}.`
-        : `It went on after ${listed(failed)} failed, and ended in ${took}.`;
+        : `It went on after ${formatNames(failed)} failed, and ended in ${took}.`;
     if (restoredTo === null) return done;
-    return `${done} RPO ${against(startedAt - restoredTo, objectives.rpoMs)}. RTO ${against(now - startedAt, objectives.rtoMs)}.`;
+    return `${done} RPO ${formatAgainstObjective(startedAt - restoredTo, objectives.rpoMs)}. RTO ${formatAgainstObjective(now - startedAt, objectives.rtoMs)}.`;
   }
   const left = run.standing.flatMap((position) => (steps[position]?.role === "step" ? [steps[position].name] : []));
   const others = failed.filter((name) => !trouble.says.startsWith(`Step “${name}”`));
-  const also = others.length === 0 ? "" : ` ${listed(others)} failed too.`;
-  return `${trouble.says}${also} ${left.length === 0 ? "Nothing is left to undo." : `Not undone: ${listed(left)}.`}`;
+  const also = others.length === 0 ? "" : ` ${formatNames(others)} failed too.`;
+  return `${trouble.says}${also} ${left.length === 0 ? "Nothing is left to undo." : `Not undone: ${formatNames(left)}.`}`;
 }
 
-function listed(names: readonly string[]): string {
+function formatNames(names: readonly string[]): string {
   const shown = names.slice(0, 10).map((name) => `“${name}”`);
   return shown.join(", ") + (names.length > shown.length ? ` and ${names.length - shown.length} more` : "");
 }
 
-function against(ms: number, objectiveMs: number | undefined): string {
+function formatAgainstObjective(ms: number, objectiveMs: number | undefined): string {
   if (objectiveMs === undefined) return formatDuration(ms);
   return `${formatDuration(ms)}, ${ms <= objectiveMs ? "within" : "over"} its objective of ${formatDuration(objectiveMs)}`;
 }
 
 /** Accepts only a time with a zone, because the bot's zone may differ from the Job's. */
-function restoredToIn(output: string): number | null {
+function parseRestorePoint(output: string): number | null {
   return (
     Date.parse(/^restored-to: *(\d{4}-\d\d-\d\d[T ][\d:.]+(?:Z|[+-]\d\d:?\d\d))\s*$/m.exec(output)?.[1] ?? "") || null
   );
 }
 
-export function deadlineOf({ role, onFailure }: Step, at: number): NonNullable<CurrentStep["deadline"]> {
+export function stepDeadline({ role, onFailure }: Step, at: number): NonNullable<CurrentStep["deadline"]> {
   const next = { undo: "undoes its steps", stop: "stops", continue: "goes on" }[
     role === "step" ? onFailure : "continue"
   ];

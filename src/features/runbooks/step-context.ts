@@ -10,10 +10,10 @@ import type { Refusal } from "../../core/refusal.ts";
 import type { RefusalCode } from "../../core/refusal-codes.ts";
 import { builtInRunValues } from "../../core/runbooks/fill.ts";
 import { dayMs, formatDuration } from "../../core/time/duration.ts";
-import { requesterOf } from "../../dispatch/decide/requester.ts";
+import { lookUpRequester } from "../../dispatch/decide/requester.ts";
 import { isTransient } from "../../dispatch/execute/execute.ts";
 import type { CommandDeps } from "../../dispatch/handling.ts";
-import { deadlineOf } from "./state-machine.ts";
+import { stepDeadline } from "./state-machine.ts";
 
 export interface StepContext {
   readonly handling: CommandDeps;
@@ -28,11 +28,11 @@ export interface StepContext {
 }
 
 /** The values are the same in each step. A schedule computes them when each run begins. */
-export function valuesAt({ run, approved, procedure }: StepContext): Readonly<Record<string, string>> {
+export function runValues({ run, approved, procedure }: StepContext): Readonly<Record<string, string>> {
   return builtInRunValues(run.id, procedure.repeat === null ? approved.createdAt : run.startedAt);
 }
 
-export type Ended = Omit<StepResult, "position" | "name" | "role">;
+export type StepEnd = Omit<StepResult, "position" | "name" | "role">;
 
 export type StepMove =
   /** Nothing happens until then, unless a person or the step's request wakes the run. */
@@ -43,14 +43,17 @@ export type StepMove =
       readonly takeover?: NonNullable<Run["takeover"]>;
     }
   /** `answer` goes into the run's thread. */
-  | { readonly kind: "end"; readonly result: Ended; readonly answer?: Message }
+  | { readonly kind: "end"; readonly result: StepEnd; readonly answer?: Message }
   /** The step's request is stored, and `run` with it. */
   | { readonly kind: "requested"; readonly run: Run; readonly request: Request }
   /** Something was stored, so the run must be read again. */
   | { readonly kind: "again" };
 
-export const stepDone = (says: string): StepMove => ({ kind: "end", result: { outcome: "done", says } });
-export const stepFailed = (says: string): StepMove => ({ kind: "end", result: { outcome: "failed", says } });
+export const stepDone = (message: string): StepMove => ({ kind: "end", result: { outcome: "done", says: message } });
+export const stepFailed = (message: string): StepMove => ({
+  kind: "end",
+  result: { outcome: "failed", says: message },
+});
 
 /** Somebody stopped the run, and this step is not a clean-up step. */
 export const isCalledOff = ({ run, step }: StepContext): boolean => run.trouble !== null && step.role === "step";
@@ -60,17 +63,17 @@ const retryMs = 5_000;
 /** A transient refusal is retried until the step's deadline. A `finally` step retries for as long as it takes. */
 export function afterRefusal(at: StepContext, refusal: Refusal): StepMove {
   const { run, step, now } = at;
-  const says = refusal.message;
+  const message = refusal.message;
   if (step.role !== "step" && aboutThePerson.has(refusal.code)) return awaitTakeover(at, refusal);
-  if (!isTransient(refusal) && refusal.code !== "target-unreachable") return stepFailed(says);
+  if (!isTransient(refusal) && refusal.code !== "target-unreachable") return stepFailed(message);
   // A gate may never open.
   const deadline =
     step.role === "finally" && isTransient(refusal) && refusal.code !== "gate-closed"
       ? undefined
-      : deadlineOf(step, run.turn.since + step.timeoutMs);
+      : stepDeadline(step, run.turn.since + step.timeoutMs);
   if (deadline !== undefined && now >= deadline.at)
-    return stepFailed(`It could not start within ${formatDuration(step.timeoutMs)}. ${says}`);
-  return { kind: "wait", until: now + retryMs, turn: { says, deadline } };
+    return stepFailed(`It could not start within ${formatDuration(step.timeoutMs)}. ${message}`);
+  return { kind: "wait", until: now + retryMs, turn: { says: message, deadline } };
 }
 
 /** Refusals that somebody else might not get. */
@@ -90,18 +93,18 @@ const recheckMs = 30_000;
 function awaitTakeover(at: StepContext, { message }: Refusal): StepMove {
   const { run, now } = at;
   const takeover = run.takeover ?? { until: now + takeoverMs, by: null };
-  const refused = `The bot can't do this for ${requesterAt(at).name}: ${message}`;
+  const refused = `The bot can't do this for ${currentRequester(at).name}: ${message}`;
   if (now >= takeover.until) return stepFailed(`${refused} Nobody took it over.`);
-  const says = `${refused} Somebody else must take it over.`;
-  const deadline = deadlineOf(at.step, takeover.until);
-  return { kind: "wait", until: now + recheckMs, turn: { says, deadline, needsTakeover: true }, takeover };
+  const text = `${refused} Somebody else must take it over.`;
+  const deadline = stepDeadline(at.step, takeover.until);
+  return { kind: "wait", until: now + recheckMs, turn: { says: text, deadline, needsTakeover: true }, takeover };
 }
 
 type OfRun = Pick<StepContext, "approved"> & Partial<Pick<StepContext, "run">>;
 
 /** Returns the person for whom the run currently acts. */
-export const requesterAt = ({ approved, run }: OfRun): PersonRef => run?.takeover?.by ?? approved.requester;
+export const currentRequester = ({ approved, run }: OfRun): PersonRef => run?.takeover?.by ?? approved.requester;
 
 export function personOfStep(at: OfRun & Pick<StepContext, "handling" | "procedure">): Promise<Person | Refusal> {
-  return requesterOf(at.handling.deps, { requester: requesterAt(at), under: at.procedure });
+  return lookUpRequester(at.handling.deps, { requester: currentRequester(at), under: at.procedure });
 }

@@ -19,7 +19,7 @@ import type { Deps } from "../../dispatch/deps.ts";
 import { runMessage } from "./model/run-message.ts";
 import { callForTakeover, notifyOfFailedCleanup } from "./takeover-call.ts";
 
-type Storing = Pick<Deps, "clock" | "channels">;
+type StoreContext = Pick<Deps, "clock" | "channels">;
 
 export const runKey = ({ id }: Pick<Run, "id">): string => `run:${id}`;
 
@@ -39,7 +39,7 @@ export function wakeJob(run: Pick<Run, "id" | "request">, cause: string, now: nu
 export const runOfJob = ({ id }: Job): string => jobIdParts(id)[0] ?? "";
 
 /** `next` has the revision that it was derived from. Returns false and stores nothing if somebody else wrote first. */
-export async function storeRun(deps: Storing, tx: Tx, next: Run): Promise<boolean> {
+export async function storeRun(deps: StoreContext, tx: Tx, next: Run): Promise<boolean> {
   const before = await tx.runs.get(next.id);
   if ((before?.revision ?? 0) !== next.revision) return false;
   await tx.runs.put({ ...next, revision: next.revision + 1 });
@@ -64,7 +64,7 @@ export async function storeRun(deps: Storing, tx: Tx, next: Run): Promise<boolea
   return true;
 }
 
-async function afterEnd(deps: Storing, tx: Tx, run: Run): Promise<void> {
+async function afterEnd(deps: StoreContext, tx: Tx, run: Run): Promise<void> {
   const { state, says } = run;
   await recordOfRun(deps, tx, run, {
     code: "run.ended",
@@ -81,24 +81,29 @@ async function afterEnd(deps: Storing, tx: Tx, run: Run): Promise<void> {
 
 export const sharesTarget = (one: Run, other: Run): boolean => one.keys.some((key) => other.keys.includes(key));
 
-export function runNotice({ requester, title }: Pick<Run, "requester" | "title">, says: string): Message {
-  return message(`${title}: ${says}`, [
-    { kind: "text", icon: "info", text: [person(requester.userId), ` ${visible(says)}`] },
+export function runNotice({ requester, title }: Pick<Run, "requester" | "title">, text: string): Message {
+  return message(`${title}: ${text}`, [
+    { kind: "text", icon: "info", text: [person(requester.userId), ` ${visible(text)}`] },
   ]);
 }
 
-export function inThreadOf(tx: Tx, run: Run, name: string, said: Message): Promise<void> {
-  return tx.outbox.put(threadMessage(run, name, said));
+export function postInThread(tx: Tx, run: Run, name: string, message: Message): Promise<void> {
+  return tx.outbox.put(threadMessage(run, name, message));
 }
 
-function threadMessage(run: Run, name: string, said: Message): OutboxMessage {
+function threadMessage(run: Run, name: string, message: Message): OutboxMessage {
   const to = { channelId: run.channelId, thread: { key: runKey(run) } };
-  return { key: `${runKey(run)}:${name}`, living: false, to, message: said, request: run.request, lane: "story" };
+  return { key: `${runKey(run)}:${name}`, living: false, to, message, request: run.request, lane: "story" };
 }
 
 type OfRun = Partial<Recorded> & { readonly code: AuditCode };
 
-export async function recordOfRun(deps: Storing, tx: Tx, run: Run, { code, details, ...more }: OfRun): Promise<void> {
+export async function recordOfRun(
+  deps: StoreContext,
+  tx: Tx,
+  run: Run,
+  { code, details, ...more }: OfRun,
+): Promise<void> {
   const event = plainEvent(code, { actor: null, ...more, details: { run: run.id, ...details } });
   await appendAudit(tx, { ...event, request: run.request }, deps.channels.audit);
 }
@@ -108,7 +113,11 @@ export interface RunStart extends Pick<Run, "id" | "backAt"> {
   readonly procedure: RunbookChange;
 }
 
-export async function beginRun(deps: Storing, tx: Tx, { id, backAt, approved, procedure }: RunStart): Promise<void> {
+export async function beginRun(
+  deps: StoreContext,
+  tx: Tx,
+  { id, backAt, approved, procedure }: RunStart,
+): Promise<void> {
   const now = deps.clock.now();
   const { title, steps, account, runbook, values } = procedure;
   const run: Run = {
@@ -122,7 +131,7 @@ export async function beginRun(deps: Storing, tx: Tx, { id, backAt, approved, pr
     state: "queued",
     startedAt: now,
     endedAt: null,
-    keys: keysOf(procedure),
+    keys: runKeys(procedure),
     total: steps.filter(({ role }) => role === "step").length,
     turn: { position: 0, name: "", role: "step", says: "It starts now.", since: now, tries: 0 },
     trouble: null,
@@ -139,7 +148,7 @@ export async function beginRun(deps: Storing, tx: Tx, { id, backAt, approved, pr
 }
 
 /** An object that a step creates has a different name in each run, so its namespace serves as the key. */
-function keysOf({ runbook, title, steps, values }: RunbookChange): readonly string[] {
+function runKeys({ runbook, title, steps, values }: RunbookChange): readonly string[] {
   const places = steps.flatMap(({ asks }) => (asks?.verbKind === "change" ? asks.places : []));
   const targets = places.map(({ cluster, namespace, kind, name, operation }) =>
     [cluster, namespace, ...(operation === "create" ? [] : [kind, name])].join("/"),

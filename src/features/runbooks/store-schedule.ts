@@ -27,7 +27,7 @@ export async function beginSchedule(
   if (replaces !== null) {
     const before = await tx.schedules.get(replaces);
     if (before === null || before.nextAt === null) return noSuchSchedule(replaces);
-    await endSchedule(deps, tx, before, { says: `${id} replaces it.`, by: null });
+    await endSchedule(deps, tx, before, { message: `${id} replaces it.`, by: null });
   }
   const nextAt = nextOrEnd(repeat, deps.clock.now());
   await tx.schedules.put({ ...kept, id, title, requester, channelId: askedIn.channelId, nextAt, count: 0 });
@@ -43,28 +43,28 @@ export async function endSchedule(
   deps: Deps,
   tx: Tx,
   schedule: Schedule,
-  { says, by }: { readonly says: string; readonly by: Person | null },
+  { message, by }: { readonly message: string; readonly by: Person | null },
 ): Promise<void> {
   await tx.schedules.put({ ...schedule, nextAt: null });
-  const event = plainEvent("schedule.ended", { actor: by, details: { says } });
-  await reportSchedule(deps, tx, schedule, { event, says: `has ended. ${says}` });
+  const event = plainEvent("schedule.ended", { actor: by, details: { says: message } });
+  await reportSchedule(deps, tx, schedule, { event, message: `has ended. ${message}` });
 }
 
 export async function reportSchedule(
   deps: Deps,
   tx: Tx,
   schedule: Schedule,
-  { event, says }: { readonly event: AuditEvent; readonly says: string },
+  { event, message }: { readonly event: AuditEvent; readonly message: string },
 ): Promise<void> {
   const { id, title, channelId, nextAt } = schedule;
   await appendAudit(tx, { ...event, request: id }, deps.channels.audit);
-  const said = runNotice(schedule, `Schedule ${id} (${title}) ${says}`);
+  const update = runNotice(schedule, `Schedule ${id} (${title}) ${message}`);
   const to = { channelId, thread: null };
   await tx.outbox.put({
     key: `${event.code}:${id}:${nextAt}`,
     living: false,
     to,
-    message: said,
+    message: update,
     request: id,
     lane: "answer",
     notifyApprovers: true,

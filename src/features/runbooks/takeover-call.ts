@@ -9,41 +9,51 @@ import { hourMs } from "../../core/time/duration.ts";
 import type { Deps } from "../../dispatch/deps.ts";
 import { takeoverButton } from "./model/run-message.ts";
 
-type Calling = Pick<Deps, "channels" | "clock">;
+type TakeoverContext = Pick<Deps, "channels" | "clock">;
 
 /** A person whose takeover fails must not be able to notify the approvers again and again. */
 const quietMs = hourMs;
 
-export async function callForTakeover(deps: Calling, tx: Tx, run: Run): Promise<void> {
-  const says = visible(`${run.title}: run ${run.id} waits at step “${stepTitle(run.turn)}”. ${run.turn.says}`);
-  const said = message(says, [
-    { kind: "text", icon: "stop", text: [says] },
+export async function callForTakeover(deps: TakeoverContext, tx: Tx, run: Run): Promise<void> {
+  const text = visible(`${run.title}: run ${run.id} waits at step “${stepTitle(run.turn)}”. ${run.turn.says}`);
+  const call = message(text, [
+    { kind: "text", icon: "stop", text: [text] },
     { kind: "buttons", buttons: [takeoverButton(run)] },
   ]);
   const isFirst = await tx.seen.mark(`takeover:${run.id}`, deps.clock.now() + quietMs);
-  await post(tx, run, said, isFirst ? await everybody(deps, tx, run) : takerOf(run));
+  await post(tx, run, call, isFirst ? await allRecipients(deps, tx, run) : takeoverUserIds(run));
 }
 
-export async function notifyOfFailedCleanup(deps: Calling, tx: Tx, run: Run): Promise<void> {
-  const says = visible(`${run.title}: run ${run.id} failed. ${run.says}`);
-  await post(tx, run, message(says, [{ kind: "text", icon: "stop", text: [says] }]), await everybody(deps, tx, run));
+export async function notifyOfFailedCleanup(deps: TakeoverContext, tx: Tx, run: Run): Promise<void> {
+  const text = visible(`${run.title}: run ${run.id} failed. ${run.says}`);
+  await post(
+    tx,
+    run,
+    message(text, [{ kind: "text", icon: "stop", text: [text] }]),
+    await allRecipients(deps, tx, run),
+  );
 }
 
-const takerOf = ({ takeover }: Run): readonly string[] => (takeover?.by ? [takeover.by.userId] : []);
+const takeoverUserIds = ({ takeover }: Run): readonly string[] => (takeover?.by ? [takeover.by.userId] : []);
 
 /** The approvers may have left too, so their channel and the run's channel are also notified. */
-async function everybody({ channels }: Calling, tx: Tx, run: Run): Promise<readonly string[]> {
+async function allRecipients({ channels }: TakeoverContext, tx: Tx, run: Run): Promise<readonly string[]> {
   const approved = await tx.requests.get(run.request);
-  return [channels.approvals, run.channelId, ...(approved === null ? [] : approvingUsers(approved)), ...takerOf(run)];
+  return [
+    channels.approvals,
+    run.channelId,
+    ...(approved === null ? [] : approvingUsers(approved)),
+    ...takeoverUserIds(run),
+  ];
 }
 
-async function post(tx: Tx, run: Run, said: Message, places: readonly string[]): Promise<void> {
+async function post(tx: Tx, run: Run, message: Message, places: readonly string[]): Promise<void> {
   for (const channelId of new Set(places))
     await tx.outbox.put({
       key: `takeover:${run.id}:${run.revision}:${channelId}`,
       living: false,
       to: { channelId, thread: null },
-      message: said,
+      message,
       request: run.request,
       lane: "answer",
     });

@@ -9,8 +9,8 @@ import { isRefusal } from "../../core/refusal.ts";
 import { formatDuration } from "../../core/time/duration.ts";
 import { stopWatching } from "../../dispatch/execute/verify.ts";
 import { transition } from "../../dispatch/request/transition.ts";
-import { outputOf } from "./output.ts";
-import type { Ended, StepContext, StepMove } from "./step-context.ts";
+import { readOutput } from "./output.ts";
+import type { StepContext, StepEnd, StepMove } from "./step-context.ts";
 import { isCalledOff, stepFailed } from "./step-context.ts";
 import { setsReplicas } from "./unknown-size.ts";
 
@@ -47,8 +47,8 @@ export async function watchRequest(at: StepContext, request: Request): Promise<S
 
 const hasJob = ({ plan }: Request): boolean => plan.goals.some(({ kind }) => kind === "complete");
 
-async function callOffStep({ handling }: StepContext, id: RequestId, says: string): Promise<StepMove> {
-  if (!isRefusal(await transition(handling.deps, id, { kind: "called-off", says })))
+async function callOffStep({ handling }: StepContext, id: RequestId, message: string): Promise<StepMove> {
+  if (!isRefusal(await transition(handling.deps, id, { kind: "called-off", message })))
     stopWatching(handling.watchers, id);
   return { kind: "again" };
 }
@@ -61,15 +61,17 @@ async function afterRequest(at: StepContext, request: Request): Promise<StepMove
   const undo = plan.undo.kind === "command" && !plan.sensitive ? plan.undo.invocation : null;
   const uids = objectChanges(plan.changes).map(({ object }) => object.uid);
   const size = setsReplicas(plan) ? { replicas: Number(request.invocation.args.replicas) } : {};
-  const output = writes.length === 0 ? null : await outputOf(at, plan);
-  const told = [...(output?.text ?? "").matchAll(/^result: *(.{1,300})/gm)].at(-1)?.[1];
+  const output = writes.length === 0 ? null : await readOutput(at, plan);
+  const resultLines = [...(output?.text ?? "").matchAll(/^result: *(.{1,300})/gm)].at(-1)?.[1];
   const answers = effectChanges(plan.changes).length > 0 ? writes.map(({ says }) => says) : [];
   const hasRun = state === "done" && request.alreadyDone === undefined;
-  const end = hasRun ? [...(told === undefined ? [plan.title] : []), ...answers] : [request.says];
-  const says = [...end, ...(told === undefined ? [] : [told])].map((one) => one.replace(/[^.!?]$/u, "$&.")).join(" ");
-  const result: Ended = {
+  const end = hasRun ? [...(resultLines === undefined ? [plan.title] : []), ...answers] : [request.says];
+  const message = [...end, ...(resultLines === undefined ? [] : [resultLines])]
+    .map((one) => one.replace(/[^.!?]$/u, "$&."))
+    .join(" ");
+  const result: StepEnd = {
     outcome: state === "done" ? "done" : "failed",
-    says,
+    says: message,
     request: id,
     ...(writes.length === 0 ? {} : { changed: { undo, uids, ...size } }),
     ...(writes.length > 0 && (state === "unconfirmed" || state === "unknown") && hasJob(request)

@@ -17,7 +17,7 @@ import { plainEvent } from "../../dispatch/audit-events.ts";
 import { unattendedIdentity } from "../../dispatch/decide/unattended.ts";
 import type { Deps } from "../../dispatch/deps.ts";
 import type { CommandDeps } from "../../dispatch/handling.ts";
-import { privateIncidentOf } from "../../dispatch/privacy/of-request.ts";
+import { findPrivateIncident } from "../../dispatch/privacy/request-incident.ts";
 import { movedVersions, type VersionsRead } from "../../kubernetes/versions.ts";
 import { readVersions } from "./model/read-versions.ts";
 import { countdownMessage, timeLeft, type WindowReport, windowReportMessage, windowTitle } from "./render.ts";
@@ -28,19 +28,20 @@ const maxWrites = 2_000;
 const lateMs = 120_000;
 
 export async function advanceWindow(
-  handling: CommandDeps,
+  commandDeps: CommandDeps,
   job: Job,
 ): Promise<undefined | { readonly againAt: number }> {
-  const { deps } = handling;
+  const { deps } = commandDeps;
   const seen = await storedWindow(deps.store, jobIdParts(job.id)[0] ?? "");
   if (seen === null) return undefined;
   const { name, channelId } = seen;
   const now = deps.clock.now();
-  const report = now >= seen.until ? await reportOf(handling, seen) : null;
-  const before = report === null && now >= seen.from && seen.before === null ? await versionsOf(handling, seen) : null;
-  const post = (tx: Tx, part: string, said: Message) =>
+  const report = now >= seen.until ? await buildReport(commandDeps, seen) : null;
+  const before =
+    report === null && now >= seen.from && seen.before === null ? await readWindowVersions(commandDeps, seen) : null;
+  const post = (tx: Tx, part: string, message: Message) =>
     tx.outbox.put({
-      ...postTo(channelId, `window:${name}:${part}`, said),
+      ...postTo(channelId, `window:${name}:${part}`, message),
       living: part === "countdown",
       request: seen.request,
     });
@@ -53,11 +54,11 @@ export async function advanceWindow(
     if (before !== null && seen.isPlanned)
       await post(tx, "begun", notice("run", [`${windowTitle(seen)} begins now. Everything else is frozen.`]));
     if (report === null) return;
-    const said = windowReportMessage(seen, report);
+    const reportMessage = windowReportMessage(seen, report);
     const details = {
       freeze: name,
       moved: report.moved.slice(0, 100).map(([what, from, to]) => `${what}: ${from} → ${to}`),
-      says: said.summary,
+      says: reportMessage.summary,
     };
     const event = plainEvent("window.ended", {
       actor: null,
@@ -65,14 +66,17 @@ export async function advanceWindow(
       details,
     });
     await appendAudit(tx, { ...event, request: seen.request }, deps.channels.audit);
-    if (seen.until > seen.from) await post(tx, "report", said);
+    if (seen.until > seen.from) await post(tx, "report", reportMessage);
     await storeWindow(tx, name, null);
   });
   deps.nudge();
   return report === null ? { againAt: timeLeft(seen, now).againAt } : undefined;
 }
 
-async function versionsOf({ deps, portsFor }: CommandDeps, { by, place }: UpgradeWindow): Promise<VersionsRead> {
+async function readWindowVersions(
+  { deps, portsFor }: CommandDeps,
+  { by, place }: UpgradeWindow,
+): Promise<VersionsRead> {
   const person = await unattendedIdentity(deps, by);
   if (isRefusal(person)) return { at: deps.clock.now(), running: [], gaps: [`${person.message} ${person.hint}`] };
   const [namespace = null] = place.namespaces;
@@ -85,10 +89,10 @@ async function versionsOf({ deps, portsFor }: CommandDeps, { by, place }: Upgrad
   return readVersions({ person, ports: portsFor(person, { kind: "read", name: "versions" }) }, targets);
 }
 
-async function reportOf(handling: CommandDeps, window: UpgradeWindow): Promise<WindowReport> {
+async function buildReport(commandDeps: CommandDeps, window: UpgradeWindow): Promise<WindowReport> {
   const { before, from, until } = window;
   if (until <= from) return { changes: [], moved: [], gaps: [] };
-  const { changes, gaps, isPrivate } = await changesIn(handling.deps, window);
+  const { changes, gaps, isPrivate } = await listChanges(commandDeps.deps, window);
   if (before === null)
     return { changes, moved: [], gaps: [...gaps, "The bot did not read the versions at the start."] };
   // The bot can't tell which versions a request changed, because a release or a sync changes objects that its plan does
@@ -99,7 +103,7 @@ async function reportOf(handling: CommandDeps, window: UpgradeWindow): Promise<W
       moved: [],
       gaps: [...gaps, "The versions are left out: they could show what a private request changed."],
     };
-  const after = await versionsOf(handling, window);
+  const after = await readWindowVersions(commandDeps, window);
   const flaws = (when: string, read: VersionsRead, due: number): string[] => [
     ...read.gaps.map((gap) => `At the ${when}: ${gap}`),
     ...(read.at - due > lateMs ? [`The versions of the ${when} were read late, at ${plainTime(read.at)}.`] : []),
@@ -112,7 +116,7 @@ async function reportOf(handling: CommandDeps, window: UpgradeWindow): Promise<W
 }
 
 /** Lists changes in all places, so that break-glass outside the window's scope shows too. */
-async function changesIn(
+async function listChanges(
   { store }: Deps,
   { from, until }: UpgradeWindow,
 ): Promise<Omit<WindowReport, "moved"> & { readonly isPrivate: boolean }> {
@@ -128,7 +132,7 @@ async function changesIn(
   for (const id of new Set(writes.flatMap(({ request }) => request ?? []))) {
     const request = await store.requests.get(id);
     if (request === null) changes.push([id, "pruned", "", ""]);
-    else if ((await privateIncidentOf(store, request)) !== null) {
+    else if ((await findPrivateIncident(store, request)) !== null) {
       changes.push([id, "private", "", ""]);
       isPrivate ||= !changesOnlySettings(request.plan);
     } else if (!changesOnlySettings(request.plan))

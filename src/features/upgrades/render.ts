@@ -28,9 +28,9 @@ export function countdownMessage(window: UpgradeWindow, now: number): Message {
     return message(over, [{ kind: "text", icon: "ok", text: [over, " It freezes nothing any more."] }]);
   }
   const left = formatDuration(timeLeft(window, now).leftMs);
-  const says = `${windowTitle(window)} ${now < from ? `begins in ${left}` : `is open: ${left} left`}.`;
-  return message(says, [
-    { kind: "text", icon: now < from ? "wait" : "run", text: [says] },
+  const text = `${windowTitle(window)} ${now < from ? `begins in ${left}` : `is open: ${left} left`}.`;
+  return message(text, [
+    { kind: "text", icon: now < from ? "wait" : "run", text: [text] },
     {
       kind: "text",
       text: ["Everything else is frozen from ", time(from), " until ", time(until), ". Other freezes still hold."],
@@ -47,11 +47,11 @@ export interface WindowReport {
 }
 
 export function windowReportMessage(window: UpgradeWindow, { changes, moved, gaps }: WindowReport): Message {
-  const says = `${windowTitle(window)} ended. Changes by the bot: ${changes.length}. Versions that moved: ${gaps.length > 0 ? "at least " : ""}${moved.length}.`;
+  const text = `${windowTitle(window)} ended. Changes by the bot: ${changes.length}. Versions that moved: ${gaps.length > 0 ? "at least " : ""}${moved.length}.`;
   const table = (columns: readonly string[], rows: WindowReport["moved"]): Part[] =>
     rows.length === 0 ? [] : [{ kind: "table", columns, rows }];
-  return message(says, [
-    { kind: "text", icon: "info", text: [says] },
+  return message(text, [
+    { kind: "text", icon: "info", text: [text] },
     ...notRead(gaps),
     ...table(["WHAT", "BEFORE", "AFTER"], moved),
     ...table(["REQUEST", "CHANGE", "BY", "STATE"], changes),

@@ -8,7 +8,7 @@ import type { Rename } from "../../core/records/known-clusters.ts";
 import type { Request } from "../../core/records/request.ts";
 import { readStoredFreezes, renamedScope } from "../../core/records/stored-freezes.ts";
 import type { Deps } from "../../dispatch/deps.ts";
-import { entryOf, withEntry } from "../../dispatch/execute/setting-entry.ts";
+import { findEntry, withEntry } from "../../dispatch/execute/setting-entry.ts";
 import type { VersionsRead } from "../../kubernetes/versions.ts";
 
 export interface UpgradeWindow {
@@ -29,7 +29,7 @@ export interface UpgradeWindow {
 }
 
 export async function storedWindow({ settings }: Pick<Store, "settings">, name: string): Promise<UpgradeWindow | null> {
-  return entryOf(await settings.get("upgrade-windows"), name) as unknown as UpgradeWindow | null;
+  return findEntry(await settings.get("upgrade-windows"), name) as unknown as UpgradeWindow | null;
 }
 
 export async function storeWindow({ settings }: Tx, name: string, window: UpgradeWindow | null): Promise<void> {

@@ -7,7 +7,7 @@ import { watchRecords } from "./subscriptions/cluster-records.ts";
 import { watchesPort } from "./subscriptions/port.ts";
 import { stopInChannel } from "./subscriptions/stop.ts";
 import { watchesRoute } from "./topics/alerts/webhook.ts";
-import { wakeupOf } from "./wake.ts";
+import { storeWakeup } from "./wake.ts";
 
 export const watchesFeature: Feature = {
   name: "watches",
@@ -18,5 +18,5 @@ export const watchesFeature: Feature = {
   clusterRecords: watchRecords,
   serve: (context) => ({ routes: [watchesRoute(context)] }),
   onUndelivered: stopInChannel,
-  onConfig: async ({ store }) => wakeupOf(store).wake(),
+  onConfig: async ({ store }) => storeWakeup(store).wake(),
 };

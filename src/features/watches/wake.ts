@@ -28,7 +28,7 @@ export class Wakeup {
 
 const wakeups = new WeakMap<Store, Wakeup>();
 
-export function wakeupOf(store: Store): Wakeup {
+export function storeWakeup(store: Store): Wakeup {
   const wakeup = wakeups.get(store) ?? new Wakeup();
   wakeups.set(store, wakeup);
   return wakeup;

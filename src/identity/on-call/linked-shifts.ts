@@ -1,14 +1,14 @@
 // Resolves on-call shifts that name a person by their sign-in to the linked Slack account.
 
 import type { Subject } from "../../core/person.ts";
-import { subjectIn } from "../../core/person.ts";
+import { parseSubject } from "../../core/person.ts";
 import type { OnCall, Shift } from "../../core/ports/on-call.ts";
 import { isRefusal } from "../../core/refusal.ts";
 
 /** A person who has not signed in has no known account. Their shift shows their subject and matches nobody. */
 export function linkedShifts(onCall: OnCall, accountOf: (subject: Subject) => string | null): OnCall {
   const linked = (shift: Shift): Shift => {
-    const subject = shift.userId === null ? null : subjectIn(shift.userId);
+    const subject = shift.userId === null ? null : parseSubject(shift.userId);
     return subject === null ? shift : { ...shift, userId: accountOf(subject) };
   };
   return {

@@ -11,12 +11,12 @@ export function peopleWithOnCall(people: People, onCall: OnCall, clock: Clock): 
     ...people,
     async person(userId) {
       const person = await people.person(userId);
-      return isRefusal(person) ? person : { ...person, ...(await shiftsOf(person, onCall, clock.now())) };
+      return isRefusal(person) ? person : { ...person, ...(await onCallFields(person, onCall, clock.now())) };
     },
   };
 }
 
-async function shiftsOf(
+async function onCallFields(
   { account }: Person,
   onCall: OnCall,
   at: number,

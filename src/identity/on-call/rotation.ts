@@ -2,7 +2,7 @@
 import type { RotationConfig } from "../../core/config/config.ts";
 import type { Shift, ShiftSource } from "../../core/ports/on-call.ts";
 import { dayMs } from "../../core/time/duration.ts";
-import { momentIn } from "../../core/time/zone.ts";
+import { timestampOnDay } from "../../core/time/zone.ts";
 
 /** An upper bound. No query covers enough time to hold more handovers. */
 const maxHandovers = 2_000;
@@ -11,15 +11,20 @@ export function rotation(config: RotationConfig): ShiftSource {
   return {
     async between(from, until) {
       const overrides = config.overrides.map(({ userId, ...time }) => ({ userId, label: userId, ...time }));
-      const turns = turnsOf(config, from, until).flatMap((turn) => without(turn, overrides));
+      const turns = rotationShifts(config, from, until).flatMap((turn) => without(turn, overrides));
       return [...turns, ...overrides].filter((shift) => shift.from < until && shift.until > from);
     },
   };
 }
 
 /** Handovers are at the same local time, so that a turn over a change of the clocks is an hour shorter or longer. */
-function turnsOf({ members, zone, first, handoverMinute, days }: RotationConfig, from: number, until: number): Shift[] {
-  const handover = (turn: number): number => momentIn(zone, Date.parse(first) + turn * days * dayMs, handoverMinute);
+function rotationShifts(
+  { members, zone, first, handoverMinute, days }: RotationConfig,
+  from: number,
+  until: number,
+): Shift[] {
+  const handover = (turn: number): number =>
+    timestampOnDay(zone, Date.parse(first) + turn * days * dayMs, handoverMinute);
   const turns: Shift[] = [];
   let turn = Math.max(0, Math.floor((from - handover(0)) / (days * dayMs)) - 1);
   for (const last = turn + maxHandovers; turn < last && handover(turn) < until; turn += 1) {

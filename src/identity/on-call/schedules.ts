@@ -59,9 +59,9 @@ function cachedSchedule(
       if (refused === null) log.warn("an on-call schedule is not known", { schedule: name, why: shifts.message });
       refused = { refusal: shifts, at };
     } else {
-      for (const says of source.warnings?.() ?? []) {
-        if (!warned.has(says)) log.warn("an on-call schedule may be misread", { schedule: name, says });
-        warned.add(says);
+      for (const message of source.warnings?.() ?? []) {
+        if (!warned.has(message)) log.warn("an on-call schedule may be misread", { schedule: name, says: message });
+        warned.add(message);
       }
       cached = { shifts, at };
       refused = null;
@@ -108,19 +108,21 @@ function noSuchSchedule(name: string, names: readonly string[]): Refusal {
  * shifts, so that the end is the real one.
  */
 export function shiftsAt(shifts: readonly Shift[], at: number): OnCallShifts {
-  const whole = joined(shifts);
+  const whole = mergeShifts(shifts);
   const now = whole.filter((shift) => shift.from <= at && at < shift.until);
   const later = whole.filter((shift) => shift.from > at);
   const soonest = Math.min(...later.map((shift) => shift.from));
   return { now, next: later.filter((shift) => shift.from === soonest) };
 }
 
-function joined(shifts: readonly Shift[]): readonly Shift[] {
+function mergeShifts(shifts: readonly Shift[]): readonly Shift[] {
   const people = Map.groupBy(shifts, (shift) => shift.userId ?? `: ${shift.label}`);
-  return [...people.values()].flatMap(joinedOfOne).sort((a, b) => a.from - b.from || (a.label < b.label ? -1 : 1));
+  return [...people.values()]
+    .flatMap(mergePersonShifts)
+    .sort((a, b) => a.from - b.from || (a.label < b.label ? -1 : 1));
 }
 
-function joinedOfOne(shifts: readonly Shift[]): readonly Shift[] {
+function mergePersonShifts(shifts: readonly Shift[]): readonly Shift[] {
   const whole: Shift[] = [];
   for (const shift of [...shifts].sort((a, b) => a.from - b.from)) {
     if (shift.until <= shift.from) continue;

@@ -1,6 +1,6 @@
 // The buttons under an alert: find its cause, silence it, or declare an incident.
 import { diagnoseCommand } from "../../core/alerts/diagnose-command.ts";
-import { alertTitle, firedAlert } from "../../core/alerts/fired-alert.ts";
+import { alertTitle, parseFiredAlert } from "../../core/alerts/fired-alert.ts";
 import type { ClusterScope } from "../../core/config/covered-clusters.ts";
 import { defaultLabel } from "../../core/config/covered-clusters.ts";
 import type { Button } from "../../core/messages/message.ts";
@@ -8,11 +8,11 @@ import type { FiredAlert } from "../../core/records/alert.ts";
 import { oneLine } from "../../core/text/one-line.ts";
 import { escapedText } from "../../core/verbs/command-text.ts";
 import type { Alert } from "./port.ts";
-import { matchersOf } from "./signals.ts";
+import { silenceMatchers } from "./signals.ts";
 
 /** `group`: the alerts of one name, severity and cluster. */
 export function alertButtons(group: readonly Alert[], scope: ClusterScope, instance: string): readonly Button[] {
-  const fired = group.map((one) => firedAlert(one, [scope]));
+  const fired = group.map((one) => parseFiredAlert(one, [scope]));
   const [first] = fired;
   if (first === undefined) return [];
   const matchers = sharedMatchers(group, scope);
@@ -32,7 +32,9 @@ const button = (label: string, command: string): Button => ({
 
 /** Returns the labels that all the alerts share, at least their name. Returns null if a label can't be put into a command. */
 function sharedMatchers(group: readonly Alert[], scope: ClusterScope): string | null {
-  const each = group.map(({ labels }) => matchersOf(labels, scope.label ?? defaultLabel).matchers?.split(" ") ?? []);
+  const each = group.map(
+    ({ labels }) => silenceMatchers(labels, scope.label ?? defaultLabel).matchers?.split(" ") ?? [],
+  );
   const shared = (each[0] ?? []).filter((matcher) => each.every((one) => one.includes(matcher)));
   return shared.length === 0 ? null : shared.join(" ");
 }

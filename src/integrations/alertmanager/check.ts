@@ -1,11 +1,11 @@
 // The weekly check of Alertmanager silences: reports long ones, duplicates and too many.
 
-import { waitingFor } from "../../core/async/waiting.ts";
+import { trackWait } from "../../core/async/waiting.ts";
 import type { SystemInstance } from "../../core/ports/systems.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { dayMs } from "../../core/time/duration.ts";
 import type { Check, CheckContext, Verdict } from "../../core/verbs/check.ts";
-import { clusterIn } from "../../core/verbs/params.ts";
+import { targetCluster } from "../../core/verbs/params.ts";
 import { placesOfInstance } from "../system/choose.ts";
 import { silencesElsewhere } from "./clusters.ts";
 import type { Alertmanager } from "./port.ts";
@@ -19,7 +19,7 @@ export const silencesCheck: Check = {
   name: "silences",
   set: "weekly",
   async run(checking) {
-    const cluster = clusterIn(checking.target);
+    const cluster = targetCluster(checking.target);
     const servers = checking.ports.systems
       .instances(system.name)
       .filter(({ clusters }) => cluster === null || clusters.length === 0 || clusters.includes(cluster));
@@ -30,20 +30,20 @@ export const silencesCheck: Check = {
 async function checkServer({ ports, target }: CheckContext, server: SystemInstance): Promise<readonly Verdict[]> {
   const denied = ports.checks.denies("silences", placesOfInstance(system.name, server), { instance: server.name });
   if (denied !== null) return [{ unchecked: `${server.title}: ${denied}` }];
-  const all = await waitingFor(server.title, (server.port as Alertmanager).silences());
+  const all = await trackWait(server.title, (server.port as Alertmanager).silences());
   if (isRefusal(all)) return [{ unchecked: all.message }];
-  const cluster = clusterIn(target);
+  const cluster = targetCluster(target);
   const isElsewhere = ({ matchers }: Silence): boolean =>
     (cluster !== null && silencesElsewhere(server.clusterScope, matchers, cluster)) ||
     (target.kind === "namespace" &&
       matchers.some(({ name, how, value }) => name === "namespace" && how === "=" && value !== target.namespace));
-  return verdictsOf(
+  return judgeAlerts(
     all.filter((one) => one.state === "active" && !isElsewhere(one)),
     server,
   );
 }
 
-function verdictsOf(active: readonly Silence[], { key, name, title }: SystemInstance): readonly Verdict[] {
+function judgeAlerts(active: readonly Silence[], { key, name, title }: SystemInstance): readonly Verdict[] {
   const list = { label: "Show silences", command: `silences --instance ${name}` };
   const byEnd = active.toSorted((a, b) => a.endsAt - b.endsAt || a.id.localeCompare(b.id));
   const last = new Map(byEnd.map((one) => [matchersText(one.matchers), one]));
@@ -55,9 +55,9 @@ function verdictsOf(active: readonly Silence[], { key, name, title }: SystemInst
     const fix = /^\w[\w-]{3,63}$/.test(one.id)
       ? { label: "End it", command: `unsilence ${one.id} --instance ${name}` }
       : list;
-    const says = `The silence of ${on} by ${one.createdBy} ${wrong}`;
-    return { key: `${key} ${one.id}`, problem: wrong === null ? null : { says, fix } };
+    const message = `The silence of ${on} by ${one.createdBy} ${wrong}`;
+    return { key: `${key} ${one.id}`, problem: wrong === null ? null : { message, fix } };
   });
-  const says = `${title} has ${active.length} silences in force (limit ${maxSilences})`;
-  return [{ key, problem: active.length > maxSilences ? { says, fix: list } : null }, ...each];
+  const message = `${title} has ${active.length} silences in force (limit ${maxSilences})`;
+  return [{ key, problem: active.length > maxSilences ? { message, fix: list } : null }, ...each];
 }

@@ -16,7 +16,7 @@ export function isElsewhere({ scope, clusters }: ClusterView, { labels }: Alert)
 }
 
 /** The matchers of a silence that hides no other cluster's alerts. */
-export function narrowed(view: ClusterView, typed: readonly Matcher[]): readonly Matcher[] {
+export function narrowMatchers(view: ClusterView, typed: readonly Matcher[]): readonly Matcher[] {
   const { matcher, scope } = view;
   if (matcher === null || !isNarrowed(view, typed)) return typed;
   // Where only one cluster is possible, an alert without the label belongs to it.
@@ -30,7 +30,7 @@ export function narrowed(view: ClusterView, typed: readonly Matcher[]): readonly
 }
 
 /** The same matchers, written so that `narrowed` leaves them as wide as they are. */
-export function unnarrowed(view: ClusterView, matchers: readonly Matcher[]): readonly Matcher[] {
+export function widenMatchers(view: ClusterView, matchers: readonly Matcher[]): readonly Matcher[] {
   if (view.matcher === null || !isNarrowed(view, matchers)) return matchers;
   return [...matchers, { name: view.matcher.label, how: "=~", value: ".*" }];
 }

@@ -1,34 +1,34 @@
 // Creates or ends an Alertmanager silence for an approved request.
 import { textAt } from "../../core/json/json.ts";
-import type { Effect, EffectKey, EffectsOf, SendOutcome } from "../../core/ports/effects.ts";
+import type { Effect, EffectKey, EffectMethods, SendOutcome } from "../../core/ports/effects.ts";
 import type { EffectChange } from "../../core/records/plan.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { readDuration } from "../../core/verbs/read-args.ts";
 import { readMatchers } from "./matchers.ts";
 import type { Alertmanager } from "./port.ts";
-import { commentOf, matcherJson, matchersText, thingOf } from "./silence-data.ts";
+import { formatComment, matcherJson, matchersText, toTemporaryThing } from "./silence-data.ts";
 
 export const makeSilence = "silence";
 export const endSilence = "end";
 
-export function effects(port: Alertmanager): EffectsOf {
+export function effects(port: Alertmanager): EffectMethods {
   return {
     open: (change, key) => {
-      if (change.effect === makeSilence) return making(port, change, key);
-      return change.effect === endSilence ? ending(port, textAt(change.input, "id")) : null;
+      if (change.effect === makeSilence) return createSilenceEffect(port, change, key);
+      return change.effect === endSilence ? endSilenceEffect(port, textAt(change.input, "id")) : null;
     },
     async temporary() {
       const found = await port.silences();
-      return isRefusal(found) ? found : found.filter(({ key }) => key !== null).map(thingOf);
+      return isRefusal(found) ? found : found.filter(({ key }) => key !== null).map(toTemporaryThing);
     },
   };
 }
 
-function making(port: Alertmanager, { on, input }: EffectChange, key: EffectKey): Effect {
+function createSilenceEffect(port: Alertmanager, { on, input }: EffectChange, key: EffectKey): Effect {
   return {
-    again: "if-undone",
-    ending: endingOwn(port, key),
-    async look() {
+    retry: "if-undone",
+    ending: endOwnSilence(port, key),
+    async readState() {
       const found = await port.silences({ withExpired: true });
       if (isRefusal(found)) return found;
       const own = found.filter((silence) => silence.key === key);
@@ -39,29 +39,29 @@ function making(port: Alertmanager, { on, input }: EffectChange, key: EffectKey)
     async send(deadlineMs, now) {
       const matchers = readMatchers(on);
       const ms = readDuration(textAt(input, "for"));
-      if (isRefusal(matchers)) return refused(matchers);
-      if (isRefusal(ms)) return refused(ms);
+      if (isRefusal(matchers)) return refusedOutcome(matchers);
+      if (isRefusal(ms)) return refusedOutcome(ms);
       const silence = {
         matchers: matchers.map(matcherJson),
         startsAt: new Date(now).toISOString(),
         endsAt: new Date(now + ms).toISOString(),
         createdBy: textAt(input, "by"),
-        comment: commentOf(textAt(input, "why"), key),
+        comment: formatComment(textAt(input, "why"), key),
       };
       return port.send({ method: "POST", path: "/api/v2/silences", body: silence }, deadlineMs);
     },
   };
 }
 
-const refused = (refusal: Refusal): SendOutcome => ({ kind: "refused", refusal });
+const refusedOutcome = (refusal: Refusal): SendOutcome => ({ kind: "refused", refusal });
 
-function endingOwn(port: Alertmanager, key: EffectKey): Pick<Effect, "look" | "send"> {
+function endOwnSilence(port: Alertmanager, key: EffectKey): Pick<Effect, "readState" | "send"> {
   const find = async () => {
     const found = await port.silences();
     return isRefusal(found) ? found : found.find((silence) => silence.key === key);
   };
   return {
-    async look() {
+    async readState() {
       const own = await find();
       if (own === undefined) return "done";
       return isRefusal(own) ? own : "undone";
@@ -69,15 +69,15 @@ function endingOwn(port: Alertmanager, key: EffectKey): Pick<Effect, "look" | "s
     async send(deadlineMs, now) {
       const own = await find();
       if (own === undefined) return { kind: "done" };
-      return isRefusal(own) ? refused(own) : ending(port, own.id).send(deadlineMs, now);
+      return isRefusal(own) ? refusedOutcome(own) : endSilenceEffect(port, own.id).send(deadlineMs, now);
     },
   };
 }
 
-function ending(port: Alertmanager, id: string): Effect {
+function endSilenceEffect(port: Alertmanager, id: string): Effect {
   return {
-    again: "if-undone",
-    async look() {
+    retry: "if-undone",
+    async readState() {
       const found = await port.silences();
       if (isRefusal(found)) return found;
       return found.some((silence) => silence.id === id) ? "undone" : { stays: "the silence is over" };

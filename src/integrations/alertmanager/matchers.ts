@@ -24,7 +24,7 @@ export function readMatchers(text: string): readonly Matcher[] | Refusal {
     const rest = left.slice(begin.length);
     const value = begin === "" ? null : (quoted.exec(rest) ?? bare.exec(rest));
     if (value === null) return notAMatcher(left);
-    const text = value[1] === undefined ? value[0] : unescaped(value[1]);
+    const text = value[1] === undefined ? value[0] : unescapeValue(value[1]);
     found.push({ name, how: how as Matcher["how"], value: text });
     left = rest.slice(value[0].length).replace(/^[ ,]+/, "");
   }
@@ -36,7 +36,7 @@ function notAMatcher(text: string): Refusal {
   return refuse("bad-argument", `“${text}” is not a matcher.`, hint);
 }
 
-const unescaped = (text: string): string =>
+const unescapeValue = (text: string): string =>
   text.replaceAll(/\\(.)/g, (whole, char: string) => (char === "n" ? "\n" : /["\\]/.test(char) ? char : whole));
 
 export function matcherText({ name, how, value }: Matcher): string {

@@ -1,6 +1,6 @@
 // Renders alerts as a short list, grouped by name. Silenced and inhibited alerts are only counted.
 
-import { firedAlert, reportsNoTrouble } from "../../core/alerts/fired-alert.ts";
+import { parseFiredAlert, reportsNoTrouble } from "../../core/alerts/fired-alert.ts";
 import { alertSubject, formatAlertObject } from "../../core/alerts/subject.ts";
 import { clusterOfLabels, formatUnknownCluster } from "../../core/config/cluster-scope.ts";
 import type { ClusterScope } from "../../core/config/covered-clusters.ts";
@@ -40,7 +40,7 @@ export interface AlertsView {
 export function alertsMessage(found: readonly Alert[], { which, on, scope, elsewhere, others }: AlertsView): Message {
   const { active = [], harmless = [] } = Object.groupBy(
     found.filter(({ state }) => state === "active").toSorted((a, b) => rank(b) - rank(a) || b.since - a.since),
-    (one) => (which === "" && reportsNoTrouble(firedAlert(one, [scope])) ? "harmless" : "active"),
+    (one) => (which === "" && reportsNoTrouble(parseFiredAlert(one, [scope])) ? "harmless" : "active"),
   );
   const hidden = hiddenText(found);
   const isFor = which === "" ? [] : [" for ", code(which)];
@@ -70,7 +70,7 @@ export function alertsMessage(found: readonly Alert[], { which, on, scope, elsew
     { kind: "text", text: [bold(count), ...isFor, ` on ${on.title}`] },
     {
       kind: "list",
-      rows: groups.map((group) => rowOf(group, scope, on.name)),
+      rows: groups.map((group) => renderRow(group, scope, on.name)),
       toSee: "To see fewer, type for example: alerts severity=critical",
     },
     ...folded,
@@ -83,25 +83,25 @@ function formatHarmless(alerts: readonly Alert[]): string {
 }
 
 const isTrouble = (alert: Alert, scope: ClusterScope): boolean =>
-  alert.state === "active" && !reportsNoTrouble(firedAlert(alert, [scope]));
+  alert.state === "active" && !reportsNoTrouble(parseFiredAlert(alert, [scope]));
 
 /** They are counted, so that a quiet cluster is not taken for an all-clear. */
 function formatElsewhere(alerts: readonly Alert[], scope: ClusterScope): readonly string[] {
-  const active = alerts.filter((one) => isTrouble(one, scope));
+  const active = alerts.filter((alert) => isTrouble(alert, scope));
   return [...Map.groupBy(active, ({ labels }) => String(clusterOfLabels([scope], labels)))].map(
     ([cluster, { length }]) =>
       `Not shown: ${length} firing on ${cluster}. To see ${length === 1 ? "it" : "them"}: /ops alerts ${scope.clusters.includes(cluster) ? `--cluster ${cluster}` : `${scope.label}=~.+`}`,
   );
 }
 
-function rowOf(group: readonly Alert[], scope: ClusterScope, instance: string): readonly Piece[] {
+function renderRow(group: readonly Alert[], scope: ClusterScope, instance: string): readonly Piece[] {
   const [first] = group;
   if (first === undefined) return [];
   const { alertname = "An alert without a name", severity = "" } = first.labels;
-  const fired = firedAlert(first, [scope]);
+  const fired = parseFiredAlert(first, [scope]);
   const { summary } = fired;
   const lines = group.slice(0, maxPerName).map((alert): readonly Span[] => {
-    const about = aboutOf(alert, scope);
+    const about = formatSubject(alert, scope);
     return [`${about === "" ? "since" : `${about}, since`} `, time(alert.since)];
   });
   const more = group.length - lines.length;
@@ -121,13 +121,13 @@ function rowOf(group: readonly Alert[], scope: ClusterScope, instance: string): 
 }
 
 /** `checkout in shop on production`; where the labels name no object, all of them. */
-export function aboutOf({ labels }: Pick<Alert, "labels">, scope: ClusterScope): string {
+export function formatSubject({ labels }: Pick<Alert, "labels">, scope: ClusterScope): string {
   const { object, namespace } = alertSubject(labels);
   const { [scope.label ?? defaultLabel]: value, ...others } = labels;
   const found = clusterOfLabels([scope], labels);
   // If only one cluster is configured, its name adds nothing.
   const cluster = typeof found !== "string" ? "an unknown cluster" : value || scope.known.length > 1 ? found : "";
-  const what = object === null ? all(others) : formatAlertObject(object);
+  const what = object === null ? formatLabels(others) : formatAlertObject(object);
   const places = [namespace === null ? "" : `in ${namespace}`, cluster === "" ? "" : `on ${cluster}`];
   return [what, ...places].filter((word) => word !== "").join(" ");
 }
@@ -136,7 +136,7 @@ export function aboutOf({ labels }: Pick<Alert, "labels">, scope: ClusterScope):
 const noSubject =
   /^(alertname|severity|(exported_)?namespace|prometheus(_replica)?|job|service|pod|container|endpoint|instance|metrics_path)$/;
 
-const all = (labels: Alert["labels"]): string =>
+const formatLabels = (labels: Alert["labels"]): string =>
   Object.entries(labels)
     .filter(([name]) => !noSubject.test(name))
     .map(([name, value]) => `${name}=${value}`)
@@ -150,8 +150,8 @@ function hiddenText(found: readonly Alert[]): string {
     silenced === 0 ? "" : `${silenced} ${silenced === 1 ? "is" : "are"} silenced`,
     inhibited === 0 ? "" : `${inhibited} ${inhibited === 1 ? "is" : "are"} inhibited by other alerts`,
   ];
-  const said = parts.filter((part) => part !== "").join(", ");
-  return said === "" ? "" : `Not shown: ${said}.`;
+  const joined = parts.filter((part) => part !== "").join(", ");
+  return joined === "" ? "" : `Not shown: ${joined}.`;
 }
 
 function rank({ labels }: Alert): number {

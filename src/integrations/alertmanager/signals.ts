@@ -1,6 +1,6 @@
 // Turns alerts into diagnosis signals, each with the object that it is about.
 
-import { firedAlert, reportsNoTrouble } from "../../core/alerts/fired-alert.ts";
+import { parseFiredAlert, reportsNoTrouble } from "../../core/alerts/fired-alert.ts";
 import { alertSubject, formatAlertObject } from "../../core/alerts/subject.ts";
 import type { ClusterScope } from "../../core/config/covered-clusters.ts";
 import { defaultLabel } from "../../core/config/covered-clusters.ts";
@@ -11,19 +11,19 @@ import type { Alert, Alertmanager } from "./port.ts";
 
 export const signals = (port: Pick<Alertmanager, "alerts" | "view">): Signals => ({
   async about(place) {
-    const found = await candidates(port, place.namespace);
+    const found = await candidateAlerts(port, place.namespace);
     if (isRefusal(found)) return found;
     return found.flatMap((one) => {
-      const alert = firedAlert(one, [port.view.scope]);
+      const alert = parseFiredAlert(one, [port.view.scope]);
       const isElsewhere = place.namespace !== null && alert.namespace !== place.namespace;
       if (isElsewhere || one.state === "inhibited" || reportsNoTrouble(alert)) return [];
-      return [signalOf(one, alert, { place, scope: port.view.scope })];
+      return [toSignal(one, alert, { place, scope: port.view.scope })];
     });
   },
 });
 
 /** Matchers have no “or”. An alert without the label `namespace` may name its namespace in another, as GKE's do. */
-async function candidates(
+async function candidateAlerts(
   port: Pick<Alertmanager, "alerts">,
   namespace: string | null,
 ): Promise<readonly Alert[] | Refusal> {
@@ -38,7 +38,7 @@ async function candidates(
   return lists.find(isRefusal) ?? [...new Map(all.map((one) => [JSON.stringify(one.labels), one])).values()];
 }
 
-function signalOf(
+function toSignal(
   { labels, since, state }: Alert,
   alert: FiredAlert,
   { place, scope }: { readonly place: SignalPlace; readonly scope: ClusterScope },
@@ -48,11 +48,11 @@ function signalOf(
   const about = object && !["Service", "Workload"].includes(object.kind) ? ` for ${formatAlertObject(object)}` : "";
   return {
     kind: "alert",
-    says: `Alert ${name} fires${about}${state === "silenced" ? " (silenced)" : ""}${summary === "" ? "" : `: ${summary.replace(/\.$/, "")}`}`,
+    message: `Alert ${name} fires${about}${state === "silenced" ? " (silenced)" : ""}${summary === "" ? "" : `: ${summary.replace(/\.$/, "")}`}`,
     since,
-    on: objectOf(alert, place),
+    on: signalObject(alert, place),
     alert,
-    ...(state === "silenced" ? { isSilenced: true } : matchersOf(labels, scope.label ?? defaultLabel)),
+    ...(state === "silenced" ? { isSilenced: true } : silenceMatchers(labels, scope.label ?? defaultLabel)),
   };
 }
 
@@ -62,7 +62,7 @@ function signalOf(
  */
 const runningKinds = ["Pod", "ReplicaSet", "Deployment", "StatefulSet", "DaemonSet", "Rollout", "Job", "CronJob"];
 
-function objectOf({ object, namespace, workload }: FiredAlert, place: SignalPlace): Signal["on"] {
+function signalObject({ object, namespace, workload }: FiredAlert, place: SignalPlace): Signal["on"] {
   if (!object) return { kind: namespace === null ? "Cluster" : "Namespace", namespace: "", name: namespace ?? "" };
   const isOfTarget = workload !== null && workload === place.workload && !runningKinds.includes(object.kind);
   return isOfTarget ? null : { ...object, namespace: namespace ?? "" };
@@ -80,7 +80,7 @@ export function namingLabels(labels: Alert["labels"], clusterLabel: string): Ale
   return Object.fromEntries(names.map((name) => [name, labels[name] ?? ""]));
 }
 
-export function matchersOf(labels: Alert["labels"], clusterLabel: string): Pick<Signal, "matchers"> {
+export function silenceMatchers(labels: Alert["labels"], clusterLabel: string): Pick<Signal, "matchers"> {
   const pairs = Object.entries(namingLabels(labels, clusterLabel) ?? {});
   return pairs.length === 0 ? {} : { matchers: pairs.map((pair) => pair.join("=")).join(" ") };
 }

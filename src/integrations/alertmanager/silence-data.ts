@@ -20,29 +20,29 @@ export interface Silence {
 
 const made = / ?\(Countersign (r-[0-9a-z]{7}-\d+)\)$/;
 
-export const commentOf = (why: string, key: EffectKey): string => `${why} (Countersign ${key})`.trim();
+export const formatComment = (why: string, key: EffectKey): string => `${why} (Countersign ${key})`.trim();
 
-export function silenceOf(one: Json): Silence {
-  const comment = textAt(one, "comment");
-  const state = textAt(one, "status", "state");
+export function parseSilence(value: Json): Silence {
+  const comment = textAt(value, "comment");
+  const state = textAt(value, "status", "state");
   return {
-    id: textAt(one, "id"),
+    id: textAt(value, "id"),
     state: state === "active" || state === "pending" ? state : "expired",
-    matchers: listAt(one, "matchers").map(matcherOf),
-    startsAt: Date.parse(textAt(one, "startsAt")),
-    endsAt: Date.parse(textAt(one, "endsAt")),
-    createdBy: textAt(one, "createdBy"),
+    matchers: listAt(value, "matchers").map(parseMatcher),
+    startsAt: Date.parse(textAt(value, "startsAt")),
+    endsAt: Date.parse(textAt(value, "endsAt")),
+    createdBy: textAt(value, "createdBy"),
     why: comment.replace(made, ""),
     key: made.exec(comment)?.[1] ?? null,
   };
 }
 
-function matcherOf(one: Json): Matcher {
-  const isPattern = at(one, "isRegex") === true;
+function parseMatcher(value: Json): Matcher {
+  const isPattern = at(value, "isRegex") === true;
   // Older versions leave it out.
-  const isEqual = at(one, "isEqual") !== false;
+  const isEqual = at(value, "isEqual") !== false;
   const how = isEqual ? (isPattern ? "=~" : "=") : isPattern ? "!~" : "!=";
-  return { name: textAt(one, "name"), how, value: textAt(one, "value") };
+  return { name: textAt(value, "name"), how, value: textAt(value, "value") };
 }
 
 export function matcherJson({ name, how, value }: Matcher): JsonObject {
@@ -56,7 +56,7 @@ export const matchersText = (matchers: readonly Matcher[]): string =>
 /** Returns the id that people type: the request id, which they know, or else the start of the silence's id. */
 export const shortId = ({ id, key }: Silence): string => key?.slice(0, key.lastIndexOf("-")) ?? id.slice(0, 8);
 
-export function thingOf(silence: Silence): TemporaryThing {
+export function toTemporaryThing(silence: Silence): TemporaryThing {
   const { matchers, createdBy, state, startsAt, endsAt } = silence;
   const what = `Silence of ${matchersText(matchers)} by ${createdBy}`;
   return { id: shortId(silence), what, userId: null, from: state === "pending" ? startsAt : null, until: endsAt };

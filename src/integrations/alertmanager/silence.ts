@@ -7,13 +7,13 @@ import { formatRequester } from "../../core/records/agent-names.ts";
 import { isRefusal, type Refusal, refuse, withFixes } from "../../core/refusal.ts";
 import { counted } from "../../core/text/plural.ts";
 import { formatDuration, formatDurationArg } from "../../core/time/duration.ts";
-import { asTyped, withExample, withKeyword, wordOf } from "../../core/verbs/params.ts";
+import { asTyped, parsedWord, withExample, withKeyword } from "../../core/verbs/params.ts";
 import { readDuration } from "../../core/verbs/read-args.ts";
-import { narrowed } from "./clusters.ts";
+import { narrowMatchers } from "./clusters.ts";
 import { makeSilence } from "./effects.ts";
 import { type Matcher, readMatchers } from "./matchers.ts";
 import type { Alert } from "./port.ts";
-import { aboutOf } from "./render.ts";
+import { formatSubject } from "./render.ts";
 import { matchersText } from "./silence-data.ts";
 import { system } from "./system.ts";
 
@@ -40,13 +40,16 @@ export const silence = system.change({
   ],
   params: {
     matchers: asTyped({ usage: "MATCHERS", summary: "labels of the alerts, as Alertmanager takes them" }),
-    for: withKeyword("for", wordOf(lasts, withExample("silence service=checkout for 2h because REASON", readDuration))),
+    for: withKeyword(
+      "for",
+      parsedWord(lasts, withExample("silence service=checkout for 2h because REASON", readDuration)),
+    ),
   },
   observe: async (alertmanager, { matchers: typed, for: ms }): Promise<Facts | Refusal> => {
     const given = readMatchers(typed);
     if (isRefusal(given)) return given;
     const { view } = alertmanager;
-    const matchers = narrowed(view, given);
+    const matchers = narrowMatchers(view, given);
     const wrong = tooWide(given) ?? wrongLength(typed, ms, alertmanager.longestSilenceMs);
     if (wrong !== null) return wrong;
     // Alertmanager validates the patterns, so one that it cannot read is refused here.
@@ -101,7 +104,7 @@ function clustersNote(matchers: readonly Matcher[], view: ClusterView): readonly
 /** Uses the past tense, because the note stays on the card while the request waits. */
 function hiddenNote(hidden: readonly Alert[], scope: ClusterScope): string {
   if (hidden.length === 0) return "No alert was firing that it hides.";
-  const names = hidden.slice(0, maxShown).map((alert) => `${alert.labels.alertname} (${aboutOf(alert, scope)})`);
+  const names = hidden.slice(0, maxShown).map((alert) => `${alert.labels.alertname} (${formatSubject(alert, scope)})`);
   const more = hidden.length > maxShown ? `, and ${hidden.length - maxShown} more` : "";
   const count = counted(hidden.length, "alert was", "alerts were");
   return `${count} firing that it hides: ${names.join(", ")}${more}.`;

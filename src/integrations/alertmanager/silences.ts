@@ -17,7 +17,7 @@ export const silences = system.read({
       return message(`No silence on ${title}.`, [
         { kind: "text", icon: "ok", text: [`No silence is in force on ${title}.`] },
       ]);
-    const rows = found.toSorted((a, b) => a.endsAt - b.endsAt).map(rowOf);
+    const rows = found.toSorted((a, b) => a.endsAt - b.endsAt).map(renderRow);
     const count = counted(found.length, "silence");
     return message(`${count} on ${title}`, [
       { kind: "text", text: [bold(count), ` on ${title}`] },
@@ -27,7 +27,7 @@ export const silences = system.read({
   },
 });
 
-function rowOf(silence: Silence): readonly Piece[] {
+function renderRow(silence: Silence): readonly Piece[] {
   const { matchers, state, startsAt, endsAt, createdBy, why } = silence;
   const from = state === "pending" ? [" from ", time(startsAt)] : [];
   return [

@@ -1,6 +1,6 @@
 // Defines the Alertmanager system: its port, settings and API client.
 // Source: github.com/prometheus/alertmanager/blob/main/api/v2/openapi.yaml.
-import { firedAlert } from "../../core/alerts/fired-alert.ts";
+import { parseFiredAlert } from "../../core/alerts/fired-alert.ts";
 import { mapInSlices } from "../../core/async/event-loop.ts";
 import { emptyView } from "../../core/config/cluster-scope.ts";
 import { defaultLabel } from "../../core/config/covered-clusters.ts";
@@ -15,7 +15,7 @@ import { effects } from "./effects.ts";
 import { type Matcher, matcherText } from "./matchers.ts";
 import type { Alert, Alertmanager } from "./port.ts";
 import { namingLabels, signals } from "./signals.ts";
-import { type Silence, silenceOf } from "./silence-data.ts";
+import { parseSilence, type Silence } from "./silence-data.ts";
 
 const settings = s.object("Its own settings.", [], {
   longestSilence: s.duration("How long a silence may last.", { default: "24h" }),
@@ -32,8 +32,8 @@ export const system = defineSystem<Alertmanager, s.ValueOf<typeof settings>>({
   open(server, { longestSilenceMs, tenant }) {
     const api = tenant === undefined ? server : server.withHeaders({ "x-scope-orgid": tenant });
     return {
-      alerts: (matchers) => alerts(api, matchers),
-      silences: (which) => silences(api, which?.withExpired === true),
+      alerts: (matchers) => fetchAlerts(api, matchers),
+      silences: (which) => fetchSilences(api, which?.withExpired === true),
       startedAt: () => startedAt(api),
       send: (ask, deadlineMs) => send(api, { ...ask, signal: AbortSignal.timeout(deadlineMs) }),
       longestSilenceMs,
@@ -49,7 +49,7 @@ export const system = defineSystem<Alertmanager, s.ValueOf<typeof settings>>({
   },
 });
 
-async function alerts(api: JsonApi, matchers: readonly Matcher[]): Promise<readonly Alert[] | Refusal> {
+async function fetchAlerts(api: JsonApi, matchers: readonly Matcher[]): Promise<readonly Alert[] | Refusal> {
   const answer = await api.send({
     method: "GET",
     path: "/api/v2/alerts",
@@ -63,7 +63,7 @@ async function alerts(api: JsonApi, matchers: readonly Matcher[]): Promise<reado
     );
   if (answer.kind === "refused") return answer.refusal;
   if (answer.kind === "unknown" || !Array.isArray(answer.body)) return api.unreachable("its answer is not understood");
-  return (answer.body as readonly Json[]).map(alertOf);
+  return (answer.body as readonly Json[]).map(parseAlert);
 }
 
 async function startedAt(api: JsonApi): Promise<number | Refusal> {
@@ -72,11 +72,11 @@ async function startedAt(api: JsonApi): Promise<number | Refusal> {
   return Date.parse(textAt(status, "uptime")) || api.unreachable("its answer is not understood");
 }
 
-async function silences(api: JsonApi, withExpired: boolean): Promise<readonly Silence[] | Refusal> {
+async function fetchSilences(api: JsonApi, withExpired: boolean): Promise<readonly Silence[] | Refusal> {
   const read = await api.read("/api/v2/silences");
   if (isRefusal(read)) return read;
   if (!Array.isArray(read)) return api.unreachable("its answer is not understood");
-  const all = (read as readonly Json[]).map(silenceOf);
+  const all = (read as readonly Json[]).map(parseSilence);
   return withExpired ? all : all.filter(({ state }) => state !== "expired");
 }
 
@@ -85,23 +85,23 @@ async function send(api: JsonApi, ask: JsonRequest): Promise<SendOutcome> {
   if (answer.kind !== "answer") return answer;
   // Newer versions answer with an error for a silence that is gone. The read-back decides the outcome.
   if (answer.status < 300 || ask.method === "DELETE") return { kind: "done" };
-  return { kind: "refused", refusal: api.says("its address has no API v2") };
+  return { kind: "refused", refusal: api.message("its address has no API v2") };
 }
 
-function alertOf(one: Json): Alert {
-  const isSilenced = listAt(one, "status", "silencedBy").length > 0;
-  const isInhibited = listAt(one, "status", "inhibitedBy").length > 0;
+function parseAlert(value: Json): Alert {
+  const isSilenced = listAt(value, "status", "silencedBy").length > 0;
+  const isInhibited = listAt(value, "status", "inhibitedBy").length > 0;
   return {
-    fingerprint: textAt(one, "fingerprint"),
-    labels: textsOf(mapAt(one, "labels")),
-    annotations: textsOf(mapAt(one, "annotations")),
-    since: Date.parse(textAt(one, "startsAt")),
-    generatorUrl: textAt(one, "generatorURL"),
+    fingerprint: textAt(value, "fingerprint"),
+    labels: stringValues(mapAt(value, "labels")),
+    annotations: stringValues(mapAt(value, "annotations")),
+    since: Date.parse(textAt(value, "startsAt")),
+    generatorUrl: textAt(value, "generatorURL"),
     state: isSilenced ? "silenced" : isInhibited ? "inhibited" : "active",
   };
 }
 
-function textsOf(map: Readonly<Record<string, unknown>>): Readonly<Record<string, string>> {
+function stringValues(map: Readonly<Record<string, unknown>>): Readonly<Record<string, string>> {
   return Object.fromEntries(Object.entries(map).map(([name, value]) => [name, String(value)]));
 }
 
@@ -114,7 +114,7 @@ export const alertSource = (port: Pick<Alertmanager, "alerts" | "startedAt" | "v
     return mapInSlices(found, (one) => ({
       key: `${one.fingerprint}@${one.since}`,
       isFiring: true,
-      alert: firedAlert(one, senders),
+      alert: parseFiredAlert(one, senders),
     }));
   },
   async list() {
@@ -123,7 +123,7 @@ export const alertSource = (port: Pick<Alertmanager, "alerts" | "startedAt" | "v
     const { scope } = port.view;
     return mapInSlices(found, (one) => ({
       key: `${one.fingerprint}@${one.since}`,
-      alert: firedAlert(one, [scope]),
+      alert: parseFiredAlert(one, [scope]),
       state: one.state,
       namedBy: namingLabels(one.labels, scope.label ?? defaultLabel),
     }));

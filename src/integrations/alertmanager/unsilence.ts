@@ -3,7 +3,7 @@
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { formatDurationArg } from "../../core/time/duration.ts";
 import { word } from "../../core/verbs/params.ts";
-import { unnarrowed } from "./clusters.ts";
+import { widenMatchers } from "./clusters.ts";
 import { endSilence } from "./effects.ts";
 import { matchersText, type Silence, shortId } from "./silence-data.ts";
 import { system } from "./system.ts";
@@ -31,7 +31,7 @@ export const unsilence = system.change({
     const left = Math.floor((endsAt - requestedAt) / minRemainingMs) * minRemainingMs;
     const again = {
       verb: "silence",
-      args: { matchers: matchersText(unnarrowed(view, matchers)), for: formatDurationArg(left) },
+      args: { matchers: matchersText(widenMatchers(view, matchers)), for: formatDurationArg(left) },
     };
     return {
       title: `End the silence of ${on}`,
@@ -49,7 +49,9 @@ export const unsilence = system.change({
 });
 
 function findSilence(silences: readonly Silence[], id: string): Silence | Refusal {
-  const fitting = silences.filter((one) => shortId(one) === id || (id.length >= 4 && one.id.startsWith(id)));
+  const fitting = silences.filter(
+    (silence) => shortId(silence) === id || (id.length >= 4 && silence.id.startsWith(id)),
+  );
   const [only] = fitting;
   if (only !== undefined && fitting.length === 1) return only;
   const see = "To see all: `/ops silences`.";

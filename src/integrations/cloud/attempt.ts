@@ -48,7 +48,7 @@ export async function attempt<T>({ what, advice }: Source, work: (calls: Calls) 
       reason = `the call to ${host} failed, ${answer}`;
       throw Object.assign(new Error(reason), { code: "ECONNREFUSED" });
     }
-    reason = answer.status < 400 ? null : `${host} answered ${answer.status}${errorCodeIn(answer.text)}`;
+    reason = answer.status < 400 ? null : `${host} answered ${answer.status}${parseErrorCode(answer.text)}`;
     return answer;
   };
   const calls: Calls = {
@@ -92,7 +92,7 @@ async function callMetadataService(one: CloudCall, over: AbortSignal): Promise<C
     const texts = Object.entries(headers).map(([name, value]) => [name, String(value)]);
     return { status: statusCode, headers: Object.fromEntries(texts), text: await body.text() };
   } catch (error) {
-    return signal.aborted ? "it did not answer in time" : `it is unreachable (${systemCodeOf(error) ?? "no code"})`;
+    return signal.aborted ? "it did not answer in time" : `it is unreachable (${systemErrorCode(error) ?? "no code"})`;
   } finally {
     await dispatcher.destroy();
   }
@@ -105,7 +105,7 @@ function plainHeaders({ headers }: CloudCall): Record<string, string> {
 }
 
 /** Returns only the error code of Entra ID, STS or OAuth, because the description may quote the request. */
-function errorCodeIn(text: string): string {
+function parseErrorCode(text: string): string {
   const code =
     /\b(AADSTS\d{4,9})\b/.exec(text) ??
     /<Code>([A-Za-z]{1,40})<\/Code>/.exec(text) ??
@@ -114,7 +114,7 @@ function errorCodeIn(text: string): string {
 }
 
 function localReason(error: unknown): string | null {
-  const code = systemCodeOf(error);
+  const code = systemErrorCode(error);
   if (code === null)
     return error instanceof SyntaxError || error instanceof TypeError
       ? `its library failed with a ${error.name}`
@@ -123,7 +123,7 @@ function localReason(error: unknown): string | null {
 }
 
 /** Some libraries keep the code only in the message. */
-function systemCodeOf(error: unknown): string | null {
+function systemErrorCode(error: unknown): string | null {
   const text = error instanceof Error ? `${(error as NodeJS.ErrnoException).code} ${error.message}` : "";
   return (
     /\bE(NOENT|ACCES|ISDIR|CONNREFUSED|CONNRESET|NOTFOUND|TIMEDOUT|HOSTUNREACH|NETUNREACH)\b/.exec(text)?.[0] ?? null
@@ -131,7 +131,7 @@ function systemCodeOf(error: unknown): string | null {
 }
 
 /** Returns a function that runs its tasks one at a time, for a library that has one HTTP client for the whole process. */
-export function takingTurns(): <T>(work: () => Promise<T>) => Promise<T> {
+export function createSerialRunner(): <T>(work: () => Promise<T>) => Promise<T> {
   let last: Promise<unknown> = Promise.resolve();
   return (work) => {
     const next = last.then(work);

@@ -2,7 +2,7 @@
 import { Readable } from "node:stream";
 import type { Clock } from "../../core/ports/clock.ts";
 import { attempt, type Calls, renewEarlyMs, type Source } from "./attempt.ts";
-import { CredentialError, type Renewing, renewing } from "./renewing.ts";
+import { CredentialError, createRenewingCache, type RenewingCache } from "./renewing.ts";
 
 export interface AwsIdentity {
   readonly region: string;
@@ -26,7 +26,7 @@ export interface AwsCredentials {
 
 type Profiles = Readonly<Record<string, Readonly<Record<string, string | undefined>> | undefined>>;
 type Library = typeof import("./libraries/aws.ts");
-type ClientConfig = ReturnType<typeof clientConfigOf>;
+type ClientConfig = ReturnType<typeof clientConfig>;
 
 interface AwsSource extends Source {
   obtain(library: Library, clientConfig: ClientConfig): Promise<AwsCredentials>;
@@ -35,12 +35,12 @@ interface AwsSource extends Source {
 /** Keys in a file have no expiry, but somebody may replace them. */
 const rereadMs = 15 * 60_000;
 
-export function awsCredentials(identity: AwsIdentity, clock: Pick<Clock, "now">): Renewing<AwsCredentials> {
+export function awsCredentials(identity: AwsIdentity, clock: Pick<Clock, "now">): RenewingCache<AwsCredentials> {
   const obtain = async () => {
     const value = await assumeRole(identity, await ownCredentials(identity));
     return { value, expiresAt: value.expiration?.getTime() ?? clock.now() + rereadMs };
   };
-  return renewing(obtain, clock, renewEarlyMs);
+  return createRenewingCache(obtain, clock, renewEarlyMs);
 }
 
 /** The region as the AWS CLI finds it without `--region`; null if there is none. */
@@ -59,12 +59,12 @@ async function ownCredentials({ region, profile, env = process.env }: AwsIdentit
       return { accessKeyId, secretAccessKey, ...(token ? { sessionToken: token } : {}) };
     throw new CredentialError("only one of AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY is set. Set both, or neither");
   }
-  const source = sourceOf(await readProfiles(env), profile, env);
+  const source = chooseSource(await readProfiles(env), profile, env);
   const library = await import("./libraries/aws.ts");
-  return await attempt(source, (calls) => source.obtain(library, clientConfigOf(region, calls)));
+  return await attempt(source, (calls) => source.obtain(library, clientConfig(region, calls)));
 }
 
-function sourceOf(profiles: Profiles, explicit: string | undefined, env: NodeJS.ProcessEnv): AwsSource {
+function chooseSource(profiles: Profiles, explicit: string | undefined, env: NodeJS.ProcessEnv): AwsSource {
   const named = explicit ?? (env.AWS_PROFILE || undefined);
   const name = named ?? "default";
   const profile = profiles[name];
@@ -126,7 +126,7 @@ function profileSource(profiles: Profiles, name: string, env: NodeJS.ProcessEnv)
     obtain: ({ fromIni }, clientConfig) =>
       fromIni({
         profile: name,
-        ...filesOf(env),
+        ...profileFiles(env),
         clientConfig: { requestHandler: clientConfig.requestHandler },
         parentClientConfig: clientConfig,
       })(),
@@ -140,16 +140,16 @@ async function assumeRole(identity: AwsIdentity, masterCredentials: AwsCredentia
   const params = { RoleArn: roleArn, RoleSessionName: sessionName, ExternalId: externalId };
   const advice = "Check that its trust policy names the bot's own role, and that this role may call sts:AssumeRole";
   return await attempt({ what: `AWS for the role ${roleArn}`, advice }, (calls) =>
-    fromTemporaryCredentials({ params, masterCredentials, clientConfig: clientConfigOf(region, calls) })(),
+    fromTemporaryCredentials({ params, masterCredentials, clientConfig: clientConfig(region, calls) })(),
   );
 }
 
 async function readProfiles(env: NodeJS.ProcessEnv): Promise<Profiles> {
   const { parseKnownFiles } = await import("./libraries/aws.ts");
-  return await parseKnownFiles({ ...filesOf(env), ignoreCache: true });
+  return await parseKnownFiles({ ...profileFiles(env), ignoreCache: true });
 }
 
-function filesOf(env: NodeJS.ProcessEnv): { readonly filepath?: string; readonly configFilepath?: string } {
+function profileFiles(env: NodeJS.ProcessEnv): { readonly filepath?: string; readonly configFilepath?: string } {
   const { AWS_SHARED_CREDENTIALS_FILE: filepath, AWS_CONFIG_FILE: configFilepath } = env;
   return { ...(filepath ? { filepath } : {}), ...(configFilepath ? { configFilepath } : {}) };
 }
@@ -166,7 +166,7 @@ interface SdkRequest {
 }
 
 /** The SDK's own HTTP client knows no proxy. */
-function clientConfigOf(region: string, calls: Calls) {
+function clientConfig(region: string, calls: Calls) {
   const handle = async ({ method, protocol, hostname, port, path, query, headers, body = "" }: SdkRequest) => {
     const url = new URL(`${protocol}//${hostname}${port === undefined ? "" : `:${port}`}${path}`);
     url.search = Object.entries(query ?? {})

@@ -1,8 +1,8 @@
 // Gets access tokens of Microsoft Entra ID: by workload identity, a service principal or a managed identity.
 import type { TokenCredential, TokenCredentialOptions } from "@azure/identity";
 import type { Clock } from "../../core/ports/clock.ts";
-import { attempt, type Calls, renewEarlyMs, type Source, takingTurns } from "./attempt.ts";
-import { CredentialError, type Expiring, renewing, type TokenSource } from "./renewing.ts";
+import { attempt, type Calls, createSerialRunner, renewEarlyMs, type Source } from "./attempt.ts";
+import { CredentialError, createRenewingCache, type ExpiringValue, type TokenSource } from "./renewing.ts";
 
 export interface AzureIdentity {
   /** Such as `https://prometheus.monitor.azure.com/.default`. */
@@ -34,37 +34,37 @@ const sources: Readonly<Record<AzureLogin, Source>> = {
 };
 
 /** The login that the variables set up; null if they set up none. */
-export function azureLoginIn(env: NodeJS.ProcessEnv): AzureLogin | null {
+export function detectAzureLogin(env: NodeJS.ProcessEnv): AzureLogin | null {
   if (env.AZURE_FEDERATED_TOKEN_FILE) return "workload-identity";
   return env.AZURE_CLIENT_SECRET || env.AZURE_CLIENT_CERTIFICATE_PATH ? "service-principal" : null;
 }
 
-const inTurn = takingTurns();
+const inTurn = createSerialRunner();
 
 export function azureTokens(
   { scope, login, env = process.env }: AzureIdentity,
   clock: Pick<Clock, "now">,
 ): TokenSource {
-  const chosen = login ?? azureLoginIn(env) ?? "managed-identity";
-  const obtain = async (): Promise<Expiring<string>> => {
+  const chosen = login ?? detectAzureLogin(env) ?? "managed-identity";
+  const obtain = async (): Promise<ExpiringValue<string>> => {
     const library = await import("@azure/identity");
     return await attempt(sources[chosen], async (calls) => {
       // A new credential each time, because it would keep a rejected token and an old token file.
-      const got = await credentialOf(library, chosen, env, calls).getToken(scope);
+      const got = await createCredential(library, chosen, env, calls).getToken(scope);
       if (got === null) throw new Error("no token");
       return { value: got.token, expiresAt: got.expiresOnTimestamp };
     });
   };
-  return renewing(chosen === "managed-identity" ? () => inTurn(obtain) : obtain, clock, renewEarlyMs);
+  return createRenewingCache(chosen === "managed-identity" ? () => inTurn(obtain) : obtain, clock, renewEarlyMs);
 }
 
 /** Not `DefaultAzureCredential`, which runs az, azd and PowerShell. */
-function credentialOf(library: Library, login: AzureLogin, env: NodeJS.ProcessEnv, calls: Calls): TokenCredential {
+function createCredential(library: Library, login: AzureLogin, env: NodeJS.ProcessEnv, calls: Calls): TokenCredential {
   if (login === "managed-identity") {
     // Otherwise the library uses the workload identity, and its call to Entra ID would bypass the proxy.
-    if (process.env.AZURE_FEDERATED_TOKEN_FILE) return credentialOf(library, "workload-identity", env, calls);
+    if (process.env.AZURE_FEDERATED_TOKEN_FILE) return createCredential(library, "workload-identity", env, calls);
     metadataCalls = calls;
-    const options = optionsOf((one) => (metadataCalls ?? calls).toMetadataService(one));
+    const options = credentialOptions((one) => (metadataCalls ?? calls).toMetadataService(one));
     return new library.ManagedIdentityCredential({
       ...options,
       ...(env.AZURE_CLIENT_ID ? { clientId: env.AZURE_CLIENT_ID } : {}),
@@ -77,7 +77,7 @@ function credentialOf(library: Library, login: AzureLogin, env: NodeJS.ProcessEn
     throw new CredentialError(`no credentials from ${sources[login].what}: ${name} is not set${hint}`);
   };
   const options = {
-    ...optionsOf(calls.toTokenEndpoint),
+    ...credentialOptions(calls.toTokenEndpoint),
     ...(env.AZURE_AUTHORITY_HOST ? { authorityHost: env.AZURE_AUTHORITY_HOST } : {}),
     // It would ask the public cloud about any other authority.
     disableInstanceDiscovery: true,
@@ -95,7 +95,7 @@ function credentialOf(library: Library, login: AzureLogin, env: NodeJS.ProcessEn
 /** The library keeps the HTTP client of the process's first managed identity, so that client follows this variable. */
 let metadataCalls: Calls | null = null;
 
-function optionsOf(send: Calls["toTokenEndpoint"]): TokenCredentialOptions {
+function credentialOptions(send: Calls["toTokenEndpoint"]): TokenCredentialOptions {
   return {
     retryOptions: { maxRetries: 0 },
     // Never dialled: `send` chooses the proxy. The library would fail on a proxy address without a scheme.

@@ -2,7 +2,7 @@
 import type { Clock } from "../../core/ports/clock.ts";
 import { type AwsCredentials, type AwsIdentity, awsCredentials, defaultRegion } from "./aws-credentials.ts";
 import { signatureV4, toSign } from "./aws-signer.ts";
-import { CredentialError, type Renewing, renewing, type TokenSource } from "./renewing.ts";
+import { CredentialError, createRenewingCache, type RenewingCache, type TokenSource } from "./renewing.ts";
 
 export interface EksIdentity extends Omit<AwsIdentity, "region"> {
   /** The cluster's name, or its id on an Outpost. */
@@ -14,9 +14,9 @@ export interface EksIdentity extends Omit<AwsIdentity, "region"> {
 const lifetimeMs = 14 * 60_000;
 
 export function eksTokens(identity: EksIdentity, clock: Pick<Clock, "now">): TokenSource {
-  let credentials: Renewing<AwsCredentials> | null = null;
+  let credentials: RenewingCache<AwsCredentials> | null = null;
   let used: AwsCredentials | null = null;
-  const tokens = renewing(async () => {
+  const tokens = createRenewingCache(async () => {
     const region = identity.region ?? (await defaultRegion(identity)) ?? "us-east-1";
     // It becomes part of a host name.
     if (!/^[a-z]+(-[a-z]+)+-\d+$/.test(region)) throw new CredentialError(`“${region}” is not an AWS region`);
@@ -44,7 +44,7 @@ async function presignedToken(
   credentials: AwsCredentials,
   now: number,
 ): Promise<string> {
-  const url = new URL(`https://sts.${region}.${domainOf(region)}/?Action=GetCallerIdentity&Version=2011-06-15`);
+  const url = new URL(`https://sts.${region}.${regionDomain(region)}/?Action=GetCallerIdentity&Version=2011-06-15`);
   const request = toSign({ method: "GET", url, headers: { "x-k8s-aws-id": cluster }, body: "" });
   const signature = await signatureV4(region, "sts", credentials);
   const { query = {} } = await signature.presign(request, { expiresIn: 60, signingDate: new Date(now) });
@@ -52,7 +52,7 @@ async function presignedToken(
   return `k8s-aws-v1.${Buffer.from(`${url.origin}/?${pairs.join("&")}`).toString("base64url")}`;
 }
 
-function domainOf(region: string): string {
+function regionDomain(region: string): string {
   if (region.startsWith("cn-")) return "amazonaws.com.cn";
   return region.startsWith("eusc-") ? "amazonaws.eu" : "amazonaws.com";
 }

@@ -1,7 +1,7 @@
 // Gets Google's access tokens from the application default credentials: a file, or else the metadata server.
 import type { Clock } from "../../core/ports/clock.ts";
-import { attempt, type Calls, renewEarlyMs, type Source, takingTurns } from "./attempt.ts";
-import { CredentialError, type Expiring, renewing, type TokenSource } from "./renewing.ts";
+import { attempt, type Calls, createSerialRunner, renewEarlyMs, type Source } from "./attempt.ts";
+import { CredentialError, createRenewingCache, type ExpiringValue, type TokenSource } from "./renewing.ts";
 
 export interface GoogleIdentity {
   /** Such as `https://www.googleapis.com/auth/cloud-platform`. */
@@ -14,13 +14,13 @@ const source: Source = {
     "In a pod, turn on Workload Identity Federation for GKE. Elsewhere, run `gcloud auth application-default login`, or set GOOGLE_APPLICATION_CREDENTIALS",
 };
 
-const inTurn = takingTurns();
+const inTurn = createSerialRunner();
 
 export function googleTokens(identity: GoogleIdentity, clock: Pick<Clock, "now">): TokenSource {
-  return renewing(() => inTurn(() => obtain(identity, clock)), clock, renewEarlyMs);
+  return createRenewingCache(() => inTurn(() => obtain(identity, clock)), clock, renewEarlyMs);
 }
 
-async function obtain({ scopes }: GoogleIdentity, clock: Pick<Clock, "now">): Promise<Expiring<string>> {
+async function obtain({ scopes }: GoogleIdentity, clock: Pick<Clock, "now">): Promise<ExpiringValue<string>> {
   const { GoogleAuth, gaxios, gcpMetadata } = await import("./libraries/google.ts");
   // With it, a credentials file may name a program, which would get all of the bot's secrets in its environment.
   if (process.env.GOOGLE_EXTERNAL_ACCOUNT_ALLOW_EXECUTABLES === "1")

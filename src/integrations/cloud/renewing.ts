@@ -6,13 +6,13 @@ export class CredentialError extends Error {
   override readonly name = "CredentialError";
 }
 
-export interface Expiring<T> {
+export interface ExpiringValue<T> {
   readonly value: T;
   /** In ms since the epoch; Infinity if it never expires. */
   readonly expiresAt: number;
 }
 
-export interface Renewing<T> {
+export interface RenewingCache<T> {
   /** Rejects with a `CredentialError`. */
   get(): Promise<T>;
   /** Reports a 401 for this value. Returns whether `get` may now give another one. */
@@ -20,7 +20,7 @@ export interface Renewing<T> {
 }
 
 /** Gives bearer tokens, without the word `Bearer`. */
-export type TokenSource = Renewing<string>;
+export type TokenSource = RenewingCache<string>;
 
 /** After a failure, callers get the same error for this long, so that a broken source is not asked for each call. */
 const failurePauseMs = 2_000;
@@ -28,8 +28,12 @@ const failurePauseMs = 2_000;
 const rejectionPauseMs = 10_000;
 
 /** Within `earlyMs` of the expiry, or half the lifetime if that is less, the value is renewed while it is still used. */
-export function renewing<T>(obtain: () => Promise<Expiring<T>>, clock: Pick<Clock, "now">, earlyMs = 0): Renewing<T> {
-  let held: (Expiring<T> & { readonly renewAt: number }) | null = null;
+export function createRenewingCache<T>(
+  obtain: () => Promise<ExpiringValue<T>>,
+  clock: Pick<Clock, "now">,
+  earlyMs = 0,
+): RenewingCache<T> {
+  let held: (ExpiringValue<T> & { readonly renewAt: number }) | null = null;
   let running: Promise<T> | null = null;
   let failure: { readonly error: unknown; readonly at: number } | null = null;
   let rejectedAt = -Infinity;

@@ -4,7 +4,7 @@ import { nextTime } from "../../core/cron/times.ts";
 import { at, type Json, listAt, textAt } from "../../core/json/json.ts";
 import { refuse } from "../../core/refusal.ts";
 import { isZone, momentText } from "../../core/time/zone.ts";
-import { flagOf } from "../../core/verbs/params.ts";
+import { parsedFlag } from "../../core/verbs/params.ts";
 
 export const schedulePath = ["workflow", "schedule"] as const;
 export const scalingPath = ["cluster", "maintenance", "scalingCrons"] as const;
@@ -22,11 +22,15 @@ const named: ReadonlyMap<string, string> = new Map([
 /** Returns up to `count` times after `afterMs`, or none if the cron or the zone is invalid. */
 function nextTimes(cron: string, zone: string, afterMs: number, count = 3): readonly number[] {
   const fields = (named.get(cron) ?? cron).trim().split(/\s+/);
-  if (fields.length !== 5 || !isZone(zone) || !fields.every((one) => one.split(",").every((piece) => part.test(piece))))
+  if (
+    fields.length !== 5 ||
+    !isZone(zone) ||
+    !fields.every((field) => field.split(",").every((piece) => part.test(piece)))
+  )
     return [];
   // DataOS' own examples write 5/10 for 5-59/10.
-  const plain = fields.map((one, index) =>
-    one.replace("?", "*").replaceAll(/(^|,)(\d+)\//g, `$1$2-${ranges[index]?.split("-")[1]}/`),
+  const plain = fields.map((field, index) =>
+    field.replace("?", "*").replaceAll(/(^|,)(\d+)\//g, `$1$2-${ranges[index]?.split("-")[1]}/`),
   );
   const timing = { cron: plain.join(" "), zone, backAtMinute: null, words: "" };
   const times: number[] = [];
@@ -49,11 +53,11 @@ export const isCron = (cron: string): boolean => nextTimes(cron, "UTC", 0, 1).le
 /** Node accepts CST for Chicago, but DataOS accepts only the names of the tz database, with their exact case. */
 export const isZoneName = (zone: string): boolean => /^(UTC|[A-Z][\w+-]*(\/[A-Z][\w+-]*)+)$/.test(zone) && isZone(zone);
 
-export const zoneIn = (entry: Json | undefined): string => textAt(entry, "timezone") || "UTC";
+export const cronZone = (entry: Json | undefined): string => textAt(entry, "timezone") || "UTC";
 
 /** Formats the next times of a schedule or a scaling cron, in its own zone, within `startOn` and `endOn`. */
 export function nextText(entry: Json | undefined, now: number, count = 3): string {
-  const zone = zoneIn(entry);
+  const zone = cronZone(entry);
   const from = Math.max(now, Date.parse(textAt(entry, "startOn")) - 1 || 0);
   const until = Math.min(...["endOn", "completeOn"].map((key) => Date.parse(textAt(entry, key)) || Infinity));
   const all = nextTimes(textAt(entry, "cron"), zone, from, count);
@@ -66,11 +70,11 @@ export function nextText(entry: Json | undefined, now: number, count = 3): strin
   );
 }
 
-export const scalingCronsOf = (cluster: Json): readonly Json[] => listAt(cluster, ...scalingPath);
+export const scalingCrons = (cluster: Json): readonly Json[] => listAt(cluster, ...scalingPath);
 
-export const scheduleOf = (workflow: Json): Json | undefined => at(workflow, ...schedulePath);
+export const workflowSchedule = (workflow: Json): Json | undefined => at(workflow, ...schedulePath);
 
-export const cronParam = flagOf({ usage: "CRON", summary: 'five fields, in quotes: "30 1 * * 1-5"' }, (text) =>
+export const cronParam = parsedFlag({ usage: "CRON", summary: 'five fields, in quotes: "30 1 * * 1-5"' }, (text) =>
   isCron(text)
     ? text.trim().replaceAll(/\s+/g, " ")
     : refuse(
@@ -80,7 +84,7 @@ export const cronParam = flagOf({ usage: "CRON", summary: 'five fields, in quote
       ),
 );
 
-export const zoneParam = flagOf(
+export const zoneParam = parsedFlag(
   { usage: "ZONE", summary: "such as Europe/Berlin; when left out, the one it has, else UTC" },
   (text) =>
     isZoneName(text)

@@ -2,41 +2,49 @@
 // DataOS has no conditional write, so each resource is read again right before it is written.
 import { canonicalJson } from "../../core/json/digest.ts";
 import { at, type Json, type JsonObject, listAt, mapAt, textAt } from "../../core/json/json.ts";
-import type { Effect, EffectState, EffectsOf, SendOutcome } from "../../core/ports/effects.ts";
+import type { Effect, EffectMethods, EffectState, SendOutcome } from "../../core/ports/effects.ts";
 import type { EffectChange } from "../../core/records/plan.ts";
 import { isRefusal, refuse } from "../../core/refusal.ts";
 import type { JsonApi, JsonRequest } from "../https/json.ts";
-import { findResource, pathOf, resourcesPath, send } from "./poros.ts";
+import { findResource, resourcePath, resourcesPath, send } from "./poros.ts";
 import { formatRefPhrase, type Ref, refIn } from "./ref.ts";
-import { definitionOf, fingerprintOf, hidden, leavesOf, markOf, withoutSecrets, withValue } from "./resource.ts";
+import {
+  fingerprintOf,
+  hidden,
+  listLeaves,
+  requestMark,
+  resourceDefinition,
+  withoutSecrets,
+  withValue,
+} from "./resource.ts";
 import { runControlEffect } from "./run-control.ts";
-import { runEnd, settled, watchByPolling } from "./watch.ts";
+import { pollSettled, runEnd, watchByPolling } from "./watch.ts";
 
-export function effects(api: JsonApi): EffectsOf {
+export function effects(api: JsonApi): EffectMethods {
   return {
     open(change, key) {
       const ref = refIn(change.on);
-      if (change.effect === "apply") return applying(api, ref, { change, key });
-      if (change.effect === "delete") return deleting(api, ref, change);
-      if (["scale", "schedule", "scaling"].includes(change.effect)) return editing(api, ref, change);
+      if (change.effect === "apply") return applyEffect(api, ref, { change, key });
+      if (change.effect === "delete") return deleteEffect(api, ref, change);
+      if (["scale", "schedule", "scaling"].includes(change.effect)) return editEffect(api, ref, change);
       return runControlEffect(api, ref, change);
     },
   };
 }
 
-interface Writing {
+interface WriteContext {
   readonly change: EffectChange;
   readonly isDone: (live: JsonObject | null) => boolean;
   readonly call: (live: JsonObject | null) => JsonRequest;
 }
 
-function written(api: JsonApi, ref: Ref, { change, isDone, call }: Writing): Effect {
+function writeEffect(api: JsonApi, ref: Ref, { change, isDone, call }: WriteContext): Effect {
   const isAsApproved = (live: JsonObject | null) =>
     (live === null ? "" : fingerprintOf(live)) === textAt(change.before, "fingerprint");
   return {
     // A delayed first call could overwrite what somebody wrote after the second.
-    again: "never",
-    async look() {
+    retry: "never",
+    async readState() {
       const live = await findResource(api, ref);
       if (isRefusal(live)) return live;
       const otherwise: EffectState = isAsApproved(live) ? "undone" : "other";
@@ -48,47 +56,49 @@ function written(api: JsonApi, ref: Ref, { change, isDone, call }: Writing): Eff
       const live = await findResource(api, ref, signal);
       if (isRefusal(live)) return { kind: "refused", refusal: live };
       if (isAsApproved(live)) return send(api, { ...call(live), signal });
-      const says = `The ${formatRefPhrase(ref)} changed after the approval.`;
-      return { kind: "refused", refusal: refuse("stale-object", says, "Request it again.") };
+      const message = `The ${formatRefPhrase(ref)} changed after the approval.`;
+      return { kind: "refused", refusal: refuse("stale-object", message, "Request it again.") };
     },
   };
 }
 
-function deleting(api: JsonApi, ref: Ref, change: EffectChange): Effect {
-  return written(api, ref, {
+function deleteEffect(api: JsonApi, ref: Ref, change: EffectChange): Effect {
+  return writeEffect(api, ref, {
     change,
     isDone: (live) => live === null,
-    call: () => ({ method: "DELETE", path: pathOf(ref) }),
+    call: () => ({ method: "DELETE", path: resourcePath(ref) }),
   });
 }
 
-const same = (one: Json | undefined, other: Json | undefined): boolean =>
+const isSame = (one: Json | undefined, other: Json | undefined): boolean =>
   canonicalJson(one ?? null) === canonicalJson(other ?? null);
 const inPlace = ({ workspace }: Ref) => (workspace === "" ? {} : { workspace });
 
 /** The value shown for a field that `apply` removes. */
 export const removed = "(removed)";
 
-function applying(
+function applyEffect(
   api: JsonApi,
   ref: Ref,
   { change, key }: { readonly change: EffectChange; readonly key: string },
 ): Effect {
   const resource = mapAt(change.unshown, "resource");
-  const body = { ...resource, ...inPlace(ref), tags: [...listAt(resource, "tags"), markOf(key)] };
+  const body = { ...resource, ...inPlace(ref), tags: [...listAt(resource, "tags"), requestMark(key)] };
   const isDone = (live: JsonObject | null): boolean => {
-    if (live === null || !listAt(live, "tags").includes(markOf(key))) return false;
-    const stored = new Map(leavesOf(withoutSecrets(definitionOf(live))));
-    const isThere = leavesOf(withoutSecrets(resource)).every(
-      ([path, one]) => one === hidden || same(stored.get(path), one),
+    if (live === null || !listAt(live, "tags").includes(requestMark(key))) return false;
+    const stored = new Map(listLeaves(withoutSecrets(resourceDefinition(live))));
+    const isThere = listLeaves(withoutSecrets(resource)).every(
+      ([path, one]) => one === hidden || isSame(stored.get(path), one),
     );
     return isThere && Object.entries(change.input).every(([path, one]) => one !== removed || !stored.has(path));
   };
   const call = (live: JsonObject | null): JsonRequest =>
-    live === null ? { method: "POST", path: resourcesPath(ref), body } : { method: "PUT", path: pathOf(ref), body };
-  const effect = written(api, ref, { change, isDone, call });
+    live === null
+      ? { method: "POST", path: resourcesPath(ref), body }
+      : { method: "PUT", path: resourcePath(ref), body };
+  const effect = writeEffect(api, ref, { change, isDone, call });
   // DataOS may repeat a value that it refuses.
-  const hasSecrets = leavesOf(withoutSecrets(resource)).some(([, one]) => one === hidden);
+  const hasSecrets = listLeaves(withoutSecrets(resource)).some(([, one]) => one === hidden);
   const next = change.before === null && runsAtOnce(resource) ? runEnd(api, ref, "") : null;
   return {
     ...effect,
@@ -96,7 +106,7 @@ function applying(
       const sent = await effect.send(deadlineMs, now);
       return hasSecrets ? withoutServerText(sent) : sent;
     },
-    follow: watchByPolling(() => settled(api, ref, { isDone, next })),
+    follow: watchByPolling(() => pollSettled(api, ref, { isDone, next })),
   };
 }
 
@@ -114,18 +124,18 @@ function withoutServerText(sent: SendOutcome): SendOutcome {
   return { kind: "refused", refusal: { ...sent.refusal, message } };
 }
 
-function editing(api: JsonApi, ref: Ref, change: EffectChange): Effect {
+function editEffect(api: JsonApi, ref: Ref, change: EffectChange): Effect {
   const path = listAt(change.unshown, "path").map(String);
   const value = at(change.unshown, "value") ?? null;
-  const isDone = (live: JsonObject | null) => live !== null && same(at(live, ...path), value);
+  const isDone = (live: JsonObject | null) => live !== null && isSame(at(live, ...path), value);
   const call = (live: JsonObject | null): JsonRequest => ({
     method: "PUT",
-    path: pathOf(ref),
-    body: withValue({ ...definitionOf(live ?? {}), ...inPlace(ref) }, path, value),
+    path: resourcePath(ref),
+    body: withValue({ ...resourceDefinition(live ?? {}), ...inPlace(ref) }, path, value),
   });
   const replicas = change.effect === "scale" ? Number(value) : undefined;
   return {
-    ...written(api, ref, { change, isDone, call }),
-    follow: watchByPolling(() => settled(api, ref, { isDone, replicas, next: null })),
+    ...writeEffect(api, ref, { change, isDone, call }),
+    follow: watchByPolling(() => pollSettled(api, ref, { isDone, replicas, next: null })),
   };
 }

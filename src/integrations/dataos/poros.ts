@@ -5,7 +5,7 @@ import type { SendOutcome } from "../../core/ports/effects.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import type { JsonApi, JsonRequest } from "../https/json.ts";
 import { formatRefPhrase, type Ref, refFlags } from "./ref.ts";
-import { statusOf, wordAt } from "./resource.ts";
+import { displayValueAt, resourceStatus } from "./resource.ts";
 
 export interface Runtime {
   /** running, succeeded, failed and the like; "" before the first run. */
@@ -20,7 +20,7 @@ const notUnderstood = "its answer is not understood";
 export const resourcesPath = ({ workspace }: Pick<Ref, "workspace">): string =>
   `/poros/api/v1${workspace && `/workspaces/${workspace}`}/resources`;
 
-export const pathOf = (ref: Ref): string => `${resourcesPath(ref)}/${ref.type}/${ref.name}`;
+export const resourcePath = (ref: Ref): string => `${resourcesPath(ref)}/${ref.type}/${ref.name}`;
 
 export async function listResources(api: JsonApi, ref: Omit<Ref, "name">): Promise<readonly JsonObject[] | Refusal> {
   const read = await api.read(`${resourcesPath(ref)}/${ref.type}`);
@@ -38,10 +38,10 @@ export async function listResources(api: JsonApi, ref: Omit<Ref, "name">): Promi
 
 /** Returns null if there is no such resource. An answer about another resource is refused as not understood. */
 export async function findResource(api: JsonApi, ref: Ref, signal?: AbortSignal): Promise<JsonObject | null | Refusal> {
-  const read = await api.read(pathOf(ref), signal && { signal });
+  const read = await api.read(resourcePath(ref), signal && { signal });
   if (read === null || isRefusal(read)) return read;
   if (!isJsonObject(read) || read.name !== ref.name || read.type !== ref.type) return api.unreachable(notUnderstood);
-  return statusOf(read) === "deleted" ? null : read;
+  return resourceStatus(read) === "deleted" ? null : read;
 }
 
 export async function readResource(api: JsonApi, ref: Ref): Promise<JsonObject | Refusal> {
@@ -52,21 +52,21 @@ export async function readResource(api: JsonApi, ref: Ref): Promise<JsonObject |
 }
 
 export async function readRuntime(api: JsonApi, ref: Ref): Promise<Runtime | Refusal> {
-  const read = await api.read(`${pathOf(ref)}/runtime`);
+  const read = await api.read(`${resourcePath(ref)}/runtime`);
   if (isRefusal(read)) return read;
   if (read !== null && typeof at(read, "runtimeStatus") !== "string") return api.unreachable(notUnderstood);
   const nodes = listAt(read, "nodeDetails").map((node) => ({
-    name: wordAt(node, "name"),
-    job: wordAt(node, "appSpecName"),
-    pod: wordAt(node, "podName"),
-    type: wordAt(node, "type"),
-    phase: wordAt(node, "phase").toLowerCase(),
+    name: displayValueAt(node, "name"),
+    job: displayValueAt(node, "appSpecName"),
+    pod: displayValueAt(node, "podName"),
+    type: displayValueAt(node, "type"),
+    phase: displayValueAt(node, "phase").toLowerCase(),
     containers: listAt(node, "containers")
-      .map((one) => wordAt(one))
+      .map((one) => displayValueAt(one))
       .join(","),
   }));
-  const status = wordAt(read, "runtimeStatus").toLowerCase();
-  return { status, started: wordAt(read, "started"), finished: wordAt(read, "finished"), nodes };
+  const status = displayValueAt(read, "runtimeStatus").toLowerCase();
+  return { status, started: displayValueAt(read, "started"), finished: displayValueAt(read, "finished"), nodes };
 }
 
 export type NodeLog = Readonly<Record<"node" | "container" | "text", string>>;
@@ -76,15 +76,15 @@ export async function readLogs(
   ref: Ref,
   query: Readonly<Record<string, string>>,
 ): Promise<readonly NodeLog[] | Refusal> {
-  const read = await api.read(`${pathOf(ref)}/log`, { query });
+  const read = await api.read(`${resourcePath(ref)}/log`, { query });
   if (isRefusal(read)) return read;
-  if (read === null) return api.says("it has no log at the address that the bot knows");
+  if (read === null) return api.message("it has no log at the address that the bot knows");
   if (!Array.isArray(read) || !read.every((one) => typeof at(one, "logs") === "string"))
     return api.unreachable(notUnderstood);
-  return read.map((one: Json) => ({
-    node: wordAt(one, "nodeName"),
-    container: wordAt(one, "containerName"),
-    text: textAt(one, "logs"),
+  return read.map((value: Json) => ({
+    node: displayValueAt(value, "nodeName"),
+    container: displayValueAt(value, "containerName"),
+    text: textAt(value, "logs"),
   }));
 }
 
@@ -92,5 +92,5 @@ export async function send(api: JsonApi, ask: JsonRequest): Promise<SendOutcome>
   const answer = await api.send(ask);
   if (answer.kind !== "answer") return answer;
   if (answer.status < 300) return { kind: "done", says: `${api.system} accepted it.` };
-  return { kind: "refused", refusal: api.says(`it has nothing at ${ask.method} ${ask.path}`) };
+  return { kind: "refused", refusal: api.message(`it has nothing at ${ask.method} ${ask.path}`) };
 }

@@ -42,11 +42,11 @@ export interface Wanted {
 }
 
 /** The name is "" if it is optional and left out. */
-export function refOf(named: Named, { verb, only, isNameOptional }: Wanted): Ref | Refusal {
-  const said = spelledOut(named);
-  if (isRefusal(said)) return said;
-  const { name = "", workspace } = said;
-  const type = said.type?.toLowerCase() ?? only?.[0] ?? "";
+export function parseRef(named: Named, { verb, only, isNameOptional }: Wanted): Ref | Refusal {
+  const full = spelledOut(named);
+  if (isRefusal(full)) return full;
+  const { name = "", workspace } = full;
+  const type = full.type?.toLowerCase() ?? only?.[0] ?? "";
   if (type === "")
     return withFixes(
       [{ type: "TYPE" }],
@@ -54,11 +54,13 @@ export function refOf(named: Named, { verb, only, isNameOptional }: Wanted): Ref
     );
   if (!(only ?? types).includes(type)) {
     const near = only ?? nearest(type, types);
-    const says = types.includes(type) ? `dataos ${verb} does not work on a ${type}.` : `DataOS has no type “${type}”.`;
+    const message = types.includes(type)
+      ? `dataos ${verb} does not work on a ${type}.`
+      : `DataOS has no type “${type}”.`;
     const hint = `Use -t with one of ${(near.length > 0 ? near : types).join(", ")}.`;
     // Another type means another resource, so a guess is offered only for a misspelt type.
     const [guess = "TYPE"] = types.includes(type) ? [] : nearest(type, only ?? types);
-    return withFixes([{ type: guess }], refuse("bad-argument", says, hint));
+    return withFixes([{ type: guess }], refuse("bad-argument", message, hint));
   }
   if (name === "" && isNameOptional !== true)
     return refuse(

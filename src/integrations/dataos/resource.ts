@@ -8,13 +8,13 @@ import { oneLine } from "../../core/text/one-line.ts";
 export const hidden = "(hidden)";
 
 /** The tag that identifies an `apply` later, if its response was lost. */
-export const markOf = (key: string): string => `countersign:${key}`;
-const isMark = (tag: Json): boolean => typeof tag === "string" && tag.startsWith(markOf("r-"));
+export const requestMark = (key: string): string => `countersign:${key}`;
+const isMark = (tag: Json): boolean => typeof tag === "string" && tag.startsWith(requestMark("r-"));
 
 const ofServer = ["status", "uid", "created", "updated", "generation", "stamp", "workspace"];
 
 /** Returns the resource as a manifest has it, without the server's fields. */
-export function definitionOf(resource: JsonObject): JsonObject {
+export function resourceDefinition(resource: JsonObject): JsonObject {
   const tags = listAt(resource, "tags").filter((tag) => !isMark(tag));
   const kept = Object.entries(resource).filter(([key]) => key !== "tags" && !ofServer.includes(key));
   return { ...Object.fromEntries(kept), ...(tags.length === 0 ? {} : { tags }) };
@@ -23,11 +23,11 @@ export function definitionOf(resource: JsonObject): JsonObject {
 /** Changes when the resource is edited or made again. It is shown, so no secret value enters it. */
 export function fingerprintOf(resource: JsonObject): string {
   const { uid = null, generation = null, tags = null } = resource;
-  return shortDigest(digestOf([uid, generation, tags, withoutSecrets(definitionOf(resource))]));
+  return shortDigest(digestOf([uid, generation, tags, withoutSecrets(resourceDefinition(resource))]));
 }
 
 /** Lists of this name hold the names of secrets, which approvers must see. */
-const isOfNames = (key: string): boolean => /^(dataos)?secrets$/i.test(key);
+const isNameList = (key: string): boolean => /^(dataos)?secrets$/i.test(key);
 
 export const looksSecret = (name: string): boolean =>
   /passw(or)?d|passphrase|pwd|secret|token|api_?-?key|private_?-?key|access_?-?key|credential|auth|dsn|connection_?-?string|database_?-?url/i.test(
@@ -50,7 +50,8 @@ export function withoutSecrets(resource: JsonObject): JsonObject {
 
 /** `within` is true below a secret-related key, where `data` and `files` hold secrets. */
 function hide(value: Json, key: string, place: "open" | "within" | "secret"): Json {
-  if (Array.isArray(value)) return (value as readonly Json[]).map((one) => hide(one, isOfNames(key) ? "" : key, place));
+  if (Array.isArray(value))
+    return (value as readonly Json[]).map((one) => hide(one, isNameList(key) ? "" : key, place));
   if (!isJsonObject(value)) {
     const isSecret = place === "secret" || (looksSecret(key) && typeof value !== "boolean");
     return isSecret ? hidden : typeof value === "string" ? withoutShapes(value) : value;
@@ -65,29 +66,34 @@ function hide(value: Json, key: string, place: "open" | "within" | "secret"): Js
 }
 
 /** Every value by its path, such as `workflow.dag[0].name`. */
-export function leavesOf(value: Json, path = ""): readonly (readonly [string, Json])[] {
+export function listLeaves(value: Json, path = ""): readonly (readonly [string, Json])[] {
   const step = (key: string) => (/^[\w-]+$/.test(key) ? `${path && "."}${key}` : `[${JSON.stringify(key)}]`);
   const parts = isJsonObject(value)
     ? Object.entries(value).map(([key, one]) => [step(key), one] as const)
     : listAt(value).map((one, index) => [`[${index}]`, one] as const);
-  return parts.length === 0 ? [[path, value]] : parts.flatMap(([next, one]) => leavesOf(one, `${path}${next}`));
+  return parts.length === 0 ? [[path, value]] : parts.flatMap(([next, one]) => listLeaves(one, `${path}${next}`));
 }
 
 /** Returns the paths of masked secrets. Written back, the mask would replace the secret. */
 export function maskedPaths(definition: JsonObject): readonly string[] {
-  const secret = new Set(leavesOf(withoutSecrets(definition)).flatMap(([path, one]) => (one === hidden ? [path] : [])));
+  const secret = new Set(
+    listLeaves(withoutSecrets(definition)).flatMap(([path, one]) => (one === hidden ? [path] : [])),
+  );
   const isMasked = (path: string, text: string) =>
     /\[redacted[\]:]/.test(text) || (secret.has(path) && /^(\*+|\W*(hidden|redacted|sanitized)\W*)$/i.test(text));
-  return leavesOf(definition).flatMap(([path, one]) => (typeof one === "string" && isMasked(path, one) ? [path] : []));
+  return listLeaves(definition).flatMap(([path, one]) =>
+    typeof one === "string" && isMasked(path, one) ? [path] : [],
+  );
 }
 
 /** Reads a DataOS value for use in a table or sentence: redacted, on one line and shortened. */
-export const wordAt = (value: Json, ...path: readonly string[]): string => oneLine(redact(textAt(value, ...path)), 120);
+export const displayValueAt = (value: Json, ...path: readonly string[]): string =>
+  oneLine(redact(textAt(value, ...path)), 120);
 
-export const statusOf = (resource: Json): string =>
-  wordAt(resource, "status", "aggregateStatus") || wordAt(resource, "status");
+export const resourceStatus = (resource: Json): string =>
+  displayValueAt(resource, "status", "aggregateStatus") || displayValueAt(resource, "status");
 
-export const runtimeOf = (resource: Json): string => wordAt(resource, "status", "runtimeState", "status");
+export const runtimeStatus = (resource: Json): string => displayValueAt(resource, "status", "runtimeState", "status");
 
 /** The path of a cluster's replicas, by its engine; null where it has none. */
 export function replicasPath(cluster: Json): readonly string[] | null {

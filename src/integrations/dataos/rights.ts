@@ -1,9 +1,9 @@
 // Sets and checks the owner and run-as user in a DataOS manifest, since DataOS sees only the bot's API key.
 import { at, isJsonObject, type Json, type JsonObject, listAt, textAt } from "../../core/json/json.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
-import { leavesOf, withValue } from "./resource.ts";
+import { listLeaves, withValue } from "./resource.ts";
 
-export interface Acting {
+export interface ActorContext {
   /** The person's DataOS user; null where the bot does not know it. */
   readonly user: string | null;
   /** The users that anybody may name. */
@@ -12,10 +12,10 @@ export interface Acting {
 }
 
 /** The bot's key may act as anybody, so a manifest names only the person, or a user that the admin has listed. */
-export function foreignUsers(resource: JsonObject, { user, runAsUsers, live }: Acting): readonly string[] {
+export function foreignUsers(resource: JsonObject, { user, runAsUsers, live }: ActorContext): readonly string[] {
   const allowed = [...(user === null ? [] : [user]), ...runAsUsers];
   const choice = allowed.length === 0 ? "leave it out" : `name ${allowed.join(" or ")}`;
-  return leavesOf(resource).flatMap(([path, value]) => {
+  return listLeaves(resource).flatMap(([path, value]) => {
     const isUser = /(^|\.)runAsUser$/i.test(path) || (path === "owner" && value !== live?.owner);
     return isUser && !allowed.includes(String(value)) ? [`${path}: you may not act as “${value}”; ${choice}`] : [];
   });
@@ -24,7 +24,7 @@ export function foreignUsers(resource: JsonObject, { user, runAsUsers, live }: A
 /**
  * Keeps the current owner, or else sets the person. Anything that runs does so as the person, unless it names a user.
  */
-export function asPerson(resource: JsonObject, { user, live }: Acting): JsonObject {
+export function asPerson(resource: JsonObject, { user, live }: ActorContext): JsonObject {
   const owner = textAt(live, "owner") || user;
   const owned = { ...resource, ...(resource.owner === undefined && owner !== null && { owner }) };
   if (user === null) return owned;
@@ -38,7 +38,7 @@ export function asPerson(resource: JsonObject, { user, live }: Acting): JsonObje
 
 /** Refuses grants and access policies: they would bypass the rules, limits and expiry of `grant`. */
 export function checkGrantsNoAccess(resource: JsonObject): Refusal | null {
-  const gives = leavesOf(resource).some(
+  const gives = listLeaves(resource).some(
     ([path, value]) =>
       /(^|\.)(grant\.(policy_use_case_id|subjects)|policy\.access)\b/i.test(path) ||
       (path === "type" && value === "grant"),

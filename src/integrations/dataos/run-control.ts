@@ -4,10 +4,10 @@ import type { Effect } from "../../core/ports/effects.ts";
 import type { EffectChange } from "../../core/records/plan.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import type { JsonApi } from "../https/json.ts";
-import { findResource, pathOf, type Runtime, readRuntime, send } from "./poros.ts";
+import { findResource, type Runtime, readRuntime, resourcePath, send } from "./poros.ts";
 import { formatRefPhrase, type Ref } from "./ref.ts";
 import { fingerprintOf } from "./resource.ts";
-import { isUnderWay, runEnd, runOf, waiting, watchByPolling } from "./watch.ts";
+import { isUnderWay, runEnd, runIdentity, waitingResult, watchByPolling } from "./watch.ts";
 
 export type RunAction = "run" | "pause" | "resume" | "stop";
 
@@ -15,7 +15,7 @@ export const isPaused = ({ status }: Runtime): boolean => status === "paused" ||
 
 /** A run that ended by itself was not paused or stopped. */
 const ends: Readonly<Record<RunAction, (now: Runtime, earlier: string) => boolean>> = {
-  run: (now, earlier) => ![earlier, ""].includes(runOf(now)),
+  run: (now, earlier) => ![earlier, ""].includes(runIdentity(now)),
   pause: isPaused,
   resume: (now) => isUnderWay(now) || /^(succeeded|failed|next:)/.test(now.status),
   stop: ({ status }) => status === "stopped",
@@ -26,8 +26,11 @@ const isSteer = (effect: string): effect is RunAction => Object.hasOwn(ends, eff
 /**
  * Returns the part of a runtime that is approved. A running workflow gains pods, so only its start time identifies it.
  */
-export function stateOf(steer: RunAction, now: Runtime): Readonly<Record<"runtime" | "last run", string>> {
-  return { runtime: isUnderWay(now) ? "running" : now.status, "last run": steer === "run" ? runOf(now) : now.started };
+export function approvedState(steer: RunAction, now: Runtime): Readonly<Record<"runtime" | "last run", string>> {
+  return {
+    runtime: isUnderWay(now) ? "running" : now.status,
+    "last run": steer === "run" ? runIdentity(now) : now.started,
+  };
 }
 
 export function runControlEffect(api: JsonApi, ref: Ref, { effect: steer, before }: EffectChange): Effect | null {
@@ -35,29 +38,31 @@ export function runControlEffect(api: JsonApi, ref: Ref, { effect: steer, before
   const earlier = textAt(before, "last run");
   const see = async () => {
     const now = await readRuntime(api, ref);
-    if (isRefusal(now)) return waiting(now.message);
-    const says = `The runtime of the ${formatRefPhrase(ref)} is ${now.status || "unknown"}.`;
-    if (ends[steer](now, earlier)) return { kind: "reached", says } as const;
+    if (isRefusal(now)) return waitingResult(now.message);
+    const message = `The runtime of the ${formatRefPhrase(ref)} is ${now.status || "unknown"}.`;
+    if (ends[steer](now, earlier)) return { kind: "reached", message } as const;
     const isOver = steer !== "resume" && ["succeeded", "failed"].includes(now.status);
-    return isOver && now.status !== textAt(before, "runtime") ? ({ kind: "aborted", says } as const) : waiting(says);
+    return isOver && now.status !== textAt(before, "runtime")
+      ? ({ kind: "aborted", message } as const)
+      : waitingResult(message);
   };
   return {
     // A second call could start a second run, or hit the next one.
-    again: "never",
-    async look() {
+    retry: "never",
+    async readState() {
       const [live, now] = await Promise.all([findResource(api, ref), readRuntime(api, ref)]);
       if (isRefusal(live)) return live;
       if (isRefusal(now)) return now;
       if (live === null) return "other";
       if (ends[steer](now, earlier)) return "done";
-      const { runtime, "last run": run } = stateOf(steer, now);
+      const { runtime, "last run": run } = approvedState(steer, now);
       const isSame = runtime === textAt(before, "runtime") && run === earlier;
       return isSame && fingerprintOf(live) === textAt(before, "fingerprint") ? "undone" : "other";
     },
     send: (deadlineMs) =>
       send(api, {
         method: "PUT",
-        path: `${pathOf(ref)}/runtime/${steer === "run" ? "re-run" : steer}`,
+        path: `${resourcePath(ref)}/runtime/${steer === "run" ? "re-run" : steer}`,
         signal: AbortSignal.timeout(deadlineMs),
       }),
     follow: watchByPolling(steer === "run" ? runEnd(api, ref, earlier) : see),

@@ -2,7 +2,7 @@
 // Source: dataos.info, docs/resources/grant and docs/resources/manifest_attributes. The paths are those of the Poros
 // and Heimdall REST interfaces as its documentation and Python SDK show them (docs/use/temporary-access.md).
 import { createHash } from "node:crypto";
-import { type UseCase, useCaseIdIn, useCaseName } from "../../core/config/access-targets.ts";
+import { parseUseCaseId, type UseCase, useCaseName } from "../../core/config/access-targets.ts";
 import { at, type Json, listAt, textAt } from "../../core/json/json.ts";
 import type { Person } from "../../core/person.ts";
 import type { Member, Membership, MembershipOutcome, OpenedTarget } from "../../core/ports/access-targets.ts";
@@ -85,15 +85,15 @@ async function observe(api: JsonApi, member: Member, role: string): Promise<Memb
   const isInForce = read !== null && at(read, "grant", "approve") === true && textAt(read, "status") !== "deleted";
   if (!isInForce) return { isMember: false, otherwise: "" };
   // An edited grant is still in force but is not what was approved, so it counts as neither revoked nor granted.
-  return isOf(read, member, role)
+  return isMatchingGrant(read, member, role)
     ? { isMember: true, otherwise: "" }
-    : api.says(`the grant ${name} is about something else than was given`);
+    : api.message(`the grant ${name} is about something else than was given`);
 }
 
-function isOf(resource: Json, member: Member, role: string): boolean {
+function isMatchingGrant(resource: Json, member: Member, role: string): boolean {
   const subjects = listAt(resource, "grant", "subjects");
   const isTheirs = subjects.length === 1 && subjects[0] === `users:id:${member.id}`;
-  return isTheirs && textAt(resource, "grant", "policy_use_case_id") === useCaseIdIn(role);
+  return isTheirs && textAt(resource, "grant", "policy_use_case_id") === parseUseCaseId(role);
 }
 
 export async function findUser(
@@ -106,6 +106,6 @@ export async function findUser(
   if (isRefusal(id)) return id;
   const user = await api.read(`/heimdall/api/v1/users/${encodeURIComponent(id)}`);
   if (isRefusal(user)) return user;
-  if (user === null || textAt(user, "id") !== id) return api.says(`it has no user ${id}`);
+  if (user === null || textAt(user, "id") !== id) return api.message(`it has no user ${id}`);
   return { id, name: textAt(user, "name") || id };
 }

@@ -10,11 +10,16 @@ import { counted } from "../../core/text/plural.ts";
 import type { JsonApi } from "../https/json.ts";
 import { findResource, type Runtime, readRuntime } from "./poros.ts";
 import { formatRefPhrase, type Ref, refFlags } from "./ref.ts";
-import { runtimeOf, statusOf } from "./resource.ts";
+import { resourceStatus, runtimeStatus } from "./resource.ts";
 
 export type PollResult = GoalOutcome | ({ readonly kind: "waiting" } & Progress);
 
-export const waiting = (says: string, done = 0, total = 1): PollResult => ({ kind: "waiting", says, done, total });
+export const waitingResult = (message: string, done = 0, total = 1): PollResult => ({
+  kind: "waiting",
+  message,
+  done,
+  total,
+});
 
 /** The first poll is early, because most changes show at once. Later polls follow dataos-ctl's refresh rate. */
 const intervalMs = { firstMs: 100, maxMs: 5_000 };
@@ -25,35 +30,42 @@ export function watchByPolling(see: () => Promise<PollResult>): NonNullable<Effe
     const outcome = await poll<GoalOutcome>({ clock, signal, intervalMs }, async () => {
       const seen = await see();
       if (seen.kind !== "waiting") return seen;
-      if (seen.says !== last) progress({ done: seen.done, total: seen.total, says: seen.says });
-      last = seen.says;
+      if (seen.message !== last) progress({ done: seen.done, total: seen.total, message: seen.message });
+      last = seen.message;
       return null;
     });
-    return outcome ?? { kind: "aborted", says: last };
+    return outcome ?? { kind: "aborted", message: last };
   };
 }
 
-interface Settling {
+interface SettleTarget {
   readonly isDone: (live: JsonObject | null) => boolean;
   /** For a cluster: the number of replicas that must run. */
   readonly replicas?: number | undefined;
   readonly next: (() => Promise<PollResult>) | null;
 }
 
-export async function settled(api: JsonApi, ref: Ref, { isDone, replicas, next }: Settling): Promise<PollResult> {
+export async function pollSettled(
+  api: JsonApi,
+  ref: Ref,
+  { isDone, replicas, next }: SettleTarget,
+): Promise<PollResult> {
   const live = await findResource(api, ref);
-  if (isRefusal(live)) return waiting(live.message);
+  if (isRefusal(live)) return waitingResult(live.message);
   const what = `The ${formatRefPhrase(ref)}`;
-  if (!isDone(live)) return waiting(`${what} is ${live === null ? "not there" : "not as it was approved"}.`);
-  const status = statusOf(live);
+  if (!isDone(live)) return waitingResult(`${what} is ${live === null ? "not there" : "not as it was approved"}.`);
+  const status = resourceStatus(live);
   if (status === "error")
-    return { kind: "failed", says: `${what} has the status error. Details: \`/ops dataos details ${refFlags(ref)}\`` };
-  if (status !== "active") return waiting(`${what} has the status ${status || "unknown"}.`);
+    return {
+      kind: "failed",
+      message: `${what} has the status error. Details: \`/ops dataos details ${refFlags(ref)}\``,
+    };
+  if (status !== "active") return waitingResult(`${what} has the status ${status || "unknown"}.`);
   if (next !== null) return next();
-  if (replicas === undefined) return { kind: "reached", says: `${what} is active, as it was approved.` };
-  const runtime = runtimeOf(live);
-  if (runtime === `running:${replicas}`) return { kind: "reached", says: `${what} runs ${replicasText(replicas)}.` };
-  return waiting(`${what} is set to ${replicasText(replicas)}, and its runtime is ${runtime || "unknown"}.`);
+  if (replicas === undefined) return { kind: "reached", message: `${what} is active, as it was approved.` };
+  const runtime = runtimeStatus(live);
+  if (runtime === `running:${replicas}`) return { kind: "reached", message: `${what} runs ${replicasText(replicas)}.` };
+  return waitingResult(`${what} is set to ${replicasText(replicas)}, and its runtime is ${runtime || "unknown"}.`);
 }
 
 export const replicasText = (count: number): string => counted(count, "replica");
@@ -61,7 +73,7 @@ export const replicasText = (count: number): string => counted(count, "replica")
 export const isUnderWay = ({ status }: Runtime): boolean => /^(running|inprogress|pending)/.test(status);
 
 /** Identifies a run by its start time, or else by its pods. Returns "" before the first run. */
-export function runOf({ started, nodes }: Runtime): string {
+export function runIdentity({ started, nodes }: Runtime): string {
   const pods = nodes.map(({ pod }) => pod).sort();
   return started || (pods.length === 0 ? "" : shortDigest(digestOf(pods)));
 }
@@ -71,29 +83,29 @@ export function runEnd(api: JsonApi, ref: Ref, earlier: string): () => Promise<P
   let ownStart = "";
   return async () => {
     const runtime = await readRuntime(api, ref);
-    if (isRefusal(runtime)) return waiting(runtime.message);
-    if ([earlier, ""].includes(runOf(runtime))) return waiting(`No new run of ${ref.name} has started.`);
+    if (isRefusal(runtime)) return waitingResult(runtime.message);
+    if ([earlier, ""].includes(runIdentity(runtime))) return waitingResult(`No new run of ${ref.name} has started.`);
     // DataOS shows only the last run, and a later run's success does not count for this one.
     ownStart ||= runtime.started;
     if ([ownStart, ""].includes(runtime.started)) return runStatus(ref, runtime);
-    const says = `Another run of ${ref.name} started before the end of this one was seen.`;
-    return { kind: "aborted", says: `${says} Details: \`/ops dataos runtime ${refFlags(ref)}\`` };
+    const message = `Another run of ${ref.name} started before the end of this one was seen.`;
+    return { kind: "aborted", message: `${message} Details: \`/ops dataos runtime ${refFlags(ref)}\`` };
   };
 }
 
 function runStatus(ref: Ref, { status, nodes }: Runtime): PollResult {
   const run = `The run of ${ref.name}`;
-  if (status === "succeeded") return { kind: "reached", says: `${run} succeeded.` };
-  if (status === "stopped") return { kind: "failed", says: `${run} was stopped.` };
+  if (status === "succeeded") return { kind: "reached", message: `${run} succeeded.` };
+  if (status === "stopped") return { kind: "failed", message: `${run} was stopped.` };
   if (status === "failed" || status === "error") {
     const node = nodes.find(({ phase }) => phase === "failed" || phase === "error");
     return {
       kind: "failed",
-      says: `${run} failed${node ? ` in the job ${node.job}` : ""}. Its log: \`/ops dataos log ${refFlags(ref)}\``,
+      message: `${run} failed${node ? ` in the job ${node.job}` : ""}. Its log: \`/ops dataos log ${refFlags(ref)}\``,
     };
   }
   const done = nodes.filter(({ phase }) => phase === "succeeded").length;
-  return waiting(
+  return waitingResult(
     `${run} is ${status || "unknown"}: ${done} of ${nodes.length} nodes succeeded.`,
     done,
     Math.max(nodes.length, 1),

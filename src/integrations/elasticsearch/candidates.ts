@@ -57,14 +57,14 @@ export function candidateFilters(
 ): readonly JsonObject[] {
   // A keyword above its `ignore_above` is not in the index.
   const unindexed = { bool: { must_not: fields.all.filter((one) => !levels.includes(one)).map(exists) } };
-  const words = wordsIn(text);
+  const words = splitWords(text);
   const byText = hasPatterns
     ? { bool: { filter: words.map((word) => anyOf(partFilters(word, fields))) } }
-    : matching(fields.all, text.toWellFormed(), "phrase");
+    : matchQuery(fields.all, text.toWellFormed(), "phrase");
   const byLevel = (wanted: LogLevel): JsonObject => {
     const inText = anyOf([...levelFilters(wanted, fields, hasPatterns), unindexed]);
     const among = (values: readonly string[]) =>
-      levels.length === 0 ? [] : values.map((one) => matching(levels, one));
+      levels.length === 0 ? [] : values.map((value) => matchQuery(levels, value));
     const lower = lowerLevelValues(wanted).filter((one) => /^(info|debug|warn)$/i.test(one));
     return anyOf([...among(levelValues(wanted)), { bool: { filter: [inText], must_not: among(lower) } }]);
   };
@@ -72,14 +72,14 @@ export function candidateFilters(
 }
 
 /** Returns the longest pieces that an analyzer does not split. In scripts without spaces, each letter is a piece. */
-function wordsIn(text: string): readonly string[] {
+function splitWords(text: string): readonly string[] {
   const words = text.match(/[\p{Script=Latin}\p{Script=Cyrillic}\p{Script=Greek}0-9]+|\p{L}/gu) ?? [];
   const longest = [...new Set(words)].toSorted((a, b) => b.length - a.length);
   return longest.slice(0, maxWords).map((word) => word.slice(0, maxWordLength));
 }
 
 /** `lenient` skips a field that can't hold the value, such as a number field. */
-const matching = (fields: readonly string[], query: string, type = "best_fields"): JsonObject =>
+const matchQuery = (fields: readonly string[], query: string, type = "best_fields"): JsonObject =>
   fields.length === 0 ? { match_none: {} } : { multi_match: { fields, query, type, lenient: true } };
 
 function onString({ strings }: SearchedFields, field: string, kind: "wildcard" | "regexp", value: string) {
@@ -100,7 +100,7 @@ function partFilters(word: string, fields: SearchedFields): readonly JsonObject[
   const isNamedSo = (field: string) => !texts.includes(field) && field.toLowerCase().includes(word.toLowerCase());
   return [
     ...all.flatMap((field) => onString(fields, field, kind, value)),
-    matching(others, word),
+    matchQuery(others, word),
     ...all.filter(isNamedSo).map(exists),
   ];
 }
@@ -115,5 +115,5 @@ function levelFilters(level: LogLevel, fields: SearchedFields, hasPatterns: bool
   const byPattern = hasPatterns ? fields.texts.flatMap((field) => onString(fields, field, "regexp", value)) : [];
   // The text of a JSON line is all its keys and values.
   const byKey = fields.all.filter((field) => field.split(".").some((key) => words.includes(key.toLowerCase())));
-  return [matching(fields.all, words.join(" ")), ...byKey.map(exists), ...byPattern];
+  return [matchQuery(fields.all, words.join(" ")), ...byKey.map(exists), ...byPattern];
 }

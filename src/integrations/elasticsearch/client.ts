@@ -8,7 +8,7 @@ import type { JsonApi } from "../https/json.ts";
 import type { CountedGroup } from "../system/log-system.ts";
 import { baseField, lineReader, placeFields, type StoredLine } from "./document.ts";
 import { type Layout, noIndex } from "./layouts.ts";
-import { exactPlace, queryOf, type Scope } from "./query.ts";
+import { buildQuery, exactPlace, type Scope } from "./query.ts";
 
 export type Answer<Of> = LogSearchResult<readonly Of[]> | Refusal;
 
@@ -40,10 +40,10 @@ export function forbidsPatterns(answer: LogSearchResult<unknown> | Refusal): boo
   );
 }
 
-export function clientOf(api: JsonApi, layout: Layout, textFields: readonly string[]): Client {
+export function createClient(api: JsonApi, layout: Layout, textFields: readonly string[]): Client {
   const { pattern, time } = layout;
   const ask = async ({ scope, filters }: Search, more: JsonObject): Promise<Json | Refusal> => {
-    const body = { timeout, track_total_hits: false, query: queryOf(scope, layout, filters), ...more };
+    const body = { timeout, track_total_hits: false, query: buildQuery(scope, layout, filters), ...more };
     // With one `preference`, all pages of a search come from the same copies, so lines of the same time keep their order.
     const query = { ignore_unavailable: "true", preference: `from-${scope.fromMs}` };
     const answer = await api.send({ method: "POST", isRead: true, path: `/${pattern}/_search`, query, body });
@@ -59,7 +59,9 @@ export function clientOf(api: JsonApi, layout: Layout, textFields: readonly stri
     async lines(search, page) {
       const sort = [{ [time]: { order: "desc", unmapped_type: "date", numeric_type: "date" } }];
       const answer = await ask(search, { ...page, sort, fields, _source: true });
-      return isRefusal(answer) ? answer : { found: await linesIn(answer), warnings: warningsIn(answer, api.system) };
+      return isRefusal(answer)
+        ? answer
+        : { found: await linesIn(answer), warnings: responseWarnings(answer, api.system) };
     },
     async perMinute(search) {
       const minutes = { date_histogram: { field: time, fixed_interval: "1m" } };
@@ -80,7 +82,7 @@ export function clientOf(api: JsonApi, layout: Layout, textFields: readonly stri
       const short = `The count may be too low: an index of ${api.system} has no keyword field for the namespace, pod or cluster.`;
       return {
         found: [{ origins: await linesIn(answer), counts }],
-        warnings: [...warningsIn(answer, api.system), ...(isShort ? [short] : [])],
+        warnings: [...responseWarnings(answer, api.system), ...(isShort ? [short] : [])],
       };
     },
     async podNames(scope, pods) {
@@ -90,7 +92,7 @@ export function clientOf(api: JsonApi, layout: Layout, textFields: readonly stri
           unlisted: { filter: { bool: { must_not: [{ exists: { field } }] } } },
         };
         const answer = await ask({ scope: { ...scope, pods: null }, filters: [] }, { size: 0, aggs });
-        if (isRefusal(answer) || warningsIn(answer, api.system).length > 0) continue;
+        if (isRefusal(answer) || responseWarnings(answer, api.system).length > 0) continue;
         const names = listAt(answer, "aggregations", "pods", "buckets").map((one) => textAt(one, "key"));
         if (names.length < maxPods && numberAt(answer, 1, "aggregations", "unlisted", "doc_count") === 0) return names;
       }
@@ -101,12 +103,12 @@ export function clientOf(api: JsonApi, layout: Layout, textFields: readonly stri
 }
 
 /** Elasticsearch returns partial results after a timeout, or when shards are unavailable. */
-function warningsIn(answer: Json, title: string): readonly string[] {
+function responseWarnings(answer: Json, title: string): readonly string[] {
   const total = numberAt(answer, 0, "_shards", "total");
   // A shard that is on no node is not counted as failed.
   const failed = total - numberAt(answer, total - numberAt(answer, 0, "_shards", "failed"), "_shards", "successful");
   const reasons = listAt(answer, "_shards", "failures").map((one) => textAt(one, "reason", "reason"));
-  const why = reasons.find((one) => one.includes("allow_expensive_queries")) ?? reasons[0] ?? "";
+  const why = reasons.find((reason) => reason.includes("allow_expensive_queries")) ?? reasons[0] ?? "";
   return [
     ...(at(answer, "timed_out") === true ? [`${title} ran out of time, so lines may be missing.`] : []),
     ...(failed > 0

@@ -1,7 +1,7 @@
 // Turns a document back into the line that its program wrote, and checks whether that line contains a text.
 import { at, isJsonObject, type Json, type JsonObject, listAt, mapAt, textAt } from "../../core/json/json.ts";
 import type { LogLine } from "../../core/ports/log-search.ts";
-import { type Origin, originOf } from "../system/log-origin.ts";
+import { type Origin, readOrigin } from "../system/log-origin.ts";
 import { literalPattern } from "../system/log-search.ts";
 import type { Layout } from "./layouts.ts";
 
@@ -44,7 +44,7 @@ function without(object: JsonObject, fields: readonly string[], above = ""): Jso
   const entries = Object.entries(object).flatMap(([key, value]): (readonly [string, Json])[] => {
     const path = `${above}${key}`;
     if (isAmong(path, fields)) return [];
-    if (!isJsonObject(value) || !fields.some((one) => isBelow(one, path))) return [[key, value]];
+    if (!isJsonObject(value) || !fields.some((field) => isBelow(field, path))) return [[key, value]];
     const rest = without(value, fields, `${path}.`);
     return Object.keys(rest).length === 0 ? [] : [[key, rest]];
   });
@@ -52,10 +52,10 @@ function without(object: JsonObject, fields: readonly string[], above = ""): Jso
 }
 
 /** Lists each value that is not an object, with its field. */
-export function leavesOf(value: Json, path = ""): readonly (readonly [string, Json])[] {
-  if (Array.isArray(value)) return (value as readonly Json[]).flatMap((one) => leavesOf(one, path));
+export function listLeaves(value: Json, path = ""): readonly (readonly [string, Json])[] {
+  if (Array.isArray(value)) return (value as readonly Json[]).flatMap((one) => listLeaves(one, path));
   if (!isJsonObject(value)) return [[path, value]];
-  return Object.entries(value).flatMap(([key, inner]) => leavesOf(inner, path === "" ? key : `${path}.${key}`));
+  return Object.entries(value).flatMap(([key, inner]) => listLeaves(inner, path === "" ? key : `${path}.${key}`));
 }
 
 /** The fields that a hit must come with. */
@@ -68,20 +68,20 @@ export const baseField = (field: string): string => field.replace(/\.keyword$/, 
 /** Returns the reader of a layout's hits. */
 export function lineReader(layout: Layout, textFields: readonly string[]): (hit: Json) => StoredLine {
   const ofShipper = shipperFields(layout).filter((field) => !textFields.some((one) => isAmong(one, [field])));
-  return (hit) => lineOf(hit, without(mapAt(hit, "_source"), ofShipper), layout, textFields);
+  return (hit) => toStoredLine(hit, without(mapAt(hit, "_source"), ofShipper), layout, textFields);
 }
 
-function lineOf(hit: Json, own: JsonObject, layout: Layout, textFields: readonly string[]): StoredLine {
+function toStoredLine(hit: Json, own: JsonObject, layout: Layout, textFields: readonly string[]): StoredLine {
   const values = (field: string) => listAt(hit, "fields", baseField(field)).map(String);
   // A line that names two namespaces belongs to neither.
   const whole = (field: string): string =>
     [...new Set([field, ...(field === layout.namespace ? layout.otherNamespaces : [])].flatMap(values))].join();
-  const leaves = leavesOf(own);
+  const leaves = listLeaves(own);
   const [field, text] =
     textFields.flatMap((name) => leaves.filter(([path, value]) => path === name && typeof value === "string"))[0] ?? [];
   const isEmpty = Object.keys(own).length === 0;
   return {
-    ...originOf(whole, layout),
+    ...readOrigin(whole, layout),
     id: `${textAt(hit, "_index")}/${textAt(hit, "_id")}`,
     atMs: Math.floor(Number(at(hit, "fields", layout.time, 0))),
     pod: whole(layout.pod),
@@ -95,7 +95,7 @@ function lineOf(hit: Json, own: JsonObject, layout: Layout, textFields: readonly
 }
 
 /** Returns a function that gives a line in a form that shows `typed`, or null if the line does not have it. */
-export function grepFor(typed: string): (line: StoredLine) => StoredLine | null {
+export function lineMatcher(typed: string): (line: StoredLine) => StoredLine | null {
   const text = typed.trim();
   const patternOf = (one: string) => new RegExp(literalPattern(one), "iu");
   // The blanks between the keys of a JSON line are not kept.

@@ -22,7 +22,7 @@ export const usualTimes = ["@timestamp", "timestamp"];
 /** Container runtimes and many programs write this field in addition, so it counts only in an index without the others. */
 export const lastTime = "time";
 
-export interface Asked {
+export interface LayoutQuery {
   readonly title: string;
   readonly pattern: string;
   readonly named: NamedFields;
@@ -30,8 +30,11 @@ export interface Asked {
 }
 
 /** `capabilities` is the answer of `_field_caps` with `include_unmapped`. */
-export function layoutsIn(capabilities: Json, asked: Asked): LogSearchResult<readonly Layout[]> | Refusal {
-  const { title, pattern, named } = asked;
+export function detectLayouts(
+  capabilities: Json,
+  layoutQuery: LayoutQuery,
+): LogSearchResult<readonly Layout[]> | Refusal {
+  const { title, pattern, named } = layoutQuery;
   const all = listAt(capabilities, "indices").map(String);
   if (all.length === 0) return noIndex(title, pattern);
   const types = typesByIndex(capabilities, all);
@@ -42,7 +45,7 @@ export function layoutsIn(capabilities: Json, asked: Asked): LogSearchResult<rea
   // An index that has none of the fields has no line yet.
   const each = [...types]
     .filter(([, fields]) => fields.size > 0)
-    .map(([index, fields]) => ({ index, layouts: layoutsOfIndex(fields, asked) }));
+    .map(([index, fields]) => ({ index, layouts: layoutsOfIndex(fields, layoutQuery) }));
   const unfit = each.flatMap(({ layouts }) => (isRefusal(layouts) ? [layouts] : []));
   const fit = each.flatMap(({ index, layouts }) =>
     isRefusal(layouts) ? [] : layouts.map((layout) => ({ index, layout })),
@@ -54,7 +57,7 @@ export function layoutsIn(capabilities: Json, asked: Asked): LogSearchResult<rea
   // An index that lacks only the time is the nearest to being searched.
   const nearest = unfit.find(({ hint }) => hint.includes("timeField")) ?? unfit[0];
   if (found.length === 0) return nearest ?? noIndex(title, pattern);
-  return { found, warnings: [...Map.groupBy(unfit, ({ message }) => message).values()].map(unsearched) };
+  return { found, warnings: [...Map.groupBy(unfit, ({ message }) => message).values()].map(unsearchedWarning) };
 }
 
 /** Index → field → type. */
@@ -70,7 +73,7 @@ function typesByIndex(capabilities: Json, all: readonly string[]): ReadonlyMap<s
   return types;
 }
 
-function layoutsOfIndex(types: ReadonlyMap<string, string>, { title, named, timeField }: Asked) {
+function layoutsOfIndex(types: ReadonlyMap<string, string>, { title, named, timeField }: LayoutQuery) {
   // A line without the level field has its level in its text.
   const { level: _level, ...place } = named;
   const layouts = layoutsAmong(title, { known: new Set(types.keys()), are: "keys" }, place);
@@ -92,7 +95,7 @@ function layoutsOfIndex(types: ReadonlyMap<string, string>, { title, named, time
 }
 
 /** Names no index, because an index may be named after another team's namespace. */
-function unsearched(same: readonly Refusal[]): string {
+function unsearchedWarning(same: readonly Refusal[]): string {
   const { message = "", hint = "" } = same[0] ?? {};
   const why = message.replace(/ in its logs\.$/, " there.");
   const indexes = same.length === 1 ? "1 index was" : `${same.length} indexes were`;

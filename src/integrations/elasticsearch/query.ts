@@ -52,7 +52,7 @@ function podCondition(field: string, pods: string | readonly string[]): Conditio
   return { exact, inText: exact };
 }
 
-function conditionsOf({ namespace, pods, cluster }: Scope, layout: Layout): readonly Condition[] {
+function scopeConditions({ namespace, pods, cluster }: Scope, layout: Layout): readonly Condition[] {
   return [
     ...(namespace === null ? [] : [oneOf(layout.namespace, [namespace])]),
     ...(cluster === null ? [] : [oneOf(cluster.label, cluster.values)]),
@@ -60,19 +60,19 @@ function conditionsOf({ namespace, pods, cluster }: Scope, layout: Layout): read
   ];
 }
 
-/** Matches those results of `queryOf` that certainly belong to the scope. Only these are counted by the server. */
+/** Matches those results of `buildQuery` that certainly belong to the scope. Only these are counted by the server. */
 export function exactPlace(scope: Scope, layout: Layout): JsonObject {
-  return { bool: { filter: conditionsOf(scope, layout).map(({ exact }) => exact) } };
+  return { bool: { filter: scopeConditions(scope, layout).map(({ exact }) => exact) } };
 }
 
 /** Everything is a filter, so `more` cannot widen the scope. */
-export function queryOf(scope: Scope, layout: Layout, more: readonly JsonObject[] = []): JsonObject {
+export function buildQuery(scope: Scope, layout: Layout, more: readonly JsonObject[] = []): JsonObject {
   const { time, indexes, namespace, earlier, earlierTimes } = layout;
   const filter: readonly JsonObject[] = [
     { range: { [time]: { gte: scope.fromMs, lt: scope.untilMs, format: "epoch_millis" } } },
     ...(indexes === null ? [] : [{ terms: { _index: indexes } }]),
     ...(earlier === null ? [] : [exists(namespace)]),
-    ...conditionsOf(scope, layout).map(({ exact, inText }) => anyOf([exact, inText])),
+    ...scopeConditions(scope, layout).map(({ exact, inText }) => anyOf([exact, inText])),
     ...more,
   ];
   return { bool: { filter, must_not: [...(earlier ?? []), ...earlierTimes].map(exists) } };

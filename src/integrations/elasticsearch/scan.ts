@@ -8,7 +8,7 @@ import { levelTest } from "../system/log-levels.ts";
 import type { CountedGroup } from "../system/log-system.ts";
 import { candidateFilters, searchedFields } from "./candidates.ts";
 import { type Answer, type Client, forbidsPatterns, type Search } from "./client.ts";
-import { grepFor, leavesOf, type StoredLine } from "./document.ts";
+import { lineMatcher, listLeaves, type StoredLine } from "./document.ts";
 import type { Layout } from "./layouts.ts";
 import type { Scope } from "./query.ts";
 
@@ -24,14 +24,14 @@ const maxReadMs = 30_000;
 /** The server's count replaces the bot's own if at least this share of its lines matched. */
 const minPrecision = 0.9;
 
-export interface Scanning {
+export interface ScanContext {
   readonly client: Client;
   readonly layout: Layout;
   readonly textFields: readonly string[];
-  readonly sought: LogSearchQuery;
+  readonly query: LogSearchQuery;
 }
 
-export interface Scanned extends LogSearchResult<readonly StoredLine[]> {
+export interface ScanResult extends LogSearchResult<readonly StoredLine[]> {
   /** The older lines that were not read; null if there are none. */
   readonly rest: { readonly search: Search; readonly isCountable: boolean } | null;
 }
@@ -41,41 +41,41 @@ interface Read extends LogSearchResult<readonly StoredLine[]> {
   readonly stoppedAtMs: number | null;
 }
 
-export async function scan(scanning: Scanning): Promise<Scanned | Refusal> {
-  const { client, sought } = scanning;
-  let scope: Scope = sought;
+export async function scan(context: ScanContext): Promise<ScanResult | Refusal> {
+  const { client, query } = context;
+  let scope: Scope = query;
   let newest = await readUpTo(client, { scope, filters: [] }, newestLines);
   const hasPatterns = !forbidsPatterns(newest);
-  if (!hasPatterns && sought.pods !== null) {
-    scope = { ...sought, pods: await client.podNames(sought, sought.pods) };
+  if (!hasPatterns && query.pods !== null) {
+    scope = { ...query, pods: await client.podNames(query, query.pods) };
     newest = await readUpTo(client, { scope, filters: [] }, newestLines);
   }
   if (isRefusal(newest)) return newest;
-  const found = matchesOf(sought, newest.found);
+  const found = matchingLines(query, newest.found);
   if (newest.stoppedAtMs === null) return { found, warnings: newest.warnings, rest: null };
-  const older = await scanOlder(scanning, { ...scope, untilMs: newest.stoppedAtMs + 1 }, newest.found, hasPatterns);
+  const older = await scanOlder(context, { ...scope, untilMs: newest.stoppedAtMs + 1 }, newest.found, hasPatterns);
   return { ...older, found: [...found, ...older.found], warnings: [...newest.warnings, ...older.warnings] };
 }
 
 async function scanOlder(
-  { client, layout, textFields, sought }: Scanning,
+  { client, layout, textFields, query }: ScanContext,
   scope: Scope,
   newest: readonly StoredLine[],
   hasPatterns: boolean,
-): Promise<Scanned> {
+): Promise<ScanResult> {
   const { title } = client;
   const before = `before ${formatTime(scope.untilMs)}`;
-  const unsearched = (why: string): Scanned => ({
+  const unsearched = (why: string): ScanResult => ({
     found: [],
     warnings: [`Lines ${before} were not searched. ${why}`],
     rest: { search: { scope, filters: [] }, isCountable: false },
   });
   const capabilities = await client.fields();
   if (isRefusal(capabilities)) return unsearched(capabilities.message);
-  const seen = newest.flatMap(({ own }) => leavesOf(own).map(([field]) => field));
+  const seen = newest.flatMap(({ own }) => listLeaves(own).map(([field]) => field));
   const fields = searchedFields(capabilities, layout, { textFields, seen });
   const attempt = async (withPatterns: boolean) => {
-    const search = { scope, filters: candidateFilters(sought, layout, fields, withPatterns) };
+    const search = { scope, filters: candidateFilters(query, layout, fields, withPatterns) };
     return { search, withPatterns, read: await readUpTo(client, search, candidateLines) };
   };
   const first = await attempt(hasPatterns);
@@ -89,7 +89,7 @@ async function scanOlder(
   if (isRefusal(read)) return unsearched(read.message);
   const known = new Set(newest.map(({ id }) => id));
   const fresh = read.found.filter(({ id }) => !known.has(id));
-  const found = matchesOf(sought, fresh);
+  const found = matchingLines(query, fresh);
   const isForbidden = !hasPatterns || forbidsPatterns(first.read);
   const why = isForbidden ? "has search.allow_expensive_queries off" : "did not finish the search for parts of words";
   const hasFilters = search.filters.length > 0;
@@ -111,13 +111,13 @@ async function scanOlder(
 const narrow = "To search all, name a workload or give a shorter --since.";
 const formatTime = (ms: number): string => `${new Date(ms).toISOString().slice(0, 19).replace("T", " ")} UTC`;
 
-function matchesOf({ text, level, pods }: LogSearchQuery, lines: readonly StoredLine[]): readonly StoredLine[] {
-  const [grep, isOfLevel] = [grepFor(text), level === null ? () => true : levelTest(level)];
+function matchingLines({ text, level, pods }: LogSearchQuery, lines: readonly StoredLine[]): readonly StoredLine[] {
+  const [grep, isOfLevel] = [lineMatcher(text), level === null ? () => true : levelTest(level)];
   // The server may not have been able to choose by pod.
   const pattern = new RegExp(`^(?:${pods ?? ".*"})$`);
   return lines
-    .filter((one) => pattern.test(one.pod) && isOfLevel(one.levels, one.text))
-    .flatMap((one) => grep(one) ?? []);
+    .filter((line) => pattern.test(line.pod) && isOfLevel(line.levels, line.text))
+    .flatMap((line) => grep(line) ?? []);
 }
 
 /** Reads page after page, and smaller pages where the lines are long. */
@@ -143,7 +143,10 @@ async function readUpTo(client: Client, search: Search, max: number): Promise<Re
 }
 
 /** Counts the lines that were read. The server counts the older ones, where it proved to find the right lines. */
-export async function countsOf(client: Client, { found, warnings, rest }: Scanned): Promise<Answer<CountedGroup>> {
+export async function fetchCounts(
+  client: Client,
+  { found, warnings, rest }: ScanResult,
+): Promise<Answer<CountedGroup>> {
   const groups = found.map((line): CountedGroup => ({ origins: [line], counts: [[line.atMs, 1]] }));
   if (rest === null) return { found: groups, warnings };
   // A count without the older lines would look like a rise.

@@ -6,12 +6,12 @@ import type { LogSearchQuery } from "../../core/ports/log-search.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import type { JsonApi } from "../https/json.ts";
 import { defineSystem } from "../system/define.ts";
-import { candidates, fieldName, fields } from "../system/log-fields.ts";
+import { candidateFields, fieldName, fields } from "../system/log-fields.ts";
 import { type Logs, searchIn } from "../system/log-search.ts";
 import type { LogSystem } from "../system/log-system.ts";
-import { clientOf, forbidsPatterns } from "./client.ts";
-import { type Layout, lastTime, layoutsIn, usualTimes } from "./layouts.ts";
-import { countsOf, type Scanned, scan } from "./scan.ts";
+import { createClient, forbidsPatterns } from "./client.ts";
+import { detectLayouts, type Layout, lastTime, usualTimes } from "./layouts.ts";
+import { fetchCounts, type ScanResult, scan } from "./scan.ts";
 
 /** The indexes of Elastic's own shippers. */
 const elasticIndexes = "logs-*,filebeat-*";
@@ -39,19 +39,19 @@ export const system = defineSystem<Logs, Settings>({
   // The token is an API key as Elasticsearch shows it at creation, or `user:password` if it has a colon.
   authorization: (token) =>
     token.includes(":") ? `Basic ${Buffer.from(token).toString("base64")}` : `ApiKey ${token}`,
-  open: (api, given) => searchIn(searching(api, given), given.fields),
+  open: (api, given) => searchIn(createLogSystem(api, given), given.fields),
   examine: (port) => port.examine(),
   logs: (port) => port,
 });
 
-function searching(api: JsonApi, { index, textFields, timeField }: Settings): LogSystem<Layout> {
-  const client = (layout: Layout) => clientOf(api, layout, textFields);
+function createLogSystem(api: JsonApi, { index, textFields, timeField }: Settings): LogSystem<Layout> {
+  const client = (layout: Layout) => createClient(api, layout, textFields);
   // The lines and the counts of one search come from one reading.
-  const scans = new WeakMap<LogSearchQuery, Map<Layout, Promise<Scanned | Refusal>>>();
-  const scanned = (sought: LogSearchQuery, layout: Layout): Promise<Scanned | Refusal> => {
-    const known = scans.get(sought) ?? new Map<Layout, Promise<Scanned | Refusal>>();
-    const found = known.get(layout) ?? scan({ client: client(layout), layout, textFields, sought });
-    scans.set(sought, known.set(layout, found));
+  const scans = new WeakMap<LogSearchQuery, Map<Layout, Promise<ScanResult | Refusal>>>();
+  const scanned = (query: LogSearchQuery, layout: Layout): Promise<ScanResult | Refusal> => {
+    const known = scans.get(query) ?? new Map<Layout, Promise<ScanResult | Refusal>>();
+    const found = known.get(layout) ?? scan({ client: client(layout), layout, textFields, query });
+    scans.set(query, known.set(layout, found));
     return found;
   };
   return {
@@ -60,7 +60,7 @@ function searching(api: JsonApi, { index, textFields, timeField }: Settings): Lo
     layoutsLastMs: 0,
     async layouts(named) {
       const times = timeField === undefined ? [...usualTimes, lastTime] : [timeField];
-      const fields = [...candidates(named), ...times, ...textFields].join(",");
+      const fields = [...candidateFields(named), ...times, ...textFields].join(",");
       const query = { fields, ignore_unavailable: "true", include_unmapped: "true" };
       const ask = (pattern: string) => api.send({ method: "GET", path: `/${pattern}/_field_caps`, query });
       const first = await ask(index);
@@ -70,15 +70,14 @@ function searching(api: JsonApi, { index, textFields, timeField }: Settings): Lo
       if (answer.kind === "refused") return answer.refusal;
       const body = answer.kind === "answer" ? answer.body : null;
       const isKnown = at(body, "fields") !== undefined || at(body, "error", "type") === "index_not_found_exception";
-      if (isKnown) return layoutsIn(body, { title: api.system, pattern, named, timeField });
+      if (isKnown) return detectLayouts(body, { title: api.system, pattern, named, timeField });
       return answer.status === 404
-        ? api.says("its address has no API of Elasticsearch")
+        ? api.message("its address has no API of Elasticsearch")
         : api.unreachable("its answer is not understood");
     },
-    async lines(sought, layout, max) {
-      const all =
-        isPlain(sought) && (await client(layout).lines({ scope: sought, filters: [] }, { from: 0, size: max }));
-      const read = all === false || forbidsPatterns(all) ? await scanned(sought, layout) : all;
+    async lines(query, layout, max) {
+      const all = isPlain(query) && (await client(layout).lines({ scope: query, filters: [] }, { from: 0, size: max }));
+      const read = all === false || forbidsPatterns(all) ? await scanned(query, layout) : all;
       if (isRefusal(read)) return read;
       // The rest of a document is dropped here.
       const found = read.found.map(({ atMs, namespace, cluster, pod, text }) => ({
@@ -90,11 +89,11 @@ function searching(api: JsonApi, { index, textFields, timeField }: Settings): Lo
       }));
       return { ...read, found: found.slice(0, max) };
     },
-    async perMinute(sought, layout) {
-      const all = isPlain(sought) && (await client(layout).perMinute({ scope: sought, filters: [] }));
+    async perMinute(query, layout) {
+      const all = isPlain(query) && (await client(layout).perMinute({ scope: query, filters: [] }));
       if (all !== false && !forbidsPatterns(all)) return all;
-      const read = await scanned(sought, layout);
-      return isRefusal(read) ? read : countsOf(client(layout), read);
+      const read = await scanned(query, layout);
+      return isRefusal(read) ? read : fetchCounts(client(layout), read);
     },
     // Elasticsearch groups lines only with a licence, OpenSearch only in another language.
     patterns: async () => null,

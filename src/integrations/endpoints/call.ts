@@ -1,8 +1,8 @@
 // `call`: sends one HTTP request to a configured endpoint.
 
 import { httpCall } from "../../core/ports/effects.ts";
-import { flagOf, wordOf } from "../../core/verbs/params.ts";
-import { example, readBody, readMethod, readPath, wrong } from "./read-call.ts";
+import { parsedFlag, parsedWord } from "../../core/verbs/params.ts";
+import { example, readBody, readMethod, readPath, refuseCall } from "./read-call.ts";
 import { system } from "./system.ts";
 
 export const call = system.change({
@@ -14,13 +14,13 @@ export const call = system.change({
   summary: "Send one HTTP request to a configured endpoint",
   examples: ["call POST /cache/flush", example],
   params: {
-    method: wordOf({ usage: "METHOD", summary: "GET, POST, PUT, PATCH or DELETE" }, readMethod),
-    path: wordOf({ usage: "PATH", summary: "below the endpoint's URL; may have a query" }, readPath),
-    body: flagOf({ usage: "JSON", summary: "what to send, in single quotes" }, readBody),
+    method: parsedWord({ usage: "METHOD", summary: "GET, POST, PUT, PATCH or DELETE" }, readMethod),
+    path: parsedWord({ usage: "PATH", summary: "below the endpoint's URL; may have a query" }, readPath),
+    body: parsedFlag({ usage: "JSON", summary: "what to send, in single quotes" }, readBody),
   },
   observe: async () => null,
   decide: (_facts, { method, path, body }) => {
-    if (method === "GET" && body !== undefined) return wrong(`GET ${path} cannot have a --body.`);
+    if (method === "GET" && body !== undefined) return refuseCall(`GET ${path} cannot have a --body.`);
     return {
       title: `Call ${method} ${path}`,
       effect: httpCall,

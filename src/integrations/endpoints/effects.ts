@@ -1,6 +1,6 @@
 // Sends an approved HTTP call exactly once. The response is the only evidence of its result.
 import { type JsonObject, textAt } from "../../core/json/json.ts";
-import { type EffectKey, type EffectsOf, httpCall, type SendOutcome } from "../../core/ports/effects.ts";
+import { type EffectKey, type EffectMethods, httpCall, type SendOutcome } from "../../core/ports/effects.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { maskText } from "../../core/secrets/secrets.ts";
 import { visible } from "../../core/text/visible.ts";
@@ -8,13 +8,13 @@ import { redirected } from "../https/get.ts";
 import type { JsonAnswer, JsonApi } from "../https/json.ts";
 import { belowUrl, readMethod, readPath } from "./read-call.ts";
 
-export function effects(api: JsonApi): EffectsOf {
+export function effects(api: JsonApi): EffectMethods {
   return {
     open: ({ effect, input }, key) => {
       if (effect !== httpCall) return null;
       return {
-        again: "never",
-        look: async () => "undone",
+        retry: "never",
+        readState: async () => "undone",
         send: (deadlineMs) => send(api, input, { key, deadlineMs }),
       };
     },
@@ -27,9 +27,9 @@ async function send(
   { key, deadlineMs }: { readonly key: EffectKey; readonly deadlineMs: number },
 ): Promise<SendOutcome> {
   const method = readMethod(textAt(input, "method"));
-  if (isRefusal(method)) return refused(method);
+  if (isRefusal(method)) return refusedOutcome(method);
   const path = readPath(textAt(input, "path"));
-  if (isRefusal(path)) return refused(path);
+  if (isRefusal(path)) return refusedOutcome(path);
   const answer = await api.send({
     method,
     path: belowUrl(path),
@@ -38,30 +38,30 @@ async function send(
     signal: AbortSignal.timeout(deadlineMs),
     ...(input.body === undefined ? {} : { body: input.body }),
   });
-  return outcomeOf(api, answer);
+  return toOutcome(api, answer);
 }
 
-const refused = (refusal: Refusal): SendOutcome => ({ kind: "refused", refusal });
+const refusedOutcome = (refusal: Refusal): SendOutcome => ({ kind: "refused", refusal });
 
-function outcomeOf(api: JsonApi, answer: JsonAnswer): SendOutcome {
+function toOutcome(api: JsonApi, answer: JsonAnswer): SendOutcome {
   // Many servers redirect after they have done the work.
   if (answer.kind === "refused" && answer.why === redirected)
     return { kind: "unknown", says: `${api.system}: ${redirected}` };
   const { status, text = "" } = answer;
   if (answer.kind !== "answer" && status === undefined) return answer;
-  const start = startOf(text);
+  const start = responseExcerpt(text);
   const answered = `answered ${status}${start === "" ? "" : `: “${start}”`}`;
   if (answer.kind === "unknown") return { kind: "unknown", says: `${api.system} ${answered}` };
   if (answer.kind === "answer" && status !== 404) return { kind: "done", says: `${api.system} ${answered}.` };
   const isExplained = answer.kind === "refused" && (status === 401 || status === 403 || status === 429);
-  return refused(api.says(isExplained ? `${answer.why}. It ${answered}` : `it ${answered}`));
+  return refusedOutcome(api.message(isExplained ? `${answer.why}. It ${answered}` : `it ${answered}`));
 }
 
 const maxShownLength = 200;
 /** Longer than any secret that begins in the shown part, because half a secret matches no pattern. */
 const maxSearchedLength = 20_000;
 
-function startOf(text: string): string {
+function responseExcerpt(text: string): string {
   const line = text.replaceAll(/\s+/g, " ").trim().slice(0, maxSearchedLength);
   // An endpoint that rotates a credential answers with the new one, which may have no known shape.
   const clean = [...visible(maskText(line, "config", () => "[redacted]"))];

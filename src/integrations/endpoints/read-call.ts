@@ -9,13 +9,14 @@ const maxPathLength = 1_000;
 
 export const example = `call POST /cache/flush --body '{"region":"eu"}'`;
 
-export const wrong = (message: string): Refusal => refuse("bad-argument", message, `For example: \`/ops ${example}\``);
+export const refuseCall = (message: string): Refusal =>
+  refuse("bad-argument", message, `For example: \`/ops ${example}\``);
 
 /** Accepts only upper case, so that “delete” cannot bypass a rule about DELETE. */
 export function readMethod(text: string): (typeof methods)[number] | Refusal {
   return (
     methods.find((method) => method === text) ??
-    wrong(`The method must be one of ${methods.join(", ")}, not “${text}”.`)
+    refuseCall(`The method must be one of ${methods.join(", ")}, not “${text}”.`)
   );
 }
 
@@ -30,12 +31,12 @@ const faults: readonly (readonly [RegExp, string])[] = [
 
 export function readPath(text: string): string | Refusal {
   if (text.length > maxPathLength)
-    return wrong(`The path has ${text.length} characters, and may have ${maxPathLength}.`);
+    return refuseCall(`The path has ${text.length} characters, and may have ${maxPathLength}.`);
   const [path = ""] = text.split("?");
   const [, why] = faults.find(([pattern]) => pattern.test(path)) ?? [];
-  if (why !== undefined) return wrong(`The path “${text}” ${why}.`);
+  if (why !== undefined) return refuseCall(`The path “${text}” ${why}.`);
   const [odd] = /[^!-~]|[#\\]/u.exec(text) ?? [];
-  return odd === undefined ? text : wrong(`“${odd}” in the query of “${text}” must be percent-encoded.`);
+  return odd === undefined ? text : refuseCall(`“${odd}” in the query of “${text}” must be percent-encoded.`);
 }
 
 /** `/` is the configured URL itself, which may end without a slash. */
@@ -48,9 +49,9 @@ export function readBody(text: string): { readonly body: Json } | Refusal {
     if (typeof value === "number" && Math.abs(value) > Number.MAX_SAFE_INTEGER) isExact = false;
     return value;
   });
-  if (read.kind === "over-limit") return wrong(`The body ${read.problem}.`);
-  if (read.kind !== "json") return wrong(`The body “${text}” is not JSON.`);
+  if (read.kind === "over-limit") return refuseCall(`The body ${read.problem}.`);
+  if (read.kind !== "json") return refuseCall(`The body “${text}” is not JSON.`);
   return isExact
     ? { body: read.value }
-    : wrong(`The body “${text}” has a number too large to send exactly. Write it as a string.`);
+    : refuseCall(`The body “${text}” has a number too large to send exactly. Write it as a string.`);
 }

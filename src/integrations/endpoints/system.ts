@@ -34,5 +34,5 @@ async function checkHealth({ api, checkPath }: Endpoint): Promise<Refusal | null
   if (isRefusal(path)) return path;
   const answer = await api.send({ method: "GET", path: belowUrl(path) });
   if (answer.kind === "refused") return answer.refusal;
-  return answer.status === 404 ? api.says(`it has no ${path}`) : null;
+  return answer.status === 404 ? api.message(`it has no ${path}`) : null;
 }

@@ -2,8 +2,8 @@
 
 import { at, listAt, numberAt, textAt } from "../../core/json/json.ts";
 import type { CommitInfo, HostAnswer } from "../../core/ports/git.ts";
-import { commitOf, entryIn, ifValid } from "../system/git/answers.ts";
-import { Calls, type Connection, inPath } from "../system/git/calls.ts";
+import { findEntry, ifValid, toCommitInfo } from "../system/git/answers.ts";
+import { Calls, type Connection, encodePath } from "../system/git/calls.ts";
 import type { CheckedCommit, Host, TreeEntry } from "../system/git/host.ts";
 import { pullRequests } from "./pull-requests.ts";
 
@@ -12,7 +12,7 @@ const maxCommitPages = 5;
 export function giteaHost(connection: Connection): Host {
   const { api, name } = connection;
   const calls = new Calls(connection, `/api/v1/repos/${name}`, { limit: "50" });
-  const list: Host["list"] = (_commit, folder) => entriesOf(calls, folder);
+  const list: Host["list"] = (_commit, folder) => listEntries(calls, folder);
   return {
     ...pullRequests(calls, list),
     calls,
@@ -22,17 +22,17 @@ export function giteaHost(connection: Connection): Host {
     async checkWritable() {
       const found = await calls.read("");
       const isWritable = at(found, "permissions", "push") === true && !at(found, "archived") && !at(found, "mirror");
-      return isWritable ? null : api.says(`the bot can't write to ${name}`);
+      return isWritable ? null : api.message(`the bot can't write to ${name}`);
     },
     async branchHead(branch) {
-      const found = await calls.find(`/branches/${inPath(branch)}`);
+      const found = await calls.find(`/branches/${encodePath(branch)}`);
       return found === null ? null : textAt(found, "commit", "id");
     },
     blob: (id) => calls.base64(`/git/blobs/${id}`),
     archive: (commit) => calls.download(`/archive/${commit}.zip`),
     async commitsBetween(from, to) {
       const query = { sha: to, not: from, stat: "false", files: "false", verification: "false" };
-      const commits = (await calls.all("/commits", { query, maxPages: maxCommitPages })).map(commitOf);
+      const commits = (await calls.all("/commits", { query, maxPages: maxCommitPages })).map(toCommitInfo);
       const further = { ...query, limit: "1", page: String(commits.length + 1) };
       return {
         commits,
@@ -40,12 +40,12 @@ export function giteaHost(connection: Connection): Host {
       };
     },
     async needsPullRequest(branch) {
-      const found = await calls.find(`/branches/${inPath(branch)}`);
+      const found = await calls.find(`/branches/${encodePath(branch)}`);
       const hasRules = numberAt(found, 0, "required_approvals") > 0 || at(found, "enable_status_check") === true;
       return at(found, "protected") === true && (hasRules || at(found, "user_can_push") !== true);
     },
     async mergeObstacle(branch) {
-      const found = await calls.read(`/branches/${inPath(branch)}`);
+      const found = await calls.read(`/branches/${encodePath(branch)}`);
       if (at(found, "protected") === false) return null;
       const approvals = numberAt(found, -1, "required_approvals");
       if (approvals < 0) throw calls.notUnderstood();
@@ -53,15 +53,16 @@ export function giteaHost(connection: Connection): Host {
       return at(found, "user_can_merge") === false ? "the bot may not merge into the branch" : null;
     },
     commit: (wanted) => commit(calls, wanted),
-    deleteBranch: (branch) => calls.write({ method: "DELETE", path: `/branches/${inPath(branch)}`, value: () => true }),
+    deleteBranch: (branch) =>
+      calls.write({ method: "DELETE", path: `/branches/${encodePath(branch)}`, value: () => true }),
   };
 }
 
-async function entriesOf(calls: Calls, folder: TreeEntry): Promise<readonly TreeEntry[]> {
+async function listEntries(calls: Calls, folder: TreeEntry): Promise<readonly TreeEntry[]> {
   const entries: TreeEntry[] = [];
   for (let page = 1; page <= 100; page += 1) {
     const found = await calls.read(`/git/trees/${folder.id}`, { page: String(page) });
-    entries.push(...listAt(found, "tree").map((one) => entryIn(folder, one)));
+    entries.push(...listAt(found, "tree").map((one) => findEntry(folder, one)));
     if (entries.length === numberAt(found, -1, "total_count")) return entries;
     if (listAt(found, "tree").length === 0) break;
   }
@@ -82,6 +83,6 @@ async function commit(calls: Calls, wanted: CheckedCommit): Promise<HostAnswer<C
     path: "/contents",
     body: { branch, message, files },
     moved: /^409|^422 .*(does not match|does not exist)/,
-    value: (body) => ifValid(commitOf(at(body, "commit"))),
+    value: (body) => ifValid(toCommitInfo(at(body, "commit"))),
   });
 }

@@ -5,12 +5,12 @@ import { isRefusal } from "../../core/refusal.ts";
 import {
   blockOfChecks,
   type CheckResult,
-  commitOf,
   matchesGlob,
   stillLooking,
+  toCommitInfo,
   unblocked,
 } from "../system/git/answers.ts";
-import { type Calls, caught, inPath } from "../system/git/calls.ts";
+import { type Calls, catchRefusal, encodePath } from "../system/git/calls.ts";
 import { entryAt } from "../system/git/files.ts";
 import type { Block, Host, HostedPullRequest, PullRequests } from "../system/git/host.ts";
 
@@ -34,7 +34,7 @@ export function pullRequests(calls: Calls, list: Host["list"]): PullRequests {
       base: textAt(pull, "base", "ref"),
       mergedAs: (isMerged && textAt(pull, "merge_commit_sha")) || null,
       createdAtMs: Date.parse(textAt(pull, "created_at")),
-      block: () => blockOf(calls, list, pull),
+      block: () => findBlocker(calls, list, pull),
     };
   };
   const pullRequest = async (number: number) => pullOf(await calls.read(`/pulls/${number}`));
@@ -59,7 +59,7 @@ export function pullRequests(calls: Calls, list: Host["list"]): PullRequests {
       const repository = await calls.read("");
       const [, method = "merge"] = methods.find(([allowed]) => at(repository, allowed) === true) ?? [];
       // A squash would otherwise keep only the pull request's title.
-      const message = method === "squash" ? commitOf(await calls.read(`/git/commits/${head}`)).message : "";
+      const message = method === "squash" ? toCommitInfo(await calls.read(`/git/commits/${head}`)).message : "";
       const [title = "", ...lines] = message.split("\n");
       const body = {
         Do: method,
@@ -76,9 +76,9 @@ export function pullRequests(calls: Calls, list: Host["list"]): PullRequests {
         value: () => true,
       });
       if (answer.kind !== "done") return answer;
-      const after = await caught(() => pullRequest(number));
+      const after = await catchRefusal(() => pullRequest(number));
       return isRefusal(after) || after.mergedAs === null
-        ? { kind: "unknown", says: `${calls.api.system} did not name the merged commit` }
+        ? { kind: "unknown", message: `${calls.api.system} did not name the merged commit` }
         : { kind: "done", value: after.mergedAs };
     },
     closePullRequest: (number) =>
@@ -92,19 +92,19 @@ export function pullRequests(calls: Calls, list: Host["list"]): PullRequests {
   };
 }
 
-async function blockOf(calls: Calls, list: Host["list"], pull: Json): Promise<Block> {
-  const rules = await calls.read(`/branches/${inPath(textAt(pull, "base", "ref"))}`);
+async function findBlocker(calls: Calls, list: Host["list"], pull: Json): Promise<Block> {
+  const rules = await calls.read(`/branches/${encodePath(textAt(pull, "base", "ref"))}`);
   const isMergeable = at(pull, "mergeable") === true;
   if (!isMergeable && (await hasConflict(calls, list, pull, textAt(rules, "commit", "id"))))
-    return { blockedBy: "conflict", says: "its files have changed in the base branch" };
+    return { blockedBy: "conflict", statusText: "its files have changed in the base branch" };
   const statuses = await calls.all(`/commits/${textAt(pull, "head", "sha")}/status`, { key: "statuses" });
-  const checks = statuses.map(checkOf);
+  const checks = statuses.map(toCheckResult);
   const required = at(rules, "enable_status_check") === true ? listAt(rules, "status_check_contexts") : null;
   const patterns = required?.length === 0 ? ["*"] : (required ?? []).map((one) => textAt(one));
   const missing = patterns.filter((pattern) => !checks.some(({ name }) => matchesGlob(pattern, name)));
-  const blocked = blockOfChecks(checks, missing) ?? (await blockOfReviews(calls, pull, rules));
+  const blocked = blockOfChecks(checks, missing) ?? (await findReviewBlocker(calls, pull, rules));
   if (blocked !== null) return blocked;
-  if (at(pull, "draft") === true) return { blockedBy: "review", says: "it is a draft" };
+  if (at(pull, "draft") === true) return { blockedBy: "review", statusText: "it is a draft" };
   return isMergeable ? unblocked : stillLooking;
 }
 
@@ -119,17 +119,22 @@ async function hasConflict(calls: Calls, list: Host["list"], pull: Json, base: s
   return false;
 }
 
-function checkOf(status: Json): CheckResult {
+function toCheckResult(status: Json): CheckResult {
   const state = textAt(status, "status");
   const isPassed = state === "success" || state === "skipped";
   return { name: textAt(status, "context"), state: isPassed ? "passed" : state === "pending" ? "pending" : "failed" };
 }
 
 /** Only each reviewer's last review is `official`. */
-async function blockOfReviews(calls: Calls, pull: Json, rules: Json): Promise<Block | null> {
+async function findReviewBlocker(calls: Calls, pull: Json, rules: Json): Promise<Block | null> {
   const reviews = await calls.all(`/pulls/${numberAt(pull, 0, "number")}/reviews`);
-  const states = reviews.filter((one) => at(one, "official") && !at(one, "dismissed")).map((one) => at(one, "state"));
+  const states = reviews
+    .filter((review) => at(review, "official") && !at(review, "dismissed"))
+    .map((review) => at(review, "state"));
   const lacking = numberAt(rules, 0, "required_approvals") - states.filter((one) => one === "APPROVED").length;
-  if (states.includes("REQUEST_CHANGES")) return { blockedBy: "review", says: "a reviewer has requested changes" };
-  return lacking > 0 ? { blockedBy: "review", says: `the branch's protection needs more approvals: ${lacking}` } : null;
+  if (states.includes("REQUEST_CHANGES"))
+    return { blockedBy: "review", statusText: "a reviewer has requested changes" };
+  return lacking > 0
+    ? { blockedBy: "review", statusText: `the branch's protection needs more approvals: ${lacking}` }
+    : null;
 }

@@ -21,10 +21,10 @@ export interface Repository {
   /** The list under `key`, of all pages. */
   list(path: string, key: string, query?: Query): Promise<readonly Json[] | Refusal>;
   /** Never retries. */
-  post(path: string, body: Json, signal?: AbortSignal): Promise<Posted>;
+  post(path: string, body: Json, signal?: AbortSignal): Promise<PostResult>;
 }
 
-type Posted = { readonly kind: "done"; readonly body: Json } | Exclude<JsonAnswer, { kind: "answer" }>;
+type PostResult = { readonly kind: "done"; readonly body: Json } | Exclude<JsonAnswer, { kind: "answer" }>;
 
 /** GitHub lists 100 a page, and 1,000 runs for a filter. */
 const perPage = 100;
@@ -34,15 +34,15 @@ export const isSameName = (one: string, other: string): boolean => one.toLowerCa
 
 export function chooseRepository(github: GitHub, typed: string | undefined): Repository | Refusal {
   const { repositories } = github;
-  const [name, other] = repositories.filter((one) => typed === undefined || isSameName(one, typed));
+  const [name, other] = repositories.filter((repository) => typed === undefined || isSameName(repository, typed));
   const hint = `Add --repo with one of ${repositories.join(", ")}.`;
   if (name === undefined) return refuse("no-such-target", `The repository “${typed}” is not configured.`, hint);
   return other === undefined
-    ? repositoryOf(github, name)
+    ? findRepository(github, name)
     : refuse("ambiguous-target", "Several repositories are configured.", hint);
 }
 
-export function repositoryOf(github: GitHub, name: string): Repository {
+export function findRepository(github: GitHub, name: string): Repository {
   const { api } = github;
   const read: Repository["read"] = async (path, what, query = {}) => {
     const answer = await send(github, { method: "GET", path: `/repos/${name}${path}`, query });
@@ -78,7 +78,7 @@ export function repositoryOf(github: GitHub, name: string): Repository {
       if (answer.kind !== "answer") return answer;
       const why = "it answered 404";
       return answer.status === 404
-        ? { kind: "refused", refusal: api.says(why), why }
+        ? { kind: "refused", refusal: api.message(why), why }
         : { kind: "done", body: answer.body };
     },
   };
@@ -94,6 +94,6 @@ async function send({ credential, api }: GitHub, ask: JsonRequest): Promise<Json
   if (/^API rate limit/i.test(answer.says ?? ""))
     return { ...answer, refusal: api.unreachable("the bot has used up its calls for this hour") };
   return answer.refusal.code === "target-refuses" && answer.says
-    ? { ...answer, refusal: api.says(`${answer.why} (${answer.says})`) }
+    ? { ...answer, refusal: api.message(`${answer.why} (${answer.says})`) }
     : answer;
 }

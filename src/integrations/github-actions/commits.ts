@@ -18,7 +18,7 @@ export async function sinceLastDeployment(
   for (const deployment of listAt(deployments)) {
     const statuses = await readStatuses(repo, deployment);
     if (isRefusal(statuses)) return statuses;
-    if (!statuses.some((one) => textAt(one, "state") === "success")) continue;
+    if (!statuses.some((status) => textAt(status, "state") === "success")) continue;
     const sha = textAt(deployment, "sha");
     // The answer holds the diff too and may be too large. That must not make a release impossible.
     const compared = await repo.read(`/compare/${sha}...${run.sha}`, "common history");
@@ -26,7 +26,7 @@ export async function sinceLastDeployment(
       sha,
       lines: isRefusal(compared)
         ? [`The commits since ${shortSha(sha)} can't be listed: read them in GitHub. ${compared.message}`]
-        : linesOf(compared),
+        : commitLines(compared),
     };
   }
   return {
@@ -35,15 +35,15 @@ export async function sinceLastDeployment(
   };
 }
 
-const commits = (count: number): string => counted(count, "commit");
+const formatCommitCount = (count: number): string => counted(count, "commit");
 
 /** Without paging GitHub lists 250 commits at most, and the newest last. */
-function linesOf(compared: Json): readonly string[] {
+function commitLines(compared: Json): readonly string[] {
   const [ahead, behind] = [numberAt(compared, 0, "ahead_by"), numberAt(compared, 0, "behind_by")];
   const newest = listAt(compared, "commits").slice(-shown).toReversed();
   return [
-    ...(behind > 0 ? [`It removes ${commits(behind)} that the last deployment had.`] : []),
-    `${commits(ahead)} since the last deployment${ahead === 0 ? "." : ":"}`,
+    ...(behind > 0 ? [`It removes ${formatCommitCount(behind)} that the last deployment had.`] : []),
+    `${formatCommitCount(ahead)} since the last deployment${ahead === 0 ? "." : ":"}`,
     ...newest.map(
       (one) =>
         `${shortSha(textAt(one, "sha"))} ${safeLine(textAt(one, "commit", "message"))} (${safeLine(textAt(one, "commit", "author", "name"))})`,

@@ -10,7 +10,7 @@ import { onRun } from "./on-run.ts";
 import { repoParam, runParam, safeLine, shortSha, showCommand } from "./params.ts";
 import { findRun } from "./runs.ts";
 import { system } from "./system.ts";
-import { userOf, waitingIn } from "./waiting.ts";
+import { findUserId, listWaitingDeployments } from "./waiting.ts";
 
 export const deploy = system.change({
   name: "workflow deploy",
@@ -34,7 +34,7 @@ export const deploy = system.change({
       );
     const found = await findRun(github, args);
     if (isRefusal(found)) return found;
-    const waiting = await waitingIn(found);
+    const waiting = await listWaitingDeployments(found);
     if (isRefusal(waiting)) return waiting;
     const deployment = waiting.find(({ environment }) => isSameName(environment, args.environment));
     // Somebody else may have triggered a later attempt, so that one gets a request of its own.
@@ -51,7 +51,7 @@ export const deploy = system.change({
     const { environment, triggeredBy, key } = deployment;
     const draft = onRun({ repo, run }, "workflow deploy", { environment });
     const logins = [...new Set([run.triggeringActor, run.actor])];
-    const strangers = logins.filter((login) => userOf(repo.github, login) === null && !login.endsWith("[bot]"));
+    const strangers = logins.filter((login) => findUserId(repo.github, login) === null && !login.endsWith("[bot]"));
     return {
       ...draft,
       title: `Deploy ${shortSha(run.sha)} by ${deploymentName(deployment)}`,

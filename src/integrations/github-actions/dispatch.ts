@@ -6,7 +6,7 @@ import type { Effect, EffectKey } from "../../core/ports/effects.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import type { Repository } from "./client.ts";
 import { shortSha, showCommand } from "./params.ts";
-import { commitAt, type Run, readRun, readRuns } from "./runs.ts";
+import { type Run, readRun, readRuns, resolveCommit } from "./runs.ts";
 import { watchRun } from "./watch.ts";
 
 /** Each input has a key of its own in the change, and so a line of its own on the card. */
@@ -26,12 +26,12 @@ export function dispatchEffect(repo: Repository, input: JsonObject, key: EffectK
   };
   // Keep it, because newer runs push it off the list.
   let foundId: number | undefined;
-  const find = async (says: string): Promise<Run | GoalOutcome | Refusal> => {
-    const id = /^Started run (\d+)\.$/.exec(says)?.[1] ?? foundId;
+  const find = async (message: string): Promise<Run | GoalOutcome | Refusal> => {
+    const id = /^Started run (\d+)\.$/.exec(message)?.[1] ?? foundId;
     if (id === undefined && marker === "")
       return {
         kind: "aborted",
-        says: `GitHub did not say which run it started. Look for it: \`/ops workflows ${workflow} --repo ${repo.name}\``,
+        message: `GitHub did not say which run it started. Look for it: \`/ops workflows ${workflow} --repo ${repo.name}\``,
       };
     const run = id === undefined ? await marked() : await readRun(repo, Number(id), 1);
     if (run === undefined) return repo.github.api.hasNo(`run with ${key} in its name`);
@@ -40,8 +40,8 @@ export function dispatchEffect(repo: Repository, input: JsonObject, key: EffectK
     return run.sha === commit ? run : stop(repo, run, commit);
   };
   return {
-    again: "never",
-    async look() {
+    retry: "never",
+    async readState() {
       const run = await marked();
       if (run !== undefined) return isRefusal(run) ? run : "done";
       // A moved branch does not show whether a call with a lost answer arrived, so `send` checks the branch.
@@ -49,13 +49,13 @@ export function dispatchEffect(repo: Repository, input: JsonObject, key: EffectK
     },
     async send(deadlineMs) {
       const deadline = AbortSignal.timeout(deadlineMs);
-      const head = await commitAt(repo, ref);
+      const head = await resolveCommit(repo, ref);
       if (head !== commit)
         return {
           kind: "refused",
           refusal: isRefusal(head)
             ? head
-            : repo.github.api.says(`${ref} has moved from the approved ${shortSha(commit)} to ${shortSha(head)}`),
+            : repo.github.api.message(`${ref} has moved from the approved ${shortSha(commit)} to ${shortSha(head)}`),
         };
       const given = Object.entries(input).filter(([name]) => name.startsWith(inputPrefix));
       const inputs = {
@@ -83,6 +83,6 @@ async function stop(repo: Repository, run: Run, approved: string): Promise<GoalO
   const did = isCancelled ? "The bot told GitHub to cancel it." : "The bot could not cancel it.";
   return {
     kind: "failed",
-    says: `Run ${run.id} started on ${shortSha(run.sha)}, not on the approved ${shortSha(approved)}. ${did} Check it: \`/ops ${showCommand(repo.name, run.id)}\``,
+    message: `Run ${run.id} started on ${shortSha(run.sha)}, not on the approved ${shortSha(approved)}. ${did} Check it: \`/ops ${showCommand(repo.name, run.id)}\``,
   };
 }

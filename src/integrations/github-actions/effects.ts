@@ -1,6 +1,6 @@
 // Re-runs, cancels or approves a GitHub Actions run for an approved request, by one call that is never retried.
 import { type Json, numberAt, textAt } from "../../core/json/json.ts";
-import type { Effect, EffectKey, EffectState, EffectsOf } from "../../core/ports/effects.ts";
+import type { Effect, EffectKey, EffectMethods, EffectState } from "../../core/ports/effects.ts";
 import type { EffectChange } from "../../core/records/plan.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { chooseRepository, type GitHub, type Repository } from "./client.ts";
@@ -9,18 +9,18 @@ import { type Run, readRun } from "./runs.ts";
 import { stillWaits } from "./waiting.ts";
 import { watchRun } from "./watch.ts";
 
-export function effects(github: GitHub): EffectsOf {
+export function effects(github: GitHub): EffectMethods {
   return {
     open(change, key) {
       const repo = chooseRepository(github, textAt(change.input, "repository"));
       if (isRefusal(repo)) return null;
       if (change.effect === "workflow-run") return dispatchEffect(repo, change.input, key);
-      const call = callOf(repo, change, key);
+      const call = buildRunCall(repo, change, key);
       if (call === null) return null;
       const id = numberAt(change.input, 0, "run");
       return {
-        again: "never",
-        async look() {
+        retry: "never",
+        async readState() {
           const run = await readRun(repo, id);
           return isRefusal(run) ? run : call.judge(run);
         },
@@ -43,7 +43,7 @@ interface RunCall {
   judge(run: Run): EffectState | Promise<EffectState | Refusal>;
 }
 
-function callOf(repo: Repository, { effect, input, foundBy }: EffectChange, key: EffectKey): RunCall | null {
+function buildRunCall(repo: Repository, { effect, input, foundBy }: EffectChange, key: EffectKey): RunCall | null {
   const attempt = numberAt(input, 0, "attempt");
   switch (effect) {
     case "workflow-rerun":

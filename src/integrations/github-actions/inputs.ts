@@ -23,7 +23,7 @@ export const markerInput = "countersign_request";
 const maxInputs = 25;
 const maxFileLength = 200_000;
 
-export async function inputsIn(text: string, file: string): Promise<readonly Input[] | Refusal> {
+export async function parseInputs(text: string, file: string): Promise<readonly Input[] | Refusal> {
   const wrong = (why: string) =>
     refuse("bad-argument", `${file} can't be started: ${why}.`, "Change the file, or name another branch with --ref.");
   if (text === "" || text.length > maxFileLength) return wrong("it is empty or larger than 200 kB");
@@ -43,31 +43,35 @@ export async function inputsIn(text: string, file: string): Promise<readonly Inp
   const inputs = Object.entries(mapAt(on, "workflow_dispatch", "inputs"));
   if (inputs.length > maxInputs) return wrong(`it has more than ${maxInputs} inputs`);
   if (inputs.some(([name]) => !/^[A-Za-z_][\w-]{0,63}$/.test(name))) return wrong("the name of an input is not valid");
-  return inputs.map(([name, one]) => inputOf(name, one));
+  return inputs.map(([name, one]) => parseInput(name, one));
 }
 
-function inputOf(name: string, one: Json): Input {
-  const type = textAt(one, "type") || "string";
-  const fallback = textAt(one, "default");
+function parseInput(name: string, value: Json): Input {
+  const type = textAt(value, "type") || "string";
+  const fallback = textAt(value, "default");
   const input = {
     name,
     type,
-    description: safeLine(textAt(one, "description")),
-    isRequired: textAt(one, "required").toLowerCase() === "true",
+    description: safeLine(textAt(value, "description")),
+    isRequired: textAt(value, "required").toLowerCase() === "true",
   };
   if (type === "boolean") return { ...input, fallback: fallback.toLowerCase(), choices: ["true", "false"] };
   return {
     ...input,
     fallback,
-    choices: type === "choice" ? listAt(one, "options").map((option) => textAt(option)) : null,
+    choices: type === "choice" ? listAt(value, "options").map((option) => textAt(option)) : null,
   };
 }
 
 /** A value reaches to the next `key=`. */
-export function givenIn(text: string, inputs: readonly Input[], hint: string): ReadonlyMap<string, string> | Refusal {
+export function parseGivenValues(
+  text: string,
+  inputs: readonly Input[],
+  hint: string,
+): ReadonlyMap<string, string> | Refusal {
   const pairs = text === "" ? [] : text.split(/ (?=[\w-]{1,64}=)/);
   // `reset_password=true` only looks like a secret.
-  const offered = inputs.flatMap(({ name, choices }) => choices?.map((one) => `${name}=${one}`) ?? []);
+  const offered = inputs.flatMap(({ name, choices }) => choices?.map((choice) => `${name}=${choice}`) ?? []);
   const free = pairs.filter((pair) => !offered.includes(pair)).join(" ");
   if (redact(free) !== free)
     return refuse(
@@ -92,7 +96,7 @@ export function givenIn(text: string, inputs: readonly Input[], hint: string): R
 }
 
 /** Defaults are written out, so that approvers and rules see them. */
-export function valuesOf(
+export function resolveValues(
   inputs: readonly Input[],
   given: ReadonlyMap<string, string>,
   hint: string,
@@ -115,13 +119,13 @@ export function valuesOf(
   return values;
 }
 
-export function fieldOf(
+export function inputField(
   { name, type, description, choices, fallback, isRequired }: Input,
   given: string | undefined,
 ): FormField {
   // Slack's menus hold 100 options of 75 characters.
   const fits = choices !== null && choices.length <= 100 && choices.every(({ length }) => length <= 75);
-  const menu = fits ? choices.filter((one) => one !== "") : [];
+  const menu = fits ? choices.filter((choice) => choice !== "") : [];
   return {
     name: `${name}=`,
     label: name,

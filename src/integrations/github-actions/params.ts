@@ -4,7 +4,7 @@ import { type Refusal, refuse } from "../../core/refusal.ts";
 import { redact } from "../../core/secrets/secrets.ts";
 import { oneLine } from "../../core/text/one-line.ts";
 import { visible } from "../../core/text/visible.ts";
-import { flag, wordOf } from "../../core/verbs/params.ts";
+import { flag, parsedWord } from "../../core/verbs/params.ts";
 
 /** Removes backticks, so that a commit's subject can't pass for one of the bot's commands. */
 export const safeLine = (text: string): string =>
@@ -16,7 +16,7 @@ export const showCommand = (repository: string, run: number): string => `workflo
 
 export const repoParam = flag({ usage: "OWNER/NAME", summary: "the repository, where several are configured" });
 
-export const runParam = wordOf<number>({ usage: "RUN", summary: "the run's id" }, (text) =>
+export const runParam = parsedWord<number>({ usage: "RUN", summary: "the run's id" }, (text) =>
   /^[1-9]\d{0,14}$/.test(text)
     ? Number(text)
     : refuse("bad-argument", `“${text}” is not the id of a run.`, "Recent runs: `/ops workflows`"),

@@ -5,14 +5,14 @@ import type { SendOutcome } from "../../core/ports/effects.ts";
 import type { Pipelines, WaitingDeployment } from "../../core/ports/pipelines.ts";
 import type { CiCondition, CiResult, Commit } from "../../core/records/ci.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
-import { chooseRepository, type GitHub, isSameName, type Repository, repositoryOf } from "./client.ts";
-import { commitAt, readRun, readRuns, runOf } from "./runs.ts";
-import { stillWaits, waitingIn } from "./waiting.ts";
+import { chooseRepository, findRepository, type GitHub, isSameName, type Repository } from "./client.ts";
+import { parseRun, readRun, readRuns, resolveCommit } from "./runs.ts";
+import { listWaitingDeployments, stillWaits } from "./waiting.ts";
 
 export function pipelines(github: GitHub): Pipelines {
   const { protects, repositories, isSigned } = github;
   return {
-    result: (wanted, commit) => result(github, wanted, commit),
+    result: (wanted, commit) => readCiResult(github, wanted, commit),
     gate:
       protects === undefined
         ? null
@@ -20,8 +20,8 @@ export function pipelines(github: GitHub): Pipelines {
             ...protects,
             repositories,
             isSigned,
-            waiting: (repository, run) => waiting(repositoryOf(github, repository), run),
-            reject: (deployment, why) => reject(repositoryOf(github, deployment.repository), deployment, why),
+            waiting: (repository, run) => listWaiting(findRepository(github, repository), run),
+            reject: (deployment, why) => reject(findRepository(github, deployment.repository), deployment, why),
           },
   };
 }
@@ -29,7 +29,7 @@ export function pipelines(github: GitHub): Pipelines {
 /** Other events test a merge or a fork, or take inputs that can skip the tests. */
 const testsTheCommit = ["push", "merge_group", "schedule"];
 
-async function result(
+async function readCiResult(
   github: GitHub,
   { workflow, branch }: CiCondition,
   commit: Commit | undefined,
@@ -38,7 +38,7 @@ async function result(
   const repo = chooseRepository(github, `${owner}/${name}`);
   if (isRefusal(repo)) return null;
   const planned = commit !== undefined && isSameName(commit.repository, repo.name) ? commit.sha : "";
-  const sha = branch === undefined ? planned : await commitAt(repo, `refs/heads/${branch}`);
+  const sha = branch === undefined ? planned : await resolveCommit(repo, `refs/heads/${branch}`);
   if (isRefusal(sha) || sha === "") return null;
   const runs = await readRuns(repo, file, { head_sha: sha, per_page: "50", ...(branch && { branch }) });
   if (isRefusal(runs)) return null;
@@ -46,11 +46,16 @@ async function result(
   return newest?.state === "success" ? "passed" : "not-passed";
 }
 
-async function waiting(repo: Repository, id: number | undefined): Promise<readonly (WaitingDeployment | Refusal)[]> {
+async function listWaiting(
+  repo: Repository,
+  id: number | undefined,
+): Promise<readonly (WaitingDeployment | Refusal)[]> {
   const listed = id === undefined ? await repo.list("/actions/runs", "workflow_runs", { status: "waiting" }) : [];
   if (isRefusal(listed)) return [listed];
-  const runs = id === undefined ? listed.map(runOf).toReversed() : [await readRun(repo, id)];
-  return (await mapConcurrently(runs, 4, async (run) => (isRefusal(run) ? run : waitingIn({ repo, run })))).flat();
+  const runs = id === undefined ? listed.map(parseRun).toReversed() : [await readRun(repo, id)];
+  return (
+    await mapConcurrently(runs, 4, async (run) => (isRefusal(run) ? run : listWaitingDeployments({ repo, run })))
+  ).flat();
 }
 
 async function reject(
@@ -61,7 +66,7 @@ async function reject(
   const run = await readRun(repo, id);
   const waits = isRefusal(run) ? run : await stillWaits({ repo, run }, key);
   if (waits !== true)
-    return { kind: "refused", refusal: waits || repo.github.api.says("the deployment no longer waits") };
+    return { kind: "refused", refusal: waits || repo.github.api.message("the deployment no longer waits") };
   return repo.post(`/actions/runs/${id}/deployment_protection_rule`, {
     environment_name: environment,
     state: "rejected",

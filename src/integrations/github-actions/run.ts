@@ -1,19 +1,19 @@
 // `workflow run`: starts a workflow on the commit that approvers saw.
 import { textAt } from "../../core/json/json.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
-import { type ArgsOf, flagOf, onOff, optionalRest, wordOf } from "../../core/verbs/params.ts";
+import { type ArgsOf, onOff, optionalRest, parsedFlag, parsedWord } from "../../core/verbs/params.ts";
 import { chooseRepository, type GitHub, type Repository } from "./client.ts";
 import { inputPrefix } from "./dispatch.ts";
-import { fieldOf, givenIn, type Input, inputsIn, markerInput, valuesOf } from "./inputs.ts";
+import { type Input, inputField, markerInput, parseGivenValues, parseInputs, resolveValues } from "./inputs.ts";
 import { readRef, readWorkflow, repoParam, shortSha, workflowUsage } from "./params.ts";
-import { commitAt, startKey } from "./runs.ts";
+import { resolveCommit, startKey } from "./runs.ts";
 import { system } from "./system.ts";
 import { watchTimeoutMs } from "./watch.ts";
 
 const params = {
-  workflow: wordOf(workflowUsage, readWorkflow),
+  workflow: parsedWord(workflowUsage, readWorkflow),
   inputs: optionalRest({ usage: "KEY=VALUE…", summary: "its inputs; a form asks for those that are missing" }),
-  ref: flagOf({ usage: "REF", summary: "a branch or a tag; the default branch if left out" }, readRef),
+  ref: parsedFlag({ usage: "REF", summary: "a branch or a tag; the default branch if left out" }, readRef),
   form: onOff("enter the inputs in a form"),
   repo: repoParam,
 };
@@ -31,7 +31,7 @@ export const run = system.change({
     const read = await readAll(github, args);
     if (isRefusal(read)) return read;
     if (args.form) return refuse("missing-argument", "The inputs must be entered in a form.", read.hint);
-    const values = valuesOf(read.inputs, read.given, read.hint);
+    const values = resolveValues(read.inputs, read.given, read.hint);
     return isRefusal(values) ? values : { ...read, values };
   },
   decide: ({ repo, name, ref, sha, values, isMarked }, { workflow }) => ({
@@ -67,7 +67,7 @@ export const run = system.change({
       intro: `${args.workflow} of ${read.repo.name} on ${read.name}`,
       text: read.command,
       fields: [
-        ...read.inputs.map((input) => fieldOf(input, read.given.get(input.name))),
+        ...read.inputs.map((input) => inputField(input, read.given.get(input.name))),
         {
           name: "reason",
           label: "Reason",
@@ -85,21 +85,21 @@ export const run = system.change({
 async function readAll(github: GitHub, args: ArgsOf<typeof params>) {
   const repo = chooseRepository(github, args.repo);
   if (isRefusal(repo)) return repo;
-  const head = await headOf(repo, args.ref);
+  const head = await resolveRef(repo, args.ref);
   if (isRefusal(head)) return head;
   const declared = await readInputs(repo, args.workflow, head.sha);
   if (isRefusal(declared)) return declared;
   const inputs = declared.filter(({ name }) => name !== markerInput);
   const command = `workflow run ${args.workflow} --ref ${head.name} --repo ${repo.name}`;
   const hint = `To enter the inputs in a form: \`/ops ${command} --form\``;
-  const given = givenIn(args.inputs ?? "", inputs, hint);
+  const given = parseGivenValues(args.inputs ?? "", inputs, hint);
   return isRefusal(given)
     ? given
     : { ...head, repo, inputs, given, command, hint, isMarked: inputs.length < declared.length };
 }
 
 /** A branch comes before a tag of the same name. */
-async function headOf(
+async function resolveRef(
   repo: Repository,
   typed: string | undefined,
 ): Promise<Record<"name" | "ref" | "sha", string> | Refusal> {
@@ -107,7 +107,7 @@ async function headOf(
   if (isRefusal(about)) return about;
   const name = typed ?? textAt(about, "default_branch");
   const at = async (ref: string) => {
-    const sha = await commitAt(repo, ref);
+    const sha = await resolveCommit(repo, ref);
     return isRefusal(sha) ? sha : { name, ref, sha };
   };
   const branch = await at(`refs/heads/${name}`);
@@ -117,7 +117,7 @@ async function headOf(
 async function readInputs(repo: Repository, workflow: string, sha: string): Promise<readonly Input[] | Refusal> {
   const file = await repo.read(`/contents/.github/workflows/${workflow}`, `workflow ${workflow}`, { ref: sha });
   if (isRefusal(file)) return file;
-  const inputs = await inputsIn(Buffer.from(textAt(file, "content"), "base64").toString("utf8"), workflow);
+  const inputs = await parseInputs(Buffer.from(textAt(file, "content"), "base64").toString("utf8"), workflow);
   if (isRefusal(inputs) || inputs.every(({ type }) => type !== "environment")) return inputs;
   const environments = await repo.list("/environments", "environments");
   if (isRefusal(environments)) return environments;

@@ -30,34 +30,34 @@ export interface RunJob extends Pick<Run, "id" | "state" | "isOver"> {
   readonly failedStep: { readonly name: string; readonly endedAt: number } | null;
 }
 
-function stateOf(one: Json): Pick<Run, "state" | "isOver"> {
-  const isOver = textAt(one, "status") === "completed";
-  return { isOver, state: textAt(one, isOver ? "conclusion" : "status").replaceAll("_", " ") };
+function parseState(value: Json): Pick<Run, "state" | "isOver"> {
+  const isOver = textAt(value, "status") === "completed";
+  return { isOver, state: textAt(value, isOver ? "conclusion" : "status").replaceAll("_", " ") };
 }
 
 export const hasFailed = ({ state }: Pick<Run, "state">): boolean =>
   ["failure", "timed out", "startup failure"].includes(state);
 
-export function runOf(one: Json): Run {
-  const actor = textAt(one, "actor", "login");
+export function parseRun(value: Json): Run {
+  const actor = textAt(value, "actor", "login");
   return {
-    ...stateOf(one),
-    id: numberAt(one, 0, "id"),
-    attempt: numberAt(one, 1, "run_attempt"),
+    ...parseState(value),
+    id: numberAt(value, 0, "id"),
+    attempt: numberAt(value, 1, "run_attempt"),
     workflow:
-      textAt(one, "path")
+      textAt(value, "path")
         .replace(/(\.ya?ml)@.*/, "$1")
         .split("/")
         .at(-1) ?? "",
-    title: textAt(one, "display_title"),
-    branch: textAt(one, "head_branch"),
-    sha: textAt(one, "head_sha"),
-    event: textAt(one, "event"),
-    source: textAt(one, "head_repository", "full_name"),
+    title: textAt(value, "display_title"),
+    branch: textAt(value, "head_branch"),
+    sha: textAt(value, "head_sha"),
+    event: textAt(value, "event"),
+    source: textAt(value, "head_repository", "full_name"),
     actor,
-    triggeringActor: textAt(one, "triggering_actor", "login") || actor,
-    createdAt: Date.parse(textAt(one, "created_at")) || 0,
-    url: textAt(one, "html_url"),
+    triggeringActor: textAt(value, "triggering_actor", "login") || actor,
+    createdAt: Date.parse(textAt(value, "created_at")) || 0,
+    url: textAt(value, "html_url"),
   };
 }
 
@@ -66,7 +66,7 @@ export async function readRun(repo: Repository, id: number, attempt?: number): P
     `/actions/runs/${id}${attempt === undefined ? "" : `/attempts/${attempt}`}`,
     `run ${id}`,
   );
-  return isRefusal(read) ? read : runOf(read);
+  return isRefusal(read) ? read : parseRun(read);
 }
 
 export interface FoundRun {
@@ -93,24 +93,24 @@ export async function readRuns(
   const read = await (workflow === undefined
     ? repo.read("/actions/runs", "runs", query)
     : repo.read(`/actions/workflows/${workflow}/runs`, `workflow ${workflow}`, query));
-  return isRefusal(read) ? read : listAt(read, "workflow_runs").map(runOf);
+  return isRefusal(read) ? read : listAt(read, "workflow_runs").map(parseRun);
 }
 
 export async function readJobs({ repo, run }: FoundRun): Promise<readonly RunJob[] | Refusal> {
   const jobs = await repo.list(`/actions/runs/${run.id}/attempts/${run.attempt}/jobs`, "jobs");
   if (isRefusal(jobs)) return jobs;
   return jobs.map((job) => {
-    const step = listAt(job, "steps").find((one) => hasFailed(stateOf(one)));
+    const step = listAt(job, "steps").find((one) => hasFailed(parseState(one)));
     const failedStep =
       step === undefined
         ? null
         : { name: safeLine(textAt(step, "name")), endedAt: Date.parse(textAt(step, "completed_at")) };
-    return { ...stateOf(job), id: numberAt(job, 0, "id"), name: safeLine(textAt(job, "name")), failedStep };
+    return { ...parseState(job), id: numberAt(job, 0, "id"), name: safeLine(textAt(job, "name")), failedStep };
   });
 }
 
 /** `ref` is whole, such as `refs/heads/main`: a tag and a branch may have the same name. */
-export async function commitAt(repo: Repository, ref: string): Promise<string | Refusal> {
+export async function resolveCommit(repo: Repository, ref: string): Promise<string | Refusal> {
   const [, kind, ...name] = ref.split("/");
   const what = `branch or tag “${name.join("/")}”`;
   let read = await repo.read(`/git/ref/${kind}/${name.map(encodeURIComponent).join("/")}`, what);

@@ -5,7 +5,7 @@ import { pipelineSystem } from "../../core/records/ci.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { defineSystem } from "../system/define.ts";
 import { appCredential, githubHeaders, signatureCheck } from "../system/github-app.ts";
-import { type GitHub, repositoryOf } from "./client.ts";
+import { findRepository, type GitHub } from "./client.ts";
 import { effects } from "./effects.ts";
 import { pipelines } from "./pipelines.ts";
 import { type Settings, settings } from "./settings.ts";
@@ -38,7 +38,7 @@ export const system = defineSystem<GitHub, Settings>({
 /** An environment without the App's rule deploys without asking anybody, so that counts as a fault. */
 async function checkHealth(github: GitHub): Promise<Refusal | null> {
   for (const name of github.repositories) {
-    const repo = repositoryOf(github, name);
+    const repo = findRepository(github, name);
     const workflows = await repo.read("/actions/workflows", "workflows", { per_page: "1" });
     if (isRefusal(workflows)) return workflows;
     for (const environment of github.protects?.environments ?? []) {
@@ -49,7 +49,7 @@ async function checkHealth(github: GitHub): Promise<Refusal | null> {
       if (isRefusal(read)) return read;
       const rules = listAt(read, "custom_deployment_protection_rules").filter((rule) => at(rule, "enabled") === true);
       if (github.app !== undefined && !rules.some((rule) => at(rule, "app", "id") === github.app?.id))
-        return github.api.says(
+        return github.api.message(
           `the App is not a protection rule of ${environment} in ${name}, so deployments there do not wait`,
         );
     }

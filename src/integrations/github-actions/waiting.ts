@@ -5,15 +5,15 @@ import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { type GitHub, isSameName, type Repository } from "./client.ts";
 import { type FoundRun, startKey } from "./runs.ts";
 
-export function userOf({ people }: GitHub, login: string): string | null {
+export function findUserId({ people }: GitHub, login: string): string | null {
   return Object.entries(people).find(([known]) => isSameName(known, login))?.[1] ?? null;
 }
 
-export async function waitingIn({ repo, run }: FoundRun): Promise<readonly WaitingDeployment[] | Refusal> {
+export async function listWaitingDeployments({ repo, run }: FoundRun): Promise<readonly WaitingDeployment[] | Refusal> {
   const { github, name } = repo;
   const pending = await repo.read(`/actions/runs/${run.id}/pending_deployments`, `run ${run.id}`);
   if (isRefusal(pending)) return pending;
-  const userIds = [run.triggeringActor, run.actor].flatMap((login) => userOf(github, login) ?? []);
+  const userIds = [run.triggeringActor, run.actor].flatMap((login) => findUserId(github, login) ?? []);
   // GitHub names the person who last changed the schedule, who did not request this run.
   const isUnattended = run.event === "schedule" && run.attempt === 1;
   // One workflow can start another, and GitHub then names a bot or the starter of the first.
@@ -30,7 +30,7 @@ export async function waitingIn({ repo, run }: FoundRun): Promise<readonly Waiti
       run: run.id,
       environment,
       login: run.triggeringActor,
-      userId: isUnattended ? null : userOf(github, run.triggeringActor),
+      userId: isUnattended ? null : findUserId(github, run.triggeringActor),
       triggeredBy: { userIds, requests: startKey(repo, run.sha), ...only },
       command: `workflow deploy ${run.id} ${environment.includes(" ") ? `"${environment}"` : environment} --repo ${name}`,
     });
@@ -39,7 +39,7 @@ export async function waitingIn({ repo, run }: FoundRun): Promise<readonly Waiti
 }
 
 export async function stillWaits(found: FoundRun, key: string | undefined): Promise<boolean | Refusal> {
-  const waiting = await waitingIn(found);
+  const waiting = await listWaitingDeployments(found);
   return isRefusal(waiting) ? waiting : waiting.some((one) => one.key === key);
 }
 

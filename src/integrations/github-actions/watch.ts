@@ -17,31 +17,31 @@ export const watchTimeoutMs = 6 * hourMs;
 const intervalMs = { firstMs: 500, maxMs: 20_000 };
 
 interface WatchOptions {
-  /** `says` is the recorded result of the sending. Returning an outcome ends the watch. */
-  readonly find: (says: string) => Promise<Run | GoalOutcome | Refusal>;
+  /** `message` is the recorded result of the sending. Returning an outcome ends the watch. */
+  readonly find: (message: string) => Promise<Run | GoalOutcome | Refusal>;
   readonly wanted: "success" | "cancelled";
 }
 
 export function watchRun(repo: Repository, { find, wanted }: WatchOptions): NonNullable<Effect["follow"]> {
-  return async (signal, progress, { says, clock }) => {
+  return async (signal, progress, { answer, clock }) => {
     let last = "GitHub was not asked.";
     const outcome = await poll<GoalOutcome>({ clock, signal, intervalMs }, async () => {
-      const run = await find(says);
+      const run = await find(answer);
       if (isRefusal(run)) last = run.message;
       else if ("kind" in run) return run;
       else {
         const read = await readJobs({ repo, run });
         const jobs = isRefusal(read) ? [] : read;
         if (run.isOver)
-          return { kind: run.state === wanted ? "reached" : "failed", says: formatRunEnd(repo, run, jobs) };
+          return { kind: run.state === wanted ? "reached" : "failed", message: formatRunEnd(repo, run, jobs) };
         const done = jobs.filter(({ isOver }) => isOver).length;
         const now = `Run ${run.id} is ${run.state}${jobs.length === 0 ? "" : `: ${done} of ${jobs.length} jobs have ended`}.`;
-        if (now !== last) progress({ done, total: Math.max(jobs.length, 1), says: now });
+        if (now !== last) progress({ done, total: Math.max(jobs.length, 1), message: now });
         last = now;
       }
       return null;
     });
-    return outcome ?? { kind: "aborted", says: last };
+    return outcome ?? { kind: "aborted", message: last };
   };
 }
 

@@ -1,7 +1,7 @@
 // `workflows`: lists the newest GitHub Actions runs of a repository.
 import { bold, code, message, type Piece, time } from "../../core/messages/message.ts";
 import { isRefusal } from "../../core/refusal.ts";
-import { flagOf, onOff, optionalWordOf } from "../../core/verbs/params.ts";
+import { onOff, optionalParsedWord, parsedFlag } from "../../core/verbs/params.ts";
 import { chooseRepository } from "./client.ts";
 import { readRef, readWorkflow, repoParam, safeLine, shortSha, showCommand, workflowUsage } from "./params.ts";
 import { hasFailed, type Run, readRuns } from "./runs.ts";
@@ -14,8 +14,8 @@ export const workflows = system.read({
   summary: "The newest runs in GitHub Actions",
   examples: ["workflows", "workflows ci.yml --branch main --failed"],
   params: {
-    workflow: optionalWordOf(workflowUsage, readWorkflow),
-    branch: flagOf({ usage: "BRANCH", summary: "only runs on this branch" }, readRef),
+    workflow: optionalParsedWord(workflowUsage, readWorkflow),
+    branch: parsedFlag({ usage: "BRANCH", summary: "only runs on this branch" }, readRef),
     failed: onOff("only runs that failed"),
     repo: repoParam,
   },

@@ -8,21 +8,21 @@ import type { JsonApi } from "../https/json.ts";
 import { defineSystem } from "../system/define.ts";
 import {
   createdBy,
+  defineTracker,
   findListed,
-  markdownOf,
   mustRead,
   numberedTicket,
   plainTitle,
-  trackerOf,
+  toMarkdown,
 } from "../system/tracker.ts";
 
 export const githubIssues = defineSystem<Tracker, TrackerSettings>({
-  ...trackerOf("github-issues", "GitHub Issues", ["github"]),
+  ...defineTracker("github-issues", "GitHub Issues", ["github"]),
   headers: { accept: "application/vnd.github+json", "x-github-api-version": "2022-11-28", "user-agent": "countersign" },
   open,
 });
 
-const ticketOf = (issue: Json) => numberedTicket(numberAt(issue, 0, "number"), textAt(issue, "html_url"));
+const toTicket = (issue: Json) => numberedTicket(numberAt(issue, 0, "number"), textAt(issue, "html_url"));
 
 function open(api: JsonApi, { project, labels }: TrackerSettings): Tracker {
   const path = `/repos/${project}/issues`;
@@ -31,18 +31,18 @@ function open(api: JsonApi, { project, labels }: TrackerSettings): Tracker {
     async examine() {
       const read = await mustRead(api, `/repos/${project}`, `repository ${project}`);
       if (isRefusal(read)) return read;
-      return at(read, "has_issues") === false ? api.says(`issues are turned off in ${project}`) : null;
+      return at(read, "has_issues") === false ? api.message(`issues are turned off in ${project}`) : null;
     },
     async create(draft) {
-      const body = { title: plainTitle(draft.title), body: markdownOf(draft), labels };
-      return createdBy(api, await api.send({ method: "POST", path, body }), ticketOf);
+      const body = { title: plainTitle(draft.title), body: toMarkdown(draft), labels };
+      return createdBy(api, await api.send({ method: "POST", path, body }), toTicket);
     },
     find(marker, since) {
       const query = { state: "all", sort: "created", direction: "asc", since: new Date(since).toISOString() };
       // The list has pull requests too.
       return findListed(api, { path, query }, (issue) =>
         at(issue, "pull_request") === undefined && textAt(issue, "body").includes(`\n${marker}`)
-          ? ticketOf(issue)
+          ? toTicket(issue)
           : null,
       );
     },

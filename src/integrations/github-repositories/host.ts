@@ -2,11 +2,11 @@
 
 import { at, type Json, listAt, numberAt, textAt } from "../../core/json/json.ts";
 import type { CommitInfo, HostAnswer } from "../../core/ports/git.ts";
-import { commitOf, entryIn, ifValid } from "../system/git/answers.ts";
-import { Calls, type Connection, inPath, Refused } from "../system/git/calls.ts";
+import { findEntry, ifValid, toCommitInfo } from "../system/git/answers.ts";
+import { Calls, type Connection, encodePath, Refused } from "../system/git/calls.ts";
 import { githubWeb } from "../system/git/clone-url.ts";
 import type { CheckedCommit, Host } from "../system/git/host.ts";
-import { protectionOf } from "./protection.ts";
+import { readProtection } from "./protection.ts";
 import { pullRequests } from "./pull-requests.ts";
 
 export function githubHost(connection: Connection, as: "app" | "token"): Host {
@@ -20,29 +20,29 @@ export function githubHost(connection: Connection, as: "app" | "token"): Host {
     async checkWritable() {
       const found = await calls.read("");
       const mayPush = as === "app" ? await isInstalled(connection, found) : at(found, "permissions", "push") === true;
-      return mayPush && at(found, "archived") !== true ? null : api.says(`the bot can't write to ${name}`);
+      return mayPush && at(found, "archived") !== true ? null : api.message(`the bot can't write to ${name}`);
     },
     async branchHead(branch) {
-      const found = await calls.find(`/git/ref/heads/${inPath(branch)}`);
+      const found = await calls.find(`/git/ref/heads/${encodePath(branch)}`);
       return found === null ? null : textAt(found, "object", "sha");
     },
     async list(_commit, folder) {
       const found = await calls.read(`/git/trees/${folder.id}`);
-      if (at(found, "truncated") !== false) throw new Refused(api.says(`a folder of ${name} is too large to list`));
-      return listAt(found, "tree").map((one) => entryIn(folder, one));
+      if (at(found, "truncated") !== false) throw new Refused(api.message(`a folder of ${name} is too large to list`));
+      return listAt(found, "tree").map((one) => findEntry(folder, one));
     },
     blob: (id) => calls.base64(`/git/blobs/${id}`),
     archive: (commit) => calls.download(`/zipball/${commit}`),
     async commitsBetween(from, to) {
       const found = await calls.read(`/compare/${from}...${to}`);
-      const commits = listAt(found, "commits").map(commitOf).reverse();
+      const commits = listAt(found, "commits").map(toCommitInfo).reverse();
       return { commits, isComplete: commits.length === numberAt(found, -1, "total_commits") };
     },
-    needsPullRequest: async (branch) => (await protectionOf(calls, branch)).needsPullRequest,
-    mergeObstacle: async (branch) => (await protectionOf(calls, branch)).mergeObstacle,
+    needsPullRequest: async (branch) => (await readProtection(calls, branch)).needsPullRequest,
+    mergeObstacle: async (branch) => (await readProtection(calls, branch)).mergeObstacle,
     commit: (wanted) => commit(calls, wanted),
     deleteBranch: (branch) =>
-      calls.write({ method: "DELETE", path: `/git/refs/heads/${inPath(branch)}`, value: () => true }),
+      calls.write({ method: "DELETE", path: `/git/refs/heads/${encodePath(branch)}`, value: () => true }),
   };
 }
 
@@ -77,11 +77,11 @@ async function commit(calls: Calls, wanted: CheckedCommit): Promise<HostAnswer<C
   // Without a base tree, the commit would delete every other file.
   if (before === "") throw calls.notUnderstood();
   const after = textAt(await store("/git/trees", { base_tree: before, tree }), "sha");
-  const made = commitOf(await store("/git/commits", { message, tree: after, parents: [parent] }));
+  const made = toCommitInfo(await store("/git/commits", { message, tree: after, parents: [parent] }));
   return calls.write({
     ...(wanted.isNewBranch
       ? { method: "POST", path: "/git/refs", body: { ref: `refs/heads/${branch}`, sha: made.id } }
-      : { method: "PATCH", path: `/git/refs/heads/${inPath(branch)}`, body: { sha: made.id, force: false } }),
+      : { method: "PATCH", path: `/git/refs/heads/${encodePath(branch)}`, body: { sha: made.id, force: false } }),
     moved: /^422 .*(not a fast.forward|already exists|does not exist|cannot be updated)/i,
     value: (body) => (textAt(body, "object", "sha") === made.id ? ifValid(made) : null),
   });

@@ -2,7 +2,7 @@
 
 import { at, type Json, listAt, numberAt, textAt } from "../../core/json/json.ts";
 import { oneLine } from "../../core/text/one-line.ts";
-import { type Calls, inPath } from "../system/git/calls.ts";
+import { type Calls, encodePath } from "../system/git/calls.ts";
 
 export interface Protection {
   readonly needsPullRequest: boolean;
@@ -18,11 +18,11 @@ export interface Protection {
 const harmless = ["creation", "deletion", "non_fast_forward", "required_linear_history"];
 
 /** Rulesets are listed whether or not the caller may bypass them. A classic rule's details need admin rights. */
-export async function protectionOf(calls: Calls, branch: string): Promise<Protection> {
-  const found = await calls.find(`/branches/${inPath(branch)}`);
+export async function readProtection(calls: Calls, branch: string): Promise<Protection> {
+  const found = await calls.find(`/branches/${encodePath(branch)}`);
   // Plans without protection answer 403 when they are asked for rules.
   const isProtected = found !== null && at(found, "protected") !== false;
-  const rules = isProtected ? await calls.all(`/rules/branches/${inPath(branch)}`) : [];
+  const rules = isProtected ? await calls.all(`/rules/branches/${encodePath(branch)}`) : [];
   const isClassic = isProtected && (at(found, "protection", "enabled") !== false || rules.length === 0);
   const types = rules.map((rule) => textAt(rule, "type"));
   const required = rules.flatMap((rule) => listAt(rule, "parameters", "required_status_checks"));

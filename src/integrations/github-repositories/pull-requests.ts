@@ -4,7 +4,7 @@ import { at, type Json, numberAt, textAt } from "../../core/json/json.ts";
 import { blockOfChecks, type CheckResult, stillLooking, unblocked } from "../system/git/answers.ts";
 import type { Calls } from "../system/git/calls.ts";
 import type { Block, HostedPullRequest, PullRequests } from "../system/git/host.ts";
-import { protectionOf } from "./protection.ts";
+import { readProtection } from "./protection.ts";
 
 const allowedBy: Readonly<Record<string, string>> = {
   merge: "allow_merge_commit",
@@ -24,7 +24,7 @@ export function pullRequests(calls: Calls): PullRequests {
       // Before the merge, this is a trial merge.
       mergedAs: (isMerged && textAt(pull, "merge_commit_sha")) || null,
       createdAtMs: Date.parse(textAt(pull, "created_at")),
-      block: () => blockOf(calls, pull),
+      block: () => findBlocker(calls, pull),
     };
   };
   return {
@@ -46,10 +46,10 @@ export function pullRequests(calls: Calls): PullRequests {
     },
     async merge({ number, head, base }) {
       const repository = await calls.read("");
-      const { methods } = await protectionOf(calls, base);
+      const { methods } = await readProtection(calls, base);
       const method = methods.find((one) => at(repository, allowedBy[one] ?? "") !== false);
       if (method === undefined)
-        return { kind: "refused", refusal: calls.api.says(`no merge method is allowed for ${base}`) };
+        return { kind: "refused", refusal: calls.api.message(`no merge method is allowed for ${base}`) };
       // A squash would otherwise take its message from the repository's settings.
       const message = method === "squash" ? textAt(await calls.read(`/git/commits/${head}`), "message") : "";
       const [title = "", ...lines] = message.split("\n");
@@ -80,31 +80,37 @@ export function pullRequests(calls: Calls): PullRequests {
 const states: ReadonlyMap<string, Block> = new Map([
   ["clean", unblocked],
   ["has_hooks", unblocked],
-  ["unstable", { blockedBy: "checks", says: "not all checks have passed" }],
-  ["blocked", { blockedBy: "review", says: "the branch's protection asks for a review, or has another unmet rule" }],
-  ["draft", { blockedBy: "review", says: "it is a draft" }],
-  ["dirty", { blockedBy: "conflict", says: "it conflicts with the base branch" }],
-  ["behind", { blockedBy: "conflict", says: "the base branch has moved, and takes only branches that are up to date" }],
+  ["unstable", { blockedBy: "checks", statusText: "not all checks have passed" }],
+  [
+    "blocked",
+    { blockedBy: "review", statusText: "the branch's protection asks for a review, or has another unmet rule" },
+  ],
+  ["draft", { blockedBy: "review", statusText: "it is a draft" }],
+  ["dirty", { blockedBy: "conflict", statusText: "it conflicts with the base branch" }],
+  [
+    "behind",
+    { blockedBy: "conflict", statusText: "the base branch has moved, and takes only branches that are up to date" },
+  ],
 ]);
 
-async function blockOf(calls: Calls, pull: Json): Promise<Block> {
-  const said = states.get(at(pull, "draft") === true ? "draft" : textAt(pull, "mergeable_state")) ?? stillLooking;
-  if (said.blockedBy === "conflict") return said;
-  const protection = await protectionOf(calls, textAt(pull, "base", "ref"));
+async function findBlocker(calls: Calls, pull: Json): Promise<Block> {
+  const known = states.get(at(pull, "draft") === true ? "draft" : textAt(pull, "mergeable_state")) ?? stillLooking;
+  if (known.blockedBy === "conflict") return known;
+  const protection = await readProtection(calls, textAt(pull, "base", "ref"));
   if (protection.hasMergeQueue)
-    return { blockedBy: "failed", says: "the branch has a merge queue, which the bot does not use" };
+    return { blockedBy: "failed", statusText: "the branch has a merge queue, which the bot does not use" };
   const commit = `/commits/${textAt(pull, "head", "sha")}`;
   const runs = await calls.all(`${commit}/check-runs`, { key: "check_runs" });
   const statuses = await calls.all(`${commit}/status`, { key: "statuses" });
   const checks = [
-    ...runs.map((one) => checkOf(textAt(one, "name"), textAt(one, "conclusion") || "pending")),
-    ...statuses.map((one) => checkOf(textAt(one, "context"), textAt(one, "state"))),
+    ...runs.map((run) => toCheckResult(textAt(run, "name"), textAt(run, "conclusion") || "pending")),
+    ...statuses.map((status) => toCheckResult(textAt(status, "context"), textAt(status, "state"))),
   ];
-  const missing = protection.checks.filter((name) => !checks.some((one) => one.name === name));
-  return blockOfChecks(checks, missing) ?? said;
+  const missing = protection.checks.filter((name) => !checks.some((check) => check.name === name));
+  return blockOfChecks(checks, missing) ?? known;
 }
 
-function checkOf(name: string, result: string): CheckResult {
+function toCheckResult(name: string, result: string): CheckResult {
   if (["success", "neutral", "skipped"].includes(result)) return { name, state: "passed" };
   return { name, state: ["pending", "action_required"].includes(result) ? "pending" : "failed" };
 }

@@ -25,18 +25,18 @@ export function gitHubTarget(api: JsonApi, settings: GitHubSettings): OpenedTarg
     title: api.system,
     memberOf: (person) => findAccount(api, settings, person),
     async observe(member, slug) {
-      const account = await accountOf(api, member.id);
+      const account = await lookUpAccount(api, member.id);
       return isRefusal(account) ? account : team(slug).observe(account.name);
     },
     async add(member, slug, deadlineMs): Promise<MembershipOutcome> {
       if (!teams.includes(slug)) return { kind: "refused", refusal: api.notNamed(`team ${slug}`, teams) };
       const signal = AbortSignal.timeout(deadlineMs);
-      const account = await accountOf(api, member.id, signal);
+      const account = await lookUpAccount(api, member.id, signal);
       return isRefusal(account) ? { kind: "refused", refusal: account } : team(slug).add(account.name, signal);
     },
     async remove(member, slug, deadlineMs): Promise<MembershipOutcome> {
       const signal = AbortSignal.timeout(deadlineMs);
-      const account = await accountOf(api, member.id, signal);
+      const account = await lookUpAccount(api, member.id, signal);
       return isRefusal(account) ? { kind: "refused", refusal: account } : team(slug).remove(account.name, signal);
     },
     async examine() {
@@ -51,15 +51,15 @@ export function gitHubTarget(api: JsonApi, settings: GitHubSettings): OpenedTarg
 
 async function findAccount(api: JsonApi, settings: GitHubSettings, person: Person): Promise<Member | Refusal> {
   const id = idFromClaim(person, { system: api.system, claim: settings.claim, form: /^[1-9]\d{0,18}$/ });
-  return isRefusal(id) ? id : accountOf(api, id);
+  return isRefusal(id) ? id : lookUpAccount(api, id);
 }
 
 /** Looks up the current login by the account's number, because a login may change owner between two calls. */
-async function accountOf(api: JsonApi, id: string, signal?: AbortSignal): Promise<Member | Refusal> {
+async function lookUpAccount(api: JsonApi, id: string, signal?: AbortSignal): Promise<Member | Refusal> {
   const account = await api.read(`/user/${encodeURIComponent(id)}`, signal === undefined ? {} : { signal });
   if (isRefusal(account)) return account;
   const login = textAt(account ?? undefined, "login");
-  if (account === null || login === "") return api.says(`it has no account number ${id}`);
+  if (account === null || login === "") return api.message(`it has no account number ${id}`);
   if (String(at(account, "id")) !== id) return api.unreachable("it answered about another account");
   return { id, name: login };
 }

@@ -38,7 +38,7 @@ export class Team {
     const inside = await this.#api.read(`${this.#orgPath}/memberships/${encodeURIComponent(login)}`, { signal });
     if (isRefusal(inside)) return { kind: "refused", refusal: inside };
     if (inside === null || textAt(inside, "state") !== "active") {
-      const refusal = this.#api.says(`${login} is no member of the organization ${this.#organization}`);
+      const refusal = this.#api.message(`${login} is no member of the organization ${this.#organization}`);
       return { kind: "refused", refusal };
     }
     const ask = { method: "PUT", path: this.#membership(login), body: { role: "member" }, signal } as const;

@@ -8,21 +8,21 @@ import type { JsonApi } from "../https/json.ts";
 import { defineSystem } from "../system/define.ts";
 import {
   createdBy,
+  defineTracker,
   findListed,
-  markdownOf,
   mustRead,
   numberedTicket,
   plainTitle,
-  trackerOf,
+  toMarkdown,
 } from "../system/tracker.ts";
 
 export const gitlabIssues = defineSystem<Tracker, TrackerSettings>({
-  ...trackerOf("gitlab-issues", "GitLab Issues", ["gitlab"]),
+  ...defineTracker("gitlab-issues", "GitLab Issues", ["gitlab"]),
   open,
 });
 
 /** Paths take `iid`, the number within the project, and not `id`. */
-const ticketOf = (issue: Json) => numberedTicket(numberAt(issue, 0, "iid"), textAt(issue, "web_url"));
+const toTicket = (issue: Json) => numberedTicket(numberAt(issue, 0, "iid"), textAt(issue, "web_url"));
 
 function open(api: JsonApi, { project, labels }: TrackerSettings): Tracker {
   const home = `/api/v4/projects/${encodeURIComponent(project)}`;
@@ -32,16 +32,16 @@ function open(api: JsonApi, { project, labels }: TrackerSettings): Tracker {
     async examine() {
       const read = await mustRead(api, home, `project ${project}`);
       if (isRefusal(read)) return read;
-      return at(read, "issues_access_level") === "disabled" ? api.says(`issues are turned off in ${project}`) : null;
+      return at(read, "issues_access_level") === "disabled" ? api.message(`issues are turned off in ${project}`) : null;
     },
     async create(draft) {
-      const body = { title: plainTitle(draft.title), description: markdownOf(draft), labels: labels.join(",") };
-      return createdBy(api, await api.send({ method: "POST", path, body }), ticketOf);
+      const body = { title: plainTitle(draft.title), description: toMarkdown(draft), labels: labels.join(",") };
+      return createdBy(api, await api.send({ method: "POST", path, body }), toTicket);
     },
     find(marker, since) {
       const query = { scope: "all", order_by: "created_at", sort: "asc", created_after: new Date(since).toISOString() };
       return findListed(api, { path, query }, (issue) =>
-        textAt(issue, "description").includes(`\n${marker}`) ? ticketOf(issue) : null,
+        textAt(issue, "description").includes(`\n${marker}`) ? toTicket(issue) : null,
       );
     },
     async isClosed({ id }) {
@@ -49,7 +49,7 @@ function open(api: JsonApi, { project, labels }: TrackerSettings): Tracker {
       if (isRefusal(read)) return read;
       // Moving an issue closes it, but the work is not done.
       return numberAt(read, 0, "moved_to_id") > 0
-        ? api.says(`issue ${id} was moved`)
+        ? api.message(`issue ${id} was moved`)
         : textAt(read, "state") === "closed";
     },
   };

@@ -2,7 +2,7 @@
 
 import { at, type Json, listAt, numberAt, textAt } from "../../core/json/json.ts";
 import type { CommitInfo, HostAnswer } from "../../core/ports/git.ts";
-import { entryIn, ifValid, matchesGlob } from "../system/git/answers.ts";
+import { findEntry, ifValid, matchesGlob } from "../system/git/answers.ts";
 import { Calls, type Connection } from "../system/git/calls.ts";
 import type { CheckedCommit, Host } from "../system/git/host.ts";
 import { mergeRequests } from "./merge-requests.ts";
@@ -21,7 +21,7 @@ export function gitlabHost(connection: Connection): Host {
     async checkWritable() {
       const found = await calls.read("");
       const isWritable = accessLevelIn(found) >= developer && at(found, "archived") !== true;
-      return isWritable ? null : api.says(`the bot can't write to ${name}`);
+      return isWritable ? null : api.message(`the bot can't write to ${name}`);
     },
     async branchHead(branch) {
       const found = await calls.find(branchPath(branch));
@@ -33,14 +33,14 @@ export function gitlabHost(connection: Connection): Host {
       });
       // Before 17.7, GitLab lists nothing for what does not exist. Git has no empty folders.
       if (entries.length === 0) throw calls.notUnderstood();
-      return entries.map((one) => entryIn(folder, one));
+      return entries.map((entry) => findEntry(folder, entry));
     },
     blob: (id) => calls.base64(`/repository/blobs/${id}`),
     archive: (commit) => calls.download(`/repository/archive.zip?sha=${commit}&include_lfs_blobs=false`),
     async commitsBetween(from, to) {
       const commits = at(await calls.read("/repository/compare", { from, to }), "commits");
       if (!Array.isArray(commits)) throw calls.notUnderstood();
-      return { commits: commits.map(commitOf).reverse(), isComplete: true };
+      return { commits: commits.map(toCommitInfo).reverse(), isComplete: true };
     },
     needsPullRequest: (branch) => needsMergeRequest(calls, branch),
     mergeObstacle: (branch) => mergeObstacle(calls, branch),
@@ -54,7 +54,7 @@ const accessLevelIn = (project: Json): number =>
     ...["project_access", "group_access"].map((key) => numberAt(project, 0, "permissions", key, "access_level")),
   );
 
-function commitOf(commit: Json): CommitInfo {
+function toCommitInfo(commit: Json): CommitInfo {
   return {
     id: textAt(commit, "id"),
     parents: listAt(commit, "parent_ids").map((one) => textAt(one)),
@@ -81,7 +81,7 @@ async function mergeObstacle(calls: Calls, branch: string): Promise<string | nul
 
 async function needsReview(calls: Calls, branch: string): Promise<boolean> {
   const protections = await calls.all("/protected_branches");
-  const covers = (one: Json) => matchesGlob(textAt(one, "name"), branch);
+  const covers = (value: Json) => matchesGlob(textAt(value, "name"), branch);
   if (protections.some((one) => covers(one) && at(one, "code_owner_approval_required") === true)) return true;
   // The free edition has no approval rules.
   const rules = listAt(await calls.find("/approval_rules", { per_page: "100" }));
@@ -106,6 +106,6 @@ async function commit(calls: Calls, wanted: CheckedCommit): Promise<HostAnswer<C
     path: "/repository/commits",
     body: { branch, commit_message: message, actions, ...(wanted.isNewBranch && { start_sha: parent }) },
     moved: /^400 .*(has changed since|already exists|doesn't exist|Could not update|when you are on a branch)/,
-    value: (body) => ifValid(commitOf(body)),
+    value: (body) => ifValid(toCommitInfo(body)),
   });
 }

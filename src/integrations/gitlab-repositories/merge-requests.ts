@@ -20,7 +20,7 @@ export function mergeRequests(calls: Calls): PullRequests {
       base: textAt(request, "target_branch"),
       mergedAs: (state === "merged" && merged) || null,
       createdAtMs: Date.parse(textAt(request, "created_at")),
-      block: () => blockOf(calls, request),
+      block: () => findBlocker(calls, request),
     };
   };
   return {
@@ -64,24 +64,27 @@ export function mergeRequests(calls: Calls): PullRequests {
 const statuses: ReadonlyMap<string, Block> = new Map([
   ["mergeable", unblocked],
   ...["unchecked", "checking", "preparing", "approvals_syncing", "not_open"].map((one) => [one, stillLooking] as const),
-  ["ci_must_pass", { blockedBy: "checks", says: "a pipeline must pass" }],
-  ["ci_still_running", { blockedBy: "checks", says: "the pipeline has not finished" }],
-  ["status_checks_must_pass", { blockedBy: "checks", says: "the external status checks must pass" }],
-  ["conflict", { blockedBy: "conflict", says: "it conflicts with the base branch" }],
+  ["ci_must_pass", { blockedBy: "checks", statusText: "a pipeline must pass" }],
+  ["ci_still_running", { blockedBy: "checks", statusText: "the pipeline has not finished" }],
+  ["status_checks_must_pass", { blockedBy: "checks", statusText: "the external status checks must pass" }],
+  ["conflict", { blockedBy: "conflict", statusText: "it conflicts with the base branch" }],
   [
     "need_rebase",
-    { blockedBy: "conflict", says: "the base branch has moved, and takes only branches that are up to date" },
+    { blockedBy: "conflict", statusText: "the base branch has moved, and takes only branches that are up to date" },
   ],
 ]);
 
-async function blockOf(calls: Calls, request: Json): Promise<Block> {
+async function findBlocker(calls: Calls, request: Json): Promise<Block> {
   const status = textAt(request, "detailed_merge_status");
-  const said = statuses.get(status) ?? { blockedBy: "review", says: `its status is “${status.replaceAll("_", " ")}”` };
-  if (said.blockedBy === "conflict") return said;
+  const known = statuses.get(status) ?? {
+    blockedBy: "review",
+    statusText: `its status is “${status.replaceAll("_", " ")}”`,
+  };
+  if (known.blockedBy === "conflict") return known;
   if (at(await calls.read(""), "merge_trains_enabled") === true)
-    return { blockedBy: "failed", says: "the project has merge trains, which the bot does not use" };
+    return { blockedBy: "failed", statusText: "the project has merge trains, which the bot does not use" };
   const result = textAt(request, "head_pipeline", "status");
-  if (["", "success", "skipped"].includes(result)) return said;
+  if (["", "success", "skipped"].includes(result)) return known;
   const name = `pipeline ${numberAt(request, 0, "head_pipeline", "id")}`;
-  return blockOfChecks([{ name, state: ["failed", "canceled"].includes(result) ? "failed" : "pending" }], []) ?? said;
+  return blockOfChecks([{ name, state: ["failed", "canceled"].includes(result) ? "failed" : "pending" }], []) ?? known;
 }

@@ -18,8 +18,8 @@ export function annotations(api: JsonApi): ChangeMarks {
       const body = {
         time: change.startedAt,
         timeEnd: change.endedAt,
-        tags: tagsOf(["countersign", own, change.verb, ...change.places]),
-        text: textOf(change),
+        tags: buildTags(["countersign", own, change.verb, ...change.places]),
+        text: annotationText(change),
       };
       const answer = await api.send({ method: "POST", path, body, signal });
       if (answer.kind === "refused") return answer.refusal;
@@ -29,16 +29,16 @@ export function annotations(api: JsonApi): ChangeMarks {
   };
 }
 
-const notThere = (api: JsonApi): Refusal => api.says("its address has no annotations");
+const notThere = (api: JsonApi): Refusal => api.message("its address has no annotations");
 
-function tagsOf(all: readonly string[]): readonly string[] {
+function buildTags(all: readonly string[]): readonly string[] {
   const tags: string[] = [];
   for (const tag of new Set(all)) if (JSON.stringify([...tags, tag]).length <= maxTagsLength) tags.push(tag);
   return tags;
 }
 
 /** Grafana shows it as HTML. */
-function textOf({ title, request, by }: ExecutedChange): string {
+function annotationText({ title, request, by }: ExecutedChange): string {
   const entities: Readonly<Record<string, string>> = { "&": "&amp;", "<": "&lt;", ">": "&gt;", '"': "&quot;" };
   return `${title} (${request}). ${by}`.replaceAll(/[&<>"]/g, (one) => entities[one] ?? one);
 }

@@ -5,12 +5,12 @@ import type { PagePlace } from "../../core/ports/pages.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { counted } from "../../core/text/plural.ts";
 import { hourMs } from "../../core/time/duration.ts";
-import { clusterIn, optionalAsTyped, scope, type Target } from "../../core/verbs/params.ts";
+import { optionalAsTyped, scope, type Target, targetCluster } from "../../core/verbs/params.ts";
 import { withClusterNote } from "../system/cluster-note.ts";
 import type { Dashboard } from "./links.ts";
 import { maxSearchResults, system } from "./system.ts";
 
-interface Linked extends Dashboard {
+interface LinkedDashboard extends Dashboard {
   readonly url: string | null;
 }
 
@@ -31,15 +31,15 @@ export const dashboards = system.read({
   },
   observe: async (grafana, { text, target }, { requestedAt }) => {
     const { view } = grafana;
-    const cluster = target === undefined ? null : clusterIn(target);
-    const place: PagePlace = { ...placeOf(target), cluster, fromMs: requestedAt - hourMs, untilMs: requestedAt };
+    const cluster = target === undefined ? null : targetCluster(target);
+    const place: PagePlace = { ...pagePlace(target), cluster, fromMs: requestedAt - hourMs, untilMs: requestedAt };
     const named = place.object?.name ?? place.namespace;
     const [refused, found] = await Promise.all([grafana.look(), grafana.search(text ?? named ?? "")]);
     if (refused !== null) return refused;
     if (isRefusal(found)) return found;
     const own = text === undefined ? grafana.about(place) : null;
     const all = [...(own === null ? [] : [own]), ...found.filter(({ uid }) => uid !== own?.uid)];
-    const linked = all.map((one): Linked => ({ ...one, url: grafana.page(one, place, view) }));
+    const linked = all.map((one): LinkedDashboard => ({ ...one, url: grafana.page(one, place, view) }));
     return { linked, view, about: text ?? named, hasMore: found.length >= maxSearchResults };
   },
   answer: ({ linked, view, about, hasMore }, _args, { title }) =>
@@ -53,27 +53,27 @@ interface AnswerOptions {
   readonly title: string;
 }
 
-function answer(linked: readonly Linked[], { about, hasMore, title }: AnswerOptions): Message {
-  const of = about === null ? "" : ` for ${about}`;
+function answer(linked: readonly LinkedDashboard[], { about, hasMore, title }: AnswerOptions): Message {
+  const suffix = about === null ? "" : ` for ${about}`;
   if (linked.length === 0)
-    return message(`${title} has no dashboard${of}.`, [
-      { kind: "text", icon: "info", text: [`${title} has no dashboard${of} that the bot may see.`] },
+    return message(`${title} has no dashboard${suffix}.`, [
+      { kind: "text", icon: "info", text: [`${title} has no dashboard${suffix} that the bot may see.`] },
       { kind: "small", text: ["Type fewer words of its title."] },
     ]);
-  const count = `${hasMore ? "At least " : ""}${counted(linked.length, "dashboard")}${of}`;
+  const count = `${hasMore ? "At least " : ""}${counted(linked.length, "dashboard")}${suffix}`;
   return message(`${count} on ${title}`, [
     { kind: "text", text: [`${count}, ${title}`] },
-    { kind: "list", rows: linked.map(rowOf), toSee: "To see others, type more words of the title." },
+    { kind: "list", rows: linked.map(renderRow), toSee: "To see others, type more words of the title." },
   ]);
 }
 
-function rowOf({ title, folder, url }: Linked): readonly Piece[] {
+function renderRow({ title, folder, url }: LinkedDashboard): readonly Piece[] {
   const name = url === null ? title : ({ kind: "link", url, text: title } as const);
   return [{ kind: "text", text: [name, ...(folder === "" ? [] : [`, in ${folder}`])] }];
 }
 
 /** Returns nothing if no target was typed. */
-function placeOf(target: Target | undefined): Pick<PagePlace, "namespace" | "object"> {
+function pagePlace(target: Target | undefined): Pick<PagePlace, "namespace" | "object"> {
   if (target?.kind === "namespace") return { namespace: target.namespace, object: null };
   if (target?.kind !== "object") return { namespace: null, object: null };
   const { namespace, name, kind } = target.object;

@@ -29,7 +29,7 @@ export const isSafeFrom = (api: JsonApi, { protocol }: URL): boolean =>
   protocol === "https:" || protocol === api.base.protocol;
 
 /** `listed` is "" where an index has no digest. */
-export function archiveOf(
+export function downloadArchive(
   api: JsonApi,
   { name, version }: ChartVersion,
   { bytes, listed }: { readonly bytes: Uint8Array; readonly listed: string },

@@ -6,7 +6,7 @@ import type { ImageVersion } from "../../core/ports/chart-repositories.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import type { JsonApi } from "../https/json.ts";
 import { download } from "./download.ts";
-import { signedIn, small } from "./registry.ts";
+import { signIn, small } from "./registry.ts";
 
 const accept = [
   "application/vnd.oci.image.index.v1+json",
@@ -25,7 +25,7 @@ export async function imageLabels(
   if (host !== api.base.host || path === undefined || !/^\w[\w.:-]*$/.test(version)) return {};
   const urlOf = (rest: string): URL => new URL(`/v2${path}/${rest}`, api.base);
   const ask = { ...small, headers: { accept } };
-  const got = await signedIn(api, urlOf(`manifests/${version}`), { ask, scope: `repository:${path.slice(1)}:pull` });
+  const got = await signIn(api, urlOf(`manifests/${version}`), { ask, scope: `repository:${path.slice(1)}:pull` });
   if (isRefusal(got) || got.answer.refusal !== null) return {};
   const follow = async (folder: string, descriptor: Json | undefined): Promise<Json | undefined> => {
     const digest = textAt(descriptor, "digest");

@@ -14,12 +14,12 @@ interface IndexEntry {
 
 export const isIndex = (text: string): boolean => /(?:^|[{,]\s*)"?(?:apiVersion|entries)"?:/m.test(text);
 
-export async function entryIn(
+export async function findEntry(
   text: string,
   chart: ChartVersion,
   manifests: Manifests,
 ): Promise<IndexEntry | null | "unreadable"> {
-  const index = await parsed(text, chart, manifests);
+  const index = await parseYaml(text, chart, manifests);
   const entries = at(index, "entries");
   if (entries !== null && !isJsonObject(entries)) return "unreadable";
   const entry = listAt(entries, chart.name).find((one) => textAt(one, "version") === chart.version);
@@ -28,17 +28,17 @@ export async function entryIn(
   return url === "" ? "unreadable" : { url, digest: textAt(entry, "digest") };
 }
 
-async function parsed(text: string, chart: ChartVersion, manifests: Manifests): Promise<Json | undefined> {
+async function parseYaml(text: string, chart: ChartVersion, manifests: Manifests): Promise<Json | undefined> {
   if (/^\s*\{/.test(text)) {
     const read = await readLargeJson(text, { maxValues: 2_000_000, maxDepth: 50 });
     return read.kind === "json" ? read.value : undefined;
   }
-  const documents = await manifests.read(excerptOf(text.replaceAll("\r\n", "\n"), chart) ?? text, "maps");
+  const documents = await manifests.read(extractEntry(text.replaceAll("\r\n", "\n"), chart) ?? text, "maps");
   return isRefusal(documents) ? undefined : documents[0]?.content;
 }
 
 /** An index with only the entries that mention the version. null unless `entries` is in block style. */
-function excerptOf(text: string, { name, version }: ChartVersion): string | null {
+function extractEntry(text: string, { name, version }: ChartVersion): string | null {
   const start = /^entries:[ \t]*\n(?:[ \t]*(?:#.*)?\n)*?( +)[^\s#]/m.exec(text);
   if (start === null) return null;
   const [, indent = ""] = start;
@@ -59,5 +59,5 @@ function excerptOf(text: string, { name, version }: ChartVersion): string | null
 function neededKeys(item: string, depth: number): string {
   const indent = " ".repeat(depth);
   const keys = item.split(new RegExp(`\\n${indent}(?=[\\w"'])`));
-  return keys.filter((one) => /^["']?(?:version|digest|urls)["']?:/.test(one)).join(`\n${indent}`);
+  return keys.filter((key) => /^["']?(?:version|digest|urls)["']?:/.test(key)).join(`\n${indent}`);
 }

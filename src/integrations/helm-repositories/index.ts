@@ -1,10 +1,10 @@
 // Assembles the integration for chart repositories and OCI registries, with its section of the configuration.
 import type { Section } from "../../core/config/settings.ts";
 import type { AnySystem } from "../system/define.ts";
-import { sectionOf } from "../system/section.ts";
+import { buildSection } from "../system/section.ts";
 import { sectioned, system } from "./system.ts";
 
 export const helmRepositories: AnySystem = system;
 
 /** Anyone who chooses where charts come from chooses what an upgrade runs. */
-export const helmRepositoriesSection: Section = sectionOf(sectioned);
+export const helmRepositoriesSection: Section = buildSection(sectioned);

@@ -5,13 +5,13 @@ import { tryJson } from "../../core/json/read-json.ts";
 import type { ChartArchive, ChartVersion } from "../../core/ports/chart-repositories.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import type { FileAnswer, FileRequest, JsonApi } from "../https/json.ts";
-import { archiveOf, download, isSafeFrom, maxArchiveBytes } from "./download.ts";
+import { download, downloadArchive, isSafeFrom, maxArchiveBytes } from "./download.ts";
 
 const chartLayers = ["application/vnd.cncf.helm.chart.content.v1.tar+gzip", "application/tar+gzip"];
 export const small = { maxBytes: 1_000_000, timeoutMs: 8_000 };
 
 export async function examine(api: JsonApi): Promise<Refusal | null> {
-  const got = await signedIn(api, new URL("/v2/", api.base), { ask: small, scope: null });
+  const got = await signIn(api, new URL("/v2/", api.base), { ask: small, scope: null });
   if (isRefusal(got)) return got;
   // Some registries give no token without a chart to pull.
   return got.isHidden ? null : got.answer.refusal;
@@ -21,7 +21,7 @@ export async function fetchChart(api: JsonApi, chart: ChartVersion): Promise<Cha
   const path = [...api.base.pathname.split("/").filter((part) => part !== ""), chart.name].join("/");
   const urlOf = (rest: string): URL => new URL(`/v2/${path}/${rest}`, api.base);
   // A tag can't hold a plus sign.
-  const got = await signedIn(api, urlOf(`manifests/${chart.version.replaceAll("+", "_")}`), {
+  const got = await signIn(api, urlOf(`manifests/${chart.version.replaceAll("+", "_")}`), {
     ask: { ...small, headers: { accept: "application/vnd.oci.image.manifest.v1+json" } },
     scope: `repository:${path}:pull`,
   });
@@ -34,10 +34,10 @@ export async function fetchChart(api: JsonApi, chart: ChartVersion): Promise<Cha
   );
   const listed = textAt(layer, "digest");
   if (others.length > 0 || !/^sha256:[0-9a-f]{64}$/.test(listed))
-    return api.says(`${chart.name}:${chart.version} is not a Helm chart`);
+    return api.message(`${chart.name}:${chart.version} is not a Helm chart`);
   const blob = await download(api, urlOf(`blobs/${listed}`), { maxBytes: maxArchiveBytes, as });
   if (isRefusal(blob)) return blob;
-  return blob.refusal ?? archiveOf(api, chart, { bytes: blob.bytes, listed });
+  return blob.refusal ?? downloadArchive(api, chart, { bytes: blob.bytes, listed });
 }
 
 interface SignedIn {
@@ -49,7 +49,7 @@ interface SignedIn {
 }
 
 /** The first call has no credential, so that the registry says which kind it wants. */
-export async function signedIn(
+export async function signIn(
   api: JsonApi,
   url: URL,
   { ask, scope }: { readonly ask: FileRequest; readonly scope: string | null },
@@ -61,7 +61,7 @@ export async function signedIn(
   };
   const first = await call({ token: null });
   if (isRefusal(first) || first.answer.refusal === null) return first;
-  const realm = realmOf(first.answer.challenge, scope);
+  const realm = parseRealm(first.answer.challenge, scope);
   if (realm === null) return call("bot");
   if (!isSafeFrom(api, realm)) return api.unreachable("its token service does not use https");
   const issued = await api.file(realm, small);
@@ -74,7 +74,7 @@ export async function signedIn(
 }
 
 /** The address that issues tokens, from a `WWW-Authenticate` header. */
-function realmOf(challenge: string, scope: string | null): URL | null {
+function parseRealm(challenge: string, scope: string | null): URL | null {
   const param = (name: string): string => new RegExp(`\\b${name}="([^"]*)"`, "i").exec(challenge)?.[1] ?? "";
   const realm = /^Bearer /i.test(challenge) ? URL.parse(param("realm")) : null;
   if (param("service") !== "") realm?.searchParams.set("service", param("service"));

@@ -5,8 +5,8 @@ import type { Manifests } from "../../core/ports/manifests.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { tooLarge } from "../https/get.ts";
 import type { JsonApi } from "../https/json.ts";
-import { archiveOf, download, maxArchiveBytes } from "./download.ts";
-import { entryIn, isIndex } from "./index-entry.ts";
+import { download, downloadArchive, maxArchiveBytes } from "./download.ts";
+import { findEntry, isIndex } from "./index-entry.ts";
 
 const maxIndexBytes = 64_000_000;
 const noIndex = "its index.yaml is not understood";
@@ -18,7 +18,7 @@ export async function examine(api: JsonApi): Promise<Refusal | null> {
   const start = { maxBytes: 100_000, timeoutMs: 8_000, headers: { range: "bytes=0-65535" } };
   const answer = await download(api, indexUrl(api), start);
   if (isRefusal(answer)) return answer.message.includes(tooLarge) ? null : answer;
-  if (answer.status === 404) return api.says("it has no index.yaml; the url of a registry begins with oci://");
+  if (answer.status === 404) return api.message("it has no index.yaml; the url of a registry begins with oci://");
   return answer.refusal ?? (isIndex(answer.bytes.toString()) ? null : api.unreachable(noIndex));
 }
 
@@ -30,13 +30,13 @@ export async function fetchChart(
   const index = await download(api, indexUrl(api), { maxBytes: maxIndexBytes });
   if (isRefusal(index)) return index;
   if (index.refusal !== null) return index.refusal;
-  const entry = await entryIn(index.bytes.toString(), chart, manifests);
+  const entry = await findEntry(index.bytes.toString(), chart, manifests);
   if (entry === null) return null;
   const url = entry === "unreadable" ? null : URL.parse(entry.url, indexUrl(api).href);
   if (entry === "unreadable" || url === null) return api.unreachable(noIndex);
   if (url.protocol === "oci:")
-    return api.says(`its index has ${chart.name} in an OCI registry; configure that registry in its place`);
+    return api.message(`its index has ${chart.name} in an OCI registry; configure that registry in its place`);
   const file = await download(api, url, { maxBytes: maxArchiveBytes });
   if (isRefusal(file)) return file;
-  return file.refusal ?? archiveOf(api, chart, { bytes: file.bytes, listed: entry.digest });
+  return file.refusal ?? downloadArchive(api, chart, { bytes: file.bytes, listed: entry.digest });
 }

@@ -6,7 +6,7 @@ import { chartSystem } from "../../core/ports/chart-system.ts";
 import type { Refusal } from "../../core/refusal.ts";
 import type { JsonApi } from "../https/json.ts";
 import { defineSystem } from "../system/define.ts";
-import { serversOf } from "../system/section.ts";
+import { readServers } from "../system/section.ts";
 
 const settings = s.object("Its own settings.", [], {
   url: s.kind<string>({ type: "string", pattern: "^(https?|oci)://[^ @?#]{1,300}$" })(
@@ -27,7 +27,7 @@ export const sectioned = { name: chartSystem, title: "Helm repository", settings
 export const system = defineSystem<Repository, Settings>({
   ...sectioned,
   configured: (config) =>
-    serversOf(sectioned, config).map((one) => ({
+    readServers(sectioned, config).map((one) => ({
       ...one,
       url: one.url.replace(/^oci:/, "https:"),
       settings: one.settings as Settings,

@@ -3,18 +3,18 @@
 import { BlockList, isIPv6 } from "node:net";
 
 /** Metadata services, broadcast addresses and the like are always blocked, whatever the configuration says. */
-const alwaysBlocked = listOf(
+const alwaysBlocked = buildBlockList(
   ["0.0.0.0/8", "169.254.0.0/16", "192.0.0.0/24", "224.0.0.0/4", "240.0.0.0/4"],
   ["::/128", "fe80::/10", "ff00::/8", "fd00:ec2::254/128", "64:ff9b::/96", "64:ff9b:1::/48", "2002::/16", "2001::/32"],
 );
 
-const privateRanges = listOf(
+const privateRanges = buildBlockList(
   ["10.0.0.0/8", "100.64.0.0/10", "127.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16", "198.18.0.0/15"],
   ["::1/128", "fc00::/7"],
 );
 
 /** Reserved for documentation; no host has them. */
-const documentationRanges = listOf(
+const documentationRanges = buildBlockList(
   ["192.0.2.0/24", "198.51.100.0/24", "203.0.113.0/24"],
   ["100::/64", "2001:db8::/32"],
 );
@@ -40,7 +40,7 @@ export function checkIpAddress(
   return onlyPrivate && !isPrivate ? "its address begins with http, which is for private networks only" : null;
 }
 
-function listOf(four: readonly string[], six: readonly string[]): BlockList {
+function buildBlockList(four: readonly string[], six: readonly string[]): BlockList {
   const list = new BlockList();
   const add = (subnet: string, family: "ipv4" | "ipv6"): void => {
     const [net = "", bits = ""] = subnet.split("/");

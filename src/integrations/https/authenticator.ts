@@ -30,7 +30,7 @@ export async function callWith(
   // A signature covers a space as %20, and not every server reads a plus sign as a space before it compares.
   const url = Object.assign(new URL(address), { search: address.search.replaceAll("+", "%20") });
   const send = async (mayRepeat: boolean): Promise<CallResult> => {
-    const got = signal.aborted ? late : await until(signal, authenticator.credentialFor(url, calling));
+    const got = signal.aborted ? late : await raceWithSignal(signal, authenticator.credentialFor(url, calling));
     if ("why" in got) return { kind: "failed", why: got.why };
     const { headers, reject, ...certificate } = got;
     const called = await call(url, { ...calling, ...certificate, headers: { ...calling.headers, ...headers } });
@@ -61,7 +61,7 @@ export function withAuthorization(authenticator: Authenticator | undefined, toke
 const late = { why: "the bot did not get its credential in time" } as const;
 
 /** One caller's deadline must not end a renewal that others wait for. */
-function until<T>(signal: AbortSignal, work: Promise<T>): Promise<T | typeof late> {
+function raceWithSignal<T>(signal: AbortSignal, work: Promise<T>): Promise<T | typeof late> {
   return new Promise((resolve, reject) => {
     const giveUp = (): void => resolve(late);
     signal.addEventListener("abort", giveUp, { once: true });

@@ -1,5 +1,5 @@
 // Reads a person's id in another system from a claim of their sign-in.
-import { claimOf } from "../../core/kube/link-claim.ts";
+import { readClaim } from "../../core/kube/link-claim.ts";
 import type { Person } from "../../core/person.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
 
@@ -18,12 +18,12 @@ export function idFromClaim(
       `${name} is not signed in, so the bot can't find them in ${system}.`,
       "They must type: `/ops login`",
     );
-  const claimed = claimOf(link, claim);
+  const claimed = readClaim(link, claim);
   if (form.test(claimed)) return claimed;
-  const says = claimed === "" ? `no ${claim}` : `a ${claim} in the wrong format`;
+  const message = claimed === "" ? `no ${claim}` : `a ${claim} in the wrong format`;
   return refuse(
     "not-linked",
-    `The sign-in of ${name} has ${says}, which the bot needs to find people in ${system}.`,
+    `The sign-in of ${name} has ${message}, which the bot needs to find people in ${system}.`,
     `They must type \`/ops login\` again. If that does not help, the identity provider's admin must add the claim ${claim}.`,
   );
 }

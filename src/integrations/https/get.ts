@@ -4,8 +4,8 @@ import { isIP } from "node:net";
 import { type Dispatcher, request } from "undici";
 import { type AddressRules, checkIpAddress } from "./addresses.ts";
 import { openDispatcher, ProxyError, proxyFor } from "./proxy.ts";
-import { AddressRefused, guardedLookup, tunnelTargetOf } from "./resolve.ts";
-import { hostOf } from "./tunnel.ts";
+import { AddressRefused, guardedLookup, resolveTunnelTarget } from "./resolve.ts";
+import { urlHost } from "./tunnel.ts";
 
 /** A client certificate and its key (PEM). */
 export interface ClientCertificate {
@@ -53,7 +53,7 @@ export type CallResult = GetResult | { readonly kind: "unanswered"; readonly why
 /** Never throws. Without a proxy the name is resolved once, and the connection uses that address. */
 export async function get(url: URL, getting: GetOptions): Promise<GetResult> {
   const called = await call(url, { ...getting, method: "GET" });
-  return called.kind === "unanswered" ? failed(called.why) : called;
+  return called.kind === "unanswered" ? failure(called.why) : called;
 }
 
 /**
@@ -83,32 +83,32 @@ export async function call(url: URL, calling: CallOptions): Promise<CallResult> 
     });
     if (statusCode >= 300 && statusCode < 400) {
       if (typeof headers.location === "string") calling.onRedirect?.(headers.location);
-      return failed(redirected);
+      return failure(redirected);
     }
-    const read = await (calling.keepsEnd ? endOf : bytesOf)(body, calling.maxBytes);
+    const read = await (calling.keepsEnd ? readTail : readBytes)(body, calling.maxBytes);
     if (read === null) return { kind: "unanswered", why: `${tooLarge} ${calling.maxBytes} bytes` };
     if (typeof read !== "string") calling.onBytes?.(read, headers);
     const text = calling.onBytes !== undefined && statusCode < 300 ? "" : read.toString();
     return { kind: "answer", status: statusCode, retryAfter: String(headers["retry-after"] ?? ""), text };
   } catch (error) {
-    const isUnsent = !wasConnected || certificateRefused.test(codeOf(error));
-    return isUnsent ? failed(formatFailure(error)) : { kind: "unanswered", why: formatFailure(error) };
+    const isUnsent = !wasConnected || certificateRefused.test(errorCode(error));
+    return isUnsent ? failure(formatFailure(error)) : { kind: "unanswered", why: formatFailure(error) };
   } finally {
     await agent?.destroy();
   }
 }
 
-function failed(why: string): Extract<GetResult, { kind: "failed" }> {
+function failure(why: string): Extract<GetResult, { kind: "failed" }> {
   return { kind: "failed", why };
 }
 
 async function dispatcherFor(url: URL, calling: CallOptions, signal: AbortSignal): Promise<Dispatcher> {
   const { ca, clientCertificate } = calling;
-  const allowed = allowedFor(url, calling);
+  const allowed = addressRules(url, calling);
   const proxy = proxyFor(url);
   return openDispatcher({
     proxy,
-    ...(proxy === null ? {} : { tunnelTo: await tunnelTargetOf(url, allowed, signal) }),
+    ...(proxy === null ? {} : { tunnelTo: await resolveTunnelTarget(url, allowed, signal) }),
     // The socket gets the signal too: undici heeds a request's own only after the handshake.
     connect: { signal, lookup: guardedLookup(allowed), ...(ca === undefined ? {} : { ca }), ...clientCertificate },
   });
@@ -117,10 +117,10 @@ async function dispatcherFor(url: URL, calling: CallOptions, signal: AbortSignal
 /** In TLS 1.3 a server rejects a client's certificate only after the client has begun to send. It reads none of that data. */
 const certificateRefused = /^ERR_SSL_.*_ALERT_(.*CERTIFICATE|UNKNOWN_CA)/;
 
-const codeOf = (error: unknown): string => String((error as NodeJS.ErrnoException | null)?.code ?? "");
+const errorCode = (error: unknown): string => String((error as NodeJS.ErrnoException | null)?.code ?? "");
 
 /** Plain http is allowed only if the configuration allows a private network, and only into that network. */
-function allowedFor(url: URL, { privateAddresses }: GetOptions): AddressRules {
+function addressRules(url: URL, { privateAddresses }: GetOptions): AddressRules {
   return { privateAddresses, onlyPrivate: url.protocol === "http:" };
 }
 
@@ -129,11 +129,11 @@ function checkUrl(url: URL, getting: GetOptions): string | null {
   if (url.protocol !== "https:" && !(url.protocol === "http:" && getting.privateAddresses))
     return "its address does not begin with https";
   if (url.username !== "" || url.password !== "") return "its address holds a password";
-  const host = hostOf(url);
-  return isIP(host) === 0 ? null : checkIpAddress(host, allowedFor(url, getting));
+  const host = urlHost(url);
+  return isIP(host) === 0 ? null : checkIpAddress(host, addressRules(url, getting));
 }
 
-async function bytesOf(body: AsyncIterable<Uint8Array>, maxBytes: number): Promise<Buffer | null> {
+async function readBytes(body: AsyncIterable<Uint8Array>, maxBytes: number): Promise<Buffer | null> {
   const chunks: Uint8Array[] = [];
   let size = 0;
   for await (const chunk of body) {
@@ -144,7 +144,7 @@ async function bytesOf(body: AsyncIterable<Uint8Array>, maxBytes: number): Promi
   return Buffer.concat(chunks);
 }
 
-async function endOf(body: AsyncIterable<Uint8Array>, maxBytes: number): Promise<string> {
+async function readTail(body: AsyncIterable<Uint8Array>, maxBytes: number): Promise<string> {
   const chunks: Uint8Array[] = [];
   let size = 0;
   let isCut = false;
@@ -164,7 +164,7 @@ function formatFailure(error: unknown): string {
   if (!(error instanceof Error)) return "it did not answer";
   if (error instanceof AddressRefused || error instanceof ProxyError) return error.message;
   if (error.name === "TimeoutError" || error.name === "AbortError") return "it did not answer in time";
-  const code = codeOf(error);
+  const code = errorCode(error);
   if (certificateRefused.test(code)) return "it wants a client certificate that it trusts";
   return /^[A-Z_]{3,60}$/.test(code) ? `it is unreachable (${code})` : "it is unreachable";
 }

@@ -134,8 +134,8 @@ export class JsonApi {
     if (called.status < 400) return { ...seen, status: called.status, refusal: null };
     const text = withoutSecrets(this.#redacted(called.text), token === null ? [] : [token]);
     // Only the configured server's own error text is shown, because a redirect may point anywhere.
-    const says = url.origin === this.base.origin ? serverErrorMessage(tryJson(text) ?? null, text) : "";
-    return { ...seen, status: called.status, refusal: this.#refusalOf({ ...called, says }).refusal };
+    const message = url.origin === this.base.origin ? serverErrorMessage(tryJson(text) ?? null, text) : "";
+    return { ...seen, status: called.status, refusal: this.#refusalOf({ ...called, message }).refusal };
   }
 
   /** The URL of one of the system's web pages, for links; null if the configured path holds a secret. */
@@ -179,7 +179,7 @@ export class JsonApi {
     const next = locations[0] === undefined ? null : URL.parse(locations[0], url.href);
     const got = next?.protocol === url.protocol ? await call(next, { ...how, headers: {} }) : first;
     if (got.kind !== "answer") return this.unreachable(got.why);
-    return got.status === 200 ? this.#redacted(got.text) : this.says(`it answered ${got.status}`);
+    return got.status === 200 ? this.#redacted(got.text) : this.message(`it answered ${got.status}`);
   }
 
   /**
@@ -216,7 +216,7 @@ export class JsonApi {
     // A server that failed in the middle may have done it.
     if (status >= 500 && !isRead) return { kind: "unknown", says: `${system} answered ${status}`, status, text };
     if (status < 300 || status === 404) return { kind: "answer", status, body, text };
-    return { kind: "refused", text, ...this.#refusalOf({ ...called, says: serverErrorMessage(body, text) }) };
+    return { kind: "refused", text, ...this.#refusalOf({ ...called, message: serverErrorMessage(body, text) }) };
   }
 
   /** A read whose answer must be a JSON object; null for 404. */
@@ -254,7 +254,7 @@ export class JsonApi {
     return refuse("target-unreachable", `${system} cannot be asked: ${why}.`, hint);
   }
 
-  says(why: string): Refusal {
+  message(why: string): Refusal {
     const { system } = this.#settings;
     return refuse("target-refuses", `${system} says no: ${why}.`, "Ask whoever runs it.");
   }
@@ -281,11 +281,11 @@ export class JsonApi {
     return { kind: "refused", refusal: { ...this.unreachable(why), hint: askForLess }, why };
   }
 
-  #refusalOf({ status, retryAfter, says }: { status: number; retryAfter: string; says: string }) {
-    const no = (why: string) => ({ refusal: this.says(why), why, status, says });
-    const away = (why: string) => ({ refusal: this.unreachable(why), why, status, says });
+  #refusalOf({ status, retryAfter, message }: { status: number; retryAfter: string; message: string }) {
+    const no = (why: string) => ({ refusal: this.message(why), why, status, says: message });
+    const away = (why: string) => ({ refusal: this.unreachable(why), why, status, says: message });
     // Loki, Mimir, Cortex and Tempo give this error when they get no X-Scope-OrgID (grafana/dskit, user/id.go).
-    if (/\bno org id\b/.test(says)) {
+    if (/\bno org id\b/.test(message)) {
       const refused = no("it wants a tenant");
       const hint = "The admin of the bot names it in the configuration, as tenant.";
       return { ...refused, refusal: { ...refused.refusal, hint } };
@@ -294,7 +294,7 @@ export class JsonApi {
     if (status === 429 || (status === 403 && retryAfter !== ""))
       return away(`it is asked too often${retryAfter === "" ? "" : `, try again in ${retryAfter} s`}`);
     if (status === 403) return no("the bot's credential has no right to do this");
-    return (status >= 500 ? away : no)(`it answered ${status}${says === "" ? "" : ` (${says})`}`);
+    return (status >= 500 ? away : no)(`it answered ${status}${message === "" ? "" : ` (${message})`}`);
   }
 }
 

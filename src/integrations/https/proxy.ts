@@ -4,7 +4,7 @@ import { BlockList, isIP } from "node:net";
 import { addAbortSignal } from "node:stream";
 import type { ConnectionOptions } from "node:tls";
 import { Agent, buildConnector, type Dispatcher, fetch } from "undici";
-import { type HttpProxy, hostOf, isSecure, openTunnel, ProxyError, portOf } from "./tunnel.ts";
+import { type HttpProxy, isSecure, openTunnel, ProxyError, urlHost, urlPort } from "./tunnel.ts";
 
 export { type HttpProxy, ProxyError };
 
@@ -14,7 +14,8 @@ type Environment = Readonly<Record<string, string | undefined>>;
 export function proxyFor(address: URL | string, env: Environment = process.env): HttpProxy | null {
   const url = new URL(address);
   const variable = firstSet(env, isSecure(url) ? "HTTPS_PROXY" : "HTTP_PROXY");
-  if (variable === null || bypassesProxy(hostOf(url), portOf(url), firstSet(env, "NO_PROXY")?.value ?? "")) return null;
+  if (variable === null || bypassesProxy(urlHost(url), urlPort(url), firstSet(env, "NO_PROXY")?.value ?? ""))
+    return null;
   return parseProxy(variable.value, variable.name);
 }
 
@@ -30,7 +31,7 @@ export function parseProxy(text: string, source: string): HttpProxy {
   // With a slash in the password, the user and the password's start would be read as host and port, and be shown.
   if (url === null || !/^https?:$/.test(url.protocol) || `${url.pathname}${url.search}${url.hash}`.includes("@"))
     throw new ProxyError(`${source} is not the address of an HTTP proxy, such as http://proxy.example.com:3128`);
-  const credential = Buffer.concat([decoded(url.username), Buffer.from(":"), decoded(url.password)]);
+  const credential = Buffer.concat([percentDecode(url.username), Buffer.from(":"), percentDecode(url.password)]);
   const authorization = credential.length === 1 ? null : `Basic ${credential.toString("base64")}`;
   return { origin: url.origin, source, authorization };
 }
@@ -60,7 +61,7 @@ export function openDispatcher({ connect = {}, proxy, tunnelTo, ...options }: Di
   const direct = buildConnector(settings);
   const tunnelFor = async (url: URL) => {
     const chosen = proxy === undefined ? proxyFor(url) : proxy;
-    const target = { host: tunnelTo ?? hostOf(url), port: portOf(url), timeoutMs, signal: connect.signal };
+    const target = { host: tunnelTo ?? urlHost(url), port: urlPort(url), timeoutMs, signal: connect.signal };
     return chosen === null ? null : openTunnel(chosen, target);
   };
   return new Agent({
@@ -92,10 +93,10 @@ export const proxiedFetch = ((url, init) => {
 }) satisfies typeof fetch as unknown as typeof globalThis.fetch;
 
 /** The `ProxyError` that `fetch` or an SDK wrapped in an error of its own, or null. */
-export function proxyErrorIn(error: unknown): ProxyError | null {
+export function findProxyError(error: unknown): ProxyError | null {
   if (error instanceof ProxyError) return error;
   if (!(error instanceof Error)) return null;
-  return proxyErrorIn("original" in error ? error.original : error.cause);
+  return findProxyError("original" in error ? error.original : error.cause);
 }
 
 /** Upper case wins, and an empty variable counts as not set. */
@@ -105,7 +106,7 @@ function firstSet(env: Environment, upper: string): { readonly name: string; rea
 }
 
 /** Unlike `decodeURIComponent`, it keeps a percent sign that starts no escape. */
-function decoded(text: string): Buffer {
+function percentDecode(text: string): Buffer {
   const bytes = text.replaceAll(/%([0-9a-f]{2})/gi, (_all, hex: string) =>
     String.fromCharCode(Number.parseInt(hex, 16)),
   );
@@ -139,8 +140,8 @@ function isInRange(host: string, range: string): boolean {
   // BlockList finds IPv4 addresses in an IPv6 range such as ::/0, and Go does not.
   if (isIP(host) === 4 && isIP(network) === 6) return false;
   const list = new BlockList();
-  list.addSubnet(network, Number(bits), familyOf(network));
-  return list.check(host, familyOf(host));
+  list.addSubnet(network, Number(bits), ipFamily(network));
+  return list.check(host, ipFamily(host));
 }
 
-const familyOf = (address: string): "ipv4" | "ipv6" => (isIP(address) === 4 ? "ipv4" : "ipv6");
+const ipFamily = (address: string): "ipv4" | "ipv6" => (isIP(address) === 4 ? "ipv4" : "ipv6");

@@ -2,7 +2,7 @@
 import dns, { type LookupAddress, type LookupOptions } from "node:dns";
 import { isIP, type LookupFunction } from "node:net";
 import { type AddressRules, checkIpAddress } from "./addresses.ts";
-import { hostOf } from "./tunnel.ts";
+import { urlHost } from "./tunnel.ts";
 
 export class AddressRefused extends Error {
   override readonly name = "AddressRefused";
@@ -31,12 +31,12 @@ const lookupMs = 2_000;
  * may get another address. With https that is harmless, because the certificate must match the name, and proxies filter
  * by name. Plain http has no such proof, so the proxy gets the checked address.
  */
-export async function tunnelTargetOf(url: URL, allowed: AddressRules, signal: AbortSignal): Promise<string> {
-  const host = hostOf(url);
+export async function resolveTunnelTarget(url: URL, allowed: AddressRules, signal: AbortSignal): Promise<string> {
+  const host = urlHost(url);
   if (isIP(host) !== 0) return host;
   const isSecure = url.protocol === "https:";
   const mayStayUnknown = isSecure && allowed.privateAddresses;
-  const address = await resolved(
+  const address = await resolveHost(
     host,
     allowed,
     mayStayUnknown ? AbortSignal.any([signal, AbortSignal.timeout(lookupMs)]) : signal,
@@ -47,7 +47,7 @@ export async function tunnelTargetOf(url: URL, allowed: AddressRules, signal: Ab
   throw new AddressRefused(`the bot can't resolve its name, and leaves that to the proxy only with ${needs}`);
 }
 
-function resolved(host: string, allowed: AddressRules, signal: AbortSignal): Promise<string | null> {
+function resolveHost(host: string, allowed: AddressRules, signal: AbortSignal): Promise<string | null> {
   return new Promise((resolve, reject) => {
     const giveUp = (): void => resolve(null);
     signal.addEventListener("abort", giveUp, { once: true });

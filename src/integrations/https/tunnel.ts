@@ -38,7 +38,7 @@ export function openTunnel(proxy: HttpProxy, { host, port, timeoutMs, signal }: 
     path: authority,
     agent: false,
     // Node would check the proxy's certificate against the Host header, which names the target.
-    servername: isIP(hostOf(url)) === 0 ? url.hostname : "",
+    servername: isIP(urlHost(url)) === 0 ? url.hostname : "",
     headers: {
       host: authority,
       connection: "keep-alive",
@@ -63,8 +63,8 @@ export function openTunnel(proxy: HttpProxy, { host, port, timeoutMs, signal }: 
 }
 
 /** A URL's host name, without the brackets of an IPv6 address. */
-export const hostOf = (url: URL): string => url.hostname.replace(/^\[|\]$/g, "");
+export const urlHost = (url: URL): string => url.hostname.replace(/^\[|\]$/g, "");
 
 export const isSecure = ({ protocol }: URL): boolean => protocol === "https:" || protocol === "wss:";
 
-export const portOf = (url: URL): number => Number(url.port || (isSecure(url) ? 443 : 80));
+export const urlPort = (url: URL): number => Number(url.port || (isSecure(url) ? 443 : 80));

@@ -21,12 +21,13 @@ export function calendar(api: JsonApi, settings: CalendarSettings): ShiftSource 
     warnings: () => warnings,
     async between(from, until) {
       const answer = await api.send({ method: "GET", path: "", signal: AbortSignal.timeout(timeoutMs) });
-      if (answer.kind !== "answer") return unknown(settings, answer.kind === "refused" ? answer.why : answer.says);
-      if (answer.status !== 200) return unknown(settings, `it answered ${answer.status}`);
+      if (answer.kind !== "answer")
+        return refuseUnknownSchedule(settings, answer.kind === "refused" ? answer.why : answer.says);
+      if (answer.status !== 200) return refuseUnknownSchedule(settings, `it answered ${answer.status}`);
       const read = await readCalendar(answer.text, { from, until });
-      if (read.kind === "failed") return unknown(settings, read.why);
+      if (read.kind === "failed") return refuseUnknownSchedule(settings, read.why);
       warnings = read.warnings;
-      return read.occurrences.flatMap((one) => shiftsOf(one, people));
+      return read.occurrences.flatMap((one) => eventShifts(one, people));
     },
   };
 }
@@ -34,7 +35,7 @@ export function calendar(api: JsonApi, settings: CalendarSettings): ShiftSource 
 /**
  * One shift for each attendee, or the title, that the configuration maps to a user; otherwise one shift without a user.
  */
-function shiftsOf(event: Occurrence, people: ReadonlyMap<string, string>): readonly Shift[] {
+function eventShifts(event: Occurrence, people: ReadonlyMap<string, string>): readonly Shift[] {
   const time = { from: event.from, until: event.until };
   const shifts = [...event.attendees, event.title].flatMap((whom): Shift[] => {
     const userId = people.get(key(whom));
@@ -53,7 +54,7 @@ function key(whom: string): string {
   return whom.trim().toLowerCase();
 }
 
-function unknown({ name }: CalendarSettings, why: string): Refusal {
+function refuseUnknownSchedule({ name }: CalendarSettings, why: string): Refusal {
   return refuse(
     "schedule-unknown",
     `Who is on call for ${name} is not known: its calendar cannot be read, ${why}.`,

@@ -1,6 +1,6 @@
 // Parses an iCalendar text into the events in a time range, with recurrences expanded (RFC 5545).
 import ICAL from "ical.js";
-import { momentIn } from "../../core/time/zone.ts";
+import { timestampOnDay } from "../../core/time/zone.ts";
 import { defineZones } from "./zones.ts";
 
 /** One occurrence of an event. */
@@ -27,19 +27,19 @@ export interface CalendarEvents {
 const maxRepetitions = 100_000;
 
 /** Throws if the text is not a calendar, or repeats too often. Cancelled events are left out. */
-export function eventsIn(text: string, wanted: TimeRange): CalendarEvents {
+export function parseEvents(text: string, wanted: TimeRange): CalendarEvents {
   const calendar = ICAL.Component.fromString(withPlainLines(text));
   if (calendar.name !== "vcalendar") throw new Error("it is no calendar");
   const { usual: zone, warnings } = defineZones(calendar, text);
   const components = calendar.getAllSubcomponents("vevent");
-  const changed = components.filter((one) => one.hasProperty("recurrence-id"));
-  const masters = components.filter((one) => !one.hasProperty("recurrence-id"));
+  const changed = components.filter((component) => component.hasProperty("recurrence-id"));
+  const masters = components.filter((component) => !component.hasProperty("recurrence-id"));
   const uids = new Set(masters.map((one) => one.getFirstPropertyValue("uid")));
   const budget = { left: maxRepetitions };
   const found = masters.flatMap((one) => {
     const uid = one.getFirstPropertyValue("uid");
     const exceptions = changed.filter((other) => other.getFirstPropertyValue("uid") === uid);
-    return repeated(new ICAL.Event(one, { exceptions, strictExceptions: true }), { wanted, zone, budget });
+    return expandRecurrence(new ICAL.Event(one, { exceptions, strictExceptions: true }), { wanted, zone, budget });
   });
   // A calendar may hold one changed repetition without the event that repeats.
   const alone = changed.filter((one) => !uids.has(one.getFirstPropertyValue("uid")));
@@ -63,13 +63,13 @@ function withPlainLines(text: string): string {
     .join("\r\n");
 }
 
-interface Counting {
+interface ExpandContext {
   readonly wanted: TimeRange;
   readonly zone: string;
   readonly budget: { left: number };
 }
 
-function repeated(event: ICAL.Event, { wanted, zone, budget }: Counting): readonly Occurrence[] {
+function expandRecurrence(event: ICAL.Event, { wanted, zone, budget }: ExpandContext): readonly Occurrence[] {
   if (!event.isRecurring()) return occurrence(event, event.startDate, event.endDate, zone);
   const found: Occurrence[] = [];
   const iterator = event.iterator();
@@ -79,7 +79,7 @@ function repeated(event: ICAL.Event, { wanted, zone, budget }: Counting): readon
     const { item, startDate, endDate } = event.getOccurrenceDetails(next);
     found.push(...occurrence(item, startDate, endDate, zone));
     // An overridden recurrence may have moved, so its original time decides when to stop.
-    if (msOf(next, zone) >= wanted.until) break;
+    if (toMs(next, zone) >= wanted.until) break;
   }
   return found;
 }
@@ -93,13 +93,13 @@ function occurrence(event: ICAL.Event, start: ICAL.Time, end: ICAL.Time, zone: s
         .replace(/^mailto:/i, "")
         .toLowerCase(),
     );
-  return [{ title: String(event.summary ?? ""), attendees, from: msOf(start, zone), until: msOf(end, zone) }];
+  return [{ title: String(event.summary ?? ""), attendees, from: toMs(start, zone), until: toMs(end, zone) }];
 }
 
 /** Dates and floating times use the calendar's zone. */
-function msOf(time: ICAL.Time, zone: string): number {
+function toMs(time: ICAL.Time, zone: string): number {
   if (!time.isDate && time.zone !== ICAL.Timezone.localTimezone) return time.toUnixTime() * 1_000;
   const day = Date.UTC(time.year, time.month - 1, time.day);
   const minute = time.isDate ? 0 : time.hour * 60 + time.minute;
-  return momentIn(zone, day, minute) + (time.isDate ? 0 : time.second * 1_000);
+  return timestampOnDay(zone, day, minute) + (time.isDate ? 0 : time.second * 1_000);
 }

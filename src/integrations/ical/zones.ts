@@ -1,7 +1,7 @@
 // Defines the time zones that a calendar names without defining them, and reports those that are unknown.
 import ICAL from "ical.js";
 import { oneLine } from "../../core/text/one-line.ts";
-import { momentIn } from "../../core/time/zone.ts";
+import { timestampOnDay } from "../../core/time/zone.ts";
 import { zoneOfCalendar } from "../../core/time/zone-names.ts";
 
 /** With a real offset, the library matches exceptions and ends of a recurrence that are written in UTC. */
@@ -18,7 +18,7 @@ class IanaZone extends ICAL.Timezone {
     const day = Date.UTC(time.year, time.month - 1, time.day);
     const minute = time.hour * 60 + time.minute;
     const wall = day + minute * 60_000;
-    const offset = this.#offsets.get(wall) ?? (wall - momentIn(this.#zone, day, minute)) / 1_000;
+    const offset = this.#offsets.get(wall) ?? (wall - timestampOnDay(this.#zone, day, minute)) / 1_000;
     this.#offsets.set(wall, offset);
     return offset;
   }
@@ -47,13 +47,13 @@ export function defineZones(calendar: ICAL.Component, text: string): CalendarZon
     .slice(0, maxWarnings)
     .map(
       (name) =>
-        `Line ${lineOf(text, name)} of the calendar names the unknown time zone “${oneLine(name, 80)}”, so its times are read as ${usual}.`,
+        `Line ${findLineNumber(text, name)} of the calendar names the unknown time zone “${oneLine(name, 80)}”, so its times are read as ${usual}.`,
     );
   return { usual, warnings };
 }
 
 /** Looks for the name's beginning only, because a long line is folded. */
-function lineOf(text: string, zone: string): number {
+function findLineNumber(text: string, zone: string): number {
   const [start = ""] = zone.slice(0, 30).split(",");
   return text.split(/\r\n?|\n/).findIndex((line) => /tzid=|^x-wr-timezone/i.test(line) && line.includes(start)) + 1;
 }

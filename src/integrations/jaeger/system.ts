@@ -6,9 +6,9 @@ import { at, isJsonObject, listAt } from "../../core/json/json.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import type { JsonApi } from "../https/json.ts";
 import { defineSystem } from "../system/define.ts";
-import { spansIn } from "../system/otlp-spans.ts";
+import { parseSpans } from "../system/otlp-spans.ts";
 import { pageAddress } from "../system/trace-page.ts";
-import { type TraceSystem, type Traces, tracesIn, type WantedTraces } from "../system/trace-search.ts";
+import { createTraceSearch, type TraceSystem, type Traces, type WantedTraces } from "../system/trace-search.ts";
 
 const settings = s.object("Its own settings.", [], {
   page: pageAddress("The address of its page for people, where it is not `url`. Links to traces start with it.", {
@@ -20,7 +20,7 @@ export const system = defineSystem<Traces, s.ValueOf<typeof settings>>({
   name: "jaeger",
   title: "Jaeger",
   settings,
-  open: (api, { page }) => tracesIn(searching(api, page)),
+  open: (api, { page }) => createTraceSearch(createTraceSystem(api, page)),
   examine: async (port) => {
     const known = await port.services();
     return isRefusal(known) ? known : null;
@@ -28,30 +28,30 @@ export const system = defineSystem<Traces, s.ValueOf<typeof settings>>({
   traces: (port) => port,
 });
 
-function searching(api: JsonApi, page: string | undefined): TraceSystem {
+function createTraceSystem(api: JsonApi, page: string | undefined): TraceSystem {
   return {
     title: api.system,
     async services() {
       const read = await api.read("/api/v3/services");
       if (isRefusal(read)) return read;
-      if (read === null) return api.says("its address has no API v3, which Jaeger has from version 2 on");
+      if (read === null) return api.message("its address has no API v3, which Jaeger has from version 2 on");
       return isJsonObject(read)
         ? listAt(read, "services").map(String)
         : api.unreachable("its answer is not understood");
     },
     async search(wanted) {
-      const read = await api.read("/api/v3/traces", { query: queryOf(wanted) });
+      const read = await api.read("/api/v3/traces", { query: buildQuery(wanted) });
       if (isRefusal(read)) return read;
       // A 404 means that it found no trace.
       if (read === null) return { found: [], warnings: [] };
       if (!isJsonObject(at(read, "result"))) return api.unreachable("its answer is not understood");
-      return { found: spansIn(listAt(read, "result", "resourceSpans")), warnings: [] };
+      return { found: parseSpans(listAt(read, "result", "resourceSpans")), warnings: [] };
     },
     page: ({ id }) => api.page(`/trace/${encodeURIComponent(id)}`, page),
   };
 }
 
-function queryOf(wanted: WantedTraces): Readonly<Record<string, string>> {
+function buildQuery(wanted: WantedTraces): Readonly<Record<string, string>> {
   const { service, operation, fromMs, untilMs, minMs, isFailed, max } = wanted;
   const attributes = {
     ...(isFailed ? { error: "true" } : {}),

@@ -3,11 +3,11 @@
 import type { TrackerSettings } from "../../core/config/tracker.ts";
 import type { Tracker } from "../../core/ports/tracker.ts";
 import { defineSystem } from "../system/define.ts";
-import { trackerOf } from "../system/tracker.ts";
+import { defineTracker } from "../system/tracker.ts";
 import { jiraTracker } from "./tracker.ts";
 
 export const jira = defineSystem<Tracker, TrackerSettings>({
-  ...trackerOf("jira", "Jira", ["jira-cloud", "jira-data-center"]),
+  ...defineTracker("jira", "Jira", ["jira-cloud", "jira-data-center"]),
   authorization: (token) =>
     token.includes(":") ? `Basic ${Buffer.from(token).toString("base64")}` : `Bearer ${token}`,
   open: jiraTracker,

@@ -8,13 +8,13 @@ import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import type { JsonApi } from "../https/json.ts";
 import { createdBy, mustRead, plainTitle } from "../system/tracker.ts";
 
-const cloud = { root: "/rest/api/3", search: "search/jql", types: "issueTypes", fields: "fields", describe: adfOf };
-const dataCenter = { root: "/rest/api/2", search: "search", types: "values", fields: "values", describe: wikiOf };
-const editionOf = ({ kind }: TrackerSettings) => (kind === "jira-cloud" ? cloud : dataCenter);
+const cloud = { root: "/rest/api/3", search: "search/jql", types: "issueTypes", fields: "fields", describe: toAdf };
+const dataCenter = { root: "/rest/api/2", search: "search", types: "values", fields: "values", describe: toWikiMarkup };
+const detectEdition = ({ kind }: TrackerSettings) => (kind === "jira-cloud" ? cloud : dataCenter);
 
 export function jiraTracker(api: JsonApi, settings: TrackerSettings): Tracker {
   const { project, labels, page } = settings;
-  const { root, search, describe } = editionOf(settings);
+  const { root, search, describe } = detectEdition(settings);
   const ticketOf = (issue: Json): Ticket | null => {
     const id = textAt(issue, "key");
     const url = api.page(`/browse/${id}`, page);
@@ -55,7 +55,7 @@ export function jiraTracker(api: JsonApi, settings: TrackerSettings): Tracker {
 async function usableType(api: JsonApi, settings: TrackerSettings): Promise<string | Refusal> {
   const { project, issueType = "Task", fields = {}, labels, page } = settings;
   if (api.page("", page) === null) return api.unreachable("links to its tickets need incidents.tracker.page");
-  const edition = editionOf(settings);
+  const edition = detectEdition(settings);
   const path = `${edition.root}/issue/createmeta/${project}/issuetypes`;
   const types = await mustRead(api, path, `project ${project}`, { maxResults: "200" });
   if (isRefusal(types)) return types;
@@ -84,16 +84,18 @@ async function usableType(api: JsonApi, settings: TrackerSettings): Promise<stri
         at(one, "required") === true && at(one, "hasDefaultValue") !== true && !filled.includes(textAt(one, "fieldId")),
     )
     .map((one) => `${textAt(one, "name")} (${textAt(one, "fieldId")})`);
-  return missing.length === 0 ? id : api.says(`${project} requires ${missing.join(", ")} in incidents.tracker.fields`);
+  return missing.length === 0
+    ? id
+    : api.message(`${project} requires ${missing.join(", ")} in incidents.tracker.fields`);
 }
 
-function adfOf({ lines, marker }: TicketDraft): Json {
+function toAdf({ lines, marker }: TicketDraft): Json {
   const content = [...lines, marker].map((text) => ({ type: "paragraph", content: [{ type: "text", text }] }));
   return { type: "doc", version: 1, content };
 }
 
 /** A space breaks the two things that a noformat block might not hold: its own end, and a mention. */
-function wikiOf({ lines, marker }: TicketDraft): Json {
+function toWikiMarkup({ lines, marker }: TicketDraft): Json {
   const text = lines.join("\n").replaceAll(/\{(?=noformat)|\[(?=~)/gi, "$& ");
   return `{noformat}\n${text}\n{noformat}\n${marker}`;
 }

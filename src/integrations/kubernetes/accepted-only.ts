@@ -37,7 +37,7 @@ export function acceptedOnly(identity: Identity, clock: Clock): AcceptedOnly {
     const waitedMs = clock.now() - askedAt;
     if (waitedMs <= checkAgainAfterMs) return http.send(ask);
     if ((await ask.mayStillSend?.()) === false)
-      return { kind: "no-answer", mayHaveLanded: false, says: "it was not sent" };
+      return { kind: "no-answer", mayHaveLanded: false, message: "it was not sent" };
     return http.send({ ...ask, deadlineMs: Math.max(ask.deadlineMs - waitedMs, ask.deadlineMs / 2) });
   };
   return {
@@ -61,6 +61,6 @@ function isWrite({ method, path, query }: ApiRequest): boolean {
 const notSent = (refusal: Refusal): NoAnswer => ({
   kind: "no-answer",
   mayHaveLanded: false,
-  says: refusal.message,
+  message: refusal.message,
   refusal,
 });

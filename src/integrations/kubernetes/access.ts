@@ -4,13 +4,13 @@ import { canonicalJson } from "../../core/json/digest.ts";
 import { at, type Json, textAt } from "../../core/json/json.ts";
 import type { Access } from "../../core/kube/access.ts";
 import { isApprovedGroup } from "../../core/kube/approved-group.ts";
-import { accessesOf, formatAccess } from "../../core/kube/call-access.ts";
+import { formatAccess, requiredAccesses } from "../../core/kube/call-access.ts";
 import type { Call } from "../../core/kube/kube.ts";
 import type { Allowed } from "../../core/ports/clusters.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { visible } from "../../core/text/visible.ts";
 import type { Api } from "./api.ts";
-import type { Impersonation, Who } from "./impersonate.ts";
+import type { CallerIdentity, Impersonation } from "./impersonate.ts";
 
 const root = "/apis/authorization.k8s.io/v1";
 
@@ -19,13 +19,13 @@ const root = "/apis/authorization.k8s.io/v1";
  * `system:authenticated`, which impersonation adds by itself. This is a preview: the server decides again at the real
  * call.
  */
-export async function canI(api: Api, who: Who, access: Access): Promise<Allowed | Refusal> {
+export async function canI(api: Api, who: CallerIdentity, access: Access): Promise<Allowed | Refusal> {
   if (isRefusal(who)) return who;
   const kind = who === null ? "SelfSubjectAccessReview" : "SubjectAccessReview";
   const body = {
     apiVersion: "authorization.k8s.io/v1",
     kind,
-    spec: { ...(who === null ? {} : subjectOf(who)), resourceAttributes: attributesOf(access) },
+    spec: { ...(who === null ? {} : reviewSubject(who)), resourceAttributes: resourceAttributes(access) },
   };
   const path = `${root}/${kind.toLowerCase()}s`;
   const answer = await api.as(null).send({
@@ -41,7 +41,7 @@ export async function canI(api: Api, who: Who, access: Access): Promise<Allowed 
   return { allowed: at(review, "status", "allowed") === true, reason };
 }
 
-function subjectOf({ user, uid, groups, extra }: Impersonation): Readonly<Record<string, Json>> {
+function reviewSubject({ user, uid, groups, extra }: Impersonation): Readonly<Record<string, Json>> {
   const values = Object.entries(extra).map(([key, value]) => [key.toLowerCase(), [value]] as const);
   return {
     user,
@@ -55,7 +55,7 @@ function subjectOf({ user, uid, groups, extra }: Impersonation): Readonly<Record
 export async function mayWrite(api: Api, call: Call): Promise<Refusal | null> {
   const { who } = api;
   if (who === null || isRefusal(who)) return who;
-  for (const access of accessesOf(call)) {
+  for (const access of requiredAccesses(call)) {
     const allowed = await canI(api, who, access);
     if (isRefusal(allowed)) return allowed;
     if (!allowed.allowed) return missingPermission(api.cluster, { who, access, reason: allowed.reason });
@@ -85,7 +85,7 @@ function missingPermission(cluster: string, { who, access, reason }: MissingPerm
   );
 }
 
-function attributesOf(access: Access): Readonly<Record<string, Json>> {
+function resourceAttributes(access: Access): Readonly<Record<string, Json>> {
   return {
     verb: access.verb,
     group: access.group,

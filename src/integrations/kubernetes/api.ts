@@ -2,8 +2,8 @@
 import type { Json } from "../../core/json/json.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import type { Answer } from "./answer.ts";
-import { type Impersonation, impersonationHeaders, type Who } from "./impersonate.ts";
-import { refusalOf, unreachable } from "./refusals.ts";
+import { type CallerIdentity, type Impersonation, impersonationHeaders } from "./impersonate.ts";
+import { toRefusal, unreachable } from "./refusals.ts";
 import type { ApiRequest, ClusterHttp, NoAnswer, Stream } from "./request.ts";
 
 /** Timeouts and delays, in ms. Tests pass shorter ones. */
@@ -33,17 +33,17 @@ export type Http = Pick<ClusterHttp, "send" | "open">;
 export class Api {
   readonly cluster: string;
   readonly timing: Timing;
-  readonly who: Who;
+  readonly who: CallerIdentity;
   readonly #http: Http;
 
-  constructor(cluster: string, http: Http, timing: Timing, who: Who = null) {
+  constructor(cluster: string, http: Http, timing: Timing, who: CallerIdentity = null) {
     this.cluster = cluster;
     this.timing = timing;
     this.who = who;
     this.#http = http;
   }
 
-  as(who: Who): Api {
+  as(who: CallerIdentity): Api {
     return new Api(this.cluster, this.#http, this.timing, who);
   }
 
@@ -96,7 +96,7 @@ export class Api {
   bodyOf(answer: Answer | NoAnswer | Refusal, path: string): Json | Refusal {
     if (isRefusal(answer)) return answer;
     if (answer.kind === "no-answer") return unreachable(this.cluster, answer);
-    if (answer.status < 200 || answer.status > 299) return refusalOf(this.cluster, answer, path);
+    if (answer.status < 200 || answer.status > 299) return toRefusal(this.cluster, answer, path);
     return answer.body === undefined ? unreachable(this.cluster, answer) : answer.body;
   }
 }

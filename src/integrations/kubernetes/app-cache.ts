@@ -13,7 +13,7 @@ const retryAfterMs = 60_000;
 
 type Parts = Pick<ReflectorParts, "api" | "clock" | "log"> & { readonly random: RandomBytes };
 
-interface Watched {
+interface WatchedApps {
   readonly rows: Map<string, AppRow>;
   readonly stop: AbortController;
   readonly startedAt: number;
@@ -22,7 +22,7 @@ interface Watched {
 
 export class AppCache {
   readonly #parts: Parts;
-  readonly #watched = new Map<string, Watched>();
+  readonly #watched = new Map<string, WatchedApps>();
   readonly #closing = new AbortController();
 
   constructor(parts: Parts) {
@@ -44,7 +44,12 @@ export class AppCache {
 
   #start({ kind }: Kind, path: string): void {
     const { api, clock, log, random } = this.#parts;
-    const watched: Watched = { rows: new Map(), stop: new AbortController(), startedAt: clock.now(), isLive: false };
+    const watched: WatchedApps = {
+      rows: new Map(),
+      stop: new AbortController(),
+      startedAt: clock.now(),
+      isLive: false,
+    };
     this.#watched.set(path, watched);
     const { rows, stop } = watched;
     const drop = () => stop.abort();

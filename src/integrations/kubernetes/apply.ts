@@ -10,12 +10,12 @@ import { type Call, fieldManager, type KubeObject, requestAnnotation } from "../
 import type { WriteOptions, WriteOutcome } from "../../core/ports/clusters.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { applyManager, managedFieldsAfterTakeover, withoutEarlier } from "../../kubernetes/field-managers.ts";
-import { mergePatchOf } from "../../kubernetes/merge-patch.ts";
+import { buildMergePatch } from "../../kubernetes/merge-patch.ts";
 import { lastAppliedAnnotation, normalizeObject } from "../../kubernetes/normalise.ts";
 import { annotationManager } from "../../kubernetes/writers.ts";
 import type { Answer } from "./answer.ts";
 import type { Api } from "./api.ts";
-import { fieldConflicts, refusalOf, statusSentence, unreachable } from "./refusals.ts";
+import { fieldConflicts, statusSentence, toRefusal, unreachable } from "./refusals.ts";
 import { parseClusterJson, resendDelayMs } from "./request.ts";
 
 export function isApplied(call: Call): boolean {
@@ -27,7 +27,7 @@ export function isApplied(call: Call): boolean {
  */
 export function isOwnConflict(answer: Answer): boolean {
   const conflicts = fieldConflicts(answer);
-  return conflicts.length > 0 && conflicts.every(({ says }) => says === `conflict with "${fieldManager}"`);
+  return conflicts.length > 0 && conflicts.every(({ message }) => message === `conflict with "${fieldManager}"`);
 }
 
 /**
@@ -36,7 +36,7 @@ export function isOwnConflict(answer: Answer): boolean {
  */
 export async function previewTakenOver(api: Api, call: Call, applied: KubeObject): Promise<KubeObject | Refusal> {
   const wanted = withoutEarlier(applied);
-  const gone = mergePatchOf(applied, wanted);
+  const gone = buildMergePatch(applied, wanted);
   if (Object.keys(gone).length === 0) return applied;
   const live = await api.get(call.path);
   if (isRefusal(live)) return live;
@@ -46,7 +46,7 @@ export async function previewTakenOver(api: Api, call: Call, applied: KubeObject
     path: call.path,
     query: { fieldManager: applyManager, dryRun: "All" },
     contentType: "application/merge-patch+json",
-    body: JSON.stringify(mergePatchOf(normalizeObject(live), normalizeObject(wanted))),
+    body: JSON.stringify(buildMergePatch(normalizeObject(live), normalizeObject(wanted))),
     deadlineMs: api.timing.callMs,
   });
   const body = api.bodyOf(answer, call.path);
@@ -83,7 +83,7 @@ export async function takeOver(api: Api, call: Call, options: WriteOptions): Pro
     return { ended: { kind: "stale", says: statusSentence(answer, call.path) } };
   const afterMs = resendDelayMs(call.path, answer);
   if (afterMs !== null) return { ended: { kind: "turned-away", afterMs } };
-  if (answer.status > 299) return { ended: { kind: "refused", refusal: refusalOf(api.cluster, answer, call.path) } };
+  if (answer.status > 299) return { ended: { kind: "refused", refusal: toRefusal(api.cluster, answer, call.path) } };
   const why = (await options.checkBeforeSend?.()) ?? null;
   if (why !== null) return { ended: { kind: "not-sent", why } };
   return { fresh: isJsonObject(answer.body) ? withVersionOf(fresh, answer.body) : fresh };

@@ -10,7 +10,7 @@ import { NamespaceRows } from "./namespace-rows.ts";
 import { nextGraceEnd, PodCounter, type PodProblem, podRow, StringPool, troubledNow, worstFirst } from "./pod-rows.ts";
 import type { Sink } from "./reflector.ts";
 import type { CacheVisibility } from "./visibility.ts";
-import { addPodCounts, visibleRowsOf, visibleWorkloadOverview } from "./visible-rows.ts";
+import { addPodCounts, filterVisibleRows, visibleWorkloadOverview } from "./visible-rows.ts";
 
 interface Source {
   warm: boolean;
@@ -121,16 +121,16 @@ export class WorkloadCache {
   }
 
   /**
-   * Returns null until every collection was listed. With a `sight`, it includes only what that allows. Returns the same
+   * Returns null until every collection was listed. With a `visibility`, it includes only what that allows. Returns the same
    * object within a second unless the server sent an event, so callers may cache what they render from it.
    */
-  overview(scope: OverviewScope, sight: CacheVisibility | null = null): Overview | null {
+  overview(scope: OverviewScope, visibility: CacheVisibility | null = null): Overview | null {
     if (!this.isWarm) return null;
-    const part = sight === null || sight.isAll ? null : sight;
+    const part = visibility === null || visibility.isAll ? null : visibility;
     const second = Math.floor(this.#now() / 1_000);
     if (second !== this.#answeredIn) this.#answered.clear();
     this.#answeredIn = second;
-    const key = part === null ? keyOf(scope) : `${keyOf(scope)}\n\n${part.key}`;
+    const key = part === null ? scopeKey(scope) : `${scopeKey(scope)}\n\n${part.key}`;
     const answered = this.#answered.get(key);
     if (answered !== undefined) return answered;
     const rows = part === null ? this.#look(scope) : this.#lookAtPart(scope, part);
@@ -154,20 +154,22 @@ export class WorkloadCache {
   }
 
   #pasts(scope: OverviewScope): readonly PodPast[] {
-    const of = (namespace: string): readonly PodPast[] => this.#namespaces.get(namespace)?.pasts.all(this.#now()) ?? [];
+    const podsIn = (namespace: string): readonly PodPast[] =>
+      this.#namespaces.get(namespace)?.pasts.all(this.#now()) ?? [];
     if (scope.kind !== "workload")
-      return scope.kind === "cluster" ? this.namespaces().flatMap(of) : of(scope.namespace);
+      return scope.kind === "cluster" ? this.namespaces().flatMap(podsIn) : podsIn(scope.namespace);
     const { namespace, kind, name } = scope.object;
-    return of(namespace ?? "").filter(({ workload }) => workload === `${kind.kind}/${name}`);
+    return podsIn(namespace ?? "").filter(({ workload }) => workload === `${kind.kind}/${name}`);
   }
 
-  #lookAtPart(scope: OverviewScope, sight: CacheVisibility): Overview {
-    if (scope.kind === "workload") return visibleWorkloadOverview(this.#workload(scope.object), scope.object, sight);
+  #lookAtPart(scope: OverviewScope, visibility: CacheVisibility): Overview {
+    if (scope.kind === "workload")
+      return visibleWorkloadOverview(this.#workload(scope.object), scope.object, visibility);
     const names = scope.kind === "namespace" ? [scope.namespace] : this.namespaces();
     const rows = names.map((name) => this.#namespaces.get(name)).filter((one) => one !== undefined);
-    const seen = visibleRowsOf(rows, sight);
+    const seen = filterVisibleRows(rows, visibility);
     const overview = this.#answer(seen.rows, seen.pods, seen.troubles);
-    return { ...overview, isPartial: true, nodes: sight.nodes ? overview.nodes : null };
+    return { ...overview, isPartial: true, nodes: visibility.nodes ? overview.nodes : null };
   }
 
   #look(scope: OverviewScope): Overview {
@@ -313,7 +315,7 @@ export class WorkloadCache {
   }
 }
 
-function keyOf(scope: OverviewScope): string {
+function scopeKey(scope: OverviewScope): string {
   switch (scope.kind) {
     case "cluster":
       return "";

@@ -8,13 +8,13 @@ const maxChainLength = 10;
 /**
  * Takes a Secret's `tls.crt`, in which the server's certificate comes first. Returns null if that is not a certificate.
  */
-export function certificateIn(base64: string): PublicCertificate | null {
+export function parseCertificate(base64: string): PublicCertificate | null {
   const bytes = Buffer.from(base64, "base64");
   const blocks = bytes
     .toString("latin1")
     .split("-----BEGIN CERTIFICATE-----", maxChainLength + 1)
     .slice(1);
-  const [own, ...issuers] = blocks.length === 0 ? [parsed(bytes)] : blocks.map(parsedBlock);
+  const [own, ...issuers] = blocks.length === 0 ? [parseX509(bytes)] : blocks.map(parseBlock);
   if (!own) return null;
   const names = [...(own.subjectAltName ?? "").matchAll(/DNS:([^,\s]+)/g)].map(([, name = ""]) => name);
   const notAfter = Date.parse(own.validTo);
@@ -28,9 +28,9 @@ export function certificateIn(base64: string): PublicCertificate | null {
   };
 }
 
-const parsedBlock = (rest: string) => parsed(`-----BEGIN CERTIFICATE-----${rest}`);
+const parseBlock = (rest: string) => parseX509(`-----BEGIN CERTIFICATE-----${rest}`);
 
-function parsed(certificate: Buffer | string): X509Certificate | null {
+function parseX509(certificate: Buffer | string): X509Certificate | null {
   try {
     return new X509Certificate(certificate);
   } catch {
@@ -39,8 +39,8 @@ function parsed(certificate: Buffer | string): X509Certificate | null {
 }
 
 /** See `ListQuery.outline`. Annotations go too: kubectl keeps a copy of the values in one. */
-export function outlineOf(secret: JsonObject, outline: "names" | "certificates"): JsonObject {
+export function secretOutline(secret: JsonObject, outline: "names" | "certificates"): JsonObject {
   const { annotations: _, ...metadata } = mapAt(secret, "metadata");
-  const certificate = outline === "names" ? null : certificateIn(textAt(secret, "data", "tls.crt"));
+  const certificate = outline === "names" ? null : parseCertificate(textAt(secret, "data", "tls.crt"));
   return { metadata, type: textAt(secret, "type"), certificate: certificate && { ...certificate } };
 }

@@ -17,15 +17,15 @@ import { AppCache } from "./app-cache.ts";
 import { fixLastApplied, isApplied } from "./apply.ts";
 import { BackOff } from "./back-off.ts";
 import { WorkloadCache } from "./cache.ts";
-import { certificateIn } from "./certificate.ts";
+import { parseCertificate } from "./certificate.ts";
 import type { Endpoint } from "./connect.ts";
 import { CurrentAccess } from "./current-access.ts";
 import { Discovery } from "./discovery.ts";
 import { Expiries } from "./expiries.ts";
 import { find } from "./find.ts";
-import { helmManifestIn } from "./helm-manifest.ts";
+import { extractHelmManifest } from "./helm-manifest.ts";
 import { Identity } from "./identity.ts";
-import { clusterIdentityOf, type Who } from "./impersonate.ts";
+import { type CallerIdentity, mapCaller } from "./impersonate.ts";
 import { list, table } from "./lists.ts";
 import { logs } from "./logs.ts";
 import { Namespaces, readableNamespaces } from "./namespaces.ts";
@@ -70,7 +70,7 @@ export interface OpenCluster {
 }
 
 /** What all callers share. */
-interface Shared {
+interface SharedState {
   readonly apps: AppCache;
   readonly parts: ClusterParts;
   readonly cache: WorkloadCache;
@@ -101,10 +101,10 @@ export function openCluster(parts: ClusterParts): OpenCluster {
 }
 
 /** Reads for display never use the approved role: that role is only for the approved call. */
-function clusterFor(shared: Shared, caller: Caller): Cluster {
+function clusterFor(shared: SharedState, caller: Caller): Cluster {
   const { parts, discovery, identity } = shared;
   const { api, clock, info } = parts;
-  const whoOf = (one: Caller): Who => clusterIdentityOf(info.name, parts.impersonation, one);
+  const whoOf = (one: Caller): CallerIdentity => mapCaller(info.name, parts.impersonation, one);
   const actor = whoOf(caller);
   // If the caller may not write, reads return that same refusal, so the person learns the real reason at once.
   const reader = api.as(isRefusal(actor) || caller.kind === "bot" ? actor : whoOf({ ...caller, role: null }));
@@ -146,11 +146,11 @@ function clusterFor(shared: Shared, caller: Caller): Cluster {
     shared: isAsking ? sharedReads(shared, reader, readsOf) : readsOf(reader),
     certificateIn: async (secret) => {
       const body = await reader.get(pathOf(secret));
-      return isRefusal(body) ? body : certificateIn(textAt(body, "data", "tls.crt"));
+      return isRefusal(body) ? body : parseCertificate(textAt(body, "data", "tls.crt"));
     },
     helmManifestIn: async (secret, kinds) => {
       const body = await reader.get(pathOf(secret));
-      return isRefusal(body) ? body : helmManifestIn(textAt(body, "data", "release"), kinds);
+      return isRefusal(body) ? body : extractHelmManifest(textAt(body, "data", "release"), kinds);
     },
     helm: async (manifests) => {
       const { openHelm } = await import("./helm/open.ts");
@@ -205,7 +205,7 @@ function clusterFor(shared: Shared, caller: Caller): Cluster {
 }
 
 /** Serves nodes from the watch cache to callers who may list them. */
-function sharedReads(shared: Shared, reader: Api, readsOf: (api: Api) => Cluster["shared"]): Cluster["shared"] {
+function sharedReads(shared: SharedState, reader: Api, readsOf: (api: Api) => Cluster["shared"]): Cluster["shared"] {
   const { who } = reader;
   if (isRefusal(who)) return readsOf(reader);
   const rights = who === null ? null : new CurrentAccess(reader, who, shared.reviews, shared.parts.clock);
@@ -226,17 +226,24 @@ function sharedReads(shared: Shared, reader: Api, readsOf: (api: Api) => Cluster
 const isWhole = ({ labelSelector, fieldSelector, from }: ListQuery): boolean =>
   labelSelector === undefined && fieldSelector === undefined && from === undefined;
 
-type FromCaches = Pick<Cluster, "find" | "namespaces" | "overview" | "lookOver" | "changes" | "mayRead">;
+type FromCaches = Pick<Cluster, "find" | "namespaces" | "overview" | "loadOverview" | "changes" | "mayRead">;
 
 /** The bot sees the whole cache. A person sees what an access review of the last 30 s lets them list. */
-function fromCaches(shared: Shared, reader: Api): FromCaches {
+function fromCaches(shared: SharedState, reader: Api): FromCaches {
   const { parts, cache, expiries, discovery, namespaces } = shared;
   const { name } = parts.info;
   const { who } = reader;
   if (isRefusal(who)) {
     const refused = async () => who;
     const mayRead = async () => false;
-    return { find: refused, namespaces: refused, overview: () => null, lookOver: refused, changes: refused, mayRead };
+    return {
+      find: refused,
+      namespaces: refused,
+      overview: () => null,
+      loadOverview: refused,
+      changes: refused,
+      mayRead,
+    };
   }
   const reviews = who === null ? null : shared.reviews.of(who);
   const found = { api: reader, cache, discovery, name, reviews, namespaces: () => namespaces.names() };
@@ -253,11 +260,13 @@ function fromCaches(shared: Shared, reader: Api): FromCaches {
       const seen = cachedVisibility(reviews, scope, holding);
       return seen === null || seen.isNothing ? null : expiries.addKnown(cache.overview(scope, seen), scope, reviews);
     },
-    lookOver: async (scope) => {
+    loadOverview: async (scope) => {
       if (reviews === null || !cache.isWarm) return expiries.addKnown(cache.overview(scope), scope, reviews);
       const seen = await loadVisibility(reviews, scope, holding);
       if (isRefusal(seen)) return seen;
-      return seen.isNothing ? nothingSeen(name, scope) : expiries.add(cache.overview(scope, seen), scope, reviews);
+      return seen.isNothing
+        ? refuseNothingVisible(name, scope)
+        : expiries.add(cache.overview(scope, seen), scope, reviews);
     },
     changes: async (query) => {
       const seen = { ...shared.recent.seen(query), asOf: cache.freshness().asOf };
@@ -266,7 +275,7 @@ function fromCaches(shared: Shared, reader: Api): FromCaches {
   };
 }
 
-function nothingSeen(cluster: string, scope: OverviewScope): Refusal {
+function refuseNothingVisible(cluster: string, scope: OverviewScope): Refusal {
   const namespace =
     scope.kind === "namespace" ? scope.namespace : scope.kind === "workload" ? scope.object.namespace : null;
   return refuse(
@@ -278,7 +287,7 @@ function nothingSeen(cluster: string, scope: OverviewScope): Refusal {
 
 async function health(api: Api): Promise<Awaited<ReturnType<Cluster["health"]>>> {
   const body = await api.get("/version");
-  if (isRefusal(body)) return { reachable: body.code !== "cluster-unreachable", version: "", says: body.message };
+  if (isRefusal(body)) return { reachable: body.code !== "cluster-unreachable", version: "", message: body.message };
   const version = textAt(body ?? undefined, "gitVersion");
-  return { reachable: true, version, says: `Cluster ${api.cluster} is reachable, version ${version}.` };
+  return { reachable: true, version, message: `Cluster ${api.cluster} is reachable, version ${version}.` };
 }

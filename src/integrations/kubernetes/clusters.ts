@@ -17,7 +17,7 @@ import { type Connection, connect } from "./connect.ts";
 import type { CheckIdentity } from "./identity.ts";
 import { pingServer } from "./ping.ts";
 import { persistChanges, type RecentChangesStore, watchRollouts, watchSettings } from "./recent/persist.ts";
-import { both, reflect, type Sink } from "./reflector.ts";
+import { reflect, type Sink, teeSinks } from "./reflector.ts";
 import { ClusterHttp } from "./request.ts";
 import { watchExpiries } from "./watch-expiries.ts";
 
@@ -55,7 +55,7 @@ export interface OpenClusters extends Clusters {
   close(): Promise<void>;
 }
 
-interface Opened extends OpenCluster {
+interface OpenedCluster extends OpenCluster {
   readonly connection: Connection;
   readonly parts: ClusterParts;
   readonly identifiedAt: () => number;
@@ -66,23 +66,23 @@ interface Opened extends OpenCluster {
 
 /** Throws when a kubeconfig cannot be used; does not call any cluster. */
 export async function openClusters(options: ClustersOptions): Promise<OpenClusters> {
-  const opened = new Map<string, Opened>();
+  const opened = new Map<string, OpenedCluster>();
   for (const config of options.clusters) opened.set(config.name, await open(config, options));
   const closing = new AbortController();
   const running: Promise<void>[] = [];
   const warm: Promise<void>[] = [];
   return {
-    ...viewOf(opened, bot),
+    ...createView(opened, bot),
     start() {
       if (running.length > 0 || closing.signal.aborted) return;
       for (const one of opened.values()) {
         const isWarm = Promise.withResolvers<void>();
         warm.push(isWarm.promise);
         closing.signal.addEventListener("abort", () => isWarm.resolve(), { once: true });
-        running.push(fill(one, closing.signal, isWarm));
+        running.push(fillCaches(one, closing.signal, isWarm));
       }
     },
-    addresses: () => new Map([...opened].map(([name, one]) => [name, addressOf(one.connection)])),
+    addresses: () => new Map([...opened].map(([name, one]) => [name, connectionAddress(one.connection)])),
     async identify() {
       await Promise.all([...opened.values()].map((one) => one.identity.refresh({ deadlineMs: identifyWithinMs })));
     },
@@ -100,7 +100,7 @@ export async function openClusters(options: ClustersOptions): Promise<OpenCluste
 }
 
 /** Returns each cluster as this caller sees it. Repeated calls return the same object. */
-function viewOf(opened: ReadonlyMap<string, Opened>, caller: Caller): Clusters {
+function createView(opened: ReadonlyMap<string, OpenedCluster>, caller: Caller): Clusters {
   const seen = new Map<string, Cluster>();
   return {
     all: () => [...opened.values()].map((one) => one.parts.info),
@@ -109,15 +109,15 @@ function viewOf(opened: ReadonlyMap<string, Opened>, caller: Caller): Clusters {
       if (cluster !== null) seen.set(name, cluster);
       return cluster;
     },
-    as: (other) => viewOf(opened, other),
+    as: (other) => createView(opened, other),
   };
 }
 
 const bot: Caller = { kind: "bot" };
 const identifyWithinMs = 2_000;
-const addressOf = ({ origin, prefix }: Connection): string => `${origin}${prefix}`;
+const connectionAddress = ({ origin, prefix }: Connection): string => `${origin}${prefix}`;
 
-async function open(config: ClusterConfig, options: ClustersOptions): Promise<Opened> {
+async function open(config: ClusterConfig, options: ClustersOptions): Promise<OpenedCluster> {
   const connection = await connect(config.access, options.clock, config.publicServer, options.ownSecrets);
   const http = new ClusterHttp(connection, options.clock, options.version);
   const timing = { ...defaultTiming, ...options.timing };
@@ -128,7 +128,7 @@ async function open(config: ClusterConfig, options: ClustersOptions): Promise<Op
   const parts = { info, api, clock, random, log, secretTagKey, impersonation, endpoint: connection.endpoint };
   const expiring = [certificateKind, ...(config.watchTlsSecrets ? ["secrets."] : [])];
   const { checkIdentity } = options;
-  const address = addressOf(connection);
+  const address = connectionAddress(connection);
   let identifiedAt = 0;
   const checkUid =
     checkIdentity &&
@@ -147,7 +147,7 @@ async function open(config: ClusterConfig, options: ClustersOptions): Promise<Op
 }
 
 /** Learns the kinds, then reflects each collection until closed. */
-async function fill(opened: Opened, signal: AbortSignal, warm: PromiseWithResolvers<void>): Promise<void> {
+async function fillCaches(opened: OpenedCluster, signal: AbortSignal, warm: PromiseWithResolvers<void>): Promise<void> {
   const { cache, recent, events, parts, keptChanges, identifiedAt } = opened;
   let identified = identify(opened, signal);
   recent.restore((await keptChanges?.read(parts.info.name)) ?? "");
@@ -158,16 +158,16 @@ async function fill(opened: Opened, signal: AbortSignal, warm: PromiseWithResolv
         [
           resourceName({ kind }),
           collectionPath(kind, null),
-          both(cache.workloadSink(kind), recent.workloadSink(kind)),
+          teeSinks(cache.workloadSink(kind), recent.workloadSink(kind)),
         ] as const,
     ),
     ["pods", "/api/v1/pods", cache.podSink()],
-    ["nodes", "/api/v1/nodes", both(cache.nodeSink(), recent.nodeSink())],
+    ["nodes", "/api/v1/nodes", teeSinks(cache.nodeSink(), recent.nodeSink())],
   ];
   const { api, clock, log } = parts;
   let listings = 0;
   const reflections = sinks.map(async ([resource, path, cached]) => {
-    const sink = both(cached, events.sinkOf(resource));
+    const sink = teeSinks(cached, events.sinkOf(resource));
     const telling: Sink = {
       ...sink,
       listed: () => {
@@ -196,7 +196,7 @@ async function fill(opened: Opened, signal: AbortSignal, warm: PromiseWithResolv
 }
 
 /** Returns whether the cluster is the accepted one. Never throws: each change asks again. */
-async function identify({ identity, parts }: Opened, signal: AbortSignal): Promise<boolean> {
+async function identify({ identity, parts }: OpenedCluster, signal: AbortSignal): Promise<boolean> {
   if (parts.checkUid === undefined) return true;
   try {
     return !isRefusal(await identity.refresh({ signal }));
@@ -209,7 +209,7 @@ async function identify({ identity, parts }: Opened, signal: AbortSignal): Promi
 
 /** Starts once the caches are warm, so that these watches do not delay the start. */
 async function watchChanges(
-  { parts, recent, cache, discovery, events, keptChanges }: Opened,
+  { parts, recent, cache, discovery, events, keptChanges }: OpenedCluster,
   signal: AbortSignal,
 ): Promise<void> {
   const changes = { ...parts, recent, cache, events };
@@ -222,7 +222,7 @@ async function watchChanges(
   ]);
 }
 
-async function workloadKinds(opened: Opened, signal: AbortSignal): Promise<readonly Kind[]> {
+async function workloadKinds(opened: OpenedCluster, signal: AbortSignal): Promise<readonly Kind[]> {
   const { api, clock, log, random } = opened.parts;
   const backOff = new BackOff(api.timing, random);
   while (!signal.aborted) {

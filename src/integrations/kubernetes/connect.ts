@@ -31,11 +31,11 @@ export interface Connection {
   /** Names the exec plugin or the cloud that gives the credentials; null if they are in files. */
   readonly signsInBy: string | null;
   /** Gives the credentials for one call, and renews them if they have expired. Rejects with a `CredentialError` if that fails. */
-  authorize(): Promise<Authorized>;
+  authorize(): Promise<CallCredentials>;
   close(): Promise<void>;
 }
 
-interface Authorized {
+interface CallCredentials {
   /** Tokens from files are read again when they are a minute old. */
   readonly headers: Readonly<Record<string, string>>;
   /** Has the client certificate. It is shared by all calls: client-node would open a TLS connection for each. */
@@ -82,13 +82,13 @@ async function open(
   if (url === null) throw new Error(`the server of cluster ${cluster.name} in ${config.title} is not a URL`);
   refuseForeignHttp(url);
   const closing = new AbortController();
-  const signIn = signInBy({ authority: authorityOf(cluster), clock, closed: closing.signal });
+  const signIn = signInBy({ authority: readAuthority(cluster), clock, closed: closing.signal });
   const fixed = withoutPlugin(config, cluster, url.protocol === "http:");
-  const endpoint = endpointOf(cluster, publicServer);
+  const endpoint = parseEndpoint(cluster, publicServer);
   // The certificate authority goes into people's kubeconfigs.
   unlessOwn(own, { value: endpoint.certificateAuthority ?? "" }, `the certificate authority of ${cluster.name}`);
   const checked = withoutOwnSecrets(own);
-  const route = url.protocol === "http:" ? direct : { proxyUrl: cluster.proxyUrl ?? "", tls: await tlsOf(fixed) };
+  const route = url.protocol === "http:" ? direct : { proxyUrl: cluster.proxyUrl ?? "", tls: await tlsOptions(fixed) };
   const dispatchers = new Dispatchers({ server: url, ...route }, clock);
   return {
     origin: url.origin,
@@ -96,7 +96,7 @@ async function open(
     endpoint,
     signsInBy: signIn?.by ?? null,
     async authorize() {
-      const headers = checked(await headersOf(fixed));
+      const headers = checked(await authHeaders(fixed));
       const { token, client, reject } = (await signIn?.get()) ?? { token: null, client: null, reject: () => false };
       return {
         headers: token === null ? headers : { ...headers, authorization: `Bearer ${token}` },
@@ -112,7 +112,7 @@ async function open(
 }
 
 /** A `tokenFile` is read again while the bot runs, so each new value is checked. */
-function withoutOwnSecrets(own: OwnSecrets): (headers: Authorized["headers"]) => Authorized["headers"] {
+function withoutOwnSecrets(own: OwnSecrets): (headers: CallCredentials["headers"]) => CallCredentials["headers"] {
   let passed = "";
   return (headers) => {
     const { authorization: value = "" } = headers;
@@ -136,8 +136,8 @@ function withoutPlugin(config: KubeConfig, { proxyUrl: _proxy, ...cluster }: Clu
 }
 
 /** The endpoint for outside clients. In a pod, the API server's address is reachable only from pods. */
-function endpointOf(cluster: Cluster, publicServer: ClusterConfig["publicServer"]): Endpoint {
-  const authority = authorityOf(cluster);
+function parseEndpoint(cluster: Cluster, publicServer: ClusterConfig["publicServer"]): Endpoint {
+  const authority = readAuthority(cluster);
   if (publicServer !== undefined) {
     const { url, certificateAuthority } = publicServer;
     return {
@@ -157,7 +157,7 @@ function endpointOf(cluster: Cluster, publicServer: ClusterConfig["publicServer"
 }
 
 /** Reads the certificate authority from the kubeconfig, or from the file that it names. */
-function authorityOf(cluster: { readonly caData?: string; readonly caFile?: string }): string | null {
+function readAuthority(cluster: { readonly caData?: string; readonly caFile?: string }): string | null {
   if (cluster.caData !== undefined && cluster.caData !== "") return Buffer.from(cluster.caData, "base64").toString();
   return cluster.caFile === undefined || cluster.caFile === "" ? null : readLimited(cluster.caFile).toString();
 }
@@ -170,8 +170,8 @@ function refuseForeignHttp(url: URL): void {
   throw new Error(`server ${url.origin} is not https: credentials would be sent unencrypted`);
 }
 
-async function tlsOf(config: KubeConfig): Promise<Tls> {
-  const { ca, cert, key, rejectUnauthorized, servername } = await securityOf(config);
+async function tlsOptions(config: KubeConfig): Promise<Tls> {
+  const { ca, cert, key, rejectUnauthorized, servername } = await requestOptions(config);
   return {
     ...(ca === undefined ? {} : { ca }),
     ...(cert === undefined ? {} : { cert }),
@@ -182,14 +182,14 @@ async function tlsOf(config: KubeConfig): Promise<Tls> {
 }
 
 /** What client-node sets for a call: authorization headers, and the TLS side as options. */
-async function securityOf(config: KubeConfig): Promise<RequestOptions> {
+async function requestOptions(config: KubeConfig): Promise<RequestOptions> {
   const options: RequestOptions = {};
   await config.applyToHTTPSOptions(options);
   return options;
 }
 
-async function headersOf(config: KubeConfig): Promise<Readonly<Record<string, string>>> {
-  const security = await securityOf(config);
+async function authHeaders(config: KubeConfig): Promise<Readonly<Record<string, string>>> {
+  const security = await requestOptions(config);
   const headers: Record<string, string> = {};
   for (const [name, value] of Object.entries(security.headers ?? {}))
     headers[name.toLowerCase()] = String(value).trim();

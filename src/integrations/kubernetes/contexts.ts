@@ -1,7 +1,7 @@
 // Lists a kubeconfig's contexts and how each signs in. Runs no program and calls nobody.
 import { errorMessage } from "../../core/text/error-message.ts";
 import { builtInFor, type Cloud } from "./credentials/cloud-plugins.ts";
-import { checkRunnable, type NamedPlugin, pluginOf } from "./credentials/named-plugin.ts";
+import { checkRunnable, findPlugin, type NamedPlugin } from "./credentials/named-plugin.ts";
 import { NotBuiltIn } from "./credentials/plugin-options.ts";
 import { type Kubeconfig, loadKubeconfig } from "./kubeconfig.ts";
 
@@ -36,17 +36,17 @@ export function listContexts(file: string | null): readonly KubeContext[] {
     const { server = "", proxyUrl = "", tlsServerName = "" } = config.getCluster(cluster) ?? {};
     const route = JSON.stringify([server.replace(/\/+$/, ""), proxyUrl, tlsServerName]);
     const signIn: ContextSignIn =
-      server === "" ? { kind: "unsupported", why: `its cluster ${cluster} is missing` } : signInOf(config, user);
+      server === "" ? { kind: "unsupported", why: `its cluster ${cluster} is missing` } : describeSignIn(config, user);
     return [{ name, server, route, isCurrent: name === config.contextOfKubectl, file: entry.file, signIn }];
   });
 }
 
-function signInOf(config: Kubeconfig, user: string): ContextSignIn {
+function describeSignIn(config: Kubeconfig, user: string): ContextSignIn {
   try {
-    const named = pluginOf(config, user);
+    const named = findPlugin(config, user);
     if (named === null) return { kind: "static" };
     const plugin = { command: named.command, args: named.args, env: named.env };
-    const cloud = cloudOf(named);
+    const cloud = detectCloud(named);
     if (cloud !== null) return { kind: "cloud", cloud, plugin };
     // A person has a terminal, though the bot has none.
     const why = checkRunnable({ ...named, needsTerminal: false });
@@ -57,7 +57,7 @@ function signInOf(config: Kubeconfig, user: string): ContextSignIn {
 }
 
 /** A cloud's plugin with an unknown option can still be run as any other. */
-function cloudOf(plugin: NamedPlugin): Cloud | null {
+function detectCloud(plugin: NamedPlugin): Cloud | null {
   try {
     return builtInFor(plugin)?.cloud ?? null;
   } catch (error) {

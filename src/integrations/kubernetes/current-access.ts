@@ -13,7 +13,7 @@ const maxAgeMs = 1_000;
 /** In a namespace without RoleBindings, a rules review returns only the cluster-wide rules. */
 const unusedNamespace = "countersign-nowhere";
 
-interface Known {
+interface CachedAccess {
   readonly at: number;
   readonly reviews: Promise<SubjectReviews | null>;
 }
@@ -24,7 +24,7 @@ export class CurrentAccess {
   readonly #who: Impersonation;
   readonly #reviews: Reviews;
   readonly #clock: Clock;
-  readonly #known = new Map<string, Known>();
+  readonly #known = new Map<string, CachedAccess>();
 
   constructor(api: Api, who: Impersonation, reviews: Reviews, clock: Clock) {
     this.#api = api;

@@ -128,10 +128,10 @@ function aggregatedKinds(group: Json): readonly Kind[] {
       resource: textAt(resource, "resource"),
       // Kubernetes 1.26 leaves it out; rules about kinds would match nothing without it.
       singular: textAt(resource, "singularResource") || textAt(resource, "responseKind", "kind").toLowerCase(),
-      shortNames: sorted(listAt(resource, "shortNames")),
+      shortNames: sortNames(listAt(resource, "shortNames")),
       namespaced: textAt(resource, "scope") === "Namespaced",
-      verbs: sorted(listAt(resource, "verbs")),
-      subresources: sorted(listAt(resource, "subresources").map((sub) => textAt(sub, "subresource"))),
+      verbs: sortNames(listAt(resource, "verbs")),
+      subresources: sortNames(listAt(resource, "subresources").map((sub) => textAt(sub, "subresource"))),
     })),
   );
 }
@@ -150,13 +150,13 @@ function listedKinds(list: Json, groupVersion: string): readonly Kind[] {
         kind: textAt(resource, "kind"),
         resource: name,
         singular: textAt(resource, "singularName") || textAt(resource, "kind").toLowerCase(),
-        shortNames: sorted(listAt(resource, "shortNames")),
+        shortNames: sortNames(listAt(resource, "shortNames")),
         namespaced: resource.namespaced === true,
-        verbs: sorted(listAt(resource, "verbs")),
-        subresources: sorted(subs.map((sub) => sub.slice(name.length + 1))),
+        verbs: sortNames(listAt(resource, "verbs")),
+        subresources: sortNames(subs.map((sub) => sub.slice(name.length + 1))),
       };
     });
 }
 
 /** Sorted, so that the same server always gives the same kind, whichever way it was discovered. */
-const sorted = (list: readonly Json[]): readonly string[] => list.map(String).sort();
+const sortNames = (list: readonly Json[]): readonly string[] => list.map(String).sort();

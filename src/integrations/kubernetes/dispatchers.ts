@@ -33,7 +33,7 @@ export class Dispatchers {
   constructor(route: Route, clock: Clock) {
     this.#route = route;
     this.#clock = clock;
-    this.#current = dispatcherOf(route);
+    this.#current = createDispatcher(route);
   }
 
   /** kubectl breaks the old connections. Here their calls may finish, so that a write does not lose its answer. */
@@ -47,7 +47,7 @@ export class Dispatchers {
     }
     this.#replaced.set(this.#current, now);
     this.#cert = client?.cert;
-    this.#current = dispatcherOf({ ...this.#route, tls: { ...this.#route.tls, ...client } });
+    this.#current = createDispatcher({ ...this.#route, tls: { ...this.#route.tls, ...client } });
     return this.#current;
   }
 
@@ -61,7 +61,7 @@ export class Dispatchers {
  * HTTP/1.1 only: over HTTP/2 undici joins headers of one name, and the API server takes `a, b` for one group of that name when
  * people are impersonated. Seen on a real kube-apiserver.
  */
-function dispatcherOf({ server, proxyUrl, tls }: Route): Dispatcher {
+function createDispatcher({ server, proxyUrl, tls }: Route): Dispatcher {
   if (proxyUrl.startsWith("socks5://")) {
     if (!URL.canParse(proxyUrl)) throw new Error("the kubeconfig's proxy-url is not a valid address");
     return new Socks5ProxyAgent(proxyUrl, { requestTls: tls });

@@ -16,6 +16,6 @@ export function evictionRetry(call: Call, answer: Answer): { readonly afterMs: n
   if (answer.status !== 429 && !isEnding) return null;
   // Only the cause names the budget.
   const budget = causes.find((cause) => textAt(cause, "reason") === "DisruptionBudget");
-  const says = visible(textAt(budget, "message")) || statusSentence(answer, call.path);
-  return { afterMs: retryIntervalMs, says: says.endsWith(".") ? says : `${says}.` };
+  const message = visible(textAt(budget, "message")) || statusSentence(answer, call.path);
+  return { afterMs: retryIntervalMs, says: message.endsWith(".") ? message : `${message}.` };
 }

@@ -5,7 +5,7 @@ import type { Access } from "../../core/kube/access.ts";
 import type { Kind } from "../../core/kube/kube.ts";
 import type { Expiry, Overview, OverviewScope } from "../../core/ports/clusters.ts";
 import { statusTime, warnFrom } from "../../kubernetes/cert-manager.ts";
-import { certificateIn } from "./certificate.ts";
+import { parseCertificate } from "./certificate.ts";
 import type { Sink } from "./reflector.ts";
 import type { SubjectReviews } from "./reviews.ts";
 import { listAccess } from "./visibility.ts";
@@ -19,7 +19,8 @@ interface CachedExpiry extends Expiry {
 /** Each one may cost an access review and a policy decision. */
 const maxOffered = 20;
 
-const accessOf = ({ object }: Expiry): Access => listAccess(object.kind.resource, object.namespace, object.kind.group);
+const requiredAccess = ({ object }: Expiry): Access =>
+  listAccess(object.kind.resource, object.namespace, object.kind.group);
 
 export class Expiries {
   readonly #cluster: ClusterName;
@@ -57,7 +58,7 @@ export class Expiries {
         filling.clear();
         show();
       },
-      put: (object) => set(object, cachedExpiryOf(this.#cluster, kind, object)),
+      put: (object) => set(object, toCachedExpiry(this.#cluster, kind, object)),
       remove: (object) => set(object, null),
       heard() {},
     };
@@ -67,7 +68,7 @@ export class Expiries {
   addKnown(overview: Overview | null, scope: OverviewScope, reviews: SubjectReviews | null): Overview | null {
     const due = this.#dueIn(scope);
     if (due.length === 0) return overview;
-    const answers = due.map((one) => reviews === null || reviews.known(accessOf(one)));
+    const answers = due.map((one) => reviews === null || reviews.known(requiredAccess(one)));
     return answers.includes(null)
       ? null
       : this.#join(
@@ -78,7 +79,7 @@ export class Expiries {
 
   async add(overview: Overview | null, scope: OverviewScope, reviews: SubjectReviews | null): Promise<Overview | null> {
     const due = this.#dueIn(scope);
-    const answers = await Promise.all(due.map((one) => reviews === null || reviews.allowed(accessOf(one))));
+    const answers = await Promise.all(due.map((one) => reviews === null || reviews.allowed(requiredAccess(one))));
     return this.#join(
       overview,
       due.filter((_, at) => answers[at] === true),
@@ -113,8 +114,8 @@ export class Expiries {
   }
 }
 
-function cachedExpiryOf(cluster: ClusterName, kind: Kind, object: JsonObject): CachedExpiry | null {
-  const held = kind.kind === "Secret" ? certificateIn(textAt(object, "data", "tls.crt")) : null;
+function toCachedExpiry(cluster: ClusterName, kind: Kind, object: JsonObject): CachedExpiry | null {
+  const held = kind.kind === "Secret" ? parseCertificate(textAt(object, "data", "tls.crt")) : null;
   const endsAt = held?.chainEndsAt ?? held?.notAfter ?? statusTime(object, "notAfter");
   if (endsAt === null) return null;
   const [namespace, name] = [textAt(object, "metadata", "namespace"), textAt(object, "metadata", "name")];

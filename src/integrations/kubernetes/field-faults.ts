@@ -12,19 +12,21 @@ const maxValue = 60;
 export function fieldFaults({ body }: Pick<Answer, "body">): readonly FieldFault[] {
   const causes = listAt(body, "details", "causes")
     .filter((cause) => textAt(cause, "reason") !== "FieldManagerConflict" && textAt(cause, "field") !== "")
-    .map((cause) => faultOf(textAt(cause, "field"), textAt(cause, "message")));
+    .map((cause) => toFieldFault(textAt(cause, "field"), textAt(cause, "message")));
   const found = causes.length > 0 ? causes : schemaFaults(textAt(body, "message"));
   // The server also validates an immutable field against its other rules. Those errors don't help, so they are dropped.
   const fixed = found.filter(({ says }) => says === cannotChange);
-  const told = found.filter((one) => fixed.every(({ field }) => one.field === field || !one.field.startsWith(field)));
-  return told.slice(0, maxFaults);
+  const relevant = found.filter((one) =>
+    fixed.every(({ field }) => one.field === field || !one.field.startsWith(field)),
+  );
+  return relevant.slice(0, maxFaults);
 }
 
 const cannotChange = "can't be changed once the object exists";
 const unchangeable =
   /immutable|(may|can) ?not (be )?(change|unset|update)|(updates?|changes?) .*(forbidden|may not|not allowed)/i;
 
-function faultOf(field: string, message: string): FieldFault {
+function toFieldFault(field: string, message: string): FieldFault {
   if (unchangeable.test(message)) return { field, says: cannotChange };
   const [, kind = "", value = "", rest = ""] =
     /^(\w+ value|Forbidden|Not found|Too \w+)(?:: (.*?))?(?:: (.*))?$/s.exec(message) ?? [];
@@ -39,16 +41,16 @@ function faultOf(field: string, message: string): FieldFault {
 function schemaFaults(message: string): readonly FieldFault[] {
   const listed = /^failed to create typed patch object \(.*?\): (?:errors:\n)?(.*)$/s.exec(message)?.[1] ?? "";
   return listed.split("\n").flatMap((line) => {
-    const [, field = "", says = ""] = /^\s*(\.\S+): (.*)$/.exec(line) ?? [];
-    return field === "" ? [] : [{ field, says: formatSchemaError(says) }];
+    const [, field = "", text = ""] = /^\s*(\.\S+): (.*)$/.exec(line) ?? [];
+    return field === "" ? [] : [{ field, says: formatSchemaError(text) }];
   });
 }
 
 /** Never shows the value: it may be a password that lacks its quotes. */
-function formatSchemaError(says: string): string {
-  if (says === "field not declared in schema") return "is not a field of this kind";
-  const [, wanted = "", got = ""] = /^expected (.*), got (.*)$/.exec(says) ?? [];
-  if (wanted === "") return visible(says).slice(0, maxSentence);
+function formatSchemaError(message: string): string {
+  if (message === "field not declared in schema") return "is not a field of this kind";
+  const [, wanted = "", got = ""] = /^expected (.*), got (.*)$/.exec(message) ?? [];
+  if (wanted === "") return visible(message).slice(0, maxSentence);
   // Go's notation for a value that is not a string.
   const value = /^&value\.\w+\{Value:(.*)\}$/.exec(got)?.[1] ?? got;
   const is = /^(string|number|boolean|map|list)$/.test(value)

@@ -38,16 +38,17 @@ export async function find(
   words: TargetQuery,
   resources: readonly string[],
 ): Promise<readonly ObjectRef[] | Refusal> {
-  const kinds = await kindsOf(parts, words.kind, resources);
+  const kinds = await resolveKinds(parts, words.kind, resources);
   if (isRefusal(kinds)) return kinds;
   const found: ObjectRef[] = [];
   const forbidden: Refusal[] = [];
   for (const kind of kinds) {
-    const some = await ofKind(parts, kind, words);
+    const ofThisKind = await findByKind(parts, kind, words);
     // A person searches the kinds that they may list, and is refused only if there are none.
-    if (isRefusal(some) && some.code === "cluster-forbids" && parts.reviews !== null) forbidden.push(some);
-    else if (isRefusal(some)) return some;
-    else found.push(...some);
+    if (isRefusal(ofThisKind) && ofThisKind.code === "cluster-forbids" && parts.reviews !== null)
+      forbidden.push(ofThisKind);
+    else if (isRefusal(ofThisKind)) return ofThisKind;
+    else found.push(...ofThisKind);
   }
   const [first] = forbidden;
   if (first !== undefined && forbidden.length === kinds.length) return first;
@@ -61,7 +62,7 @@ export async function find(
 
 const resourceName = (kind: Kind): string => (kind.group === "" ? kind.resource : `${kind.resource}.${kind.group}`);
 
-async function kindsOf(
+async function resolveKinds(
   parts: FindParts,
   word: string | undefined,
   resources: readonly string[],
@@ -91,10 +92,10 @@ function isCachedKind(cache: WorkloadCache, kind: Kind): boolean {
   return workloadResources.some((resource) => resource === resourceName(kind)) && cache.isWarm;
 }
 
-async function ofKind(parts: FindParts, kind: Kind, words: TargetQuery): Promise<readonly ObjectRef[] | Refusal> {
+async function findByKind(parts: FindParts, kind: Kind, words: TargetQuery): Promise<readonly ObjectRef[] | Refusal> {
   const isCached = isCachedKind(parts.cache, kind);
   if (parts.reviews === null && !isCached) return await fromServer(parts, kind, words);
-  const places = await listable(parts, kind, words.namespace ?? null);
+  const places = await listableNamespaces(parts, kind, words.namespace ?? null);
   if (isRefusal(places)) return places;
   if (!isCached) return await fromNamespaces(parts, kind, { words, places });
   return places
@@ -116,7 +117,7 @@ async function findUncached(
   const cached = kinds.filter((kind) => isCachedKind(parts.cache, kind));
   const found = await Promise.all(
     cached.map(async (kind) => {
-      const places = await listable(parts, kind, words.namespace ?? null);
+      const places = await listableNamespaces(parts, kind, words.namespace ?? null);
       if (isRefusal(places) || places.length > maxNamespaces) return [];
       const there: ObjectRef[] = [];
       for (const place of places)
@@ -124,7 +125,7 @@ async function findUncached(
           parts,
           collectionPath(kind, place),
           query,
-          (item) => there.push(refOf(parts.name, kind, item)) < maxResults,
+          (item) => there.push(toObjectRef(parts.name, kind, item)) < maxResults,
         );
       return there;
     }),
@@ -133,7 +134,7 @@ async function findUncached(
 }
 
 /** The namespaces in which the caller may list the kind. A null entry means all namespaces. */
-async function listable(
+async function listableNamespaces(
   { api, cache, reviews, namespaces }: FindParts,
   kind: Kind,
   namespace: string | null,
@@ -196,7 +197,7 @@ async function fromServer(parts: FindParts, kind: Kind, words: TargetQuery): Pro
   const queries = name === "" ? [{}] : [{ fieldSelector: `metadata.name=${name}` }, {}];
   for (const query of queries) {
     const refusal = await pages(parts, path, query, (item) => {
-      const ref = refOf(parts.name, kind, item);
+      const ref = toObjectRef(parts.name, kind, item);
       if (ref.name.startsWith(name)) found.set(ref.uid, ref);
       return found.size < maxResults;
     });
@@ -220,7 +221,7 @@ async function pages(
   return null;
 }
 
-function refOf(cluster: ClusterName, kind: Kind, item: unknown): ObjectRef {
+function toObjectRef(cluster: ClusterName, kind: Kind, item: unknown): ObjectRef {
   const object = isJsonObject(item) ? item : {};
   const namespace = at(object, "metadata", "namespace");
   return {

@@ -3,7 +3,7 @@
 
 import { canonicalJson } from "../../core/json/digest.ts";
 import { type Json, listAt, textAt } from "../../core/json/json.ts";
-import { grantLabelOf, type Installation } from "../../core/kube/installation.ts";
+import { grantLabelKey, type Installation } from "../../core/kube/installation.ts";
 import type { Clock } from "../../core/ports/clock.ts";
 import { expiresAfterAnnotation, type GrantResource, grantResources } from "../../core/records/access.ts";
 import type { Answer } from "./answer.ts";
@@ -11,7 +11,7 @@ import type { Connection } from "./connect.ts";
 import { listPages } from "./pages.ts";
 import { ClusterHttp, type NoAnswer } from "./request.ts";
 
-const rootOf = (resource: GrantResource): string =>
+const apiRoot = (resource: GrantResource): string =>
   resource === "serviceaccounts" ? "/api/v1" : "/apis/rbac.authorization.k8s.io/v1";
 
 export interface GrantObjectsOptions {
@@ -64,7 +64,7 @@ export class GrantObjects {
     this.#http = new ClusterHttp(connection, clock, version);
     this.#clock = clock;
     this.#namespace = namespace;
-    this.#label = grantLabelOf(installation);
+    this.#label = grantLabelKey(installation);
     this.#resources = resources;
   }
 
@@ -79,9 +79,9 @@ export class GrantObjects {
     const failed: Error[] = [];
     for (const resource of this.#resources) {
       try {
-        const some = await this.#listed(resource);
-        now = Math.max(now, some.now);
-        objects.push(...some.objects);
+        const listed = await this.#listed(resource);
+        now = Math.max(now, listed.now);
+        objects.push(...listed.objects);
       } catch (error) {
         failed.push(error instanceof Error ? error : new Error(String(error)));
       }
@@ -97,10 +97,10 @@ export class GrantObjects {
     const place = resource === "serviceaccounts" ? `/namespaces/${this.#namespace}` : "";
     const pages = listPages(async (from) => {
       const query = { labelSelector: this.#label, limit: pageSize, ...from };
-      const answer = await this.#sent({ method: "GET", path: `${rootOf(resource)}${place}/${resource}`, query });
+      const answer = await this.#sent({ method: "GET", path: `${apiRoot(resource)}${place}/${resource}`, query });
       const date = Date.parse(answer.header("date"));
       now = Math.max(now, Number.isNaN(date) ? this.#clock.now() : date);
-      return bodyOf(answer, `list ${resource}`);
+      return responseBody(answer, `list ${resource}`);
     });
     for await (const body of pages)
       objects.push(...listAt(body, "items").map((item) => foundObject(resource, item, this.#label)));
@@ -114,7 +114,7 @@ export class GrantObjects {
     if (resource === "serviceaccounts" && namespace !== null)
       await this.#delete(`/api/v1/namespaces/${namespace}/secrets/${name}`, null);
     const place = namespace === null ? "" : `/namespaces/${namespace}`;
-    await this.#delete(`${rootOf(resource)}${place}/${resource}/${name}`, uid);
+    await this.#delete(`${apiRoot(resource)}${place}/${resource}/${name}`, uid);
   }
 
   async #delete(path: string, uid: string | null): Promise<void> {
@@ -122,17 +122,17 @@ export class GrantObjects {
     const body = canonicalJson({ apiVersion: "v1", kind: "DeleteOptions", ...preconditions });
     const answer = await this.#sent({ method: "DELETE", path, contentType: "application/json", body });
     // 404 means that it is gone. 409 means that the name has another uid, so the original object is gone too.
-    if (answer.status !== 404 && answer.status !== 409) bodyOf(answer, `delete ${path}`);
+    if (answer.status !== 404 && answer.status !== 409) responseBody(answer, `delete ${path}`);
   }
 
   async #sent(ask: Omit<Parameters<ClusterHttp["send"]>[0], "deadlineMs">): Promise<Answer> {
     const answer: Answer | NoAnswer = await this.#http.send({ ...ask, deadlineMs: callMs });
     if (answer.kind === "answer") return answer;
-    throw new Error(`the cluster did not answer ${ask.method} ${ask.path}: ${answer.says}`);
+    throw new Error(`the cluster did not answer ${ask.method} ${ask.path}: ${answer.message}`);
   }
 }
 
-function bodyOf(answer: Answer, what: string): Json {
+function responseBody(answer: Answer, what: string): Json {
   if (answer.status >= 200 && answer.status <= 299 && answer.body !== undefined) return answer.body;
   const reason = textAt(answer.body ?? null, "reason");
   throw new Error(`the cluster refused to ${what}: ${answer.status} ${reason}`.trim());

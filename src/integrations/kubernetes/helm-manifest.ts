@@ -18,14 +18,14 @@ export function readHelmRelease(base64: string): JsonResult {
 }
 
 /** Null where it is unreadable or too large. */
-export function helmReleaseIn(base64: string): JsonObject | null {
+export function decodeHelmRelease(base64: string): JsonObject | null {
   const read = readHelmRelease(base64);
   return read.kind === "json" && isJsonObject(read.value) ? read.value : null;
 }
 
 /** The documents of these kinds, and never the release's values. Null where it is unreadable. */
-export function helmManifestIn(base64: string, kinds: readonly string[]): string | null {
-  const release = helmReleaseIn(base64);
+export function extractHelmManifest(base64: string, kinds: readonly string[]): string | null {
+  const release = decodeHelmRelease(base64);
   if (release === null) return null;
   return textAt(release, "manifest")
     .split(/^---.*$/m)
@@ -33,8 +33,8 @@ export function helmManifestIn(base64: string, kinds: readonly string[]): string
     .join("---");
 }
 
-/** The values of a release that `helmReleaseIn` has read, with each integer beyond 2^53 as the text of its digits. */
-export function configDigitsIn(base64: string): JsonObject {
+/** The values of a release that `decodeHelmRelease` has read, with each integer beyond 2^53 as the text of its digits. */
+export function readValuesWithDigits(base64: string): JsonObject {
   return mapAt(parseClusterJson(unpack(base64), jsonLimits.helmRelease), "config");
 }
 

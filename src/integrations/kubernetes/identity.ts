@@ -22,12 +22,12 @@ type Limits = Partial<Pick<ApiRequest, "deadlineMs" | "signal">>;
 export async function readClusterUid(api: Api, limits: Limits = {}): Promise<string | Refusal> {
   const answer = await api.send({ method: "GET", path, query: {}, deadlineMs: api.timing.callMs, ...limits });
   if (isRefusal(answer)) return answer;
-  if (answer.kind === "answer" && answer.status === 403) return forbidden(api.cluster);
+  if (answer.kind === "answer" && answer.status === 403) return refuseForbidden(api.cluster);
   const body = api.bodyOf(answer, path);
   if (isRefusal(body)) return body;
   const uid = textAt(body, "metadata", "uid");
   // People are shown the uid, and the server is not trusted yet.
-  return /^[\w-]{1,64}$/.test(uid) ? uid : nameless(api.cluster);
+  return /^[\w-]{1,64}$/.test(uid) ? uid : refuseNoUid(api.cluster);
 }
 
 export class Identity {
@@ -56,7 +56,7 @@ export class Identity {
   }
 }
 
-function forbidden(cluster: string): Refusal {
+function refuseForbidden(cluster: string): Refusal {
   return refuse(
     "cluster-forbids",
     `The bot has no permission to get the namespace kube-system of cluster ${cluster}. It needs the namespace's uid to identify the cluster.`,
@@ -64,7 +64,7 @@ function forbidden(cluster: string): Refusal {
   );
 }
 
-function nameless(cluster: string): Refusal {
+function refuseNoUid(cluster: string): Refusal {
   return refuse(
     "cluster-rejects",
     `The namespace kube-system of cluster ${cluster} has no uid, so the bot can't identify the cluster.`,

@@ -3,7 +3,7 @@ import { accountReadOnlyRefusal, isReservedName } from "../../core/account.ts";
 import type { ImpersonationConfig } from "../../core/config/config.ts";
 import type { ClusterNames } from "../../core/kube/access.ts";
 import { approvedGroup } from "../../core/kube/approved-group.ts";
-import { claimOf } from "../../core/kube/link-claim.ts";
+import { readClaim } from "../../core/kube/link-claim.ts";
 import type { Link, Person } from "../../core/person.ts";
 import type { Caller } from "../../core/ports/clusters.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
@@ -20,7 +20,7 @@ export interface Impersonation {
 }
 
 /** null means the bot itself. */
-export type Who = Impersonation | null | Refusal;
+export type CallerIdentity = Impersonation | null | Refusal;
 
 type PersonCaller = Extract<Caller, { kind: "person" }>;
 
@@ -34,15 +34,15 @@ export type Headers = Readonly<Record<string, string | readonly string[]>>;
  * also restrict its members.
  * An account (`runsAs`) acts as itself even without a mapping, and never gets the approved group.
  */
-export function clusterIdentityOf(cluster: string, mapping: ImpersonationConfig | null, caller: Caller): Who {
+export function mapCaller(cluster: string, mapping: ImpersonationConfig | null, caller: Caller): CallerIdentity {
   if (caller.kind === "bot") return null;
   const { link, runsAs } = caller.person;
   if (runsAs !== undefined) return accountIdentity(cluster, runsAs, caller);
   if (mapping === null) return null;
   const own =
     link === undefined
-      ? unlinked(cluster, mapping, caller.person)
-      : linked(cluster, mapping, { ...caller.person, link });
+      ? unlinkedIdentity(cluster, mapping, caller.person)
+      : linkedIdentity(cluster, mapping, { ...caller.person, link });
   if (isRefusal(own)) return own;
   if (hasExpiredGroups(mapping, caller.person) && caller.role !== null) return groupsExpired(cluster, caller.person);
   const bad = badName(own);
@@ -52,14 +52,18 @@ export function clusterIdentityOf(cluster: string, mapping: ImpersonationConfig 
     : { ...own, groups: [...own.groups, approvedGroup(caller.role, mapping.installation)] };
 }
 
-function accountIdentity(cluster: string, { user, groups }: ClusterNames, { role, person }: PersonCaller): Who {
+function accountIdentity(
+  cluster: string,
+  { user, groups }: ClusterNames,
+  { role, person }: PersonCaller,
+): CallerIdentity {
   const own = { user, uid: null, groups, extra: {} };
   const bad = badName(own);
   if (bad !== null) return badlyNamed(cluster, bad);
   return role === null || person.runsAs?.isStep === true ? own : accountReadOnlyRefusal(person.name);
 }
 
-function unlinked(
+function unlinkedIdentity(
   cluster: string,
   { unlinked: them, lacksSignIn }: ImpersonationConfig,
   person: Person,
@@ -72,24 +76,24 @@ function unlinked(
   );
 }
 
-interface Linked extends Person {
+interface LinkedCaller extends Person {
   readonly link: Link;
 }
 
-function linked(cluster: string, mapping: ImpersonationConfig, person: Linked): Impersonation | Refusal {
+function linkedIdentity(cluster: string, mapping: ImpersonationConfig, person: LinkedCaller): Impersonation | Refusal {
   const { link } = person;
-  const name = claimOf(link, mapping.user.claim);
-  if (name === "") return unnamed(cluster, mapping.user.claim, person);
+  const name = readClaim(link, mapping.user.claim);
+  if (name === "") return refuseUnnamed(cluster, mapping.user.claim, person);
   // Like the API server's OIDC authenticator, reject an email address that the IdP did not verify.
   if (mapping.user.claim === "email" && link.claims.email_verified === "false")
-    return unnamed(cluster, "verified email", person);
-  const uid = mapping.uidClaim === null ? null : claimOf(link, mapping.uidClaim);
-  if (uid === "") return unnamed(cluster, mapping.uidClaim ?? "", person);
-  const extra = Object.entries(mapping.extra).map(([key, claim]) => [key, claimOf(link, claim)] as const);
+    return refuseUnnamed(cluster, "verified email", person);
+  const uid = mapping.uidClaim === null ? null : readClaim(link, mapping.uidClaim);
+  if (uid === "") return refuseUnnamed(cluster, mapping.uidClaim ?? "", person);
+  const extra = Object.entries(mapping.extra).map(([key, claim]) => [key, readClaim(link, claim)] as const);
   return {
     user: `${mapping.user.prefix}${name}`,
     uid,
-    groups: hasExpiredGroups(mapping, person) ? [] : groupsOf(mapping, link),
+    groups: hasExpiredGroups(mapping, person) ? [] : mappedGroups(mapping, link),
     extra: Object.fromEntries(extra.filter(([, value]) => value !== "")),
   };
 }
@@ -107,16 +111,16 @@ function groupsExpired(cluster: string, { name }: Person): Refusal {
   );
 }
 
-function groupsOf({ groups }: ImpersonationConfig, link: Link): readonly string[] {
+function mappedGroups({ groups }: ImpersonationConfig, link: Link): readonly string[] {
   if (groups === null) return [];
   const { from, only, prefix } = groups;
-  const one = from === "idp" ? "" : claimOf(link, from);
+  const one = from === "idp" ? "" : readClaim(link, from);
   const named = from === "idp" ? link.groups : one === "" ? [] : [one];
   const counted = only === null ? named : named.filter((name) => matchesAnyWildcard(only, name));
   return [...new Set(counted.map((name) => `${prefix}${name}`))];
 }
 
-function unnamed(cluster: string, claim: string, { name }: Person): Refusal {
+function refuseUnnamed(cluster: string, claim: string, { name }: Person): Refusal {
   return refuse(
     "not-linked",
     `The sign-in of ${name} has no ${claim}, which the bot needs to act as them on ${cluster}.`,

@@ -79,12 +79,12 @@ export async function inspectCluster(
 }
 
 async function identify(api: Api): Promise<Pick<InspectedCluster, "user" | "uid">> {
-  const [uid, user] = [await readClusterUid(api), await ownName(api)];
+  const [uid, user] = [await readClusterUid(api), await readOwnName(api)];
   return { ...(user !== "" && { user }), ...(!isRefusal(uid) && { uid }) };
 }
 
 /** Works like `kubectl auth whoami`, and stores nothing on the server. Returns "" if the cluster does not answer. */
-export async function ownName(api: Api): Promise<string> {
+export async function readOwnName(api: Api): Promise<string> {
   const path = "/apis/authentication.k8s.io/v1/selfsubjectreviews";
   const body = JSON.stringify({ apiVersion: "authentication.k8s.io/v1", kind: "SelfSubjectReview" });
   const ask = { method: "POST", path, contentType: "application/json", body, deadlineMs: api.timing.callMs } as const;

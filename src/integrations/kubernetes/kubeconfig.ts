@@ -76,9 +76,9 @@ export class Kubeconfig extends KubeConfig {
       throw new Error(`the kubeconfig ${file} is not valid: ${errorMessage(error)}`);
     }
     this.#files.push({ file, written });
-    this.clusters = merged(this.clusters, one.clusters);
-    this.contexts = merged(this.contexts, one.contexts);
-    this.users = merged(this.users, one.users).map((user) => this.#withTokenFile(user));
+    this.clusters = mergeEntries(this.clusters, one.clusters);
+    this.contexts = mergeEntries(this.contexts, one.contexts);
+    this.users = mergeEntries(this.users, one.users).map((user) => this.#withTokenFile(user));
     this.currentContext = one.currentContext || this.currentContext;
   }
 
@@ -101,7 +101,7 @@ export class Kubeconfig extends KubeConfig {
   }
 }
 
-function merged<T extends { readonly name: string }>(known: readonly T[], more: readonly T[]): T[] {
+function mergeEntries<T extends { readonly name: string }>(known: readonly T[], more: readonly T[]): T[] {
   return [...known, ...more].filter((one, index, all) => all.findIndex(({ name }) => name === one.name) === index);
 }
 

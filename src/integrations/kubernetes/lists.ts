@@ -5,7 +5,7 @@ import { apiVersionOf, collectionPath } from "../../core/kube/kube.ts";
 import type { KubeList, KubeTable, ListQuery } from "../../core/ports/clusters.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import type { Api } from "./api.ts";
-import { outlineOf } from "./certificate.ts";
+import { secretOutline } from "./certificate.ts";
 import { continueToken } from "./pages.ts";
 import type { MaskSecrets } from "./write.ts";
 
@@ -13,22 +13,22 @@ const asTable = "application/json;as=Table;v=v1;g=meta.k8s.io,application/json";
 
 /** At most `limit` objects, each with its apiVersion and kind, which a list leaves out. */
 export async function list(api: Api, query: ListQuery, shown: MaskSecrets): Promise<KubeList | Refusal> {
-  const body = await api.get(collectionPath(query.kind, query.namespace), queryOf(query));
+  const body = await api.get(collectionPath(query.kind, query.namespace), queryParams(query));
   if (isRefusal(body)) return body;
   const next = continueToken(body);
   const words = { apiVersion: apiVersionOf(query.kind), kind: query.kind.kind };
   const items = listAt(body ?? undefined, "items").filter(isJsonObject);
   return {
-    items: items.map((item) => (query.outline ? outlineOf(item, query.outline) : shown({ ...words, ...item }))),
+    items: items.map((item) => (query.outline ? secretOutline(item, query.outline) : shown({ ...words, ...item }))),
     resourceVersion: textAt(body ?? undefined, "metadata", "resourceVersion"),
-    remaining: remainingOf(body),
+    remaining: remainingCount(body),
     ...(next === "" ? {} : { next }),
   };
 }
 
 /** The columns and cells that the server prints, custom resources' own columns among them. */
 export async function table(api: Api, query: ListQuery & { readonly name?: string }): Promise<KubeTable | Refusal> {
-  const asked = queryOf(query);
+  const asked = queryParams(query);
   if (query.name !== undefined) {
     asked.fieldSelector = [query.fieldSelector, `metadata.name=${query.name}`].filter((part) => part).join(",");
   }
@@ -46,12 +46,12 @@ export async function table(api: Api, query: ListQuery & { readonly name?: strin
       name: textAt(column, "name"),
       priority: numberAt(column, 0, "priority"),
     })),
-    rows: listAt(body ?? undefined, "rows").map(rowOf),
-    remaining: remainingOf(body),
+    rows: listAt(body ?? undefined, "rows").map(toRow),
+    remaining: remainingCount(body),
   };
 }
 
-function queryOf(query: ListQuery): Record<string, string> {
+function queryParams(query: ListQuery): Record<string, string> {
   const asked: Record<string, string> = { limit: String(query.limit) };
   if (query.labelSelector !== undefined) asked.labelSelector = query.labelSelector;
   if (query.fieldSelector !== undefined) asked.fieldSelector = query.fieldSelector;
@@ -60,12 +60,12 @@ function queryOf(query: ListQuery): Record<string, string> {
 }
 
 /** With selectors, the server does not count the remaining objects, so this returns at least 1. */
-function remainingOf(body: Json): number {
+function remainingCount(body: Json): number {
   if (continueToken(body) === "") return 0;
   return Math.max(1, numberAt(body, 1, "metadata", "remainingItemCount"));
 }
 
-function rowOf(row: Json): KubeTable["rows"][number] {
+function toRow(row: Json): KubeTable["rows"][number] {
   const object = at(row, "object");
   const namespace = textAt(object, "metadata", "namespace");
   return {

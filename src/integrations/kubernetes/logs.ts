@@ -7,7 +7,7 @@ import type { LogQuery, LogText } from "../../core/ports/clusters.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import type { Api } from "./api.ts";
 import { LastLines } from "./last-lines.ts";
-import { refusalOf, unreachable } from "./refusals.ts";
+import { toRefusal, unreachable } from "./refusals.ts";
 import { parseClusterJson, readStreamText, type Stream } from "./request.ts";
 
 const defaultContainer = "kubectl.kubernetes.io/default-container";
@@ -18,12 +18,12 @@ const defaultContainer = "kubectl.kubernetes.io/default-container";
  */
 export async function logs(api: Api, query: LogQuery): Promise<LogText | Refusal> {
   const podPath = `/api/v1/namespaces/${encodeURIComponent(query.namespace)}/pods/${encodeURIComponent(query.pod)}`;
-  const container = await containerOf(api, podPath, query);
+  const container = await chooseContainer(api, podPath, query);
   if (isRefusal(container)) return container;
   const path = `${podPath}/log`;
   // With very long lines the read may not finish in time. Retry with fewer lines, down to the newest alone.
   for (let lines = query.tailLines; ; lines = Math.ceil(lines / 10)) {
-    const read = await tailOf(api, path, { ...query, container, tailLines: lines });
+    const read = await readTail(api, path, { ...query, container, tailLines: lines });
     if (isRefusal(read)) return read;
     if (!read.isWhole && lines > 1) continue;
     const { text, shortened } = read.lines;
@@ -50,7 +50,7 @@ const maxReadBytes = 32_000_000;
  * Does not send `limitBytes`, and keeps the end of the response instead: the kubelet starts with the oldest requested
  * line and would cut off the newest (kubernetes pkg/kubelet/kuberuntime/logs).
  */
-async function tailOf(
+async function readTail(
   api: Api,
   path: string,
   query: LogQuery & { readonly container: string },
@@ -83,7 +83,7 @@ async function tailOf(
   if (stream.status !== 200) {
     const text = (await readStreamText(stream.chunks)) ?? "";
     const { status, header } = stream;
-    return refusalOf(api.cluster, { kind: "answer", status, header, text, body: parseClusterJson(text) }, path);
+    return toRefusal(api.cluster, { kind: "answer", status, header, text, body: parseClusterJson(text) }, path);
   }
   // One huge line must not push out all others. A validation result with rows is useful only if it is complete.
   const isResult = query.withRows === true;
@@ -93,7 +93,7 @@ async function tailOf(
   });
   const isWhole = await readInto(lines, stream);
   if (lines.count === 0 && !isWhole)
-    return unreachable(api.cluster, { kind: "no-answer", mayHaveLanded: false, says: "the log broke off" });
+    return unreachable(api.cluster, { kind: "no-answer", mayHaveLanded: false, message: "the log broke off" });
   const more = lines.hasDropped || lines.count >= tailLines || (isResult && lines.shortened > 0);
   return { lines, more, isWhole };
 }
@@ -115,7 +115,7 @@ async function readInto(lines: LastLines, stream: Stream): Promise<boolean> {
   }
 }
 
-async function containerOf(api: Api, podPath: string, query: LogQuery): Promise<string | Refusal> {
+async function chooseContainer(api: Api, podPath: string, query: LogQuery): Promise<string | Refusal> {
   const pod = await api.get(podPath);
   if (isRefusal(pod)) return pod;
   if (!isJsonObject(pod)) {

@@ -20,15 +20,15 @@ export function withNamesakes(kinds: readonly Kind[]): readonly Kind[] {
   const groups = new Map<string, Set<string>>();
   for (const kind of kinds) {
     if (isMetricsGroup(kind.group)) continue;
-    const known = groups.get(nameOf(kind)) ?? new Set();
-    groups.set(nameOf(kind), known.add(isBuiltInGroup(kind.group) ? "" : kind.group));
+    const known = groups.get(kindName(kind)) ?? new Set();
+    groups.set(kindName(kind), known.add(isBuiltInGroup(kind.group) ? "" : kind.group));
   }
   return kinds.map((kind) =>
-    !isMetricsGroup(kind.group) && (groups.get(nameOf(kind))?.size ?? 0) > 1 ? { ...kind, namesakes: true } : kind,
+    !isMetricsGroup(kind.group) && (groups.get(kindName(kind))?.size ?? 0) > 1 ? { ...kind, namesakes: true } : kind,
   );
 }
 
-function nameOf(kind: Kind): string {
+function kindName(kind: Kind): string {
   return kind.singular || kind.kind.toLowerCase();
 }
 

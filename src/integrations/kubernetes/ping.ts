@@ -7,7 +7,7 @@ import type { Api } from "./api.ts";
 const everyMs = 3_000;
 const withinMs = 2_000;
 
-interface Pinging {
+interface PingOptions {
   readonly api: Api;
   readonly clock: Clock;
   /** When the server last reported its identity. That answer counts as a ping. */
@@ -16,7 +16,7 @@ interface Pinging {
 
 /** Reports after each ping whether the server answered with any status, until the signal aborts. */
 export async function pingServer(
-  { api, clock, identifiedAt }: Pinging,
+  { api, clock, identifiedAt }: PingOptions,
   answers: (isAnswering: boolean) => void,
   signal: AbortSignal,
 ): Promise<void> {

@@ -3,7 +3,7 @@ import type { KubeObject } from "../../core/kube/kube.ts";
 import type { PodPast } from "../../core/kube/pod-past.ts";
 import { changedAt } from "../../kubernetes/health/conditions.ts";
 import { containersOf, isWanted } from "../../kubernetes/health/containers.ts";
-import { pastOf } from "../../kubernetes/health/pod-past.ts";
+import { toPodPast } from "../../kubernetes/health/pod-past.ts";
 import { flapping, mayCount } from "../../kubernetes/health/repetition.ts";
 import type { PodRow } from "./pod-rows.ts";
 
@@ -29,7 +29,7 @@ export class PodPasts {
     const isSameRun = before?.restarts === row.restarts && isWanted(pod) && keepsRunning(pod);
     const losses = [...(known?.unreadyAt ?? []), ...(hasFallen ? [changedAt(pod, "Ready") ?? now] : [])];
     const unreadyAt = isSameRun ? losses.filter((at) => now - at < 2 * flapping.withinMs).slice(-maxLosses) : [];
-    const past = { ...pastOf(pod), unreadyAt };
+    const past = { ...toPodPast(pod), unreadyAt };
     if (past.eviction === null) this.remove(row.name);
     if (mayCount(past, now)) this.#present.set(row.name, past);
   }

@@ -4,7 +4,7 @@ import type { Overview, PodCounts, UnhealthyPod } from "../../core/ports/cluster
 import { containersOf } from "../../kubernetes/health/containers.ts";
 import { restartedSeconds } from "../../kubernetes/pod-figures.ts";
 import { podState } from "../../kubernetes/pod-state.ts";
-import { workloadOf } from "../../kubernetes/pod-workload.ts";
+import { podWorkloadKey } from "../../kubernetes/pod-workload.ts";
 
 export interface PodRow {
   readonly name: string;
@@ -45,7 +45,7 @@ export function podRow(pod: JsonObject, words: StringPool, mark: number): PodRow
   const end = trouble === null ? null : containersOf(pod).find((one) => !one.isReady && one.lastEnd !== null)?.lastEnd;
   return {
     name: textAt(pod, "metadata", "name"),
-    workload: words.one(workloadOf(pod)),
+    workload: words.one(podWorkloadKey(pod)),
     phase,
     ready,
     restarts,

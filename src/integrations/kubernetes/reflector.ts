@@ -47,7 +47,7 @@ export interface ReflectorParts {
 /** Nothing else is accepted, so that no server answers with whole objects. */
 const metadataOnly = (kind: string) => ({ accept: `application/json;as=${kind};g=meta.k8s.io;v=v1` });
 
-const selectorOf = ({ fieldSelector }: ReflectorParts) => (fieldSelector === undefined ? {} : { fieldSelector });
+const selectorParams = ({ fieldSelector }: ReflectorParts) => (fieldSelector === undefined ? {} : { fieldSelector });
 
 type Step =
   | { readonly kind: "on"; readonly version: string | null }
@@ -71,7 +71,12 @@ export async function reflect(parts: ReflectorParts, signal: AbortSignal): Promi
     if (isForbidden) parts.sink.listed();
     else parts.sink.heard(false);
     if (end.kind === "broken" && !isForbidden)
-      parts.log.warn("cluster watch broken", { cluster: parts.api.cluster, path: parts.path, says: end.says, waitMs });
+      parts.log.warn("cluster watch broken", {
+        cluster: parts.api.cluster,
+        path: parts.path,
+        says: end.message,
+        waitMs,
+      });
     await parts.clock.wait(waitMs, signal);
   }
 }
@@ -81,7 +86,7 @@ async function list(parts: ReflectorParts, signal: AbortSignal): Promise<Step> {
   let limit = pageSize;
   parts.sink.listing();
   while (true) {
-    const query: Record<string, string> = { limit: String(limit), ...selectorOf(parts) };
+    const query: Record<string, string> = { limit: String(limit), ...selectorParams(parts) };
     if (page !== "") query.continue = page;
     const form = parts.isMetadataOnly ? metadataOnly("PartialObjectMetadataList") : {};
     const ask = {
@@ -94,15 +99,15 @@ async function list(parts: ReflectorParts, signal: AbortSignal): Promise<Step> {
       ...form,
     } as const;
     const answer = await parts.api.send(ask);
-    if (isRefusal(answer)) return broken(0, answer.message, null);
+    if (isRefusal(answer)) return brokenStep(0, answer.message, null);
     if (answer.kind === "no-answer" && answer.isOverLimit === true && limit > 1) {
       limit = Math.ceil(limit / 5);
       continue;
     }
-    if (answer.kind === "no-answer") return broken(0, answer.says, null);
+    if (answer.kind === "no-answer") return brokenStep(0, answer.message, null);
     if (isExpired(answer)) return { kind: "wait", version: null, end: { kind: "expired" } };
     if (answer.status !== 200 || !isJsonObject(answer.body)) {
-      return broken(answer.status, `HTTP ${answer.status}`, retryAfterMs(answer));
+      return brokenStep(answer.status, `HTTP ${answer.status}`, retryAfterMs(answer));
     }
     for (const item of listAt(answer.body, "items")) if (isJsonObject(item)) parts.sink.put(item);
     page = continueToken(answer.body);
@@ -118,7 +123,7 @@ async function watch(parts: ReflectorParts, from: string, signal: AbortSignal): 
   let openedAt = Number.POSITIVE_INFINITY;
   const end = await watchOnce(parts.api, parts.clock, {
     path: parts.path,
-    query: { resourceVersion: from, timeoutSeconds: "290", ...selectorOf(parts) },
+    query: { resourceVersion: from, timeoutSeconds: "290", ...selectorParams(parts) },
     signal,
     ...(parts.isMetadataOnly ? metadataOnly("PartialObjectMetadata") : {}),
     opened: () => {
@@ -139,12 +144,12 @@ async function watch(parts: ReflectorParts, from: string, signal: AbortSignal): 
   return { kind: "wait", version: end.kind === "expired" ? null : version, end };
 }
 
-function broken(status: number, says: string, waitMs: number | null): Step {
-  return { kind: "wait", version: null, end: { kind: "broken", status, says, waitMs } };
+function brokenStep(status: number, message: string, waitMs: number | null): Step {
+  return { kind: "wait", version: null, end: { kind: "broken", status, message, waitMs } };
 }
 
 /** Feeds one collection to two sinks, in this order. */
-export function both(first: Sink, second: Sink): Sink {
+export function teeSinks(first: Sink, second: Sink): Sink {
   const each = (tell: (sink: Sink) => void) => () => [first, second].forEach(tell);
   return {
     listing: each((sink) => sink.listing()),

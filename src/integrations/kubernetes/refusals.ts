@@ -46,16 +46,16 @@ export function unreachable(cluster: string, failure: NoAnswer | Answer): Refusa
   if (failure.kind === "no-answer" && failure.isOverLimit === true)
     return refuse(
       "cluster-unreachable",
-      `Can't read the answer of cluster ${cluster}: it ${failure.says}.`,
+      `Can't read the answer of cluster ${cluster}: it ${failure.message}.`,
       "Ask for fewer objects, or use kubectl for this one.",
     );
   if (failure.kind === "no-answer" && failure.lacksCredential === true)
     return refuse(
       "cluster-unreachable",
-      `The bot can't sign in to cluster ${cluster}: ${failure.says}.`,
+      `The bot can't sign in to cluster ${cluster}: ${failure.message}.`,
       "Tell the bot's admin. `countersign doctor` tries the sign-in again.",
     );
-  const why = failure.kind === "no-answer" ? failure.says : `HTTP ${failure.status}`;
+  const why = failure.kind === "no-answer" ? failure.message : `HTTP ${failure.status}`;
   return refuse(
     "cluster-unreachable",
     `Cluster ${cluster} is unreachable (${why}).`,
@@ -64,41 +64,45 @@ export function unreachable(cluster: string, failure: NoAnswer | Answer): Refusa
 }
 
 /** The refusal of an answer that is not a success. */
-export function refusalOf(cluster: string, answer: Answer, path: string): Refusal {
-  const says = statusSentence(answer, path);
+export function toRefusal(cluster: string, answer: Answer, path: string): Refusal {
+  const message = statusSentence(answer, path);
   switch (answer.status) {
     case 401:
-      return ofBot(
+      return botRefusal(
         `Cluster ${cluster} rejected the bot's credentials (401 Unauthorized).`,
         "The bot's admin must renew the token or certificate in its kubeconfig, or give its cloud identity access to the cluster.",
       );
     case 403:
       // The bot itself lacks the permission to impersonate this person, or anybody on this resource.
-      if (/ cannot impersonate/.test(says)) return notImpersonated(cluster, says);
+      if (/ cannot impersonate/.test(message)) return notImpersonated(cluster, message);
       return refuse(
         "cluster-forbids",
-        `Forbidden by cluster ${cluster}: ${says}`,
+        `Forbidden by cluster ${cluster}: ${message}`,
         "Ask the cluster's admin for this permission.",
       );
     case 404:
-      return refuse("no-such-target", `Not found in cluster ${cluster}: ${says}`, "To list objects: `/ops get KIND`");
+      return refuse(
+        "no-such-target",
+        `Not found in cluster ${cluster}: ${message}`,
+        "To list objects: `/ops get KIND`",
+      );
     case 409:
-      return conflict(cluster, answer, says);
+      return conflict(cluster, answer, message);
     default:
       if (answer.status === 429 || (answer.status >= 500 && !isRejection(answer))) return unreachable(cluster, answer);
-      return rejected(cluster, answer, { path, says });
+      return rejected(cluster, answer, { path, message });
   }
 }
 
 /** A refusal of the bot's own account. Signing in does not help. */
-const ofBot = (message: string, hint: string): Refusal => ({
+const botRefusal = (message: string, hint: string): Refusal => ({
   ...refuse("cluster-forbids", message, hint),
   byOthers: true,
 });
 
-function notImpersonated(cluster: string, says: string): Refusal {
-  return ofBot(
-    `Cluster ${cluster} does not allow the bot to act as you: ${says}`,
+function notImpersonated(cluster: string, message: string): Refusal {
+  return botRefusal(
+    `Cluster ${cluster} does not allow the bot to act as you: ${message}`,
     "The bot's admin must apply the output of countersign rbac. To see what is missing: countersign doctor",
   );
 }
@@ -106,18 +110,18 @@ function notImpersonated(cluster: string, says: string): Refusal {
 function rejected(
   cluster: string,
   answer: Answer,
-  { path, says }: { readonly path: string; readonly says: string },
+  { path, message }: { readonly path: string; readonly message: string },
 ): Refusal {
   const isWebhook = /failed calling webhook/.test(textAt(answer.body, "message"));
   // For a Secret only the field names are shown, because the messages quote values.
   const faults = isAboutSecret(path) ? [] : fieldFaults(answer);
-  const told = faults.length === 0 ? says : `${faults.map(({ field, says }) => `${field} ${says}`).join("; ")}.`;
+  const detail = faults.length === 0 ? message : `${faults.map(({ field, says }) => `${field} ${says}`).join("; ")}.`;
   const hint = isWebhook
     ? "The cluster's admin must fix the webhook."
     : faults.some((fault) => fault.says.startsWith("can't be changed"))
       ? "Keep that field as it is, use another name, or delete the old object first."
       : "Fix the field, then send the command again.";
-  const refusal = refuse("cluster-rejects", `Rejected by cluster ${cluster}: ${told}`, hint);
+  const refusal = refuse("cluster-rejects", `Rejected by cluster ${cluster}: ${detail}`, hint);
   return faults.length === 0 ? refusal : { ...refusal, faults };
 }
 
@@ -137,34 +141,34 @@ export function isRejection(answer: Answer): boolean {
   );
 }
 
-function conflict(cluster: string, answer: Answer, says: string): Refusal {
+function conflict(cluster: string, answer: Answer, message: string): Refusal {
   const causes = fieldConflicts(answer);
   if (causes.length === 0) {
     return refuse(
       "stale-object",
-      `The object changed in cluster ${cluster} in the meantime: ${says}`,
+      `The object changed in cluster ${cluster} in the meantime: ${message}`,
       "Send the command again.",
     );
   }
-  const list = causes.map((cause) => visible(`${cause.field} (${cause.says})`)).join("; ");
+  const list = causes.map((cause) => visible(`${cause.field} (${cause.message})`)).join("; ");
   const refusal = refuse(
     "field-conflict",
     `Other field managers own fields that you set: ${list.slice(0, 2_000)}`,
     "Leave these fields out, use their live values, or change them through their manager.",
   );
-  return { ...refusal, conflicts: causes.map(({ field, says: why }) => ({ field, owner: ownerIn(why) })) };
+  return { ...refusal, conflicts: causes.map(({ field, message: why }) => ({ field, owner: parseOwner(why) })) };
 }
 
 /** `conflict with "kubectl" using apps/v1` → `"kubectl" using apps/v1` (structured-merge-diff, merge.Conflicts). */
-function ownerIn(says: string): string {
-  return visible(says.replace(/^conflict with /, ""));
+function parseOwner(message: string): string {
+  return visible(message.replace(/^conflict with /, ""));
 }
 
 /** The fields of a server-side apply that others own. */
-export function fieldConflicts(answer: Answer): readonly { readonly field: string; readonly says: string }[] {
+export function fieldConflicts(answer: Answer): readonly { readonly field: string; readonly message: string }[] {
   return listAt(answer.body, "details", "causes")
     .filter((cause) => textAt(cause, "reason") === "FieldManagerConflict")
-    .map((cause) => ({ field: textAt(cause, "field"), says: textAt(cause, "message") }));
+    .map((cause) => ({ field: textAt(cause, "field"), message: textAt(cause, "message") }));
 }
 
 /** The server forgot the resource version: only a new list helps. */

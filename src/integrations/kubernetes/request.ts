@@ -44,8 +44,8 @@ export interface Stream {
 export interface NoAnswer {
   readonly kind: "no-answer";
   readonly mayHaveLanded: boolean;
-  readonly says: string;
-  /** An answer came and was not read. `says` completes "Its answer …". */
+  readonly message: string;
+  /** An answer came and was not read. `message` completes "Its answer …". */
   readonly isOverLimit?: true;
   /** The exec plugin or the cloud gave no credential, so nothing was sent. */
   readonly lacksCredential?: true;
@@ -54,7 +54,7 @@ export interface NoAnswer {
 }
 
 /** Set just before the call is handed to the connection. */
-interface Sending {
+interface SendState {
   begun: boolean;
   /** Set while the call waits for a plugin or a cloud. */
   waitsFor: string | null;
@@ -106,7 +106,7 @@ export class ClusterHttp {
   async #sendWithRetries(ask: ApiRequest): Promise<Answer | NoAnswer> {
     const answer = await this.#sendOnce(ask);
     const mayAgain = ask.method === "GET" && ask.signal?.aborted !== true;
-    if (answer.kind === "answer" || !mayAgain || !brokenConnection.test(answer.says)) return answer;
+    if (answer.kind === "answer" || !mayAgain || !brokenConnection.test(answer.message)) return answer;
     return await this.#sendOnce(ask);
   }
 
@@ -115,13 +115,13 @@ export class ClusterHttp {
       const { data, isWorthRetrying } = await this.#dispatch(ask, signal, sending);
       const text = await readStreamText(data.body);
       if (text === null) return overLimit(`is larger than ${maxAnswerBytes / 2 ** 20} MiB`);
-      const read = await readLargeJson(text, limitsOf(ask), { reviver: reviverFor(text) });
+      const read = await readLargeJson(text, jsonLimitsFor(ask), { reviver: reviverFor(text) });
       if (read.kind === "over-limit") return overLimit(read.problem);
       const body = read.kind === "json" ? read.value : undefined;
       return {
         kind: "answer",
         status: data.statusCode,
-        header: headerOf(data),
+        header: headerReader(data),
         text,
         body,
         ...(isWorthRetrying && { isWorthRetrying }),
@@ -144,7 +144,7 @@ export class ClusterHttp {
       return {
         kind: "stream",
         status: data.statusCode,
-        header: headerOf(data),
+        header: headerReader(data),
         chunks: data.body,
         cancel: () => stop.abort(),
       };
@@ -153,46 +153,46 @@ export class ClusterHttp {
 
   async #within<T>(
     ask: ApiRequest,
-    work: (signal: AbortSignal, sending: Sending) => Promise<T>,
+    work: (signal: AbortSignal, sendState: SendState) => Promise<T>,
   ): Promise<T | NoAnswer> {
-    const sending: Sending = { begun: false, waitsFor: null };
+    const sendState: SendState = { begun: false, waitsFor: null };
     const late = new AbortController();
     const over = new AbortController();
     void this.#clock.wait(ask.deadlineMs, over.signal).then(() => {
       if (!over.signal.aborted) late.abort();
     });
     try {
-      return await work(ask.signal === undefined ? late.signal : AbortSignal.any([late.signal, ask.signal]), sending);
+      return await work(ask.signal === undefined ? late.signal : AbortSignal.any([late.signal, ask.signal]), sendState);
     } catch (error) {
       if (error instanceof CredentialError) return noCredential(error.message);
-      if (error instanceof NotSent) return { kind: "no-answer", mayHaveLanded: false, says: "it was not sent" };
-      if (error instanceof ProxyError) return { kind: "no-answer", mayHaveLanded: false, says: error.message };
-      if (late.signal.aborted && sending.waitsFor !== null)
-        return noCredential(`${sending.waitsFor} gave none within ${ask.deadlineMs} ms`);
+      if (error instanceof NotSent) return { kind: "no-answer", mayHaveLanded: false, message: "it was not sent" };
+      if (error instanceof ProxyError) return { kind: "no-answer", mayHaveLanded: false, message: error.message };
+      if (late.signal.aborted && sendState.waitsFor !== null)
+        return noCredential(`${sendState.waitsFor} gave none within ${ask.deadlineMs} ms`);
       if (late.signal.aborted)
-        return { kind: "no-answer", mayHaveLanded: sending.begun, says: `no answer within ${ask.deadlineMs} ms` };
-      const code = codeOf(error);
-      return { kind: "no-answer", mayHaveLanded: sending.begun && !beforeSending.test(code), says: code };
+        return { kind: "no-answer", mayHaveLanded: sendState.begun, message: `no answer within ${ask.deadlineMs} ms` };
+      const code = errorCode(error);
+      return { kind: "no-answer", mayHaveLanded: sendState.begun && !beforeSending.test(code), message: code };
     } finally {
       // Without a given reason, `abort` would create an Error each time.
       over.abort("over");
     }
   }
 
-  async #dispatch(ask: ApiRequest, signal: AbortSignal, sending: Sending): Promise<Dispatched> {
-    const first = await this.#dispatchOnce(ask, signal, sending);
+  async #dispatch(ask: ApiRequest, signal: AbortSignal, sendState: SendState): Promise<Dispatched> {
+    const first = await this.#dispatchOnce(ask, signal, sendState);
     // A change is not retried here: its caller must check again whether it may still be made.
     if (!first.isWorthRetrying || (ask.method !== "GET" && ask.requestId !== undefined)) return first;
     await first.data.body.dump();
-    sending.begun = false;
-    return await this.#dispatchOnce(ask, signal, sending);
+    sendState.begun = false;
+    return await this.#dispatchOnce(ask, signal, sendState);
   }
 
-  async #dispatchOnce(ask: ApiRequest, signal: AbortSignal, sending: Sending): Promise<Dispatched> {
-    sending.waitsFor = this.#connection.signsInBy;
+  async #dispatchOnce(ask: ApiRequest, signal: AbortSignal, sendState: SendState): Promise<Dispatched> {
+    sendState.waitsFor = this.#connection.signsInBy;
     const authorizing = this.#connection.authorize();
-    const authorized = await (sending.waitsFor === null ? authorizing : untilAborted(authorizing, signal));
-    sending.waitsFor = null;
+    const authorized = await (sendState.waitsFor === null ? authorizing : untilAborted(authorizing, signal));
+    sendState.waitsFor = null;
     if (this.#connection.signsInBy !== null && (await ask.mayStillSend?.()) === false) throw new NotSent();
     const query = new URLSearchParams(ask.query).toString();
     const request = ask.requestId === undefined ? "" : ` (request/${ask.requestId})`;
@@ -205,7 +205,7 @@ export class ClusterHttp {
     for (const [name, value] of Object.entries(ask.headers ?? {}))
       headers[name] = typeof value === "string" ? value : [...value];
     signal.throwIfAborted();
-    sending.begun = true;
+    sendState.begun = true;
     const data = await authorized.dispatcher().request({
       origin: this.#connection.origin,
       path: `${this.#connection.prefix}${ask.path}${query === "" ? "" : `?${query}`}`,
@@ -231,10 +231,10 @@ function untilAborted<T>(work: Promise<T>, signal: AbortSignal): Promise<T> {
   });
 }
 
-const noCredential = (says: string): NoAnswer => ({
+const noCredential = (message: string): NoAnswer => ({
   kind: "no-answer",
   mayHaveLanded: false,
-  says,
+  message,
   lacksCredential: true,
 });
 
@@ -258,10 +258,15 @@ function throttleDelayMs(path: string, answer: Answer): number | null {
   return Math.max(retryAfterMs(answer) ?? 0, 100);
 }
 
-const overLimit = (says: string): NoAnswer => ({ kind: "no-answer", mayHaveLanded: true, says, isOverLimit: true });
+const overLimit = (message: string): NoAnswer => ({
+  kind: "no-answer",
+  mayHaveLanded: true,
+  message,
+  isOverLimit: true,
+});
 
 /** The `managedFields` in metadata are as deep as their object. */
-const limitsOf = ({ limits, accept = "" }: ApiRequest): JsonLimits =>
+const jsonLimitsFor = ({ limits, accept = "" }: ApiRequest): JsonLimits =>
   limits ?? (accept.includes(";as=") ? jsonLimits.clusterAnyDepth : jsonLimits.cluster);
 
 /** The text of a stream; null beyond the limit of an answer. */
@@ -284,14 +289,14 @@ export function parseClusterJson(text: string, limits: JsonLimits = jsonLimits.u
   return tryJson(text, limits, reviverFor(text));
 }
 
-const reviverFor = (text: string) => (longInteger.test(text) ? unrounded : undefined);
+const reviverFor = (text: string) => (longInteger.test(text) ? keepDigits : undefined);
 
-function unrounded(_key: string, value: unknown, context?: { readonly source?: string }): unknown {
+function keepDigits(_key: string, value: unknown, context?: { readonly source?: string }): unknown {
   const { source = "" } = context ?? {};
   return typeof value === "number" && /^-?\d+$/.test(source) && !Number.isSafeInteger(value) ? source : value;
 }
 
-function headerOf(data: Dispatcher.ResponseData): (name: string) => string {
+function headerReader(data: Dispatcher.ResponseData): (name: string) => string {
   return (name) => {
     const value = data.headers[name];
     return Array.isArray(value) ? value.join(", ") : (value ?? "");
@@ -299,7 +304,7 @@ function headerOf(data: Dispatcher.ResponseData): (name: string) => string {
 }
 
 /** Only the code: an SDK's message may quote what was sent. */
-function codeOf(error: unknown): string {
+function errorCode(error: unknown): string {
   const code = (error as { readonly code?: unknown } | null)?.code;
   if (typeof code === "string" && code !== "") return code;
   return error instanceof Error ? error.name : "unknown error";

@@ -21,7 +21,7 @@ interface Recent {
   bytes: number;
 }
 
-interface Reading<T> {
+interface SharedRead<T> {
   /** One for each question and type of answer. */
   readonly key: string;
   /** The permissions that the read needs. */
@@ -42,7 +42,7 @@ export class SharedReads {
 
   /** `rights` are null for the bot's own account, which shares with itself alone. */
   of(rights: CurrentAccess | null): SharedWith {
-    const read = <T>(reading: Reading<T>): Promise<T> => this.#read(rights, reading);
+    const read = <T>(reading: SharedRead<T>): Promise<T> => this.#read(rights, reading);
     return {
       through: (http) => ({
         open: (ask) => http.open(ask),
@@ -77,7 +77,7 @@ export class SharedReads {
   }
 
   /** A caller whose permission is missing or unknown calls the cluster itself, and gets the reason from there. */
-  async #read<T>(rights: CurrentAccess | null, { key, accesses, ask, bytesOf }: Reading<T>): Promise<T> {
+  async #read<T>(rights: CurrentAccess | null, { key, accesses, ask, bytesOf }: SharedRead<T>): Promise<T> {
     const place = `${rights === null ? "bot" : "people"} ${key}`;
     const recent = this.#recent(place);
     if (recent === null) return await this.#keep(place, ask(), bytesOf);
@@ -94,7 +94,7 @@ export class SharedReads {
     return recent === undefined || ageMs < 0 || ageMs >= maxAgeMs ? null : recent;
   }
 
-  async #keep<T>(place: string, answer: Promise<T>, bytesOf: Reading<T>["bytesOf"]): Promise<T> {
+  async #keep<T>(place: string, answer: Promise<T>, bytesOf: SharedRead<T>["bytesOf"]): Promise<T> {
     this.#drop(place);
     const recent: Recent = { answer, at: this.#clock.now(), bytes: 0 };
     this.#kept.set(place, recent);

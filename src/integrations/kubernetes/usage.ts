@@ -2,7 +2,7 @@
 import { listAt, textAt } from "../../core/json/json.ts";
 import type { Usage } from "../../core/ports/clusters.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
-import { bytesOf, cpuMillicores } from "../../kubernetes/quantity.ts";
+import { cpuMillicores, parseBytes } from "../../kubernetes/quantity.ts";
 import type { Api } from "./api.ts";
 
 /** metrics.k8s.io/v1beta1: pods by container, nodes as a whole. Refuses with `no-metrics` where the API is missing. */
@@ -30,7 +30,7 @@ export async function usage(
       name,
       container: what === "pods" ? textAt(part, "name") : null,
       cpuMillicores: cpuMillicores(textAt(part, "usage", "cpu")),
-      memoryBytes: bytesOf(textAt(part, "usage", "memory")),
+      memoryBytes: parseBytes(textAt(part, "usage", "memory")),
     }));
   });
 }

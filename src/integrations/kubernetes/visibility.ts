@@ -35,11 +35,11 @@ export const listAccess = (resource: string, namespace: string | null, group = "
 const listed = (resource: CachedResource, namespace: string | null): Access =>
   listAccess(resource, namespace, resource === "pods" ? "" : "apps");
 
-type Known = (access: Access) => boolean | null;
+type KnownReviews = (access: Access) => boolean | null;
 
 /** Uses cached reviews, or returns the reviews that are missing. `namespaces` lists all that hold anything. */
-function visibilityOf(
-  known: Known,
+function computeVisibility(
+  known: KnownReviews,
   scope: OverviewScope,
   namespaces: () => readonly string[],
 ): CacheVisibility | { readonly missing: readonly Access[] } {
@@ -52,7 +52,7 @@ function visibilityOf(
   const everywhere = new Set<string>();
   const allowed = new Set<string>();
   const parts: string[] = [];
-  const wanted = scope.kind === "workload" ? [resourceOf(scope), "pods" as const] : cachedResources;
+  const wanted = scope.kind === "workload" ? [scopeResource(scope), "pods" as const] : cachedResources;
   const places =
     scope.kind === "cluster" ? null : [(scope.kind === "namespace" ? scope.namespace : scope.object.namespace) ?? ""];
   for (const resource of wanted) {
@@ -77,7 +77,7 @@ function visibilityOf(
   };
 }
 
-function resourceOf(scope: Extract<OverviewScope, { kind: "workload" }>): CachedResource {
+function scopeResource(scope: Extract<OverviewScope, { kind: "workload" }>): CachedResource {
   const { kind } = scope.object.kind;
   return kind in cachedKinds ? cachedKinds[kind as keyof typeof cachedKinds] : "deployments";
 }
@@ -88,7 +88,7 @@ export function cachedVisibility(
   scope: OverviewScope,
   namespaces: () => readonly string[],
 ): CacheVisibility | null {
-  const loadVisibility = visibilityOf((access) => reviews.known(access), scope, namespaces);
+  const loadVisibility = computeVisibility((access) => reviews.known(access), scope, namespaces);
   return "missing" in loadVisibility ? null : loadVisibility;
 }
 
@@ -102,12 +102,12 @@ export async function loadVisibility(
   const answers = new Map<string, boolean>();
   const keyOf = ({ resource, namespace }: Access): string => `${resource} ${namespace}`;
   while (true) {
-    const seen = visibilityOf((access) => answers.get(keyOf(access)) ?? reviews.known(access), scope, namespaces);
+    const seen = computeVisibility((access) => answers.get(keyOf(access)) ?? reviews.known(access), scope, namespaces);
     if (!("missing" in seen)) return seen;
-    const told = await Promise.all(
+    const results = await Promise.all(
       seen.missing.map(async (access) => ({ access, allowed: await reviews.allowed(access) })),
     );
-    for (const { access, allowed } of told) {
+    for (const { access, allowed } of results) {
       if (isRefusal(allowed)) return allowed;
       answers.set(keyOf(access), allowed);
     }

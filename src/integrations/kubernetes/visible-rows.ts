@@ -12,8 +12,8 @@ export interface VisibleRows {
 }
 
 /** Runs in time linear in the number of namespaces: it reuses each namespace's cached rows and counts. */
-export function visibleRowsOf(namespaces: readonly NamespaceRows[], sight: CacheVisibility): VisibleRows {
-  const seen = namespaces.map((rows) => visibleInNamespace(rows, sight));
+export function filterVisibleRows(namespaces: readonly NamespaceRows[], visibility: CacheVisibility): VisibleRows {
+  const seen = namespaces.map((rows) => visibleInNamespace(rows, visibility));
   const pods = { total: 0, ready: 0, pending: 0, failed: 0 };
   for (const one of seen) addPodCounts(pods, one.pods);
   return {
@@ -23,31 +23,31 @@ export function visibleRowsOf(namespaces: readonly NamespaceRows[], sight: Cache
   };
 }
 
-export function visibleWorkloadOverview(whole: Overview, object: ObjectRef, sight: CacheVisibility): Overview {
+export function visibleWorkloadOverview(whole: Overview, object: ObjectRef, visibility: CacheVisibility): Overview {
   const namespace = object.namespace ?? "";
-  const seesPods = sight.may("pods", namespace);
+  const seesPods = visibility.may("pods", namespace);
   return {
     ...whole,
     isPartial: true,
     nodes: null,
-    workloads: whole.workloads.filter((row) => sight.may(resourceOf(row), namespace)),
+    workloads: whole.workloads.filter((row) => visibility.may(rowResource(row), namespace)),
     pods: seesPods ? whole.pods : new PodCounter().counts(),
     eachPod: seesPods ? (whole.eachPod ?? []) : [],
     troubled: seesPods ? whole.troubled : [],
   };
 }
 
-function visibleInNamespace(rows: NamespaceRows, sight: CacheVisibility): VisibleRows {
-  const seesPods = sight.may("pods", rows.name);
-  const hidden = cachedResources.filter((resource) => resource !== "pods" && !sight.may(resource, rows.name));
+function visibleInNamespace(rows: NamespaceRows, visibility: CacheVisibility): VisibleRows {
+  const seesPods = visibility.may("pods", rows.name);
+  const hidden = cachedResources.filter((resource) => resource !== "pods" && !visibility.may(resource, rows.name));
   return {
-    rows: hidden.length === 0 ? rows.rows() : rows.rows().filter((row) => !hidden.includes(resourceOf(row))),
+    rows: hidden.length === 0 ? rows.rows() : rows.rows().filter((row) => !hidden.includes(rowResource(row))),
     pods: seesPods ? rows.counts() : new PodCounter().counts(),
     troubles: seesPods ? rows.troubles() : [],
   };
 }
 
-const resourceOf = (row: WorkloadRow): CachedResource =>
+const rowResource = (row: WorkloadRow): CachedResource =>
   cachedKinds[row.object.kind.kind as Exclude<keyof typeof cachedKinds, "Pod">];
 
 export function addPodCounts(sum: { -readonly [K in keyof PodCounts]: number }, counts: PodCounts): void {

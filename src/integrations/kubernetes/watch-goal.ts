@@ -6,7 +6,7 @@ import type { Clock } from "../../core/ports/clock.ts";
 import type { GoalOutcome, Progress } from "../../core/ports/clusters.ts";
 import type { WatchedGoal } from "../../core/records/plan.ts";
 import { isRefusal } from "../../core/refusal.ts";
-import { completionOf } from "../../kubernetes/completion.ts";
+import { completionStatus } from "../../kubernetes/completion.ts";
 import { judges } from "../../kubernetes/judges/index.ts";
 import { rolloutStatus } from "../../kubernetes/rollout-status.ts";
 import type { Api } from "./api.ts";
@@ -16,7 +16,7 @@ import { retryAfterMs } from "./retry-after.ts";
 import { type WatchEnd, watchOnce } from "./watch.ts";
 
 /** The state of the goal for the current object. `outcome` is null while the goal is pending. */
-type Judged = { readonly outcome: GoalOutcome | null; readonly progress: Progress };
+type GoalStatus = { readonly outcome: GoalOutcome | null; readonly progress: Progress };
 
 export interface WatchGoalParts {
   readonly api: Api;
@@ -34,22 +34,22 @@ export interface WatchGoalParts {
  */
 export async function watchGoal(parts: WatchGoalParts, goal: WatchedGoal): Promise<GoalOutcome> {
   const { path, query } = firstRequest(goal);
-  const told = { says: "" };
+  const last = { says: "" };
   const judgeAndReport = (object: JsonObject | null): GoalOutcome | null => {
     if (object !== null) parts.seen?.(object);
     const { outcome, progress } = judge(goal, object);
-    if (progress.says !== told.says) parts.progress(progress);
-    told.says = progress.says;
+    if (progress.message !== last.says) parts.progress(progress);
+    last.says = progress.message;
     return outcome;
   };
   while (!parts.signal.aborted) {
     const ask = { method: "GET", path, query, deadlineMs: parts.api.timing.callMs, signal: parts.signal } as const;
     const answer = await parts.api.send(ask);
-    if (isRefusal(answer)) return { kind: "aborted", says: `Can't watch the rollout: ${answer.message}` };
+    if (isRefusal(answer)) return { kind: "aborted", message: `Can't watch the rollout: ${answer.message}` };
     if (goal.kind === "present" && answer.kind === "answer" && answer.status === 404)
       return judge(goal, null).outcome ?? resultUnknown;
     if (answer.kind === "answer" && (answer.status === 403 || answer.status === 404 || answer.status === 400)) {
-      return { kind: "aborted", says: `Can't watch the rollout: ${statusSentence(answer, path)}` };
+      return { kind: "aborted", message: `Can't watch the rollout: ${statusSentence(answer, path)}` };
     }
     let waitMs = answer.kind === "answer" ? retryAfterMs(answer) : null;
     if (answer.kind === "answer" && answer.status === 200) {
@@ -62,10 +62,10 @@ export async function watchGoal(parts: WatchGoalParts, goal: WatchedGoal): Promi
     }
     await parts.clock.wait(parts.backOff.next(waitMs), parts.signal);
   }
-  return goal.kind === "status" && told.says !== "" ? { kind: "aborted", says: told.says } : resultUnknown;
+  return goal.kind === "status" && last.says !== "" ? { kind: "aborted", message: last.says } : resultUnknown;
 }
 
-const resultUnknown: GoalOutcome = { kind: "aborted", says: "The watch ended before the result was known." };
+const resultUnknown: GoalOutcome = { kind: "aborted", message: "The watch ended before the result was known." };
 
 function firstRequest({ kind, object }: WatchedGoal): {
   readonly path: string;
@@ -100,17 +100,17 @@ async function watchOn(
   return { outcome, end };
 }
 
-function judge(goal: WatchedGoal, object: JsonObject | null): Judged {
+function judge(goal: WatchedGoal, object: JsonObject | null): GoalStatus {
   const uid = goal.object.uid;
   const isOther = object !== null && uid !== "" && textAt(object, "metadata", "uid") !== uid;
   if (goal.kind === "gone") return judgeGone(goal.object, object === null || isOther);
-  if (object === null) return ended("failed", `${goal.object.name} was deleted.`);
-  if (isOther) return ended("failed", `${goal.object.name} was deleted and created again by somebody else.`);
+  if (object === null) return finalStatus("failed", `${goal.object.name} was deleted.`);
+  if (isOther) return finalStatus("failed", `${goal.object.name} was deleted and created again by somebody else.`);
   switch (goal.kind) {
     case "present":
       return goal.object.kind.kind === "CustomResourceDefinition"
         ? judgeDefinition(object)
-        : ended("reached", `${goal.object.name} exists.`);
+        : finalStatus("reached", `${goal.object.name} exists.`);
     case "replicas":
       return judgeReplicas(object, goal.replicas);
     case "status":
@@ -119,73 +119,73 @@ function judge(goal: WatchedGoal, object: JsonObject | null): Judged {
       return judgeEnd(goal.object, object);
     case "rollout": {
       const status = rolloutStatus(object);
-      const progress = { done: status.done, total: status.total, says: status.says };
+      const progress = { done: status.done, total: status.total, message: status.message };
       if (status.kind === "progressing") return { outcome: null, progress };
       const kind = status.kind === "done" ? "reached" : status.kind === "failed" ? "failed" : "aborted";
-      return { outcome: { kind, says: status.says }, progress };
+      return { outcome: { kind, message: status.message }, progress };
     }
   }
 }
 
 /** Its objects can be made once the API server has established it, which takes it some seconds. */
-function judgeDefinition(object: JsonObject): Judged {
+function judgeDefinition(object: JsonObject): GoalStatus {
   const name = textAt(object, "metadata", "name");
   const conditions = listAt(object, "status", "conditions");
   const stands = (type: string, status: string) =>
-    conditions.find((one) => textAt(one, "type") === type && textAt(one, "status") === status);
-  if (stands("Established", "True") !== undefined) return ended("reached", `${name} is established.`);
+    conditions.find((condition) => textAt(condition, "type") === type && textAt(condition, "status") === status);
+  if (stands("Established", "True") !== undefined) return finalStatus("reached", `${name} is established.`);
   const refused = stands("NamesAccepted", "False");
-  if (refused !== undefined) return ended("failed", `${name} is not served: ${textAt(refused, "message")}`);
-  return { outcome: null, progress: { done: 0, total: 1, says: `Waiting for ${name} to be established...` } };
+  if (refused !== undefined) return finalStatus("failed", `${name} is not served: ${textAt(refused, "message")}`);
+  return { outcome: null, progress: { done: 0, total: 1, message: `Waiting for ${name} to be established...` } };
 }
 
-function judgeStatus(goal: Extract<WatchedGoal, { kind: "status" }>, object: JsonObject): Judged {
+function judgeStatus(goal: Extract<WatchedGoal, { kind: "status" }>, object: JsonObject): GoalStatus {
   const reader = judges.find(({ name }) => name === goal.judge);
   if (reader === undefined) {
-    const says = `This version of the bot can't check “${goal.judge}”.`;
-    return { outcome: { kind: "aborted", says }, progress: { done: 0, total: 1, says } };
+    const message = `This version of the bot can't check “${goal.judge}”.`;
+    return { outcome: { kind: "aborted", message }, progress: { done: 0, total: 1, message } };
   }
   const { kind, ...progress } = reader.read(object, goal.expected);
   return {
-    outcome: kind === "running" ? null : { kind: kind === "failed" ? "failed" : "reached", says: progress.says },
+    outcome: kind === "running" ? null : { kind: kind === "failed" ? "failed" : "reached", message: progress.message },
     progress,
   };
 }
 
-function judgeEnd(ref: ObjectRef, object: JsonObject): Judged {
-  const { kind, ...progress } = completionOf(ref.kind, object);
+function judgeEnd(ref: ObjectRef, object: JsonObject): GoalStatus {
+  const { kind, ...progress } = completionStatus(ref.kind, object);
   if (kind === "running") return { outcome: null, progress };
   // Points to the log without quoting it: reading it needs permission, and it must stay out of the audit log.
   const more =
     ref.kind.kind === "Job" ? `Its log: \`/ops logs ${fullName(ref)}\`` : `Details: \`/ops describe ${fullName(ref)}\``;
-  const says = `${progress.says} ${more}`;
-  return { outcome: { kind: kind === "failed" ? "failed" : "reached", says }, progress };
+  const message = `${progress.message} ${more}`;
+  return { outcome: { kind: kind === "failed" ? "failed" : "reached", message }, progress };
 }
 
-function judgeGone(object: ObjectRef, isGone: boolean): Judged {
-  if (isGone) return ended("reached", `${object.name} is gone.`);
-  const says = `Waiting for ${object.name} to be deleted...`;
-  return { outcome: null, progress: { done: 0, total: 1, says } };
+function judgeGone(object: ObjectRef, isGone: boolean): GoalStatus {
+  if (isGone) return finalStatus("reached", `${object.name} is gone.`);
+  const message = `Waiting for ${object.name} to be deleted...`;
+  return { outcome: null, progress: { done: 0, total: 1, message } };
 }
 
-function judgeReplicas(object: JsonObject, wanted: number): Judged {
+function judgeReplicas(object: JsonObject, wanted: number): GoalStatus {
   const specified = numberAt(object, 1, "spec", "replicas");
   const ready = numberAt(object, 0, "status", "readyReplicas");
   const running = numberAt(object, 0, "status", "replicas");
-  const says = `${ready} of ${wanted} replicas are ready`;
-  const progress = { done: Math.min(ready, wanted), total: wanted, says };
+  const message = `${ready} of ${wanted} replicas are ready`;
+  const progress = { done: Math.min(ready, wanted), total: wanted, message };
   if (specified !== wanted) {
     return {
-      outcome: { kind: "failed", says: `spec.replicas is ${specified}, not ${wanted}: somebody else set it.` },
+      outcome: { kind: "failed", message: `spec.replicas is ${specified}, not ${wanted}: somebody else set it.` },
       progress,
     };
   }
   const observed = at(object, "status", "observedGeneration");
   const isObserved = typeof observed === "number" && observed >= numberAt(object, 0, "metadata", "generation");
   if (!isObserved || ready !== wanted || running !== wanted) return { outcome: null, progress };
-  return { outcome: { kind: "reached", says }, progress };
+  return { outcome: { kind: "reached", message }, progress };
 }
 
-function ended(kind: "reached" | "failed", says: string): Judged {
-  return { outcome: { kind, says }, progress: { done: kind === "reached" ? 1 : 0, total: 1, says } };
+function finalStatus(kind: "reached" | "failed", message: string): GoalStatus {
+  return { outcome: { kind, message }, progress: { done: kind === "reached" ? 1 : 0, total: 1, message } };
 }

@@ -21,7 +21,7 @@ export type WatchEnd =
   /** The last version is too old: list again. */
   | { readonly kind: "expired" }
   /** `waitMs` is what the server asked for, null when it did not. `status` is 0 when there was no answer. */
-  | { readonly kind: "broken"; readonly status: number; readonly says: string; readonly waitMs: number | null };
+  | { readonly kind: "broken"; readonly status: number; readonly message: string; readonly waitMs: number | null };
 
 export interface WatchOptions {
   readonly path: string;
@@ -39,16 +39,16 @@ export async function watchOnce(api: Api, clock: Clock, options: WatchOptions): 
   const { path, signal, accept } = options;
   const form = accept === undefined ? {} : { accept };
   const stream = await api.open({ method: "GET", path, query, deadlineMs: api.timing.callMs, signal, ...form });
-  if (isRefusal(stream)) return { kind: "broken", status: 0, says: stream.message, waitMs: null };
-  if (stream.kind === "no-answer") return { kind: "broken", status: 0, says: stream.says, waitMs: null };
-  if (stream.status !== 200) return await refused(api, clock, stream);
+  if (isRefusal(stream)) return { kind: "broken", status: 0, message: stream.message, waitMs: null };
+  if (stream.kind === "no-answer") return { kind: "broken", status: 0, message: stream.message, waitMs: null };
+  if (stream.status !== 200) return await refusedEnd(api, clock, stream);
   options.opened();
-  const heard = { at: clock.now() };
+  const lastEvent = { at: clock.now() };
   const over = new AbortController();
-  void watchSilence(api, clock, { heard, over: over.signal, stream });
+  void watchSilence(api, clock, { heard: lastEvent, over: over.signal, stream });
   try {
     return await readEvents(stream, (line) => {
-      heard.at = clock.now();
+      lastEvent.at = clock.now();
       return handle(line, options.event);
     });
   } finally {
@@ -58,7 +58,7 @@ export async function watchOnce(api: Api, clock: Clock, options: WatchOptions): 
 }
 
 /** A failed watch's answer is small, but it too may hang. */
-async function refused(api: Api, clock: Clock, stream: Stream): Promise<WatchEnd> {
+async function refusedEnd(api: Api, clock: Clock, stream: Stream): Promise<WatchEnd> {
   const over = new AbortController();
   void clock.wait(api.timing.callMs, over.signal).then(() => stream.cancel());
   const text = (await readStreamText(stream.chunks).catch(() => null)) ?? "";
@@ -71,8 +71,8 @@ async function refused(api: Api, clock: Clock, stream: Stream): Promise<WatchEnd
     body: parseClusterJson(text),
   };
   if (isExpired(answer)) return { kind: "expired" };
-  const says = `HTTP ${stream.status}`;
-  return { kind: "broken", status: stream.status, says, waitMs: retryAfterMs(answer) };
+  const message = `HTTP ${stream.status}`;
+  return { kind: "broken", status: stream.status, message, waitMs: retryAfterMs(answer) };
 }
 
 async function watchSilence(
@@ -97,7 +97,7 @@ async function readEvents(stream: Stream, line: (text: string) => WatchEnd | nul
   while (true) {
     const step = await chunks.next().catch(() => null);
     if (step === null)
-      return { kind: "broken", status: 0, says: "the connection dropped or fell silent", waitMs: null };
+      return { kind: "broken", status: 0, message: "the connection dropped or fell silent", waitMs: null };
     if (step.done === true) return { kind: "closed" };
     let from = 0;
     for (let end = step.value.indexOf(10); end !== -1; end = step.value.indexOf(10, from)) {
@@ -110,7 +110,8 @@ async function readEvents(stream: Stream, line: (text: string) => WatchEnd | nul
     }
     if (from < step.value.length) rest.push(step.value.subarray(from));
     restBytes += step.value.length - from;
-    if (restBytes > maxAnswerBytes) return { kind: "broken", status: 0, says: "an event is too large", waitMs: null };
+    if (restBytes > maxAnswerBytes)
+      return { kind: "broken", status: 0, message: "an event is too large", waitMs: null };
   }
 }
 
@@ -119,11 +120,11 @@ function handle(line: string, event: (event: WatchEvent) => void): WatchEnd | nu
   const value = parseClusterJson(line, jsonLimits.clusterAnyDepth);
   const object = isJsonObject(value) ? value.object : undefined;
   const type = textAt(value, "type");
-  if (!isJsonObject(object)) return { kind: "broken", status: 0, says: "not a watch event", waitMs: null };
+  if (!isJsonObject(object)) return { kind: "broken", status: 0, message: "not a watch event", waitMs: null };
   if (type === "ERROR") {
     if (object.code === 410) return { kind: "expired" };
-    const says = textAt(object, "reason") || "watch error";
-    return { kind: "broken", status: typeof object.code === "number" ? object.code : 0, says, waitMs: null };
+    const message = textAt(object, "reason") || "watch error";
+    return { kind: "broken", status: typeof object.code === "number" ? object.code : 0, message, waitMs: null };
   }
   if (type === "ADDED" || type === "MODIFIED" || type === "DELETED" || type === "BOOKMARK") event({ type, object });
   return null;

@@ -9,7 +9,7 @@ import type { Api } from "./api.ts";
 import { isApplied, isOwnConflict, previewTakenOver, takeOver } from "./apply.ts";
 import { evictionRetry } from "./eviction.ts";
 import { guardedBody, objectPath } from "./guard.ts";
-import { fieldConflicts, isRejection, refusalOf, statusSentence, unreachable } from "./refusals.ts";
+import { fieldConflicts, isRejection, statusSentence, toRefusal, unreachable } from "./refusals.ts";
 import { type ApiRequest, resendDelayMs } from "./request.ts";
 
 /** Masks the Secret values of an object before it leaves the adapter. */
@@ -73,13 +73,13 @@ export async function write(
   if (answer.kind === "not-sent") return answer;
   if (answer.kind === "no-answer") {
     if (!answer.mayHaveLanded) return { kind: "refused", refusal: unreachable(api.cluster, answer) };
-    return { kind: "unknown", says: `Cluster ${api.cluster} did not answer the write (${answer.says}).` };
+    return { kind: "unknown", says: `Cluster ${api.cluster} did not answer the write (${answer.message}).` };
   }
-  if (answer.status >= 200 && answer.status < 300) return written(api, answer, shown);
+  if (answer.status >= 200 && answer.status < 300) return writtenOutcome(api, answer, shown);
   return await notWritten(api, call, { ...options, fresh }, answer);
 }
 
-function written(api: Api, answer: Answer, shown: MaskSecrets): WriteOutcome {
+function writtenOutcome(api: Api, answer: Answer, shown: MaskSecrets): WriteOutcome {
   const body: Json | undefined = answer.body;
   if (!isJsonObject(body)) {
     return { kind: "unknown", says: `Cluster ${api.cluster} answered ${answer.status} with an unreadable body.` };
@@ -93,18 +93,18 @@ async function notWritten(api: Api, call: Call, options: WriteOptions, answer: A
   if (afterMs !== null) return { kind: "turned-away", afterMs };
   const later = evictionRetry(call, answer);
   if (later !== null) return { kind: "turned-away", ...later };
-  const says = statusSentence(answer, call.path);
-  const refused: WriteOutcome = { kind: "refused", refusal: refusalOf(api.cluster, answer, call.path) };
-  if (answer.status === 409) return fieldConflicts(answer).length > 0 ? refused : { kind: "stale", says };
+  const message = statusSentence(answer, call.path);
+  const refused: WriteOutcome = { kind: "refused", refusal: toRefusal(api.cluster, answer, call.path) };
+  if (answer.status === 409) return fieldConflicts(answer).length > 0 ? refused : { kind: "stale", says: message };
   if (answer.status === 404 && call.guard !== "create")
-    return { kind: "stale", says: `The object was deleted: ${says}` };
+    return { kind: "stale", says: `The object was deleted: ${message}` };
   // A failed `test` and a malformed patch give the same 422, and so do a foreign uid and bad values. Only reading the
   // object distinguishes them.
   if (answer.status === 422 && call.guard !== "create" && (await hasChanged(api, call, options.fresh))) {
     return { kind: "stale", says: "The object changed since it was read." };
   }
   if (answer.status < 500 || isRejection(answer)) return refused;
-  return { kind: "unknown", says: `Cluster ${api.cluster} answered the write with ${answer.status}: ${says}` };
+  return { kind: "unknown", says: `Cluster ${api.cluster} answered the write with ${answer.status}: ${message}` };
 }
 
 async function hasChanged(api: Api, call: Call, fresh: KubeObject | null): Promise<boolean> {

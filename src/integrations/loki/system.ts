@@ -11,7 +11,7 @@ import type { JsonApi } from "../https/json.ts";
 import { defineSystem } from "../system/define.ts";
 import { type Fields, fields, layoutsAmong, noLines } from "../system/log-fields.ts";
 import { levelPattern, levelValues, lowerLevelValues } from "../system/log-levels.ts";
-import { type Origin, originFields, originOf } from "../system/log-origin.ts";
+import { type Origin, originFields, readOrigin } from "../system/log-origin.ts";
 import { type Logs, literalPattern, searchIn } from "../system/log-search.ts";
 import type { LogSystem } from "../system/log-system.ts";
 
@@ -27,18 +27,18 @@ export const system = defineSystem<Logs, s.ValueOf<typeof settings>>({
   name: "loki",
   title: "Loki",
   settings,
-  open: (api, { fields: named, tenant }) => searchIn(searching(api, tenant), named),
+  open: (api, { fields: named, tenant }) => searchIn(createLogSystem(api, tenant), named),
   examine: (port) => port.examine(),
   logs: (port) => port,
 });
 
-const nanoseconds = (ms: number): string => `${ms}000000`;
+const toNanoseconds = (ms: number): string => `${ms}000000`;
 
-function searching(api: JsonApi, tenant: string | undefined): LogSystem {
+function createLogSystem(api: JsonApi, tenant: string | undefined): LogSystem {
   const headers = tenant === undefined ? {} : { "x-scope-orgid": tenant };
   const read = async (path: string, query: Readonly<Record<string, string>> = {}): Promise<Json | Refusal> => {
     const answer = await api.read(`/loki/api/v1/${path}`, { query, headers });
-    return answer ?? api.says("its address has no API of Loki");
+    return answer ?? api.message("its address has no API of Loki");
   };
   const range = (query: string, more: Readonly<Record<string, string>>) => read("query_range", { query, ...more });
   return {
@@ -55,12 +55,12 @@ function searching(api: JsonApi, tenant: string | undefined): LogSystem {
       const found = layoutsAmong(api.system, { known, are: "labels" }, named);
       return isRefusal(found) ? found : { found, warnings: [] };
     },
-    async lines(sought, found, max) {
-      const { fromMs, untilMs } = sought;
-      const times = { start: nanoseconds(fromMs), end: nanoseconds(untilMs) };
-      const answer = await range(queryOf(sought, found), { ...times, limit: String(max), direction: "backward" });
+    async lines(query, found, max) {
+      const { fromMs, untilMs } = query;
+      const times = { start: toNanoseconds(fromMs), end: toNanoseconds(untilMs) };
+      const answer = await range(buildQuery(query, found), { ...times, limit: String(max), direction: "backward" });
       if (isRefusal(answer)) return answer;
-      const lines = resultOf(answer, "streams")?.flatMap((stream) => linesOf(stream, found));
+      const lines = parseResult(answer, "streams")?.flatMap((stream) => streamLines(stream, found));
       if (lines === undefined) return api.unreachable("its answer is not understood");
       // Sorted only within each stream.
       const newest = lines.toSorted((a, b) => (a.at === b.at ? 0 : a.at > b.at ? -1 : 1)).slice(0, max);
@@ -69,16 +69,16 @@ function searching(api: JsonApi, tenant: string | undefined): LogSystem {
         newest.map(({ line }) => line),
       );
     },
-    async perMinute(sought, found) {
-      const by = originFields(sought, found);
-      const query = `sum${by.length === 0 ? "" : ` by (${by}) `}(count_over_time(${queryOf(sought, found)} [1m] offset 1ms))`;
-      const answer = await range(query, { ...timesOf(sought), step: "60" });
+    async perMinute(searchQuery, found) {
+      const by = originFields(searchQuery, found);
+      const query = `sum${by.length === 0 ? "" : ` by (${by}) `}(count_over_time(${buildQuery(searchQuery, found)} [1m] offset 1ms))`;
+      const answer = await range(query, { ...rangeParams(searchQuery), step: "60" });
       if (isRefusal(answer)) return answer;
-      const groups = resultOf(answer, "matrix")?.map((series) => ({
-        origins: [originOf((label) => textAt(series, "metric", label), found)],
+      const groups = parseResult(answer, "matrix")?.map((series) => ({
+        origins: [readOrigin((label) => textAt(series, "metric", label), found)],
         counts: listAt(series, "values")
-          .map(countOf)
-          .filter(([atMs]) => atMs > sought.fromMs - minuteMs && atMs < sought.untilMs),
+          .map(parseCount)
+          .filter(([atMs]) => atMs > searchQuery.fromMs - minuteMs && atMs < searchQuery.untilMs),
       }));
       return groups === undefined ? api.unreachable("its answer is not understood") : kept(answer, groups);
     },
@@ -91,25 +91,28 @@ function searching(api: JsonApi, tenant: string | undefined): LogSystem {
  * Loki moves the samples to whole steps (pkg/querier/queryrange/splitters.go, alignStartEnd), so only those are asked
  * for. A sample counts the minute before it; the query's offset leaves its very end to the next one.
  */
-function timesOf({ fromMs, untilMs }: LogSearchQuery): Readonly<Record<string, string>> {
+function rangeParams({ fromMs, untilMs }: LogSearchQuery): Readonly<Record<string, string>> {
   const [first, last] = [Math.floor(fromMs / minuteMs) + 1, Math.ceil(untilMs / minuteMs)];
-  return { start: nanoseconds(first * minuteMs), end: nanoseconds(last * minuteMs) };
+  return { start: toNanoseconds(first * minuteMs), end: toNanoseconds(last * minuteMs) };
 }
 
-function countOf(sample: Json): readonly [number, number] {
+function parseCount(sample: Json): readonly [number, number] {
   const [second, count] = Array.isArray(sample) ? (sample as readonly Json[]) : [];
   return [Math.round(Number(second) * 1_000) - minuteMs, Number(count)];
 }
 
 /** Returns undefined if the result has another type. */
-function resultOf(answer: Json, type: "streams" | "matrix"): readonly Json[] | undefined {
+function parseResult(answer: Json, type: "streams" | "matrix"): readonly Json[] | undefined {
   return textAt(answer, "data", "resultType") === type ? listAt(answer, "data", "result") : undefined;
 }
 
 /** `at` is a bigint, because nanoseconds exceed 2^53. */
-function linesOf(stream: Json, fields: Fields): readonly { readonly at: bigint; readonly line: LogLine & Origin }[] {
+function streamLines(
+  stream: Json,
+  fields: Fields,
+): readonly { readonly at: bigint; readonly line: LogLine & Origin }[] {
   const label = (name: string): string => textAt(stream, "stream", name);
-  const whose = { ...originOf(label, fields), pod: label(fields.pod) };
+  const whose = { ...readOrigin(label, fields), pod: label(fields.pod) };
   return listAt(stream, "values").map((value) => {
     const at = BigInt(textAt(value, 0));
     return { at, line: { ...whose, atMs: Number(at / 1_000_000n), text: textAt(value, 1) } };
@@ -127,7 +130,7 @@ const quoted = (text: string): string => JSON.stringify(text.toWellFormed());
  * Builds the LogQL query for a log search. Source: grafana.com/docs/loki/latest/query/log_queries. Typed text becomes
  * one escaped, case-insensitive pattern, applied after the streams are selected.
  */
-function queryOf({ text, level, namespace, cluster, pods }: LogSearchQuery, fields: Fields): string {
+function buildQuery({ text, level, namespace, cluster, pods }: LogSearchQuery, fields: Fields): string {
   const streams = [
     // LogQL needs at least one matcher that does not match the empty string.
     `${fields.namespace}${namespace === null ? '=~".+"' : `=${quoted(namespace)}`}`,

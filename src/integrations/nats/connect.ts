@@ -23,7 +23,7 @@ export async function connectTo({ url, token, user, ca, privateAddresses }: Brok
   const credential = user === undefined ? (token === undefined ? {} : { token }) : { user, pass: token ?? "" };
   return connect({
     // Only addresses that were checked: no second look-up, and none that the server suggests.
-    servers: addresses.map((one) => `${isIPv6(one) ? `[${one}]` : one}:${parsed.port || 4222}`),
+    servers: addresses.map((address) => `${isIPv6(address) ? `[${address}]` : address}:${parsed.port || 4222}`),
     ignoreClusterUpdates: true,
     reconnect: false,
     name: "countersign",
@@ -35,10 +35,13 @@ export async function connectTo({ url, token, user, ca, privateAddresses }: Brok
     ...(isTls ? { tls } : {}),
     ...credential,
   }).catch((error: unknown) => {
-    const said = error instanceof Error ? error.message : "it closed the connection";
-    if (/authori[sz]ation|authentication/i.test(said))
+    const reason = error instanceof Error ? error.message : "it closed the connection";
+    if (/authori[sz]ation|authentication/i.test(reason))
       throw new BrokerFailure("refused", "it does not accept the credential");
-    throw new BrokerFailure("unreachable", /'tls'/.test(said) ? "it does not offer TLS" : `no connection (${said})`);
+    throw new BrokerFailure(
+      "unreachable",
+      /'tls'/.test(reason) ? "it does not offer TLS" : `no connection (${reason})`,
+    );
   });
 }
 

@@ -2,7 +2,7 @@
 import { AckPolicy, type JetStreamClient } from "@nats-io/jetstream";
 import { type NatsConnection, nanos } from "@nats-io/transport-node";
 
-interface Listening {
+interface ListenContext {
   readonly connection: NatsConnection;
   readonly js: JetStreamClient;
   readonly signal: AbortSignal;
@@ -12,7 +12,7 @@ interface Listening {
 const shared = "kit";
 
 export async function consume(
-  { connection, js, signal }: Listening,
+  { connection, js, signal }: ListenContext,
   stream: string,
   take: (text: string) => Promise<void>,
 ): Promise<void> {
@@ -38,7 +38,7 @@ export async function consume(
 }
 
 export async function respond(
-  { connection, signal }: Listening,
+  { connection, signal }: ListenContext,
   subject: string,
   answer: (text: string) => Promise<string>,
 ): Promise<void> {

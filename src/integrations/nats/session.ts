@@ -15,14 +15,14 @@ export async function openSession(address: BrokerAddress): Promise<Session> {
   const connection = await connectTo(address);
   const js = jetstream(connection, { timeout: deadlineMs });
   const buckets = new Kvm(js);
-  const call = <T>(work: () => Promise<T>) => within(deadlineMs, work);
+  const call = <T>(work: () => Promise<T>) => withTimeout(deadlineMs, work);
   return {
     ended: connection.closed(),
     close: () => connection.close(),
     makeStream: ({ stream, subject }, { maxMessages, duplicateWindowMs }) =>
       call(async () => {
         const { streams } = await js.jetstreamManager(false);
-        if ((await streams.info(stream).catch(unless(codes.noStream))) !== null) return;
+        if ((await streams.info(stream).catch(ignoreExpected(codes.noStream))) !== null) return;
         await streams.add({
           name: stream,
           subjects: [subject],
@@ -45,13 +45,13 @@ export async function openSession(address: BrokerAddress): Promise<Session> {
     makeBucket: (bucket) => call(async () => void (await buckets.create(bucket, { history: 1, allow_direct: false }))),
     get: (bucket, key) =>
       call(async () => {
-        const entry = await (await buckets.open(bucket)).get(key).catch(unless(codes.noStream));
+        const entry = await (await buckets.open(bucket)).get(key).catch(ignoreExpected(codes.noStream));
         return entry === null ? null : { text: entry.string(), revision: entry.revision };
       }),
     set: (bucket, key, { text, revision }) =>
       call(async () => {
         const put = (await buckets.open(bucket)).put(key, text, { previousSeq: revision });
-        return (await put.catch(unless(codes.wrongRevision, codes.wrongRevisionInFlight))) !== null;
+        return (await put.catch(ignoreExpected(codes.wrongRevision, codes.wrongRevisionInFlight))) !== null;
       }),
     values: (bucket, prefix) =>
       call(async () => {
@@ -69,12 +69,12 @@ export async function openSession(address: BrokerAddress): Promise<Session> {
   };
 }
 
-function unless(...expected: readonly number[]): (error: unknown) => null {
+function ignoreExpected(...expected: readonly number[]): (error: unknown) => null {
   return (error) => (hasCode(error, ...expected) ? null : rethrow(error));
 }
 
 function rethrow(error: unknown): never {
-  throw failureOf(error);
+  throw toBrokerFailure(error);
 }
 
 /** From nats-server's server/errors.json. */
@@ -86,7 +86,7 @@ const undecided: readonly number[] = [10008, 10158];
 const hasCode = (error: unknown, ...some: readonly number[]): boolean =>
   error instanceof JetStreamApiError && some.includes(error.code);
 
-function failureOf(error: unknown): BrokerFailure {
+function toBrokerFailure(error: unknown): BrokerFailure {
   if (error instanceof BrokerFailure) return error;
   const said = errorMessage(error);
   if (/permissions violation/i.test(said)) return new BrokerFailure("refused", `the user lacks a permission (${said})`);
@@ -101,13 +101,13 @@ function failureOf(error: unknown): BrokerFailure {
 }
 
 /** Runs `work` with a timeout, also for calls on which the client would wait forever. */
-async function within<T>(ms: number, work: () => Promise<T>): Promise<T> {
+async function withTimeout<T>(ms: number, work: () => Promise<T>): Promise<T> {
   const late = Promise.withResolvers<never>();
   const timer = setTimeout(() => late.reject(new BrokerFailure("unanswered", "no answer (timeout)")), ms);
   try {
     return await Promise.race([work(), late.promise]);
   } catch (error) {
-    throw failureOf(error);
+    throw toBrokerFailure(error);
   } finally {
     clearTimeout(timer);
   }

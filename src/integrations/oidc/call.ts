@@ -14,10 +14,10 @@ const maxResponseBytes = 256 * 1024;
 export class CallError extends Error {
   readonly says: string;
 
-  constructor(says: string) {
-    super(says);
+  constructor(message: string) {
+    super(message);
     this.name = "CallError";
-    this.says = says;
+    this.says = message;
   }
 }
 
@@ -35,12 +35,12 @@ export function providerFetch(settings: ProviderSettings): CustomFetch {
     const sent = body === undefined || body === null ? null : String(body);
     const verb = method === "POST" ? "POST" : "GET";
     try {
-      const answer = await answerOf(address, { method: verb, headers, body: sent, dispatcher, signal });
+      const answer = await fetchResponse(address, { method: verb, headers, body: sent, dispatcher, signal });
       return isSlack ? await asOAuth(answer) : answer;
     } catch (error) {
       if (error instanceof CallError) throw error;
       if (error instanceof ProxyError) throw new CallError(`was not asked: ${error.message}`);
-      throw new CallError(signal.aborted ? "did not answer in time" : `did not answer (${codeOf(error)})`);
+      throw new CallError(signal.aborted ? "did not answer in time" : `did not answer (${errorCode(error)})`);
     }
   };
 }
@@ -48,7 +48,7 @@ export function providerFetch(settings: ProviderSettings): CustomFetch {
 type Options = NonNullable<Parameters<typeof request>[1]>;
 
 /** undici's `request` never follows a redirect. */
-async function answerOf(address: string, options: Options): Promise<Response> {
+async function fetchResponse(address: string, options: Options): Promise<Response> {
   const { statusCode, headers, body } = await request(address, options);
   const refused = statusProblem(statusCode);
   if (refused !== null) {
@@ -80,7 +80,7 @@ function statusProblem(status: number): string | null {
 }
 
 /** Returns a code such as `ECONNREFUSED` or `CERT_HAS_EXPIRED`. The message is dropped, because it may hold what was sent. */
-function codeOf(error: unknown): string {
+function errorCode(error: unknown): string {
   if (!(error instanceof Error)) return "unknown";
   const code = "code" in error && typeof error.code === "string" ? error.code : error.name;
   return /^[A-Za-z0-9_]{1,60}$/.test(code) ? code : "unknown";

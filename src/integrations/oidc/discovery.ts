@@ -12,17 +12,17 @@ const cacheTtlMs = hourMs;
 export class DiscoveryError extends Error {
   readonly says: string;
 
-  constructor(says: string) {
-    super(says);
+  constructor(message: string) {
+    super(message);
     this.name = "DiscoveryError";
-    this.says = says;
+    this.says = message;
   }
 }
 
 /** Concurrent callers share one request, and a failure is not cached. Rejects with an error that `unavailable` can explain. */
 export function openDiscovery(settings: ProviderSettings, fetch: CustomFetch, clock: Clock): () => Promise<Endpoints> {
   const { endpoints } = settings;
-  if (endpoints !== null) return async () => checked(endpoints, settings);
+  if (endpoints !== null) return async () => checkEndpoints(endpoints, settings);
   let kept: { readonly endpoints: Promise<Endpoints>; readonly at: number } | null = null;
   return async () => {
     const now = clock.now();
@@ -48,10 +48,10 @@ async function ask(settings: ProviderSettings, fetch: CustomFetch): Promise<Endp
   });
   const metadata = found.serverMetadata();
   if (metadata.issuer !== settings.issuer) throw new DiscoveryError("has a discovery document of another issuer");
-  return checked(endpointsOf(metadata), settings);
+  return checkEndpoints(parseEndpoints(metadata), settings);
 }
 
-function endpointsOf(metadata: ServerMetadata): Endpoints {
+function parseEndpoints(metadata: ServerMetadata): Endpoints {
   const text = (value: unknown): string => (typeof value === "string" ? value : "");
   const texts = (value: unknown): readonly string[] => (Array.isArray(value) ? value.map(text) : []);
   const methods: unknown = metadata.token_endpoint_auth_methods_supported;
@@ -73,7 +73,7 @@ function endpointsOf(metadata: ServerMetadata): Endpoints {
   };
 }
 
-function checked(endpoints: Endpoints, settings: ProviderSettings): Endpoints {
+function checkEndpoints(endpoints: Endpoints, settings: ProviderSettings): Endpoints {
   const { authorization, token, keys, userinfo } = endpoints;
   const named = { authorization_endpoint: authorization, token_endpoint: token, jwks_uri: keys };
   const needed = settings.asksUserinfo ? { ...named, userinfo_endpoint: userinfo ?? "" } : named;
@@ -81,14 +81,14 @@ function checked(endpoints: Endpoints, settings: ProviderSettings): Endpoints {
     const wrong = addressProblem(address, settings.allowsLoopbackHttp);
     if (wrong !== null) throw new DiscoveryError(`has a discovery document whose ${name} cannot be used: ${wrong}`);
   }
-  if (settings.clientSecret !== null && authenticationOf(endpoints) === null) {
+  if (settings.clientSecret !== null && clientAuthMethod(endpoints) === null) {
     throw new DiscoveryError("takes client secrets in no way that we know: client_secret_basic, client_secret_post");
   }
   return endpoints;
 }
 
 /** OpenID Connect Discovery 1.0, section 3: without the list it is `client_secret_basic`. */
-export function authenticationOf(endpoints: Endpoints): "client_secret_basic" | "client_secret_post" | null {
+export function clientAuthMethod(endpoints: Endpoints): "client_secret_basic" | "client_secret_post" | null {
   const { clientAuthentication } = endpoints;
   if (clientAuthentication === null || clientAuthentication.includes("client_secret_basic"))
     return "client_secret_basic";

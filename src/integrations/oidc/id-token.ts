@@ -49,9 +49,9 @@ function atHashProblem({ claims, algorithm, accessToken }: IdTokenFacts): string
 
 export type ExtractedClaims =
   | { readonly kind: "kept"; readonly claims: Readonly<Record<string, string>>; readonly groups: readonly string[] }
-  | { readonly kind: "problem"; readonly says: string };
+  | { readonly kind: "problem"; readonly message: string };
 
-interface Wanted {
+interface WantedClaims {
   readonly claims: readonly string[];
   readonly groupsClaim: string | null;
 }
@@ -60,7 +60,7 @@ const maxGroups = 2_000;
 const maxClaimLength = 512;
 
 /** The named claims as text, and the groups. Fails closed: a group that cannot be read might be one that restricts. */
-export function extractClaims(claims: JsonObject, wanted: Wanted): ExtractedClaims {
+export function extractClaims(claims: JsonObject, wanted: WantedClaims): ExtractedClaims {
   const texts: Record<string, string> = {};
   for (const name of wanted.claims) {
     const value = Object.hasOwn(claims, name) ? claims[name] : undefined;
@@ -70,13 +70,13 @@ export function extractClaims(claims: JsonObject, wanted: Wanted): ExtractedClai
     texts[name] = String(value);
   }
   if (wanted.groupsClaim === null) return { kind: "kept", claims: texts, groups: [] };
-  const groups = groupsOf(claims, wanted.groupsClaim);
+  const groups = extractGroups(claims, wanted.groupsClaim);
   return typeof groups === "string" ? problem(groups) : { kind: "kept", claims: texts, groups };
 }
 
-const problem = (says: string): ExtractedClaims => ({ kind: "problem", says });
+const problem = (message: string): ExtractedClaims => ({ kind: "problem", message });
 
-function groupsOf(claims: JsonObject, name: string): readonly string[] | string {
+function extractGroups(claims: JsonObject, name: string): readonly string[] | string {
   const value = Object.hasOwn(claims, name) ? claims[name] : undefined;
   if (value === undefined || value === null) {
     // OpenID Connect Core 1.0, section 5.6.2: the claim is distributed. Microsoft Entra ID does that from 200 groups
@@ -93,7 +93,7 @@ function groupsOf(claims: JsonObject, name: string): readonly string[] | string 
 }
 
 /** For display only. */
-export function nameOf(claims: JsonObject): string {
+export function displayName(claims: JsonObject): string {
   const names = [textAt(claims, "name"), textAt(claims, "preferred_username"), textAt(claims, "sub")];
   return (names.find((name) => name.trim() !== "") ?? "").slice(0, 200);
 }

@@ -27,9 +27,9 @@ export function openKeys(clock: Clock, systemSeconds: () => number): Keys {
     lend(configuration) {
       const now = clock.now();
       if (kept === null || now < kept.at || now - kept.at >= keyCacheTtlMs) return;
-      const said = systemSeconds() - claimedAgeSeconds;
-      setJwksCache(configuration, { jwks: kept.set, uat: said });
-      lent.set(configuration, said);
+      const claimedAt = systemSeconds() - claimedAgeSeconds;
+      setJwksCache(configuration, { jwks: kept.set, uat: claimedAt });
+      lent.set(configuration, claimedAt);
     },
     keep(configuration) {
       const now = getJwksCache(configuration);

@@ -3,7 +3,7 @@ import * as sdk from "openid-client";
 import { addressProblem } from "./address.ts";
 import { CallError, providerFetch } from "./call.ts";
 import { withProviderErrors } from "./native-errors.ts";
-import { settingsOf } from "./settings.ts";
+import { validateSettings } from "./settings.ts";
 
 export interface NativeClientSettings {
   readonly issuer: string;
@@ -22,7 +22,7 @@ export interface Tokens {
   readonly scopes: readonly string[] | null;
 }
 
-type Asked = Readonly<Record<string, string>>;
+type TokenRequest = Readonly<Record<string, string>>;
 
 /** Every call rejects with `ProviderFailure`. */
 export interface NativeClient {
@@ -30,10 +30,12 @@ export interface NativeClient {
   readonly scopes: readonly string[] | null;
   readonly hasDeviceFlow: boolean;
   /** Authorization code with PKCE. The person opens `address`; `finish` takes where the browser came back to. */
-  byBrowser(asked: Asked): Promise<{ address: URL; state: string; finish(cameBackTo: URL): Promise<Tokens> }>;
+  byBrowser(
+    tokenRequest: TokenRequest,
+  ): Promise<{ address: URL; state: string; finish(cameBackTo: URL): Promise<Tokens> }>;
   /** RFC 8628. `finish` asks until the person has answered or the code has expired. */
-  byDevice(asked: Asked): Promise<{ address: URL; code: string; finish(): Promise<Tokens> }>;
-  refresh(refreshToken: string, asked: Asked): Promise<Tokens>;
+  byDevice(tokenRequest: TokenRequest): Promise<{ address: URL; code: string; finish(): Promise<Tokens> }>;
+  refresh(refreshToken: string, tokenRequest: TokenRequest): Promise<Tokens>;
   /** RFC 7009. False: the provider has no address for it. */
   revoke(token: string, kind: "refresh_token" | "access_token"): Promise<boolean>;
 }
@@ -43,8 +45,8 @@ const callMs = 15_000;
 
 export async function openNativeClient(given: NativeClientSettings): Promise<NativeClient> {
   const { issuer, allowsLoopbackHttp } = given;
-  const told = <T>(work: () => Promise<T>): Promise<T> => withProviderErrors(issuer, work);
-  const configuration = await told(() => discovered(given));
+  const withErrors = <T>(work: () => Promise<T>): Promise<T> => withProviderErrors(issuer, work);
+  const configuration = await withErrors(() => discover(given));
   const server = configuration.serverMetadata();
   const target = given.resource === null ? {} : { resource: given.resource };
   const toOpen = (address: string): URL => {
@@ -56,19 +58,20 @@ export async function openNativeClient(given: NativeClientSettings): Promise<Nat
     scopes: Array.isArray(server.scopes_supported) ? server.scopes_supported : null,
     hasDeviceFlow: server.device_authorization_endpoint !== undefined,
     byBrowser: (asked) =>
-      told(async () => {
+      withErrors(async () => {
         const [state, pkceCodeVerifier] = [sdk.randomState(), sdk.randomPKCECodeVerifier()];
         const code_challenge = await sdk.calculatePKCECodeChallenge(pkceCodeVerifier);
         const all = { ...asked, ...target, state, code_challenge, code_challenge_method: "S256" };
         const checks = { pkceCodeVerifier, expectedState: state };
         const finish = (back: URL) =>
-          told(() => sdk.authorizationCodeGrant(configuration, back, checks, target).then(tokensOf));
+          withErrors(() => sdk.authorizationCodeGrant(configuration, back, checks, target).then(toTokens));
         return { address: toOpen(sdk.buildAuthorizationUrl(configuration, all).href), state, finish };
       }),
     byDevice: (asked) =>
-      told(async () => {
+      withErrors(async () => {
         const begun = await sdk.initiateDeviceAuthorization(configuration, { ...asked, ...target });
-        const finish = () => told(() => sdk.pollDeviceAuthorizationGrant(configuration, begun, target).then(tokensOf));
+        const finish = () =>
+          withErrors(() => sdk.pollDeviceAuthorizationGrant(configuration, begun, target).then(toTokens));
         return {
           address: toOpen(begun.verification_uri_complete ?? begun.verification_uri),
           code: begun.user_code,
@@ -76,21 +79,21 @@ export async function openNativeClient(given: NativeClientSettings): Promise<Nat
         };
       }),
     refresh: (token, asked) =>
-      told(() => sdk.refreshTokenGrant(configuration, token, { ...asked, ...target }).then(tokensOf)),
+      withErrors(() => sdk.refreshTokenGrant(configuration, token, { ...asked, ...target }).then(toTokens)),
     revoke: async (token, kind) => {
       if (server.revocation_endpoint === undefined) return false;
-      await told(() => sdk.tokenRevocation(configuration, token, { token_type_hint: kind }));
+      await withErrors(() => sdk.tokenRevocation(configuration, token, { token_type_hint: kind }));
       return true;
     },
   };
 }
 
-async function discovered({ issuer, clientId, allowsLoopbackHttp }: NativeClientSettings): Promise<sdk.Configuration> {
+async function discover({ issuer, clientId, allowsLoopbackHttp }: NativeClientSettings): Promise<sdk.Configuration> {
   const wrong = addressProblem(issuer, allowsLoopbackHttp);
   if (wrong !== null) throw new CallError(`is not called: ${wrong}`);
   const configuration = await sdk.discovery(new URL(issuer), clientId, undefined, sdk.None(), {
     timeout: callMs / 1000,
-    [sdk.customFetch]: providerFetch(settingsOf({ issuer, title: issuer, clientId, allowsLoopbackHttp, callMs })),
+    [sdk.customFetch]: providerFetch(validateSettings({ issuer, title: issuer, clientId, allowsLoopbackHttp, callMs })),
     execute: allowsLoopbackHttp ? [sdk.allowInsecureRequests] : [],
   });
   if (configuration.serverMetadata().issuer !== issuer)
@@ -98,7 +101,7 @@ async function discovered({ issuer, clientId, allowsLoopbackHttp }: NativeClient
   return configuration;
 }
 
-function tokensOf(answer: sdk.TokenEndpointResponse): Tokens {
+function toTokens(answer: sdk.TokenEndpointResponse): Tokens {
   if (answer.token_type !== "bearer") throw new CallError("sent an access token of another type than Bearer");
   return {
     accessToken: answer.access_token,

@@ -30,7 +30,7 @@ export async function withProviderErrors<T>(issuer: string, work: () => Promise<
   } catch (error) {
     const who = `The identity provider ${issuer}`;
     if (!(error instanceof AuthorizationResponseError || error instanceof ResponseBodyError))
-      throw new ProviderFailure(`${who} ${unusable(error)}.`, { isRefused: false });
+      throw new ProviderFailure(`${who} ${describeUnusable(error)}.`, { isRefused: false });
     const code = /^[a-z_]{1,60}$/.test(error.error) ? error.error : "an unreadable error";
     // Only a browser's answer is quoted: the token endpoint's may repeat the token that it was sent.
     const words = error instanceof AuthorizationResponseError ? (error.error_description ?? "") : "";
@@ -40,7 +40,7 @@ export async function withProviderErrors<T>(issuer: string, work: () => Promise<
   }
 }
 
-function unusable(error: unknown): string {
+function describeUnusable(error: unknown): string {
   const call = [error, error instanceof Error ? error.cause : null].find((one) => one instanceof CallError);
   if (call !== undefined) return call.says;
   const code = error instanceof Error && "code" in error ? String(error.code) : "unknown";

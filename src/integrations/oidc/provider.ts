@@ -14,14 +14,14 @@ import type {
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { providerFetch } from "./call.ts";
 import { openDiscovery } from "./discovery.ts";
-import { extractClaims, idTokenProblem, nameOf } from "./id-token.ts";
+import { displayName, extractClaims, idTokenProblem } from "./id-token.ts";
 import { openKeys } from "./keys.ts";
 import { discoveryRefusal, exchangeRefusal, refused } from "./refusals.ts";
 import { renew } from "./renew.ts";
-import { checkSecrets, configurationOf, parametersOf, redirectAddress, systemSeconds } from "./request.ts";
+import { authorizationParams, buildConfiguration, checkSecrets, redirectAddress, systemSeconds } from "./request.ts";
 import type { ProviderSettings } from "./settings.ts";
 import { checkStepUp } from "./step-up.ts";
-import { classOf, methodsOf } from "./strength.ts";
+import { authMethods, matchedAcr } from "./strength.ts";
 
 /** Calls nothing until the first sign-in. Settings come checked, from `settingsOf` or `slackSettings`. */
 export function openProvider(settings: ProviderSettings, clock: Clock): IdentityProvider {
@@ -32,7 +32,7 @@ export function openProvider(settings: ProviderSettings, clock: Clock): Identity
 
   const reach = async (): Promise<sdk.Configuration | Refusal> => {
     try {
-      return configurationOf(settings, await discover(), { fetch, clock });
+      return buildConfiguration(settings, await discover(), { fetch, clock });
     } catch (error) {
       return discoveryRefusal(title, error);
     }
@@ -45,7 +45,7 @@ export function openProvider(settings: ProviderSettings, clock: Clock): Identity
       const configuration = await reach();
       if (isRefusal(configuration)) return configuration;
       const attempt = { secrets, redirectUri, demands, offered: configuration.serverMetadata().scopes_supported };
-      return sdk.buildAuthorizationUrl(configuration, await parametersOf(settings, attempt));
+      return sdk.buildAuthorizationUrl(configuration, await authorizationParams(settings, attempt));
     },
     async finish(cameBackTo, secrets, redirectUri, demands) {
       checkSecrets(secrets);
@@ -66,7 +66,7 @@ export function openProvider(settings: ProviderSettings, clock: Clock): Identity
     },
     async renew(refreshToken, known) {
       const configuration = await reach();
-      if (isRefusal(configuration)) return { kind: "failed", says: configuration.message, refreshToken };
+      if (isRefusal(configuration)) return { kind: "failed", message: configuration.message, refreshToken };
       keys.lend(configuration);
       const renewal = await renew(configuration, { settings, fetch, now: () => clock.now(), refreshToken, known });
       keys.keep(configuration);
@@ -83,7 +83,7 @@ export function openProvider(settings: ProviderSettings, clock: Clock): Identity
   };
 }
 
-interface Exchanged {
+interface ExchangeResult {
   readonly idToken: JsonObject;
   readonly accessToken: string;
   readonly tokenType: string;
@@ -98,7 +98,7 @@ interface Exchange {
   readonly secrets: SignInSecrets;
 }
 
-async function exchange(configuration: sdk.Configuration, given: Exchange): Promise<Exchanged> {
+async function exchange(configuration: sdk.Configuration, given: Exchange): Promise<ExchangeResult> {
   const { settings, answer, secrets } = given;
   const tokens = await sdk.authorizationCodeGrant(configuration, answer, {
     expectedState: secrets.state,
@@ -120,7 +120,7 @@ interface Against {
 
 function authenticationFrom(
   settings: ProviderSettings,
-  exchanged: Exchanged,
+  exchanged: ExchangeResult,
   against: Against,
 ): Authentication | Refusal {
   const { title, clientId, algorithm, skewMs } = settings;
@@ -131,32 +131,32 @@ function authenticationFrom(
   if (wrong !== null) return refused(title, `sent an ID token ${wrong}`);
   const weak =
     demands.stepUp === undefined ? null : checkStepUp({ claims: idToken, stepUp: demands.stepUp, now, skewMs });
-  if (weak !== null) return refused("Your sign-in", weak.says, weak.hint);
+  if (weak !== null) return refused("Your sign-in", weak.message, weak.hint);
   const kept = extractClaims(claims, settings);
-  if (kept.kind === "problem") return refused(title, `sent an ID token ${kept.says}`);
-  const slack = slackOf(idToken);
+  if (kept.kind === "problem") return refused(title, `sent an ID token ${kept.message}`);
+  const slack = slackClaims(idToken);
   if (settings.isSlack && slack === null) return refused(title, "sent an ID token that names no Slack team and user");
   return {
     issuer: settings.issuer,
     subject: String(idToken.sub),
     authenticatedAt: typeof idToken.auth_time === "number" ? idToken.auth_time * 1000 : null,
-    acr: classOf(idToken, demandedOf(demands)),
-    amr: methodsOf(idToken),
+    acr: matchedAcr(idToken, demandedAcrValues(demands)),
+    amr: authMethods(idToken),
     claims: kept.claims,
     groups: kept.groups,
-    name: nameOf(claims),
+    name: displayName(claims),
     slack: settings.isSlack ? slack : null,
     ...(demands.offline === true && refreshToken !== undefined ? { refreshToken } : {}),
   };
 }
 
 /** All acceptable `acr` values: one sign-in may serve several rules. */
-function demandedOf({ stepUp }: SignInDemands): readonly string[] {
+function demandedAcrValues({ stepUp }: SignInDemands): readonly string[] {
   return stepUp === undefined ? [] : [...stepUp.acr, ...(stepUp.otherwise ?? []).flatMap(({ acr }) => acr)];
 }
 
 /** Source of the claims: docs.slack.dev/reference/methods/openid.connect.token. */
-function slackOf(claims: JsonObject): Authentication["slack"] {
+function slackClaims(claims: JsonObject): Authentication["slack"] {
   const teamId = claims["https://slack.com/team_id"];
   const userId = claims["https://slack.com/user_id"];
   if (typeof teamId !== "string" || typeof userId !== "string") return null;

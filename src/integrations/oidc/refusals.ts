@@ -8,19 +8,19 @@ import { DiscoveryError } from "./discovery.ts";
 const again = "Type `/ops login` to try again. If it happens again, send this message to the bot's admin.";
 const later = "Try again in a minute. If it lasts, send this message to the bot's admin.";
 
-export function refused(title: string, says: string, hint: string = again): Refusal {
-  return refuse("sign-in-refused", `${title} ${says}.`, hint);
+export function refused(title: string, message: string, hint: string = again): Refusal {
+  return refuse("sign-in-refused", `${title} ${message}.`, hint);
 }
 
-function unavailable(title: string, says: string): Refusal {
-  return refuse("sign-in-unavailable", `${title} ${says}.`, later);
+function unavailable(title: string, message: string): Refusal {
+  return refuse("sign-in-unavailable", `${title} ${message}.`, later);
 }
 
 /** For `begin`: any error there means that sign-in is unavailable. */
 export function discoveryRefusal(title: string, error: unknown): Refusal {
-  const call = inChain(error, CallError) ?? inChain(error, DiscoveryError);
+  const call = findInChain(error, CallError) ?? findInChain(error, DiscoveryError);
   if (call !== undefined) return unavailable(title, call.says);
-  const { code, attribute } = partsOf(error);
+  const { code, attribute } = errorParts(error);
   if (attribute === "issuer") return unavailable(title, "has a discovery document of another issuer");
   return unavailable(title, `has a discovery document that cannot be read (${code})`);
 }
@@ -30,11 +30,11 @@ export function discoveryRefusal(title: string, error: unknown): Refusal {
  * The SDK's errors about its own arguments (`ERR_INVALID_ARG_…`) are our fault, and are rethrown.
  */
 export function exchangeRefusal(title: string, error: unknown): Refusal {
-  const call = inChain(error, CallError);
+  const call = findInChain(error, CallError);
   if (call !== undefined) return unavailable(title, call.says);
   if (error instanceof AuthorizationResponseError) return declined(title, error.error);
   if (error instanceof ResponseBodyError) return declined(title, error.error);
-  const parts = partsOf(error);
+  const parts = errorParts(error);
   if (parts.code.startsWith("ERR_")) throw error;
   return refused(title, formatSdkError(parts));
 }
@@ -79,9 +79,9 @@ interface Parts {
   readonly attribute: string;
 }
 
-function partsOf(error: unknown): Parts {
+function errorParts(error: unknown): Parts {
   const parts = { code: "unknown", words: "", claim: "", attribute: "" };
-  for (const one of chainOf(error)) {
+  for (const one of causeChain(error)) {
     if (one instanceof Error) {
       // Below the SDK's own errors come the runtime's, which may quote what they could not read.
       if (!("code" in one) || typeof one.code !== "string") break;
@@ -134,7 +134,7 @@ function formatSdkError({ code, words, claim, attribute }: Parts): string {
   return readings.find(([pattern]) => pattern.test(words))?.[1] ?? `sent an answer that is not right (${code})`;
 }
 
-function chainOf(error: unknown): readonly unknown[] {
+function causeChain(error: unknown): readonly unknown[] {
   const chain: unknown[] = [];
   for (let one = error; one !== undefined && one !== null && chain.length < 6; ) {
     chain.push(one);
@@ -143,6 +143,6 @@ function chainOf(error: unknown): readonly unknown[] {
   return chain;
 }
 
-function inChain<T>(error: unknown, kind: new (says: string) => T): T | undefined {
-  return chainOf(error).find((one) => one instanceof kind) as T | undefined;
+function findInChain<T>(error: unknown, kind: new (message: string) => T): T | undefined {
+  return causeChain(error).find((one) => one instanceof kind) as T | undefined;
 }

@@ -7,7 +7,7 @@ import { extractClaims, idTokenProblem } from "./id-token.ts";
 import { exchangeRefusal } from "./refusals.ts";
 import type { ProviderSettings } from "./settings.ts";
 
-interface Asking {
+interface RenewContext {
   readonly settings: ProviderSettings;
   readonly fetch: sdk.CustomFetch;
   readonly now: () => number;
@@ -17,22 +17,22 @@ interface Asking {
 
 type Outcome<R = Renewal> = R extends Renewal ? Omit<R, "refreshToken"> : never;
 
-export async function renew(configuration: sdk.Configuration, asking: Asking): Promise<Renewal> {
-  const { title } = asking.settings;
-  let { refreshToken } = asking;
+export async function renew(configuration: sdk.Configuration, context: RenewContext): Promise<Renewal> {
+  const { title } = context.settings;
+  let { refreshToken } = context;
   const tokenEndpoint = new URL(configuration.serverMetadata().token_endpoint ?? "").href;
   // The old token is used up once the provider has answered. The SDK would drop the new one if a later call failed.
   configuration[sdk.customFetch] = async (address, options) => {
-    const answer = await asking.fetch(address, options);
+    const answer = await context.fetch(address, options);
     if (address === tokenEndpoint && answer.ok)
       refreshToken = textAt(tryJson(await answer.clone().text()) ?? null, "refresh_token") || refreshToken;
     return answer;
   };
-  const outcome = await ask(configuration, asking).catch((error: unknown): Outcome => {
+  const outcome = await ask(configuration, context).catch((error: unknown): Outcome => {
     // Dex answers an invalid refresh token with invalid_request.
     if (error instanceof sdk.ResponseBodyError && ["invalid_grant", "invalid_request"].includes(error.error))
-      return { kind: "refused", says: `${title} no longer accepts the sign-in (${error.error}).` };
-    return { kind: "failed", says: formatFailure(title, error) };
+      return { kind: "refused", message: `${title} no longer accepts the sign-in (${error.error}).` };
+    return { kind: "failed", message: formatFailure(title, error) };
   });
   return { ...outcome, refreshToken };
 }
@@ -46,11 +46,11 @@ function formatFailure(title: string, error: unknown): string {
   }
 }
 
-async function ask(configuration: sdk.Configuration, asking: Asking): Promise<Outcome> {
-  const { settings, known } = asking;
+async function ask(configuration: sdk.Configuration, context: RenewContext): Promise<Outcome> {
+  const { settings, known } = context;
   const { title, clientId, algorithm, skewMs } = settings;
-  const refused = (says: string): Outcome => ({ kind: "refused", says: `${title} ${says}.` });
-  const tokens = await sdk.refreshTokenGrant(configuration, asking.refreshToken);
+  const refused = (message: string): Outcome => ({ kind: "refused", message: `${title} ${message}.` });
+  const tokens = await sdk.refreshTokenGrant(configuration, context.refreshToken);
   const { access_token: accessToken } = tokens;
   const idToken = tokens.claims() as JsonObject | undefined;
   if (idToken === undefined && !settings.asksUserinfo)
@@ -58,8 +58,8 @@ async function ask(configuration: sdk.Configuration, asking: Asking): Promise<Ou
   const wrong =
     idToken === undefined
       ? null
-      : idTokenProblem({ claims: idToken, clientId, algorithm, accessToken, now: asking.now(), skewMs });
-  if (wrong !== null) return { kind: "failed", says: `${title} sent an ID token ${wrong}.` };
+      : idTokenProblem({ claims: idToken, clientId, algorithm, accessToken, now: context.now(), skewMs });
+  if (wrong !== null) return { kind: "failed", message: `${title} sent an ID token ${wrong}.` };
   const userinfo = settings.asksUserinfo
     ? ((await sdk.fetchUserInfo(configuration, accessToken, sdk.skipSubjectCheck)) as JsonObject)
     : undefined;
@@ -67,8 +67,8 @@ async function ask(configuration: sdk.Configuration, asking: Asking): Promise<Ou
     return refused(`answered for another "sub"`);
   const claims = { ...userinfo, ...idToken };
   const kept = extractClaims(claims, settings);
-  if (kept.kind === "problem") return refused(`sent an ID token ${kept.says}`);
-  const missing = missingClaim(claims, asking);
+  if (kept.kind === "problem") return refused(`sent an ID token ${kept.message}`);
+  const missing = missingClaim(claims, context);
   if (missing !== undefined) return refused(`left out the claim "${missing}"`);
   return { kind: "renewed", claims: kept.claims, groups: kept.groups };
 }
@@ -77,7 +77,7 @@ async function ask(configuration: sdk.Configuration, asking: Asking): Promise<Ou
  * Some providers leave the groups out when none is left, others at every renewal. Taking that for "no groups" would
  * free the person from the rules that restrict them.
  */
-function missingClaim(claims: JsonObject, { settings, known }: Asking): string | undefined {
+function missingClaim(claims: JsonObject, { settings, known }: RenewContext): string | undefined {
   const groups = settings.groupsClaim === null || known.groups.length === 0 ? [] : [settings.groupsClaim];
   const others = settings.claims.filter((name) => Object.hasOwn(known.claims, name));
   return [...groups, ...others].find((name) => (at(claims, name) ?? null) === null);

@@ -2,7 +2,7 @@
 import * as sdk from "openid-client";
 import type { Clock } from "../../core/ports/clock.ts";
 import type { SignInDemands, SignInSecrets } from "../../core/ports/identity-provider.ts";
-import { authenticationOf } from "./discovery.ts";
+import { clientAuthMethod } from "./discovery.ts";
 import type { Endpoints, ProviderSettings } from "./settings.ts";
 import { strengthParameters } from "./strength.ts";
 
@@ -14,7 +14,7 @@ interface Means {
 }
 
 /** Built for each sign-in, so that no state of one exchange reaches another. */
-export function configurationOf(settings: ProviderSettings, endpoints: Endpoints, means: Means): sdk.Configuration {
+export function buildConfiguration(settings: ProviderSettings, endpoints: Endpoints, means: Means): sdk.Configuration {
   const { issuer, clientId, clientSecret, algorithm, skewMs, callMs, allowsLoopbackHttp } = settings;
   const server: sdk.ServerMetadata = {
     issuer,
@@ -44,7 +44,7 @@ export function configurationOf(settings: ProviderSettings, endpoints: Endpoints
 
 function clientAuthentication(secret: string | null, endpoints: Endpoints): sdk.ClientAuth {
   if (secret === null) return sdk.None();
-  const posts = authenticationOf(endpoints) === "client_secret_post";
+  const posts = clientAuthMethod(endpoints) === "client_secret_post";
   return posts ? sdk.ClientSecretPost(secret) : sdk.ClientSecretBasic(secret);
 }
 
@@ -56,7 +56,10 @@ export interface SignInAttempt {
   readonly offered?: readonly string[] | undefined;
 }
 
-export async function parametersOf(settings: ProviderSettings, visit: SignInAttempt): Promise<Record<string, string>> {
+export async function authorizationParams(
+  settings: ProviderSettings,
+  visit: SignInAttempt,
+): Promise<Record<string, string>> {
   const { secrets, demands } = visit;
   const { stepUp, loginHint } = demands;
   checkSecrets(secrets);

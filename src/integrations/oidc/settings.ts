@@ -64,12 +64,13 @@ export interface ProviderSettings {
   readonly isSlack: boolean;
 }
 
-type Needed = "issuer" | "title" | "clientId";
+type RequiredSettings = "issuer" | "title" | "clientId";
 
-export type GivenSettings = Pick<ProviderSettings, Needed> & Partial<Omit<ProviderSettings, Needed>>;
+export type GivenSettings = Pick<ProviderSettings, RequiredSettings> &
+  Partial<Omit<ProviderSettings, RequiredSettings>>;
 
 /** A call gets five seconds, because somebody is looking at a blank page meanwhile. */
-const defaults: Omit<ProviderSettings, Needed> = {
+const defaults: Omit<ProviderSettings, RequiredSettings> = {
   clientSecret: null,
   scopes: ["openid", "profile"],
   algorithm: "RS256",
@@ -90,7 +91,7 @@ const defaults: Omit<ProviderSettings, Needed> = {
 const maxSkewMs = 300_000;
 
 /** Adds the defaults, and throws with the setting's name for an invalid value. Makes no call. */
-export function settingsOf(given: GivenSettings): ProviderSettings {
+export function validateSettings(given: GivenSettings): ProviderSettings {
   const settings = { ...defaults, ...given };
   const wrong = addressProblem(settings.issuer, settings.allowsLoopbackHttp);
   if (wrong !== null) throw new Error(`issuer ${settings.issuer}: ${wrong}`);

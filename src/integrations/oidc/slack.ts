@@ -1,5 +1,5 @@
 // The provider settings for "Sign in with Slack": fixed endpoints, and no PKCE.
-import { type GivenSettings, type ProviderSettings, settingsOf } from "./settings.ts";
+import { type GivenSettings, type ProviderSettings, validateSettings } from "./settings.ts";
 
 const slack = "https://slack.com";
 
@@ -23,7 +23,7 @@ export interface SlackSignIn {
 export function slackSettings(given: SlackSignIn, rest: Partial<GivenSettings> = {}): ProviderSettings {
   const { clientId, clientSecret, teamId, apiUrl } = given;
   const home = apiUrl === null ? slack : new URL(apiUrl).origin;
-  return settingsOf({
+  return validateSettings({
     title: "Slack",
     ...rest,
     issuer: home,

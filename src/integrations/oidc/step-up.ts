@@ -2,7 +2,7 @@
 import type { JsonObject } from "../../core/json/json.ts";
 import type { StepUp } from "../../core/policy/policy.ts";
 import { formatSecondsToHours } from "../../core/time/format-age.ts";
-import { classOf, methodsOf } from "./strength.ts";
+import { authMethods, matchedAcr } from "./strength.ts";
 
 export interface StepUpCheck {
   readonly claims: JsonObject;
@@ -13,7 +13,7 @@ export interface StepUpCheck {
 
 export interface StepUpFailure {
   /** Completes "Your sign-in …". */
-  readonly says: string;
+  readonly message: string;
   readonly hint: string;
 }
 
@@ -23,48 +23,48 @@ export interface StepUpFailure {
  * and 5.5.1.1).
  */
 export function checkStepUp(demanded: StepUpCheck): StepUpFailure | null {
-  const lacks = freshness(demanded) ?? strength(demanded);
+  const lacks = checkFreshness(demanded) ?? checkStrength(demanded);
   const { otherwise = [] } = demanded.stepUp;
   return otherwise.some((stepUp) => checkStepUp({ ...demanded, stepUp }) === null) ? null : lacks;
 }
 
-function freshness({ claims, stepUp, now, skewMs }: StepUpCheck): StepUpFailure | null {
+function checkFreshness({ claims, stepUp, now, skewMs }: StepUpCheck): StepUpFailure | null {
   const { auth_time: seconds } = claims;
   if (typeof seconds !== "number") {
     return {
-      says: `has no time ("auth_time"), and a fresh sign-in is needed`,
+      message: `has no time ("auth_time"), and a fresh sign-in is needed`,
       hint: "The identity provider's admin must add auth_time to its ID tokens: see docs/operate/sign-in.md.",
     };
   }
   const age = now - seconds * 1000;
   if (age < -skewMs) {
     return {
-      says: `has a time in the future ("auth_time")`,
+      message: `has a time in the future ("auth_time")`,
       hint: "The clocks differ: the bot's admin must sync them by NTP.",
     };
   }
   if (age <= stepUp.maxAgeMs + skewMs) return null;
   return {
-    says: `is ${formatSecondsToHours(age)} old, and the limit is ${formatSecondsToHours(stepUp.maxAgeMs)}`,
+    message: `is ${formatSecondsToHours(age)} old, and the limit is ${formatSecondsToHours(stepUp.maxAgeMs)}`,
     hint: "Start again in Slack, and enter your password or use your key again when you are asked.",
   };
 }
 
-function strength({ claims, stepUp }: StepUpCheck): StepUpFailure | null {
-  const shown = classOf(claims, stepUp.acr);
+function checkStrength({ claims, stepUp }: StepUpCheck): StepUpFailure | null {
+  const shown = matchedAcr(claims, stepUp.acr);
   const hint = "Start again in Slack, and use your security key or second factor when you are asked.";
   if (stepUp.acr.length > 0 && !(shown !== null && stepUp.acr.includes(shown))) {
-    const came = shown === null ? "none" : `"${shown.slice(0, 100)}"`;
-    return { says: `has the strength (acr) ${came}, but ${oneOf(stepUp.acr)} is required`, hint };
+    const actual = shown === null ? "none" : `"${shown.slice(0, 100)}"`;
+    return { message: `has the strength (acr) ${actual}, but ${formatAlternatives(stepUp.acr)} is required`, hint };
   }
-  const methods = methodsOf(claims);
+  const methods = authMethods(claims);
   const missing = stepUp.amr.filter((method) => !methods.includes(method));
   if (missing.length === 0) return null;
-  return { says: `is missing the required method (amr) ${missing.map(quoted).join(" and ")}`, hint };
+  return { message: `is missing the required method (amr) ${missing.map(quoted).join(" and ")}`, hint };
 }
 
 const quoted = (text: string): string => `"${text}"`;
 
-function oneOf(list: readonly string[]): string {
+function formatAlternatives(list: readonly string[]): string {
   return list.length === 1 ? quoted(list[0] ?? "") : `one of ${list.map(quoted).join(", ")}`;
 }

@@ -31,16 +31,16 @@ export function strengthParameters({ maxAgeMs, acr }: StepUp): Readonly<Record<s
  * Returns the entry of `demanded` that the ID token shows, as the rule spells it; otherwise the token's own `acr`, or
  * null.
  */
-export function classOf({ acr, acrs }: JsonObject, demanded: readonly string[]): string | null {
-  const contexts = textsOf(acrs).map((one) => one.toLowerCase());
+export function matchedAcr({ acr, acrs }: JsonObject, demanded: readonly string[]): string | null {
+  const contexts = claimStrings(acrs).map((one) => one.toLowerCase());
   const shown = demanded.find((one) => one === acr || contexts.includes(one.toLowerCase()));
   return shown ?? (typeof acr === "string" && acr !== "" ? acr : (contexts[0] ?? null));
 }
 
 /** `amr` is a list (OpenID Connect Core 1.0, section 2); mappers of single values send one as a text. */
-export const methodsOf = ({ amr }: JsonObject): readonly string[] => textsOf(amr);
+export const authMethods = ({ amr }: JsonObject): readonly string[] => claimStrings(amr);
 
-function textsOf(claim: unknown): readonly string[] {
+function claimStrings(claim: unknown): readonly string[] {
   const list: readonly unknown[] = Array.isArray(claim) ? claim : [claim];
   return list.filter((one) => typeof one === "string");
 }

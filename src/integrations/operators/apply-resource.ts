@@ -2,8 +2,8 @@
 import type { JsonObject } from "../../core/json/json.ts";
 import { isRefusal, refuse } from "../../core/refusal.ts";
 import { document } from "../../core/verbs/params.ts";
-import { closed, type Form, fixHint, nameSchema, readManifest } from "./manifest/read.ts";
-import { manifestForm, placeOf, workspaceParam } from "./params.ts";
+import { closedSchema, type Form, fixHint, nameSchema, readManifest } from "./manifest/read.ts";
+import { manifestForm, resourcePlace, workspaceParam } from "./params.ts";
 import { applyDraft, placeFor, specRefusal } from "./plan-resource.ts";
 import { readRegistry } from "./registry.ts";
 import { serverNamed } from "./resources.ts";
@@ -14,7 +14,7 @@ const form: Form = {
   versions: ["v1alpha", "v1beta"],
   own: {
     workspace: nameSchema,
-    resource: closed(["operator", "type", "spec"], {
+    resource: closedSchema(["operator", "type", "spec"], {
       operator: nameSchema,
       type: nameSchema,
       spec: { type: "object" },
@@ -53,7 +53,7 @@ export const applyResource = system.change({
     const server = serverNamed(registry, resource.operator, resource.type);
     if (isRefusal(server)) return server;
     const wrong = await specRefusal(on, server, { spec: resource.spec, hint: fixHint("resource") });
-    const found = wrong ?? (await placeFor(on, registry, { ...server, ...placeOf({ name, workspace }) }));
+    const found = wrong ?? (await placeFor(on, registry, { ...server, ...resourcePlace({ name, workspace }) }));
     return isRefusal(found) ? found : { ...read, found };
   },
   decide({ content, notes, found }, _args, { person }) {

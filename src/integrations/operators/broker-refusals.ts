@@ -6,12 +6,12 @@ import { oneLine } from "../../core/text/one-line.ts";
 
 export function refuseOnBrokerFailure<T>(whom: string, call: Promise<T>): Promise<T | Refusal> {
   return call.catch((error: unknown) => {
-    if (error instanceof BrokerFailure) return refusalOf(whom, error);
+    if (error instanceof BrokerFailure) return toRefusal(whom, error);
     throw error;
   });
 }
 
-export function refusalOf(whom: string, { kind, message }: BrokerFailure): Refusal {
+export function toRefusal(whom: string, { kind, message }: BrokerFailure): Refusal {
   if (kind === "refused")
     return refuse("target-refuses", `${whom} says no: ${oneLine(message, 300)}.`, "Ask whoever runs it.");
   return unreachable(whom, message);
@@ -22,4 +22,4 @@ export function unreachable(whom: string, why: string): Refusal {
   return refuse("target-unreachable", `${whom} can't be asked: ${oneLine(why, 300)}.`, hint);
 }
 
-export const natsOf = ({ title }: { readonly title: string }): string => `The NATS server of ${title}`;
+export const natsTitle = ({ title }: { readonly title: string }): string => `The NATS server of ${title}`;

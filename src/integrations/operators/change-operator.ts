@@ -2,22 +2,22 @@
 import type { JsonObject } from "../../core/json/json.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { counted } from "../../core/text/plural.ts";
-import { document, wordOf } from "../../core/verbs/params.ts";
+import { document, parsedWord } from "../../core/verbs/params.ts";
 import type { Connected } from "../system/over-nats.ts";
 import { readOperator } from "./manifest/operator.ts";
-import { linesOf, markOf } from "./operator-effect.ts";
+import { flattenOperator, operatorMark } from "./operator-effect.ts";
 import { checkCanDelete, checkCanRegister } from "./operator-rules.ts";
 import { manifestForm, readName } from "./params.ts";
 import {
-  dependentsOf,
   findOperator,
-  idOf,
+  listDependents,
   operatorNamed,
-  type Registered,
+  type RegisteredOperator,
   readRegistry,
-  schemaOf,
+  readSchema,
+  resourceId,
 } from "./registry.ts";
-import { listOf } from "./resources.ts";
+import { listResources } from "./resources.ts";
 import { system } from "./system.ts";
 
 export const applyOperator = system.change({
@@ -37,26 +37,26 @@ export const applyOperator = system.change({
     const registry = await readRegistry(on);
     if (isRefusal(registry)) return registry;
     const old = findOperator(registry, read.operator.name);
-    const before = old === null ? null : await wholeOf(on, old);
+    const before = old === null ? null : await readWithSchemas(on, old);
     return isRefusal(before) ? before : { ...read, registry, old, before };
   },
   decide({ operator: written, schemas, notes, registry, old, before }, _args, { person }) {
     const { name } = written;
     const operator = { ...written, owner: written.owner || old?.owner || person.name };
-    if (markOf(old) === markOf(operator))
+    if (operatorMark(old) === operatorMark(operator))
       return refuse(
         "already-so",
         `The operator ${name} is already registered like this.`,
         `See \`/ops operator get ${name}\``,
       );
-    const dependents = dependentsOf(registry, name).length;
+    const dependents = listDependents(registry, name).length;
     const unchecked = `It has ${counted(dependents, "resource")}. A changed schema is checked at their next apply or re-run.`;
     return (
       checkCanRegister(registry, operator) ?? {
         title: `${old === null ? "Register" : "Change"} the operator ${name}`,
         effect: "operator-apply",
         on: name,
-        input: linesOf(operator, schemas),
+        input: flattenOperator(operator, schemas),
         before,
         notes: dependents === 0 ? notes : [...notes, unchecked],
         undo:
@@ -77,17 +77,19 @@ export const deleteOperator = system.change({
   schema: 1,
   summary: "Delete an operator that has no resources",
   examples: ["operator delete sample"],
-  params: { name: wordOf({ usage: "NAME", summary: "the operator" }, readName) },
+  params: { name: parsedWord({ usage: "NAME", summary: "the operator" }, readName) },
   async observe(on, { name }) {
     const registry = await readRegistry(on);
     if (isRefusal(registry)) return registry;
     const operator = operatorNamed(registry, name);
     if (isRefusal(operator)) return operator;
-    const listed = await listOf(on, [operator], null);
-    const ids = listed.flatMap(({ rows }) => (isRefusal(rows) ? [] : rows.map(idOf)));
+    const listed = await listResources(on, [operator], null);
+    const ids = listed.flatMap(({ rows }) => (isRefusal(rows) ? [] : rows.map(resourceId)));
     const silent = listed.map(({ rows }) => rows).find(isRefusal);
     const before =
-      checkCanDelete(registry, name, ids) ?? (silent && notAsked(name, silent)) ?? (await wholeOf(on, operator));
+      checkCanDelete(registry, name, ids) ??
+      (silent && notAsked(name, silent)) ??
+      (await readWithSchemas(on, operator));
     return isRefusal(before) ? before : { before };
   },
   decide: ({ before }, { name }) => ({
@@ -108,12 +110,12 @@ function notAsked(name: string, { code, message }: Refusal): Refusal {
 }
 
 /** Includes the operator's schemas, for the diff. */
-async function wholeOf(on: Connected, operator: Registered): Promise<JsonObject | Refusal> {
+async function readWithSchemas(on: Connected, operator: RegisteredOperator): Promise<JsonObject | Refusal> {
   const schemas: Record<string, JsonObject> = {};
   for (const type of operator.types) {
-    const schema = await schemaOf(on, type);
+    const schema = await readSchema(on, type);
     if (isRefusal(schema)) return schema;
     schemas[type.name] = schema;
   }
-  return linesOf(operator, schemas);
+  return flattenOperator(operator, schemas);
 }

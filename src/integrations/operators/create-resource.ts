@@ -3,15 +3,22 @@
 import { at, type JsonObject } from "../../core/json/json.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import type { OwnForm } from "../../core/verbs/action.ts";
-import { type ArgsOf, flagOf, onOff, optionalRest, optionalWordOf, wordOf } from "../../core/verbs/params.ts";
+import {
+  type ArgsOf,
+  onOff,
+  optionalParsedWord,
+  optionalRest,
+  parsedFlag,
+  parsedWord,
+} from "../../core/verbs/params.ts";
 import type { Connected } from "../system/over-nats.ts";
-import { credentialIn } from "./manifest/faults.ts";
+import { checkForCredential } from "./manifest/faults.ts";
 import * as words from "./params.ts";
 import { applyDraft, placeFor, specRefusal } from "./plan-resource.ts";
 import type { Server } from "./queries.ts";
-import { idOf, readRegistry, schemaOf } from "./registry.ts";
+import { readRegistry, readSchema, resourceId } from "./registry.ts";
 import { findResource, notThere, serverNamed } from "./resources.ts";
-import { fieldsOf, formFieldOf, pairsIn, specOf } from "./schema/fields.ts";
+import { buildSpec, listFields, parsePairs, toFormField } from "./schema/fields.ts";
 import { system } from "./system.ts";
 
 /** The most fields that a form's memo in Slack can hold. */
@@ -26,10 +33,10 @@ const valueParams = {
 } as const;
 
 const createParams = {
-  operator: wordOf({ usage: "OPERATOR", summary: "which operator" }, words.readName),
-  name: optionalWordOf({ usage: "NAME", summary: "of the new resource" }, words.readName),
+  operator: parsedWord({ usage: "OPERATOR", summary: "which operator" }, words.readName),
+  name: optionalParsedWord({ usage: "NAME", summary: "of the new resource" }, words.readName),
   ...valueParams,
-  type: flagOf({ usage: "TYPE", summary: "where the operator has several" }, words.readName),
+  type: parsedFlag({ usage: "TYPE", summary: "where the operator has several" }, words.readName),
   workspace: words.workspaceParam,
 };
 
@@ -50,13 +57,13 @@ export const createResource = system.change({
     if (name === undefined || form) return inForm(read);
     const spec = await checkedSpec(on, read, {});
     if (isRefusal(spec)) return spec;
-    const place = words.placeOf({ name, workspace });
+    const place = words.resourcePlace({ name, workspace });
     const found = await placeFor(on, read.registry, { ...read.server, ...place });
     if (isRefusal(found)) return found;
     if (found.state.resource === null) return { found, spec };
     return refuse(
       "duplicate-object",
-      `${idOf(place)} already exists.`,
+      `${resourceId(place)} already exists.`,
       `To change it: \`/ops ${words.commandOn("edit", place)}\``,
     );
   },
@@ -71,7 +78,7 @@ export const createResource = system.change({
       optional: false,
       initial: args.name ?? "",
     });
-    const form = formOf(read, reason);
+    const form = buildForm(read, reason);
     return isRefusal(form) ? form : { ...form, title: "Create a resource", fields: [name, ...form.fields] };
   },
 });
@@ -95,7 +102,7 @@ export const editResource = system.change({
   decide: ({ found, declared }) => applyDraft(found, declared, "resource edit"),
   async form(on, args, { reason }) {
     const read = await readOld(on, args);
-    const form = isRefusal(read) ? read : formOf(read, reason);
+    const form = isRefusal(read) ? read : buildForm(read, reason);
     if (isRefusal(form)) return form;
     // The policy has not been asked yet, so the form shows none of the present values.
     const fields = form.fields.map((field) => ({ ...field, optional: true }));
@@ -114,7 +121,7 @@ async function readNew(on: Connected, args: ArgsOf<typeof createParams>) {
 }
 
 async function readOld(on: Connected, args: ArgsOf<typeof words.placeParams & typeof valueParams>) {
-  const found = await findResource(on, words.placeOf(args));
+  const found = await findResource(on, words.resourcePlace(args));
   if (isRefusal(found)) return found;
   const { resource } = found.state;
   if (resource === null) return notThere(found);
@@ -128,16 +135,16 @@ async function readValues<S extends Server>(
   { command, values = "" }: { command: string; values: string | undefined },
 ) {
   const hint = `To use a form: \`/ops ${command} --form\``;
-  const pairs = pairsIn(values, hint);
+  const pairs = parsePairs(values, hint);
   if (isRefusal(pairs)) return pairs;
-  const schema = credentialIn(Object.fromEntries(pairs)) ?? (await schemaOf(on, server.type));
-  return isRefusal(schema) ? schema : { server, command, hint, pairs, fields: fieldsOf(schema) };
+  const schema = checkForCredential(Object.fromEntries(pairs)) ?? (await readSchema(on, server.type));
+  return isRefusal(schema) ? schema : { server, command, hint, pairs, fields: listFields(schema) };
 }
 
 type Values = Exclude<Awaited<ReturnType<typeof readValues<Server>>>, Refusal>;
 
 async function checkedSpec(on: Connected, read: Values, base: JsonObject): Promise<JsonObject | Refusal> {
-  const spec = specOf(read.fields, read.pairs, base);
+  const spec = buildSpec(read.fields, read.pairs, base);
   if (isRefusal(spec)) return spec;
   const lacking = read.fields.find(({ key, isRequired }) => isRequired && at(spec, ...key.split(".")) === undefined);
   if (lacking !== undefined) return refuse("missing-argument", `The field ${lacking.key} is missing.`, read.hint);
@@ -150,12 +157,12 @@ function inForm({ fields, hint }: Values): Refusal {
   return refuse("over-limit", message, "Give the values as KEY=VALUE, or send a manifest: `/ops resource apply`");
 }
 
-function formOf(read: Values, reason: string | null | undefined): Omit<OwnForm, "title"> | Refusal {
+function buildForm(read: Values, reason: string | null | undefined): Omit<OwnForm, "title"> | Refusal {
   const { server, fields, pairs, command } = read;
   if (fields.length > maxFields) return inForm(read);
   return {
     intro: `Type ${server.type.name} of the operator ${server.operator.name}. Each value is one line.`,
     text: command,
-    fields: [...fields.map((field) => formFieldOf(field, pairs.get(field.key))), words.reasonField(reason ?? "")],
+    fields: [...fields.map((field) => toFormField(field, pairs.get(field.key))), words.reasonField(reason ?? "")],
   };
 }

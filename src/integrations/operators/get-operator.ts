@@ -6,12 +6,12 @@ import { phoneTable } from "../../core/messages/phone-table.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { oneLine } from "../../core/text/one-line.ts";
 import { counted } from "../../core/text/plural.ts";
-import { optionalWordOf } from "../../core/verbs/params.ts";
+import { optionalParsedWord } from "../../core/verbs/params.ts";
 import { defaultWorkspace, readName } from "./params.ts";
 import type { Server } from "./queries.ts";
-import { dependentsOf, operatorNamed, type Registered, readRegistry, schemaOf } from "./registry.ts";
-import { type Listed, listOf } from "./resources.ts";
-import { type Field, fieldsOf } from "./schema/fields.ts";
+import { listDependents, operatorNamed, type RegisteredOperator, readRegistry, readSchema } from "./registry.ts";
+import { type ListedResource, listResources } from "./resources.ts";
+import { type Field, listFields } from "./schema/fields.ts";
 import { system } from "./system.ts";
 
 export const getOperator = system.read({
@@ -20,7 +20,9 @@ export const getOperator = system.read({
   shows: [],
   summary: "List the operators, or show one",
   examples: ["operator get", "operator get sample"],
-  params: { name: optionalWordOf({ usage: "NAME", summary: "one operator, with the fields of its types" }, readName) },
+  params: {
+    name: optionalParsedWord({ usage: "NAME", summary: "one operator, with the fields of its types" }, readName),
+  },
   async observe(on, { name }) {
     const registry = await readRegistry(on);
     if (isRefusal(registry)) return registry;
@@ -29,11 +31,11 @@ export const getOperator = system.read({
     const operators = one === null ? registry.operators.toSorted((a, b) => a.name.localeCompare(b.name)) : [one];
     const types: (Server & { readonly fields: readonly Field[] })[] = [];
     for (const type of one?.types ?? []) {
-      const schema = await schemaOf(on, type);
+      const schema = await readSchema(on, type);
       if (isRefusal(schema)) return schema;
-      if (one !== null) types.push({ operator: one, type, fields: fieldsOf(schema) });
+      if (one !== null) types.push({ operator: one, type, fields: listFields(schema) });
     }
-    return { registry, operators, one, types, listed: await listOf(on, operators, null) };
+    return { registry, operators, one, types, listed: await listResources(on, operators, null) };
   },
   answer({ registry, operators, one, types, listed }): Message {
     if (operators.length === 0) {
@@ -44,8 +46,8 @@ export const getOperator = system.read({
       operator.name,
       operator.version,
       operator.types.map(({ name }) => name).join(","),
-      silenceOf(listed, operator).length === 0 ? "active" : "unreachable",
-      `${dependentsOf(registry, operator.name).length}`,
+      silenceNotes(listed, operator).length === 0 ? "active" : "unreachable",
+      `${listDependents(registry, operator.name).length}`,
       oneLine(operator.owner, 40),
     ]);
     const table = phoneTable(
@@ -56,14 +58,14 @@ export const getOperator = system.read({
     const about = [oneLine(one.description, 500), `Workspaces: ${one.workspaces.join(", ") || "all"}.`];
     return message(`Operator ${one.name}`, [
       table,
-      ...silenceOf(listed, one).map((says): Part => ({ kind: "text", icon: "warn", text: [says] })),
+      ...silenceNotes(listed, one).map((message): Part => ({ kind: "text", icon: "warn", text: [message] })),
       { kind: "text", text: [about.filter((line) => line !== "").join("\n")] },
       ...types.flatMap(typeParts),
     ]);
   },
 });
 
-function silenceOf(listed: readonly Listed[], operator: Registered): readonly string[] {
+function silenceNotes(listed: readonly ListedResource[], operator: RegisteredOperator): readonly string[] {
   return [
     ...new Set(
       listed.flatMap(({ server, rows }) => (server.operator === operator && isRefusal(rows) ? [rows.message] : [])),

@@ -7,11 +7,11 @@ import { maskFields } from "../../core/secrets/secret-fields.ts";
 import { redactedMask } from "../../core/secrets/secrets.ts";
 import { oneLine } from "../../core/text/one-line.ts";
 import { counted } from "../../core/text/plural.ts";
-import { optionalWordOf } from "../../core/verbs/params.ts";
+import { optionalParsedWord } from "../../core/verbs/params.ts";
 import { commandOn, defaultWorkspace, readName, workspaceParam } from "./params.ts";
 import { isRunning } from "./plan-resource.ts";
-import { idOf, type Registry, readRegistry } from "./registry.ts";
-import { type Found, findResource, type Listed, listOf, notThere } from "./resources.ts";
+import { type Registry, readRegistry, resourceId } from "./registry.ts";
+import { type FoundResource, findResource, type ListedResource, listResources, notThere } from "./resources.ts";
 import { system } from "./system.ts";
 
 const columns = ["NAME", "VERSION", "TYPE", "WORKSPACE", "STATUS", "RUNTIME", "OWNER"];
@@ -22,7 +22,7 @@ const layout: TableLayout = {
 
 interface All {
   readonly registry: Registry;
-  readonly listed: readonly Listed[];
+  readonly listed: readonly ListedResource[];
 }
 
 export const getResource = system.read({
@@ -32,13 +32,15 @@ export const getResource = system.read({
   summary: "List the resources of a workspace, or show one",
   examples: ["resource get -w public", "resource get nightly-orders"],
   params: {
-    name: optionalWordOf({ usage: "NAME", summary: "one resource, with its spec and its run" }, readName),
+    name: optionalParsedWord({ usage: "NAME", summary: "one resource, with its spec and its run" }, readName),
     workspace: workspaceParam,
   },
-  async observe(on, { name, workspace = defaultWorkspace }): Promise<Found | All | Refusal> {
+  async observe(on, { name, workspace = defaultWorkspace }): Promise<FoundResource | All | Refusal> {
     if (name !== undefined) return findResource(on, { name, workspace });
     const registry = await readRegistry(on);
-    return isRefusal(registry) ? registry : { registry, listed: await listOf(on, registry.operators, workspace) };
+    return isRefusal(registry)
+      ? registry
+      : { registry, listed: await listResources(on, registry.operators, workspace) };
   },
   answer: (facts, { workspace = defaultWorkspace }, on) =>
     "state" in facts ? details(facts, on.name) : table(facts, workspace),
@@ -74,18 +76,18 @@ function table({ registry, listed }: All, workspace: string): Message {
     ...(reasons.length > 5 ? [`${counted(reasons.length - 5, "more operator")} did not answer.`] : []),
   ];
   return message(summary, [
-    ...warnings.map((says): Part => ({ kind: "text", icon: "warn", text: [says] })),
+    ...warnings.map((message): Part => ({ kind: "text", icon: "warn", text: [message] })),
     rows.length === 0
       ? { kind: "text", icon: "info", text: [`${summary}.`] }
       : phoneTable({ caption: summary, columns, rows }, layout),
   ]);
 }
 
-function details(found: Found, instance: string): Message | Refusal {
+function details(found: FoundResource, instance: string): Message | Refusal {
   const { operator, type, state } = found;
   const { resource, run, doubt } = state;
   if (resource === null || run === null) return notThere(found);
-  const summary = `${idOf(state)}: ${doubt === "" ? run.runtime : `last seen ${run.runtime}`}`;
+  const summary = `${resourceId(state)}: ${doubt === "" ? run.runtime : `last seen ${run.runtime}`}`;
   const icon = doubt !== "" ? "warn" : run.runtime === "succeeded" ? "ok" : isRunning(found) ? "run" : "warn";
   const fields = [
     ["Type", `${operator.name}/${type.name}`],

@@ -4,20 +4,21 @@ import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { onOff } from "../../core/verbs/params.ts";
 import type { Place } from "../../operator-kit/protocol.ts";
 import type { Connected } from "../system/over-nats.ts";
-import { commandOn, placeOf, placeParams } from "./params.ts";
+import { commandOn, placeParams, resourcePlace } from "./params.ts";
 import { asVerb, isRunning, onResource, specRefusal, stillRuns } from "./plan-resource.ts";
-import { idOf } from "./registry.ts";
-import { type Found, findResource, notThere } from "./resources.ts";
+import { resourceId } from "./registry.ts";
+import { type FoundResource, findResource, notThere } from "./resources.ts";
 import { system } from "./system.ts";
 
-const called = ({ state, operator }: Found): string => `the resource ${idOf(state)} of ${operator.name}`;
+const formatResource = ({ state, operator }: FoundResource): string =>
+  `the resource ${resourceId(state)} of ${operator.name}`;
 
-async function runnable(on: Connected, place: Place): Promise<Found | Refusal> {
+async function runnable(on: Connected, place: Place): Promise<FoundResource | Refusal> {
   const found = await findResource(on, place);
   if (isRefusal(found)) return found;
   if (found.state.resource === null) return notThere(found);
   if (found.type.isRunnable) return found;
-  const message = `${idOf(place)} can't be re-run or stopped: its type ${found.type.name} is not runnable.`;
+  const message = `${resourceId(place)} can't be re-run or stopped: its type ${found.type.name} is not runnable.`;
   return refuse("wrong-kind", message, `Its state: \`/ops ${commandOn("get", place)}\``);
 }
 
@@ -31,13 +32,13 @@ export const rerunResource = system.change({
   examples: ["resource rerun nightly-orders", "resource rerun nightly-orders -w public"],
   params: placeParams,
   async observe(on, args) {
-    const found = await runnable(on, placeOf(args));
+    const found = await runnable(on, resourcePlace(args));
     if (isRefusal(found)) return found;
     const hint = `The schema has changed. Correct the spec: \`/ops ${commandOn("edit", found.state)}\``;
     return (await specRefusal(on, found, { spec: found.state.resource?.spec ?? {}, hint })) ?? found;
   },
   decide: (found) =>
-    isRunning(found) ? stillRuns(found) : { ...onResource(found, "rerun"), title: `Re-run ${called(found)}` },
+    isRunning(found) ? stillRuns(found) : { ...onResource(found, "rerun"), title: `Re-run ${formatResource(found)}` },
 });
 
 export const stopResource = system.change({
@@ -49,21 +50,21 @@ export const stopResource = system.change({
   summary: "Stop the run of a resource",
   examples: ["resource stop backfill"],
   params: placeParams,
-  observe: (on, args) => runnable(on, placeOf(args)),
+  observe: (on, args) => runnable(on, resourcePlace(args)),
   decide(found) {
     const { state } = found;
     const { name, workspace } = state;
     if (!isRunning(found))
       return refuse(
         "already-so",
-        `${idOf(state)} is not running: its runtime is ${state.run?.runtime}.`,
+        `${resourceId(state)} is not running: its runtime is ${state.run?.runtime}.`,
         `Its state: \`/ops ${commandOn("get", state)}\``,
       );
     const invocation = { verb: "resource rerun", args: { name, workspace } };
     return (
       stillStarts(found) ?? {
         ...onResource(found, "stop"),
-        title: `Stop ${called(found)}`,
+        title: `Stop ${formatResource(found)}`,
         undo: { kind: "command", invocation, says: "run it again from its beginning" },
       }
     );
@@ -79,7 +80,7 @@ export const deleteResource = system.change({
   summary: "Delete a resource; its run is stopped first",
   examples: ["resource delete daily-customers"],
   params: { ...placeParams, force: onOff("do not stop its run: for a platform that is gone") },
-  observe: (on, args) => findResource(on, placeOf(args)),
+  observe: (on, args) => findResource(on, resourcePlace(args)),
   decide(found, { force }) {
     const draft = onResource(found, "delete");
     const { verb, args } = draft.plan.decidedAs;
@@ -88,7 +89,7 @@ export const deleteResource = system.change({
     return (
       (force ? null : stillStarts(found)) ?? {
         ...draft,
-        title: `Delete ${called(found)}`,
+        title: `Delete ${formatResource(found)}`,
         counts: { operation: "delete" },
         input: { ...draft.input, ...(force && { force }) },
         notes: [...draft.notes, ...(isRunning(found) ? [note] : [])],
@@ -104,8 +105,8 @@ export const deleteResource = system.change({
 });
 
 /** A start without a clear outcome leaves nothing by which the run could be stopped. */
-function stillStarts({ state }: Found): Refusal | null {
+function stillStarts({ state }: FoundResource): Refusal | null {
   if (state.status === "deleted" || state.run?.runtime !== "pending" || state.doubt === "") return null;
   const hint = `Try again in a minute. Its state: \`/ops ${commandOn("get", state)}\``;
-  return refuse("too-early", `The start of ${idOf(state)} is not confirmed yet, so it can't be stopped.`, hint);
+  return refuse("too-early", `The start of ${resourceId(state)} is not confirmed yet, so it can't be stopped.`, hint);
 }

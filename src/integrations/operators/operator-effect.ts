@@ -5,21 +5,21 @@ import type { Effect, SendOutcome } from "../../core/ports/effects.ts";
 import type { EffectChange } from "../../core/records/plan.ts";
 import { isRefusal, refuse } from "../../core/refusal.ts";
 import type { Connected } from "../system/over-nats.ts";
-import { natsOf, refuseOnBrokerFailure } from "./broker-refusals.ts";
+import { natsTitle, refuseOnBrokerFailure } from "./broker-refusals.ts";
 import { checkCanDelete, checkCanRegister } from "./operator-rules.ts";
 import {
   bucket,
   changeRegistry,
   findOperator,
-  type Registered,
+  type RegisteredOperator,
   type Registry,
   readRegistry,
   storeSchema,
 } from "./registry.ts";
 
 /** Flattens an operator for the card: one line for each type, and one for each schema. */
-export function linesOf(
-  { types, ...operator }: Registered,
+export function flattenOperator(
+  { types, ...operator }: RegisteredOperator,
   schemas: Readonly<Record<string, JsonObject>> = {},
 ): JsonObject {
   return {
@@ -29,24 +29,26 @@ export function linesOf(
   };
 }
 
-/** The inverse of `linesOf`. */
+/** The inverse of `flattenOperator`. */
 function fromLines(lines: JsonObject) {
   const entries = Object.entries(lines);
   const those = (word: string) => entries.filter(([key]) => key.startsWith(word)).map(([key]) => mapAt(lines, key));
   const operator = { ...Object.fromEntries(entries.filter(([key]) => !key.includes(" "))), types: those("type ") };
-  return { operator: operator as unknown as Registered, schemas: those("schema ") };
+  return { operator: operator as unknown as RegisteredOperator, schemas: those("schema ") };
 }
 
 /** Returns a digest of the registration that ignores the order of its types. */
-export const markOf = (operator: Registered | null): string => digestOf(operator === null ? null : linesOf(operator));
+export const operatorMark = (operator: RegisteredOperator | null): string =>
+  digestOf(operator === null ? null : flattenOperator(operator));
 
-const operatorIn = (lines: Json): Registered | null => (lines === null ? null : fromLines(mapAt(lines)).operator);
+const parseOperator = (lines: Json): RegisteredOperator | null =>
+  lines === null ? null : fromLines(mapAt(lines)).operator;
 
 export function operatorEffect(on: Connected, { effect, on: name, input, before }: EffectChange): Effect {
-  const next = effect === "operator-delete" ? null : operatorIn(input);
+  const next = effect === "operator-delete" ? null : parseOperator(input);
   const judge = (registry: Registry) => {
-    const now = markOf(findOperator(registry, name));
-    return now === markOf(next) ? "done" : now === markOf(operatorIn(before)) ? "undone" : "other";
+    const now = operatorMark(findOperator(registry, name));
+    return now === operatorMark(next) ? "done" : now === operatorMark(parseOperator(before)) ? "undone" : "other";
   };
   function step(registry: Registry) {
     if (judge(registry) === "done") return registry;
@@ -56,7 +58,7 @@ export function operatorEffect(on: Connected, { effect, on: name, input, before 
         `The operator ${name} changed after the approval.`,
         `See \`/ops operator get ${name}\``,
       );
-    const others = registry.operators.filter((one) => one.name !== name);
+    const others = registry.operators.filter((operator) => operator.name !== name);
     const wrong = next === null ? checkCanDelete(registry, name) : checkCanRegister(registry, next);
     return wrong ?? { ...registry, operators: next === null ? others : [...others, next] };
   }
@@ -65,13 +67,13 @@ export function operatorEffect(on: Connected, { effect, on: name, input, before 
     for (const schema of fromLines(input).schemas) await storeSchema(on, schema);
   }
   return {
-    again: "if-undone",
-    async look() {
+    retry: "if-undone",
+    async readState() {
       const registry = await readRegistry(on);
       return isRefusal(registry) ? registry : judge(registry);
     },
     async send(): Promise<SendOutcome> {
-      const prepared = next === null ? null : await refuseOnBrokerFailure(natsOf(on), prepare());
+      const prepared = next === null ? null : await refuseOnBrokerFailure(natsTitle(on), prepare());
       const changed = isRefusal(prepared) ? prepared : await changeRegistry(on, step);
       if (isRefusal(changed)) return { kind: "refused", refusal: changed };
       return changed.kind === "written" ? { kind: "done" } : changed;

@@ -3,12 +3,12 @@
 import { type Refusal, refuse } from "../../core/refusal.ts";
 import { counted } from "../../core/text/plural.ts";
 import { commandOn } from "./params.ts";
-import { dependentsOf, findOperator, type Registered, type Registry } from "./registry.ts";
+import { findOperator, listDependents, type RegisteredOperator, type Registry } from "./registry.ts";
 import { serves } from "./resources.ts";
 
 const maxOperators = 200;
 
-export function checkCanRegister(registry: Registry, next: Registered): Refusal | null {
+export function checkCanRegister(registry: Registry, next: RegisteredOperator): Refusal | null {
   const others = registry.operators.filter(({ name }) => name !== next.name);
   if (others.length >= maxOperators)
     return refuse(
@@ -16,7 +16,7 @@ export function checkCanRegister(registry: Registry, next: Registered): Refusal 
       `${maxOperators} operators are registered. That is the limit.`,
       "List: `/ops operator get`",
     );
-  const subjects = ({ types }: Registered) => types.flatMap(({ command, query }) => [command, query]);
+  const subjects = ({ types }: RegisteredOperator) => types.flatMap(({ command, query }) => [command, query]);
   for (const other of others) {
     const shared = subjects(other).find((subject) => subjects(next).includes(subject));
     if (shared !== undefined)
@@ -26,12 +26,12 @@ export function checkCanRegister(registry: Registry, next: Registered): Refusal 
         "Give each operator subjects of its own.",
       );
   }
-  const routeOf = (operator: Registered | null, name: string) => {
+  const routeOf = (operator: RegisteredOperator | null, name: string) => {
     const type = operator?.types.find((one) => one.name === name);
     return `${type?.stream} ${type?.command} ${type?.query}`;
   };
   const before = findOperator(registry, next.name);
-  const lost = dependentsOf(registry, next.name).filter(
+  const lost = listDependents(registry, next.name).filter(
     ([id, [, type]]) => routeOf(before, type) !== routeOf(next, type) || !serves(next, id.split("/")[0] ?? ""),
   );
   return hasDependents(
@@ -42,7 +42,7 @@ export function checkCanRegister(registry: Registry, next: Registered): Refusal 
 
 /** `listed`: the resources that the operator itself reports. */
 export function checkCanDelete(registry: Registry, name: string, listed: readonly string[] = []): Refusal | null {
-  const ids = new Set([...dependentsOf(registry, name).map(([id]) => id), ...listed]);
+  const ids = new Set([...listDependents(registry, name).map(([id]) => id), ...listed]);
   return hasDependents(`The operator ${name} can't be deleted`, [...ids]);
 }
 

@@ -3,7 +3,7 @@
 import type { FormField } from "../../core/ports/surface.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
 import type { TypedArgs } from "../../core/verbs/context.ts";
-import { flagOf, wordOf } from "../../core/verbs/params.ts";
+import { parsedFlag, parsedWord } from "../../core/verbs/params.ts";
 import { isName, type Place } from "../../operator-kit/protocol.ts";
 
 export const defaultWorkspace = "public";
@@ -17,13 +17,13 @@ export function readName(text: string): string | Refusal {
   );
 }
 
-export const workspaceParam = flagOf({ usage: "WORKSPACE", summary: "short: -w; public if left out" }, readName);
+export const workspaceParam = parsedFlag({ usage: "WORKSPACE", summary: "short: -w; public if left out" }, readName);
 export const placeParams = {
-  name: wordOf({ usage: "NAME", summary: "the resource" }, readName),
+  name: parsedWord({ usage: "NAME", summary: "the resource" }, readName),
   workspace: workspaceParam,
 };
 
-export const placeOf = (args: { readonly name: string; readonly workspace: string | undefined }): Place => ({
+export const resourcePlace = (args: { readonly name: string; readonly workspace: string | undefined }): Place => ({
   workspace: args.workspace ?? defaultWorkspace,
   name: args.name,
 });

@@ -6,18 +6,18 @@ import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { type Action, type Declared, isUnderWay, type Place } from "../../operator-kit/protocol.ts";
 import type { SystemDraft } from "../system/change.ts";
 import type { Connected } from "../system/over-nats.ts";
-import { below, credentialIn, loadValidation, refusalFor } from "./manifest/faults.ts";
+import { checkForCredential, loadValidation, nestFaults, refusalFor } from "./manifest/faults.ts";
 import { commandOn } from "./params.ts";
 import { askState, type Server } from "./queries.ts";
-import { idOf, type Registry, schemaOf } from "./registry.ts";
-import { linesOf, registrationOf } from "./resource-effect.ts";
-import { claimedBy, type Found, serves } from "./resources.ts";
+import { type Registry, readSchema, resourceId } from "./registry.ts";
+import { flattenResource, registrationId } from "./resource-effect.ts";
+import { claimedBy, type FoundResource, serves } from "./resources.ts";
 import { watchTimeoutMs } from "./watch.ts";
 
 const maxSpecBytes = 32_768;
 
 /** Rules see the workspace and the operator even if nobody typed them. */
-export const asVerb = (verb: string, { operator, type, state }: Found): Invocation => ({
+export const asVerb = (verb: string, { operator, type, state }: FoundResource): Invocation => ({
   verb,
   args: { name: state.name, workspace: state.workspace, operator: operator.name, type: type.name },
 });
@@ -25,16 +25,16 @@ export const asVerb = (verb: string, { operator, type, state }: Found): Invocati
 /**
  * Binds the plan to the operator's registration and to the resource's last command, but not to the status of its run.
  */
-export function onResource(found: Found, action: Action) {
+export function onResource(found: FoundResource, action: Action) {
   const { operator, type, state } = found;
   return {
     effect: `resource-${action}`,
-    on: idOf(state),
+    on: resourceId(state),
     input: { operator: operator.name, type: type.name },
     before: {
-      ...(state.resource === null ? {} : linesOf(state.resource)),
+      ...(state.resource === null ? {} : flattenResource(state.resource)),
       ...(state.generation === "" ? {} : { "last command": state.generation }),
-      registration: registrationOf(found),
+      registration: registrationId(found),
     },
     notes:
       state.run?.runtime === "unknown"
@@ -45,11 +45,11 @@ export function onResource(found: Found, action: Action) {
   } satisfies Omit<SystemDraft, "title">;
 }
 
-export const isRunning = ({ state: { status, run } }: Found): boolean =>
+export const isRunning = ({ state: { status, run } }: FoundResource): boolean =>
   status !== "deleted" && run !== null && isUnderWay(run.runtime);
 
-export function stillRuns({ state }: Found): Refusal {
-  const message = `The run of ${idOf(state)} is still ${state.run?.runtime}.`;
+export function stillRuns({ state }: FoundResource): Refusal {
+  const message = `The run of ${resourceId(state)} is still ${state.run?.runtime}.`;
   return refuse("target-locked", message, `Wait for its end, or stop it: \`/ops ${commandOn("stop", state)}\``);
 }
 
@@ -65,9 +65,9 @@ export async function specRefusal(
       "resource.spec is larger than 32 kB.",
       "Refer to large data instead of sending it.",
     );
-  const schema = credentialIn(spec, ["resource", "spec"]) ?? (await schemaOf(on, server.type));
+  const schema = checkForCredential(spec, ["resource", "spec"]) ?? (await readSchema(on, server.type));
   if (isRefusal(schema)) return schema;
-  const faults = below(["resource", "spec"], (await loadValidation()).valueFaults(schema, spec));
+  const faults = nestFaults(["resource", "spec"], (await loadValidation()).valueFaults(schema, spec));
   return refusalFor(
     faults,
     `The spec does not fit the type ${server.type.name} of the operator ${server.operator.name}:`,
@@ -76,7 +76,11 @@ export async function specRefusal(
 }
 
 /** Reads the resource's current state, if this operator may have one of that name in that workspace. */
-export async function placeFor(on: Connected, registry: Registry, wanted: Server & Place): Promise<Found | Refusal> {
+export async function placeFor(
+  on: Connected,
+  registry: Registry,
+  wanted: Server & Place,
+): Promise<FoundResource | Refusal> {
   const { operator, type, workspace } = wanted;
   if (!serves(operator, workspace))
     return refuse(
@@ -88,7 +92,7 @@ export async function placeFor(on: Connected, registry: Registry, wanted: Server
   if (owner !== null && owner.type !== type)
     return refuse(
       "duplicate-object",
-      `${idOf(wanted)} is a resource of the type ${owner.type.name} of the operator ${owner.operator.name}.`,
+      `${resourceId(wanted)} is a resource of the type ${owner.type.name} of the operator ${owner.operator.name}.`,
       `Choose another name, or delete it first: \`/ops ${commandOn("delete", wanted)}\``,
     );
   const state = await askState(on, wanted, wanted);
@@ -96,12 +100,12 @@ export async function placeFor(on: Connected, registry: Registry, wanted: Server
 }
 
 /** `verb` is the verb that was typed. The rules of every verb that could do the same apply too. */
-export function applyDraft(found: Found, declared: Declared, verb: string): SystemDraft | Refusal {
+export function applyDraft(found: FoundResource, declared: Declared, verb: string): SystemDraft | Refusal {
   const { state, operator } = found;
   if (canonicalJson(state.resource) === canonicalJson(declared))
     return refuse(
       "already-so",
-      `${idOf(state)} is already like this.`,
+      `${resourceId(state)} is already like this.`,
       `To run it again: \`/ops ${commandOn("rerun", state)}\``,
     );
   if (isRunning(found)) return stillRuns(found);
@@ -111,8 +115,8 @@ export function applyDraft(found: Found, declared: Declared, verb: string): Syst
   const removed = Object.keys(state.resource?.spec ?? {}).filter((key) => !Object.hasOwn(declared.spec, key));
   return {
     ...draft,
-    title: `${state.resource === null ? "Create" : "Change"} and run the resource ${idOf(state)} of ${operator.name}`,
-    input: { ...draft.input, ...linesOf(declared) },
+    title: `${state.resource === null ? "Create" : "Change"} and run the resource ${resourceId(state)} of ${operator.name}`,
+    input: { ...draft.input, ...flattenResource(declared) },
     notes: [...draft.notes, ...(removed.length === 0 ? [] : [`Removed from its spec: ${removed.join(", ")}.`])],
     plan: {
       ...draft.plan,

@@ -4,28 +4,28 @@ import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import * as wire from "../../operator-kit/protocol.ts";
 import type { Connected } from "../system/over-nats.ts";
 import { refuseOnBrokerFailure, unreachable } from "./broker-refusals.ts";
-import type { Registered, ResourceType } from "./registry.ts";
+import type { RegisteredOperator, ResourceType } from "./registry.ts";
 
 /** The operator and type that serve a resource. */
 export interface Server {
-  readonly operator: Registered;
+  readonly operator: RegisteredOperator;
   readonly type: ResourceType;
 }
 
-const whom = ({ operator }: Server): string => `The operator ${operator.name}`;
-const notUnderstood = (server: Server): Refusal => unreachable(whom(server), "its answer is not understood");
+const formatServer = ({ operator }: Server): string => `The operator ${operator.name}`;
+const notUnderstood = (server: Server): Refusal => unreachable(formatServer(server), "its answer is not understood");
 
 async function ask({ broker }: Connected, server: Server, query: JsonObject): Promise<{ reply: JsonObject } | Refusal> {
   const envelope = { protocol: wire.protocol, operator: server.operator.name, type: server.type.name };
   const text = await refuseOnBrokerFailure(
-    whom(server),
+    formatServer(server),
     broker.request(server.type.query, JSON.stringify({ ...envelope, ...query })),
   );
   if (isRefusal(text)) return text;
-  const reply = wire.messageIn(text);
+  const reply = wire.parseMessage(text);
   if (reply === null || reply.operator !== envelope.operator || reply.type !== envelope.type)
     return notUnderstood(server);
-  return typeof reply.error === "string" ? unreachable(whom(server), reply.error) : { reply };
+  return typeof reply.error === "string" ? unreachable(formatServer(server), reply.error) : { reply };
 }
 
 export async function askState(on: Connected, server: Server, place: wire.Place): Promise<wire.State | Refusal> {
@@ -68,8 +68,8 @@ function isRow(row: Json): row is wire.Row {
 function isState(state: Json | undefined): state is wire.State {
   if (!isJsonObject(state)) return false;
   const { status, generation, resource, run, commands, doubt } = state;
-  const isCommand = (one: Json) =>
-    wire.isKey(at(one, "key")) && (at(one, "refused") === null || isText(at(one, "refused")));
+  const isCommand = (value: Json) =>
+    wire.isKey(at(value, "key")) && (at(value, "refused") === null || isText(at(value, "refused")));
   return (
     wire.oneOf(wire.statuses, status) &&
     (generation === "" || wire.isKey(generation)) &&

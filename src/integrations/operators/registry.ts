@@ -4,9 +4,9 @@ import { digestOf } from "../../core/json/digest.ts";
 import { isJsonObject, type JsonObject } from "../../core/json/json.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { nearest } from "../../core/text/nearest.ts";
-import { messageIn, type Place, protocol } from "../../operator-kit/protocol.ts";
+import { type Place, parseMessage, protocol } from "../../operator-kit/protocol.ts";
 import type { Connected } from "../system/over-nats.ts";
-import { natsOf, refuseOnBrokerFailure, unreachable } from "./broker-refusals.ts";
+import { natsTitle, refuseOnBrokerFailure, unreachable } from "./broker-refusals.ts";
 
 export const bucket = "countersign-operators";
 const registryKey = "registry";
@@ -23,7 +23,7 @@ export type ResourceType = {
   readonly schema: string;
 };
 
-export type Registered = {
+export type RegisteredOperator = {
   readonly name: string;
   readonly version: string;
   readonly owner: string;
@@ -38,20 +38,20 @@ export type Registered = {
 export type Claim = readonly [operator: string, type: string, lastCommand: string];
 
 export interface Registry {
-  readonly operators: readonly Registered[];
+  readonly operators: readonly RegisteredOperator[];
   /** By `WORKSPACE/NAME`. */
   readonly claims: Readonly<Record<string, Claim>>;
 }
 
-export const idOf = ({ workspace, name }: Place): string => `${workspace}/${name}`;
+export const resourceId = ({ workspace, name }: Place): string => `${workspace}/${name}`;
 
 export async function readRegistry(on: Connected): Promise<(Registry & { readonly revision: number }) | Refusal> {
-  const entry = await refuseOnBrokerFailure(natsOf(on), on.broker.get(bucket, registryKey));
+  const entry = await refuseOnBrokerFailure(natsTitle(on), on.broker.get(bucket, registryKey));
   if (isRefusal(entry)) return entry;
   if (entry === null) return { operators: [], claims: {}, revision: 0 };
-  const read = messageIn(entry.text);
+  const read = parseMessage(entry.text);
   if (read === null || !Array.isArray(read.operators) || !isJsonObject(read.claims))
-    return unreachable(natsOf(on), `the key ${registryKey} of the bucket ${bucket} is not understood`);
+    return unreachable(natsTitle(on), `the key ${registryKey} of the bucket ${bucket} is not understood`);
   // Only the bot may write this bucket.
   return { operators: read.operators, claims: read.claims as Registry["claims"], revision: entry.revision };
 }
@@ -74,7 +74,7 @@ export async function changeRegistry(
     if (Buffer.byteLength(text) > maxRegistryBytes)
       return refuse("over-limit", "The registry of operators is full.", "Delete resources that are no longer used.");
     const isSet = await refuseOnBrokerFailure(
-      natsOf(on),
+      natsTitle(on),
       on.broker.set(bucket, registryKey, { text, revision: before.revision }),
     );
     if (isRefusal(isSet)) return isSet.code === "target-refuses" ? isSet : { kind: "unknown", says: isSet.message };
@@ -83,19 +83,19 @@ export async function changeRegistry(
   return refuse("busy", "Too many others are changing the registry of operators.", "Try again in a moment.");
 }
 
-export const findOperator = ({ operators }: Registry, name: string): Registered | null =>
-  operators.find((one) => one.name === name) ?? null;
+export const findOperator = ({ operators }: Registry, name: string): RegisteredOperator | null =>
+  operators.find((operator) => operator.name === name) ?? null;
 
-export function operatorNamed(registry: Registry, name: string): Registered | Refusal {
+export function operatorNamed(registry: Registry, name: string): RegisteredOperator | Refusal {
   const [near] = nearest(
     name,
-    registry.operators.map((one) => one.name),
+    registry.operators.map((operator) => operator.name),
   );
   const hint = near === undefined ? "List: `/ops operator get`" : `Did you mean \`/ops operator get ${near}\`?`;
   return findOperator(registry, name) ?? refuse("no-such-target", `No operator “${name}” is registered.`, hint);
 }
 
-export const dependentsOf = ({ claims }: Registry, operator: string): readonly (readonly [string, Claim])[] =>
+export const listDependents = ({ claims }: Registry, operator: string): readonly (readonly [string, Claim])[] =>
   Object.entries(claims).filter(([, claim]) => claim[0] === operator);
 
 const schemaKey = (digest: string): string => `schema.${digest.replace(":", ".")}`;
@@ -105,10 +105,10 @@ export async function storeSchema({ broker }: Connected, schema: JsonObject): Pr
   await broker.set(bucket, schemaKey(digestOf(schema)), { text: JSON.stringify({ protocol, schema }), revision: 0 });
 }
 
-export async function schemaOf(on: Connected, type: ResourceType): Promise<JsonObject | Refusal> {
-  const entry = await refuseOnBrokerFailure(natsOf(on), on.broker.get(bucket, schemaKey(type.schema)));
+export async function readSchema(on: Connected, type: ResourceType): Promise<JsonObject | Refusal> {
+  const entry = await refuseOnBrokerFailure(natsTitle(on), on.broker.get(bucket, schemaKey(type.schema)));
   if (isRefusal(entry)) return entry;
-  const schema = messageIn(entry?.text ?? "")?.schema;
+  const schema = parseMessage(entry?.text ?? "")?.schema;
   if (isJsonObject(schema) && digestOf(schema) === type.schema) return schema;
-  return unreachable(natsOf(on), `the schema of ${type.name} in the bucket ${bucket} is not the registered one`);
+  return unreachable(natsTitle(on), `the schema of ${type.name} in the bucket ${bucket} is not the registered one`);
 }

@@ -6,19 +6,19 @@ import type { EffectChange } from "../../core/records/plan.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { type Action, type Command, commandLifeMs, type Declared, protocol } from "../../operator-kit/protocol.ts";
 import type { Connected } from "../system/over-nats.ts";
-import { natsOf, refusalOf } from "./broker-refusals.ts";
-import { markOf } from "./operator-effect.ts";
+import { natsTitle, toRefusal } from "./broker-refusals.ts";
+import { operatorMark } from "./operator-effect.ts";
 import { askState, type Server } from "./queries.ts";
 import { changeRegistry, type Registry, readRegistry } from "./registry.ts";
 import { serverNamed } from "./resources.ts";
 import { watchCommand } from "./watch.ts";
 
 /** Flattens a resource for the card: one line for each field of the spec. */
-export function linesOf({ spec, ...declared }: Declared): JsonObject {
+export function flattenResource({ spec, ...declared }: Declared): JsonObject {
   return { ...Object.fromEntries(Object.entries(spec).map(([key, value]) => [`spec.${key}`, value])), ...declared };
 }
 
-function declaredIn(lines: JsonObject): Declared {
+function parseDeclared(lines: JsonObject): Declared {
   const spec = Object.entries(lines).flatMap(([key, value]) =>
     key.startsWith("spec.") ? [[key.slice(5), value]] : [],
   );
@@ -32,7 +32,7 @@ function declaredIn(lines: JsonObject): Declared {
 }
 
 /** Enough of the digest to tell registrations apart, and short enough for a card. */
-export const registrationOf = ({ operator }: Server): string => markOf(operator).slice(7, 39);
+export const registrationId = ({ operator }: Server): string => operatorMark(operator).slice(7, 39);
 
 export function resourceEffect(
   on: Connected,
@@ -50,7 +50,7 @@ export function resourceEffect(
     action,
     key,
     after: textAt(before, "last command"),
-    ...(action === "apply" && { resource: declaredIn(input) }),
+    ...(action === "apply" && { resource: parseDeclared(input) }),
     ...(at(input, "force") === true && { force: true }),
   };
   const serverIn = (registry: Registry) => serverNamed(registry, command.operator, command.type);
@@ -65,7 +65,7 @@ export function resourceEffect(
     if (isRefusal(server)) return server;
     const [operator = command.operator, type = command.type] = registry.claims[id] ?? [];
     if (
-      registrationOf(server) !== textAt(before, "registration") ||
+      registrationId(server) !== textAt(before, "registration") ||
       operator !== command.operator ||
       type !== command.type
     )
@@ -90,7 +90,7 @@ export function resourceEffect(
       return { kind: "done", says: `The command is stored in the stream ${stream}.` };
     } catch (error) {
       if (!(error instanceof BrokerFailure)) throw error;
-      const refusal = refusalOf(natsOf(on), error);
+      const refusal = toRefusal(natsTitle(on), error);
       const earlier = claimed.before.claims[id];
       // An earlier attempt of this very command may still wait in the stream.
       if (error.kind === "unanswered" || earlier?.[2] === key) return { kind: "unknown", says: refusal.message };
@@ -100,8 +100,8 @@ export function resourceEffect(
   }
   return {
     // The stream drops a repeat within its window, and the operator refuses it at any time.
-    again: "if-undone",
-    async look() {
+    retry: "if-undone",
+    async readState() {
       const now = await state();
       if (isRefusal(now)) return now;
       if (now.commands.some((one) => one.key === key)) return "done";

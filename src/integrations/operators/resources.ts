@@ -7,21 +7,28 @@ import type { Place, Row, State } from "../../operator-kit/protocol.ts";
 import type { Connected } from "../system/over-nats.ts";
 import { commandOn } from "./params.ts";
 import { askRows, askState, type Server } from "./queries.ts";
-import { findOperator, idOf, operatorNamed, type Registered, type Registry, readRegistry } from "./registry.ts";
+import {
+  findOperator,
+  operatorNamed,
+  type RegisteredOperator,
+  type Registry,
+  readRegistry,
+  resourceId,
+} from "./registry.ts";
 
-export interface Listed {
+export interface ListedResource {
   readonly server: Server;
   readonly rows: readonly Row[] | Refusal;
 }
 
-export const serves = ({ workspaces }: Registered, workspace: string): boolean =>
+export const serves = ({ workspaces }: RegisteredOperator, workspace: string): boolean =>
   workspaces.length === 0 || workspaces.includes(workspace);
 
-export function listOf(
+export function listResources(
   on: Connected,
-  operators: readonly Registered[],
+  operators: readonly RegisteredOperator[],
   workspace: string | null,
-): Promise<readonly Listed[]> {
+): Promise<readonly ListedResource[]> {
   const servers = operators
     .filter((operator) => workspace === null || serves(operator, workspace))
     .flatMap((operator) => operator.types.map((type) => ({ operator, type })));
@@ -42,30 +49,30 @@ export function serverNamed(registry: Registry, name: string, typed: string | un
 }
 
 export function claimedBy(registry: Registry, place: Place): Server | null {
-  const [name = "", typed] = registry.claims[idOf(place)] ?? [];
+  const [name = "", typed] = registry.claims[resourceId(place)] ?? [];
   const operator = findOperator(registry, name);
   const type = operator?.types.find((one) => one.name === typed);
   return operator === null || type === undefined ? null : { operator, type };
 }
 
-export interface Found extends Server {
+export interface FoundResource extends Server {
   readonly state: State;
 }
 
 /** Also finds a resource that only the registry knows; its status is then `deleted`. */
-export async function findResource(on: Connected, place: Place): Promise<Found | Refusal> {
+export async function findResource(on: Connected, place: Place): Promise<FoundResource | Refusal> {
   const registry = await readRegistry(on);
   if (isRefusal(registry)) return registry;
-  const server = claimedBy(registry, place) ?? (await unclaimed(on, registry, place));
+  const server = claimedBy(registry, place) ?? (await findUnclaimed(on, registry, place));
   if (isRefusal(server)) return server;
   const state = await askState(on, server, place);
   return isRefusal(state) ? state : { ...server, state };
 }
 
 /** After a restore of the registry, an operator may have resources that the registry lacks. */
-async function unclaimed(on: Connected, { operators }: Registry, place: Place): Promise<Server | Refusal> {
-  const listed = await listOf(on, operators, place.workspace);
-  const namesIn = ({ rows }: Listed) => (isRefusal(rows) ? [] : rows.map(({ name }) => name));
+async function findUnclaimed(on: Connected, { operators }: Registry, place: Place): Promise<Server | Refusal> {
+  const listed = await listResources(on, operators, place.workspace);
+  const namesIn = ({ rows }: ListedResource) => (isRefusal(rows) ? [] : rows.map(({ name }) => name));
   const found = listed.find((one) => namesIn(one).includes(place.name));
   if (found !== undefined) return found.server;
   const [name] = nearest(place.name, listed.flatMap(namesIn));
@@ -78,10 +85,10 @@ async function unclaimed(on: Connected, { operators }: Registry, place: Place): 
   );
 }
 
-export function notThere({ operator, state }: Found): Refusal {
+export function notThere({ operator, state }: FoundResource): Refusal {
   return refuse(
     "no-such-target",
-    `The operator ${operator.name} does not have ${idOf(state)}: its command has not arrived, or it was deleted.`,
+    `The operator ${operator.name} does not have ${resourceId(state)}: its command has not arrived, or it was deleted.`,
     `To free its name: \`/ops ${commandOn("delete", state)}\``,
   );
 }

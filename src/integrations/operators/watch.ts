@@ -9,7 +9,7 @@ import { oneLine } from "../../core/text/one-line.ts";
 import { hourMs } from "../../core/time/duration.ts";
 import { type Command, commandLifeMs, isUnderWay, type Run, type State } from "../../operator-kit/protocol.ts";
 import { commandOn } from "./params.ts";
-import { type changeRegistry, idOf } from "./registry.ts";
+import { type changeRegistry, resourceId } from "./registry.ts";
 
 export const watchTimeoutMs = 6 * hourMs;
 /** By then a command that has not arrived has expired. */
@@ -17,7 +17,7 @@ export const silentForMs = commandLifeMs + 60_000;
 const intervalMs = { firstMs: 100, maxMs: 10_000 };
 
 type Sent = Omit<Command, "expiresAt">;
-type Seen = GoalOutcome | { readonly kind: "going" | "silent"; readonly says: string };
+type PollResult = GoalOutcome | { readonly kind: "going" | "silent"; readonly message: string };
 
 interface WatchOptions {
   readonly state: () => Promise<State | Refusal>;
@@ -26,57 +26,57 @@ interface WatchOptions {
 }
 
 export function watchCommand(command: Sent, { state, release }: WatchOptions): NonNullable<Effect["follow"]> {
-  async function look(): Promise<Seen> {
+  async function look(): Promise<PollResult> {
     const now = await state();
-    if (isRefusal(now)) return { kind: "silent", says: now.message };
+    if (isRefusal(now)) return { kind: "silent", message: now.message };
     const seen = judge(command, now);
     const isGone = now.status === "deleted" && (seen.kind === "reached" || seen.kind === "failed");
     const freed = isGone ? await release() : null;
     if (freed === null || (!isRefusal(freed) && freed.kind === "written")) return seen;
-    return { kind: "silent", says: `${seen.says} Its name is still in the registry.` };
+    return { kind: "silent", message: `${seen.message} Its name is still in the registry.` };
   }
   return async (signal, progress, { clock }) => {
     let last = "The operator was not asked.";
     let heardAt = clock.now();
     const unconfirmed = (): GoalOutcome => ({
       kind: "aborted",
-      says: `${last} Its state: \`/ops ${commandOn("get", command)}\``,
+      message: `${last} Its state: \`/ops ${commandOn("get", command)}\``,
     });
     const outcome = await poll<GoalOutcome>({ clock, signal, intervalMs }, async () => {
-      const { kind, says } = await look();
-      if (kind !== "going" && kind !== "silent") return { kind, says };
+      const { kind, message } = await look();
+      if (kind !== "going" && kind !== "silent") return { kind, message };
       if (kind === "going") heardAt = clock.now();
-      if (says !== last) progress({ done: 0, total: 1, says });
-      last = says;
+      if (message !== last) progress({ done: 0, total: 1, message });
+      last = message;
       return clock.now() - heardAt > silentForMs ? unconfirmed() : null;
     });
     return outcome ?? unconfirmed();
   };
 }
 
-function judge(command: Sent, { commands, status, run, doubt, generation }: State): Seen {
-  const id = idOf(command);
+function judge(command: Sent, { commands, status, run, doubt, generation }: State): PollResult {
+  const id = resourceId(command);
   const { action, key } = command;
   const received = commands.find((one) => one.key === key);
   if (received === undefined)
-    return { kind: "silent", says: `The operator ${command.operator} has not received the command.` };
+    return { kind: "silent", message: `The operator ${command.operator} has not received the command.` };
   if (received.refused !== null)
-    return { kind: "failed", says: `The operator refused it: ${sentence(received.refused)}` };
-  if (action === "delete" && status === "deleted") return { kind: "reached", says: `${id} is deleted.` };
+    return { kind: "failed", message: `The operator refused it: ${sentence(received.refused)}` };
+  if (action === "delete" && status === "deleted") return { kind: "reached", message: `${id} is deleted.` };
   const isOwnRun = action === "apply" || action === "rerun" ? run?.key === key : generation === key;
   if (run === null || !isOwnRun || (status === "deleted" && isUnderWay(run.runtime)))
-    return { kind: "aborted", says: `${id} was changed by another command before this one's end was seen.` };
+    return { kind: "aborted", message: `${id} was changed by another command before this one's end was seen.` };
   if (doubt !== "")
-    return { kind: "silent", says: `${id} was last seen ${run.runtime}. Now unclear: ${sentence(doubt)}` };
+    return { kind: "silent", message: `${id} was last seen ${run.runtime}. Now unclear: ${sentence(doubt)}` };
   if (isUnderWay(run.runtime) || action === "delete")
-    return { kind: "going", says: `${id} is ${run.runtime}.${formatRunDetails(run)}` };
+    return { kind: "going", message: `${id} is ${run.runtime}.${formatRunDetails(run)}` };
   if (run.runtime === "unknown")
-    return { kind: "aborted", says: `The run of ${id} may have started.${formatRunDetails(run)}` };
+    return { kind: "aborted", message: `The run of ${id} may have started.${formatRunDetails(run)}` };
   const wanted = action === "stop" ? "stopped" : "succeeded";
   const ended = action === "stop" && run.runtime !== wanted ? "ended before it was stopped" : "ended";
   return {
     kind: run.runtime === wanted ? "reached" : "failed",
-    says: `The run of ${id} ${ended}: ${run.runtime}.${formatRunDetails(run)}`,
+    message: `The run of ${id} ${ended}: ${run.runtime}.${formatRunDetails(run)}`,
   };
 }
 

@@ -12,7 +12,7 @@ export interface OtlpLogsSettings {
   readonly ca: string | null;
 }
 
-export interface Exported {
+export interface ExportedRecord {
   readonly seq: number;
   /** Null if the record's content was pruned before it was sent. */
   readonly record: AuditRecord | null;
@@ -37,11 +37,11 @@ export interface RejectedLogs {
  */
 export async function exportLogs(
   { url, headers, ca }: OtlpLogsSettings,
-  records: readonly Exported[],
+  records: readonly ExportedRecord[],
 ): Promise<RejectedLogs | null> {
   const answer = await call(url, {
     method: "POST",
-    body: JSON.stringify(bodyOf(records)),
+    body: JSON.stringify(buildBody(records)),
     headers: { ...headers, "content-type": "application/json" },
     maxBytes: maxAnswerBytes,
     timeoutMs,
@@ -50,24 +50,24 @@ export async function exportLogs(
   });
   if (answer.kind !== "answer") throw new Error(`the collector is unreachable: ${answer.why}`);
   if (answer.status !== 200) throw new Error(`the collector answered ${answer.status}`);
-  return rejectedIn(answer.text);
+  return parseRejected(answer.text);
 }
 
-function rejectedIn(text: string): RejectedLogs | null {
-  const said = partialSuccessIn(text);
+function parseRejected(text: string): RejectedLogs | null {
+  const partialSuccess = parsePartialSuccess(text);
   // 64-bit numbers are text in protobuf's JSON, and some collectors send them as numbers.
-  const count = Number(at(said, "rejectedLogRecords") ?? 0);
-  return count > 0 ? { count, why: textAt(said, "errorMessage") } : null;
+  const count = Number(at(partialSuccess, "rejectedLogRecords") ?? 0);
+  return count > 0 ? { count, why: textAt(partialSuccess, "errorMessage") } : null;
 }
 
 /** A response without a JSON body counts as a full success. */
-function partialSuccessIn(text: string): Json | undefined {
+function parsePartialSuccess(text: string): Json | undefined {
   return at(tryJson(text), "partialSuccess");
 }
 
 const text = (key: string, stringValue: string) => ({ key, value: { stringValue } });
 
-function logRecord({ seq, record, line }: Exported): object {
+function logRecord({ seq, record, line }: ExportedRecord): object {
   const [severityNumber, severityText] = severities[record?.outcome ?? "ok"];
   const request = record?.request ?? null;
   return {
@@ -84,7 +84,7 @@ function logRecord({ seq, record, line }: Exported): object {
   };
 }
 
-function bodyOf(records: readonly Exported[]): object {
+function buildBody(records: readonly ExportedRecord[]): object {
   const logRecords = records.map(logRecord);
   return {
     resourceLogs: [

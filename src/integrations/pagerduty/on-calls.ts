@@ -26,12 +26,12 @@ interface Time {
   readonly until: number;
 }
 
-interface Asked extends PagerDutySettings {
+interface ShiftQuery extends PagerDutySettings {
   readonly api: JsonApi;
 }
 
 export function onCalls(api: JsonApi, of: PagerDutySettings): ShiftSource {
-  const settings: Asked = { ...of, api };
+  const settings: ShiftQuery = { ...of, api };
   return {
     async between(from, until) {
       const escalated = await fromPolicies(settings, { from, until });
@@ -43,22 +43,22 @@ export function onCalls(api: JsonApi, of: PagerDutySettings): ShiftSource {
 }
 
 /** A schedule in several escalation policies returns each shift several times. They count as one. */
-async function fromPolicies(settings: Asked, time: Time): Promise<readonly Shift[] | Refusal> {
+async function fromPolicies(settings: ShiftQuery, time: Time): Promise<readonly Shift[] | Refusal> {
   const shifts: Shift[] = [];
   for (let page = 0; page < maxPages; page += 1) {
     const paged = { "schedule_ids[]": settings.schedule, limit: String(pageSize), offset: String(page * pageSize) };
     const body = await ask(settings, "/oncalls", { ...during(time), ...paged });
     if (isRefusal(body)) return body;
-    const more = shiftsOf(at(body, "oncalls"), settings, time);
+    const more = toShifts(at(body, "oncalls"), settings, time);
     if (isRefusal(more)) return more;
     shifts.push(...more);
     if (at(body, "more") !== true) return shifts;
   }
-  return unknown(settings, "it has too many shifts");
+  return refuseUnknownSchedule(settings, "it has too many shifts");
 }
 
 /** Reads the final schedule, with all layers and overrides applied. */
-async function fromSchedule(settings: Asked, time: Time): Promise<readonly Shift[] | Refusal> {
+async function fromSchedule(settings: ShiftQuery, time: Time): Promise<readonly Shift[] | Refusal> {
   // With `overflow` a shift has its own beginning and end, not those that were asked for.
   const path = `/schedules/${encodeURIComponent(settings.schedule)}`;
   const query = { ...during(time), overflow: "true" };
@@ -68,10 +68,10 @@ async function fromSchedule(settings: Asked, time: Time): Promise<readonly Shift
     answer.kind === "answer" ? textAt(answer.body, "schedule", "type") === "schedule_v3" : answer.status === 400;
   const body = isShiftBased
     ? await ask(settings, `/v3${path}`, { ...query, "include[]": "final_schedule" })
-    : bodyOf(answer, settings);
+    : responseBody(answer, settings);
   if (isRefusal(body)) return body;
   const final = at(body, "schedule", "final_schedule");
-  return shiftsOf(isShiftBased ? assignedEntries(final) : at(final, "rendered_schedule_entries"), settings, time);
+  return toShifts(isShiftBased ? assignedEntries(final) : at(final, "rendered_schedule_entries"), settings, time);
 }
 
 /** A shift-based schedule lists its gaps too, and names people only by their id. */
@@ -79,18 +79,20 @@ function assignedEntries(final: Json | undefined): Json {
   const assignments = at(final, "computed_shift_assignments");
   if (!Array.isArray(assignments)) return null;
   return assignments
-    .filter((one: Json) => textAt(one, "member", "type") !== "empty_member")
-    .map((one: Json) => ({
-      user: { id: textAt(one, "member", "user_id") },
-      start: textAt(one, "start_time"),
-      end: textAt(one, "end_time"),
+    .filter((value: Json) => textAt(value, "member", "type") !== "empty_member")
+    .map((value: Json) => ({
+      user: { id: textAt(value, "member", "user_id") },
+      start: textAt(value, "start_time"),
+      end: textAt(value, "end_time"),
     }));
 }
 
-function shiftsOf(entries: Json | undefined, settings: Asked, time: Time): readonly Shift[] | Refusal {
-  const shifts = Array.isArray(entries) ? entries.map((entry: Json) => shiftOf(entry, settings, time)) : [null];
+function toShifts(entries: Json | undefined, settings: ShiftQuery, time: Time): readonly Shift[] | Refusal {
+  const shifts = Array.isArray(entries) ? entries.map((entry: Json) => toShift(entry, settings, time)) : [null];
   const understood = shifts.filter((shift) => shift !== null);
-  return understood.length === shifts.length ? understood : unknown(settings, "its answer is not understood");
+  return understood.length === shifts.length
+    ? understood
+    : refuseUnknownSchedule(settings, "its answer is not understood");
 }
 
 const during = ({ from, until }: Time) => ({
@@ -101,20 +103,21 @@ const during = ({ from, until }: Time) => ({
 
 type Query = Readonly<Record<string, string>>;
 
-const send = ({ api }: Asked, path: string, query: Query): Promise<JsonAnswer> =>
+const send = ({ api }: ShiftQuery, path: string, query: Query): Promise<JsonAnswer> =>
   api.send({ method: "GET", path, query, signal: AbortSignal.timeout(timeoutMs) });
 
-const ask = async (settings: Asked, path: string, query: Query): Promise<Json | Refusal> =>
-  bodyOf(await send(settings, path, query), settings);
+const ask = async (settings: ShiftQuery, path: string, query: Query): Promise<Json | Refusal> =>
+  responseBody(await send(settings, path, query), settings);
 
-function bodyOf(answer: JsonAnswer, settings: Asked): Json | Refusal {
-  if (answer.kind !== "answer") return unknown(settings, answer.kind === "refused" ? answer.why : answer.says);
-  if (answer.status === 404) return unknown(settings, `it has no schedule ${settings.schedule}`);
-  return answer.body ?? unknown(settings, "its answer is not understood");
+function responseBody(answer: JsonAnswer, settings: ShiftQuery): Json | Refusal {
+  if (answer.kind !== "answer")
+    return refuseUnknownSchedule(settings, answer.kind === "refused" ? answer.why : answer.says);
+  if (answer.status === 404) return refuseUnknownSchedule(settings, `it has no schedule ${settings.schedule}`);
+  return answer.body ?? refuseUnknownSchedule(settings, "its answer is not understood");
 }
 
 /** Returns null if the entry is not an on-call entry. An entry without a start or an end is permanent. */
-function shiftOf(entry: Json, { people }: PagerDutySettings, asked: Time): Shift | null {
+function toShift(entry: Json, { people }: PagerDutySettings, asked: Time): Shift | null {
   const id = textAt(entry, "user", "id");
   if (id === "") return null;
   const moment = (key: "start" | "end", permanent: number): number =>
@@ -125,7 +128,7 @@ function shiftOf(entry: Json, { people }: PagerDutySettings, asked: Time): Shift
   return { userId: people.get(id) ?? null, label: textAt(entry, "user", "summary") || id, from, until };
 }
 
-function unknown({ name }: PagerDutySettings, why: string): Refusal {
+function refuseUnknownSchedule({ name }: PagerDutySettings, why: string): Refusal {
   return refuse(
     "schedule-unknown",
     `Who is on call for ${name} is not known: PagerDuty cannot be asked, ${why}.`,

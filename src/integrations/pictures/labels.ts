@@ -12,7 +12,7 @@ export const truncateMiddle = (text: string, maxLength: number): string =>
 
 export interface PlacedLabel {
   readonly atMs: number;
-  readonly says: string;
+  readonly text: string;
   /** 0 is next to the plot; null if there is no room for the label. */
   readonly row: number | null;
   /** Which end of the label touches the line. */
@@ -29,13 +29,13 @@ export function placeLabels({ moments, fromMs, untilMs }: Picture): readonly Pla
   return moments
     .toSorted((a, b) => b.atMs - a.atMs)
     .map(({ atMs, says: whole }) => {
-      const says = truncateEnd(whole, 30);
-      const [at, width] = [(atMs - fromMs) / (untilMs - fromMs), (says.length + 1) * letter];
+      const text = truncateEnd(whole, 30);
+      const [at, width] = [(atMs - fromMs) / (untilMs - fromMs), (text.length + 1) * letter];
       const align = at < width ? "left" : "right";
       const [left, right] = align === "left" ? [at, at + width] : [at - width, at];
       const near = taken.filter((other) => other.left < right && left < other.right);
       const row = rows.find((one) => near.every((other) => other.row !== one)) ?? null;
       taken.push({ row, left, right });
-      return { atMs, says, row, align };
+      return { atMs, text, row, align };
     });
 }

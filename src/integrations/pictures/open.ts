@@ -5,7 +5,7 @@ import { Worker } from "node:worker_threads";
 import { threadEnv } from "../../core/async/thread-env.ts";
 import type { Picture } from "../../core/messages/picture.ts";
 import type { Clock } from "../../core/ports/clock.ts";
-import type { Drawn, DrawRequest } from "./worker.ts";
+import type { DrawRequest, DrawResult } from "./worker.ts";
 
 export interface Pictures {
   /** PNG. Rejects when it can't be drawn in time. */
@@ -17,7 +17,7 @@ export interface Pictures {
 const idleMs = 60_000;
 const deadlineMs = 30_000;
 
-interface Waiting {
+interface PendingDraw {
   readonly resolve: (png: Uint8Array) => void;
   readonly reject: (error: Error) => void;
 }
@@ -26,7 +26,7 @@ export function openPictures(clock: Clock): Pictures {
   let worker: Worker | null = null;
   let next = 0;
   const closing = new AbortController();
-  const waiting = new Map<number, Waiting>();
+  const waiting = new Map<number, PendingDraw>();
   const end = async (why: string): Promise<void> => {
     const ended = worker;
     worker = null;
@@ -44,7 +44,7 @@ export function openPictures(clock: Clock): Pictures {
       if (worker === begun) void end(error instanceof Error ? error.message : "the thread that draws ended");
     };
     begun.on("error", lost).on("exit", () => lost());
-    begun.on("message", (drawn: Drawn) => {
+    begun.on("message", (drawn: DrawResult) => {
       const asked = waiting.get(drawn.id);
       waiting.delete(drawn.id);
       if ("png" in drawn) asked?.resolve(drawn.png);

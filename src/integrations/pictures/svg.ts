@@ -5,7 +5,7 @@ import { init } from "echarts/dist/echarts.esm.min.mjs";
 import type { Line, Picture } from "../../core/messages/picture.ts";
 import { valueText } from "../../core/text/value-text.ts";
 import { placeLabels, truncateEnd, truncateMiddle } from "./labels.ts";
-import { daysText, monthText, monthTicks, ticksOf, tickText } from "./times.ts";
+import { chooseTicks, daysText, monthText, monthTicks, tickText } from "./times.ts";
 
 /** A size whose text is readable at a phone's width. */
 const size = { width: 720, height: 405 } as const;
@@ -19,25 +19,25 @@ const rowHeight = 18;
 const ink = { text: "#1d1c1d", soft: "#616061", grid: "#e8e8e8", bound: "#b3261e" } as const;
 const font = { fontFamily, color: ink.soft, fontSize: 14 } as const;
 
-export function svgOf(picture: Picture): string {
+export function renderSvg(picture: Picture): string {
   const chart = init(null, null, { renderer: "svg", ssr: true, ...size });
-  chart.setOption(optionOf(picture));
+  chart.setOption(chartOption(picture));
   const svg = chart.renderToSVGString();
   chart.dispose();
   return svg;
 }
 
-function optionOf(picture: Picture) {
+function chartOption(picture: Picture) {
   const { title, fromMs, untilMs, zone, unit, series, bounds, months } = picture;
   const shown = series.slice(0, maxLines);
   const more = series.length - shown.length;
-  const highest = Math.max(...shown.flatMap(valuesOf));
+  const highest = Math.max(...shown.flatMap(lineValues));
   const bound = Math.max(...bounds.map(({ value }) => value));
-  const legend = legendOf(shown);
+  const legend = buildLegend(shown);
   const rowsAbove = Math.max(0, ...placeLabels(picture).map(({ row }) => row ?? 0));
   const [top, bottom] = [76 + rowsAbove * rowHeight, 18 + Math.ceil(legend.length / 2) * rowHeight];
-  const customValues = months === undefined ? ticksOf(picture) : monthTicks(months);
-  const last = shown.length === 1 && hasLateMoment(picture) ? shown.flatMap(valuesOf).at(-1) : undefined;
+  const customValues = months === undefined ? chooseTicks(picture) : monthTicks(months);
+  const last = shown.length === 1 && hasLateMoment(picture) ? shown.flatMap(lineValues).at(-1) : undefined;
   const lastText = last === undefined ? null : valueText(last, unit);
   const place = `${months === undefined ? daysText(picture) : "By month"}, ${zone}${more > 0 ? `, ${more} more lines are lower` : ""}`;
   return {
@@ -89,16 +89,16 @@ function optionOf(picture: Picture) {
       symbol: months === undefined ? "none" : "circle",
       showAllSymbol: true,
       connectNulls: false,
-      data: lastText === null ? dataOf(line) : withLastValue(line, lastText),
+      data: lastText === null ? seriesData(line) : withLastValue(line, lastText),
       lineStyle: { width: 2.5 },
       ...(months === undefined ? {} : { symbolSize: 10 }),
-      ...(index === 0 ? { markLine: marks(picture) } : {}),
+      ...(index === 0 ? { markLine: buildMarks(picture) } : {}),
     })),
   };
 }
 
 /** In two columns, each name at a place of its own: echarts would wrap them over the axis. */
-function legendOf(lines: readonly Line[]) {
+function buildLegend(lines: readonly Line[]) {
   if (lines.length < 2) return [];
   const lastRow = Math.ceil(lines.length / 2) - 1;
   return lines.map(({ name }, index) => ({
@@ -113,7 +113,7 @@ function legendOf(lines: readonly Line[]) {
 }
 
 /** A value without neighbours makes no line, so it is a dot. */
-function dataOf({ points }: Line) {
+function seriesData({ points }: Line) {
   const isGap = (index: number): boolean => (points[index]?.[1] ?? null) === null;
   return points.map((value, index) => (isGap(index - 1) && isGap(index + 1) ? { value, symbol: "circle" } : value));
 }
@@ -127,11 +127,11 @@ function withLastValue(line: Line, text: string) {
   const at = line.points.findLastIndex(([, value]) => value !== null);
   const label = { ...font, show: true, position: "right", color: colours[0], fontSize: 18, formatter: () => text };
   const last = { value: line.points[at], symbol: "circle", symbolSize: 12, label };
-  return dataOf(line).map((point, index) => (index === at ? last : point));
+  return seriesData(line).map((point, index) => (index === at ? last : point));
 }
 
 /** Labels are functions: in a text, echarts would fill in `{c}` and the like. */
-function marks(picture: Picture) {
+function buildMarks(picture: Picture) {
   const { bounds, unit } = picture;
   const label = { fontFamily, fontSize: 13, distance: 4 };
   return {
@@ -142,13 +142,13 @@ function marks(picture: Picture) {
     precision: -1,
     symbol: "none",
     data: [
-      ...placeLabels(picture).map(({ atMs, says, row, align }) => ({
+      ...placeLabels(picture).map(({ atMs, text, row, align }) => ({
         xAxis: atMs,
         lineStyle: { color: ink.soft, type: "dashed", width: 1.5 },
         label: {
           ...label,
           color: ink.text,
-          formatter: () => says,
+          formatter: () => text,
           position: "end",
           rotate: 0,
           show: row !== null,
@@ -170,5 +170,5 @@ function marks(picture: Picture) {
   };
 }
 
-const valuesOf = ({ points }: Line): readonly number[] =>
+const lineValues = ({ points }: Line): readonly number[] =>
   points.flatMap(([, value]) => (value === null ? [] : [value]));

@@ -1,7 +1,7 @@
 // Computes and labels a plot's time ticks in the reader's time zone: echarts knows only the machine's and UTC.
 import type { Picture } from "../../core/messages/picture.ts";
 import { minuteMs } from "../../core/time/duration.ts";
-import { momentIn, zonedAt } from "../../core/time/zone.ts";
+import { timestampOnDay, toZonedTime } from "../../core/time/zone.ts";
 
 type Span = Pick<Picture, "fromMs" | "untilMs" | "zone">;
 
@@ -10,13 +10,13 @@ const stepsInMinutes = [1, 2, 5, 10, 15, 30, 60, 120, 180, 360, 720];
 const maxTicks = 7;
 
 /** Round times, or midnights where it spans more than a few days. */
-export function ticksOf({ fromMs, untilMs, zone }: Span): readonly number[] {
+export function chooseTicks({ fromMs, untilMs, zone }: Span): readonly number[] {
   const min = (untilMs - fromMs) / minuteMs / maxTicks;
   const step = stepsInMinutes.find((one) => one >= min) ?? Math.ceil(min / dayMinutes) * dayMinutes;
-  const { year, month, day, minute } = zonedAt(fromMs, zone);
+  const { year, month, day, minute } = toZonedTime(fromMs, zone);
   const first = Math.ceil(minute / step);
   const ticks = Array.from({ length: maxTicks + 1 }, (_, index) =>
-    momentIn(zone, Date.UTC(year, month - 1, day), (first + index) * step),
+    timestampOnDay(zone, Date.UTC(year, month - 1, day), (first + index) * step),
   );
   return [...new Set(ticks)].filter((ms) => ms >= fromMs && ms <= untilMs);
 }
@@ -25,7 +25,7 @@ export function ticksOf({ fromMs, untilMs, zone }: Span): readonly number[] {
 export function tickText(ms: number, zone: string): string {
   const clock = { hourCycle: "h23", hour: "2-digit", minute: "2-digit" } as const;
   const date = { day: "numeric", month: "short" } as const;
-  const parts = zonedAt(ms, zone).minute === 0 ? date : clock;
+  const parts = toZonedTime(ms, zone).minute === 0 ? date : clock;
   return new Intl.DateTimeFormat("en-GB", { timeZone: zone, ...parts }).format(ms);
 }
 

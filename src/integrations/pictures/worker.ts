@@ -4,7 +4,7 @@ import { parentPort } from "node:worker_threads";
 import { initWasm, Resvg } from "@resvg/resvg-wasm";
 import type { Picture } from "../../core/messages/picture.ts";
 import { assets, builtName, installedAt } from "./assets.ts";
-import { fontFamily, svgOf } from "./svg.ts";
+import { fontFamily, renderSvg } from "./svg.ts";
 
 function read(asset: string): Uint8Array<ArrayBuffer> {
   const isBuilt = import.meta.url.endsWith(".js");
@@ -19,15 +19,15 @@ export interface DrawRequest {
   readonly id: number;
   readonly picture: Picture;
 }
-export type Drawn = { readonly id: number } & ({ readonly png: Uint8Array } | { readonly why: string });
+export type DrawResult = { readonly id: number } & ({ readonly png: Uint8Array } | { readonly why: string });
 
 parentPort?.on("message", ({ id, picture }: DrawRequest) => {
-  parentPort?.postMessage(drawn(id, picture));
+  parentPort?.postMessage(drawPng(id, picture));
 });
 
-function drawn(id: number, picture: Picture): Drawn {
+function drawPng(id: number, picture: Picture): DrawResult {
   try {
-    const resvg = new Resvg(svgOf(picture), {
+    const resvg = new Resvg(renderSvg(picture), {
       fitTo: { mode: "zoom", value: 1.5 },
       font: { fontBuffers, defaultFontFamily: fontFamily, sansSerifFamily: fontFamily },
     });

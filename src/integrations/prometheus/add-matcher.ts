@@ -35,7 +35,8 @@ export function addMatcher(given: string, matcher: string): string {
     const isOperand: boolean =
       groups.name !== undefined && !isAfterOperand && !operators.test(token) && !notBare.test(query.slice(end));
     const isMetric = isOperand && !/^(inf|nan)$/i.test(token);
-    const written = groups.braces !== undefined ? inBraces(token, matcher) : isMetric ? `${token}{${matcher}}` : token;
+    const written =
+      groups.braces !== undefined ? addInsideBraces(token, matcher) : isMetric ? `${token}{${matcher}}` : token;
     result += query.slice(copied, index) + written;
     copied = end;
     isAfterOperand =
@@ -45,7 +46,7 @@ export function addMatcher(given: string, matcher: string): string {
 }
 
 /** MetricsQL has alternatives in braces, and each needs the matcher. */
-function inBraces(braces: string, matcher: string): string {
+function addInsideBraces(braces: string, matcher: string): string {
   const inner = braces.slice(1, -1).trim();
   if (inner === "") return `{${matcher}}`;
   const each = inner.replaceAll(new RegExp(`(${string})(\\s*or\\s)?`, "gis"), (all, _text, or?: string) =>

@@ -29,7 +29,7 @@ export async function callPrometheus(
   if (answer.kind === "refused" && (answer.status === 400 || answer.status === 422) && typeof query.query === "string")
     return wrongQuery(api, query.query, answer.says);
   if (answer.kind === "refused") return answer.why.startsWith(tooLarge) ? tooMuch(api) : answer.refusal;
-  if (answer.kind === "answer" && answer.status === 404) return api.says(`it has no /api/v1/${path}`);
+  if (answer.kind === "answer" && answer.status === 404) return api.message(`it has no /api/v1/${path}`);
   const data = answer.kind === "unknown" ? undefined : at(answer.body, "data");
   if (answer.kind === "unknown" || data === undefined || textAt(answer.body, "status") !== "success")
     return api.unreachable("its answer is not understood");
@@ -40,8 +40,8 @@ export async function callPrometheus(
 }
 
 /** Quotes the server's error, and the part of the query that it names as line:column. */
-function wrongQuery(api: JsonApi, query: string, says = ""): Refusal {
-  const why = says.replace(/^invalid parameter "query": /, "");
+function wrongQuery(api: JsonApi, query: string, message = ""): Refusal {
+  const why = message.replace(/^invalid parameter "query": /, "");
   const place = /^1:(\d+): /.exec(why)?.[1];
   const from = Math.max(0, Number(place ?? 1) - 1);
   const there = query.length > from ? `, here: ${query.slice(from, from + maxQuotedLength)}` : ", which is its end.";

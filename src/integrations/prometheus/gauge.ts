@@ -5,8 +5,8 @@ import { isRefusal, refuse } from "../../core/refusal.ts";
 import { hourMs } from "../../core/time/duration.ts";
 import { portForQuery } from "./in-view.ts";
 import { readNeighbours } from "./neighbours.ts";
-import { placeOf, placeText } from "./place.ts";
-import { pictureOf } from "./plot.ts";
+import { placeText, toPlace } from "./place.ts";
+import { buildPicture } from "./plot.ts";
 import type { Prometheus, PromqlResult } from "./port.ts";
 import { requestQueries, requestSelectors } from "./requests.ts";
 import { readTraffic } from "./traffic.ts";
@@ -29,7 +29,7 @@ export function gauge(port: Prometheus): Gauge {
       return answered.series.map(({ samples }) => samples[0]?.[1] ?? Number.NaN);
     },
     async served(object, range) {
-      const place = placeOf({ kind: "object", object });
+      const place = toPlace({ kind: "object", object });
       const seconds = Math.floor((range.untilMs - range.fromMs) / 1_000);
       if (place === null || seconds < 1) return null;
       const mixed = checkOneCluster(port.title, port.view);
@@ -55,7 +55,7 @@ export function gauge(port: Prometheus): Gauge {
     traffic: (object, query) => readTraffic(port, object, query),
     neighbours: (object, times) => readNeighbours(port, object, times),
     async errorPlot(object, { zone, ...times }) {
-      const place = placeOf({ kind: "object", object });
+      const place = toPlace({ kind: "object", object });
       if (place === null || checkOneCluster(port.title, port.view) !== null) return null;
       const known = await port.names(requestSelectors(place), times);
       const query = isRefusal(known) ? undefined : requestQueries(place, known, `${recentSeconds}s`).errors;
@@ -63,7 +63,7 @@ export function gauge(port: Prometheus): Gauge {
       const found = query === undefined ? null : await port.over(query, range);
       if (found === null || isRefusal(found) || found.series.length === 0) return null;
       const title = `${placeText(place)}: failed requests`;
-      return pictureOf({ ...range, zone, title, unit: "share", series: found.series, limits: [] });
+      return buildPicture({ ...range, zone, title, unit: "share", series: found.series, limits: [] });
     },
   };
 }

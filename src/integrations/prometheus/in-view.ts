@@ -4,13 +4,13 @@ import { isRefusal } from "../../core/refusal.ts";
 import { addMatcher, matchersOn } from "./add-matcher.ts";
 import type { Prometheus } from "./port.ts";
 import type { Rule } from "./state.ts";
-import { quoted } from "./text.ts";
+import { quote } from "./text.ts";
 
 export function inView(port: Prometheus, view: ClusterView): Prometheus {
   const { matcher, scope } = view;
   if (matcher === null) return { ...port, view };
   const { label, values } = matcher;
-  const narrowed = (query: string): string => addMatcher(query, `${label}=~${quoted(valuesPattern(values))}`);
+  const narrowed = (query: string): string => addMatcher(query, `${label}=~${quote(valuesPattern(values))}`);
   // Where only one cluster is possible, a target without the label belongs to it.
   const ofTargets = scope.clusters.length === 1 ? [...values, ""] : values;
   return {

@@ -4,17 +4,17 @@ import { formatClusters, hasOtherCluster } from "../../core/config/cluster-scope
 import { onlyTheLast, withGapsFirst } from "../../core/messages/partial-period.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { dayMs, hourMs } from "../../core/time/duration.ts";
-import { asTyped, clusterIn, flagOf, scope, withExample } from "../../core/verbs/params.ts";
+import { asTyped, parsedFlag, scope, targetCluster, withExample } from "../../core/verbs/params.ts";
 import { readDuration } from "../../core/verbs/read-args.ts";
 import { withClusterNote } from "../system/cluster-note.ts";
 import { portForQuery } from "./in-view.ts";
 import { isNamed, namedQuery, needsPlace } from "./named.ts";
-import { type Place, placeOf } from "./place.ts";
+import { type Place, toPlace } from "./place.ts";
 import type { Prometheus, Range } from "./port.ts";
 import { type MetricsResult, seriesMessage } from "./render.ts";
 import { system } from "./system.ts";
-import { thresholdOf } from "./threshold.ts";
-import { checkPointCount, overOrStep, type Typed } from "./too-many.ts";
+import { findThreshold } from "./threshold.ts";
+import { checkPointCount, overOrStep, type TypedQuery } from "./too-many-points.ts";
 
 const since = { usage: "DURATION", summary: "over this time until now; 1h by default where the query has a name" };
 const step = { usage: "DURATION", summary: "one value in each such time" };
@@ -63,13 +63,13 @@ export const metrics = system.read({
       isTypedOnly: true,
       afterName: "query",
     }),
-    since: flagOf(since, withExample("metrics errors checkout --since 1h", readSince)),
-    step: flagOf(step, withExample("metrics errors checkout --since 1h --step 1m", readStep)),
+    since: parsedFlag(since, withExample("metrics errors checkout --since 1h", readSince)),
+    step: parsedFlag(step, withExample("metrics errors checkout --since 1h --step 1m", readStep)),
   },
   observe: async (prometheus, typed, { requestedAt, person }) => {
     const { query, target, since: given, step: every } = typed;
     const isOfNone = target === undefined || target.kind === "everything";
-    const place = isOfNone ? null : placeOf(target);
+    const place = isOfNone ? null : toPlace(target);
     if (!isOfNone && place === null) return needsPlace(query);
     const time = given ?? (place === null && every === undefined ? null : usualMs);
     const stepMs = every ?? Math.max(minStepMs, Math.ceil((time ?? 0) / maxSamples / 1_000) * 1_000);
@@ -87,7 +87,7 @@ export const metrics = system.read({
   },
   answer: (seen, { query, target, since: askedMs }, on, { isForProgram = false }) => {
     const { view, named } = seen;
-    const cluster = target === undefined ? null : clusterIn(target);
+    const cluster = target === undefined ? null : targetCluster(target);
     const isPlain =
       view.matcher === null && (cluster === null ? view.clusters.length < 2 : !hasOtherCluster(view, cluster));
     const clusters = isPlain ? "" : ` (${formatClusters(view)})`;
@@ -98,14 +98,14 @@ export const metrics = system.read({
         view,
       },
     );
-    const said = withGapsFirst(noted, askedMs === undefined ? [] : gapsOf(seen, on.title));
+    const answer = withGapsFirst(noted, askedMs === undefined ? [] : coverageGaps(seen, on.title));
     // A lone word that is no metric may be a workload. Metrics have underscores.
-    return seen.series.length === 0 && named === null && !/[\s_({]/.test(query) ? { ...said, isEmpty: true } : said;
+    return seen.series.length === 0 && named === null && !/[\s_({]/.test(query) ? { ...answer, isEmpty: true } : answer;
   },
 });
 
 /** A series may begin a few samples late, and a rate needs some minutes of them. */
-function gapsOf({ series, range }: MetricsResult, title: string): readonly string[] {
+function coverageGaps({ series, range }: MetricsResult, title: string): readonly string[] {
   const starts = series.flatMap(({ samples: [first] }) => (first === undefined ? [] : [first[0]]));
   if (range === null || starts.length === 0) return [];
   const [first, askedMs] = [starts.reduce((a, b) => Math.min(a, b)), range.untilMs - range.fromMs];
@@ -115,7 +115,7 @@ function gapsOf({ series, range }: MetricsResult, title: string): readonly strin
 
 async function aboutPlace(
   prometheus: Prometheus,
-  typed: Typed,
+  typed: TypedQuery,
   { place, range, shown }: { readonly place: Place; readonly range: Range; readonly shown: MetricsResult["range"] },
 ): Promise<MetricsResult | Refusal> {
   const named = await namedQuery(prometheus, typed.query, { place, range });
@@ -134,7 +134,7 @@ async function aboutPlace(
     place,
     view: prometheus.view,
     limits: limits === null || isRefusal(limits) ? [] : limits.series,
-    thresholds: isRefusal(rules) ? [] : thresholdOf(rules, named.query, place),
+    thresholds: isRefusal(rules) ? [] : findThreshold(rules, named.query, place),
   };
 }
 

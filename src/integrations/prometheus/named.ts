@@ -14,7 +14,7 @@ import { unitOfQuery } from "./unit.ts";
 export interface NamedQuery {
   readonly query: string;
   /** "failed requests" */
-  readonly says: string;
+  readonly description: string;
   readonly unit: Unit;
   /** The query for the limits of these values, by the same labels. */
   readonly limit: string | null;
@@ -22,12 +22,12 @@ export interface NamedQuery {
   readonly needs: string;
 }
 
-type QueryDescription = Pick<NamedQuery, "says" | "unit">;
+type QueryDescription = Pick<NamedQuery, "description" | "unit">;
 
 const ofRequests: Readonly<Record<keyof RequestQueries, QueryDescription>> = {
-  errors: { says: "failed requests", unit: "share" },
-  rate: { says: "requests per second", unit: "" },
-  latency: { says: "response time, 95th percentile", unit: "seconds" },
+  errors: { description: "failed requests", unit: "share" },
+  rate: { description: "requests per second", unit: "" },
+  latency: { description: "response time, 95th percentile", unit: "seconds" },
 };
 
 const running = ['container!=""', 'image!=""'];
@@ -36,34 +36,34 @@ const kubelet = "It comes from the kubelet's metrics (cAdvisor).";
 /** For several pods the highest value counts, because that pod reaches its limit first. */
 const ofContainers: Readonly<Record<string, (place: Place) => Omit<NamedQuery, "limit"> & Partial<NamedQuery>>> = {
   cpu: (place) => ({
-    says: "CPU cores, the busiest pod",
+    description: "CPU cores, the busiest pod",
     unit: "",
     needs: kubelet,
-    limit: limitOf(place, "cpu"),
+    limit: limitQuery(place, "cpu"),
     query: `max by (container) (rate(container_cpu_usage_seconds_total${selector(place, ...running)}[5m]))`,
   }),
   memory: (place) => ({
-    says: "memory, the fullest pod",
+    description: "memory, the fullest pod",
     unit: "bytes",
     needs: kubelet,
-    limit: limitOf(place, "memory"),
+    limit: limitQuery(place, "memory"),
     query: `max by (container) (container_memory_working_set_bytes${selector(place, ...running)})`,
   }),
   throttled: (place) => ({
-    says: "time throttled at the CPU limit",
+    description: "time throttled at the CPU limit",
     unit: "share",
     needs: `${kubelet} Only CPU limits throttle.`,
     query: throttledQuery(place),
   }),
   restarts: (place) => ({
-    says: "restarts in 30 minutes",
+    description: "restarts in 30 minutes",
     unit: "",
     needs: "It comes from kube-state-metrics.",
     query: `sum(increase(kube_pod_container_status_restarts_total${selector(place)}[30m]))`,
   }),
 };
 
-const limitOf = (place: Place, resource: string): string =>
+const limitQuery = (place: Place, resource: string): string =>
   `max by (container) (kube_pod_container_resource_limits${selector(place, `resource="${resource}"`)})`;
 
 const isOfRequests = (name: string): name is keyof typeof ofRequests => Object.hasOwn(ofRequests, name);
@@ -95,7 +95,7 @@ function ownQuery(query: string, name: string, place: Place): NamedQuery | Refus
   if (place.workload === null && needsWorkload(query))
     return refuse("missing-argument", `“${name}” is about one workload, not a namespace.`, "Name the workload.");
   const needs = "The query is the configuration's own.";
-  return { query: fillTemplate(query, place), says: name, unit: unitOfQuery(query), limit: null, needs };
+  return { query: fillTemplate(query, place), description: name, unit: unitOfQuery(query), limit: null, needs };
 }
 
 function noRequests({ title }: Prometheus, name: string, place: Place): Refusal {

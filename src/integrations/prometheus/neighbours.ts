@@ -3,36 +3,36 @@ import { checkOneCluster } from "../../core/config/cluster-scope.ts";
 import type { ObjectRef } from "../../core/kube/kube.ts";
 import type { BeforeAndAfter, Requests, TimeRange } from "../../core/ports/gauge.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
-import { type Place, placeOf, selector } from "./place.ts";
+import { type Place, selector, toPlace } from "./place.ts";
 import type { Prometheus } from "./port.ts";
 import { countedFamilies, type Family, requestSelectors, withWorkload } from "./requests.ts";
+import { requireComplete } from "./require-complete.ts";
 import type { Series } from "./series.ts";
-import { quoted } from "./text.ts";
-import { noRequests, pointsOf, statusLabels } from "./traffic-points.ts";
-import { whole } from "./whole.ts";
+import { quote } from "./text.ts";
+import { noRequests, statusLabels, toTrafficPoints } from "./traffic-points.ts";
 
 export async function readNeighbours(
   port: Prometheus,
   object: ObjectRef,
   { before, after }: BeforeAndAfter<TimeRange>,
 ): Promise<readonly BeforeAndAfter<Requests>[] | Refusal> {
-  const own = placeOf({ kind: "object", object });
+  const own = toPlace({ kind: "object", object });
   if (own === null) return [];
   const place: Place = { namespace: own.namespace, workload: null, pods: null };
   const known = checkOneCluster(port.title, port.view) ?? (await port.names(requestSelectors(place), after));
   if (isRefusal(known)) return known;
   const read = async (family: Family): Promise<readonly BeforeAndAfter<Requests>[] | Refusal> => {
     const { counter, where = selector, by } = family;
-    const others = where(place, by === undefined ? `pod!~${quoted(own.pods ?? "")}` : `${by}!=${quoted(object.name)}`);
+    const others = where(place, by === undefined ? `pod!~${quote(own.pods ?? "")}` : `${by}!=${quote(object.name)}`);
     const lengthOf = ({ fromMs, untilMs }: TimeRange): number => Math.ceil((untilMs - fromMs) / 1_000);
     const rate = (range: TimeRange): string => withWorkload(`rate(${counter}${others}[${lengthOf(range)}s])`, by);
     const sum = `sum by (${by ?? "workload"}, ${statusLabels(family)})`;
     const asked = [before, after].map((range) => port.at(`${sum} (${rate(range)})`, range.untilMs));
-    const found = await whole(port, asked);
+    const found = await requireComplete(port, asked);
     if (isRefusal(found)) return found;
     const [earlier, later] = found.map((all) => Map.groupBy(all, ({ labels }) => labels[by ?? "workload"]));
     const counted = (series: readonly Series[] | undefined, range: TimeRange): Requests =>
-      pointsOf(series ?? [], family, 1_000 * lengthOf(range))[0] ?? noRequests;
+      toTrafficPoints(series ?? [], family, 1_000 * lengthOf(range))[0] ?? noRequests;
     return [...(later ?? [])].map(([name, series]) => ({
       before: counted(earlier?.get(name), before),
       after: counted(series, after),

@@ -3,7 +3,7 @@
 import * as s from "../../core/config/settings.ts";
 import { isJsonObject } from "../../core/json/json.ts";
 import type { Place } from "./place.ts";
-import { escaped, quoted } from "./text.ts";
+import { escapeText, quote } from "./text.ts";
 
 const variables = ["namespace", "workload", "pods"] as const;
 type Variable = (typeof variables)[number];
@@ -24,19 +24,19 @@ export const ownQueries = s.map(
         ...(/^[A-Za-z](?:[\w-]{0,60}\w)?$/.test(name)
           ? []
           : [problem(name, "A name has letters, digits, - and _ only.", name)]),
-        ...wrongIn(String(query)).map((wrong) => problem(name, wrong.says, wrong.came)),
+        ...findQueryProblems(String(query)).map((wrong) => problem(name, wrong.message, wrong.actual)),
       ]),
   },
 );
 
-const problem = (name: string, says: string, came: string): s.Problem => ({ path: [name], says, came });
+const problem = (name: string, message: string, actual: string): s.Problem => ({ path: [name], message, actual });
 
-function wrongIn(query: string): readonly { readonly says: string; readonly came: string }[] {
+function findQueryProblems(query: string): readonly { readonly message: string; readonly actual: string }[] {
   return [...query.matchAll(pieces)].flatMap(([piece]) => {
     if (piece.startsWith("`") && piece.search(inText) !== -1)
-      return [{ says: "Nothing is put into text in backticks. Write it in double quotes.", came: piece }];
+      return [{ message: "Nothing is put into text in backticks. Write it in double quotes.", actual: piece }];
     if (!piece.startsWith("$") || isVariable(piece.slice(1))) return [];
-    return [{ says: `Only ${variables.map((one) => `$${one}`).join(", ")} can be put in.`, came: piece }];
+    return [{ message: `Only ${variables.map((one) => `$${one}`).join(", ")} can be put in.`, actual: piece }];
   });
 }
 
@@ -49,8 +49,8 @@ export function fillTemplate(query: string, { namespace, workload, pods }: Place
   const values: Readonly<Record<Variable, string>> = { namespace, workload: workload ?? "", pods: pods ?? ".*" };
   return query.replaceAll(pieces, (piece) => {
     const [first] = piece;
-    if (first === "$") return isVariable(piece.slice(1)) ? quoted(values[piece.slice(1) as Variable]) : piece;
+    if (first === "$") return isVariable(piece.slice(1)) ? quote(values[piece.slice(1) as Variable]) : piece;
     if (first !== '"' && first !== "'") return piece;
-    return piece.replaceAll(inText, (_whole, name: Variable) => escaped(values[name], first));
+    return piece.replaceAll(inText, (_whole, name: Variable) => escapeText(values[name], first));
   });
 }

@@ -1,7 +1,7 @@
 // Describes the scope of a Prometheus query: a namespace, or a workload by the names of its pods.
 import type { Target } from "../../core/verbs/params.ts";
-import { podsOf } from "../../kubernetes/pod-names.ts";
-import { quoted } from "./text.ts";
+import { podNamePattern } from "../../kubernetes/pod-names.ts";
+import { quote } from "./text.ts";
 
 export interface Place {
   readonly namespace: string;
@@ -11,11 +11,11 @@ export interface Place {
 }
 
 /** Returns null for a target that is not in a namespace. */
-export function placeOf(target: Target): Place | null {
+export function toPlace(target: Target): Place | null {
   if (target.kind === "namespace") return { namespace: target.namespace, workload: null, pods: null };
   if (target.kind !== "object" || target.object.namespace === null) return null;
   const { object } = target;
-  return { namespace: target.object.namespace, workload: object.name, pods: podsOf(object) };
+  return { namespace: target.object.namespace, workload: object.name, pods: podNamePattern(object) };
 }
 
 export const placeText = ({ namespace, workload }: Place): string =>
@@ -23,6 +23,6 @@ export const placeText = ({ namespace, workload }: Place): string =>
 
 /** Builds the selector for its pods' metrics, with further matchers, in braces. */
 export function selector({ namespace, pods }: Place, ...more: readonly string[]): string {
-  const own = [`namespace=${quoted(namespace)}`, ...(pods === null ? [] : [`pod=~${quoted(pods)}`])];
+  const own = [`namespace=${quote(namespace)}`, ...(pods === null ? [] : [`pod=~${quote(pods)}`])];
   return `{${[...own, ...more].join(",")}}`;
 }

@@ -6,7 +6,7 @@ import type { Unit } from "../../core/text/value-text.ts";
 import type { Series } from "./series.ts";
 import { compareSeriesLabels } from "./series-labels.ts";
 
-export interface Plotted extends Pick<Picture, "fromMs" | "untilMs" | "zone" | "title"> {
+export interface PlotInput extends Pick<Picture, "fromMs" | "untilMs" | "zone" | "title"> {
   readonly stepMs: number;
   readonly unit: Unit;
   readonly series: readonly Series[];
@@ -16,13 +16,13 @@ export interface Plotted extends Pick<Picture, "fromMs" | "untilMs" | "zone" | "
   readonly thresholds?: Picture["bounds"];
 }
 
-export function plotOf(plotted: Plotted): Attachment {
-  return plotFile(pictureOf(plotted), `The plot of ${plotted.title} can't be drawn. The answer has its figures.`);
+export function buildPlot(plotted: PlotInput): Attachment {
+  return plotFile(buildPicture(plotted), `The plot of ${plotted.title} can't be drawn. The answer has its figures.`);
 }
 
-export function pictureOf(plotted: Plotted): Picture {
+export function buildPicture(plotted: PlotInput): Picture {
   const { fromMs, untilMs, stepMs, zone, title, unit, series, limits, thresholds = [] } = plotted;
-  const { nameOf } = compareSeriesLabels(series);
+  const { seriesName } = compareSeriesLabels(series);
   return {
     fromMs,
     untilMs,
@@ -30,16 +30,16 @@ export function pictureOf(plotted: Plotted): Picture {
     title,
     unit,
     moments: [],
-    bounds: [...boundsOf(limits), ...thresholds],
+    bounds: [...limitBounds(limits), ...thresholds],
     series: series.map((one) => ({
-      name: nameOf(one),
-      points: pointsOf(one, stepMs),
+      name: seriesName(one),
+      points: seriesPoints(one, stepMs),
     })),
   };
 }
 
 /** Prometheus leaves out the steps in which a series had no value. */
-function pointsOf({ samples }: Series, stepMs: number): Line["points"] {
+function seriesPoints({ samples }: Series, stepMs: number): Line["points"] {
   return samples.flatMap(([at, value], index): Line["points"] => {
     const point = [at, Number.isFinite(value) ? value : null] as const;
     const before = samples[index - 1]?.[0] ?? at;
@@ -48,13 +48,13 @@ function pointsOf({ samples }: Series, stepMs: number): Line["points"] {
 }
 
 /** Equal limits are one line. */
-function boundsOf(limits: readonly Series[]): Picture["bounds"] {
-  const { nameOf } = compareSeriesLabels(limits);
+function limitBounds(limits: readonly Series[]): Picture["bounds"] {
+  const { seriesName } = compareSeriesLabels(limits);
   const values = Map.groupBy(limits, ({ samples }) => samples.at(-1)?.[1] ?? Number.NaN);
   return [...values]
     .filter(([value]) => Number.isFinite(value))
     .map(([value, those]) => ({
       value,
-      says: values.size === 1 ? "limit" : `limit of ${those.map(nameOf).join(", ")}`,
+      says: values.size === 1 ? "limit" : `limit of ${those.map(seriesName).join(", ")}`,
     }));
 }

@@ -5,11 +5,11 @@ import { bold, code, type Message, message, type Part, type Text } from "../../c
 import { phoneTable } from "../../core/messages/phone-table.ts";
 import type { Picture } from "../../core/messages/picture.ts";
 import { formatSparkline } from "../../core/messages/sparkline.ts";
-import { type Unit, unitOf, valueText } from "../../core/text/value-text.ts";
+import { metricUnit, type Unit, valueText } from "../../core/text/value-text.ts";
 import { formatDuration } from "../../core/time/duration.ts";
 import type { NamedQuery } from "./named.ts";
 import { type Place, placeText } from "./place.ts";
-import { plotOf } from "./plot.ts";
+import { buildPlot } from "./plot.ts";
 import type { PromqlResult, Range } from "./port.ts";
 import type { Series } from "./series.ts";
 import { compareSeriesLabels, labelText } from "./series-labels.ts";
@@ -32,9 +32,11 @@ const lowFirst = [1, 3, 2, 4];
 export function seriesMessage(shown: SeriesView): Message {
   const { series: answered, warnings, query, on, range, named, place, limits, thresholds, clusters = "" } = shown;
   const when = range === null ? "now" : `over ${formatDuration(range.untilMs - range.fromMs)}`;
-  const title = `${named === null || place === null ? query : `${placeText(place)}: ${named.says}`}${clusters}`;
+  const title = `${named === null || place === null ? query : `${placeText(place)}: ${named.description}`}${clusters}`;
   const what: Text = named === null ? [code(query), clusters] : [bold(title)];
-  const warned = warnings.map((says): Part => ({ kind: "text", icon: "warn", text: [`${on.title} warns: ${says}`] }));
+  const warned = warnings.map(
+    (message): Part => ({ kind: "text", icon: "warn", text: [`${on.title} warns: ${message}`] }),
+  );
   const series = highestFirst(answered);
   const unit = named?.unit ?? unitOfQuery(query);
   const [only] = series;
@@ -61,16 +63,16 @@ export function seriesMessage(shown: SeriesView): Message {
     summary,
     [
       { kind: "text", text: [...what, ` ${when}, ${on.title}`] },
-      ...tableOf(series, { unit, isOverTime: range !== null, isForProgram: shown.isForProgram }),
+      ...renderTable(series, { unit, isOverTime: range !== null, isForProgram: shown.isForProgram }),
       ...limitText(limits, unit),
       ...warned,
     ],
-    range === null ? [] : [plotOf({ ...range, title, unit, series, limits, thresholds })],
+    range === null ? [] : [buildPlot({ ...range, title, unit, series, limits, thresholds })],
   );
 }
 
 /** The highest come first. */
-function tableOf(
+function renderTable(
   series: readonly Series[],
   {
     unit,
@@ -78,12 +80,12 @@ function tableOf(
     isForProgram,
   }: { readonly unit: Unit; readonly isOverTime: boolean; readonly isForProgram: boolean },
 ): readonly Part[] {
-  const { shared, label, nameOf } = compareSeriesLabels(series);
+  const { shared, label, seriesName } = compareSeriesLabels(series);
   const labels: readonly Part[] = shared.length === 0 ? [] : [{ kind: "small", text: [labelText(shared)] }];
   const [only] = series;
-  if (only !== undefined && series.length === 1 && !isForProgram) return [...labels, ...courseOf(only, unit)];
+  if (only !== undefined && series.length === 1 && !isForProgram) return [...labels, ...renderTrend(only, unit)];
   const shown = series.slice(0, maxRows);
-  const rows = shown.map((one) => [nameOf(one), lastText(one, unit), ...(isOverTime ? overTime(one, unit) : [])]);
+  const rows = shown.map((one) => [seriesName(one), lastText(one, unit), ...(isOverTime ? overTime(one, unit) : [])]);
   const columns = [label?.toUpperCase() ?? "SERIES", ...(isOverTime ? ["LAST", "HIGH", "LOW", "COURSE"] : ["VALUE"])];
   const more = series.length - shown.length;
   return [
@@ -105,17 +107,19 @@ function tableOf(
 }
 
 /** Rendered as lines, because a phone cuts off a table of four columns. */
-function courseOf(one: Series, unit: Unit): readonly Part[] {
-  const [high, low, course = ""] = overTime(one, unit);
+function renderTrend(series: Series, unit: Unit): readonly Part[] {
+  const [high, low, course = ""] = overTime(series, unit);
   return [
-    { kind: "text", text: [`${course} last `.trimStart(), bold(lastText(one, unit))] },
+    { kind: "text", text: [`${course} last `.trimStart(), bold(lastText(series, unit))] },
     { kind: "text", text: [`High ${high}, low ${low}`] },
   ];
 }
 
 function limitText(limits: readonly Series[], unit: Unit): readonly Part[] {
-  const { nameOf } = compareSeriesLabels(limits);
-  const texts = limits.map((one) => `${nameOf(one)} ${valueText(one.samples.at(-1)?.[1] ?? Number.NaN, unit)}`.trim());
+  const { seriesName } = compareSeriesLabels(limits);
+  const texts = limits.map((limit) =>
+    `${seriesName(limit)} ${valueText(limit.samples.at(-1)?.[1] ?? Number.NaN, unit)}`.trim(),
+  );
   return texts.length === 0 ? [] : [{ kind: "small", text: [`Limit: ${texts.slice(0, maxRows).join(", ")}`] }];
 }
 
@@ -131,20 +135,20 @@ function rank({ samples }: Series): number {
 }
 
 /** Series of different metrics each have their own unit. */
-const unitIn = ({ labels }: Series, unit: Unit): Unit => (unit === "" ? unitOf(labels.__name__ ?? "") : unit);
+const commonUnit = ({ labels }: Series, unit: Unit): Unit => (unit === "" ? metricUnit(labels.__name__ ?? "") : unit);
 
-function lastText(one: Series, unit: Unit): string {
-  const last = one.samples.at(-1);
-  return last === undefined ? "–" : valueText(last[1], unitIn(one, unit));
+function lastText(series: Series, unit: Unit): string {
+  const last = series.samples.at(-1);
+  return last === undefined ? "–" : valueText(last[1], commonUnit(series, unit));
 }
 
-function overTime(one: Series, unit: Unit): readonly string[] {
-  const values = one.samples.map(([, value]) => value).filter(Number.isFinite);
+function overTime(series: Series, unit: Unit): readonly string[] {
+  const values = series.samples.map(([, value]) => value).filter(Number.isFinite);
   if (values.length === 0) return ["–", "–", ""];
   const [low, high] = [Math.min(...values), Math.max(...values)];
   return [
-    valueText(high, unitIn(one, unit)),
-    valueText(low, unitIn(one, unit)),
+    valueText(high, commonUnit(series, unit)),
+    valueText(low, commonUnit(series, unit)),
     formatSparkline(values, { low, high, endsWithLast: true }),
   ];
 }

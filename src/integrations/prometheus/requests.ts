@@ -1,7 +1,7 @@
 // Builds request rate, error and latency queries for the known families of HTTP metrics, from programs and meshes.
 import { workloadInPod } from "../../kubernetes/pod-names.ts";
 import { type Place, selector } from "./place.ts";
-import { quoted } from "./text.ts";
+import { quote } from "./text.ts";
 
 export interface Family {
   readonly counter: string;
@@ -56,15 +56,15 @@ const families: readonly Family[] = [
 ];
 
 function inMesh({ namespace, workload }: Place, ...more: readonly string[]): string {
-  const own = ['reporter="destination"', `destination_workload_namespace=${quoted(namespace)}`];
-  const which = workload === null ? [] : [`destination_workload=${quoted(workload)}`];
+  const own = ['reporter="destination"', `destination_workload_namespace=${quote(namespace)}`];
+  const which = workload === null ? [] : [`destination_workload=${quote(workload)}`];
   return `{${[...own, ...which, ...more].join(",")}}`;
 }
 
 /** Returns, for each family, the selector of its metrics in a scope. */
 export function requestSelectors(place: Place): readonly string[] {
   return families.map(({ counter, buckets, where = selector }) =>
-    where(place, `__name__=~${quoted(`${counter}|${buckets}`)}`),
+    where(place, `__name__=~${quote(`${counter}|${buckets}`)}`),
   );
 }
 
@@ -87,7 +87,7 @@ export function requestQueries(place: Place, known: readonly string[], window = 
   const temporary = families.find(({ buckets }) => known.includes(buckets));
   return {
     ...(counted && countedBy(place, counted, window)),
-    ...(temporary && { latency: latencyOf(place, temporary, window) }),
+    ...(temporary && { latency: latencyQuery(place, temporary, window) }),
   };
 }
 
@@ -105,7 +105,7 @@ function countedBy(place: Place, { counter, status, failedGrpc, where = selector
   return { rate: sum(), errors: `(${failed}) / (${sum()} > 0)` };
 }
 
-function latencyOf(place: Place, { buckets, isInMs, where = selector, by }: Family, window: string): string {
+function latencyQuery(place: Place, { buckets, isInMs, where = selector, by }: Family, window: string): string {
   const rate = `rate(${buckets}${where(place)}[${window}])`;
   const sum =
     place.workload === null ? `sum by (le, ${by ?? "workload"}) (${withWorkload(rate, by)})` : `sum by (le) (${rate})`;
@@ -114,4 +114,4 @@ function latencyOf(place: Place, { buckets, isInMs, where = selector, by }: Fami
 }
 
 export const withWorkload = (rate: string, by: string | undefined): string =>
-  by === undefined ? `label_replace(${rate}, "workload", "$1", "pod", ${quoted(workloadInPod)})` : rate;
+  by === undefined ? `label_replace(${rate}, "workload", "$1", "pod", ${quote(workloadInPod)})` : rate;

@@ -21,7 +21,7 @@ const timesUsual = 3;
 const minInARow = 2;
 
 /** The samples before `fromMs` are the baseline. */
-export function riseOf(
+export function findRise(
   samples: readonly Sample[],
   { fromMs, untilMs, stepMs }: { readonly fromMs: number; readonly untilMs: number; readonly stepMs: number },
   { min, surely, needsBaseline }: Limits,

@@ -63,13 +63,17 @@ function rulesMessage(
   const text = counts.filter((one) => one !== "").join(", ");
   return message(`${count} on ${title}: ${text}`, [
     { kind: "text", text: [bold(count), ...isFor, ` on ${title}: ${text}`] },
-    { kind: "list", rows: sorted.map(rowOf), toSee: "To see fewer, add a part of a name, for example: rules checkout" },
+    {
+      kind: "list",
+      rows: sorted.map(renderRow),
+      toSee: "To see fewer, add a part of a name, for example: rules checkout",
+    },
   ]);
 }
 
 const countUnlessZero = (count: number, what: string): string => (count === 0 ? "" : `${count} ${what}`);
 
-function rowOf({ name, group, query, state, error }: Rule): readonly Piece[] {
+function renderRow({ name, group, query, state, error }: Rule): readonly Piece[] {
   return [
     { kind: "text", icon: error === "" ? icons[state] : "warn", text: [bold(name), ` ${state}, group ${group}`] },
     { kind: "small", text: error === "" ? [code(query)] : [`It fails: ${error}`] },

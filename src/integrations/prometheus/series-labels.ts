@@ -8,7 +8,7 @@ export interface SeriesLabels {
   /** The only label in which they differ; null where there are none or several. */
   readonly label: string | null;
   /** Returns "" if no label distinguishes the series. */
-  nameOf(one: Series): string;
+  seriesName(series: Series): string;
 }
 
 export function compareSeriesLabels(series: readonly Series[]): SeriesLabels {
@@ -20,7 +20,7 @@ export function compareSeriesLabels(series: readonly Series[]): SeriesLabels {
   const different = new Set<string>();
   for (const { labels } of series) for (const name of Object.keys(labels)) if (!names.has(name)) different.add(name);
   const label = different.size === 1 ? ([...different][0] ?? null) : null;
-  return { shared, label, nameOf: (one) => (label === null ? labelText(own(one)) : (one.labels[label] ?? "")) };
+  return { shared, label, seriesName: (one) => (label === null ? labelText(own(one)) : (one.labels[label] ?? "")) };
 }
 
 export function labelText(labels: readonly Label[]): string {

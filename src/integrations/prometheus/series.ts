@@ -13,40 +13,40 @@ export interface Series {
 }
 
 /** Returns null for an unknown result type. */
-export async function seriesOf(data: Json): Promise<readonly Series[] | null> {
+export async function parseSeries(data: Json): Promise<readonly Series[] | null> {
   const result = at(data, "result");
   if (!Array.isArray(result)) return null;
   const list = result as readonly Json[];
   switch (textAt(data, "resultType")) {
     case "scalar":
-      return [{ labels: {}, samples: samplesOf([list]) }];
+      return [{ labels: {}, samples: parseSamples([list]) }];
     case "vector":
       return mapInSlices(list, (one) => ({
-        labels: labelsOf(one, "metric"),
-        samples: samplesOf([at(one, "value") ?? null]),
+        labels: parseLabels(one, "metric"),
+        samples: parseSamples([at(one, "value") ?? null]),
       }));
     case "matrix":
       return mapInSlices(list, (one) => ({
-        labels: labelsOf(one, "metric"),
-        samples: samplesOf(listAt(one, "values")),
+        labels: parseLabels(one, "metric"),
+        samples: parseSamples(listAt(one, "values")),
       }));
     default:
       return null;
   }
 }
 
-export function labelsOf(one: Json, key: string): Readonly<Record<string, string>> {
-  return Object.fromEntries(Object.entries(mapAt(one, key)).map(([name, value]) => [name, String(value)]));
+export function parseLabels(value: Json, key: string): Readonly<Record<string, string>> {
+  return Object.fromEntries(Object.entries(mapAt(value, key)).map(([name, value]) => [name, String(value)]));
 }
 
-function samplesOf(values: readonly Json[]): readonly Sample[] {
+function parseSamples(values: readonly Json[]): readonly Sample[] {
   return values.flatMap((value): readonly Sample[] => {
     const [second, text] = Array.isArray(value) ? (value as readonly Json[]) : [];
-    return typeof second === "number" && typeof text === "string" ? [[second * 1_000, numberOf(text)]] : [];
+    return typeof second === "number" && typeof text === "string" ? [[second * 1_000, parseNumber(text)]] : [];
   });
 }
 
-function numberOf(text: string): number {
+function parseNumber(text: string): number {
   if (text === "+Inf" || text === "-Inf") return text === "+Inf" ? Number.POSITIVE_INFINITY : Number.NEGATIVE_INFINITY;
   return Number(text);
 }

@@ -5,41 +5,41 @@ import type { Signal, SignalPlace, Signals } from "../../core/ports/signals.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { type Unit, valueText } from "../../core/text/value-text.ts";
 import { type Place, placeText } from "./place.ts";
-import { pictureOf } from "./plot.ts";
+import { buildPicture } from "./plot.ts";
 import type { Prometheus } from "./port.ts";
 import { requestQueries, requestSelectors } from "./requests.ts";
-import { type Limits, type Rise, riseOf } from "./rise.ts";
+import { findRise, type Limits, type Rise } from "./rise.ts";
 import type { Series } from "./series.ts";
-import { thresholdOf } from "./threshold.ts";
+import { findThreshold } from "./threshold.ts";
 import { throttling } from "./throttling.ts";
 
-interface Watched {
+interface WatchedMetric {
   readonly metric: string;
   readonly title: string;
   readonly unit: Unit;
   readonly limits: Limits;
-  readonly says: (value: string) => string;
+  readonly describe: (value: string) => string;
   /** Returns the share of requests that are affected. */
   readonly harmed: (value: number) => number;
 }
 
 /** Over 2 % of requests fail and three times as many as usual, or over 20 % whatever is usual. */
-const errors: Watched = {
+const errors: WatchedMetric = {
   metric: "errors",
   title: "failed requests",
   unit: "share",
   limits: { min: 0.02, surely: 0.2, needsBaseline: false },
-  says: (value) => `${value} of requests fail`,
+  describe: (value) => `${value} of requests fail`,
   harmed: (value) => value,
 };
 
 /** The 95th percentile is over a quarter of a second and three times the usual one. */
-const latency: Watched = {
+const latency: WatchedMetric = {
   metric: "latency",
   title: "response time, 95th percentile",
   unit: "seconds",
   limits: { min: 0.25, surely: Number.POSITIVE_INFINITY, needsBaseline: true },
-  says: (value) => `One of 20 requests takes over ${value}`,
+  describe: (value) => `One of 20 requests takes over ${value}`,
   harmed: () => 1 / 20,
 };
 
@@ -86,7 +86,7 @@ async function symptoms(
   for (const { of, query, answer } of answers) {
     if (isRefusal(answer)) return answer;
     const [series] = answer.series;
-    const rise = series === undefined ? null : riseOf(series.samples, { fromMs, untilMs, stepMs }, of.limits);
+    const rise = series === undefined ? null : findRise(series.samples, { fromMs, untilMs, stepMs }, of.limits);
     if (series !== undefined && rise !== null) risen.push({ of, query, series, rise });
   }
   if (risen.length === 0) return [];
@@ -96,21 +96,21 @@ async function symptoms(
     .filter(({ of, rise }) => of.harmed(rise.value) * perSecond * 300 >= minAffectedRequests)
     .map((one) => {
       const picture = pictureFor(one, { place, fromMs, untilMs, zone });
-      const bounds = isRefusal(rules) ? [] : thresholdOf(rules, one.query, place);
-      return signalOf(one, { ...picture, bounds, metric: one.of.metric });
+      const bounds = isRefusal(rules) ? [] : findThreshold(rules, one.query, place);
+      return toSignal(one, { ...picture, bounds, metric: one.of.metric });
     });
 }
 
 interface Risen {
-  readonly of: Watched;
+  readonly of: WatchedMetric;
   readonly query: string;
   readonly series: Series;
   readonly rise: Rise;
 }
 
-const signalOf = ({ of, rise }: Risen, picture: Picture): Signal => ({
+const toSignal = ({ of, rise }: Risen, picture: Picture): Signal => ({
   kind: "symptom",
-  says: of.says(valueText(rise.value, of.unit)),
+  message: of.describe(valueText(rise.value, of.unit)),
   since: rise.since,
   on: null,
   picture,
@@ -122,7 +122,7 @@ function pictureFor(
   { place, ...range }: Pick<SignalPlace, "fromMs" | "untilMs" | "zone"> & { readonly place: Place },
 ): Picture {
   const shown = { ...series, samples: series.samples.filter(([at]) => at >= range.fromMs) };
-  return pictureOf({
+  return buildPicture({
     ...range,
     stepMs,
     title: `${placeText(place)}: ${of.title}`,

@@ -1,6 +1,6 @@
 // Parses Prometheus's scrape targets and rules from its API.
 import { at, type Json, listAt, textAt } from "../../core/json/json.ts";
-import { labelsOf } from "./series.ts";
+import { parseLabels } from "./series.ts";
 
 export interface ScrapeTarget {
   readonly job: string;
@@ -23,7 +23,7 @@ export interface Rule {
   readonly error: string;
 }
 
-export function targetsIn(data: Json): readonly ScrapeTarget[] | null {
+export function parseTargets(data: Json): readonly ScrapeTarget[] | null {
   if (!Array.isArray(at(data, "activeTargets"))) return null;
   return listAt(data, "activeTargets").map((one) => {
     const health = textAt(one, "health");
@@ -31,7 +31,7 @@ export function targetsIn(data: Json): readonly ScrapeTarget[] | null {
     return {
       job: textAt(one, "labels", "job") || textAt(one, "scrapePool"),
       instance: textAt(one, "labels", "instance") || textAt(one, "scrapeUrl"),
-      labels: labelsOf(one, "labels"),
+      labels: parseLabels(one, "labels"),
       health: health === "up" || health === "down" ? health : "unknown",
       error: textAt(one, "lastError"),
       // The year 1: not scraped yet.
@@ -40,22 +40,22 @@ export function targetsIn(data: Json): readonly ScrapeTarget[] | null {
   });
 }
 
-export function rulesIn(data: Json): readonly Rule[] | null {
+export function parseRules(data: Json): readonly Rule[] | null {
   if (!Array.isArray(at(data, "groups"))) return null;
   return listAt(data, "groups").flatMap((group) =>
     listAt(group, "rules").map((one) => ({
       name: textAt(one, "name"),
       group: textAt(group, "name"),
       query: textAt(one, "query"),
-      labels: labelsOf(one, "labels"),
-      state: stateOf(one),
+      labels: parseLabels(one, "labels"),
+      state: ruleState(one),
       error: textAt(one, "lastError"),
     })),
   );
 }
 
-function stateOf(one: Json): Rule["state"] {
-  const state = textAt(one, "state");
-  if (textAt(one, "type") === "recording") return "recording";
+function ruleState(value: Json): Rule["state"] {
+  const state = textAt(value, "state");
+  if (textAt(value, "type") === "recording") return "recording";
   return state === "firing" || state === "pending" ? state : "inactive";
 }

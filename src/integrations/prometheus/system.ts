@@ -11,9 +11,9 @@ import { gauge } from "./gauge.ts";
 import { inView } from "./in-view.ts";
 import { ownQueries } from "./own-queries.ts";
 import type { Prometheus, PromqlResult, Range } from "./port.ts";
-import { seriesOf } from "./series.ts";
+import { parseSeries } from "./series.ts";
 import { signals } from "./signals.ts";
-import { rulesIn, targetsIn } from "./state.ts";
+import { parseRules, parseTargets } from "./state.ts";
 
 const settings = s.object("Its own settings.", [], {
   queries: ownQueries,
@@ -27,7 +27,7 @@ export const system = defineSystem<Prometheus, s.ValueOf<typeof settings>>({
   name: "prometheus",
   title: "Prometheus",
   settings,
-  open: (api, { queries, tenant }) => ({ title: api.system, queries, view: emptyView, ...clientOf(api, tenant) }),
+  open: (api, { queries, tenant }) => ({ title: api.system, queries, view: emptyView, ...createClient(api, tenant) }),
   inView,
   labelValues: (port, label) => port.labelValues(label),
   examine: async (port) => {
@@ -41,24 +41,24 @@ export const system = defineSystem<Prometheus, s.ValueOf<typeof settings>>({
 /** Less than the client waits for the whole answer. */
 const timeout = "7s";
 
-const seconds = (ms: number): string => String(ms / 1_000);
+const toSeconds = (ms: number): string => String(ms / 1_000);
 
-function clientOf(api: JsonApi, tenant: string | undefined): Omit<Prometheus, "title" | "queries" | "view"> {
+function createClient(api: JsonApi, tenant: string | undefined): Omit<Prometheus, "title" | "queries" | "view"> {
   const headers = tenant === undefined ? {} : { "x-scope-orgid": tenant, "thanos-tenant": tenant };
   const series = async (path: string, query: Asked, signal?: AbortSignal): Promise<PromqlResult | Refusal> => {
-    const told = await callPrometheus(api, path, { query: { ...query, timeout }, signal, headers });
-    if (isRefusal(told)) return told;
-    const found = await seriesOf(told.data);
-    return found === null ? notUnderstood(api) : { series: found, warnings: told.warnings };
+    const response = await callPrometheus(api, path, { query: { ...query, timeout }, signal, headers });
+    if (isRefusal(response)) return response;
+    const found = await parseSeries(response.data);
+    return found === null ? notUnderstood(api) : { series: found, warnings: response.warnings };
   };
   const read = async <T>(asked: Reading<T>): Promise<T | Refusal> => {
     const told = await callPrometheus(api, asked.path, { ...asked, headers });
     return isRefusal(told) ? told : (asked.reader(told.data) ?? notUnderstood(api));
   };
   return {
-    at: (query, ms, signal) => series("query", { query, time: seconds(ms) }, signal),
+    at: (query, ms, signal) => series("query", { query, time: toSeconds(ms) }, signal),
     over: (query, { fromMs, untilMs, stepMs }, signal) =>
-      series("query_range", { query, ...between({ fromMs, untilMs }), step: seconds(stepMs) }, signal),
+      series("query_range", { query, ...between({ fromMs, untilMs }), step: toSeconds(stepMs) }, signal),
     names: (selectors, range, signal) =>
       read({
         path: "label/__name__/values",
@@ -70,8 +70,8 @@ function clientOf(api: JsonApi, tenant: string | undefined): Omit<Prometheus, "t
       const found = await series("query", { query: `sum by (${label}) (up)` });
       return isRefusal(found) ? found : found.series.flatMap(({ labels }) => labels[label] ?? []);
     },
-    targets: () => read({ path: "targets", query: { state: "active" }, reader: targetsIn }),
-    rules: (signal) => read({ path: "rules", query: { exclude_alerts: "true" }, signal, reader: rulesIn }),
+    targets: () => read({ path: "targets", query: { state: "active" }, reader: parseTargets }),
+    rules: (signal) => read({ path: "rules", query: { exclude_alerts: "true" }, signal, reader: parseRules }),
   };
 }
 
@@ -82,6 +82,6 @@ interface Reading<T> extends Omit<CallOptions, "headers"> {
   readonly reader: (data: Json) => T | null;
 }
 
-const between = ({ fromMs, untilMs }: Omit<Range, "stepMs">) => ({ start: seconds(fromMs), end: seconds(untilMs) });
+const between = ({ fromMs, untilMs }: Omit<Range, "stepMs">) => ({ start: toSeconds(fromMs), end: toSeconds(untilMs) });
 
 const notUnderstood = (api: JsonApi): Refusal => api.unreachable("its answer is not understood");

@@ -51,7 +51,7 @@ function targetsMessage(found: readonly ScrapeTarget[], title: string): Message 
   const count = `${down.length} of ${counted(found.length, "target")} ${down.length === 1 ? "is" : "are"} down`;
   return message(`${count} on ${title}`, [
     { kind: "text", text: [bold(count), ` on ${title}`] },
-    { kind: "list", rows: broken.map(rowOf), toSee: "To see all of them, type for example: metrics up == 0" },
+    { kind: "list", rows: broken.map(renderRow), toSee: "To see all of them, type for example: metrics up == 0" },
     ...waiting,
   ]);
 }
@@ -62,7 +62,7 @@ interface Job {
   readonly down: readonly ScrapeTarget[];
 }
 
-function rowOf({ job, all, down }: Job): readonly Piece[] {
+function renderRow({ job, all, down }: Job): readonly Piece[] {
   const isWhole = down.length === all.length;
   const more = down.length - maxPerJob;
   return [

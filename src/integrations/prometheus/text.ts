@@ -3,7 +3,7 @@
 type Quote = '"' | "'";
 
 /** Source: prometheus/util/strutil, `Unquote`: within one kind of quotes, the other must not be escaped. */
-export function escaped(text: string, quote: Quote): string {
+export function escapeText(text: string, quote: Quote): string {
   return text
     .toWellFormed()
     .replaceAll(/["'\\\p{Cc}]/gu, (char) =>
@@ -15,4 +15,4 @@ export function escaped(text: string, quote: Quote): string {
     );
 }
 
-export const quoted = (text: string): string => `"${escaped(text, '"')}"`;
+export const quote = (text: string): string => `"${escapeText(text, '"')}"`;

@@ -7,12 +7,16 @@ import type { Rule } from "./state.ts";
 const named = /\b(?:namespace|job|service|app|container|deployment|workload|destination_workload)="([^"]*)"/g;
 
 /** `query` is the plotted query. Returns the lowest threshold, or none. */
-export function thresholdOf(rules: readonly Rule[], query: string, { namespace, workload }: Place): Picture["bounds"] {
+export function findThreshold(
+  rules: readonly Rule[],
+  query: string,
+  { namespace, workload }: Place,
+): Picture["bounds"] {
   const [, metric = ""] = /rate\((\w+)/.exec(query) ?? [];
   if (metric === "") return [];
   const found = rules.flatMap((rule) => {
     const value = /[^<>=!]>=?\s*([0-9.]+)$/.exec(rule.query.trim())?.[1];
-    const isAlike = new RegExp(`\\b${metric}\\b`).test(rule.query) && shapeOf(rule.query) === shapeOf(query);
+    const isAlike = new RegExp(`\\b${metric}\\b`).test(rule.query) && queryShape(rule.query) === queryShape(query);
     const about = [...rule.query.matchAll(named)].map(([, one]) => one);
     const isHere = about.every((one) => [namespace, workload, `${namespace}/${workload}`].includes(one ?? ""));
     if (rule.state === "recording" || value === undefined || !isAlike || !isHere) return [];
@@ -22,7 +26,7 @@ export function thresholdOf(rules: readonly Rule[], query: string, { namespace, 
 }
 
 /** Shares are compared with shares, and one percentile in one unit with the same. */
-function shapeOf(query: string): string {
+function queryShape(query: string): string {
   const quantile = /histogram_quantile\(([0-9.]+)/.exec(query)?.[1] ?? "";
   const factor = /\b100(0?)\b/.exec(query)?.[0] ?? "";
   return `${quantile} ${factor} ${quantile !== "" || query.includes("/")}`;

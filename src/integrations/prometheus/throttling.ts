@@ -4,7 +4,7 @@ import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { valueText } from "../../core/text/value-text.ts";
 import { type Place, selector } from "./place.ts";
 import type { Prometheus } from "./port.ts";
-import { type Limits, riseOf } from "./rise.ts";
+import { findRise, type Limits } from "./rise.ts";
 
 /** By container: the share of the scheduler's periods in which it used up its limit. */
 export function throttledQuery(place: Place): string {
@@ -26,9 +26,9 @@ export async function throttling(
   const answer = await port.over(throttledQuery(place), range, time);
   if (isRefusal(answer)) return answer;
   return answer.series.flatMap(({ labels: { container }, samples }): Signal[] => {
-    const rise = riseOf(samples, { fromMs, untilMs, stepMs }, limits);
+    const rise = findRise(samples, { fromMs, untilMs, stepMs }, limits);
     if (rise === null || container === undefined) return [];
-    const says = `Container ${container} is throttled at its CPU limit ${valueText(rise.value, "share")} of the time`;
-    return [{ kind: "throttling", says, container, since: rise.since, on: null }];
+    const message = `Container ${container} is throttled at its CPU limit ${valueText(rise.value, "share")} of the time`;
+    return [{ kind: "throttling", message, container, since: rise.since, on: null }];
   });
 }

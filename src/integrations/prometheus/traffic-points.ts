@@ -12,7 +12,7 @@ export const statusLabels = ({ status, failedGrpc }: Family): string =>
 /** RESOURCE_EXHAUSTED */
 const throttledGrpcCode = "8";
 
-function outcomeOf({ labels }: Series, { status }: Family): Exclude<keyof Requests, "all"> | null {
+function requestOutcome({ labels }: Series, { status }: Family): Exclude<keyof Requests, "all"> | null {
   const has = (pattern: RegExp): boolean => status.some((label) => pattern.test(labels[label] ?? ""));
   const grpc = labels[grpcStatus] ?? "";
   if (has(/^5..$/) || failedGrpcCodes.includes(grpc)) return "failed";
@@ -21,10 +21,10 @@ function outcomeOf({ labels }: Series, { status }: Family): Exclude<keyof Reques
 }
 
 /** Oldest first. */
-export function pointsOf(series: readonly Series[], family: Family, stepMs: number): readonly TrafficPoint[] {
+export function toTrafficPoints(series: readonly Series[], family: Family, stepMs: number): readonly TrafficPoint[] {
   const points = new Map<number, Requests>();
   for (const one of series) {
-    const outcome = outcomeOf(one, family);
+    const outcome = requestOutcome(one, family);
     for (const [atMs, rate] of one.samples.filter(([, value]) => Number.isFinite(value))) {
       const [sum, count] = [points.get(atMs) ?? noRequests, (rate * stepMs) / 1_000];
       points.set(atMs, { ...sum, all: sum.all + count, ...(outcome && { [outcome]: sum[outcome] + count }) });

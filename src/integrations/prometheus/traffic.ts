@@ -3,13 +3,13 @@ import { checkOneCluster } from "../../core/config/cluster-scope.ts";
 import type { ObjectRef } from "../../core/kube/kube.ts";
 import type { TimeRange, Traffic, TrafficQuery } from "../../core/ports/gauge.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
-import { placeOf, selector } from "./place.ts";
+import { selector, toPlace } from "./place.ts";
 import type { Prometheus, PromqlResult } from "./port.ts";
 import { countedFamilies, requestQueries, requestSelectors } from "./requests.ts";
+import { requireComplete } from "./require-complete.ts";
 import type { Series } from "./series.ts";
-import { quoted } from "./text.ts";
-import { pointsOf, statusLabels, withFirstErrors } from "./traffic-points.ts";
-import { whole } from "./whole.ts";
+import { quote } from "./text.ts";
+import { statusLabels, toTrafficPoints, withFirstErrors } from "./traffic-points.ts";
 
 /** In seconds. The short ones serve series that are young. */
 const probedRanges = [4, 60, 600];
@@ -23,7 +23,7 @@ export async function readTraffic(
   object: ObjectRef,
   { before, after, stepMs }: TrafficQuery,
 ): Promise<Traffic | null | Refusal> {
-  const place = placeOf({ kind: "object", object });
+  const place = toPlace({ kind: "object", object });
   if (place === null) return null;
   const known = checkOneCluster(port.title, port.view) ?? (await port.names(requestSelectors(place), before));
   if (isRefusal(known)) return known;
@@ -35,7 +35,7 @@ export async function readTraffic(
   // A rate needs two samples, and the steps must leave out none.
   const seconds = Math.ceil(Math.max(2.1 * intervalMs, stepMs + intervalMs) / 1_000);
   const byRevision = (values: string): string =>
-    `sum by (revision, ${statusLabels(family)}) (label_replace(${values}, "revision", "$1", "pod", ${quoted(revisionInPod)}))`;
+    `sum by (revision, ${statusLabels(family)}) (label_replace(${values}, "revision", "$1", "pod", ${quote(revisionInPod)}))`;
   const query = byRevision(`rate(${counter}[${seconds}s])`);
   // The first errors of a pod make a new series, which has no rate until it is scraped again.
   const firstSamples = byRevision(`${counter} * (count_over_time(${counter}[600s]) == 1)`);
@@ -43,7 +43,7 @@ export async function readTraffic(
   const over = ({ fromMs, untilMs }: TimeRange): Promise<PromqlResult | Refusal> =>
     port.over(query, { fromMs: untilMs - Math.floor((untilMs - fromMs) / stepMs) * stepMs, untilMs, stepMs });
   const [found, latency] = await Promise.all([
-    whole(port, [
+    requireComplete(port, [
       over(before),
       over(after),
       port.at(firstSamples, before.untilMs),
@@ -53,9 +53,9 @@ export async function readTraffic(
   ]);
   if (isRefusal(found)) return found;
   const [earlier = [], later = [], first = [], across = [], firstAcross = []] = found;
-  const points = (series: readonly Series[]): Traffic["after"] => pointsOf(series, family, stepMs);
+  const points = (series: readonly Series[]): Traffic["after"] => toTrafficPoints(series, family, stepMs);
   const withFirst = (all: Traffic["after"], counts: readonly Series[]): Traffic["after"] =>
-    withFirstErrors(all, pointsOf(counts, family, (1_000 * stepMs) / intervalMs)[0]);
+    withFirstErrors(all, toTrafficPoints(counts, family, (1_000 * stepMs) / intervalMs)[0]);
   const lastMs = points(earlier).at(-1)?.atMs;
   if (lastMs === undefined) return null;
   const serving = earlier.filter(({ samples }) => samples.at(-1)?.[0] === lastMs).map(({ labels }) => labels.revision);
@@ -73,7 +73,7 @@ export async function readTraffic(
 
 /** An upper bound, from how many samples a series has in a range. null where none has two. */
 async function scrapeInterval(port: Prometheus, counter: string, atMs: number): Promise<number | null | Refusal> {
-  const counts = await whole(
+  const counts = await requireComplete(
     port,
     probedRanges.map((seconds) => port.at(`max(count_over_time(${counter}[${seconds}s]))`, atMs)),
   );
@@ -89,7 +89,7 @@ async function readLatency(
   ranges: readonly TimeRange[],
 ): Promise<Traffic["latency"]> {
   const asked = query === undefined ? [] : ranges.map(({ untilMs }) => port.at(query, untilMs));
-  const found = await whole(port, asked);
+  const found = await requireComplete(port, asked);
   const values = isRefusal(found) ? [] : found.map(([series]) => series?.samples[0]?.[1]);
   const [before = Number.NaN, after = Number.NaN] = values;
   return Number.isFinite(before + after) ? { before, after } : null;

@@ -1,5 +1,5 @@
 // Infers the unit of a PromQL query from the names of its metrics: of a ratio, or if its functions preserve it.
-import { type Unit, unitOf } from "../../core/text/value-text.ts";
+import { metricUnit, type Unit } from "../../core/text/value-text.ts";
 
 const aside = [
   /"(?:[^"\\]|\\.)*"|'(?:[^'\\]|\\.)*'|`[^`]*`/gs,
@@ -26,34 +26,37 @@ function unscaledUnit(bare: string): Unit {
   if (/[*%^]/.test(bare) || more.length > 0) return "";
   // The part after `and` or `unless` only filters when the ratio has a value.
   if (whole !== undefined) return isShare(part, whole.split(/\b(?:and|unless)\b/i)[0] ?? "") ? "share" : "";
-  const calls = callsIn(bare);
+  const calls = functionCalls(bare);
   const isQuantile = calls.includes("histogram_quantile");
   if (!calls.every((name) => keeping.test(name) || (isQuantile && ofBuckets.test(name)))) return "";
-  const units = new Set(metricsIn(bare).map((name) => unitOf(isQuantile ? name.replace(/_bucket$/, "") : name)));
+  const units = new Set(metricNames(bare).map((name) => metricUnit(isQuantile ? name.replace(/_bucket$/, "") : name)));
   const [unit = ""] = units;
   return units.size === 1 ? unit : "";
 }
 
-const callsIn = (bare: string): readonly string[] =>
+const functionCalls = (bare: string): readonly string[] =>
   [...bare.matchAll(/([a-zA-Z_:][\w:]*)\s*\(/g)].map(([, name = ""]) => name).filter((name) => !keyword.test(name));
 
-const metricsIn = (bare: string): readonly string[] =>
+const metricNames = (bare: string): readonly string[] =>
   [...bare.matchAll(/(?<![\w:.])[a-zA-Z_:][\w:]*(?![\w:]|\s*\()/g)]
     .map(([name]) => name)
     .filter((name) => !keyword.test(name));
 
 const outcome = /err|fail|success|hit|miss|throttl|drop|reject|timeout/;
 const capacity = /limit|resource_requests|capacity|quota|allocatable|(?:^|_)max(?:_|$)/;
-const measureOf = (metric: string): string | undefined =>
+const measuredQuantity = (metric: string): string | undefined =>
   /bytes|seconds|replicas|inodes/.exec(metric.replace(/^.*_(?:bucket|count)$/, ""))?.[0];
 
 /** Whether both sides measure the same thing. A mean, such as seconds per request, is not a share. */
 function isShare(part: string, whole: string): boolean {
-  const [[above], below] = [metricsIn(part), metricsIn(whole)];
+  const [[above], below] = [metricNames(part), metricNames(whole)];
   const [first] = below;
   if (above === undefined || first === undefined) return false;
-  const counts = (side: string): boolean => callsIn(side).some((name) => name.startsWith("count"));
+  const counts = (side: string): boolean => functionCalls(side).some((name) => name.startsWith("count"));
   if (counts(part) || counts(whole)) return counts(part) && counts(whole);
   if (below.includes(above) || first === above.replace(/_bucket$/, "_count") || capacity.test(first)) return true;
-  return measureOf(above) === measureOf(first) && (measureOf(above) !== undefined || outcome.test(above));
+  return (
+    measuredQuantity(above) === measuredQuantity(first) &&
+    (measuredQuantity(above) !== undefined || outcome.test(above))
+  );
 }

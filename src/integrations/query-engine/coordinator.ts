@@ -6,7 +6,7 @@ import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { oneLine } from "../../core/text/one-line.ts";
 import { tooLarge } from "../https/get.ts";
 import type { JsonAnswer, JsonApi } from "../https/json.ts";
-import { type Query, queryOf } from "./query.ts";
+import { parseQuery, type Query } from "./query.ts";
 import type { Settings } from "./settings.ts";
 
 /**
@@ -47,7 +47,7 @@ export type QueryStatus =
 export interface Coordinator extends QueryEngine {
   /** Returns the queued and running queries that the engine lets the bot's user see. */
   active(): Promise<readonly Query[] | Refusal>;
-  fateOf(id: string): Promise<QueryStatus | Refusal>;
+  queryState(id: string): Promise<QueryStatus | Refusal>;
   /** The query's client receives `message`. */
   kill(id: string, message: string, deadlineMs: number): Promise<SendOutcome>;
 }
@@ -71,9 +71,9 @@ export function openCoordinator(api: JsonApi, { engine, user, workers, acceptabl
     product: dialect.product,
     workers,
     acceptableWaitMs,
-    active: () => active(line, AbortSignal.timeout(withinMs)),
+    active: () => listActive(line, AbortSignal.timeout(withinMs)),
     load: () => load(line, AbortSignal.timeout(withinMs)),
-    fateOf: (id) => fateOf(line, id),
+    queryState: (id) => readQueryStatus(line, id),
     kill: (id, message, deadlineMs) => kill(line, { id, message }, AbortSignal.timeout(deadlineMs)),
   };
 }
@@ -82,17 +82,17 @@ export function openCoordinator(api: JsonApi, { engine, user, workers, acceptabl
  * Lists state by state, since the whole list also holds all that ended in the last 15 minutes. It goes in lifecycle
  * order, so a query that advances meanwhile is seen twice and never missed.
  */
-async function active(line: Connection, signal: AbortSignal): Promise<readonly Query[] | Refusal> {
+async function listActive(line: Connection, signal: AbortSignal): Promise<readonly Query[] | Refusal> {
   const { api, dialect, headers } = line;
   const found = new Map<string, Query>();
   for (const state of [...dialect.queuedStates, ...runningStates]) {
     const answer = await api.send({ method: "GET", path: "/v1/query", query: { state }, headers, signal, maxBytes });
-    if (answer.kind !== "answer") return refusalOf(line, answer);
-    if (answer.status === 404) return api.says(`its address is not that of a ${dialect.product} coordinator`);
+    if (answer.kind !== "answer") return toRefusal(line, answer);
+    if (answer.status === 404) return api.message(`its address is not that of a ${dialect.product} coordinator`);
     const list = answer.body;
     if (!Array.isArray(list)) return notUnderstood(api);
     for (const info of (list as readonly Json[]).filter((one) => !isOver(one))) {
-      const query = queryOf(info, dialect.queuedStates);
+      const query = parseQuery(info, dialect.queuedStates);
       if (query === null) return notUnderstood(api);
       found.set(query.id, query);
     }
@@ -102,7 +102,7 @@ async function active(line: Connection, signal: AbortSignal): Promise<readonly Q
 
 async function load(line: Connection, signal: AbortSignal): Promise<Load | Refusal> {
   const { api, dialect, headers } = line;
-  const queries = await active(line, signal);
+  const queries = await listActive(line, signal);
   if (isRefusal(queries)) return queries;
   const stats = dialect.statsPath === null ? null : await api.read(dialect.statsPath, { headers, signal });
   // The queue is worth reporting without the worker count.
@@ -121,25 +121,25 @@ async function load(line: Connection, signal: AbortSignal): Promise<Load | Refus
  * Checks the lists first, because a large query's own page has megabytes. The lists hide what the bot may not see, so
  * only that page proves that the query ended.
  */
-async function fateOf(line: Connection, id: string): Promise<QueryStatus | Refusal> {
+async function readQueryStatus(line: Connection, id: string): Promise<QueryStatus | Refusal> {
   const { api, dialect, headers } = line;
-  const queries = await active(line, AbortSignal.timeout(withinMs));
+  const queries = await listActive(line, AbortSignal.timeout(withinMs));
   // An overloaded engine may not deliver its lists, and that is when a query must be killed.
   const listed = isRefusal(queries) ? undefined : queries.find((one) => one.id === id);
   if (listed !== undefined) return { kind: "active", query: listed };
   const answer = await api.send({ method: "GET", path: `/v1/query/${id}`, headers, maxBytes });
-  if (answer.kind === "refused") return answer.status === 410 ? { kind: "unknown" } : refusalOf(line, answer);
+  if (answer.kind === "refused") return answer.status === 410 ? { kind: "unknown" } : toRefusal(line, answer);
   if (answer.kind === "unknown" || textAt(answer.body, "queryId") !== id) return notUnderstood(api);
-  if (isOver(answer.body)) return endOf(answer.body);
-  const query = queryOf(answer.body, dialect.queuedStates);
+  if (isOver(answer.body)) return finalStatus(answer.body);
+  const query = parseQuery(answer.body, dialect.queuedStates);
   return query === null ? notUnderstood(api) : { kind: "active", query };
 }
 
 /** The engine answers 500 with a Java stack where the credential may not act as the user. */
-function refusalOf({ api, user }: Connection, answer: Exclude<JsonAnswer, { kind: "answer" }>): Refusal {
+function toRefusal({ api, user }: Connection, answer: Exclude<JsonAnswer, { kind: "answer" }>): Refusal {
   if (/Access Denied: (?:User .* cannot impersonate|Principal .* cannot become) user/.test(answer.text ?? ""))
     return {
-      ...api.says(`its credential may not act as the user ${user}`),
+      ...api.message(`its credential may not act as the user ${user}`),
       hint: "Set `user` to the credential's user.",
     };
   if (answer.kind === "unknown") return notUnderstood(api);
@@ -148,7 +148,7 @@ function refusalOf({ api, user }: Connection, answer: Exclude<JsonAnswer, { kind
   return answer.status === 500 ? api.unreachable("it answered 500") : answer.refusal;
 }
 
-function endOf(info: Json): QueryStatus {
+function finalStatus(info: Json): QueryStatus {
   if (textAt(info, "state") === "FINISHED") return { kind: "finished" };
   // Use only the error's name, because its message may quote the query's values.
   const error = oneLine(textAt(info, "errorCode", "name"), 60) || "no error code";
@@ -161,7 +161,7 @@ async function kill(
   signal: AbortSignal,
 ): Promise<SendOutcome> {
   const answer = await api.send({ method: "PUT", path: `/v1/query/${id}/killed`, body: message, headers, signal });
-  const no = (why: string): SendOutcome => ({ kind: "refused", refusal: api.says(why) });
+  const no = (why: string): SendOutcome => ({ kind: "refused", refusal: api.message(why) });
   if (answer.kind === "answer") return answer.status === 404 ? no("it has no API to kill a query") : { kind: "done" };
   if (answer.status === 409) return no("the query has already ended");
   return answer.status === 410 ? no("it no longer knows the query") : answer;

@@ -2,7 +2,7 @@
 import { poll } from "../../core/async/poll.ts";
 import { textAt } from "../../core/json/json.ts";
 import type { GoalOutcome } from "../../core/ports/clusters.ts";
-import type { Effect, EffectState, EffectsOf } from "../../core/ports/effects.ts";
+import type { Effect, EffectMethods, EffectState } from "../../core/ports/effects.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import type { Coordinator, QueryStatus } from "./coordinator.ts";
 
@@ -10,53 +10,53 @@ export const killEffect = "kill";
 
 const againMs = 1_000;
 
-export function effects(coordinator: Coordinator): EffectsOf {
+export function effects(coordinator: Coordinator): EffectMethods {
   return {
     open: ({ effect, input }, key) => {
       const message = `${textAt(input, "by")} killed it through Countersign (${key.replace(/-\d+$/, "")})`;
-      return effect === killEffect ? killing(coordinator, textAt(input, "query"), message) : null;
+      return effect === killEffect ? createKillEffect(coordinator, textAt(input, "query"), message) : null;
     },
   };
 }
 
-function killing(coordinator: Coordinator, id: string, message: string): Effect {
+function createKillEffect(coordinator: Coordinator, id: string, message: string): Effect {
   return {
     // An id is never used again, and a query dies once.
-    again: "if-undone",
-    async look() {
-      const fate = await coordinator.fateOf(id);
-      return isRefusal(fate) ? fate : lookOf(fate);
+    retry: "if-undone",
+    async readState() {
+      const status = await coordinator.queryState(id);
+      return isRefusal(status) ? status : toEffectState(status);
     },
     send: (deadlineMs) => coordinator.kill(id, message, deadlineMs),
     async follow(signal, _progress, { clock }) {
       let last = "nothing was asked";
       const outcome = await poll<GoalOutcome>({ clock, signal, intervalMs: againMs }, async () => {
-        const fate = await coordinator.fateOf(id);
-        last = isRefusal(fate) ? fate.message : `${coordinator.product} still lists query ${id} as active`;
-        return isRefusal(fate) ? null : outcomeOf(fate, id);
+        const status = await coordinator.queryState(id);
+        last = isRefusal(status) ? status.message : `${coordinator.product} still lists query ${id} as active`;
+        return isRefusal(status) ? null : toGoalOutcome(status, id);
       });
-      return outcome ?? { kind: "aborted", says: last };
+      return outcome ?? { kind: "aborted", message: last };
     },
   };
 }
 
-function lookOf(fate: QueryStatus): EffectState {
-  if (fate.kind === "failed") return { stays: `the query has failed by itself (${fate.error})` };
-  return ({ active: "undone", killed: "done", finished: "other", unknown: "other" } as const)[fate.kind];
+function toEffectState(status: QueryStatus): EffectState {
+  if (status.kind === "failed") return { stays: `the query has failed by itself (${status.error})` };
+  return ({ active: "undone", killed: "done", finished: "other", unknown: "other" } as const)[status.kind];
 }
 
 /** A query that finished may have made the write that the kill was meant to prevent, so that never counts as "done". */
-function outcomeOf(fate: QueryStatus, id: string): GoalOutcome | null {
-  switch (fate.kind) {
+function toGoalOutcome(status: QueryStatus, id: string): GoalOutcome | null {
+  switch (status.kind) {
     case "active":
       return null;
     case "killed":
-      return { kind: "reached", says: `Query ${id} is killed.` };
+      return { kind: "reached", message: `Query ${id} is killed.` };
     case "failed":
-      return { kind: "reached", says: `Query ${id} failed by itself (${fate.error}).` };
+      return { kind: "reached", message: `Query ${id} failed by itself (${status.error}).` };
     case "finished":
-      return { kind: "failed", says: `Query ${id} finished before it was killed. What it wrote stays.` };
+      return { kind: "failed", message: `Query ${id} finished before it was killed. What it wrote stays.` };
     case "unknown":
-      return { kind: "aborted", says: `the engine no longer knows query ${id}, so its end can't be read` };
+      return { kind: "aborted", message: `the engine no longer knows query ${id}, so its end can't be read` };
   }
 }

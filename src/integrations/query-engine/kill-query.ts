@@ -1,7 +1,7 @@
 // `kill query`: ends a query that is running or queued, whoever started it.
 import { formatRequester } from "../../core/records/agent-names.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
-import { wordOf } from "../../core/verbs/params.ts";
+import { parsedWord } from "../../core/verbs/params.ts";
 import type { QueryStatus } from "./coordinator.ts";
 import { killEffect } from "./effects.ts";
 import { isQueryId } from "./query.ts";
@@ -22,11 +22,11 @@ export const killQuery = system.change({
   schema: 1,
   summary: "End a running or queued query of Trino or Presto",
   examples: ["kill query 20260105_013000_00001_k7m2q because it blocks the morning reports"],
-  params: { query: wordOf({ usage: "ID", summary: "the query's whole id" }, readId) },
+  params: { query: parsedWord({ usage: "ID", summary: "the query's whole id" }, readId) },
   observe: async (coordinator, { query: id }) => {
-    const fate = await coordinator.fateOf(id);
-    if (isRefusal(fate)) return fate;
-    return fate.kind === "active" ? fate.query : notActive(fate, id, coordinator.product);
+    const status = await coordinator.queryState(id);
+    if (isRefusal(status)) return status;
+    return status.kind === "active" ? status.query : notActive(status, id, coordinator.product);
   },
   // Omit the query's text, because everybody in the approvals channel reads the card, and the audit log keeps it.
   decide: (query, _args, { person }) => ({
@@ -43,8 +43,9 @@ export const killQuery = system.change({
   }),
 });
 
-function notActive(fate: QueryStatus, id: string, product: string): Refusal {
-  if (fate.kind === "unknown") return refuse("no-such-target", `${product} knows no query ${id}.`, see);
-  const how = fate.kind === "failed" ? `failed (${fate.error})` : fate.kind === "killed" ? "been killed" : "finished";
+function notActive(status: QueryStatus, id: string, product: string): Refusal {
+  if (status.kind === "unknown") return refuse("no-such-target", `${product} knows no query ${id}.`, see);
+  const how =
+    status.kind === "failed" ? `failed (${status.error})` : status.kind === "killed" ? "been killed" : "finished";
   return refuse("already-so", `Query ${id} has already ${how}.`, see);
 }

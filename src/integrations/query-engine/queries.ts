@@ -1,7 +1,7 @@
 // `queries`: lists the longest running and longest queued queries, without the values in their text.
 
 import { isRefusal } from "../../core/refusal.ts";
-import { flag, flagOf, withExample } from "../../core/verbs/params.ts";
+import { flag, parsedFlag, withExample } from "../../core/verbs/params.ts";
 import { readDuration } from "../../core/verbs/read-args.ts";
 import { queriesMessage } from "./render.ts";
 import { system } from "./system.ts";
@@ -13,7 +13,7 @@ export const queries = system.read({
   summary: "Slow and queued queries of Trino or Presto",
   examples: ["queries", "queries --over 10m", "queries --user dashboards"],
   params: {
-    over: flagOf(
+    over: parsedFlag(
       { usage: "DURATION", summary: "only those that were submitted longer ago" },
       withExample("queries --over 10m", readDuration),
     ),

@@ -27,19 +27,19 @@ export const isQueryId = (text: string): boolean => /^[_a-z0-9]{1,64}$/.test(tex
 const msPer = new Map(Object.entries({ ns: 1e-6, us: 1e-3, ms: 1, s: 1e3, m: 6e4, h: 3.6e6, d: 8.64e7 }));
 const bytesPer = new Map(["B", "kB", "MB", "GB", "TB", "PB"].map((unit, power) => [unit, 1024 ** power]));
 
-function amount(written: Json | undefined, units: ReadonlyMap<string, number>): number {
+function parseAmount(written: Json | undefined, units: ReadonlyMap<string, number>): number {
   const [, value, unit = ""] = /^(\d{1,20}(?:\.\d{1,20})?) ?([A-Za-z]{1,2})$/.exec(textAt(written)) ?? [];
   return Number(value) * (units.get(unit) ?? Number.NaN);
 }
 
 /** Returns null if it can't be parsed, because a guess would make a full queue look empty. */
-export function queryOf(info: Json, queuedStates: readonly string[]): Query | null {
+export function parseQuery(info: Json, queuedStates: readonly string[]): Query | null {
   const stat = (name: string) => at(info, "queryStats", name);
   const numbers = {
-    elapsedMs: amount(stat("elapsedTime"), msPer),
-    queuedMs: amount(stat("queuedTime"), msPer),
-    cpuMs: amount(stat("totalCpuTime"), msPer),
-    memoryBytes: amount(stat("userMemoryReservation"), bytesPer),
+    elapsedMs: parseAmount(stat("elapsedTime"), msPer),
+    queuedMs: parseAmount(stat("queuedTime"), msPer),
+    cpuMs: parseAmount(stat("totalCpuTime"), msPer),
+    memoryBytes: parseAmount(stat("userMemoryReservation"), bytesPer),
   };
   const id = textAt(info, "queryId");
   if (!isQueryId(id) || Object.values(numbers).some(Number.isNaN)) return null;
@@ -51,7 +51,7 @@ export function queryOf(info: Json, queuedStates: readonly string[]): Query | nu
     user: oneLine(textAt(info, "session", "user"), 80),
     type: oneLine(textAt(info, "queryType"), 30),
     group: oneLine(group.join("."), 80),
-    shape: () => shapeOf(textAt(info, "query")),
+    shape: () => stripValues(textAt(info, "query")),
   };
 }
 
@@ -65,7 +65,7 @@ const plainName = /^"[A-Za-z_][\w$]{0,127}"$/;
 const number = /(?<![\p{L}\p{N}_$])\d[\w.]*/gu;
 
 /** Removes values and comments from a query's SQL, so that people may see it. */
-export function shapeOf(sql: string): string {
+export function stripValues(sql: string): string {
   const bare = sql.slice(0, maxReadLength).replace(quoted, (piece) => {
     if (piece.startsWith("--") || piece.startsWith("/*")) return " ";
     return plainName.test(piece) ? piece : "?";

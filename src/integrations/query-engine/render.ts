@@ -1,6 +1,6 @@
 // Renders running and queued Trino or Presto queries as a list that fits a phone.
 
-import { folded } from "../../core/messages/folded.ts";
+import { foldParts } from "../../core/messages/folded.ts";
 import { bold, code, type Message, message, type Piece } from "../../core/messages/message.ts";
 import { phoneTable } from "../../core/messages/phone-table.ts";
 import { oneLine } from "../../core/text/one-line.ts";
@@ -34,32 +34,32 @@ export function queriesMessage(queries: readonly Query[], about: About): Message
   const rest = [...running.slice(maxRunning).slice(0, maxFolded), ...queued.slice(maxQueued).slice(0, maxFolded)];
   return message(title, [
     { kind: "heading", text: title },
-    ...listed("Running, the slowest first", running.slice(0, maxRunning)),
-    ...listed("Queued, the longest wait first", queued.slice(0, maxQueued)),
+    ...renderList("Running, the slowest first", running.slice(0, maxRunning)),
+    ...renderList("Queued, the longest wait first", queued.slice(0, maxQueued)),
     ...killMenu([...shown, ...rest], about),
-    ...others(rest, queries.length - shown.length),
+    ...renderOthers(rest, queries.length - shown.length),
     ...(remarks.length === 0 ? [] : [{ kind: "small", text: [remarks.join(" ")] } as const]),
   ]);
 }
 
-function listed(title: string, queries: readonly Query[]): readonly Piece[] {
+function renderList(title: string, queries: readonly Query[]): readonly Piece[] {
   if (queries.length === 0) return [];
-  return [{ kind: "text", text: [bold(title)] }, ...queries.flatMap(linesOf)];
+  return [{ kind: "text", text: [bold(title)] }, ...queries.flatMap(renderQuery)];
 }
 
-const userOf = ({ user }: Query): string => user || "no user";
+const formatUser = ({ user }: Query): string => user || "no user";
 
-const linesOf = (query: Query): readonly Piece[] => [
-  { kind: "text", text: [bold(userOf(query)), ` ${stateText(query)} `, code(query.id)] },
+const renderQuery = (query: Query): readonly Piece[] => [
+  { kind: "text", text: [bold(formatUser(query)), ` ${stateText(query)} `, code(query.id)] },
   { kind: "code", text: query.shape() || "(no text)" },
 ];
 
-function others(listed: readonly Query[], count: number): readonly Piece[] {
+function renderOthers(listed: readonly Query[], count: number): readonly Piece[] {
   if (count === 0) return [];
   const title = counted(count, "more query");
-  const rows = listed.map((query) => [userOf(query), stateText(query), query.id, query.shape()]);
+  const rows = listed.map((query) => [formatUser(query), stateText(query), query.id, query.shape()]);
   const more = `And ${count - listed.length} more. For one user's: `;
-  return folded(title, [
+  return foldParts(title, [
     phoneTable({ caption: title, columns: ["USER", "STATE", "ID", "QUERY"], rows }, { verdict: ["STATE"] }),
     ...(count > listed.length ? [{ kind: "small", text: [more, code("/ops queries --user USER")] } as const] : []),
   ]);
@@ -69,7 +69,7 @@ function others(listed: readonly Query[], count: number): readonly Piece[] {
 function killMenu(queries: readonly Query[], { instance }: About): readonly Piece[] {
   if (queries.length === 0) return [];
   const choices = queries.map((query) => ({
-    label: `${oneLine(userOf(query), 20)}, ${query.isQueued ? `queued ${formatDuration(query.elapsedMs)}` : `running ${formatDuration(ranMs(query))}`}, ${query.id}`,
+    label: `${oneLine(formatUser(query), 20)}, ${query.isQueued ? `queued ${formatDuration(query.elapsedMs)}` : `running ${formatDuration(ranMs(query))}`}, ${query.id}`,
     command: `kill query ${query.id} --instance ${instance}`,
   }));
   return [{ kind: "menu", label: "Kill a query", choices }];

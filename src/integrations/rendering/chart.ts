@@ -4,7 +4,7 @@ import { type Json, listAt, textAt } from "../../core/json/json.ts";
 import { isChartVersion } from "../../core/ports/chart-repositories.ts";
 import { type Files, joinInside } from "./files.ts";
 import { addCopy, type Copies } from "./program.ts";
-import { cannot } from "./refused.ts";
+import { cannotRender } from "./refused.ts";
 import type { Work } from "./work.ts";
 
 export interface ChartFolder {
@@ -45,7 +45,7 @@ export function exactVersion(name: string, wanted: string, chosen: string): stri
   const version = [wanted, chosen].find((one) => /^v?\d+\.\d+\.\d+(?:[-+]|$)/.test(one) && isChartVersion(one));
   if (version !== undefined) return version;
   const why = `chart ${name} has the range “${wanted}”, and nothing says which version is in use`;
-  throw cannot(why, "Name an exact version, or commit the Chart.lock.");
+  throw cannotRender(why, "Name an exact version, or commit the Chart.lock.");
 }
 
 async function copyFolder(work: Work, chart: ChartFolder, into: { copies: Copies; to: string }): Promise<void> {

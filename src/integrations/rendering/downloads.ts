@@ -4,10 +4,10 @@ import { isChartName } from "../../core/ports/chart-repositories.ts";
 import { chartSystem } from "../../core/ports/chart-system.ts";
 import type { Clock } from "../../core/ports/clock.ts";
 import type { Manifests } from "../../core/ports/manifests.ts";
-import { filesIn } from "../kubernetes/helm/archive.ts";
+import { listFiles } from "../kubernetes/helm/archive.ts";
 import { makeCache } from "./cache.ts";
-import { type Files, filesOf, memoryStorage } from "./files.ts";
-import { cannot, orThrow } from "./refused.ts";
+import { createFiles, type Files, memoryStorage } from "./files.ts";
+import { cannotRender, orThrow } from "./refused.ts";
 import { allowedAddress, download } from "./remote.ts";
 
 interface ChartAt extends ChartVersion {
@@ -34,7 +34,7 @@ const keptMs = 30_000;
 const maxKept = 8;
 
 /** Argo CD writes a registry without `oci://`. */
-const plain = (url: string): string => url.replace(/^oci:\/\//, "").replace(/\/+$/, "");
+const withoutScheme = (url: string): string => url.replace(/^oci:\/\//, "").replace(/\/+$/, "");
 
 export function openDownloads({ clock, chartRepositories }: DownloadParts, manifests: Manifests): Downloads {
   const cache = makeCache<Buffer>(maxKept);
@@ -42,17 +42,17 @@ export function openDownloads({ clock, chartRepositories }: DownloadParts, manif
   return {
     async chart({ url, name, version }, cluster) {
       const repository = chartRepositories(cluster).find(
-        (one) => plain(one.url ?? "") === plain(url) && one.offers(name),
+        (one) => withoutScheme(one.url ?? "") === withoutScheme(url) && one.offers(name),
       );
       if (repository === undefined || url === "" || !isChartName(name))
-        throw cannot(
+        throw cannotRender(
           `no configured chart repository offers ${name} from ${url}`,
           `The bot's admin must add it to ${chartSystem} in the configuration: see docs/use/delivery/helm.md.`,
         );
       return kept(`${url} ${name} ${version}`, async () => {
         const archive = orThrow(await repository.fetch({ name, version }, manifests));
         if (archive === null)
-          throw cannot(`Helm repository ${repository.name} has no version ${version} of chart ${name}`);
+          throw cannotRender(`Helm repository ${repository.name} has no version ${version} of chart ${name}`);
         return Buffer.from(archive.bytes);
       });
     },
@@ -68,8 +68,8 @@ export function openDownloads({ clock, chartRepositories }: DownloadParts, manif
 
 /** Without the archive's top folder. Archives inside it stay packed. */
 export async function unpack(archive: Buffer, title: string): Promise<Files> {
-  const files = await filesIn(archive);
-  if (files === null) throw cannot(`${title} is no archive of plain files, or is too large`);
+  const files = await listFiles(archive);
+  if (files === null) throw cannotRender(`${title} is no archive of plain files, or is too large`);
   const own = files.filter(({ name }) => !/\/charts\/[^/]+\.tgz\//.test(name));
-  return filesOf(memoryStorage(new Map(own.map(({ name, data }) => [name.slice(name.indexOf("/") + 1), data]))));
+  return createFiles(memoryStorage(new Map(own.map(({ name, data }) => [name.slice(name.indexOf("/") + 1), data]))));
 }

@@ -1,6 +1,6 @@
 // Removes secrets from a program's error. It may quote any value of its inputs, without the name that marks it as one.
 import { timeSlices } from "../../core/async/event-loop.ts";
-import { withoutSecretsOf } from "../../core/secrets/secrets.ts";
+import { withoutFileSecrets } from "../../core/secrets/secrets.ts";
 
 const holdsSecrets = /\bkind["']?\s*:\s*["']?Secret\b|\bstringData\b|\bsecretGenerator\b/;
 const isManifest = /\bapiVersion["']?\s*:/;
@@ -12,25 +12,25 @@ const maxScannedCharacters = 1_000_000;
 
 export async function safeError(error: string, files: ReadonlyMap<string, string | Buffer>): Promise<string> {
   // Go prints a value that is no text as a list of bytes, and the YAML parser quotes a value's start.
-  let said = error.slice(0, 5_000).replaceAll(/\[\d+(?: \d+){3,}\]?|`[^`]*`/g, "***");
+  let excerpt = error.slice(0, 5_000).replaceAll(/\[\d+(?: \d+){3,}\]?|`[^`]*`/g, "***");
   const pause = timeSlices();
   for (const [name, data] of files) {
     if (holdsNoValues.test(name)) continue;
     const text = data.toString();
     // A generator can read any file, and nothing in that file marks it as secret.
     const isSecret = holdsSecrets.test(text) || (!/\.(?:ya?ml|json)$/.test(name) && !isManifest.test(text));
-    if (isSecret) said = withoutWordsOf(text, said);
-    else if (text.length <= maxScannedCharacters) said = withoutSecretsOf(text, said);
+    if (isSecret) excerpt = withoutFileWords(text, excerpt);
+    else if (text.length <= maxScannedCharacters) excerpt = withoutFileSecrets(text, excerpt);
     await pause();
   }
-  return said.trim().replace(/\.$/, "");
+  return excerpt.trim().replace(/\.$/, "");
 }
 
-function withoutWordsOf(file: string, said: string): string {
+function withoutFileWords(file: string, text: string): string {
   const values = file
     .split("\n")
     .filter((line) => !harmlessLine.test(line))
     .map((line) => line.replace(/^[\s-]*[\w./-]+:(?=\s|$)/, ""));
   const words = new Set(values.flatMap((value) => value.match(word) ?? []));
-  return said.replaceAll(word, (one) => (words.has(one) || words.has(one.replace(/\W+$/, "")) ? "***" : one));
+  return text.replaceAll(word, (one) => (words.has(one) || words.has(one.replace(/\W+$/, "")) ? "***" : one));
 }

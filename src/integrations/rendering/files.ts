@@ -5,7 +5,7 @@ import { posix } from "node:path";
 import type { RenderInput } from "../../core/ports/rendering.ts";
 import { decodeText } from "../../core/text/decode-text.ts";
 import { makeCache } from "./cache.ts";
-import { cannot } from "./refused.ts";
+import { cannotRender } from "./refused.ts";
 
 type Kind = "file" | "folder" | "link";
 
@@ -34,7 +34,7 @@ const maxLinks = 20;
 export function joinInside(folder: string, relative: string): string {
   const path = posix.join(folder, relative).replace(/\/$/, "");
   if (relative.startsWith("/") || path === ".." || path.startsWith("../"))
-    throw cannot(`the path “${relative}” in ${folder} leads out of the repository`);
+    throw cannotRender(`the path “${relative}” in ${folder} leads out of the repository`);
   return path;
 }
 
@@ -54,7 +54,7 @@ export function diskStorage(directory: string): Storage {
     async read(file) {
       const path = posix.join(directory, file);
       const { size } = statSync(path);
-      if (size > maxFileBytes) throw cannot(`${file} has more than ${maxFileBytes / 1e6} MB`);
+      if (size > maxFileBytes) throw cannotRender(`${file} has more than ${maxFileBytes / 1e6} MB`);
       return size < smallFileBytes ? readFileSync(path) : readFile(path);
     },
     target: (link) => readlink(posix.join(directory, link)),
@@ -80,10 +80,10 @@ export interface Overlay {
   readonly used?: ((input: RenderInput) => void) | undefined;
 }
 
-export function filesOf(storage: Storage, { edited, used }: Overlay = {}): Files {
+export function createFiles(storage: Storage, { edited, used }: Overlay = {}): Files {
   const existing = async (path: string, kind: "file" | "folder"): Promise<string> => {
     const found = await find(storage, path, maxLinks);
-    if (found?.kind !== kind) throw cannot(`there is no ${kind} ${path}`);
+    if (found?.kind !== kind) throw cannotRender(`there is no ${kind} ${path}`);
     return found.path;
   };
   const read = async (file: string): Promise<Buffer> => {
@@ -97,7 +97,7 @@ export function filesOf(storage: Storage, { edited, used }: Overlay = {}): Files
     read,
     async text(file) {
       const text = decodeText(await read(file));
-      if (typeof text !== "string") throw cannot(`${file} ${text.says}`);
+      if (typeof text !== "string") throw cannotRender(`${file} ${text.message}`);
       return text;
     },
     async use(path, role) {
@@ -116,7 +116,7 @@ async function find(storage: Storage, path: string, linksLeft: number): ReturnTy
     const kind = (await storage.list(folder)).get(name);
     if (kind === undefined) return null;
     if (kind === "file") return rest.length === 0 ? { path: here, kind } : null;
-    if (kind === "link" && linksLeft === 0) throw cannot(`the link ${here} leads in a circle`);
+    if (kind === "link" && linksLeft === 0) throw cannotRender(`the link ${here} leads in a circle`);
     if (kind === "link")
       return find(storage, posix.join(joinInside(folder, await storage.target(here)), ...rest), linksLeft - 1);
     folder = here;

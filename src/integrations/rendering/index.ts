@@ -5,17 +5,17 @@ import { mapAt, textAt } from "../../core/json/json.ts";
 import type { KubeObject } from "../../core/kube/kube.ts";
 import type { Renderer, RenderInput, RenderJob } from "../../core/ports/rendering.ts";
 import type { Refusal } from "../../core/refusal.ts";
-import { sourcesOf } from "../../kubernetes/gitops/argo-history.ts";
+import { argoSources } from "../../kubernetes/gitops/argo-history.ts";
 import { renderApplication } from "./argo/application.ts";
 import { sourceTree } from "./argo/source.ts";
 import { makeCache } from "./cache.ts";
 import { type DownloadParts, openDownloads } from "./downloads.ts";
-import { diskStorage, filesOf, type Storage } from "./files.ts";
+import { createFiles, diskStorage, type Storage } from "./files.ts";
 import { renderHelmRelease } from "./flux/helm-release.ts";
 import { renderKustomization } from "./flux/kustomization.ts";
 import { gitTree } from "./flux/source.ts";
 import { type ProgramLimits, programRunner } from "./program.ts";
-import { cannot, Refused, unsupported } from "./refused.ts";
+import { cannotRender, Refused, unsupported } from "./refused.ts";
 import type { Work } from "./work.ts";
 import { openYaml } from "./yaml.ts";
 
@@ -57,9 +57,10 @@ export function openRenderer(parts: RendererParts): OpenRenderer {
     const stored = await Promise.all(
       job.trees.map(({ directory }) => storages(directory, async () => diskStorage(directory))),
     );
-    const trees = stored.map((storage, index) => filesOf(storage, index === 0 ? { edited: job.edited, used } : {}));
+    const trees = stored.map((storage, index) => createFiles(storage, index === 0 ? { edited: job.edited, used } : {}));
     let steps = 0;
-    const step = (): Promise<void> => (++steps > maxSteps ? Promise.reject(cannot("it has too many files")) : pause());
+    const step = (): Promise<void> =>
+      ++steps > maxSteps ? Promise.reject(cannotRender("it has too many files")) : pause();
     return render({ ...shared, job, trees, step, isRendering: used === undefined });
   };
   const inputs = async (job: RenderJob): Promise<readonly RenderInput[]> => {
@@ -69,7 +70,7 @@ export function openRenderer(parts: RendererParts): OpenRenderer {
   };
   const cachedInputs = async (job: RenderJob): Promise<readonly RenderInput[]> => {
     await pause();
-    return job.edited?.size ? inputs(job) : knownInputs(keyOf(job), () => inputs(job));
+    return job.edited?.size ? inputs(job) : knownInputs(jobKey(job), () => inputs(job));
   };
   return {
     inputs: (job) => cachedInputs(job).catch(asRefusal),
@@ -79,7 +80,7 @@ export function openRenderer(parts: RendererParts): OpenRenderer {
 }
 
 /** Everything that decides an app's inputs. Branches can share a commit, so it holds which tree each source means. */
-function keyOf({ app: { object, related }, trees }: RenderJob): string {
+function jobKey({ app: { object, related }, trees }: RenderJob): string {
   const { sourceType, sourceTypes, controllerNamespace } = mapAt(object, "status");
   const specs = [object, ...related].map((one) => [
     one.kind,
@@ -87,7 +88,7 @@ function keyOf({ app: { object, related }, trees }: RenderJob): string {
     textAt(one, "metadata", "name"),
     one.spec,
   ]);
-  const sources = [...sourcesOf(object.spec).map(sourceTree), ...related.map(gitTree)];
+  const sources = [...argoSources(object.spec).map(sourceTree), ...related.map(gitTree)];
   const meant = sources.map(([url, revision]) => trees.findIndex((tree) => tree.matches(url, revision)));
   const directories = trees.map(({ directory }) => directory);
   return hash("sha256", JSON.stringify([directories, meant, specs, sourceType, sourceTypes, controllerNamespace]));

@@ -34,7 +34,7 @@ export function checkFields(kustomization: JsonObject, where: string): Refused |
   return (
     checkKeys(kustomization, fields, where) ??
     checkKeys(mapAt(kustomization, "openapi"), "path version", `openapi of ${where}`) ??
-    items.find((one) => one !== null) ??
+    items.find((item) => item !== null) ??
     null
   );
 }

@@ -7,7 +7,7 @@ import { type Files, joinInside } from "./files.ts";
 import { checkFields, checkTransformer, isAddress } from "./kustomize-fields.ts";
 import { splitDocuments } from "./objects.ts";
 import { addCopy, type Copies } from "./program.ts";
-import { cannot, unsupported } from "./refused.ts";
+import { cannotRender, unsupported } from "./refused.ts";
 import { blockRender, textsAt, type Work } from "./work.ts";
 
 const fileNames = ["kustomization.yaml", "kustomization.yml", "Kustomization"];
@@ -32,7 +32,7 @@ interface Walk {
 export async function kustomizationFile(files: Files, folder: string): Promise<string | null> {
   const entries = await files.list(folder);
   const [name, second] = fileNames.filter((one) => entries.has(one));
-  if (second !== undefined) throw cannot(`${folder} has both ${name} and ${second}`);
+  if (second !== undefined) throw cannotRender(`${folder} has both ${name} and ${second}`);
   return name === undefined ? null : posix.join(folder, name);
 }
 
@@ -81,17 +81,19 @@ async function visit(walk: Walk, place: Place, given: JsonObject): Promise<void>
   const withPath = (role: RenderInput["role"]) => async (item: Json) =>
     textAt(item, "path") === "" ? item : { ...mapAt(item), path: await file(textAt(item, "path"), role) };
   for (const key of ["transformers", "generators", "validators"])
-    await each(key, (one) => transformer(walk, place, one));
+    await each(key, (one) => copyTransformer(walk, place, one));
   await each("patchesJson6902", withPath("patch"));
   await each("patches", withPath("patch"));
   await each("patchesStrategicMerge", async (one) =>
     isInline(one) ? addText(walk, place, String(one)) : file(one, "patch"),
   );
   await each("replacements", withPath("other"));
-  for (const key of ["configMapGenerator", "secretGenerator"]) await each(key, (one) => generator(walk, place, one));
+  for (const key of ["configMapGenerator", "secretGenerator"])
+    await each(key, (one) => copyGenerator(walk, place, one));
   for (const key of ["configurations", "crds"]) await each(key, (one) => file(one, "other"));
   if (given.openapi !== undefined) checked.openapi = await withPath("other")(given.openapi);
-  for (const key of ["components", "resources", "bases"]) await each(key, (one) => resource(walk, place, String(one)));
+  for (const key of ["components", "resources", "bases"])
+    await each(key, (one) => copyResource(walk, place, String(one)));
   await useChartFiles(place, given);
   if (walk.work.isRendering)
     addCopy(walk.copies, posix.join(place.root, place.folder, "kustomization.yaml"), asYaml(checked));
@@ -126,12 +128,12 @@ async function copyFile(walk: Walk, place: Place, reference: string, role: Rende
   if (fileNames.includes(posix.basename(path))) throw unsupported(`${path} as a plain file`);
   const data = await place.files.read(path);
   if (walk.decrypts && role !== "manifest" && data.includes("ENC[AES256_GCM,"))
-    throw cannot(`${path} is encrypted, and the bot decrypts nothing`);
+    throw cannotRender(`${path} is encrypted, and the bot decrypts nothing`);
   addCopy(copies, posix.join(place.root, path), data);
   return posix.relative(`/${place.folder}`, `/${path}`).replace(/^(?!\.\.\/)/, "./");
 }
 
-async function generator(walk: Walk, place: Place, item: Json): Promise<Json> {
+async function copyGenerator(walk: Walk, place: Place, item: Json): Promise<Json> {
   const copy = (reference: string) => copyFile(walk, place, reference, "other");
   const [files, envs]: [string[], string[]] = [[], []];
   for (const source of textsAt(item, "files")) {
@@ -143,13 +145,13 @@ async function generator(walk: Walk, place: Place, item: Json): Promise<Json> {
   return { ...mapAt(item), files, envs, env: "" };
 }
 
-async function transformer(walk: Walk, place: Place, item: Json): Promise<string> {
+async function copyTransformer(walk: Walk, place: Place, item: Json): Promise<string> {
   const { work } = walk;
   if (!isInline(item) && isAddress(String(item))) return copyFile(walk, place, String(item), "patch");
   const path = isInline(item) ? null : joinInside(place.folder, String(item));
   if (path !== null && (await place.files.find(path))?.kind === "folder") {
     blockRender(work, unsupported(`the folder ${path} as a transformer or generator`));
-    return resource(walk, place, String(item));
+    return copyResource(walk, place, String(item));
   }
   if (path !== null) await place.files.use(path, "patch");
   const name = path ?? `a transformer in ${place.folder}`;
@@ -162,37 +164,37 @@ async function transformer(walk: Walk, place: Place, item: Json): Promise<string
   return addText(walk, place, checked.join("\n---\n"));
 }
 
-async function resource(walk: Walk, place: Place, reference: string): Promise<string> {
-  if (isAddress(reference)) return walk.work.isRendering ? remote(walk, place, reference) : reference;
+async function copyResource(walk: Walk, place: Place, reference: string): Promise<string> {
+  if (isAddress(reference)) return walk.work.isRendering ? copyRemote(walk, place, reference) : reference;
   const folder = joinInside(place.folder, reference);
   if ((await place.files.find(folder))?.kind !== "folder") return copyFile(walk, place, reference, "manifest");
-  return base(walk, place, { ...place, folder });
+  return copyBase(walk, place, { ...place, folder });
 }
 
-async function base(walk: Walk, from: Place, to: Place): Promise<string> {
+async function copyBase(walk: Walk, from: Place, to: Place): Promise<string> {
   const copy = posix.join(to.root, to.folder);
   await walk.work.step();
   if (!walk.seen.has(copy)) {
     walk.seen.add(copy);
     const kustomization = await readKustomization(walk.work, to.files, to.folder);
-    if (kustomization === null) blockRender(walk.work, cannot(`${to.folder} has no kustomization.yaml`));
+    if (kustomization === null) blockRender(walk.work, cannotRender(`${to.folder} has no kustomization.yaml`));
     else await visit(walk, to, kustomization);
   }
   return `./${posix.relative(posix.join("/", from.root, from.folder), `/${copy}`)}`;
 }
 
-async function remote(walk: Walk, place: Place, address: string): Promise<string> {
+async function copyRemote(walk: Walk, place: Place, address: string): Promise<string> {
   const found = await walk.work.downloads.remote(address, walk.work.job.trees[0].allowedRemotes);
   if (found.kind === "file") return addText(walk, place, found.data);
   const root = walk.remotes.get(found.archive) ?? `remote-${walk.remotes.size}`;
   walk.remotes.set(found.archive, root);
-  return base(walk, place, { files: found.files, folder: found.folder, root });
+  return copyBase(walk, place, { files: found.files, folder: found.folder, root });
 }
 
 /** `helmCharts` is not rendered, but its inputs are known. */
 async function useChartFiles({ files, folder }: Place, given: JsonObject): Promise<void> {
   const charts = listAt(given, "helmCharts").filter(isJsonObject);
-  const values = charts.flatMap((one) => [textAt(one, "valuesFile"), ...textsAt(one, "additionalValuesFiles")]);
+  const values = charts.flatMap((chart) => [textAt(chart, "valuesFile"), ...textsAt(chart, "additionalValuesFiles")]);
   for (const file of values) if (file !== "" && !isAddress(file)) await files.use(joinInside(folder, file), "values");
   if (charts.length > 0)
     await files.use(joinInside(folder, textAt(given, "helmGlobals", "chartHome") || "charts"), "folder");

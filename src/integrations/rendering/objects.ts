@@ -1,7 +1,7 @@
 // Turns rendered YAML into objects, and gives them the namespace and the metadata that their app adds.
 import { type Json, type JsonObject, listAt, mapAt, textAt } from "../../core/json/json.ts";
 import type { KubeObject } from "../../core/kube/kube.ts";
-import { cannot, isEmpty } from "./refused.ts";
+import { cannotRender, isEmpty } from "./refused.ts";
 import type { Work } from "./work.ts";
 
 const builtInClusterKinds = `/Namespace /Node /PersistentVolume apiextensions/CustomResourceDefinition
@@ -15,25 +15,25 @@ const builtInClusterKinds = `/Namespace /Node /PersistentVolume apiextensions/Cu
 export const splitDocuments = (output: string): readonly string[] => output.split(/^---[ \t]*\r?\n/m);
 
 /** One document at a time: a second render mostly repeats the first, so the cache has nearly all of them. */
-export async function objectsIn(work: Work, documents: readonly string[]): Promise<readonly KubeObject[]> {
+export async function parseObjects(work: Work, documents: readonly string[]): Promise<readonly KubeObject[]> {
   const objects: KubeObject[] = [];
   for (const text of documents) {
     await work.step();
     const name = /^# Source: (.*)/m.exec(text)?.[1] ?? "a rendered object";
-    for (const document of await work.yaml.documents(text, name)) objects.push(...itemsOf(document, name));
+    for (const document of await work.yaml.documents(text, name)) objects.push(...expandList(document, name));
   }
   return objects;
 }
 
-export function itemsOf(document: Json, name: string): readonly KubeObject[] {
+export function expandList(document: Json, name: string): readonly KubeObject[] {
   const object = mapAt(document);
   if (textAt(object, "kind").endsWith("List") && "items" in object)
-    return listAt(object, "items").flatMap((item) => itemsOf(item, name));
-  if (textAt(object, "kind") === "") throw cannot(`${name} has a document without a kind`);
+    return listAt(object, "items").flatMap((item) => expandList(item, name));
+  if (textAt(object, "kind") === "") throw cannotRender(`${name} has a document without a kind`);
   return [object];
 }
 
-const kindOf = (object: KubeObject): string =>
+const kindKey = (object: KubeObject): string =>
   `${textAt(object, "apiVersion").split("/").at(-2) ?? ""}/${textAt(object, "kind")}`;
 
 /** A custom kind counts as namespaced, unless its definition is rendered too or the app's status says otherwise. */
@@ -41,8 +41,8 @@ export function inNamespace(objects: readonly KubeObject[], namespace: string, a
   const clusterKinds = new Set([
     ...builtInClusterKinds,
     ...objects
-      .filter((one) => one.kind === "CustomResourceDefinition" && textAt(one, "spec", "scope") === "Cluster")
-      .map((one) => `${textAt(one, "spec", "group")}/${textAt(one, "spec", "names", "kind")}`),
+      .filter((object) => object.kind === "CustomResourceDefinition" && textAt(object, "spec", "scope") === "Cluster")
+      .map((object) => `${textAt(object, "spec", "group")}/${textAt(object, "spec", "names", "kind")}`),
     ...listAt(app, "status", "resources")
       .filter((one) => textAt(one, "namespace") === "" && namespace !== "")
       .map((one) => `${textAt(one, "group")}/${textAt(one, "kind")}`),
@@ -52,17 +52,17 @@ export function inNamespace(objects: readonly KubeObject[], namespace: string, a
   ]);
   return objects.map((object) => {
     const { namespace: own, ...metadata } = mapAt(object, "metadata");
-    if (clusterKinds.has(kindOf(object)) || kindOf(object).startsWith("admissionregistration.k8s.io/"))
+    if (clusterKinds.has(kindKey(object)) || kindKey(object).startsWith("admissionregistration.k8s.io/"))
       return { ...object, metadata };
     return own || namespace === "" ? object : { ...object, metadata: { ...metadata, namespace } };
   });
 }
 
 /** Of two objects with one name, Argo CD deploys the later. */
-export function lastOfEach(objects: readonly KubeObject[]): readonly KubeObject[] {
-  const keyOf = (one: KubeObject, index: number): string =>
-    `${kindOf(one)}/${textAt(one, "metadata", "namespace")}/${textAt(one, "metadata", "name") || `#${index}`}`;
-  return [...new Map(objects.map((one, index) => [keyOf(one, index), one])).values()];
+export function keepLastDuplicate(objects: readonly KubeObject[]): readonly KubeObject[] {
+  const keyOf = (object: KubeObject, index: number): string =>
+    `${kindKey(object)}/${textAt(object, "metadata", "namespace")}/${textAt(object, "metadata", "name") || `#${index}`}`;
+  return [...new Map(objects.map((object, index) => [keyOf(object, index), object])).values()];
 }
 
 /** Flux's `commonMetadata`. */

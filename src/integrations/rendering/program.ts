@@ -6,7 +6,7 @@ import { availableParallelism, tmpdir } from "node:os";
 import { delimiter, dirname, isAbsolute, join } from "node:path";
 import { mapConcurrently } from "../../core/async/map-concurrently.ts";
 import { safeError } from "./error-text.ts";
-import { cannot } from "./refused.ts";
+import { cannotRender } from "./refused.ts";
 
 export type Program = "kustomize" | "helm";
 /** By their paths in the program's working directory. */
@@ -31,7 +31,7 @@ export function findProgram(program: Program, searchPath: string): string | null
 
 export function addCopy(files: Copies, path: string, data: string | Buffer): void {
   const bytes = (copiedBytes.get(files) ?? 0) + data.length;
-  if (bytes > maxCopiedBytes) throw cannot(`its files have more than ${maxCopiedBytes / 1e6} MB`);
+  if (bytes > maxCopiedBytes) throw cannotRender(`its files have more than ${maxCopiedBytes / 1e6} MB`);
   copiedBytes.set(files.set(path, data), bytes);
 }
 
@@ -44,10 +44,10 @@ export function programRunner(searchPath: string, given: Partial<ProgramLimits> 
     inTurn(async () => {
       const path = findProgram(program, searchPath);
       const install = `The bot's admin must install ${program}, or use the bot's image: see docs/use/delivery/rendering.md.`;
-      if (path === null) throw cannot(`the ${program} program is not on its PATH`, install);
+      if (path === null) throw cannotRender(`the ${program} program is not on its PATH`, install);
       const { output, error } = await inFolder(files, (home) => execute(path, args, { ...limits, home }));
       if (error === null) return output;
-      throw cannot(
+      throw cannotRender(
         `${program} failed: ${await safeError(error, files)}`,
         "Fix the app in Git, then send the command again.",
       );
@@ -115,8 +115,8 @@ function execute(
       clearInterval(watching);
       if (failure?.code === "ERR_CHILD_PROCESS_STDIO_MAXBUFFER")
         killedFor = `it printed more than ${outputBytes / 1e6} MB`;
-      const said = /^Error: (.*)/ms.exec(errors)?.[1]?.replaceAll(`${home}/`, "");
-      const error = child.killed ? killedFor : (said ?? `it ended with ${failure?.signal ?? failure?.code}`);
+      const errorText = /^Error: (.*)/ms.exec(errors)?.[1]?.replaceAll(`${home}/`, "");
+      const error = child.killed ? killedFor : (errorText ?? `it ended with ${failure?.signal ?? failure?.code}`);
       resolve({ output, error: failure === null ? null : error });
     });
     child.stdin?.on("error", () => undefined).end();

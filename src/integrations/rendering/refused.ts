@@ -15,11 +15,11 @@ export class Refused extends Error {
 const byHand = "Make this change in Git by hand. docs/use/delivery/rendering.md lists what the bot can render.";
 
 /** `why` completes "The bot can't render the app:". It may quote the repository. */
-export function cannot(why: string, hint: string = byHand): Refused {
+export function cannotRender(why: string, hint: string = byHand): Refused {
   return new Refused(refuse("cannot-render", `The bot can't render the app: ${oneLine(why, 600)}.`, hint));
 }
 
-export const unsupported = (what: string): Refused => cannot(`it does not support ${what}`);
+export const unsupported = (what: string): Refused => cannotRender(`it does not support ${what}`);
 
 export function orThrow<T>(value: T | Refusal): T {
   if (isRefusal(value)) throw new Refused(value);

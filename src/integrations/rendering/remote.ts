@@ -2,7 +2,7 @@
 import { unescape as percentDecoded } from "node:querystring";
 import { call } from "../https/get.ts";
 import { joinInside } from "./files.ts";
-import { cannot, unsupported } from "./refused.ts";
+import { cannotRender, unsupported } from "./refused.ts";
 
 export interface RemoteAddress {
   /** The first that exists counts. */
@@ -18,7 +18,7 @@ const maxRedirects = 5;
 export function allowedAddress(address: string, allowed: readonly string[]): RemoteAddress {
   const whole = address.replace(/^git::/, "").replace(/^github\.com\//, "https://$&");
   if (!isAllowed(whole, allowed))
-    throw cannot(
+    throw cannotRender(
       `it loads ${address}, which is not among the repository's allowedRemotes`,
       "The bot's admin can allow that address: see docs/use/delivery/rendering.md.",
     );
@@ -68,5 +68,8 @@ export async function download({ urls }: RemoteAddress, allowed: readonly string
       url = got.location === undefined ? null : URL.parse(got.location, from.href);
     }
   }
-  throw cannot(`${urls[0]} can't be downloaded: ${why}`, "Send the command again, or make this change in Git by hand.");
+  throw cannotRender(
+    `${urls[0]} can't be downloaded: ${why}`,
+    "Send the command again, or make this change in Git by hand.",
+  );
 }

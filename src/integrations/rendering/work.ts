@@ -4,7 +4,7 @@ import type { RenderJob } from "../../core/ports/rendering.ts";
 import type { Downloads } from "./downloads.ts";
 import type { Files } from "./files.ts";
 import type { RunProgram } from "./program.ts";
-import { cannot, type Refused } from "./refused.ts";
+import { cannotRender, type Refused } from "./refused.ts";
 import type { Yaml } from "./yaml.ts";
 
 export interface Work {
@@ -26,11 +26,11 @@ export function blockRender(work: Work, refused: Refused | null): void {
 }
 
 /** null only while the inputs are listed: another repository holds none. */
-export function treeOf(work: Work, url: string, revision: string): Files | null {
+export function findTree(work: Work, url: string, revision: string): Files | null {
   const files = work.trees[work.job.trees.findIndex((tree) => tree.matches(url, revision))];
   if (files !== undefined) return files;
   const why = `it also reads ${url} at ${revision || "HEAD"}, which is no branch of a configured repository`;
-  blockRender(work, cannot(why, "The bot's admin must add that repository: see docs/use/delivery/git.md."));
+  blockRender(work, cannotRender(why, "The bot's admin must add that repository: see docs/use/delivery/git.md."));
   return null;
 }
 

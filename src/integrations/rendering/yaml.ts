@@ -5,7 +5,7 @@ import type { Manifests } from "../../core/ports/manifests.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { openManifests } from "../yaml/manifests.ts";
 import { makeCache } from "./cache.ts";
-import { cannot } from "./refused.ts";
+import { cannotRender } from "./refused.ts";
 
 export interface Yaml {
   readonly manifests: Manifests;
@@ -28,7 +28,7 @@ export function openYaml(): Yaml {
     const read = await manifests.read(text, "maps");
     if (!isRefusal(read)) return read.map(({ content }) => content);
     if (read.code === "empty-manifest") return [];
-    throw cannot(`${name} is unreadable: ${read.message.replace(/\.$/, "")}`);
+    throw cannotRender(`${name} is unreadable: ${read.message.replace(/\.$/, "")}`);
   };
   const documents: Yaml["documents"] = (text, name) =>
     cache(hash("sha256", text), () => parse(text, name), text.length + charactersPerEntry);
@@ -37,7 +37,7 @@ export function openYaml(): Yaml {
     documents,
     async map(text, name) {
       const [first = {}, second] = await documents(text, name);
-      if (second !== undefined) throw cannot(`${name} has several documents`);
+      if (second !== undefined) throw cannotRender(`${name} has several documents`);
       return first;
     },
     close: () => manifests.close(),

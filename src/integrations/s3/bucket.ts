@@ -20,7 +20,7 @@ const maxAnswerBytes = 64_000;
  */
 export async function putObject(settings: BucketSettings, key: string, body: string): Promise<void> {
   const { bucket, region, endpoint, signer, ca } = settings;
-  const path = key.split("/").map(encoded).join("/");
+  const path = key.split("/").map(encodePathPart).join("/");
   const url =
     endpoint === null
       ? new URL(`https://${bucket}.s3.${region}.amazonaws.com/${path}`)
@@ -47,6 +47,6 @@ export async function putObject(settings: BucketSettings, key: string, body: str
 }
 
 /** S3 checks the signature against a path in which all but the unreserved characters of RFC 3986 are escaped. */
-function encoded(part: string): string {
+function encodePathPart(part: string): string {
   return encodeURIComponent(part).replace(/[!'()*]/g, (one) => `%${one.charCodeAt(0).toString(16).toUpperCase()}`);
 }

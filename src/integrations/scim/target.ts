@@ -23,7 +23,7 @@ export function scimTarget(api: JsonApi, settings: ScimSettings): OpenedTarget {
   const patch = async (group: string, operation: Json, deadlineMs: number): Promise<MembershipOutcome> => {
     const answer = await api.send({
       method: "PATCH",
-      path: pathOf(group),
+      path: groupPath(group),
       body: { schemas: [patchOp], Operations: [operation] },
       signal: AbortSignal.timeout(deadlineMs),
     });
@@ -44,7 +44,7 @@ export function scimTarget(api: JsonApi, settings: ScimSettings): OpenedTarget {
       patch(group, { op: "remove", path: `members[value eq ${quoted(member.id)}]` }, deadlineMs),
     async examine() {
       for (const group of groups) {
-        const read = await api.read(pathOf(group), { query: { attributes: "displayName" } });
+        const read = await api.read(groupPath(group), { query: { attributes: "displayName" } });
         if (isRefusal(read)) return read;
         if (read === null) return api.hasNo(`group ${group}`);
       }
@@ -53,11 +53,11 @@ export function scimTarget(api: JsonApi, settings: ScimSettings): OpenedTarget {
   };
 }
 
-const pathOf = (group: string): string => `/Groups/${encodeURIComponent(group)}`;
+const groupPath = (group: string): string => `/Groups/${encodeURIComponent(group)}`;
 
 /** Only direct members count, not those of nested groups (RFC 7643, section 4.2 lists the two kinds apart). */
 async function observe(api: JsonApi, member: Member, group: string): Promise<Membership | Refusal> {
-  const read = await api.read(pathOf(group), { query: { attributes: "members" } });
+  const read = await api.read(groupPath(group), { query: { attributes: "members" } });
   if (isRefusal(read)) return read;
   if (read === null) return api.hasNo(`group ${group}`);
   return { isMember: listAt(read, "members").some((one) => textAt(one, "value") === member.id), otherwise: "" };
@@ -74,8 +74,8 @@ async function findUser(api: JsonApi, settings: ScimSettings, person: Person): P
   const users = listAt(found ?? undefined, "Resources");
   const [user] = users;
   if (user === undefined || numberAt(found ?? undefined, users.length, "totalResults") !== 1)
-    return api.says(`${users.length === 0 ? "nobody" : "more than one person"} there is ${person.name} (${claim})`);
-  if (at(user, "active") === false) return api.says(`${person.name} is deactivated there`);
+    return api.message(`${users.length === 0 ? "nobody" : "more than one person"} there is ${person.name} (${claim})`);
+  if (at(user, "active") === false) return api.message(`${person.name} is deactivated there`);
   const id = textAt(user, "id");
   return id === "" ? api.unreachable("its answer is not understood") : { id, name: textAt(user, "userName") || id };
 }

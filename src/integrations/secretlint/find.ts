@@ -42,10 +42,10 @@ export async function findCredentials(text: string): Promise<readonly Finding[]>
     },
   });
   const found = messages.map(({ ruleId, loc }) => ({ kind: ruleId.replace(rulePrefix, ""), line: loc.start.line }));
-  return distinct([...found, ...ours(text)]);
+  return distinct([...found, ...findOwnPatterns(text)]);
 }
 
-function ours(text: string): readonly Finding[] {
+function findOwnPatterns(text: string): readonly Finding[] {
   return text
     .split("\n")
     .flatMap((line, index) =>

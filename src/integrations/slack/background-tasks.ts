@@ -1,6 +1,6 @@
 // Tracks the tasks that run after a Slack acknowledgement, to limit their number and wait for them at shutdown.
 
-import { within } from "../../core/async/within.ts";
+import { withTimeout } from "../../core/async/within.ts";
 import type { Clock } from "../../core/ports/clock.ts";
 import type { Log } from "../../core/ports/log.ts";
 
@@ -12,20 +12,20 @@ export interface BackgroundTasks {
 }
 
 export function makeBackgroundTasks(maxTasks: number, clock: Clock, log: Log): BackgroundTasks {
-  const going = new Set<Promise<void>>();
+  const inFlight = new Set<Promise<void>>();
   return {
     start: (name, work) => {
-      if (going.size >= maxTasks) return false;
+      if (inFlight.size >= maxTasks) return false;
       const one: Promise<void> = work()
         .catch((error: unknown) =>
           log.error("work for Slack failed", { work: name, error: error instanceof Error ? error : null }),
         )
-        .finally(() => going.delete(one));
-      going.add(one);
+        .finally(() => inFlight.delete(one));
+      inFlight.add(one);
       return true;
     },
     settled: async (ms) => {
-      await within(clock, ms, Promise.allSettled([...going]), () => undefined);
+      await withTimeout(clock, ms, Promise.allSettled([...inFlight]), () => undefined);
     },
   };
 }

@@ -20,7 +20,7 @@ export interface UserBatcher {
   ask(userId: string): Promise<Json>;
 }
 
-type Waiting = ReadonlyMap<string, PromiseWithResolvers<Json>>;
+type PendingLookup = ReadonlyMap<string, PromiseWithResolvers<Json>>;
 
 export interface UserBatcherSettings {
   readonly api: RetryingApi;
@@ -43,7 +43,7 @@ export function makeUserBatcher({ api, clock, learnt }: UserBatcherSettings): Us
   }
 
   /** Resolves the lookups of the users on the pages, and adds their ids to `found`. */
-  async function readPages(asked: Waiting, found: Set<string>, max: number): Promise<void> {
+  async function readPages(asked: PendingLookup, found: Set<string>, max: number): Promise<void> {
     let [page, askedAt] = [0, 0];
     const pages = cursorPages((paging) => {
       askedAt = clock.now();
@@ -62,7 +62,7 @@ export function makeUserBatcher({ api, clock, learnt }: UserBatcherSettings): Us
     }
   }
 
-  async function askAll(asked: Waiting): Promise<void> {
+  async function askAll(asked: PendingLookup): Promise<void> {
     const max = asked.size < minBatch ? 0 : Math.min(maxPages, Math.floor(asked.size / lookupsPerPage));
     const found = new Set<string>();
     // Where pages fail, the rest is asked for one by one, and fails by itself.

@@ -5,7 +5,7 @@ import type { Clock } from "../../core/ports/clock.ts";
 import type { Log } from "../../core/ports/log.ts";
 import { type BlockSupport, responseUrl } from "./block-support.ts";
 import type { Api } from "./clients.ts";
-import { failureOf } from "./failure.ts";
+import { toFailure } from "./failure.ts";
 import { isNewer, olderBlocks } from "./render/older-blocks.ts";
 import { type Responded, respondTo } from "./respond.ts";
 
@@ -28,12 +28,12 @@ const resendWithinMs = 1_500;
 /** Only a refusal, after which nothing was shown, is sent again here. Callers look for a post before they repeat it. */
 export function withBlockFallback(api: Api, { support, clock, log }: Fallback): Api {
   const tryNewer = async (...[method, args]: Parameters<Api["call"]>): ReturnType<Api["call"]> => {
-    const [blocks, startedAt] = [blocksIn(args), clock.now()];
+    const [blocks, startedAt] = [listBlocks(args), clock.now()];
     try {
       return await api.call(method, args);
     } catch (error) {
-      const failure = failureOf(error);
-      if (failure.kind === "unknown" && insideSlack.includes(failure.says)) support.suspected(method, blocks);
+      const failure = toFailure(error);
+      if (failure.kind === "unknown" && insideSlack.includes(failure.message)) support.suspected(method, blocks);
       if (!isAboutBlocks(error)) throw error;
     }
     support.refused(method, blocks);
@@ -47,7 +47,7 @@ export function withBlockFallback(api: Api, { support, clock, log }: Fallback): 
   };
   return {
     call: (method, args) => {
-      const blocks = blocksIn(args);
+      const blocks = listBlocks(args);
       if (!blocks.some(isNewer)) return api.call(method, args);
       return support.avoids(method, blocks) ? api.call(method, withOlderBlocks(args)) : tryNewer(method, args);
     },
@@ -66,10 +66,10 @@ export async function respondWithFallback(
 ): Promise<Responded> {
   const send = async (sent: Arguments) => {
     const response = await respondTo(url, sent, log);
-    if (response.outcome === "taken") support.takenByUrl(blocksIn(sent));
+    if (response.outcome === "taken") support.takenByUrl(listBlocks(sent));
     return response;
   };
-  const blocks = blocksIn(body);
+  const blocks = listBlocks(body);
   if (!blocks.some(isNewer)) return (await send(body)).outcome;
   if (support.avoids(responseUrl, blocks)) return (await send(withOlderBlocks(body))).outcome;
   const { outcome, why } = await send(body);
@@ -84,7 +84,7 @@ export async function respondWithFallback(
 }
 
 function isAboutBlocks(error: unknown): boolean {
-  const failure = failureOf(error);
+  const failure = toFailure(error);
   return failure.kind === "refused" && aboutBlocks.test(failure.code) && !failure.code.includes("blocked");
 }
 
@@ -98,13 +98,13 @@ interface WithBlocks {
   readonly view?: { readonly type: "modal" | "home"; readonly blocks: readonly KnownBlock[] };
 }
 
-function blocksIn({ view, blocks = view?.blocks }: WithBlocks): readonly KnownBlock[] {
+function listBlocks({ view, blocks = view?.blocks }: WithBlocks): readonly KnownBlock[] {
   return Array.isArray(blocks) ? blocks : [];
 }
 
 function withOlderBlocks(args: Arguments & WithBlocks): Arguments {
   const { view } = args;
   return view === undefined
-    ? { ...args, blocks: olderBlocks(blocksIn(args), "message") }
+    ? { ...args, blocks: olderBlocks(listBlocks(args), "message") }
     : { ...args, view: { ...view, blocks: olderBlocks(view.blocks, view.type) } };
 }

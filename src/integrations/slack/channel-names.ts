@@ -2,7 +2,7 @@
 import { listAt, textAt } from "../../core/json/json.ts";
 import type { Clock } from "../../core/ports/clock.ts";
 import type { Api } from "./clients.ts";
-import { failureOf } from "./failure.ts";
+import { toFailure } from "./failure.ts";
 import { nextCursor } from "./pages.ts";
 import type { Method } from "./scopes.ts";
 
@@ -43,7 +43,7 @@ export function makeChannelNames({ api, clock }: { readonly api: Api; readonly c
     try {
       while (!listed.ids.has(name) && listed.next !== null) await readOn(api, listed, clock);
     } catch (error) {
-      const failure = failureOf(error);
+      const failure = toFailure(error);
       // A cursor can expire, so the next caller starts a new listing.
       if (failure.kind === "refused") listing = null;
       throw error;

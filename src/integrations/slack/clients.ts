@@ -5,7 +5,7 @@ import type { Json, JsonObject } from "../../core/json/json.ts";
 import { isJsonObject } from "../../core/json/json.ts";
 import type { Log } from "../../core/ports/log.ts";
 import { proxiedFetch } from "../https/proxy.ts";
-import { failureOf, isTokenFailure, SlowListing } from "./failure.ts";
+import { isTokenFailure, SlowListing, toFailure } from "./failure.ts";
 import { slackLogger } from "./logger.ts";
 import type { Method } from "./scopes.ts";
 
@@ -19,7 +19,7 @@ export interface Clients {
 
 export interface Api {
   /**
-   * Calls a method. Throws Slack's error classes, to be read by `failureOf`; ends within the client's time limit. The
+   * Calls a method. Throws Slack's error classes, to be read by `toFailure`; ends within the client's time limit. The
    * token never appears in a result or error.
    */
   call(method: Method, args: Readonly<Record<string, unknown>>): Promise<JsonObject>;
@@ -71,7 +71,7 @@ function makeApi(settings: ClientSettings, timing: Pick<WebClientOptions, "timeo
       const result: unknown = await (isListing ? patient : client)
         .apiCall(method, { ...args })
         .catch((error: unknown) => {
-          const failure = failureOf(error);
+          const failure = toFailure(error);
           if (failure.kind === "refused") settings.token?.(isTokenFailure(failure.code) ? failure.code : null);
           throw isListing && isTimeout(error) ? new SlowListing(method, listingMs) : error;
         });

@@ -1,6 +1,6 @@
 // Shuts down an HTTP server gracefully: requests in progress are answered, and idle connections are closed.
 import type { Server } from "node:http";
-import { within } from "../../core/async/within.ts";
+import { withTimeout } from "../../core/async/within.ts";
 import type { Clock } from "../../core/ports/clock.ts";
 
 /** Slack waits three seconds for an acknowledgement, so a later one is useless. */
@@ -18,7 +18,7 @@ export async function closeServer(server: Server, clock: Clock): Promise<void> {
     }
   };
   const closing = idle();
-  await within(clock, acknowledgedWithinMs, closed, () => undefined);
+  await withTimeout(clock, acknowledgedWithinMs, closed, () => undefined);
   over.abort();
   await closing;
   server.closeAllConnections();

@@ -1,7 +1,7 @@
 // Connects the bot to Slack by Socket Mode or HTTP, routes all payloads to one handler, and shuts down cleanly.
 
 import type { Receiver } from "@slack/bolt";
-import { within } from "../../core/async/within.ts";
+import { withTimeout } from "../../core/async/within.ts";
 import type { Picture } from "../../core/messages/picture.ts";
 import type { Clock } from "../../core/ports/clock.ts";
 import type { Log } from "../../core/ports/log.ts";
@@ -16,7 +16,7 @@ import { acknowledgedWithinMs } from "./close-server.ts";
 import { withCommandPrefix } from "./command-prefix.ts";
 import { directChannels } from "./direct-channels.ts";
 import { httpReceiver, type OtherPathHandler } from "./http-receiver.ts";
-import { type Naming, namingByIds } from "./names.ts";
+import { type NameContext, namingByIds } from "./names.ts";
 import { makeOwnPosts, type OwnPosts } from "./own-posts.ts";
 import { makeReplyPriority, type ReplyPriority } from "./priority.ts";
 import type { SlackContext } from "./receive/context.ts";
@@ -57,7 +57,7 @@ export interface SlackSession {
   readonly home: SlackWorkspace;
   readonly blockSupport: BlockSupport;
   readonly ownPosts: OwnPosts;
-  readonly naming: Naming;
+  readonly naming: NameContext;
   readonly peopleFirst: ReplyPriority;
   /** The channel of direct messages with a person. Throws Slack's errors. */
   readonly directChannel: (userId: string) => Promise<string>;
@@ -136,21 +136,19 @@ export async function connectSlack(
   const works = makeBackgroundTasks(500, clock, log);
   const leaving = new AbortController();
   const receiveContext = {
-    talk: { ...makeSlackContext(slackSession, surface), leaving: leaving.signal },
+    slack: { ...makeSlackContext(slackSession, surface), leaving: leaving.signal },
     seen: makeSeen(maxRememberedDeliveries, hourMs),
     works,
   };
   let sockets: readonly number[] = [];
   let appSockets: number | null = null;
-  const heard = (openedAt: readonly number[], ofApp: number | null): void => {
+  const onSockets = (openedAt: readonly number[], ofApp: number | null): void => {
     sockets = openedAt;
     appSockets = ofApp;
   };
   const app = new BoltApp({
     receiver:
-      mode === "socket"
-        ? socketFor(slackSession, { onEnd: ended.resolve, onSockets: heard })
-        : httpFor(slackSession, beside),
+      mode === "socket" ? socketFor(slackSession, { onEnd: ended.resolve, onSockets }) : httpFor(slackSession, beside),
     handle: (body, ack) => handle(receiveContext, body, ack),
     log,
     acknowledged,
@@ -166,10 +164,10 @@ export async function connectSlack(
     stop: () => {
       stopped ??= (async () => {
         // A payload that came over a socket must be acknowledged over that socket.
-        if (mode === "socket") await within(clock, acknowledgedWithinMs, app.handled(), () => undefined);
+        if (mode === "socket") await withTimeout(clock, acknowledgedWithinMs, app.handled(), () => undefined);
         await app.stop();
         // A payload that is acknowledged may not have started its work yet.
-        await within(clock, acknowledgedWithinMs, app.handled(), () => undefined);
+        await withTimeout(clock, acknowledgedWithinMs, app.handled(), () => undefined);
         await works.settled(answersWithinMs);
         leaving.abort();
         await works.settled(stopNoticeMs);

@@ -8,14 +8,14 @@ import { tokenRefused } from "./token-watch.ts";
 import type { SlackWorkspace } from "./workspace.ts";
 
 /** Reduces an account to the fields that are checked or shown, because thousands are cached. */
-export function factsOf(user: Json): Json {
+export function userFacts(user: Json): Json {
   if (!isJsonObject(user)) return null;
-  const of = (from: JsonObject, keys: readonly string[]): JsonObject =>
+  const pick = (from: JsonObject, keys: readonly string[]): JsonObject =>
     Object.fromEntries(Object.entries(from).filter(([key]) => keys.includes(key)));
   return {
-    ...of(user, accountKeys),
-    enterprise_user: of(mapAt(user, "enterprise_user"), ["teams"]),
-    profile: of(mapAt(user, "profile"), ["display_name", "real_name"]),
+    ...pick(user, accountKeys),
+    enterprise_user: pick(mapAt(user, "enterprise_user"), ["teams"]),
+    profile: pick(mapAt(user, "profile"), ["display_name", "real_name"]),
   };
 }
 

@@ -1,11 +1,11 @@
 // Looks up people, groups and channels in Slack's directory.
 // Accounts are cached for a minute, and groups for the configured age.
 
-import { within } from "../../core/async/within.ts";
+import { withTimeout } from "../../core/async/within.ts";
 import type { GroupName } from "../../core/ids.ts";
 import type { Json } from "../../core/json/json.ts";
 import { at, listAt, textAt } from "../../core/json/json.ts";
-import { humanOf, type Person, type PersonRef, refOf } from "../../core/person.ts";
+import { humanIdOf, type Person, type PersonRef, toPersonRef } from "../../core/person.ts";
 import { groupsBelow } from "../../core/policy/groups.ts";
 import type { GroupConfig } from "../../core/policy/policy.ts";
 import type { Clock } from "../../core/ports/clock.ts";
@@ -19,7 +19,6 @@ import type { Api } from "./clients.ts";
 import {
   checkMembership,
   displayName,
-  factsOf,
   isShared,
   noSuchChannel,
   notAMember,
@@ -27,8 +26,9 @@ import {
   sharedChannel,
   unknownChannel,
   unknownIdentity,
+  userFacts,
 } from "./directory-rules.ts";
-import { failureOf, failureText, isTokenFailure } from "./failure.ts";
+import { failureText, isTokenFailure, toFailure } from "./failure.ts";
 import { cursorPages } from "./pages.ts";
 import { retryingApi } from "./retrying-api.ts";
 import { makeUserGroups, NoSuchUserGroup, renewEveryMs } from "./user-groups.ts";
@@ -78,13 +78,13 @@ export function makeDirectory(settings: DirectorySettings): Directory {
   const many = makeUserBatcher({
     api,
     clock,
-    learnt: (userId, user, askedAt) => users.learn(userId, factsOf(user), askedAt),
+    learnt: (userId, user, askedAt) => users.learn(userId, userFacts(user), askedAt),
   });
   const users = makeCache<Json>({
     clock,
     maxAgeMs: () => userMaxAgeMs,
     max: 20_000,
-    ask: async (userId) => factsOf(await many.ask(userId)),
+    ask: async (userId) => userFacts(await many.ask(userId)),
   });
   const channels = makeCache<Json>({
     clock,
@@ -129,7 +129,7 @@ export function makeDirectory(settings: DirectorySettings): Directory {
       if (!isLost(group))
         log.warn("user group not found in slack: the group is empty", {
           group: group.name,
-          why: failureText(failureOf(error)),
+          why: failureText(toFailure(error)),
         });
       lostAt.set(group.name, clock.now());
       return false;
@@ -148,7 +148,7 @@ export function makeDirectory(settings: DirectorySettings): Directory {
     const account = { enterpriseId: home.enterpriseId, teamId: home.teamId, userId };
     const zone = textAt(user, "tz") || "UTC";
     return {
-      human: humanOf(account, null),
+      human: humanIdOf(account, null),
       account,
       subject: null,
       assurance: "directory",
@@ -184,7 +184,7 @@ export function makeDirectory(settings: DirectorySettings): Directory {
       );
       return withGroups(user, found.flat());
     } catch (error) {
-      const failure = failureOf(error);
+      const failure = toFailure(error);
       log.warn("slack's directory did not answer", { user: userId, why: failureText(failure) });
       if (failure.kind === "refused" && failure.code === "user_not_found") return notAMember(userId, "an unknown");
       if (failure.kind === "refused" && isTokenFailure(failure.code)) return refusedToken(failure.code);
@@ -213,9 +213,9 @@ export function makeDirectory(settings: DirectorySettings): Directory {
         const found = await several([...new Set([...group.members, ...(await fromSlack(group))])]);
         const unknown = found.find((one) => isRefusal(one) && one.code === "identity-unknown");
         if (unknown !== undefined && isRefusal(unknown)) return unknown;
-        return found.flatMap((one): PersonRef[] => (isRefusal(one) ? [] : [refOf(one)]));
+        return found.flatMap((one): PersonRef[] => (isRefusal(one) ? [] : [toPersonRef(one)]));
       } catch (error) {
-        log.warn("could not read a group's members", { group: name, why: failureText(failureOf(error)) });
+        log.warn("could not read a group's members", { group: name, why: failureText(toFailure(error)) });
         return unknownIdentity(`in the group ${name}`, error);
       }
     },
@@ -228,7 +228,7 @@ export function makeDirectory(settings: DirectorySettings): Directory {
       try {
         return channelFacts(await channels.get(channelId, maxAgeMs), home);
       } catch (error) {
-        const failure = failureOf(error);
+        const failure = toFailure(error);
         log.warn("could not read a channel from slack", { channel: channelId, why: failureText(failure) });
         const code = failure.kind === "refused" ? failure.code : "";
         return isTokenFailure(code) ? refusedToken(code) : unknownChannel(channelId, code);
@@ -237,7 +237,8 @@ export function makeDirectory(settings: DirectorySettings): Directory {
     nameOf: async (userId) => {
       if (!/^[UW]/.test(userId)) return userId;
       const asked = (): Promise<Json> => users.get(userId).catch(() => null);
-      const user = users.peek(userId, Number.POSITIVE_INFINITY) ?? (await within(clock, nameMs, asked(), () => null));
+      const user =
+        users.peek(userId, Number.POSITIVE_INFINITY) ?? (await withTimeout(clock, nameMs, asked(), () => null));
       return displayName(user) || userId;
     },
     keepGroupsFresh: async (signal) => {
@@ -246,7 +247,7 @@ export function makeDirectory(settings: DirectorySettings): Directory {
           // A command that needs them asks again, and reports the failure.
           await groups
             .renew()
-            .catch((error) => log.debug("user groups were not renewed", { why: failureText(failureOf(error)) }));
+            .catch((error) => log.debug("user groups were not renewed", { why: failureText(toFailure(error)) }));
         await clock.wait(renewEveryMs(groupMaxAgeMs()), signal);
       }
     },
@@ -285,6 +286,6 @@ function channelFacts(channel: Json, home: SlackWorkspace): Channel | Refusal {
 /** True only if Slack itself said so. If Slack is unreachable, nothing is known about the group. */
 function isMissing(error: unknown): boolean {
   if (error instanceof NoSuchUserGroup) return true;
-  const failure = failureOf(error);
+  const failure = toFailure(error);
   return failure.kind === "refused" && !isTokenFailure(failure.code);
 }

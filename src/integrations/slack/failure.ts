@@ -1,13 +1,13 @@
 // Classifies a failed Slack call as refused, rate-limited or unknown, without keeping the response.
 import { WebAPIHTTPError, WebAPIPlatformError, WebAPIRateLimitedError } from "@slack/web-api";
-import { proxyErrorIn } from "../https/proxy.ts";
+import { findProxyError } from "../https/proxy.ts";
 
 export type Failure =
   /** Slack rejected the call with this code. Nothing happened. */
   | { readonly kind: "refused"; readonly code: string }
   | { readonly kind: "rate-limited"; readonly afterMs: number }
   /** No answer that can be understood: it may have happened. */
-  | { readonly kind: "unknown"; readonly says: string };
+  | { readonly kind: "unknown"; readonly message: string };
 
 const unclear = new Set([
   "internal_error",
@@ -44,25 +44,28 @@ export class SlowListing extends Error {
   }
 }
 
-export function failureOf(error: unknown): Failure {
-  if (error instanceof SlowListing) return { kind: "unknown", says: error.message };
+export function toFailure(error: unknown): Failure {
+  if (error instanceof SlowListing) return { kind: "unknown", message: error.message };
   if (error instanceof UploadRejected) {
     if (error.status === 429) return { kind: "rate-limited", afterMs: Math.max(1, error.retryAfter ?? 5) * 1000 };
-    return { kind: "unknown", says: `HTTP ${error.status}` };
+    return { kind: "unknown", message: `HTTP ${error.status}` };
   }
   if (error instanceof WebAPIRateLimitedError)
     return { kind: "rate-limited", afterMs: Math.max(1, error.retryAfter) * 1000 };
   if (error instanceof WebAPIPlatformError) {
     const code = error.data.error;
     if (code === "ratelimited" || code === "rate_limited") return { kind: "rate-limited", afterMs: 5_000 };
-    if (!codePattern.test(code)) return { kind: "unknown", says: "unreadable answer" };
-    return isUnclear(code) ? { kind: "unknown", says: code } : { kind: "refused", code };
+    if (!codePattern.test(code)) return { kind: "unknown", message: "unreadable answer" };
+    return isUnclear(code) ? { kind: "unknown", message: code } : { kind: "refused", code };
   }
   if (error instanceof WebAPIHTTPError) {
     if (error.statusCode === 429) return { kind: "rate-limited", afterMs: 5_000 };
-    return { kind: "unknown", says: `HTTP ${error.statusCode}` };
+    return { kind: "unknown", message: `HTTP ${error.statusCode}` };
   }
-  return { kind: "unknown", says: proxyErrorIn(error)?.message ?? (error instanceof Error ? error.name : "unknown") };
+  return {
+    kind: "unknown",
+    message: findProxyError(error)?.message ?? (error instanceof Error ? error.name : "unknown"),
+  };
 }
 
 /** Tokens that no longer work: no retry helps until an operator acts. */
@@ -103,5 +106,5 @@ export function isOutage(failure: Failure): boolean {
 /** For the operator's log: a few words, no content. */
 export function failureText(failure: Failure): string {
   if (failure.kind === "refused") return failure.code;
-  return failure.kind === "rate-limited" ? `rate limited for ${failure.afterMs} ms` : failure.says;
+  return failure.kind === "rate-limited" ? `rate limited for ${failure.afterMs} ms` : failure.message;
 }

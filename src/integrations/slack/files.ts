@@ -6,7 +6,7 @@ import type { Picture } from "../../core/messages/picture.ts";
 import type { Log } from "../../core/ports/log.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
 import { decodeText } from "../../core/text/decode-text.ts";
-import { proxiedFetch, proxyErrorIn } from "../https/proxy.ts";
+import { findProxyError, proxiedFetch } from "../https/proxy.ts";
 import type { Api } from "./clients.ts";
 import { UploadRejected } from "./failure.ts";
 import type { FileRef } from "./receive/incoming.ts";
@@ -66,9 +66,9 @@ export async function readFile(file: FileRef, access: FileAccess, command: strin
     if (bytes === null) return tooLarge();
     const text = decodeText(bytes);
     if (typeof text === "string") return { text, authorUserId };
-    return refuse("unreadable-file", `The file ${file.name} ${text.says}.`, text.hint);
+    return refuse("unreadable-file", `The file ${file.name} ${text.message}.`, text.hint);
   } catch (error) {
-    return unreadable(proxyErrorIn(error)?.message ?? "Slack did not send it in time");
+    return unreadable(findProxyError(error)?.message ?? "Slack did not send it in time");
   }
 }
 
@@ -109,7 +109,7 @@ async function readLimitedBytes(body: ReadableStream<Uint8Array>, maxBytes: numb
 }
 
 /** The authors of a file: the person who shared it and the person who uploaded it, without duplicates. */
-export function authorsOf(sharedByUserId: string, file: FileText): readonly string[] {
+export function fileAuthors(sharedByUserId: string, file: FileText): readonly string[] {
   return [...new Set([sharedByUserId, file.authorUserId])];
 }
 
@@ -132,7 +132,7 @@ const asText = ({ name, title, text }: Attachment): Upload => ({
 });
 
 /** The text in place of a picture that can't be drawn. */
-export async function uploadOf(
+export async function toUpload(
   { draw, log }: { readonly draw: (picture: Picture) => Promise<Uint8Array>; readonly log: Log },
   file: Attachment,
 ): Promise<Upload> {

@@ -33,7 +33,7 @@ export type OtherPathHandler = (request: IncomingMessage, response: ServerRespon
 export function httpReceiver(settings: HttpSettings): Receiver {
   const { port, host, clock, log } = settings;
   const bolt = boltReceiver(settings);
-  const listener = guarded(bolt.requestListener, settings);
+  const listener = guardListener(bolt.requestListener, settings);
   const server = createServer(serverLimits, (request, response) => {
     try {
       listener(request, response);
@@ -71,7 +71,7 @@ function boltReceiver({ signingSecret, clock, log }: HttpSettings): HTTPReceiver
   });
 }
 
-function guarded(bolt: RequestListener, settings: HttpSettings): RequestListener {
+function guardListener(bolt: RequestListener, settings: HttpSettings): RequestListener {
   const readBody = slackBodyReader();
   return (request, response) => {
     const isSlacks = request.url?.startsWith(slackPath) === true;

@@ -2,7 +2,7 @@
 import { mapSpans } from "../../core/messages/map-spans.ts";
 import { bold, type Message, type Span } from "../../core/messages/message.ts";
 
-export interface Naming {
+export interface NameContext {
   /** Never rejects: it gives the id if the name is unknown. */
   nameOf(userId: string): Promise<string>;
   /** Nothing that is posted there is a mention. */
@@ -10,7 +10,7 @@ export interface Naming {
 }
 
 /** For a session without a directory. */
-export const namingByIds: Naming = { nameOf: async (userId) => userId, quietChannel: null };
+export const namingByIds: NameContext = { nameOf: async (userId) => userId, quietChannel: null };
 
 /** "marked": only those whom the message does not call to act. */
 type Whom = "everybody" | "marked";
@@ -31,7 +31,7 @@ export function peopleToName(message: Message, whom: Whom): readonly string[] {
 }
 
 /** Call it before the message is sanitized: people choose their own names. */
-export async function withNames(message: Message, { nameOf }: Naming, whom: Whom): Promise<Message> {
+export async function withNames(message: Message, { nameOf }: NameContext, whom: Whom): Promise<Message> {
   const userIds = peopleToName(message, whom);
   if (userIds.length === 0) return message;
   const names = new Map(await Promise.all(userIds.map(async (userId) => [userId, await nameOf(userId)] as const)));

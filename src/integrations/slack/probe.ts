@@ -4,7 +4,7 @@ import type { Json } from "../../core/json/json.ts";
 import { at, isJsonObject, textAt } from "../../core/json/json.ts";
 import { tryJson } from "../../core/json/read-json.ts";
 import type { Clock } from "../../core/ports/clock.ts";
-import { proxiedFetch, proxyErrorIn } from "../https/proxy.ts";
+import { findProxyError, proxiedFetch } from "../https/proxy.ts";
 import { apiBase } from "./clients.ts";
 import type { Method } from "./scopes.ts";
 
@@ -25,17 +25,17 @@ const deadlineMs = 8_000;
 /** Never throws; the token is in neither result nor error. */
 export async function probeSlack(
   method: Method,
-  of: { readonly token: string; readonly apiUrl: string | null; readonly clock: Clock },
+  input: { readonly token: string; readonly apiUrl: string | null; readonly clock: Clock },
 ): Promise<SlackProbeResult> {
-  const sentAt = of.clock.now();
+  const sentAt = input.clock.now();
   try {
-    const answer = await proxiedFetch(new URL(method, apiBase(of.apiUrl ?? slackApi)), {
+    const answer = await proxiedFetch(new URL(method, apiBase(input.apiUrl ?? slackApi)), {
       method: "POST",
-      headers: { authorization: `Bearer ${of.token}`, "content-type": "application/x-www-form-urlencoded" },
+      headers: { authorization: `Bearer ${input.token}`, "content-type": "application/x-www-form-urlencoded" },
       redirect: "error",
       signal: AbortSignal.timeout(deadlineMs),
     });
-    const seenAt = (sentAt + of.clock.now()) / 2;
+    const seenAt = (sentAt + input.clock.now()) / 2;
     const body = tryJson(await answer.text());
     if (body === undefined) throw new SyntaxError("the answer is not JSON");
     const known = isJsonObject(body) ? body : {};
@@ -56,12 +56,18 @@ export async function probeSlack(
       aheadMs: Number.isNaN(date) ? null : seenAt - date,
     };
   } catch (error) {
-    return { ok: false, error: proxyErrorIn(error)?.message ?? reasonOf(error), body: {}, scopes: null, aheadMs: null };
+    return {
+      ok: false,
+      error: findProxyError(error)?.message ?? describeError(error),
+      body: {},
+      scopes: null,
+      aheadMs: null,
+    };
   }
 }
 
 /** The network's code, such as ENOTFOUND; never a message, which may quote what was sent. */
-function reasonOf(error: unknown): string {
+function describeError(error: unknown): string {
   const cause = error instanceof Error ? error.cause : undefined;
   const code = (cause as { readonly code?: unknown } | undefined)?.code;
   if (typeof code === "string") return code;

@@ -4,7 +4,7 @@
 import { at, textAt } from "../../core/json/json.ts";
 import { tryJson } from "../../core/json/read-json.ts";
 import type { Log } from "../../core/ports/log.ts";
-import { proxiedFetch, proxyErrorIn } from "../https/proxy.ts";
+import { findProxyError, proxiedFetch } from "../https/proxy.ts";
 import { isUnclear } from "./failure.ts";
 
 const respondMs = 4_000;
@@ -30,13 +30,13 @@ export async function respondTo(url: string, body: Readonly<Record<string, unkno
       redirect: "error",
       signal: AbortSignal.timeout(respondMs),
     });
-    const code = codeOf(await response.text());
+    const code = errorCode(await response.text());
     if (response.ok && code === null) return { outcome: "taken", why: "" };
     log.warn("slack rejected a response_url", { status: response.status, ...(code === null ? {} : { code }) });
     const isUnknown = code !== invalidBlocks && (response.status >= 500 || (code !== null && isUnclear(code)));
     return { outcome: isUnknown ? "unknown" : "refused", why: code ?? `HTTP ${response.status}` };
   } catch (error) {
-    const unsent = proxyErrorIn(error);
+    const unsent = findProxyError(error);
     log.warn("response_url did not answer", {
       why: unsent?.message ?? (error instanceof Error ? error.name : "unknown"),
     });
@@ -45,7 +45,7 @@ export async function respondTo(url: string, body: Readonly<Record<string, unkno
 }
 
 /** Slack may say no with a status of 200, as everywhere in its API; what is not JSON, such as "ok", says no more than the status. */
-function codeOf(body: string): string | null {
+function errorCode(body: string): string | null {
   if (body.trim() === invalidBlocks) return invalidBlocks;
   const answer = tryJson(body);
   return at(answer, "ok") === false ? textAt(answer, "error") : null;

@@ -2,7 +2,7 @@
 
 import { backoffMs } from "../../core/async/backoff.ts";
 import type { Clock } from "../../core/ports/clock.ts";
-import { type Failure, failureOf } from "./failure.ts";
+import { type Failure, toFailure } from "./failure.ts";
 
 export interface SlackRetryOptions {
   readonly clock: Clock;
@@ -32,7 +32,7 @@ export async function retrySlackCall<T>(
     try {
       return await call(unclear > 0);
     } catch (error) {
-      const failure = failureOf(error);
+      const failure = toFailure(error);
       if (failure.kind === "unknown") unclear += 1;
       const inMs = waitAfter(failure, failures);
       if (inMs === null || isLast || unclear > unclearTries || clock.now() + inMs > until) throw error;

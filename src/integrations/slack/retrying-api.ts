@@ -2,7 +2,7 @@
 import type { Clock } from "../../core/ports/clock.ts";
 import { minuteMs } from "../../core/time/duration.ts";
 import type { Api } from "./clients.ts";
-import { failureOf } from "./failure.ts";
+import { toFailure } from "./failure.ts";
 import { makeRateLimitQueue, type RateLimitQueue } from "./rate-limit-queue.ts";
 import { retrySlackCall } from "./retry.ts";
 import type { Method } from "./scopes.ts";
@@ -44,7 +44,7 @@ export function retryingApi(
         try {
           return await api.call(method, args);
         } catch (error) {
-          const failure = failureOf(error);
+          const failure = toFailure(error);
           if (failure.kind === "rate-limited") queueOf(method).slowDown(failure.afterMs);
           throw error;
         }

@@ -1,7 +1,7 @@
 // Lists what `init` offers from a Slack workspace, and prepares the channels that the admin picked.
 import { at, type Json, listAt, textAt } from "../../core/json/json.ts";
 import type { Api } from "./clients.ts";
-import { failureOf } from "./failure.ts";
+import { toFailure } from "./failure.ts";
 import { allItems } from "./pages.ts";
 import type { Method } from "./scopes.ts";
 
@@ -64,7 +64,7 @@ export async function listPeople(api: Api): Promise<readonly ListedPerson[]> {
 /** Empty on Slack's free plan, which has no user groups. */
 export async function listUserGroups(api: Api): Promise<readonly ListedUserGroup[]> {
   const answer = await api.call("usergroups.list", { include_users: true }).catch((error: unknown) => {
-    const failure = failureOf(error);
+    const failure = toFailure(error);
     if (failure.kind === "refused" && /^(plan_upgrade_required|paid_teams_only)$/.test(failure.code)) return {};
     throw error;
   });

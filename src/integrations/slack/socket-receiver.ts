@@ -3,7 +3,7 @@
 // Slack does not resend a command that is typed while no socket is open.
 import type { App, Receiver } from "@slack/bolt";
 import { backoffMs } from "../../core/async/backoff.ts";
-import { within } from "../../core/async/within.ts";
+import { withTimeout } from "../../core/async/within.ts";
 import { closeSlackSocket, openSlackSocket, type SlackSocket, type SlackSocketSettings } from "./socket.ts";
 
 export interface SocketSettings extends SlackSocketSettings {
@@ -96,7 +96,7 @@ export function socketReceiver(settings: SocketSettings): Receiver {
       log.info("Slack socket ended: opening another");
       const old: SlackSocket = socket;
       socket = await next();
-      void within(clock, lingerMs, Promise.race([old.lost, aborted(signal)]), () => undefined).then(() =>
+      void withTimeout(clock, lingerMs, Promise.race([old.lost, aborted(signal)]), () => undefined).then(() =>
         closeSlackSocket(old, log),
       );
     }
@@ -116,7 +116,7 @@ export function socketReceiver(settings: SocketSettings): Receiver {
     stop: async () => {
       stopping.abort();
       for (const socket of open.keys()) closeSlackSocket(socket, log);
-      await within(clock, 500, keeping, () => undefined);
+      await withTimeout(clock, 500, keeping, () => undefined);
     },
   };
 }

@@ -1,14 +1,14 @@
 // Opens and closes one Socket Mode connection to Slack, and reports when it ends or is about to.
 
 import { type App, SocketModeReceiver } from "@slack/bolt";
-import { within } from "../../core/async/within.ts";
+import { withTimeout } from "../../core/async/within.ts";
 import { mapAt } from "../../core/json/json.ts";
 import { checkJsonLimits, tryJson } from "../../core/json/read-json.ts";
 import type { Clock } from "../../core/ports/clock.ts";
 import type { Log } from "../../core/ports/log.ts";
-import { openDispatcher, proxyErrorIn } from "../https/proxy.ts";
+import { findProxyError, openDispatcher } from "../https/proxy.ts";
 import { webOptions } from "./clients.ts";
-import { failureOf, failureText, isTokenFailure } from "./failure.ts";
+import { failureText, isTokenFailure, toFailure } from "./failure.ts";
 import { slackLogger } from "./logger.ts";
 
 export interface SlackSocketSettings {
@@ -45,7 +45,7 @@ export async function openSlackSocket(settings: SlackSocketSettings, app: App | 
   let proxySaid: string | undefined;
   // A WebSocket's error does not say why it failed.
   dispatcher.on("connectionError", (_origin, _targets, error) => {
-    proxySaid = proxyErrorIn(error)?.message;
+    proxySaid = findProxyError(error)?.message;
   });
   const receiver = new SocketModeReceiver({
     dispatcher,
@@ -66,14 +66,14 @@ export async function openSlackSocket(settings: SlackSocketSettings, app: App | 
   const opening = receiver.start().then(
     (): Opened => ({ kind: "open", line: socket }),
     (error: unknown): Opened => {
-      const failure = failureOf(error);
+      const failure = toFailure(error);
       const why = proxySaid ?? (error === undefined ? (goodbye ?? "closed before hello") : failureText(failure));
       log.warn("Slack socket closed or refused", { why });
       if (failure.kind === "refused" && isTokenFailure(failure.code)) return { kind: "end", code: failure.code };
       return { kind: "later", afterMs: failure.kind === "rate-limited" ? Math.min(failure.afterMs, 60_000) : null };
     },
   );
-  const opened = await within(clock, helloMs, opening, (): Opened => ({ kind: "later", afterMs: null }));
+  const opened = await withTimeout(clock, helloMs, opening, (): Opened => ({ kind: "later", afterMs: null }));
   if (opened.kind !== "open") closeSlackSocket(socket, log);
   return opened;
 }

@@ -45,14 +45,14 @@ export function makeUserGroups(settings: {
   });
   return {
     members: async (group) => {
-      const name = nameOf(group);
+      const name = groupName(group);
       const kept = await answers.get(all);
       // If the refresh fails, the cached "no such group" is kept.
       const found = kept.get(name) ?? (await answers.get(all, askAgainMs).catch(() => kept)).get(name);
       if (found === undefined) throw new NoSuchUserGroup(`Slack has no user group ${group}`);
       return found;
     },
-    peek: (group) => answers.peek(all)?.get(nameOf(group)) ?? null,
+    peek: (group) => answers.peek(all)?.get(groupName(group)) ?? null,
     forget: (olderThanMs) => answers.forget(all, olderThanMs),
     renew: async () => {
       const aheadMs = Math.min(maxAgeMs() / 2, maxPauseMs + listingMs);
@@ -63,7 +63,7 @@ export function makeUserGroups(settings: {
 }
 
 const all = "all";
-const nameOf = (group: string): string => group.replace(/^@/, "");
+const groupName = (group: string): string => group.replace(/^@/, "");
 
 /** Under its id and its handle; ids are in capitals, handles never. */
 function byName(groups: readonly Json[]): ReadonlyMap<string, readonly string[]> {

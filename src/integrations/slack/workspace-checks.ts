@@ -3,7 +3,7 @@
 import { WebAPIPlatformError } from "@slack/web-api";
 import { type JsonObject, listAt, textAt } from "../../core/json/json.ts";
 import type { Api } from "./clients.ts";
-import { type Failure, failureOf } from "./failure.ts";
+import { type Failure, toFailure } from "./failure.ts";
 import { upload } from "./files.ts";
 
 /** Source: docs.slack.dev/reference/methods/blocks.validate */
@@ -20,7 +20,7 @@ export async function validate(api: Api, payload: Payload): Promise<Verdict> {
     return { kind: "valid" };
   } catch (error) {
     if (!(error instanceof WebAPIPlatformError) || !/^invalid_(blocks|message|view)$/.test(error.data.error))
-      return { kind: "unknown", failure: failureOf(error) };
+      return { kind: "unknown", failure: toFailure(error) };
     const errors = listAt(error.data as unknown as JsonObject, "errors").map(
       (one) => `${textAt(one, "pointer")}: ${textAt(one, "message") || textAt(one, "code")}`,
     );
@@ -41,12 +41,12 @@ export async function tryUpload(api: Api): Promise<UploadTrial> {
   try {
     id = await upload(api, { name: "countersign-doctor.txt", title, bytes: Buffer.from("A test of file uploads.\n") });
   } catch (error) {
-    return { kind: "fails", failure: failureOf(error) };
+    return { kind: "fails", failure: toFailure(error) };
   }
-  const unfinished = await failureIn(api.call("files.completeUploadExternal", { files: [{ id, title }] }));
+  const unfinished = await findFailure(api.call("files.completeUploadExternal", { files: [{ id, title }] }));
   if (unfinished?.kind === "refused") return { kind: "fails", failure: unfinished };
   // Without an answer the file may exist too.
-  const kept = await failureIn(api.call("files.delete", { file: id }));
+  const kept = await findFailure(api.call("files.delete", { file: id }));
   if (unfinished !== null) return { kind: "fails", failure: unfinished };
   return kept === null ? { kind: "works" } : { kind: "left", file: id, failure: kept };
 }
@@ -65,8 +65,8 @@ export function canvasesRefusal(api: Api): Promise<string | null> {
 }
 
 async function refusalAmong(codes: readonly string[], call: Promise<unknown>): Promise<string | null> {
-  const failure = await failureIn(call);
+  const failure = await findFailure(call);
   return failure?.kind === "refused" && codes.includes(failure.code) ? failure.code : null;
 }
 
-const failureIn = (call: Promise<unknown>): Promise<Failure | null> => call.then(() => null, failureOf);
+const findFailure = (call: Promise<unknown>): Promise<Failure | null> => call.then(() => null, toFailure);

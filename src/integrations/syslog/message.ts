@@ -11,7 +11,7 @@ const dataId = "countersign@32473";
 
 /** For a record whose content was pruned before it was sent. Its line only identifies it. */
 export function prunedMessage(seq: number, line: string, from: { readonly host: string }): string {
-  return `<${facility * 8 + severities.ok}>1 - ${hostIn(from)} countersign - pruned [${dataId} seq="${seq}"] \uFEFF${line}`;
+  return `<${facility * 8 + severities.ok}>1 - ${syslogHostname(from)} countersign - pruned [${dataId} seq="${seq}"] \uFEFF${line}`;
 }
 
 export function syslogMessage(record: AuditRecord, line: string, from: { readonly host: string }): string {
@@ -24,13 +24,13 @@ export function syslogMessage(record: AuditRecord, line: string, from: { readonl
   ];
   const data = given.map(([name, value]) => `${name}="${value.replace(/["\\\]]/g, "\\$&")}"`).join(" ");
   // The byte-order mark declares that the rest is UTF-8 (6.4).
-  return `<${priority}>1 ${new Date(at).toISOString()} ${hostIn(from)} countersign - ${code.slice(0, 32)} [${dataId} ${data}] \uFEFF${line}`;
+  return `<${priority}>1 ${new Date(at).toISOString()} ${syslogHostname(from)} countersign - ${code.slice(0, 32)} [${dataId} ${data}] \uFEFF${line}`;
 }
 
-function hostIn({ host }: { readonly host: string }): string {
+function syslogHostname({ host }: { readonly host: string }): string {
   return host.replace(/[^\x21-\x7e]/g, "").slice(0, 255) || "-";
 }
 
-export function framed(message: string): string {
+export function frameMessage(message: string): string {
   return `${Buffer.byteLength(message)} ${message}`;
 }

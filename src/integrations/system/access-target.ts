@@ -1,7 +1,7 @@
 // Converts the configuration's access targets into servers of their outside system.
 import type { AccessTargetConfig } from "../../core/config/access-targets.ts";
 import type { Config } from "../../core/config/config.ts";
-import type { Configured } from "./define.ts";
+import type { ConfiguredServer } from "./define.ts";
 
 type Target<Kind> = Extract<AccessTargetConfig, { readonly kind: Kind }>;
 
@@ -9,7 +9,7 @@ type Target<Kind> = Extract<AccessTargetConfig, { readonly kind: Kind }>;
 export function accessTargets<Kind extends AccessTargetConfig["kind"], Settings>(
   kind: Kind,
   read: (target: Target<Kind>) => { readonly url: string; readonly settings: Settings },
-): (config: Config) => readonly Configured<Settings>[] {
+): (config: Config) => readonly ConfiguredServer<Settings>[] {
   const isOfKind = (target: AccessTargetConfig): target is Target<Kind> => target.kind === kind;
   return ({ access }) =>
     access.targets.filter(isOfKind).map((target) => {

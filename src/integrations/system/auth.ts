@@ -6,7 +6,7 @@ import { OwnSecretError, type OwnSecrets } from "../../core/secrets/own-secrets.
 import { awsSigner, azureTokens, CredentialError, googleTokens, type TokenSource } from "../cloud/index.ts";
 import type { Authenticator, Credential } from "../https/authenticator.ts";
 import type { CallOptions } from "../https/get.ts";
-import { certificatesIn, clientCertificateIn, tokenIn } from "./credential-files.ts";
+import { readCertificates, readClientCertificate, readToken } from "./credential-files.ts";
 import { encodedClient, oauth2Tokens } from "./oauth2.ts";
 
 export interface AuthContext {
@@ -35,14 +35,14 @@ const minSecretLength = 8;
 export function openAuth(auth: AuthConfig, context: AuthContext): Authenticator {
   const { clientCertificate: files, tokenFile } = auth;
   try {
-    if (tokenFile !== undefined) tokenIn(tokenFile, context.own);
-    if (files !== undefined) clientCertificateIn(files, context.own);
+    if (tokenFile !== undefined) readToken(tokenFile, context.own);
+    if (files !== undefined) readClientCertificate(files, context.own);
   } catch (error) {
     if (error instanceof OwnSecretError) throw error;
-    throw new Error(`The ${context.called} has no credential: ${reasonOf(error)}.`);
+    throw new Error(`The ${context.called} has no credential: ${safeReason(error)}.`);
   }
   const extra = extraHeaders(auth, context);
-  const authorize = authorizerOf(auth, context);
+  const authorize = createAuthorizer(auth, context);
   const latest = new Set<string>();
   return {
     secrets: () => [...extra.secrets, ...latest],
@@ -57,17 +57,17 @@ export function openAuth(auth: AuthConfig, context: AuthContext): Authenticator 
           latest.add(secret);
         }
         for (const old of [...latest].slice(0, -keptSecrets)) latest.delete(old);
-        const certificate = files && { clientCertificate: clientCertificateIn(files, context.own) };
+        const certificate = files && { clientCertificate: readClientCertificate(files, context.own) };
         return { ...rest, ...certificate, headers: { ...extra.headers, ...headers } };
       } catch (error) {
-        return { why: reasonOf(error) };
+        return { why: safeReason(error) };
       }
     },
   };
 }
 
 /** Any other error may quote a secret. */
-const reasonOf = (error: unknown): string =>
+const safeReason = (error: unknown): string =>
   error instanceof CredentialError || error instanceof OwnSecretError
     ? error.message
     : "the bot could not make its credential";
@@ -95,7 +95,10 @@ function extraHeaders({ headers = {}, headersEnv = {} }: AuthConfig, { secretIn,
   };
 }
 
-function authorizerOf({ basic, tokenFile, oauth2, aws, google, azure }: AuthConfig, context: AuthContext): Authorize {
+function createAuthorizer(
+  { basic, tokenFile, oauth2, aws, google, azure }: AuthConfig,
+  context: AuthContext,
+): Authorize {
   const { called, privateAddresses, secretIn, clock } = context;
   if (basic !== undefined) {
     const password = secretIn(basic.passwordEnv);
@@ -104,14 +107,14 @@ function authorizerOf({ basic, tokenFile, oauth2, aws, google, azure }: AuthConf
   }
   if (tokenFile !== undefined)
     return async () => {
-      const token = tokenIn(tokenFile, context.own);
+      const token = readToken(tokenFile, context.own);
       const authorization = context.authorization(token);
       return { headers: { authorization }, secrets: [token, withoutScheme(authorization)] };
     };
   if (oauth2 !== undefined) {
-    const ca = oauth2.caFile === undefined ? {} : { ca: certificatesIn(oauth2.caFile, called) };
+    const ca = oauth2.caFile === undefined ? {} : { ca: readCertificates(oauth2.caFile, called) };
     const client = { ...oauth2, ...ca, privateAddresses, secret: secretIn(oauth2.clientSecretEnv) };
-    return bearer(oauth2Tokens(client, clock), [client.secret, encodedClient(client)]);
+    return bearerAuthorizer(oauth2Tokens(client, clock), [client.secret, encodedClient(client)]);
   }
   if (aws !== undefined) {
     const signer = awsSigner(aws, clock);
@@ -122,12 +125,12 @@ function authorizerOf({ basic, tokenFile, oauth2, aws, google, azure }: AuthConf
       return { headers, secrets: token === undefined ? [] : [token] };
     };
   }
-  if (google !== undefined) return bearer(googleTokens(google, clock));
-  if (azure !== undefined) return bearer(azureTokens(azure, clock));
+  if (google !== undefined) return bearerAuthorizer(googleTokens(google, clock));
+  if (azure !== undefined) return bearerAuthorizer(azureTokens(azure, clock));
   return async () => ({ headers: {}, secrets: [] });
 }
 
-function bearer(tokens: TokenSource, secrets: readonly string[] = []): Authorize {
+function bearerAuthorizer(tokens: TokenSource, secrets: readonly string[] = []): Authorize {
   return async () => {
     const token = await tokens.get();
     return {

@@ -12,7 +12,7 @@ import type { ArgsOf, Params } from "../../core/verbs/params.ts";
 import type { ChangeTraits } from "../../core/verbs/verb-traits.ts";
 import { type Chosen, chooseInstance, instanceParams, type NamedSystem, portFor } from "./choose.ts";
 
-/** One change and its description for people. `changeOf` adds the server. */
+/** One change and its description for people. `defineChangeVerb` adds the server. */
 export interface SystemDraft extends Omit<EffectChange, "kind" | "system"> {
   readonly title: string;
   readonly notes: readonly string[];
@@ -54,7 +54,7 @@ export interface SystemChange<Port, P extends Params, F> extends ChangeTraits {
 /** How long a change may take to become visible in the system. */
 const verifyWithinMs = 60_000;
 
-export function changeOf<Port, P extends Params, F>(
+export function defineChangeVerb<Port, P extends Params, F>(
   system: NamedSystem<Port>,
   { params, observe, decide, form, isPriced, ...verb }: SystemChange<Port, P, F>,
 ): AnyAction {
@@ -78,7 +78,7 @@ export function changeOf<Port, P extends Params, F>(
     },
     decide: ({ facts, on, priced, isOnly }, args, commandContext): Draft | Refusal => {
       const made = decide(facts, args as ArgsOf<P>, commandContext, priced);
-      return isRefusal(made) ? made : decidedOn(draftOf(made, on, isOnly), on, args as Chosen);
+      return isRefusal(made) ? made : decidedOn(buildDraft(made, on, isOnly), on, args as Chosen);
     },
   });
   return { ...(action as unknown as AnyAction), system: system.name };
@@ -96,7 +96,7 @@ function decidedOn(draft: Draft, { name: instance }: SystemInstance, { cluster }
 }
 
 /** The undo names the same server, wherever it is typed. */
-function draftOf({ title, notes, undo, plan, ...change }: SystemDraft, on: SystemInstance, isOnly: boolean): Draft {
+function buildDraft({ title, notes, undo, plan, ...change }: SystemDraft, on: SystemInstance, isOnly: boolean): Draft {
   const instance = isOnly ? {} : { instance: on.name };
   return {
     title: isOnly ? title : `${title} on ${on.title}`,

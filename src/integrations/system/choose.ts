@@ -1,11 +1,11 @@
 // Chooses the server of an outside system for a command: the named one, the cluster's, or the only one.
 
-import { type ClusterView, viewOf } from "../../core/config/cluster-scope.ts";
+import { type ClusterView, narrowToCluster } from "../../core/config/cluster-scope.ts";
 import type { SystemInstance, Systems } from "../../core/ports/systems.ts";
 import { type Refusal, refuse, withFixes } from "../../core/refusal.ts";
 import { nearest } from "../../core/text/nearest.ts";
 import type { SystemPlace } from "../../core/verbs/context.ts";
-import { clusterIn, flag, type Param, type Target } from "../../core/verbs/params.ts";
+import { flag, type Param, type Target, targetCluster } from "../../core/verbs/params.ts";
 
 export interface Chosen {
   /** Typed, or filled in from the channel by dispatch. */
@@ -24,7 +24,7 @@ export function instanceParams(title: string): Readonly<Record<"cluster" | "inst
 }
 
 const clusterMeant = ({ cluster, target }: Chosen): string | undefined =>
-  (target === undefined ? null : clusterIn(target)) ?? cluster;
+  (target === undefined ? null : targetCluster(target)) ?? cluster;
 
 export interface NamedSystem<Port> {
   readonly name: string;
@@ -36,7 +36,7 @@ export interface NamedSystem<Port> {
 export function portFor<Port>({ inView }: NamedSystem<Port>, on: SystemInstance, chosen: Chosen): Port {
   // The port is the value that this system's own `open` returned.
   const port = on.port as Port;
-  return inView?.(port, viewOf(on.clusterScope, clusterMeant(chosen) ?? null)) ?? port;
+  return inView?.(port, narrowToCluster(on.clusterScope, clusterMeant(chosen) ?? null)) ?? port;
 }
 
 export function chooseInstance(

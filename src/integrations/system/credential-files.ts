@@ -8,7 +8,7 @@ import { type OwnSecrets, unlessOwn } from "../../core/secrets/own-secrets.ts";
 import { CredentialError } from "../cloud/index.ts";
 import type { ClientCertificate } from "../https/get.ts";
 
-export function certificatesIn(file: string, called: string): string {
+export function readCertificates(file: string, called: string): string {
   try {
     return readLimited(file).toString();
   } catch (cause) {
@@ -17,19 +17,22 @@ export function certificatesIn(file: string, called: string): string {
 }
 
 /** Throws `CredentialError` or `OwnSecretError`. */
-export function tokenIn(file: string, own: OwnSecrets): string {
-  const token = textIn(file, "tokenFile", own).trim();
+export function readToken(file: string, own: OwnSecrets): string {
+  const token = readCredentialFile(file, "tokenFile", own).trim();
   // The token must not be able to start another header.
   if (!/^[!-~]+$/.test(token)) throw new CredentialError(`its tokenFile ${file} is empty, or has more than a token`);
   return token;
 }
 
 /** Throws `CredentialError`, also during a rotation when only one of the two files is new. */
-export function clientCertificateIn(
+export function readClientCertificate(
   { certFile, keyFile }: NonNullable<AuthConfig["clientCertificate"]>,
   own: OwnSecrets,
 ): ClientCertificate {
-  const pair = { cert: textIn(certFile, "certFile", own), key: textIn(keyFile, "keyFile", own) };
+  const pair = {
+    cert: readCredentialFile(certFile, "certFile", own),
+    key: readCredentialFile(keyFile, "keyFile", own),
+  };
   try {
     // Node treats an empty text as no certificate.
     if (pair.cert !== "" && pair.key !== "" && createSecureContext(pair)) return pair;
@@ -41,7 +44,7 @@ export function clientCertificateIn(
   );
 }
 
-function textIn(file: string, key: string, own: OwnSecrets): string {
+function readCredentialFile(file: string, key: string, own: OwnSecrets): string {
   return unlessOwn(own, { value: readText(file, key) }, `its ${key} ${file}`);
 }
 

@@ -7,7 +7,7 @@ import type { ClusterScope } from "../../core/config/covered-clusters.ts";
 import type { Setting } from "../../core/config/settings.ts";
 import type { AccessTarget } from "../../core/ports/access-targets.ts";
 import type { ChangeMarks } from "../../core/ports/change-marks.ts";
-import type { EffectsOf } from "../../core/ports/effects.ts";
+import type { EffectMethods } from "../../core/ports/effects.ts";
 import type { Gauge } from "../../core/ports/gauge.ts";
 import type { GitRepository } from "../../core/ports/git.ts";
 import type { ShiftSource } from "../../core/ports/on-call.ts";
@@ -23,13 +23,13 @@ import type { AnyAction } from "../../core/verbs/action.ts";
 import type { Check } from "../../core/verbs/check.ts";
 import type { Params } from "../../core/verbs/params.ts";
 import type { JsonApi } from "../https/json.ts";
-import { changeOf, type SystemChange } from "./change.ts";
+import { defineChangeVerb, type SystemChange } from "./change.ts";
 import type { Logs } from "./log-search.ts";
-import { readOf, type SystemRead } from "./read.ts";
+import { defineReadVerb, type SystemRead } from "./read.ts";
 import type { Traces } from "./trace-search.ts";
 
 /** One server of a system, wherever the configuration names it. */
-export interface Configured<Settings = undefined> {
+export interface ConfiguredServer<Settings = undefined> {
   /** The secrets that must not be sent to it. Defaults to the bot's usual variables and files. */
   readonly ownSecrets?: OwnSecrets;
   readonly name: string;
@@ -60,7 +60,7 @@ export interface SystemDefinition<Port, Settings> {
   /** The display name. */
   readonly title: string;
   /** Reads its servers from another section of the configuration. Without it, the system gets a section of its own. */
-  readonly configured?: (config: Config) => readonly Configured<Settings>[];
+  readonly configured?: (config: Config) => readonly ConfiguredServer<Settings>[];
   /** The settings of each server besides URL, token and the like: an `object` of core/settings.ts. */
   readonly settings?: Setting<Settings>;
   /** Sent with every call. By default the client asks for JSON. */
@@ -86,7 +86,7 @@ export interface SystemDefinition<Port, Settings> {
   /** False if `examine` makes no call, so that the server is not reported as answering. Default: true. */
   readonly isExamined?: (port: Port) => boolean;
   /** The changes that approved requests may make there. Without it, the system is read-only. */
-  readonly effects?: (port: Port) => EffectsOf;
+  readonly effects?: (port: Port) => EffectMethods;
   /** For a system with on-call schedules. */
   readonly shifts?: (port: Port) => ShiftSource;
   /** For a system that stores pod logs. `search` uses it. */
@@ -128,14 +128,14 @@ export interface AnySystem {
   readonly headers?: Readonly<Record<string, string>>;
   authorization?(token: string): string;
   readonly hasSecretAddress?: true;
-  configured?(config: Config): readonly Configured<unknown>[];
+  configured?(config: Config): readonly ConfiguredServer<unknown>[];
   readonly settings?: Setting;
   open(api: JsonApi, settings: unknown, named?: (variable: string, use?: "incoming") => string | undefined): unknown;
   inView?(port: unknown, view: ClusterView): unknown;
   labelValues?(port: unknown, label: string): Promise<readonly string[] | Refusal>;
   examine(port: unknown): Promise<Refusal | null>;
   isExamined?(port: unknown): boolean;
-  effects?(port: unknown): EffectsOf;
+  effects?(port: unknown): EffectMethods;
   shifts?(port: unknown): ShiftSource;
   logs?(port: unknown): Logs;
   traces?(port: unknown): Traces;
@@ -163,5 +163,10 @@ export interface System<Port, Settings> extends SystemDefinition<Port, Settings>
 export function defineSystem<Port, Settings = undefined>(
   system: SystemDefinition<Port, Settings>,
 ): System<Port, Settings> {
-  return { ...system, verbs: [], read: (verb) => readOf(system, verb), change: (verb) => changeOf(system, verb) };
+  return {
+    ...system,
+    verbs: [],
+    read: (verb) => defineReadVerb(system, verb),
+    change: (verb) => defineChangeVerb(system, verb),
+  };
 }

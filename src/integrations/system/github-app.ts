@@ -1,7 +1,7 @@
 // Authenticates as a GitHub App: gets installation tokens and checks webhook signatures.
 // Source: docs.github.com/apps.
 import { createHmac, createPrivateKey, type KeyObject, sign, timingSafeEqual } from "node:crypto";
-import { authorizationsIn } from "../../core/config/auth.ts";
+import { findAuthorizations } from "../../core/config/auth.ts";
 import * as s from "../../core/config/settings.ts";
 import { at, type Json, textAt } from "../../core/json/json.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
@@ -26,8 +26,8 @@ export const appSetting = s.object(
 
 export function checkApp(written: Json): readonly s.Problem[] {
   if (at(written, "app") === undefined) return [];
-  const others = [...(at(written, "tokenEnv") === undefined ? [] : [["tokenEnv"]]), ...authorizationsIn(written)];
-  return others.map((path) => ({ path, says: `Write either “app” or “${path.join(".")}”.` }));
+  const others = [...(at(written, "tokenEnv") === undefined ? [] : [["tokenEnv"]]), ...findAuthorizations(written)];
+  return others.map((path) => ({ path, message: `Write either “app” or “${path.join(".")}”.` }));
 }
 
 export interface Credential {
@@ -50,7 +50,7 @@ const tokenCacheMs = 50 * minuteMs;
 
 /** Throws for a key that can't sign. Calls at the same time share one token. */
 export function appCredential(api: JsonApi, app: App, now: () => number): Credential {
-  const key = keyOf(app);
+  const key = parsePrivateKey(app);
   let cached: { readonly until: number; readonly client: Promise<JsonApi | Refusal> } | null = null;
   const forget = () => {
     cached = null;
@@ -59,7 +59,7 @@ export function appCredential(api: JsonApi, app: App, now: () => number): Creden
     forget,
     async client() {
       if (cached === null || now() >= cached.until)
-        cached = { until: now() + tokenCacheMs, client: installed(api.withToken(jwtOf(app, key, now())), app) };
+        cached = { until: now() + tokenCacheMs, client: installationApi(api.withToken(signJwt(app, key, now())), app) };
       const client = await cached.client;
       if (isRefusal(client)) forget();
       return client;
@@ -67,7 +67,7 @@ export function appCredential(api: JsonApi, app: App, now: () => number): Creden
   };
 }
 
-function keyOf({ pem, privateKeyEnv }: App): KeyObject {
+function parsePrivateKey({ pem, privateKeyEnv }: App): KeyObject {
   const wrong = `${privateKeyEnv} must hold the RSA private key (PEM) of the GitHub App.`;
   try {
     // An env file often holds the key on one line.
@@ -80,7 +80,7 @@ function keyOf({ pem, privateKeyEnv }: App): KeyObject {
 }
 
 /** GitHub accepts ten minutes at most. A minute at each end allows for clocks that differ. */
-function jwtOf({ id }: App, key: KeyObject, nowMs: number): string {
+function signJwt({ id }: App, key: KeyObject, nowMs: number): string {
   const now = Math.floor(nowMs / 1_000);
   const signed = [
     { alg: "RS256", typ: "JWT" },
@@ -91,7 +91,7 @@ function jwtOf({ id }: App, key: KeyObject, nowMs: number): string {
   return `${signed}.${sign("sha256", Buffer.from(signed), key).toString("base64url")}`;
 }
 
-async function installed(asApp: JsonApi, { installation, permissions }: App): Promise<JsonApi | Refusal> {
+async function installationApi(asApp: JsonApi, { installation, permissions }: App): Promise<JsonApi | Refusal> {
   const answer = await asApp.send({
     method: "POST",
     path: `/app/installations/${installation}/access_tokens`,
@@ -99,7 +99,7 @@ async function installed(asApp: JsonApi, { installation, permissions }: App): Pr
     ...(permissions && { body: { permissions } }),
   });
   if (answer.kind === "refused") return answer.refusal;
-  if (answer.status === 404) return asApp.says(`the App has no installation ${installation}`);
+  if (answer.status === 404) return asApp.message(`the App has no installation ${installation}`);
   const token = answer.kind === "answer" ? textAt(answer.body, "token") : "";
   return /^[!-~]+$/.test(token) ? asApp.withToken(token) : asApp.unreachable("its answer is not understood");
 }

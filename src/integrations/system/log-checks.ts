@@ -8,20 +8,20 @@ import { isSoughtOrigin, leftOutWarning, soughtLines } from "./log-origin.ts";
 import type { LogSystem } from "./log-system.ts";
 
 interface Search {
-  readonly sought: LogSearchQuery;
+  readonly query: LogSearchQuery;
   readonly layouts: readonly Fields[];
 }
 
 /** Asks for each layout, and joins the answers. */
-async function inEach<Of>(
+async function queryEachLayout<Of>(
   layouts: readonly Fields[],
   ask: (layout: Fields) => Promise<LogSearchResult<readonly Of[]> | Refusal>,
 ): Promise<LogSearchResult<readonly Of[]> | Refusal> {
   const answers = await Promise.all(layouts.map(ask));
-  const reads = answers.flatMap((one) => (isRefusal(one) ? [] : [one]));
+  const reads = answers.flatMap((answer) => (isRefusal(answer) ? [] : [answer]));
   const notes = [...new Set(reads.flatMap((one) => one.notes ?? []))];
   return (
-    answers.find((one) => isRefusal(one)) ?? {
+    answers.find((answer) => isRefusal(answer)) ?? {
       found: reads.flatMap(({ found }) => found),
       warnings: [...new Set(reads.flatMap(({ warnings }) => warnings))],
       ...(notes.length > 0 && { notes }),
@@ -39,21 +39,21 @@ export async function checkedLines(
 ): Promise<LogSearchResult<readonly LogLine[]> | Refusal> {
   const read = await linesThatFit(system, search, maxLines);
   if (isRefusal(read)) return read;
-  const own = soughtLines(search.sought, read.found);
+  const own = soughtLines(search.query, read.found);
   if (own.length === read.found.length) return read;
   const isCrowded = read.found.length >= maxLines && maxLines < retryLines;
   const more = isCrowded ? await linesThatFit(system, search, retryLines) : read;
   return {
     ...read,
-    found: isRefusal(more) ? own : soughtLines(search.sought, more.found).slice(0, maxLines),
-    warnings: [...read.warnings, leftOutWarning(system.title, search.sought)],
+    found: isRefusal(more) ? own : soughtLines(search.query, more.found).slice(0, maxLines),
+    warnings: [...read.warnings, leftOutWarning(system.title, search.query)],
   };
 }
 
 /** If the response is too large, retries with fewer lines, down to the newest alone. */
-export async function linesThatFit(system: LogSystem, { sought, layouts }: Search, maxLines: number) {
+export async function linesThatFit(system: LogSystem, { query, layouts }: Search, maxLines: number) {
   for (let wanted = maxLines; ; wanted = Math.ceil(wanted / 10)) {
-    const read = await inEach(layouts, (layout) => system.lines(sought, layout, wanted));
+    const read = await queryEachLayout(layouts, (layout) => system.lines(query, layout, wanted));
     if (!isRefusal(read)) return { ...read, found: read.found.toSorted((a, b) => b.atMs - a.atMs).slice(0, wanted) };
     if (wanted <= 1 || !read.message.includes(tooLarge)) return read;
   }
@@ -61,32 +61,32 @@ export async function linesThatFit(system: LogSystem, { sought, layouts }: Searc
 
 export async function checkedCounts(
   system: LogSystem,
-  { sought, layouts }: Search,
+  { query, layouts }: Search,
 ): Promise<LogSearchResult<readonly number[]> | Refusal> {
-  const read = await inEach(layouts, (layout) => system.perMinute(sought, layout));
+  const read = await queryEachLayout(layouts, (layout) => system.perMinute(query, layout));
   if (isRefusal(read)) return read;
   const groups = read.found.filter(({ counts }) => counts.length > 0);
-  const own = groups.filter(({ origins }) => origins.length > 0 && origins.every((one) => isSoughtOrigin(sought, one)));
-  const leftOut = own.length === groups.length ? [] : [leftOutWarning(system.title, sought)];
+  const own = groups.filter(({ origins }) => origins.length > 0 && origins.every((one) => isSoughtOrigin(query, one)));
+  const leftOut = own.length === groups.length ? [] : [leftOutWarning(system.title, query)];
   const counts = own.flatMap((group) => group.counts);
-  return { ...read, found: byMinute(sought, counts), warnings: [...read.warnings, ...leftOut] };
+  return { ...read, found: byMinute(query, counts), warnings: [...read.warnings, ...leftOut] };
 }
 
 export async function checkedPatterns(
   system: LogSystem,
-  { sought, layouts }: Search,
+  { query, layouts }: Search,
   maxPatterns: number,
 ): Promise<LogSearchResult<readonly LogPattern[]> | null | Refusal> {
   let isKnown = true;
-  const read = await inEach(layouts, async (layout) => {
-    const answer = await system.patterns(sought, layout, maxPatterns);
+  const read = await queryEachLayout(layouts, async (layout) => {
+    const answer = await system.patterns(query, layout, maxPatterns);
     isKnown &&= answer !== null;
     return answer ?? { found: [], warnings: [] };
   });
   if (!isKnown) return null;
   if (isRefusal(read)) return read;
-  const own = read.found.filter((one) => isSoughtOrigin(sought, one));
-  const leftOut = own.length === read.found.length ? [] : [leftOutWarning(system.title, sought)];
+  const own = read.found.filter((one) => isSoughtOrigin(query, one));
+  const leftOut = own.length === read.found.length ? [] : [leftOutWarning(system.title, query)];
   // One pattern comes once for each layout and each value of the cluster label.
   const found = [...Map.groupBy(own, ({ text }) => text)].map(([text, same]) => ({
     text,

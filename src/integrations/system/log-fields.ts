@@ -36,7 +36,7 @@ export interface Fields {
 }
 
 /** The namespace and pod fields of Vector and vlagent, Fluent Bit and Fluentd, Filebeat and OpenTelemetry. */
-const ofShippers = [
+const shipperFields = [
   ["kubernetes.pod_namespace", "kubernetes.pod_name"],
   ["kubernetes.namespace_name", "kubernetes.pod_name"],
   ["kubernetes.namespace", "kubernetes.pod.name"],
@@ -47,21 +47,21 @@ const ofShippers = [
 ] as const;
 
 /** The fields of OpenTelemetry, Alloy and Promtail. A program's JSON line may have these keys too, about another namespace. */
-const plain = [
+const plainFields = [
   ["k8s.namespace.name", "k8s.pod.name"],
   ["k8s_namespace_name", "k8s_pod_name"],
   ["kubernetes_namespace_name", "kubernetes_pod_name"],
   ["namespace", "pod"],
 ] as const;
 
-const usual = [...ofShippers, ...plain];
+const usual = [...shipperFields, ...plainFields];
 const usualLevels = [
   ...["detected_level", "level", "log.level", "levelname", "lvl", "loglevel", "log_level"],
   ...["severity", "severity_text", "severity.text", "severityText", "SeverityText"],
 ];
 
 /** All candidate field names, for servers that must be asked about each one. */
-export function candidates(named: NamedFields): readonly string[] {
+export function candidateFields(named: NamedFields): readonly string[] {
   return [...new Set([...usual.flat(), ...usualLevels, ...Object.values(named)])];
 }
 
@@ -77,7 +77,7 @@ export function layoutsAmong(
   const lost = Object.entries(named).find(([, field]) => !known.has(field));
   if (lost !== undefined) return noField(title, `no field “${lost[1]}”`, lost[0]);
   const there = (pairs: readonly (readonly [string, string])[]) => pairs.filter(([field]) => known.has(field));
-  const ofKeys = there(ofShippers).length > 0 ? there(ofShippers) : there(plain).slice(0, 1);
+  const ofKeys = there(shipperFields).length > 0 ? there(shipperFields) : there(plainFields).slice(0, 1);
   const found = named.namespace !== undefined ? [[named.namespace, ""]] : are === "labels" ? there(usual) : ofKeys;
   if (found.length === 0) return noField(title, "no field that says a line's namespace", "namespace");
   const anyPod = usual.map(([, pod]) => pod).find((pod) => known.has(pod));

@@ -45,5 +45,6 @@ export const levelPattern = (level: LogLevel): string =>
 export function levelTest(level: LogLevel): (values: readonly string[], text: string) => boolean {
   const [wanted, lower, pattern] = [levelValues(level), lowerLevelValues(level), new RegExp(levelPattern(level))];
   return (values, text) =>
-    values.some((one) => wanted.includes(one)) || (!values.some((one) => lower.includes(one)) && pattern.test(text));
+    values.some((value) => wanted.includes(value)) ||
+    (!values.some((value) => lower.includes(value)) && pattern.test(text));
 }

@@ -10,7 +10,7 @@ export interface Origin {
 }
 
 /** `read` gives a field of a line or of a group of lines. */
-export function originOf(read: (field: string) => string, { namespace, cluster }: Fields): Origin {
+export function readOrigin(read: (field: string) => string, { namespace, cluster }: Fields): Origin {
   return { namespace: read(namespace), cluster: cluster === null ? "" : read(cluster) };
 }
 
@@ -23,10 +23,10 @@ export function isSoughtOrigin({ namespace, cluster }: LogSearchQuery, origin: O
   return (namespace ?? origin.namespace) === origin.namespace && (cluster?.values.includes(origin.cluster) ?? true);
 }
 
-export function soughtLines(sought: LogSearchQuery, lines: readonly (LogLine & Origin)[]): readonly LogLine[] {
+export function soughtLines(query: LogSearchQuery, lines: readonly (LogLine & Origin)[]): readonly LogLine[] {
   // The bot writes this pattern itself.
-  const pods = sought.pods === null ? null : new RegExp(`^(?:${sought.pods})$`);
-  return lines.filter((line) => isSoughtOrigin(sought, line) && (pods?.test(line.pod) ?? true));
+  const pods = query.pods === null ? null : new RegExp(`^(?:${query.pods})$`);
+  return lines.filter((line) => isSoughtOrigin(query, line) && (pods?.test(line.pod) ?? true));
 }
 
 /** Gives no number, because that would count another namespace's lines. */

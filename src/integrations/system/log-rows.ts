@@ -1,7 +1,7 @@
 // Hides the data rows of validation results in log search results.
 // A search finds single lines, so a bare row does not show what it is part of.
 
-import { isOfDocument, isOfResult, leftOut } from "../../core/messages/without-rows.ts";
+import { isJsonDocumentLine, isValidationResultLine, leftOut } from "../../core/messages/without-rows.ts";
 import type { LogLine, LogSearch, LogSearchQuery } from "../../core/ports/log-search.ts";
 import { isRefusal } from "../../core/refusal.ts";
 
@@ -15,37 +15,38 @@ const plainName = /^[a-z0-9][a-z0-9.-]{0,252}$/;
 export function searchWithoutRows(logs: LogSearch): LogSearch {
   return {
     perMinute: logs.perMinute,
-    async lines(sought, max) {
-      const kept = await logs.lines(sought, max);
+    async lines(query, max) {
+      const kept = await logs.lines(query, max);
       if (isRefusal(kept)) return kept;
-      const isClear = await clearPods(logs, sought, kept.found);
-      const isHidden = (line: LogLine) => isOfResult(line.text) || (isOfDocument(line.text) && !isClear(line));
+      const isClear = await clearPods(logs, query, kept.found);
+      const isHidden = (line: LogLine) =>
+        isValidationResultLine(line.text) || (isJsonDocumentLine(line.text) && !isClear(line));
       return { ...kept, found: kept.found.map((line) => (isHidden(line) ? { ...line, text: leftOut } : line)) };
     },
-    async patterns(sought, max) {
-      const kept = await logs.patterns(sought, max);
+    async patterns(query, max) {
+      const kept = await logs.patterns(query, max);
       if (kept === null || isRefusal(kept)) return kept;
-      const shown = kept.found.filter(({ text }) => !isOfResult(text));
-      const whole = shown.filter(({ text }) => !isOfDocument(text));
-      return { ...kept, found: whole.length === shown.length || (await hasNoResult(logs, sought)) ? shown : whole };
+      const shown = kept.found.filter(({ text }) => !isValidationResultLine(text));
+      const whole = shown.filter(({ text }) => !isJsonDocumentLine(text));
+      return { ...kept, found: whole.length === shown.length || (await hasNoResult(logs, query)) ? shown : whole };
     },
   };
 }
 
-const keyOf = ({ namespace, pod }: LogLine): string => `${namespace}/${pod}`;
+const lineKey = ({ namespace, pod }: LogLine): string => `${namespace}/${pod}`;
 
 /** Returns a test for pods that printed no validation result. Only pods with a document fragment are checked. */
-async function clearPods(logs: LogSearch, sought: LogSearchQuery, lines: readonly LogLine[]) {
-  const pieces = lines.filter(({ text }) => isOfDocument(text));
-  if (pieces.length === 0 || (await hasNoResult(logs, sought))) return () => true;
-  const asked = [...new Map(pieces.map((line) => [keyOf(line), line]))].slice(0, maxPods);
+async function clearPods(logs: LogSearch, query: LogSearchQuery, lines: readonly LogLine[]) {
+  const pieces = lines.filter(({ text }) => isJsonDocumentLine(text));
+  if (pieces.length === 0 || (await hasNoResult(logs, query))) return () => true;
+  const asked = [...new Map(pieces.map((line) => [lineKey(line), line]))].slice(0, maxPods);
   const clear = new Set<string>();
   await Promise.all(
     asked.map(async ([key, { namespace, pod }]) => {
-      if (plainName.test(pod) && (await hasNoResult(logs, { ...sought, namespace, pods: pod }))) clear.add(key);
+      if (plainName.test(pod) && (await hasNoResult(logs, { ...query, namespace, pods: pod }))) clear.add(key);
     }),
   );
-  return (line: LogLine) => clear.has(keyOf(line));
+  return (line: LogLine) => clear.has(lineKey(line));
 }
 
 /** False if the server gives no clear answer. */

@@ -25,11 +25,11 @@ type SampledLine = Origin & Pick<LogLine, "pod">;
 const sampledLines = 200;
 
 export function searchIn<Layout extends Fields>(system: LogSystem<Layout>, named: NamedFields): Logs {
-  const whole = wholeSearchIn(system, named);
+  const whole = createLogSearch(system, named);
   return { ...whole, ...searchWithoutRows(whole) };
 }
 
-function wholeSearchIn(system: LogSystem, named: NamedFields): Logs {
+function createLogSearch(system: LogSystem, named: NamedFields): Logs {
   const cache = new Map<string | undefined, { readonly atMs: number; readonly found: Promise<Layouts | Refusal> }>();
   const ask = async (label: string | undefined): Promise<Layouts | Refusal> => {
     const found = await system.layouts(label === undefined ? named : { ...named, cluster: label });
@@ -45,13 +45,13 @@ function wholeSearchIn(system: LogSystem, named: NamedFields): Logs {
     return found;
   };
   async function within<Answer extends LogSearchResult<unknown> | Refusal | null>(
-    sought: LogSearchQuery,
-    search: (asked: { readonly sought: LogSearchQuery; readonly layouts: readonly Fields[] }) => Promise<Answer>,
-    label = sought.cluster?.label,
+    query: LogSearchQuery,
+    search: (asked: { readonly query: LogSearchQuery; readonly layouts: readonly Fields[] }) => Promise<Answer>,
+    label = query.cluster?.label,
   ): Promise<Answer | Refusal> {
-    const layouts = checkQuery(sought) ?? (await layoutsAt(sought.untilMs, label));
+    const layouts = checkQuery(query) ?? (await layoutsAt(query.untilMs, label));
     if (isRefusal(layouts)) return layouts;
-    const answer = await search({ sought, layouts: layouts.found });
+    const answer = await search({ query, layouts: layouts.found });
     if (answer === null || isRefusal(answer)) return answer;
     return { ...answer, warnings: [...layouts.warnings, ...answer.warnings] };
   }
@@ -61,19 +61,19 @@ function wholeSearchIn(system: LogSystem, named: NamedFields): Logs {
       const kept = system.layoutsLastMs > 0 ? cache.get(undefined) : undefined;
       const layouts = await (kept?.found ?? (system.layoutsLastMs > 0 ? layoutsAt(0) : ask(undefined)));
       if (kept === undefined || isRefusal(layouts)) return isRefusal(layouts) ? layouts : null;
-      const asked = await linesThatFit(system, { sought: emptyLogQuery, layouts: layouts.found }, 1);
+      const asked = await linesThatFit(system, { query: emptyLogQuery, layouts: layouts.found }, 1);
       return isRefusal(asked) ? asked : null;
     },
     async sample(range, label) {
-      const sought = { ...emptyLogQuery, ...range };
-      const read = await within(sought, (asked) => linesThatFit(system, asked, sampledLines), label ?? undefined);
+      const query = { ...emptyLogQuery, ...range };
+      const read = await within(query, (asked) => linesThatFit(system, asked, sampledLines), label ?? undefined);
       if (isRefusal(read)) return read;
       const found = read.found.map(({ namespace, cluster, pod }) => ({ namespace, cluster, pod }));
       return { found, warnings: read.warnings };
     },
-    lines: (sought, max) => within(sought, (asked) => checkedLines(system, asked, max)),
-    perMinute: (sought) => within(sought, (asked) => checkedCounts(system, asked)),
-    patterns: (sought, max) => within(sought, (asked) => checkedPatterns(system, asked, max)),
+    lines: (query, max) => within(query, (asked) => checkedLines(system, asked, max)),
+    perMinute: (query) => within(query, (asked) => checkedCounts(system, asked)),
+    patterns: (query, max) => within(query, (asked) => checkedPatterns(system, asked, max)),
   };
 }
 

@@ -21,7 +21,7 @@ export interface LogSystem<Layout extends Fields = Fields> {
   layouts(named: NamedFields): Promise<Answer<Layout>>;
   /** How long the layouts may be cached. */
   readonly layoutsLastMs: number;
-  lines(sought: LogSearchQuery, layout: Layout, max: number): Promise<Answer<LogLine & Origin>>;
-  perMinute(sought: LogSearchQuery, layout: Layout): Promise<Answer<CountedGroup>>;
-  patterns(sought: LogSearchQuery, layout: Layout, max: number): Promise<Answer<LogPattern & Origin> | null>;
+  lines(query: LogSearchQuery, layout: Layout, max: number): Promise<Answer<LogLine & Origin>>;
+  perMinute(query: LogSearchQuery, layout: Layout): Promise<Answer<CountedGroup>>;
+  patterns(query: LogSearchQuery, layout: Layout, max: number): Promise<Answer<LogPattern & Origin> | null>;
 }

@@ -3,7 +3,7 @@ import type { AuthConfig } from "../../core/config/auth.ts";
 import { at, textAt } from "../../core/json/json.ts";
 import { tryJson } from "../../core/json/read-json.ts";
 import type { Clock } from "../../core/ports/clock.ts";
-import { CredentialError, type Expiring, renewing, type TokenSource } from "../cloud/index.ts";
+import { CredentialError, createRenewingCache, type ExpiringValue, type TokenSource } from "../cloud/index.ts";
 import { call } from "../https/get.ts";
 
 export interface OAuthClient extends NonNullable<AuthConfig["oauth2"]> {
@@ -21,7 +21,7 @@ const errorCodes =
   /^(invalid_(request|client|grant|scope|target)|unauthorized_client|unsupported_grant_type|access_denied)$/;
 
 export function oauth2Tokens(client: OAuthClient, clock: Pick<Clock, "now">): TokenSource {
-  return renewing(() => requestToken(client, clock.now()), clock, renewEarlyMs);
+  return createRenewingCache(() => requestToken(client, clock.now()), clock, renewEarlyMs);
 }
 
 /** The id and the secret as the Authorization header has them (RFC 6749, section 2.3.1). */
@@ -29,7 +29,7 @@ export function encodedClient({ clientId, secret }: OAuthClient): string {
   return Buffer.from(`${encodeURIComponent(clientId)}:${encodeURIComponent(secret)}`).toString("base64");
 }
 
-async function requestToken(client: OAuthClient, askedAt: number): Promise<Expiring<string>> {
+async function requestToken(client: OAuthClient, askedAt: number): Promise<ExpiringValue<string>> {
   const { tokenUrl, clientId, secret, scopes, params, privateAddresses, ca } = client;
   const isInBody = client.sendSecretIn === "body";
   const form = {

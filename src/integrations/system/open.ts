@@ -1,6 +1,6 @@
 // Opens a client for every configured outside system, with its URL, credential and certificates.
 
-import { emptyScope, viewOf } from "../../core/config/cluster-scope.ts";
+import { emptyScope, narrowToCluster } from "../../core/config/cluster-scope.ts";
 import type { Config } from "../../core/config/config.ts";
 import type { AccessTarget } from "../../core/ports/access-targets.ts";
 import type { BrokerAddress, OpenBroker } from "../../core/ports/broker.ts";
@@ -15,16 +15,16 @@ import type { Signals } from "../../core/ports/signals.ts";
 import type { SystemInstance, Systems } from "../../core/ports/systems.ts";
 import type { Tracker } from "../../core/ports/tracker.ts";
 import type { Refusal } from "../../core/refusal.ts";
-import { OwnSecretError, ownSecretsOf, unlessOwn, usualOwnSecrets } from "../../core/secrets/own-secrets.ts";
+import { createOwnSecrets, OwnSecretError, unlessOwn, usualOwnSecrets } from "../../core/secrets/own-secrets.ts";
 import { JsonApi } from "../https/json.ts";
 import { openNats } from "../nats/broker.ts";
 import { openAuth, withoutScheme } from "./auth.ts";
 import { portsByCluster } from "./by-cluster.ts";
-import { certificatesIn } from "./credential-files.ts";
-import type { AnySystem, Configured } from "./define.ts";
+import { readCertificates } from "./credential-files.ts";
+import type { AnySystem, ConfiguredServer } from "./define.ts";
 import type { Logs } from "./log-search.ts";
 import { isOverNats, type ListedSystem } from "./over-nats.ts";
-import { serversOf } from "./section.ts";
+import { readServers } from "./section.ts";
 import type { Traces } from "./trace-search.ts";
 
 export interface OpenedInstance extends SystemInstance {
@@ -68,7 +68,7 @@ export function openSystems(
   openBroker: OpenBroker = openNats,
 ): OpenedSystems {
   const all = systems.flatMap((system) =>
-    configuredOf(system, config, named).map((configured) => openInstance(system, configured, named, openBroker)),
+    configuredServers(system, config, named).map((configured) => openInstance(system, configured, named, openBroker)),
   );
   const effects = new Map(all.flatMap(({ key, effects }) => (effects === null ? [] : [[key, effects]])));
   return {
@@ -90,25 +90,25 @@ export async function closeSystems({ all }: OpenedSystems): Promise<void> {
   await Promise.all(all.map((one) => one.close?.()));
 }
 
-export function configuredOf(
+export function configuredServers(
   system: ListedSystem,
   config: Config,
   named?: SecretLookup,
-): readonly Configured<unknown>[] {
-  const ownSecrets = ownSecretsOf(config, named);
-  return (system.configured?.(config) ?? serversOf(system, config)).map((one) => ({ ...one, ownSecrets }));
+): readonly ConfiguredServer<unknown>[] {
+  const ownSecrets = createOwnSecrets(config, named);
+  return (system.configured?.(config) ?? readServers(system, config)).map((one) => ({ ...one, ownSecrets }));
 }
 
 export function openInstance(
   system: ListedSystem,
-  configured: Configured<unknown>,
+  configured: ConfiguredServer<unknown>,
   named: SecretLookup,
   openBroker: OpenBroker = openNats,
 ): OpenedInstance {
   const { name, title, called, clusters, url } = configured;
-  const { port, ...closing } = portOf(system, configured, { named, openBroker });
+  const { port, ...closing } = openPort(system, configured, { named, openBroker });
   const { clusterScope = { ...emptyScope, clusters, known: clusters } } = configured;
-  const portIn = (cluster: string | null) => system.inView?.(port, viewOf(clusterScope, cluster)) ?? port;
+  const portIn = (cluster: string | null) => system.inView?.(port, narrowToCluster(clusterScope, cluster)) ?? port;
   const key = name === system.name ? name : `${system.name}/${name}`;
   return {
     system: system.name,
@@ -138,9 +138,9 @@ export function openInstance(
 }
 
 /** A server whose settings name an own secret is opened without any. The bot must start, so that people can approve a fix. */
-function portOf(
+function openPort(
   system: ListedSystem,
-  configured: Configured<unknown>,
+  configured: ConfiguredServer<unknown>,
   { named, openBroker }: { readonly named: SecretLookup; readonly openBroker: OpenBroker },
 ): Pick<OpenedInstance, "port" | "close" | "withheld"> {
   const { title, called, settings } = configured;
@@ -151,8 +151,8 @@ function portOf(
   };
   try {
     return open(
-      () => apiOf(system as AnySystem, configured, named),
-      () => brokerAddressOf(configured, named),
+      () => createApi(system as AnySystem, configured, named),
+      () => brokerAddress(configured, named),
       exceptOwn(configured, named),
     );
   } catch (error) {
@@ -163,13 +163,13 @@ function portOf(
     const authenticator = { secrets: () => [], credentialFor: async () => ({ why: error.message }) };
     const api = () =>
       new JsonApi({ system: title, base: url, privateAddresses: false, authenticator, secrets: [], headers: {} });
-    const address = () => brokerAddressOf({ ...configured, url, tokenEnv: null }, named);
+    const address = () => brokerAddress({ ...configured, url, tokenEnv: null }, named);
     return { ...open(api, address, named), withheld: `The ${called} is not asked: ${error.message}.` };
   }
 }
 
 /** Every variable of a server is read through this, also those that a system reads itself. */
-function exceptOwn({ ownSecrets = usualOwnSecrets }: Configured<unknown>, named: SecretLookup): SecretLookup {
+function exceptOwn({ ownSecrets = usualOwnSecrets }: ConfiguredServer<unknown>, named: SecretLookup): SecretLookup {
   return (variable, use) => {
     const value = named(variable);
     if (use !== "incoming") unlessOwn(ownSecrets, { variable, value: value ?? "" });
@@ -177,30 +177,30 @@ function exceptOwn({ ownSecrets = usualOwnSecrets }: Configured<unknown>, named:
   };
 }
 
-function brokerAddressOf(configured: Configured<unknown>, named: SecretLookup): BrokerAddress {
+function brokerAddress(configured: ConfiguredServer<unknown>, named: SecretLookup): BrokerAddress {
   const { called, user, caFile, privateAddresses } = configured;
-  const { base, token } = filledIn(configured, named);
+  const { base, token } = resolveVariables(configured, named);
   return {
     url: base,
     privateAddresses,
     ...(token === null ? {} : { token }),
     ...(user === undefined ? {} : { user }),
-    ...(caFile === null ? {} : { ca: certificatesIn(caFile, called) }),
+    ...(caFile === null ? {} : { ca: readCertificates(caFile, called) }),
   };
 }
 
 export type Credentials = Pick<AnySystem, "headers" | "authorization" | "hasSecretAddress">;
 
 /** The JSON client of one server, with its headers, credential and certificates. */
-export function apiOf(
+export function createApi(
   { headers = { accept: "application/json" }, authorization = (token) => `Bearer ${token}`, ...more }: Credentials,
-  configured: Configured<unknown>,
+  configured: ConfiguredServer<unknown>,
   named: SecretLookup,
   // Servers judge tokens and signatures by the real time, whichever clock the bot runs on.
   clock: Pick<Clock, "now"> = Date,
 ): JsonApi {
   const { title, called, caFile, privateAddresses, auth, ownSecrets: own = usualOwnSecrets } = configured;
-  const { base, token, secrets, secretIn } = filledIn(configured, named);
+  const { base, token, secrets, secretIn } = resolveVariables(configured, named);
   const authenticator = auth && openAuth(auth, { called, privateAddresses, own, secretIn, authorization, clock });
   const credential = token === null ? null : authorization(token);
   // Some systems take the token encoded, and may echo that form.
@@ -213,14 +213,14 @@ export function apiOf(
     base,
     privateAddresses,
     ...(authenticator && { authenticator }),
-    secrets: secrets.filter((one) => one !== port),
+    secrets: secrets.filter((secret) => secret !== port),
     headers: { ...headers, ...(credential === null ? {} : { authorization: credential }) },
-    ...(caFile === null ? {} : { ca: certificatesIn(caFile, called) }),
+    ...(caFile === null ? {} : { ca: readCertificates(caFile, called) }),
   });
 }
 
 /** Returns the URL and the token, and all values that came from the environment as secrets. */
-function filledIn(configured: Configured<unknown>, named: SecretLookup) {
+function resolveVariables(configured: ConfiguredServer<unknown>, named: SecretLookup) {
   const { called, url, tokenEnv } = configured;
   const secrets: string[] = [];
   const secretIn = (variable: string): string => {

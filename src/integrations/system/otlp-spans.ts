@@ -4,17 +4,17 @@ import { at, type Json, listAt, textAt } from "../../core/json/json.ts";
 import type { StoredSpan } from "./trace-spans.ts";
 
 /** `resourceSpans`: the list of that name. */
-export function spansIn(resourceSpans: readonly Json[]): readonly StoredSpan[] {
+export function parseSpans(resourceSpans: readonly Json[]): readonly StoredSpan[] {
   return resourceSpans.flatMap((resource) => {
-    const attribute = attributesOf(at(resource, "resource"));
+    const attribute = parseAttributes(at(resource, "resource"));
     const whose = { service: attribute("service.name"), attribute };
     return listAt(resource, "scopeSpans").flatMap((scope) =>
-      listAt(scope, "spans").map((span) => ({ ...spanOf(span), ...whose })),
+      listAt(scope, "spans").map((span) => ({ ...parseSpan(span), ...whose })),
     );
   });
 }
 
-export function attributesOf(owner: Json | undefined): StoredSpan["attribute"] {
+export function parseAttributes(owner: Json | undefined): StoredSpan["attribute"] {
   const attributes = listAt(owner, "attributes");
   return (key) =>
     textAt(
@@ -24,15 +24,15 @@ export function attributesOf(owner: Json | undefined): StoredSpan["attribute"] {
     );
 }
 
-function spanOf(span: Json): Omit<StoredSpan, "service" | "attribute"> {
+function parseSpan(span: Json): Omit<StoredSpan, "service" | "attribute"> {
   const [start, end] = [nanosecondsAt(span, "startTimeUnixNano"), nanosecondsAt(span, "endTimeUnixNano")];
   return {
     traceId: textAt(span, "traceId"),
     id: textAt(span, "spanId"),
     parentId: textAt(span, "parentSpanId"),
     name: textAt(span, "name"),
-    startMs: inMs(start),
-    tookMs: inMs(end > start ? end - start : 0n),
+    startMs: toMs(start),
+    tookMs: toMs(end > start ? end - start : 0n),
     hasFailed: failed.includes(at(span, "status", "code") ?? null),
   };
 }
@@ -46,6 +46,6 @@ function nanosecondsAt(span: Json, key: string): bigint {
   return /^\d{1,20}$/.test(text) ? BigInt(text) : 0n;
 }
 
-const inMs = (nanoseconds: bigint): number => Number(nanoseconds) / 1e6;
+const toMs = (nanoseconds: bigint): number => Number(nanoseconds) / 1e6;
 
-export const msAt = (span: Json, key: string): number => inMs(nanosecondsAt(span, key));
+export const msAt = (span: Json, key: string): number => toMs(nanosecondsAt(span, key));

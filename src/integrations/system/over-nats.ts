@@ -2,9 +2,9 @@
 
 import type { Broker } from "../../core/ports/broker.ts";
 import type { Params } from "../../core/verbs/params.ts";
-import { changeOf, type SystemChange } from "./change.ts";
+import { defineChangeVerb, type SystemChange } from "./change.ts";
 import type { AnySystem, SystemDefinition } from "./define.ts";
-import { readOf, type SystemRead } from "./read.ts";
+import { defineReadVerb, type SystemRead } from "./read.ts";
 
 export interface Connected {
   readonly broker: Broker;
@@ -31,7 +31,7 @@ interface Definition<Port>
 export function defineNatsSystem<Port>(system: Definition<Port>) {
   return {
     ...system,
-    read: <P extends Params, F>(verb: SystemRead<Port, P, F>) => readOf(system, verb),
-    change: <P extends Params, F>(verb: SystemChange<Port, P, F>) => changeOf(system, verb),
+    read: <P extends Params, F>(verb: SystemRead<Port, P, F>) => defineReadVerb(system, verb),
+    change: <P extends Params, F>(verb: SystemChange<Port, P, F>) => defineChangeVerb(system, verb),
   };
 }

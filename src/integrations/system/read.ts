@@ -1,6 +1,6 @@
 // Turns the definition of a verb that reads from an outside system into an action for dispatch.
 
-import { waitingFor } from "../../core/async/waiting.ts";
+import { trackWait } from "../../core/async/waiting.ts";
 import type { Message } from "../../core/messages/message.ts";
 import type { SystemInstance, Systems } from "../../core/ports/systems.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
@@ -25,7 +25,7 @@ export interface SystemRead<Port, P extends Params, F> extends ReadTraits {
   ) => Message | Refusal;
 }
 
-export function readOf<Port, P extends Params, F>(
+export function defineReadVerb<Port, P extends Params, F>(
   system: NamedSystem<Port>,
   { params, observe, answer, ...described }: SystemRead<Port, P, F>,
 ): AnyAction {
@@ -42,7 +42,7 @@ export function readOf<Port, P extends Params, F>(
       const on = choose(systems, args as Chosen);
       if (isRefusal(on)) return on;
       const port = portFor(system, on, args as Chosen);
-      const facts = await waitingFor(on.title, observe(port, args as ArgsOf<P>, commandContext));
+      const facts = await trackWait(on.title, observe(port, args as ArgsOf<P>, commandContext));
       return isRefusal(facts) ? facts : { facts, on };
     },
     answer: ({ facts, on }, args, context) => answer(facts, args as ArgsOf<P>, on, context),

@@ -2,7 +2,7 @@
 import type { Config, ScheduleConfig } from "../../core/config/config.ts";
 import type { ShiftSource } from "../../core/ports/on-call.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
-import type { Configured } from "./define.ts";
+import type { ConfiguredServer } from "./define.ts";
 
 type HostedSchedule = Exclude<ScheduleConfig, { readonly kind: "static" }>;
 type Schedule<Kind> = Extract<HostedSchedule, { readonly kind: Kind }>;
@@ -10,8 +10,8 @@ type Schedule<Kind> = Extract<HostedSchedule, { readonly kind: Kind }>;
 /** Selects the schedules of one kind. `read` adds the URL, token and settings that are specific to the system. */
 export function schedules<Kind extends HostedSchedule["kind"], Settings>(
   kind: Kind,
-  read: (schedule: Schedule<Kind>) => Pick<Configured<Settings>, "url" | "tokenEnv" | "settings">,
-): (config: Config) => readonly Configured<Settings>[] {
+  read: (schedule: Schedule<Kind>) => Pick<ConfiguredServer<Settings>, "url" | "tokenEnv" | "settings">,
+): (config: Config) => readonly ConfiguredServer<Settings>[] {
   const isOfKind = (schedule: ScheduleConfig): schedule is Schedule<Kind> => schedule.kind === kind;
   return ({ onCall }) =>
     onCall.schedules.filter(isOfKind).map((schedule) => {

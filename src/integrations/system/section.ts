@@ -2,10 +2,10 @@
 import { auth, checkAuth } from "../../core/config/auth.ts";
 import { clusterFieldKeys, clusterLabelKeys } from "../../core/config/cluster-settings.ts";
 import type { Config } from "../../core/config/config.ts";
-import { scopeOf } from "../../core/config/covered-clusters.ts";
+import { buildClusterScope } from "../../core/config/covered-clusters.ts";
 import * as s from "../../core/config/settings.ts";
 import { isJsonObject, type Json, listAt, textAt } from "../../core/json/json.ts";
-import type { AnySystem, Configured } from "./define.ts";
+import type { AnySystem, ConfiguredServer } from "./define.ts";
 import { duplicateRepositories } from "./git/settings.ts";
 import { isOverNats } from "./over-nats.ts";
 
@@ -49,7 +49,7 @@ const natsServer = s.object("One NATS server.", ["url"], {
   }),
 });
 
-type Sectioned = Pick<
+type SystemWithSection = Pick<
   AnySystem,
   "name" | "title" | "settings" | "logs" | "traces" | "gauge" | "signals" | "pages" | "repositories"
 >;
@@ -58,17 +58,18 @@ const withLabel = s.object("One server.", ["url"], { ...overHttp, ...clusterLabe
 const withField = s.object("One server.", ["url"], { ...overHttp, ...clusterFieldKeys });
 
 /** Every system that holds data about places in clusters gets the cluster label. */
-function serverOf(system: Sectioned) {
+function serverSetting(system: SystemWithSection) {
   if (isOverNats(system)) return natsServer;
   if ((system.logs ?? system.traces) !== undefined) return withField;
   return (system.gauge ?? system.signals ?? system.pages) === undefined ? server : withLabel;
 }
 
-export const takesClusterLabel = (system: Sectioned): boolean => "clusterLabel" in serverOf(system).properties;
+export const takesClusterLabel = (system: SystemWithSection): boolean =>
+  "clusterLabel" in serverSetting(system).properties;
 
-export function sectionOf(system: Sectioned): s.Section {
+export function buildSection(system: SystemWithSection): s.Section {
   const { name: key, title, settings } = system;
-  const base = serverOf(system);
+  const base = serverSetting(system);
   const own = settings?.properties ?? {};
   const required = ["url", ...(settings?.required ?? [])];
   const check: s.Check = (written) => [...(settings?.[s.check]?.(written) ?? []), ...checkAuth(written)];
@@ -76,7 +77,7 @@ export function sectionOf(system: Sectioned): s.Section {
   const servers = s.list(`Servers of ${title}, for instance one for each cluster.`, one, {
     check: (written) => [
       ...duplicateNames(written, key, title),
-      ...unsafe(written),
+      ...securityProblems(written),
       ...(system.repositories ? duplicateRepositories(written, key) : []),
     ],
   });
@@ -84,12 +85,20 @@ export function sectionOf(system: Sectioned): s.Section {
 }
 
 /** Reads the servers from a validated file. Throws for a cluster that is not configured, naming it. */
-export function serversOf(system: Sectioned, { file, clusters }: Config): readonly Configured<unknown>[] {
+export function readServers(
+  system: SystemWithSection,
+  { file, clusters }: Config,
+): readonly ConfiguredServer<unknown>[] {
   return listAt(file, system.name).map((written) => {
-    const { allowPrivateNetwork, tokenEnv = null, caFile = null, ...read } = s.readSetting(serverOf(system), written);
+    const {
+      allowPrivateNetwork,
+      tokenEnv = null,
+      caFile = null,
+      ...read
+    } = s.readSetting(serverSetting(system), written);
     const called = read.name ?? system.name;
     const title = called === system.name ? system.title : `${system.title} ${called}`;
-    const clusterScope = scopeOf(
+    const clusterScope = buildClusterScope(
       read,
       clusters.map((cluster) => cluster.name),
     );
@@ -116,16 +125,16 @@ function duplicateNames(written: Json, key: string, title: string): readonly s.P
   return names.flatMap((one, index) =>
     names.indexOf(one) === index
       ? []
-      : [{ path: [index], says: `There are two servers “${one}” of ${title}. Give one another name.`, came: one }],
+      : [{ path: [index], message: `There are two servers “${one}” of ${title}. Give one another name.`, actual: one }],
   );
 }
 
-function unsafe(written: Json): readonly s.Problem[] {
+function securityProblems(written: Json): readonly s.Problem[] {
   return listAt(written).flatMap((one, index) => {
     const [plain] = /^(http|nats)(?=:)/.exec(textAt(one, "url")) ?? [];
     if (plain === undefined || (isJsonObject(one) && one.allowPrivateNetwork === true)) return [];
     const safe = plain === "http" ? "https" : "tls";
-    const says = `Write ${safe}, or set allowPrivateNetwork: ${plain} is for private networks only.`;
-    return [{ path: [index, "url"], says }];
+    const message = `Write ${safe}, or set allowPrivateNetwork: ${plain} is for private networks only.`;
+    return [{ path: [index, "url"], message }];
   });
 }

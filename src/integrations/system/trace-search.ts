@@ -4,7 +4,7 @@ import type { LogSearchResult } from "../../core/ports/log-search.ts";
 import type { FoundTrace, FoundTraces, TraceSearch, TraceSearchQuery } from "../../core/ports/trace-search.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { tooLarge } from "../https/get.ts";
-import { isReadable, namespaceKey, type StoredSpan, type Trace, tracesOf } from "./trace-spans.ts";
+import { groupIntoTraces, isReadable, namespaceKey, type StoredSpan, type Trace } from "./trace-spans.ts";
 
 export interface WantedTraces extends TraceSearchQuery {
   /** The attributes that a span of the service must have: its namespace and its cluster. */
@@ -45,7 +45,7 @@ interface Read extends LogSearchResult<readonly Trace[]> {
   readonly isUnfiltered?: boolean;
 }
 
-/** Only `tracesIn` can make one, so no system goes without its checks. */
+/** Only `createTraceSearch` can make one, so no system goes without its checks. */
 const checked: unique symbol = Symbol("checked");
 
 export interface Traces extends TraceSearch {
@@ -57,7 +57,7 @@ export interface Traces extends TraceSearch {
   ): Promise<readonly StoredSpan[] | Refusal>;
 }
 
-export function tracesIn(system: TraceSystem): Traces {
+export function createTraceSearch(system: TraceSystem): Traces {
   return {
     [checked]: true,
     services: (range) => system.services(range),
@@ -77,18 +77,18 @@ export function tracesIn(system: TraceSystem): Traces {
       const sought = { ...given, service: named(service), operation: operation === null ? null : named(operation) };
       const [failed, slow] = await Promise.all([
         read(system, { ...sought, minMs: 0, isFailed: true }),
-        slowest(system, sought, max),
+        findSlowest(system, sought, max),
       ]);
       if (isRefusal(failed)) return failed;
       if (isRefusal(slow)) return slow;
-      return sorted(system, sought, { failed, slow, max });
+      return searchSorted(system, sought, { failed, slow, max });
     },
   };
 }
 
-async function sorted(
+async function searchSorted(
   system: TraceSystem,
-  sought: TraceSearchQuery,
+  query: TraceSearchQuery,
   { failed, slow, max }: { readonly failed: Read; readonly slow: Read; readonly max: number },
 ): Promise<FoundTraces> {
   const all = [...new Map([...slow.found, ...failed.found].map((trace) => [trace.id, trace])).values()];
@@ -98,10 +98,10 @@ async function sorted(
   const warnings = new Set([...failed.warnings, ...slow.warnings]);
   const shown = async (trace: Trace): Promise<readonly FoundTrace[]> => {
     const whole = (await system.whole?.(trace.id)) ?? { found: [], warnings: [] };
-    for (const says of isRefusal(whole) ? [whole.message] : whole.warnings) warnings.add(says);
+    for (const message of isRefusal(whole) ? [whole.message] : whole.warnings) warnings.add(message);
     const isGiven = !isRefusal(whole) && whole.found.length > 0;
-    const traces = isGiven ? tracesOf(whole.found, sought) : [trace];
-    if (traces.length === 0) warnings.add(leftOutWarning(system, sought));
+    const traces = isGiven ? groupIntoTraces(whole.found, query) : [trace];
+    if (traces.length === 0) warnings.add(leftOutWarning(system, query));
     return traces.map((one) => ({ ...one, page: system.page(one) }));
   };
   const first = async (traces: readonly Trace[]): Promise<readonly FoundTrace[]> =>
@@ -118,13 +118,13 @@ async function sorted(
 }
 
 /** A search returns the newest traces. If there are more, it is repeated for those at least as slow as the slowest so far. */
-async function slowest(system: TraceSystem, sought: TraceSearchQuery, max: number): Promise<Read | Refusal> {
+async function findSlowest(system: TraceSystem, query: TraceSearchQuery, max: number): Promise<Read | Refusal> {
   const found = new Map<string, Trace>();
   const warnings: string[] = [];
   const answer = (isAll: boolean): Read => ({ found: [...found.values()], warnings, isAll });
   let minMs = 0;
   for (let searches = 0; searches < maxSearches; searches += 1) {
-    const more = await read(system, { ...sought, minMs, isFailed: false });
+    const more = await read(system, { ...query, minMs, isFailed: false });
     if (isRefusal(more)) return more;
     for (const trace of more.found) found.set(trace.id, trace);
     warnings.push(...more.warnings);
@@ -145,9 +145,9 @@ async function read(system: TraceSystem, search: Search): Promise<Read | Refusal
   const inNamespace = namespace === null ? {} : { [namespaceKey]: namespace };
   const each = cluster?.values.map((value) => ({ ...inNamespace, [cluster.label]: value })) ?? [inNamespace];
   const answers = await Promise.all(each.map((attributes) => readEnough(system, { ...search, attributes })));
-  const reads = answers.flatMap((one) => (isRefusal(one) ? [] : [one]));
+  const reads = answers.flatMap((answer) => (isRefusal(answer) ? [] : [answer]));
   return (
-    answers.find((one) => isRefusal(one)) ?? {
+    answers.find((answer) => isRefusal(answer)) ?? {
       found: reads.flatMap(({ found }) => found),
       warnings: reads.flatMap(({ warnings }) => warnings),
       isAll: reads.every(({ isAll }) => isAll),
@@ -185,7 +185,7 @@ async function readOnce(system: TraceSystem, wanted: WantedTraces): Promise<Read
     new Set(answer.found.filter(fits).map(({ traceId }) => traceId)).size;
   const [given, own] = [count(() => true), count((span) => isReadable(span, wanted))];
   return {
-    found: tracesOf(answer.found, wanted),
+    found: groupIntoTraces(answer.found, wanted),
     warnings: [...answer.warnings, ...(own < given ? [leftOutWarning(system, wanted)] : [])],
     isAll: given < wanted.max,
     isUnfiltered: own < given || (wanted.isFailed && count(({ hasFailed }) => hasFailed) < given),

@@ -15,25 +15,25 @@ export type Trace = Omit<FoundTrace, "page">;
 /** The attribute or tag that holds a span's namespace. */
 export const namespaceKey = "k8s.namespace.name";
 
-type Wanted = Pick<TraceSearchQuery, "service" | "operation" | "namespace" | "cluster">;
+type TraceFilter = Pick<TraceSearchQuery, "service" | "operation" | "namespace" | "cluster">;
 
-export function isReadable({ attribute }: StoredSpan, { namespace, cluster }: Wanted): boolean {
+export function isReadable({ attribute }: StoredSpan, { namespace, cluster }: TraceFilter): boolean {
   const isInCluster = cluster?.values.includes(attribute(cluster.label)) ?? true;
   return isInCluster && (namespace === null || attribute(namespaceKey) === namespace);
 }
 
 /** Ignores spans of other namespaces and clusters, whatever the server returned. */
-export function tracesOf(spans: readonly StoredSpan[], wanted: Wanted): readonly Trace[] {
+export function groupIntoTraces(spans: readonly StoredSpan[], wanted: TraceFilter): readonly Trace[] {
   const { service, operation } = wanted;
   const readable = spans.filter((span) => isReadable(span, wanted));
   return [...Map.groupBy(readable, ({ traceId }) => traceId)].flatMap(([id, all]) => {
     const own = all.filter((span) => span.service === service && span.name === (operation ?? span.name));
-    const span = longest(own.filter(({ hasFailed }) => hasFailed)) ?? longest(own);
-    return span === undefined ? [] : [{ id, span, cause: causeOf(span, all) }];
+    const span = longestSpan(own.filter(({ hasFailed }) => hasFailed)) ?? longestSpan(own);
+    return span === undefined ? [] : [{ id, span, cause: findCauseSpan(span, all) }];
   });
 }
 
-function causeOf(span: StoredSpan, all: readonly StoredSpan[]): StoredSpan {
+function findCauseSpan(span: StoredSpan, all: readonly StoredSpan[]): StoredSpan {
   const below = Map.groupBy(all, ({ parentId }) => parentId);
   // A span that is its own ancestor is bad data, and must not cause an endless loop.
   const seen = new Set<StoredSpan>();
@@ -43,10 +43,10 @@ function causeOf(span: StoredSpan, all: readonly StoredSpan[]): StoredSpan {
     seen.add(cause);
     const { id, hasFailed, tookMs } = cause;
     const fitting = (below.get(id) ?? []).filter((one) => (hasFailed ? one.hasFailed : one.tookMs > tookMs / 2));
-    next = longest(fitting);
+    next = longestSpan(fitting);
   }
   return cause;
 }
 
-const longest = (spans: readonly StoredSpan[]): StoredSpan | undefined =>
+const longestSpan = (spans: readonly StoredSpan[]): StoredSpan | undefined =>
   spans.toSorted((a, b) => b.tookMs - a.tookMs)[0];

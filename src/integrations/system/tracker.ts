@@ -7,13 +7,13 @@ import type { Ticket, TicketDraft, Tracker } from "../../core/ports/tracker.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { oneLine } from "../../core/text/one-line.ts";
 import type { JsonAnswer, JsonApi } from "../https/json.ts";
-import type { Configured } from "./define.ts";
+import type { ConfiguredServer } from "./define.ts";
 
-export function trackerOf(name: string, title: string, kinds: readonly TrackerSettings["kind"][]) {
+export function defineTracker(name: string, title: string, kinds: readonly TrackerSettings["kind"][]) {
   return {
     name,
     title,
-    configured({ incidents: { tracker } }: Config): readonly Configured<TrackerSettings>[] {
+    configured({ incidents: { tracker } }: Config): readonly ConfiguredServer<TrackerSettings>[] {
       if (tracker === undefined || !kinds.includes(tracker.kind)) return [];
       const { url, auth, tokenEnv = null, caFile = null, allowPrivateNetwork: privateAddresses, ...settings } = tracker;
       const called = `tracker ${title}`;
@@ -29,7 +29,7 @@ export const plainTitle = (title: string): string =>
   oneLine(title.replaceAll("@", "＠").replaceAll(/[#!](?=\d)/g, "$& "), 200);
 
 /** In a code block nothing is markup. The indent keeps a line from closing the block and from being a quick action. */
-export function markdownOf({ lines, marker }: TicketDraft): string {
+export function toMarkdown({ lines, marker }: TicketDraft): string {
   return ["```text", ...lines.map((line) => `    ${oneLine(line, 2_000)}`), "```", "", marker].join("\n");
 }
 

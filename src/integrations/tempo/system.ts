@@ -7,9 +7,9 @@ import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { hourMs } from "../../core/time/duration.ts";
 import type { JsonApi } from "../https/json.ts";
 import { defineSystem } from "../system/define.ts";
-import { attributesOf, msAt, spansIn } from "../system/otlp-spans.ts";
+import { msAt, parseAttributes, parseSpans } from "../system/otlp-spans.ts";
 import { pageAddress } from "../system/trace-page.ts";
-import { type TraceSystem, type Traces, tracesIn, type WantedTraces } from "../system/trace-search.ts";
+import { createTraceSearch, type TraceSystem, type Traces, type WantedTraces } from "../system/trace-search.ts";
 import type { StoredSpan, Trace } from "../system/trace-spans.ts";
 
 const settings = s.object("Its own settings.", [], {
@@ -31,7 +31,7 @@ export const system = defineSystem<Traces, Settings>({
   name: "tempo",
   title: "Tempo",
   settings,
-  open: (api, given) => tracesIn(searching(api, given)),
+  open: (api, given) => createTraceSearch(createTraceSystem(api, given)),
   examine: async (port) => {
     const known = await port.services();
     return isRefusal(known) ? known : null;
@@ -42,22 +42,22 @@ export const system = defineSystem<Traces, Settings>({
 /** The limit per trace: enough to find the longest matching span. */
 const maxSpans = "20";
 
-function searching(api: JsonApi, { page, datasource, tenant }: Settings): TraceSystem {
+function createTraceSystem(api: JsonApi, { page, datasource, tenant }: Settings): TraceSystem {
   const headers = tenant === undefined ? {} : { "x-scope-orgid": tenant };
   const read = async (path: string, query = {}): Promise<Json | Refusal> =>
-    (await api.read(`/api/${path}`, { query, headers })) ?? api.says("its address has no API of Tempo");
+    (await api.read(`/api/${path}`, { query, headers })) ?? api.message("its address has no API of Tempo");
   return {
     title: api.system,
     async services(range) {
       // Without a range only the last minutes are read (modules/frontend/tag_sharder.go).
-      const names = await read("v2/search/tag/resource.service.name/values", range && timesOf(range));
+      const names = await read("v2/search/tag/resource.service.name/values", range && rangeParams(range));
       return isRefusal(names) ? names : listAt(names, "tagValues").map((one) => textAt(one, "value"));
     },
     async search(wanted) {
       const { max } = wanted;
       const answer = await read("search", {
-        q: queryOf(wanted),
-        ...timesOf(wanted),
+        q: buildQuery(wanted),
+        ...rangeParams(wanted),
         limit: String(max),
         spss: maxSpans,
       });
@@ -66,7 +66,7 @@ function searching(api: JsonApi, { page, datasource, tenant }: Settings): TraceS
       if ((at(answer, "traces") ?? at(answer, "metrics")) === undefined)
         return api.unreachable("its answer is not understood");
       const traces = listAt(answer, "traces");
-      const found = traces.flatMap((trace) => hitsOf(trace, wanted));
+      const found = traces.flatMap((trace) => matchedSpans(trace, wanted));
       return { found, warnings: traces.length < max ? leftOut(answer, api.system) : [] };
     },
     async whole(id) {
@@ -75,16 +75,16 @@ function searching(api: JsonApi, { page, datasource, tenant }: Settings): TraceS
       const isPart = answer !== null && textAt(answer, "status") === "PARTIAL";
       return {
         // This API encodes the ids differently.
-        found: spansIn(listAt(answer ?? {}, "trace", "resourceSpans")).map((span) => ({ ...span, traceId: id })),
+        found: parseSpans(listAt(answer ?? {}, "trace", "resourceSpans")).map((span) => ({ ...span, traceId: id })),
         warnings: isPart ? [`${api.system} gave only a part of the trace ${id}.`] : [],
       };
     },
-    page: (trace) => (page === undefined ? null : api.page(exploring(trace, datasource), page)),
+    page: (trace) => (page === undefined ? null : api.page(exploreUrl(trace, datasource), page)),
   };
 }
 
 /** In whole seconds: none of the time that is asked for may be left out. */
-function timesOf({ fromMs, untilMs }: Pick<WantedTraces, "fromMs" | "untilMs">) {
+function rangeParams({ fromMs, untilMs }: Pick<WantedTraces, "fromMs" | "untilMs">) {
   return { start: String(Math.floor(fromMs / 1_000)), end: String(Math.ceil(untilMs / 1_000)) };
 }
 
@@ -95,7 +95,7 @@ function leftOut(answer: Json, title: string): readonly string[] {
 }
 
 /** A span comes with the attributes that the query names. Source: grafana/tempo, pkg/traceql/engine.go, asTraceSearchMetadata. */
-function hitsOf(trace: Json, { service, operation, isFailed }: WantedTraces): readonly StoredSpan[] {
+function matchedSpans(trace: Json, { service, operation, isFailed }: WantedTraces): readonly StoredSpan[] {
   return listAt(trace, "spanSets").flatMap((set) =>
     listAt(set, "spans").map((span) => ({
       traceId: textAt(trace, "traceID"),
@@ -106,13 +106,13 @@ function hitsOf(trace: Json, { service, operation, isFailed }: WantedTraces): re
       startMs: msAt(span, "startTimeUnixNano"),
       tookMs: msAt(span, "durationNanos"),
       hasFailed: isFailed,
-      attribute: attributesOf(span),
+      attribute: parseAttributes(span),
     })),
   );
 }
 
 /** Links to Grafana's “Explore”, for an hour around the trace. */
-function exploring({ id, span }: Trace, uid: string): string {
+function exploreUrl({ id, span }: Trace, uid: string): string {
   const [from, to] = [span.startMs - hourMs, span.startMs + hourMs].map((ms) => String(Math.floor(ms)));
   const query = { refId: "A", datasource: { type: "tempo", uid }, queryType: "traceql", query: id };
   const panes = { trace: { datasource: uid, queries: [query], range: { from, to } } };
@@ -120,7 +120,7 @@ function exploring({ id, span }: Trace, uid: string): string {
 }
 
 /** A quoted text can't be read as query syntax. TraceQL has no other escapes and allows no line breaks. */
-const quoted = (text: string): string =>
+const quote = (text: string): string =>
   `"${text
     .toWellFormed()
     .replaceAll(/\p{Cc}/gu, " ")
@@ -130,11 +130,11 @@ const quoted = (text: string): string =>
  * Builds the TraceQL query for a trace search. Source: grafana.com/docs/tempo/latest/traceql. All conditions apply to
  * one span. Failed spans are queried separately, because the answer does not mark them.
  */
-function queryOf({ service, operation, attributes, minMs, isFailed }: WantedTraces): string {
+function buildQuery({ service, operation, attributes, minMs, isFailed }: WantedTraces): string {
   const conditions = [
-    `resource.service.name=${quoted(service)}`,
-    ...(operation === null ? [] : [`name=${quoted(operation)}`]),
-    ...Object.entries(attributes).map(([key, value]) => `resource.${key}=${quoted(value)}`),
+    `resource.service.name=${quote(service)}`,
+    ...(operation === null ? [] : [`name=${quote(operation)}`]),
+    ...Object.entries(attributes).map(([key, value]) => `resource.${key}=${quote(value)}`),
     isFailed ? "status=error" : "status!=error",
     ...(minMs === 0 ? [] : [`duration>=${Math.floor(minMs * 1_000)}us`]),
   ];

@@ -10,9 +10,9 @@ import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { minuteMs } from "../../core/time/duration.ts";
 import type { JsonApi, JsonRequest } from "../https/json.ts";
 import { defineSystem } from "../system/define.ts";
-import { candidates, type Fields, fields, layoutsAmong, type NamedFields, noLines } from "../system/log-fields.ts";
+import { candidateFields, type Fields, fields, layoutsAmong, type NamedFields, noLines } from "../system/log-fields.ts";
 import { levelPattern, levelValues, lowerLevelValues } from "../system/log-levels.ts";
-import { originFields, originOf } from "../system/log-origin.ts";
+import { originFields, readOrigin } from "../system/log-origin.ts";
 import { type Logs, literalPattern, searchIn } from "../system/log-search.ts";
 import type { LogSystem } from "../system/log-system.ts";
 
@@ -28,7 +28,7 @@ export const system = defineSystem<Logs, s.ValueOf<typeof settings>>({
   name: "victorialogs",
   title: "VictoriaLogs",
   settings,
-  open: (api, { fields: named, tenant }) => searchIn(searching(api, tenant), named),
+  open: (api, { fields: named, tenant }) => searchIn(createLogSystem(api, tenant), named),
   examine: (port) => port.examine(),
   logs: (port) => port,
 });
@@ -43,27 +43,27 @@ interface Layout extends Fields {
 
 const ofShipper = /^(_|kubernetes[._]|k8s[._]|(stream|file|source_type|time|timestamp|cluster)$)/;
 
-function layoutsOf(title: string, names: readonly string[], named: NamedFields) {
+function detectLayouts(title: string, names: readonly string[], named: NamedFields) {
   const found = layoutsAmong(title, { known: new Set(names), are: "keys" }, named);
-  const hasKeys = names.some((name) => !ofShipper.test(name) && !candidates(named).includes(name));
-  return isRefusal(found) ? found : whole(found.map((fields): Layout => ({ ...fields, hasKeys })));
+  const hasKeys = names.some((name) => !ofShipper.test(name) && !candidateFields(named).includes(name));
+  return isRefusal(found) ? found : completeResult(found.map((fields): Layout => ({ ...fields, hasKeys })));
 }
 
 type Query = NonNullable<JsonRequest["query"]>;
 
-function searching(api: JsonApi, tenant = "0:0"): LogSystem<Layout> {
+function createLogSystem(api: JsonApi, tenant = "0:0"): LogSystem<Layout> {
   const [accountid = "", projectid = ""] = tenant.split(":");
   const read = (path: string, query: Query) =>
-    rowsOf(api, { method: "GET", path: `/select/logsql/${path}`, query, headers: { accountid, projectid } });
+    fetchRows(api, { method: "GET", path: `/select/logsql/${path}`, query, headers: { accountid, projectid } });
   /** Every call has a time range: without one the server reads all that it keeps. */
-  const ask = (path: string, query: string, sought: LogSearchQuery, found: Fields, more: Query = {}) =>
+  const ask = (path: string, query: string, searchQuery: LogSearchQuery, found: Fields, more: Query = {}) =>
     read(path, {
       query,
       timeout,
-      ...scopeFilters(sought, found),
+      ...scopeFilters(searchQuery, found),
       ...more,
-      start: new Date(sought.fromMs).toISOString(),
-      end: new Date(sought.untilMs).toISOString(),
+      start: new Date(searchQuery.fromMs).toISOString(),
+      end: new Date(searchQuery.untilMs).toISOString(),
     });
   return {
     title: api.system,
@@ -74,49 +74,49 @@ function searching(api: JsonApi, tenant = "0:0"): LogSystem<Layout> {
         const rows = await read("field_names", { query: "*", start, timeout });
         if (isRefusal(rows)) return rows;
         const names = rows.flatMap((row) => listAt(row, "values").map((one) => textAt(one, "value")));
-        if (names.length > 0) return layoutsOf(api.system, names, named);
+        if (names.length > 0) return detectLayouts(api.system, names, named);
       }
       return noLines(api.system);
     },
-    async lines(sought, found, max) {
-      const wanted = quotedFields(["_time", "_msg", found.namespace, found.pod, ...originFields(sought, found)]);
-      const query = `${filterOf(sought, found)} | fields ${wanted}`;
-      const rows = await ask("query", query, sought, found, { limit: String(max) });
+    async lines(searchQuery, found, max) {
+      const wanted = quotedFields(["_time", "_msg", found.namespace, found.pod, ...originFields(searchQuery, found)]);
+      const query = `${buildFilter(searchQuery, found)} | fields ${wanted}`;
+      const rows = await ask("query", query, searchQuery, found, { limit: String(max) });
       if (isRefusal(rows)) return rows;
       const lines = rows.map((row) => ({
         atMs: Date.parse(textAt(row, "_time")),
         text: textAt(row, "_msg"),
-        ...originOf((field) => textAt(row, field), found),
+        ...readOrigin((field) => textAt(row, field), found),
         pod: textAt(row, found.pod),
       }));
       const note = `${api.system} was searched in each line's message, and not in the other keys of a JSON line.`;
-      return { ...whole(lines), ...(found.hasKeys && sought.text.trim() !== "" && { notes: [note] }) };
+      return { ...completeResult(lines), ...(found.hasKeys && searchQuery.text.trim() !== "" && { notes: [note] }) };
     },
-    async perMinute(sought, found) {
-      const rows = await ask("hits", filterOf(sought, found), sought, found, {
+    async perMinute(query, found) {
+      const rows = await ask("hits", buildFilter(query, found), query, found, {
         step: "1m",
-        field: originFields(sought, found),
+        field: originFields(query, found),
       });
       if (isRefusal(rows)) return rows;
       const groups = rows
         .flatMap((row) => listAt(row, "hits"))
         .map((series) => ({
-          origins: [originOf((field) => textAt(series, "fields", field), found)],
-          counts: countsOf(series),
+          origins: [readOrigin((field) => textAt(series, "fields", field), found)],
+          counts: parseCounts(series),
         }));
-      return whole(groups);
+      return completeResult(groups);
     },
-    async patterns(sought, found, max) {
-      const by = ["_msg", ...quotedFields(originFields(sought, found))];
-      const query = `${filterOf(sought, found)} | collapse_nums prettify | top ${max} by (${by})`;
-      const rows = await ask("query", query, sought, found);
+    async patterns(searchQuery, found, max) {
+      const by = ["_msg", ...quotedFields(originFields(searchQuery, found))];
+      const query = `${buildFilter(searchQuery, found)} | collapse_nums prettify | top ${max} by (${by})`;
+      const rows = await ask("query", query, searchQuery, found);
       if (isRefusal(rows)) return rows;
       const patterns = rows.map((row) => ({
-        ...originOf((field) => textAt(row, field), found),
+        ...readOrigin((field) => textAt(row, field), found),
         count: Number(textAt(row, "hits")),
         text: textAt(row, "_msg"),
       }));
-      return whole(patterns);
+      return completeResult(patterns);
     },
   };
 }
@@ -125,9 +125,9 @@ const quotedFields = (names: readonly string[]): readonly string[] =>
   [...new Set(names)].map((name) => JSON.stringify(name));
 
 /** VictoriaLogs returns a complete result or an error. */
-const whole = <T>(found: T): LogSearchResult<T> => ({ found, warnings: [] });
+const completeResult = <T>(found: T): LogSearchResult<T> => ({ found, warnings: [] });
 
-function countsOf(series: Json): readonly (readonly [number, number])[] {
+function parseCounts(series: Json): readonly (readonly [number, number])[] {
   return listAt(series, "timestamps").map((time, index) => [
     Date.parse(String(time)),
     numberAt(series, 0, "values", index),
@@ -135,11 +135,11 @@ function countsOf(series: Json): readonly (readonly [number, number])[] {
 }
 
 /** JSON lines, of which no line may be missing or cut off. */
-async function rowsOf(api: JsonApi, ask: JsonRequest): Promise<readonly Json[] | Refusal> {
+async function fetchRows(api: JsonApi, ask: JsonRequest): Promise<readonly Json[] | Refusal> {
   const answer = await api.send(ask);
   if (answer.kind === "refused") return answer.refusal;
   if (answer.kind === "unknown") return api.unreachable("its answer is not understood");
-  if (answer.status === 404) return api.says("its address has no API of VictoriaLogs");
+  if (answer.status === 404) return api.message("its address has no API of VictoriaLogs");
   const rows: Json[] = [];
   const pause = timeSlices();
   for (const [line] of answer.text.matchAll(/[^\n]+/g)) {
@@ -159,7 +159,7 @@ const quoted = (text: string): string => JSON.stringify(text.toWellFormed());
  * Typed text becomes one escaped pattern: a phrase would match whole words only. The namespace is not part of the
  * query; see `scopeFilters`.
  */
-export function filterOf({ text, level, pods }: LogSearchQuery, fields: Fields): string {
+export function buildFilter({ text, level, pods }: LogSearchQuery, fields: Fields): string {
   const { namespace, earlier } = fields;
   const filters = [
     ...(earlier === null ? [] : [`${quoted(namespace)}:*`, ...earlier.map((field) => `${quoted(field)}:""`)]),

@@ -1,7 +1,7 @@
 // Refuses YAML that kubectl and the parser would silently read differently, and says what to write instead.
 import { isPair, isScalar, type Scalar, type YAMLMap, type YAMLSeq } from "yaml";
 import { type SourceLocation, unreadable } from "./errors.ts";
-import { sourceOf } from "./scalar.ts";
+import { scalarSource } from "./scalar.ts";
 
 /** Within brackets, kubectl reads `[?a]` as a map with the key `a`, and `{a:}` as one with the key `a:`. */
 export function refuseInBrackets(node: YAMLMap | YAMLSeq, text: string, spot: SourceLocation): void {
@@ -9,7 +9,7 @@ export function refuseInBrackets(node: YAMLMap | YAMLSeq, text: string, spot: So
   for (const item of node.items) {
     const first = isPair(item) ? item.key : item;
     if (!isScalar(first) || first.type !== "PLAIN") continue;
-    const typed = sourceOf(first);
+    const typed = scalarSource(first);
     if (typed.startsWith("?"))
       throw unreadable(spot, "within brackets, a question mark begins a key", `Quote it: "${typed}".`);
     if (isPair(item) && /^:[,\]}]/.test(text.slice(first.range?.[1]).slice(0, 2)))

@@ -28,20 +28,20 @@ export function pathText(path: Path): string {
   return path.map((step, index) => (typeof step === "number" ? `[${step}]` : index === 0 ? step : `.${step}`)).join("");
 }
 
-export function unreadable(spot: SourceLocation, says: string, hint: string): Unreadable {
-  return new Unreadable(refuse("bad-yaml", `${formatLocation(spot)} cannot be read: ${says}.`, hint));
+export function unreadable(spot: SourceLocation, message: string, hint: string): Unreadable {
+  return new Unreadable(refuse("bad-yaml", `${formatLocation(spot)} cannot be read: ${message}.`, hint));
 }
 
 /** An error of which only the location is known. The lines around it may show the cause. */
 export function unexplainedError(
   spot: SourceLocation,
-  says: string,
+  message: string,
   hint = "Correct that line and send it again.",
 ): Unreadable {
-  return new Unreadable(unreadable(spot, says, hint).refusal, spot.line);
+  return new Unreadable(unreadable(spot, message, hint).refusal, spot.line);
 }
 
-export function overLimit(spot: SourceLocation, says: string): Unreadable {
-  const message = `${formatLocation(spot)} is over the limit: ${says}.`;
+export function overLimit(spot: SourceLocation, text: string): Unreadable {
+  const message = `${formatLocation(spot)} is over the limit: ${text}.`;
   return new Unreadable(refuse("manifest-too-large", message, "Send less in one request."));
 }

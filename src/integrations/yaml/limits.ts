@@ -30,12 +30,12 @@ export function manifestLimits({ limits }: Pick<Config, "limits">): Pick<Manifes
 }
 
 /** The size that counts against `bytes`: the text without its indentation. */
-export function weightOf(text: string): number {
+export function textWeight(text: string): number {
   let indentation = 0;
   for (const [spaces] of text.matchAll(/^[ \t]+/gm)) indentation += spaces.length;
   return Buffer.byteLength(text, "utf8") - indentation;
 }
 
-export function deadlineOf(text: string, { deadlineMs }: ManifestLimits): number {
+export function parseDeadlineMs(text: string, { deadlineMs }: ManifestLimits): number {
   return deadlineMs * Math.max(1, Math.ceil(text.length / 500_000));
 }

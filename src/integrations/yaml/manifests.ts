@@ -4,7 +4,7 @@ import { threadEnv } from "../../core/async/thread-env.ts";
 import type { ManifestDocument, Manifests } from "../../core/ports/manifests.ts";
 import type { YamlNode } from "../../core/ports/yaml-outline.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
-import { deadlineOf, defaultLimits, type ManifestLimits, weightOf } from "./limits.ts";
+import { defaultLimits, type ManifestLimits, parseDeadlineMs, textWeight } from "./limits.ts";
 import type { Job } from "./worker.ts";
 
 export interface OpenManifests extends Manifests {
@@ -35,7 +35,7 @@ export function openManifests(given: Partial<ManifestLimits> = {}): OpenManifest
 
   return {
     read(text, as = "objects") {
-      const bytes = weightOf(text);
+      const bytes = textWeight(text);
       if (bytes > limits.bytes) return Promise.resolve(tooLarge(bytes, limits));
       return inTurn<readonly ManifestDocument[]>({ text, limits, as });
     },
@@ -44,7 +44,7 @@ export function openManifests(given: Partial<ManifestLimits> = {}): OpenManifest
       return isRefusal(lines) ? fields.map(() => null) : lines;
     },
     outline(text) {
-      const bytes = weightOf(text);
+      const bytes = textWeight(text);
       if (bytes > limits.bytes) return Promise.resolve(tooLarge(bytes, limits));
       return inTurn<readonly YamlNode[] | null>({ text, limits, isOutline: true });
     },
@@ -72,7 +72,7 @@ type Outcome<T> =
   | { readonly kind: "lost"; readonly refusal: Refusal };
 
 function ask<T>(worker: Worker, job: Job): Promise<Outcome<T>> {
-  const deadlineMs = deadlineOf(job.text, job.limits);
+  const deadlineMs = parseDeadlineMs(job.text, job.limits);
   return new Promise((resolve) => {
     const end = (outcome: Outcome<T>) => {
       clearTimeout(timer);

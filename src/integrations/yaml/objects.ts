@@ -22,7 +22,7 @@ export interface Located extends ManifestDocument {
 
 /** Expands `List`, and every other kind that ends in List and has items, as kubectl does. Nested lists are expanded too. */
 export function expandObjects(read: ParsedDocument, index: number): readonly Located[] | Refusal {
-  return objectsIn(read.value, { read, path: [], where: "" }, index);
+  return extractObjects(read.value, { read, path: [], where: "" }, index);
 }
 
 /** Accepts any map unchanged, as a document of an outside system. */
@@ -35,7 +35,7 @@ export function asMap(read: ParsedDocument, index: number): readonly Located[] |
   return [{ index, line, content: value, lineAt: (path) => read.lineAt(path), readAs }];
 }
 
-function objectsIn(value: Json, { read, path }: Part, index: number): readonly Located[] | Refusal {
+function extractObjects(value: Json, { read, path }: Part, index: number): readonly Located[] | Refusal {
   const line = read.lineOf(value);
   const where = `Document ${index} (line ${line})`;
   if (!isJsonObject(value))
@@ -47,7 +47,7 @@ function objectsIn(value: Json, { read, path }: Part, index: number): readonly L
   if (textAt(value, "kind").endsWith("List") && Array.isArray(at(value, "items"))) {
     const documents: Located[] = [];
     for (const [position, item] of listAt(value, "items").entries()) {
-      const inner = objectsIn(item, { read, path: [...path, "items", position], where }, index);
+      const inner = extractObjects(item, { read, path: [...path, "items", position], where }, index);
       if (isRefusal(inner)) return inner;
       documents.push(...inner);
     }
@@ -77,7 +77,7 @@ function incomplete(value: JsonObject, part: Part): Refusal | null {
     if (found === undefined || found === null || found === "")
       return refuse(
         "incomplete-object",
-        `${part.where} lacks ${name}${instead(value, path)}.`,
+        `${part.where} lacks ${name}${misspelledKeyHint(value, path)}.`,
         missingHint(value, name),
       );
   }
@@ -89,7 +89,7 @@ function incomplete(value: JsonObject, part: Part): Refusal | null {
 }
 
 /** Detects keys such as `+apiVersion`, `“kind”` and `Name`, typed instead of the right one. */
-function instead(value: JsonObject, path: readonly string[]): string {
+function misspelledKeyHint(value: JsonObject, path: readonly string[]): string {
   const wanted = (path.at(-1) ?? "").toLowerCase();
   const map = path.length === 1 ? value : at(value, ...path.slice(0, -1));
   const alike = isJsonObject(map) ? Object.keys(map).find((key) => key.toLowerCase().includes(wanted)) : undefined;
@@ -106,8 +106,8 @@ function notAName(found: Json, path: readonly string[], { read, path: above, whe
   }
   const hidden = hiddenCharacter(found);
   if (hidden === null) return null;
-  const says = `${where}: ${name} holds the invisible character ${hidden}.`;
-  return refuse("bad-yaml", says, "Type the name by hand.");
+  const message = `${where}: ${name} holds the invisible character ${hidden}.`;
+  return refuse("bad-yaml", message, "Type the name by hand.");
 }
 
 function missingHint(value: JsonObject, name: string): string {

@@ -4,7 +4,7 @@ import { type Refusal, refuse } from "../../core/refusal.ts";
 
 interface OtherFile {
   readonly is: (document: JsonObject) => boolean;
-  readonly says: string;
+  readonly message: string;
   readonly hint: string;
 }
 
@@ -13,22 +13,22 @@ const others: readonly OtherFile[] = [
     is: (document) =>
       textAt(document, "apiVersion").startsWith("kustomize.config.k8s.io/") ||
       (isBare(document) && [...listAt(document, "resources"), ...listAt(document, "bases")].length > 0),
-    says: "is a kustomization.yaml, not a manifest",
+    message: "is a kustomization.yaml, not a manifest",
     hint: "Use its output: kubectl kustomize DIR | countersign risk -f -",
   },
   {
     is: (document) => /^v[12]$/.test(textAt(document, "apiVersion")) && isBare(document) && "version" in document,
-    says: "is the Chart.yaml of a Helm chart, not a manifest",
+    message: "is the Chart.yaml of a Helm chart, not a manifest",
     hint: "Use the chart's output: helm template NAME CHART | countersign risk -f -",
   },
   {
     is: (document) => isBare(document) && Object.values<Json>(mapAt(document, "services")).some(isComposeService),
-    says: "is a Docker Compose file, not a manifest",
+    message: "is a Docker Compose file, not a manifest",
     hint: "Use its output: kompose convert --stdout -f FILE | countersign risk -f -",
   },
   {
     is: (document) => textAt(document, "kind") === "Config" && at(document, "clusters") !== undefined,
-    says: "is a kubeconfig, not a manifest, and may contain credentials",
+    message: "is a kubeconfig, not a manifest, and may contain credentials",
     hint: "If it was sent to a channel, revoke its credentials.",
   },
 ];
@@ -41,5 +41,5 @@ function isComposeService(service: Json): boolean {
 
 export function otherFile(document: JsonObject, where: string): Refusal | null {
   const found = others.find(({ is }) => is(document));
-  return found === undefined ? null : refuse("incomplete-object", `${where} ${found.says}.`, found.hint);
+  return found === undefined ? null : refuse("incomplete-object", `${where} ${found.message}.`, found.hint);
 }

@@ -3,7 +3,7 @@ import { isAlias, isMap, isScalar, isSeq, type ParsedNode, parseAllDocuments, ty
 import type { YamlNode, YamlScalar } from "../../core/ports/yaml-outline.ts";
 import { plainValue } from "./plain.ts";
 
-interface Reading {
+interface OutlineContext {
   readonly text: string;
   /** Where `text` starts in the file. */
   readonly shift: number;
@@ -12,27 +12,27 @@ interface Reading {
 }
 
 /** Empty documents are left out. null if the text is no YAML, or has more than `depth` levels. */
-export function outlineOf(text: string, depth: number): readonly YamlNode[] | null {
+export function buildOutline(text: string, depth: number): readonly YamlNode[] | null {
   const shift = text.startsWith("\uFEFF") ? 1 : 0;
   try {
-    return documentsOf({ text: text.slice(shift), shift, levelsLeft: depth, anchors: new Map() });
+    return outlineDocuments({ text: text.slice(shift), shift, levelsLeft: depth, anchors: new Map() });
   } catch (error) {
     if (error instanceof RangeError) return null;
     throw error;
   }
 }
 
-function documentsOf(reading: Reading): readonly YamlNode[] | null {
-  const documents = parseAllDocuments(reading.text, { schema: "failsafe", uniqueKeys: false, strict: false });
+function outlineDocuments(context: OutlineContext): readonly YamlNode[] | null {
+  const documents = parseAllDocuments(context.text, { schema: "failsafe", uniqueKeys: false, strict: false });
   if (documents.some(({ errors }) => errors.length > 0)) return null;
   return documents
-    .map(({ contents }) => nodeOf(contents, 0, reading))
+    .map(({ contents }) => toNode(contents, 0, context))
     .filter((node) => node.kind !== "scalar" || (node.style !== "empty" && node.end > node.start));
 }
 
-function nodeOf(node: ParsedNode | null, after: number, reading: Reading): YamlNode {
-  if (reading.levelsLeft === 0) throw new RangeError("too many levels");
-  const { shift, anchors } = reading;
+function toNode(node: ParsedNode | null, after: number, context: OutlineContext): YamlNode {
+  if (context.levelsLeft === 0) throw new RangeError("too many levels");
+  const { shift, anchors } = context;
   if (node === null) return { kind: "scalar", style: "fixed", value: null, start: after + shift, end: after + shift };
   const range = { start: node.range[0] + shift, end: node.range[1] + shift };
   if (isAlias(node)) {
@@ -40,31 +40,31 @@ function nodeOf(node: ParsedNode | null, after: number, reading: Reading): YamlN
     if (target?.kind !== "scalar") return { kind: "scalar", style: "fixed", value: null, ...range };
     return { kind: "scalar", style: "alias", value: target.value, ...range };
   }
-  const read = contentOf(node, range, { ...reading, levelsLeft: reading.levelsLeft - 1 });
+  const read = toContentNode(node, range, { ...context, levelsLeft: context.levelsLeft - 1 });
   if (node.anchor !== undefined) anchors.set(node.anchor, read);
   return read;
 }
 
-function contentOf(node: ParsedNode, range: Pick<YamlNode, "start" | "end">, reading: Reading): YamlNode {
-  if (isScalar(node)) return scalarOf(node, reading);
+function toContentNode(node: ParsedNode, range: Pick<YamlNode, "start" | "end">, context: OutlineContext): YamlNode {
+  if (isScalar(node)) return toScalarNode(node, context);
   const isFlow = "flow" in node && node.flow === true;
   // A block ends with its last value, before the comments that follow.
   const ending = (last: YamlNode | undefined) =>
     isFlow || last === undefined ? range : { ...range, end: ("block" in last ? last.block?.end : null) ?? last.end };
   if (isSeq<ParsedNode>(node)) {
-    const items = node.items.map((item) => nodeOf(item, node.range[0], reading));
+    const items = node.items.map((item) => toNode(item, node.range[0], context));
     return { kind: "list", isFlow, items, ...ending(items.at(-1)) };
   }
   const entries = (isMap<ParsedNode, ParsedNode | null>(node) ? node.items : []).map(({ key, value }) => ({
     key: isScalar(key) ? (key.source ?? "") : "",
-    keyStart: key.range[0] + reading.shift,
-    value: nodeOf(value, key.range[1], reading),
+    keyStart: key.range[0] + context.shift,
+    value: toNode(value, key.range[1], context),
   }));
   return { kind: "map", isFlow, entries, ...ending(entries.at(-1)?.value) };
 }
 
-function scalarOf(node: Scalar.Parsed, reading: Reading): YamlNode {
-  const { text, shift } = reading;
+function toScalarNode(node: Scalar.Parsed, context: OutlineContext): YamlNode {
+  const { text, shift } = context;
   const [start, end] = node.range;
   const at = (style: YamlScalar["style"], value: YamlScalar["value"], from: number, to: number): YamlScalar => ({
     kind: "scalar",
@@ -86,8 +86,8 @@ function scalarOf(node: Scalar.Parsed, reading: Reading): YamlNode {
   }
   const first = text.indexOf("\n", start) + 1;
   const body = first === 0 ? "" : text.slice(first, end).trimEnd();
-  const inner = { ...reading, text: body, shift: shift + first, anchors: new Map<string, YamlNode>() };
-  const [held, ...others] = (node.type === "BLOCK_LITERAL" ? documentsOf(inner) : null) ?? [];
+  const inner = { ...context, text: body, shift: shift + first, anchors: new Map<string, YamlNode>() };
+  const [held, ...others] = (node.type === "BLOCK_LITERAL" ? outlineDocuments(inner) : null) ?? [];
   const last = body === "" ? start : first + body.length;
   if (held !== undefined && held.kind !== "scalar" && others.length === 0)
     return { ...held, block: { value: node.source, end: last + shift } };

@@ -1,7 +1,7 @@
 // Parses a manifest's text into Kubernetes objects. Runs in the worker thread.
 import type { ManifestDocument, ManifestReadMode } from "../../core/ports/manifests.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
-import { stepsOf } from "../../kubernetes/field-path.ts";
+import { parseSteps } from "../../kubernetes/field-path.ts";
 import { Unreadable } from "./errors.ts";
 import type { ManifestLimits } from "./limits.ts";
 import { asMap, expandObjects, type Located } from "./objects.ts";
@@ -14,7 +14,7 @@ export function parseManifest(
   as: ManifestReadMode = "objects",
 ): readonly ManifestDocument[] | Refusal {
   try {
-    const read = objectsIn(text, limits, as);
+    const read = parseObjects(text, limits, as);
     return isRefusal(read) ? read : read.map(({ lineAt: _way, ...document }) => document);
   } catch (error) {
     if (error instanceof Unreadable) return error.refusal;
@@ -23,15 +23,15 @@ export function parseManifest(
 }
 
 /** Pure. Returns the line of each field in one document of a text that was parsed before. */
-export function linesOf(
+export function findFieldLines(
   text: string,
   limits: ManifestLimits,
   { index, fields }: LinesQuery,
 ): readonly (number | null)[] {
-  const read = objectsIn(text, limits);
+  const read = parseObjects(text, limits);
   const document = isRefusal(read) ? undefined : read[index - 1];
   return fields.map((field) => {
-    const path = document === undefined ? null : stepsOf(document.content, field);
+    const path = document === undefined ? null : parseSteps(document.content, field);
     return path === null ? null : (document?.lineAt(path) ?? null);
   });
 }
@@ -41,7 +41,7 @@ export interface LinesQuery {
   readonly fields: readonly string[];
 }
 
-function objectsIn(
+function parseObjects(
   text: string,
   limits: ManifestLimits,
   as: ManifestReadMode = "objects",

@@ -27,7 +27,7 @@ export function plainValue(source: string): PlainValue {
   if (!/^[-+.0-9]/.test(source)) return source;
   // Where a number starts with its point, an underscore counts only between two digits.
   const digits = source.replace(source.startsWith(".") ? /(?<=[0-9])_(?=[0-9])/g : /_/g, "");
-  return wholeNumber(digits) ?? fraction(digits) ?? source;
+  return wholeNumber(digits) ?? parseFraction(digits) ?? source;
 }
 
 const bases: readonly (readonly [RegExp, string])[] = [
@@ -51,7 +51,7 @@ function wholeNumber(text: string): bigint | null {
 }
 
 /** Returns null if it is too large for a 64-bit float. Go keeps such a value as text. */
-function fraction(text: string): number | null {
+function parseFraction(text: string): number | null {
   if (!decimal.test(text)) return null;
   const value = Number(text);
   return Number.isFinite(value) ? value : null;

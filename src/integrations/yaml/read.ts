@@ -3,9 +3,9 @@ import { Composer, type Document, LineCounter, type ParsedNode, Parser } from "y
 import { causeNear, type YamlMistake } from "../../core/text/yaml-causes.ts";
 import { Unreadable, unexplainedError, unreadable } from "./errors.ts";
 import type { ManifestLimits } from "./limits.ts";
-import { reindented } from "./reindent.ts";
+import { reindent } from "./reindent.ts";
 import { type Piece, splitManifest } from "./split.ts";
-import { templateIn } from "./templates.ts";
+import { checkForTemplate } from "./templates.ts";
 import { type ParsedDocument, toJson } from "./to-json.ts";
 
 /** Empty documents are left out. Throws Unreadable. */
@@ -27,19 +27,19 @@ function readOrExplain(piece: Piece, limits: ManifestLimits): ParsedDocument | n
     return readPiece(piece, limits);
   } catch (error) {
     if (!(error instanceof Unreadable) || error.lostAt === null) throw error;
-    const cause = causeNear(piece.text.split("\n"), error.lostAt - piece.linesBefore - 1, [template]);
+    const cause = causeNear(piece.text.split("\n"), error.lostAt - piece.linesBefore - 1, [detectTemplate]);
     if (cause === null) throw error;
-    throw unreadable({ line: cause.line + piece.linesBefore + 1, path: [] }, cause.says, cause.hint);
+    throw unreadable({ line: cause.line + piece.linesBefore + 1, path: [] }, cause.message, cause.hint);
   }
 }
 
-function template(text: string): YamlMistake | null {
-  const found = templateIn(text);
-  return found === null ? null : { says: found.message.replace(/\.$/, ""), hint: found.hint };
+function detectTemplate(text: string): YamlMistake | null {
+  const found = checkForTemplate(text);
+  return found === null ? null : { message: found.message.replace(/\.$/, ""), hint: found.hint };
 }
 
 function readPiece(piece: Piece, limits: ManifestLimits): ParsedDocument | null {
-  const text = reindented(piece);
+  const text = reindent(piece);
   const lines = new LineCounter();
   const lineAt = (offset: number) => Math.max(lines.linePos(offset).line, 1) + piece.linesBefore;
   const documents = [...compose(text, lines)];

@@ -1,6 +1,6 @@
 // Removes secret values from the refusal for an unreadable manifest.
 import type { Refusal } from "../../core/refusal.ts";
-import { withoutSecretsOf } from "../../core/secrets/secrets.ts";
+import { withoutFileSecrets } from "../../core/secrets/secrets.ts";
 
 /** Matches any case and suffix: a mistyped Secret has values, too. */
 const isSecrets = /\bkind["']?\s*:\s*["']?secret|\bstringData\b/i;
@@ -11,9 +11,9 @@ const isOpen = /\bkind["']?\s*:\s*["']?ConfigMap\b/;
 const ofValue = /^(Line \d+, (?:items\[\d+\]\.)*(?:data|stringData)[.[][^,]*,)(?!.*: (?:a|the) key\b)/is;
 
 export function withoutValues(text: string, refusal: Refusal): Refusal {
-  const said = withoutSecretData(text, refusal);
-  const [message, hint] = [withoutSecretsOf(text, said.message), withoutSecretsOf(text, said.hint)];
-  return message === said.message && hint === said.hint ? said : { ...said, message, hint };
+  const redacted = withoutSecretData(text, refusal);
+  const [message, hint] = [withoutFileSecrets(text, redacted.message), withoutFileSecrets(text, redacted.hint)];
+  return message === redacted.message && hint === redacted.hint ? redacted : { ...redacted, message, hint };
 }
 
 /** Returns the refusal unchanged if the text can't hold a Secret. */
@@ -28,7 +28,7 @@ function withoutSecretData(text: string, refusal: Refusal): Refusal {
       message: `${place} ${isSecret ? "is" : "may be"} a value of a Secret that cannot be taken as it stands: readers may take it for a number, a tag or an alias.`,
       hint: "Put it into single quotes and send it again.",
     };
-  const words = wordsOf(document);
+  const words = valueWords(document);
   return { ...refusal, message: hide(refusal.message, words), hint: hide(refusal.hint, words) };
 }
 
@@ -44,7 +44,7 @@ const between = /[\s"'“”{},[\]]+/;
 const bare = (word: string): string => word.replace(/[.:;]+$/, "");
 
 /** The words in value position. A password that begins with `!` is a YAML tag, and errors quote it as one. */
-function wordsOf(document: string): ReadonlySet<string> {
+function valueWords(document: string): ReadonlySet<string> {
   const values = document
     .split("\n")
     .map((line) =>
@@ -55,9 +55,9 @@ function wordsOf(document: string): ReadonlySet<string> {
 }
 
 /** Hides these words inside quotes. Outside of quotes, a plain lower-case word belongs to the message. */
-function hide(said: string, words: ReadonlySet<string>): string {
+function hide(text: string, words: ReadonlySet<string>): string {
   const hideWord = (word: string): string => (words.has(bare(word)) ? word.replace(bare(word), "***") : word);
-  return said.replace(/“[^”]*”|"[^"]*"|(?<!\bline )[^\s"“”]+/gi, (part) =>
+  return text.replace(/“[^”]*”|"[^"]*"|(?<!\bline )[^\s"“”]+/gi, (part) =>
     /^[a-z]+\W?$/.test(part) ? part : part.replace(/[^\s"'“”{},[\]]+/g, hideWord),
   );
 }

@@ -5,13 +5,13 @@ import { unexplainedError } from "./errors.ts";
 import type { Piece } from "./split.ts";
 
 /** A text with the same values in the same lines. Throws Unreadable where quotes or brackets never end. */
-export function reindented(piece: Piece): string {
+export function reindent(piece: Piece): string {
   let [before, rest, last] = ["", piece.text, -1];
   for (;;) {
     const start = firstCut(rest);
     // If it is still cut after indenting, it has another error, which the parser reports.
     if (start === null || before.length + start === last) return before + rest;
-    const end = endOf(rest, start);
+    const end = findClosingOffset(rest, start);
     if (end === null) throw unclosed(rest[start] ?? "", before + rest.slice(0, start), piece);
     last = before.length + start;
     const line = rest.lastIndexOf("\n", start) + 1;
@@ -30,7 +30,7 @@ function unclosed(mark: string, before: string, { linesBefore }: Piece): Error {
 /** Returns the offset of the first quote or outermost bracket whose lines the lexer does not join. */
 function firstCut(text: string): number | null {
   let openedAt: number | null = null;
-  for (const { source, start, depth } of tokensOf(text)) {
+  for (const { source, start, depth } of lexTokens(text)) {
     if (source === flowCut || (isQuoted(source) && !isClosed(source))) return openedAt ?? start;
     openedAt = depth === 0 ? null : (openedAt ?? start);
   }
@@ -38,8 +38,8 @@ function firstCut(text: string): number | null {
 }
 
 /** Returns where the quotes or brackets that begin here end. At the start of a text, indentation does not matter. */
-function endOf(text: string, from: number): number | null {
-  for (const { source, start, depth } of tokensOf(text.slice(from)))
+function findClosingOffset(text: string, from: number): number | null {
+  for (const { source, start, depth } of lexTokens(text.slice(from)))
     if (depth === 0)
       return (isQuoted(source) && isClosed(source)) || /^[\]}]$/.test(source) ? from + start + source.length : null;
   return null;
@@ -55,7 +55,7 @@ interface Token {
 // The lexer's own marks between the pieces of the text: a document begins, a scalar follows, brackets were cut off.
 const [documentStart, scalarFollows, flowCut] = ["\u0002", "\u001F", "\u0018"];
 
-function* tokensOf(text: string): Iterable<Token> {
+function* lexTokens(text: string): Iterable<Token> {
   let [start, depth, isScalar] = [0, 0, false];
   for (const source of new Lexer().lex(text)) {
     if (source === documentStart) continue;

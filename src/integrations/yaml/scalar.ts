@@ -12,22 +12,22 @@ const otherSpaces = /^[^\S ]|[^\S ]$/;
 const keyAndOtherSpace = /^[\w./-]+:[^\S ]/;
 
 export function scalarJson(node: Scalar, spot: SourceLocation): Json {
-  const value = meaning(node, spot);
-  if (node.type === "PLAIN" && keyAndOtherSpace.test(sourceOf(node)))
+  const value = resolveScalar(node, spot);
+  if (node.type === "PLAIN" && keyAndOtherSpace.test(scalarSource(node)))
     throw unexplainedError(spot, "it has no plain space");
   if (typeof value === "bigint") return wholeNumber(value, spot);
   if (typeof value !== "number") return value;
-  if (/^[-+]?\d+$/.test(sourceOf(node)) && BigInt(value) !== BigInt(sourceOf(node).replace("+", "")))
-    throw rounded(sourceOf(node), spot);
+  if (/^[-+]?\d+$/.test(scalarSource(node)) && BigInt(value) !== BigInt(scalarSource(node).replace("+", "")))
+    throw roundingError(scalarSource(node), spot);
   if (!Number.isFinite(value))
-    throw unreadable(spot, `${sourceOf(node)} is not a number that JSON can hold`, "Quote it if it is a text.");
+    throw unreadable(spot, `${scalarSource(node)} is not a number that JSON can hold`, "Quote it if it is a text.");
   // The API server reads -0 as 0.
   return value + 0;
 }
 
 /** JSON keys are always strings: `8080` becomes “8080”, and `y` becomes “true”. */
 export function keyName(node: Scalar, spot: SourceLocation): string {
-  const value = meaning(node, spot);
+  const value = resolveScalar(node, spot);
   if (value === null) throw unreadable(spot, "a key is empty", "Write the key before the colon.");
   const name = typeof value === "number" ? shortFloat(value) : String(value);
   if (name === "__proto__") throw unreadable(spot, "the key “__proto__” means nothing to Kubernetes", "Delete it.");
@@ -38,18 +38,18 @@ export function keyName(node: Scalar, spot: SourceLocation): string {
   return name;
 }
 
-export function sourceOf(node: Scalar): string {
+export function scalarSource(node: Scalar): string {
   return node.source ?? "";
 }
 
 /** kubectl drops an unknown tag, so nothing would be left of the password `!Pa55word`. */
-function meaning(node: Scalar, spot: SourceLocation): PlainValue {
-  const source = sourceOf(node);
+function resolveScalar(node: Scalar, spot: SourceLocation): PlainValue {
+  const source = scalarSource(node);
   if (node.tag === undefined) return node.type === "PLAIN" ? plainValue(source) : source;
   if (/^!./.test(node.tag))
     throw unreadable(spot, `${node.tag} is a tag, which kubectl leaves out`, "Quote the text, or delete the tag.");
   const tag = node.tag.startsWith(ownTags) ? node.tag.slice(ownTags.length) : "";
-  if (tag === "binary") return decoded(source, spot);
+  if (tag === "binary") return decodeBinary(source, spot);
   const wanted = tagged.get(tag);
   if (wanted === undefined) return source;
   const value = plainValue(source);
@@ -65,7 +65,7 @@ const tagged: ReadonlyMap<string, (value: PlainValue) => boolean> = new Map<stri
   ["null", (value) => value === null],
 ]);
 
-function decoded(source: string, spot: SourceLocation): string {
+function decodeBinary(source: string, spot: SourceLocation): string {
   const bytes = Buffer.from(source, "base64");
   try {
     return new TextDecoder("utf-8", { fatal: true, ignoreBOM: true }).decode(bytes);
@@ -78,10 +78,10 @@ function decoded(source: string, spot: SourceLocation): string {
 function wholeNumber(value: bigint, spot: SourceLocation): number {
   const number = Number(value);
   if (BigInt(number) === value) return number;
-  throw rounded(value, spot);
+  throw roundingError(value, spot);
 }
 
-function rounded(value: bigint | string, spot: SourceLocation): Unreadable {
+function roundingError(value: bigint | string, spot: SourceLocation): Unreadable {
   return unreadable(
     spot,
     `the number ${value} has more digits than can be carried without rounding`,

@@ -21,8 +21,8 @@ function yamlPieces(text: string): readonly Piece[] {
   const found = control.exec(text);
   if (found !== null) {
     const line = lineEndsIn(text.slice(0, found.index)) + 1;
-    const says = `it holds the control character ${hiddenCharacter(found[0])}`;
-    throw unreadable({ line, path: [] }, says, "Delete it, or write it as an escape within double quotes.");
+    const message = `it holds the control character ${hiddenCharacter(found[0])}`;
+    throw unreadable({ line, path: [] }, message, "Delete it, or write it as an escape within double quotes.");
   }
   const pieces: Piece[] = [];
   let [start, linesBefore] = [0, 0];

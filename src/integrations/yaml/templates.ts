@@ -19,7 +19,7 @@ const languages: readonly (readonly [string, RegExp, string])[] = [
 const mark = /\{\{[^{}]*\}\}|\{%[^{}]*%\}|<%[^<>]*%>|\$\{\w+[^{}]*\}/;
 
 /** The refusal for a template placeholder in the text, or null. */
-export function templateIn(text: string): Refusal | null {
+export function checkForTemplate(text: string): Refusal | null {
   const found = mark.exec(text)?.[0];
   const language = languages.find(([, begins]) => found !== undefined && begins.test(found));
   if (language === undefined) return null;
@@ -42,7 +42,7 @@ export function templateInObject(object: JsonObject, where: string): Refusal | n
 }
 
 function templateWithin(value: Json): Refusal | null {
-  if (typeof value === "string") return templateIn(value);
+  if (typeof value === "string") return checkForTemplate(value);
   const parts = isJsonObject(value)
     ? Object.entries<Json>(value).flatMap(([key, part]) => (freeText.has(key) ? [] : [part]))
     : Array.isArray(value)

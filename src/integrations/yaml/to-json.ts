@@ -5,7 +5,7 @@ import type { Json, JsonObject } from "../../core/json/json.ts";
 import { refuseEscapedEnd, refuseInBrackets } from "./ambiguous.ts";
 import { overLimit, type Path, type SourceLocation, unexplainedError, unreadable } from "./errors.ts";
 import type { ManifestLimits } from "./limits.ts";
-import { keyName, scalarJson, sourceOf } from "./scalar.ts";
+import { keyName, scalarJson, scalarSource } from "./scalar.ts";
 
 export interface ParsedDocument {
   readonly value: Json;
@@ -25,7 +25,7 @@ interface ReinterpretedValue {
   readonly value: number | boolean;
 }
 
-export interface Reading {
+export interface ConvertContext {
   /** What the document was parsed from. */
   readonly text: string;
   readonly limits: ManifestLimits;
@@ -39,7 +39,7 @@ interface Anchored {
   readonly levels: number;
 }
 
-interface Walk extends Reading {
+interface Walk extends ConvertContext {
   readonly lines: Map<Json, number>;
   readonly otherwise: ReinterpretedValue[];
   /** null while the value is being read: an alias within it would never end. */
@@ -50,29 +50,29 @@ interface Walk extends Reading {
 }
 
 /** Throws Unreadable. */
-export function toJson(document: Document.Parsed, reading: Reading): ParsedDocument {
+export function toJson(document: Document.Parsed, context: ConvertContext): ParsedDocument {
   const lines = new Map<Json, number>();
   const counted = { nodes: 0, aliases: 0, deepest: 0 };
-  const walk: Walk = { ...reading, ...counted, lines, otherwise: [], anchors: new Map() };
+  const walk: Walk = { ...context, ...counted, lines, otherwise: [], anchors: new Map() };
   const value = convert(document.contents, [], walk);
   return {
     value,
     otherwise: walk.otherwise,
     lineOf: (map) => lines.get(map) ?? 1,
     typedAt: (path) => typedAt(document, path),
-    lineAt: (path) => lineAt(document, path, reading),
+    lineAt: (path) => lineAt(document, path, context),
   };
 }
 
 function convert(node: Node | null, path: Path, walk: Walk): Json {
   if (node === null) return null;
-  const spot = spotOf(node, path, walk);
+  const spot = nodeLocation(node, path, walk);
   count(1, path.length, { walk, spot });
-  if (isAlias(node)) return aliased(node, spot, walk);
+  if (isAlias(node)) return resolveAlias(node, spot, walk);
   const anchor = "anchor" in node ? node.anchor : undefined;
   return anchor === undefined
     ? content(node, spot, walk)
-    : anchored(anchor, () => content(node, spot, walk), spot, walk);
+    : registerAnchor(anchor, () => content(node, spot, walk), spot, walk);
 }
 
 function content(node: Node, spot: SourceLocation, walk: Walk): Json {
@@ -87,8 +87,8 @@ function content(node: Node, spot: SourceLocation, walk: Walk): Json {
   if (!isScalar(node)) throw unexplainedError(spot, "it is neither a map, a list nor a value");
   refuseEscapedEnd(node, walk.text, spot);
   const value = scalarJson(node, spot);
-  const isOther = (typeof value === "number" || typeof value === "boolean") && !isSpelled(sourceOf(node), value);
-  if (isOther && walk.otherwise.length < maxReported) walk.otherwise.push({ path, typed: sourceOf(node), value });
+  const isOther = (typeof value === "number" || typeof value === "boolean") && !isSpelled(scalarSource(node), value);
+  if (isOther && walk.otherwise.length < maxReported) walk.otherwise.push({ path, typed: scalarSource(node), value });
   return value;
 }
 
@@ -100,19 +100,19 @@ const isSpelled = (typed: string, value: number | boolean): boolean => typed.toL
 
 function typedAt(document: Document.Parsed, path: Path): string | null {
   const node = document.getIn(path, true);
-  return isScalar(node) ? sourceOf(node) : null;
+  return isScalar(node) ? scalarSource(node) : null;
 }
 
-function lineAt(document: Document.Parsed, path: Path, reading: Reading): number | null {
+function lineAt(document: Document.Parsed, path: Path, context: ConvertContext): number | null {
   const parent = path.length < 2 ? document.contents : document.getIn(path.slice(0, -1), true);
   const last = path.at(-1);
-  const pair = isMap(parent) ? parent.items.find(({ key }) => isScalar(key) && sourceOf(key) === last) : undefined;
+  const pair = isMap(parent) ? parent.items.find(({ key }) => isScalar(key) && scalarSource(key) === last) : undefined;
   const node = pair?.key ?? (isSeq(parent) ? parent.get(Number(last), true) : null);
   const offset = (node as Node | null | undefined)?.range?.[0];
-  return offset === undefined ? null : reading.lineAt(offset);
+  return offset === undefined ? null : context.lineAt(offset);
 }
 
-function spotOf(node: Node | null, path: Path, walk: Walk): SourceLocation {
+function nodeLocation(node: Node | null, path: Path, walk: Walk): SourceLocation {
   return { line: walk.lineAt(node?.range?.[0] ?? 0), path };
 }
 
@@ -129,7 +129,7 @@ function count(
   if (levels > limits.depth) throw overLimit({ line: spot.line, path: [] }, `more than ${limits.depth} levels`);
 }
 
-function anchored(name: string, read: () => Json, { path }: SourceLocation, walk: Walk): Json {
+function registerAnchor(name: string, read: () => Json, { path }: SourceLocation, walk: Walk): Json {
   walk.anchors.set(name, null);
   const { nodes, deepest } = walk;
   walk.deepest = path.length;
@@ -139,7 +139,7 @@ function anchored(name: string, read: () => Json, { path }: SourceLocation, walk
   return value;
 }
 
-function aliased({ source }: Alias, spot: SourceLocation, walk: Walk): Json {
+function resolveAlias({ source }: Alias, spot: SourceLocation, walk: Walk): Json {
   walk.aliases += 1;
   if (walk.aliases > walk.limits.aliases) throw overLimit(spot, `more than ${walk.limits.aliases} aliases`);
   const target = walk.anchors.get(source);
@@ -159,33 +159,33 @@ interface Entry {
 function convertMap(map: YAMLMap<Node, Node | null>, path: Path, walk: Walk): JsonObject {
   const entries = new Map<string, Entry>();
   for (const { key, value } of map.items) {
-    const spot = spotOf(key ?? map, path, walk);
+    const spot = nodeLocation(key ?? map, path, walk);
     if (isScalar(key) && isMergeKey(key)) {
       for (const [name, merged] of mergedEntries(value, spot, walk))
-        put(entries, name, { value: merged, isMerged: true }, spot);
+        addEntry(entries, name, { value: merged, isMerged: true }, spot);
       continue;
     }
-    const name = keyOf(key, spot, walk);
+    const name = convertKey(key, spot, walk);
     const here = { line: spot.line, path: [...path, name] };
-    put(entries, name, { value: convert(value, here.path, walk), isMerged: false }, here);
+    addEntry(entries, name, { value: convert(value, here.path, walk), isMerged: false }, here);
   }
   return Object.fromEntries([...entries].map(([name, { value }]) => [name, value]));
 }
 
 /** A key may have a name of its own, or be an alias of a value read before. */
-function keyOf(key: Node | null, spot: SourceLocation, walk: Walk): string {
+function convertKey(key: Node | null, spot: SourceLocation, walk: Walk): string {
   if (isAlias(key)) {
-    const value = aliased(key, spot, walk);
+    const value = resolveAlias(key, spot, walk);
     if (typeof value === "object") throw unexplainedError(spot, `the alias *${key.source} cannot be a key`);
     return String(value);
   }
   if (!isScalar(key)) throw unexplainedError(spot, "a key is a map or a list");
-  if (key.anchor !== undefined) anchored(key.anchor, () => scalarJson(key, spot), spot, walk);
+  if (key.anchor !== undefined) registerAnchor(key.anchor, () => scalarJson(key, spot), spot, walk);
   return keyName(key, spot);
 }
 
 /** kubectl takes the last of two values, the API server refuses both, and other readers take the first. */
-function put(entries: Map<string, Entry>, name: string, entry: Entry, spot: SourceLocation): void {
+function addEntry(entries: Map<string, Entry>, name: string, entry: Entry, spot: SourceLocation): void {
   const before = entries.get(name);
   const isOverride = before?.isMerged === true && !entry.isMerged;
   if (before !== undefined && !isOverride && !isDeepStrictEqual(before.value, entry.value))
@@ -204,7 +204,7 @@ function put(entries: Map<string, Entry>, name: string, entry: Entry, spot: Sour
 }
 
 function isMergeKey(key: Scalar): boolean {
-  return sourceOf(key) === "<<" && (key.type === "PLAIN" || key.tag === "tag:yaml.org,2002:merge");
+  return scalarSource(key) === "<<" && (key.type === "PLAIN" || key.tag === "tag:yaml.org,2002:merge");
 }
 
 /** Of several maps in a list, the first counts. */

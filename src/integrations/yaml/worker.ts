@@ -4,8 +4,8 @@ import type { ManifestReadMode } from "../../core/ports/manifests.ts";
 import type { Refusal } from "../../core/refusal.ts";
 import { isRefusal, refuse } from "../../core/refusal.ts";
 import type { ManifestLimits } from "./limits.ts";
-import { outlineOf } from "./outline.ts";
-import { type LinesQuery, linesOf, parseManifest } from "./parse.ts";
+import { buildOutline } from "./outline.ts";
+import { findFieldLines, type LinesQuery, parseManifest } from "./parse.ts";
 import { withoutValues } from "./redact-refusal.ts";
 
 /** With `asked`, the worker returns the lines of those fields. Otherwise it returns the documents. */
@@ -18,11 +18,11 @@ export interface Job {
 }
 
 parentPort?.on("message", ({ text, limits, asked, as, isOutline }: Job) => {
-  if (isOutline) return parentPort?.postMessage(outlineOf(text, limits.depth));
-  parentPort?.postMessage(asked === undefined ? parsed(text, limits, as) : linesOf(text, limits, asked));
+  if (isOutline) return parentPort?.postMessage(buildOutline(text, limits.depth));
+  parentPort?.postMessage(asked === undefined ? parseJob(text, limits, as) : findFieldLines(text, limits, asked));
 });
 
-function parsed(text: string, limits: ManifestLimits, as?: ManifestReadMode): ReturnType<typeof parseManifest> {
+function parseJob(text: string, limits: ManifestLimits, as?: ManifestReadMode): ReturnType<typeof parseManifest> {
   try {
     const read = parseManifest(text, limits, as);
     return isRefusal(read) ? withoutValues(text, read) : read;

@@ -6,7 +6,7 @@ import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import type { JsonApi } from "../https/json.ts";
 import { defineSystem } from "../system/define.ts";
 import { pageAddress } from "../system/trace-page.ts";
-import { type TraceSystem, type Traces, tracesIn, type WantedTraces } from "../system/trace-search.ts";
+import { createTraceSearch, type TraceSystem, type Traces, type WantedTraces } from "../system/trace-search.ts";
 import type { StoredSpan } from "../system/trace-spans.ts";
 
 const settings = s.object("Its own settings.", [], {
@@ -19,7 +19,7 @@ export const system = defineSystem<Traces, s.ValueOf<typeof settings>>({
   name: "zipkin",
   title: "Zipkin",
   settings,
-  open: (api, { page }) => tracesIn(searching(api, page)),
+  open: (api, { page }) => createTraceSearch(createTraceSystem(api, page)),
   examine: async (port) => {
     const known = await port.services();
     return isRefusal(known) ? known : null;
@@ -27,11 +27,11 @@ export const system = defineSystem<Traces, s.ValueOf<typeof settings>>({
   traces: (port) => port,
 });
 
-function searching(api: JsonApi, page: string | undefined): TraceSystem {
+function createTraceSystem(api: JsonApi, page: string | undefined): TraceSystem {
   const list = async (path: string, query = {}): Promise<readonly Json[] | Refusal> => {
     const read = await api.read(`/api/v2/${path}`, { query });
     if (isRefusal(read)) return read;
-    if (read === null) return api.says("its address has no API v2 of Zipkin");
+    if (read === null) return api.message("its address has no API v2 of Zipkin");
     return Array.isArray(read) ? (read as readonly Json[]) : api.unreachable("its answer is not understood");
   };
   return {
@@ -41,15 +41,15 @@ function searching(api: JsonApi, page: string | undefined): TraceSystem {
       return isRefusal(names) ? names : names.map(String);
     },
     async search(wanted) {
-      const traces = await list("traces", queryOf(wanted));
-      return isRefusal(traces) ? traces : { found: traces.flatMap((trace) => spansOf(listAt(trace))), warnings: [] };
+      const traces = await list("traces", buildQuery(wanted));
+      return isRefusal(traces) ? traces : { found: traces.flatMap((trace) => parseSpans(listAt(trace))), warnings: [] };
     },
     page: ({ id }) => api.page(`/zipkin/traces/${encodeURIComponent(id)}`, page),
     named: (name) => name.toLowerCase(),
   };
 }
 
-function queryOf(wanted: WantedTraces): Readonly<Record<string, string>> {
+function buildQuery(wanted: WantedTraces): Readonly<Record<string, string>> {
   const { service, operation, attributes, fromMs, untilMs, minMs, isFailed, max } = wanted;
   const tags = [...(isFailed ? ["error"] : []), ...Object.entries(attributes).map((tag) => tag.join("="))];
   return {
@@ -65,7 +65,7 @@ function queryOf(wanted: WantedTraces): Readonly<Record<string, string>> {
 }
 
 /** Both sides of a call may share one span id. The called side is then nested under the caller. */
-function spansOf(trace: readonly Json[]): readonly StoredSpan[] {
+function parseSpans(trace: readonly Json[]): readonly StoredSpan[] {
   const shared = new Set(trace.filter((span) => at(span, "shared") === true).map((span) => textAt(span, "id")));
   return trace.map((span) => {
     const [id, parentId] = [textAt(span, "id"), textAt(span, "parentId")];

@@ -1,7 +1,7 @@
 // Opens a BullMQ queue and worker for each job pool, the same way on Redis and on PostgreSQL.
 import type { BackendClasses, Job as BullJob, Queue as BullQueue, IQueueBackend, Worker } from "bullmq";
 import { errorMessage } from "../../core/text/error-message.ts";
-import { concurrencyOf, type JobPool, jobPools } from "../pools.ts";
+import { type JobPool, jobPools, poolConcurrency } from "../pools.ts";
 import { type Hint, type Queue, type QueueDeps, within } from "../queue.ts";
 
 export interface BullBackend<B extends IQueueBackend, C> {
@@ -34,8 +34,8 @@ export async function openBullMq<B extends IQueueBackend, C>(
   backend: BullBackend<B, C>,
   needs: QueueDeps,
 ): Promise<Queue> {
-  const queues = forEach((lane) => queueOf(backend, lane, needs));
-  const workers = forEach((lane) => workerOf(backend, lane, needs));
+  const queues = forEach((lane) => createQueue(backend, lane, needs));
+  const workers = forEach((lane) => createWorker(backend, lane, needs));
   const check = (): Promise<void> => within(addWithinMs, "asking the queue", backend.check());
   const close = async (): Promise<void> => {
     // BullMQ would wait forever to close a connection that is reconnecting.
@@ -105,27 +105,27 @@ function bulk(hint: Hint, now: number) {
   };
 }
 
-function queueOf<B extends IQueueBackend, C>(
+function createQueue<B extends IQueueBackend, C>(
   { classes, producer, prefix }: BullBackend<B, C>,
   lane: JobPool,
   { log }: QueueDeps,
 ): Adding {
   const streams = { events: { maxLen: maxEvents } };
-  const queue = new classes.Queue<Hint>(nameOf(lane), { connection: producer, prefix, streams });
+  const queue = new classes.Queue<Hint>(queueName(lane), { connection: producer, prefix, streams });
   queue.on("error", (error: Error) => log.debug("the queue of jobs had trouble", { lane, says: error.message }));
   return queue;
 }
 
-function workerOf<B extends IQueueBackend, C>(
+function createWorker<B extends IQueueBackend, C>(
   { classes, consumer, prefix }: BullBackend<B, C>,
   lane: JobPool,
   { log, take, limits }: QueueDeps,
 ): Pick<Worker<Hint>, "close" | "waitUntilReady" | "run"> {
   const takeHint = ({ data }: BullJob<Hint>): Promise<void> => take(lane, data);
-  const worker = new classes.Worker<Hint>(nameOf(lane), takeHint, {
+  const worker = new classes.Worker<Hint>(queueName(lane), takeHint, {
     connection: consumer,
     prefix,
-    concurrency: concurrencyOf(lane, limits),
+    concurrency: poolConcurrency(lane, limits),
     lockDuration: lockMs,
     stalledInterval: lockMs,
     maxStalledCount: 1,
@@ -139,6 +139,6 @@ function workerOf<B extends IQueueBackend, C>(
   return worker;
 }
 
-function nameOf(lane: JobPool): string {
+function queueName(lane: JobPool): string {
   return `countersign-${lane}`;
 }

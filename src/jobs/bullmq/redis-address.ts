@@ -41,7 +41,7 @@ const examples = {
  * Pure except for reading the certificate files. Error messages never hold the address, since it holds the password.
  * `name` is the variable that it came from; `caFile` is used if the address names none.
  */
-export function redisAddressIn(text: string, name: string, caFile: string | null = null): RedisAddress {
+export function parseRedisAddress(text: string, name: string, caFile: string | null = null): RedisAddress {
   // The URL class can't parse several hosts.
   const match = /^redis(s?)(\+[a-z]+)?:\/\/(?:([^@/?#]*)@)?([^@/?#]*)(?:\/([^?#]*))?(?:\?([^#]*))?$/.exec(text.trim());
   if (match === null)
@@ -49,26 +49,26 @@ export function redisAddressIn(text: string, name: string, caFile: string | null
       `${name} is not a valid Redis address. Write it as ${examples.single}, ${examples.sentinel} or ${examples.cluster}, with rediss for TLS; in a password, write % / ? # @ and : as %25 %2F %3F %23 %40 and %3A.`,
     );
   const [, secure = "", suffix = "", userinfo = "", hosts = "", path = "", query = ""] = match;
-  const kind = kindOf(suffix, name);
-  const given = parametersIn(query, name);
-  const nodes = hosts.split(",").map((host) => nodeIn(host, { name, kind }));
+  const kind = addressKind(suffix, name);
+  const given = parseParameters(query, name);
+  const nodes = hosts.split(",").map((host) => parseNode(host, { name, kind }));
   if (kind === "single" && nodes.length > 1)
     throw new Error(`${name} names several hosts: that is ${examples.sentinel} or ${examples.cluster}.`);
-  const { master, db } = pathIn(path, { name, kind });
+  const { master, db } = parsePath(path, { name, kind });
   const sentinelPassword = given.get("sentinel_password") ?? null;
   return {
     kind,
     nodes,
     master,
     db,
-    login: loginIn(userinfo, name),
+    login: parseLogin(userinfo, name),
     sentinelLogin: { user: given.get("sentinel_user") ?? null, password: () => sentinelPassword },
-    tls: secure === "" ? null : tlsOf(given, caFile, name),
-    where: whereOf({ kind, nodes, master, db }),
+    tls: secure === "" ? null : tlsOptions(given, caFile, name),
+    where: formatAddress({ kind, nodes, master, db }),
   };
 }
 
-function kindOf(suffix: string, name: string): RedisAddress["kind"] {
+function addressKind(suffix: string, name: string): RedisAddress["kind"] {
   const kind = Object.entries(kinds).find(([known]) => known === suffix)?.[1];
   if (kind !== undefined) return kind;
   throw new Error(
@@ -76,7 +76,7 @@ function kindOf(suffix: string, name: string): RedisAddress["kind"] {
   );
 }
 
-function parametersIn(query: string, name: string): ReadonlyMap<string, string> {
+function parseParameters(query: string, name: string): ReadonlyMap<string, string> {
   const given = new Map<string, string>();
   for (const [key, value] of new URLSearchParams(query)) {
     if (!parameters.some((known) => known === key))
@@ -91,7 +91,7 @@ interface Part {
   readonly kind: RedisAddress["kind"];
 }
 
-function nodeIn(text: string, { name, kind }: Part): Node {
+function parseNode(text: string, { name, kind }: Part): Node {
   const match = /^(\[[0-9a-fA-F:.]+\]|[^:[\]]+)(?::(\d{1,5}))?$/.exec(text);
   const port = Number(match?.[2] ?? defaultPorts[kind]);
   const host = match?.[1]?.replace(/^\[|\]$/g, "");
@@ -99,9 +99,9 @@ function nodeIn(text: string, { name, kind }: Part): Node {
   throw new Error(`${name} names a host in a way that cannot be read. Write it as ${examples[kind]}.`);
 }
 
-function pathIn(path: string, { name, kind }: Part): { readonly master: string; readonly db: number } {
+function parsePath(path: string, { name, kind }: Part): { readonly master: string; readonly db: number } {
   const parts = path === "" ? [] : path.split("/");
-  const master = kind === "sentinel" ? decoded(parts.shift() ?? "", name) : "";
+  const master = kind === "sentinel" ? percentDecode(parts.shift() ?? "", name) : "";
   if (kind === "sentinel" && master === "")
     throw new Error(`${name} does not name the sentinels' master. Write it as ${examples.sentinel}.`);
   const db = parts.shift() ?? "0";
@@ -111,13 +111,13 @@ function pathIn(path: string, { name, kind }: Part): { readonly master: string; 
   return { master, db: Number(db) };
 }
 
-function loginIn(userinfo: string, name: string): Login {
+function parseLogin(userinfo: string, name: string): Login {
   const [user = "", ...rest] = userinfo.split(":");
-  const password = rest.length === 0 ? null : decoded(rest.join(":"), name);
-  return { user: user === "" ? null : decoded(user, name), password: () => password };
+  const password = rest.length === 0 ? null : percentDecode(rest.join(":"), name);
+  return { user: user === "" ? null : percentDecode(user, name), password: () => password };
 }
 
-function decoded(text: string, name: string): string {
+function percentDecode(text: string, name: string): string {
   try {
     return decodeURIComponent(text);
   } catch {
@@ -126,20 +126,20 @@ function decoded(text: string, name: string): string {
 }
 
 /** The chain and the name are always checked. */
-function tlsOf(given: ReadonlyMap<string, string>, caFile: string | null, name: string): ConnectionOptions {
+function tlsOptions(given: ReadonlyMap<string, string>, caFile: string | null, name: string): ConnectionOptions {
   const ca = given.get("cacert") ?? caFile;
   const [cert, key] = [given.get("cert"), given.get("key")];
   if ((cert === undefined) !== (key === undefined))
     throw new Error(`${name} has only one of cert and key: a client certificate needs both.`);
   return {
     rejectUnauthorized: true,
-    ...(ca === null ? {} : { ca: contentsOf(ca, "its CA's certificate", name) }),
-    ...(cert === undefined ? {} : { cert: contentsOf(cert, "its client certificate", name) }),
-    ...(key === undefined ? {} : { key: contentsOf(key, "its client key", name) }),
+    ...(ca === null ? {} : { ca: readContents(ca, "its CA's certificate", name) }),
+    ...(cert === undefined ? {} : { cert: readContents(cert, "its client certificate", name) }),
+    ...(key === undefined ? {} : { key: readContents(key, "its client key", name) }),
   };
 }
 
-function contentsOf(file: string, what: string, name: string): string {
+function readContents(file: string, what: string, name: string): string {
   try {
     return readLimited(file).toString();
   } catch (cause) {
@@ -147,7 +147,7 @@ function contentsOf(file: string, what: string, name: string): string {
   }
 }
 
-function whereOf({ kind, nodes, master, db }: Pick<RedisAddress, "kind" | "nodes" | "master" | "db">): string {
+function formatAddress({ kind, nodes, master, db }: Pick<RedisAddress, "kind" | "nodes" | "master" | "db">): string {
   const hosts = nodes.map(({ host, port }) => `${host.includes(":") ? `[${host}]` : host}:${port}`).join(",");
   if (kind === "cluster") return `cluster ${hosts}`;
   return kind === "sentinel" ? `${master} by sentinels ${hosts}, database ${db}` : `${hosts}, database ${db}`;

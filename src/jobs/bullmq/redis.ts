@@ -26,10 +26,10 @@ export function redisQueue({ address, prefix }: RedisQueueOptions): QueueSource 
     what: `Redis at ${address.where}`,
     async open(needs) {
       const made: RedisClient[] = [];
-      let told = "";
+      let lastError = "";
       const evicts = (policy: string): void => {
-        if (told === policy) return;
-        told = policy;
+        if (lastError === policy) return;
+        lastError = policy;
         needs.log.warn("Redis evicts keys when it is full: jobs may start late, none is lost", {
           where: address.where,
           policy,
@@ -40,8 +40,8 @@ export function redisQueue({ address, prefix }: RedisQueueOptions): QueueSource 
         for (const client of made) client.disconnect();
       };
       try {
-        const says = (error: Error): void => needs.log.debug("Redis had trouble", { says: error.message });
-        const listeners = { says, evicts };
+        const onError = (error: Error): void => needs.log.debug("Redis had trouble", { says: error.message });
+        const listeners = { onError, evicts };
         const producer = await connected(trackWithCopies(made, redisClient(address, adding), listeners));
         const consumer = await connected(trackWithCopies(made, redisClient(address, fetching), listeners));
         const classes = withBackend(createRedisBackend);
@@ -75,7 +75,7 @@ export function redisClient(
   const retry = (times: number): number => backoffMs(times, { firstMs: 100, maxMs: 2_000 });
   const common: RedisOptions = {
     ...how,
-    ...loginOf(login),
+    ...loginOptions(login),
     ...(tls === null ? {} : { tls }),
     db,
     lazyConnect: true,
@@ -98,7 +98,7 @@ export function redisClient(
     return new Cluster([...nodes], options);
   }
   if (kind === "single") return new Redis({ ...common, ...nodes[0] });
-  const { username, password } = loginOf(sentinelLogin);
+  const { username, password } = loginOptions(sentinelLogin);
   return new Redis({
     ...common,
     sentinels: [...nodes],
@@ -112,13 +112,13 @@ export function redisClient(
   });
 }
 
-function loginOf({ user, password }: RedisAddress["login"]): { username?: string; password?: string } {
+function loginOptions({ user, password }: RedisAddress["login"]): { username?: string; password?: string } {
   const secret = password();
   return { ...(user === null ? {} : { username: user }), ...(secret === null ? {} : { password: secret }) };
 }
 
 interface Listeners {
-  readonly says: (error: Error) => void;
+  readonly onError: (error: Error) => void;
   readonly evicts: (policy: string) => void;
 }
 
@@ -135,9 +135,9 @@ function trackWithCopies(made: RedisClient[], client: RedisClient, listeners: Li
   return client;
 }
 
-function note<C extends RedisClient>(made: RedisClient[], client: C, { says, evicts }: Listeners): C {
+function note<C extends RedisClient>(made: RedisClient[], client: C, { onError, evicts }: Listeners): C {
   made.push(client);
-  client.on("error", says);
+  client.on("error", onError);
   reportEviction(client, evicts);
   return client;
 }

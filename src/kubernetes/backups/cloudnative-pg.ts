@@ -6,29 +6,33 @@ import { isFullyListed, type Lister } from "../live/list.ts";
 import type { Live } from "../live/live.ts";
 import type { Content } from "../live/made-from.ts";
 import {
-  attemptOf,
   attemptsFromStatus,
   type BackupSystem,
   type FoundBackups,
-  keyOf,
-  systemLabelOf,
+  objectKey,
+  systemLabel,
   timeAt,
+  toAttempt,
 } from "./system.ts";
 
 /** The Backups are read, since a Cluster's `lastSuccessfulBackup` stays empty with plugins. */
 export async function postgresSystems(list: Lister): Promise<FoundBackups> {
-  const of = (resource: string) => list(`${resource}.postgresql.cnpg.io`);
-  const [clusters, schedules, backups] = await Promise.all([of("clusters"), of("scheduledbackups"), of("backups")]);
-  const byDatabase = (some: readonly Live[]) => Map.groupBy(some, (one) => keyOf(one, databaseOf(one)));
+  const listResource = (resource: string) => list(`${resource}.postgresql.cnpg.io`);
+  const [clusters, schedules, backups] = await Promise.all([
+    listResource("clusters"),
+    listResource("scheduledbackups"),
+    listResource("backups"),
+  ]);
+  const byDatabase = (objects: readonly Live[]) => Map.groupBy(objects, (one) => objectKey(one, databaseName(one)));
   const [made, planned] = [byDatabase(backups.items), byDatabase(schedules.items)];
   const databases = [...byDatabase([...clusters.items, ...schedules.items])];
   const systems = databases.flatMap(([key, [first, ...others]]): BackupSystem | [] => {
     if (first === undefined) return [];
     const own = planned.get(key) ?? [];
     const active = own.find(({ object }) => at(object, "spec", "suspend") !== true);
-    const attempts = (made.get(key) ?? []).map((one) => attemptOf(one, timeAt(one.object, "status", "stoppedAt")));
+    const attempts = (made.get(key) ?? []).map((one) => toAttempt(one, timeAt(one.object, "status", "stoppedAt")));
     return {
-      name: systemLabelOf(first) || databaseOf(first),
+      name: systemLabel(first) || databaseName(first),
       sources: [first, ...others],
       start: (active ?? own[0])?.ref ?? (specFromCluster(first) === null ? null : first.ref),
       attempts: [...attempts, ...attemptsFromStatus(first, "lastSuccessfulBackup")],
@@ -40,7 +44,7 @@ export async function postgresSystems(list: Lister): Promise<FoundBackups> {
   return { systems, gaps: [...clusters.gaps, ...schedules.gaps, ...backups.gaps] };
 }
 
-const databaseOf = ({ ref, object }: Live): string => textAt(object, "spec", "cluster", "name") || ref.name;
+const databaseName = ({ ref, object }: Live): string => textAt(object, "spec", "cluster", "name") || ref.name;
 
 function failsToArchive({ object }: Live): boolean {
   const archiving = listAt(object, "status", "conditions").find((one) => textAt(one, "type") === "ContinuousArchiving");
@@ -52,7 +56,7 @@ export function postgresBackup(source: Live): Content | Refusal {
   const { ref, object } = source;
   const spec = ref.kind.kind === "Cluster" ? specFromCluster(source) : specFromSchedule(source);
   if (spec !== null)
-    return { metadata: { labels: { ...labelsOf(object), "cnpg.io/cluster": databaseOf(source) } }, spec };
+    return { metadata: { labels: { ...labelsOf(object), "cnpg.io/cluster": databaseName(source) } }, spec };
   return refuse(
     "bad-argument",
     `${fullName(ref)} has no backup method: no backup plugin, object store or volume snapshots.`,

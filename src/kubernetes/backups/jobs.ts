@@ -3,16 +3,16 @@ import { at, listAt, textAt } from "../../core/json/json.ts";
 import { isFullyListed, type Lister } from "../live/list.ts";
 import type { Live } from "../live/live.ts";
 import {
-  attemptOf,
   attemptsFromStatus,
   type BackupAttempt,
   type BackupSystem,
   backupLabel,
   type FoundBackups,
-  keyOf,
-  newestOf,
-  systemLabelOf,
+  findNewest,
+  objectKey,
+  systemLabel,
   timeAt,
+  toAttempt,
 } from "./system.ts";
 
 const labelSelector = `${backupLabel},${backupLabel}!=`;
@@ -25,14 +25,14 @@ export async function jobSystems(list: Lister): Promise<FoundBackups> {
   ]);
   // Jobs do not inherit their CronJob's labels.
   const beside = await list("jobs.batch", { namespaces: [...new Set(crons.items.map(({ ref }) => ref.namespace))] });
-  const owned = Map.groupBy(beside.items, ownerOf);
+  const owned = Map.groupBy(beside.items, ownerName);
   const uids = new Set(crons.items.map(({ ref }) => ref.uid));
   const plain = Map.groupBy(
-    labelled.items.filter((job) => !uids.has(ownerOf(job))),
+    labelled.items.filter((job) => !uids.has(ownerName(job))),
     systemKey,
   );
   const systemOf = (source: Live, jobs: readonly Live[]): BackupSystem => ({
-    name: systemLabelOf(source),
+    name: systemLabel(source),
     sources: [source],
     start: uids.has(source.ref.uid) ? source.ref : null,
     attempts: [...jobs.map(jobAttempt), ...attemptsFromStatus(source, "lastSuccessfulTime")],
@@ -45,20 +45,20 @@ export async function jobSystems(list: Lister): Promise<FoundBackups> {
       ...crons.items.map((cron) =>
         systemOf(cron, [...(owned.get(cron.ref.uid) ?? []), ...(plain.get(systemKey(cron)) ?? [])]),
       ),
-      ...[...plain].filter(([key]) => !scheduled.has(key)).map(([, jobs]) => systemOf(newestOf(jobs), jobs)),
+      ...[...plain].filter(([key]) => !scheduled.has(key)).map(([, jobs]) => systemOf(findNewest(jobs), jobs)),
     ],
     gaps: [...crons.gaps, ...labelled.gaps, ...beside.gaps],
   };
 }
 
-const systemKey = (live: Live): string => keyOf(live, systemLabelOf(live));
+const systemKey = (live: Live): string => objectKey(live, systemLabel(live));
 
-function ownerOf({ object }: Live): string {
+function ownerName({ object }: Live): string {
   const owner = listAt(object, "metadata", "ownerReferences").find((one) => textAt(one, "kind") === "CronJob");
   return textAt(owner, "uid");
 }
 
 function jobAttempt(job: Live): BackupAttempt {
   const failed = listAt(job.object, "status", "conditions").find((one) => textAt(one, "type") === "Failed");
-  return attemptOf(job, timeAt(job.object, "status", "completionTime") ?? timeAt(failed, "lastTransitionTime"));
+  return toAttempt(job, timeAt(job.object, "status", "completionTime") ?? timeAt(failed, "lastTransitionTime"));
 }

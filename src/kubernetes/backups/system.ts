@@ -1,7 +1,7 @@
 // Types and helpers for a backed-up system, independent of the backup tool.
 import { type Json, textAt } from "../../core/json/json.ts";
 import type { KubeObject, ObjectRef } from "../../core/kube/kube.ts";
-import { completionOf } from "../completion.ts";
+import { completionStatus } from "../completion.ts";
 import type { JobStatus } from "../job-status.ts";
 import type { Live } from "../live/live.ts";
 
@@ -45,10 +45,10 @@ export interface FoundBackups {
   readonly gaps: readonly string[];
 }
 
-export const systemLabelOf = ({ object }: Live): string => textAt(object, "metadata", "labels", backupLabel);
+export const systemLabel = ({ object }: Live): string => textAt(object, "metadata", "labels", backupLabel);
 
 /** A name in the object's namespace, to group by. */
-export const keyOf = ({ ref }: Live, name = ref.name): string => `${ref.namespace}/${name}`;
+export const objectKey = ({ ref }: Live, name = ref.name): string => `${ref.namespace}/${name}`;
 
 export function timeAt(value: Json | undefined, ...path: readonly string[]): number | null {
   const ms = Date.parse(textAt(value, ...path));
@@ -57,12 +57,13 @@ export function timeAt(value: Json | undefined, ...path: readonly string[]): num
 
 const createdAt = ({ object }: Live): number => timeAt(object, "metadata", "creationTimestamp") ?? 0;
 
-export function attemptOf(live: Live, at: number | null): BackupAttempt {
-  return { ...live, outcome: completionOf(live.ref.kind, live.object).kind, at: at ?? createdAt(live) };
+export function toAttempt(live: Live, at: number | null): BackupAttempt {
+  return { ...live, outcome: completionStatus(live.ref.kind, live.object).kind, at: at ?? createdAt(live) };
 }
 
 /** Returns the newest object of a list that is not empty. */
-export const newestOf = (some: readonly Live[]): Live => some.reduce((a, b) => (createdAt(b) >= createdAt(a) ? b : a));
+export const findNewest = (objects: readonly Live[]): Live =>
+  objects.reduce((a, b) => (createdAt(b) >= createdAt(a) ? b : a));
 
 /** Returns the last good backup that a CronJob or database records in its status. The backup's object may be gone. */
 export function attemptsFromStatus({ ref, object }: Live, field: string): readonly BackupAttempt[] {

@@ -5,14 +5,14 @@ import { isFullyListed, type Lister } from "../live/list.ts";
 import type { Live } from "../live/live.ts";
 import type { Content } from "../live/made-from.ts";
 import {
-  attemptOf,
   type BackupAttempt,
   type BackupSystem,
   type FoundBackups,
-  keyOf,
-  newestOf,
-  systemLabelOf,
+  findNewest,
+  objectKey,
+  systemLabel,
   timeAt,
+  toAttempt,
 } from "./system.ts";
 
 const scheduleLabel = "velero.io/schedule-name";
@@ -20,32 +20,32 @@ const scheduleLabel = "velero.io/schedule-name";
 /** A Backup with neither a schedule's label nor ours was made once, and has no RPO to meet. */
 export async function veleroSystems(list: Lister): Promise<FoundBackups> {
   const [schedules, backups] = await Promise.all([list("schedules.velero.io"), list("backups.velero.io")]);
-  const kept = backups.items.filter((one) => seriesOf(one) !== "" && phaseOf(one) !== "Deleting");
-  const series = Map.groupBy(kept, (one) => keyOf(one, seriesOf(one)));
+  const kept = backups.items.filter((item) => seriesKey(item) !== "" && backupPhase(item) !== "Deleting");
+  const series = Map.groupBy(kept, (one) => objectKey(one, seriesKey(one)));
   const systemOf = (source: Live, made: readonly Live[]): BackupSystem => ({
-    name: systemLabelOf(source) || seriesOf(source) || source.ref.name,
+    name: systemLabel(source) || seriesKey(source) || source.ref.name,
     sources: [source],
     start: null,
     attempts: made.map(veleroAttempt),
     isWhole: isFullyListed(source, schedules, backups),
     isPaused: at(source.object, "spec", "paused") === true,
   });
-  const scheduled = schedules.items.map((one) => ({
-    ...systemOf(one, series.get(keyOf(one)) ?? []),
-    start: one.ref,
-    ...(phaseOf(one) === "FailedValidation" ? { trouble: "Velero rejects the Schedule as invalid." } : {}),
+  const scheduled = schedules.items.map((item) => ({
+    ...systemOf(item, series.get(objectKey(item)) ?? []),
+    start: item.ref,
+    ...(backupPhase(item) === "FailedValidation" ? { trouble: "Velero rejects the Schedule as invalid." } : {}),
   }));
-  const keys = new Set(schedules.items.map((one) => keyOf(one)));
-  const others = [...series].filter(([key]) => !keys.has(key)).map(([, made]) => systemOf(newestOf(made), made));
+  const keys = new Set(schedules.items.map((item) => objectKey(item)));
+  const others = [...series].filter(([key]) => !keys.has(key)).map(([, made]) => systemOf(findNewest(made), made));
   return { systems: [...scheduled, ...others], gaps: [...schedules.gaps, ...backups.gaps] };
 }
 
-const seriesOf = (one: Live): string => textAt(one.object, "metadata", "labels", scheduleLabel) || systemLabelOf(one);
-const phaseOf = ({ object }: Live): string => textAt(object, "status", "phase");
+const seriesKey = (one: Live): string => textAt(one.object, "metadata", "labels", scheduleLabel) || systemLabel(one);
+const backupPhase = ({ object }: Live): string => textAt(object, "status", "phase");
 
 function veleroAttempt(backup: Live): BackupAttempt {
   const expiresAt = timeAt(backup.object, "status", "expiration") ?? Number.POSITIVE_INFINITY;
-  return { ...attemptOf(backup, timeAt(backup.object, "status", "startTimestamp")), expiresAt };
+  return { ...toAttempt(backup, timeAt(backup.object, "status", "startTimestamp")), expiresAt };
 }
 
 /** Spec and labels as Velero's BackupBuilder.FromSchedule sets them. */

@@ -63,8 +63,8 @@ function argoState(app: JsonObject): State {
   const status = mapAt(app, "status");
   const error = listAt(status, "conditions").find((one) => textAt(one, "type").endsWith("Error"));
   if (error !== undefined) return ["failing", textAt(error, "message")];
-  const said = textAt(status, "operationState", "message");
-  if (isSyncing(app)) return ["syncing", said];
+  const operationMessage = textAt(status, "operationState", "message");
+  if (isSyncing(app)) return ["syncing", operationMessage];
   const [sync, health] = [textAt(status, "sync", "status"), textAt(status, "health", "status")];
   if (sync === "Synced")
     return [
@@ -73,7 +73,7 @@ function argoState(app: JsonObject): State {
     ];
   if (sync !== "OutOfSync") return ["unknown", "Argo CD has not compared it with its source."];
   if (["Failed", "Error"].includes(textAt(status, "operationState", "phase")))
-    return ["failing", `The last sync failed: ${said}`];
+    return ["failing", `The last sync failed: ${operationMessage}`];
   const differing = formatOutOfSync(app, 3);
   return ["out of sync", differing && `Differs from the source: ${differing}.`];
 }
@@ -102,5 +102,5 @@ function fluxState(app: JsonObject): State {
 }
 
 /** Formats it as `--to` takes it: one revision for each source, separated by commas. */
-export const revisionOf = (holder: Json | undefined): string =>
+export const formatRevision = (holder: Json | undefined): string =>
   listAt(holder, "revisions").join(",") || textAt(holder, "revision");

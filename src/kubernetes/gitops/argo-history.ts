@@ -1,23 +1,23 @@
 // Reads the sources and revisions of an Argo CD application, which has either one source or a list of them.
 
 import { type Json, type JsonObject, listAt, mapAt } from "../../core/json/json.ts";
-import { revisionOf } from "./app.ts";
+import { formatRevision } from "./app.ts";
 
 export const hasSeveralSources = (app: JsonObject): boolean => listAt(app, "spec", "sources").length > 0;
 
 /** `holder` is a spec, a history entry or a sync result. */
-export function sourcesOf(holder: Json | undefined): readonly JsonObject[] {
+export function argoSources(holder: Json | undefined): readonly JsonObject[] {
   const several = listAt(holder, "sources");
   return several.length > 0 ? several.map((one) => mapAt(one)) : [mapAt(holder, "source")];
 }
 
 /** The revision that the app's source names now. */
-export const comparedRevision = (app: JsonObject): string => revisionOf(mapAt(app, "status", "sync"));
+export const comparedRevision = (app: JsonObject): string => formatRevision(mapAt(app, "status", "sync"));
 
 /** Oldest first. */
 export const syncedRevisions = (app: JsonObject): readonly string[] =>
   listAt(app, "status", "history")
-    .map(revisionOf)
+    .map(formatRevision)
     .filter((one) => one !== "");
 
 /** A commit may be typed short, and a chart version may not. */

@@ -42,7 +42,7 @@ function guessedClaims(object: JsonObject): readonly Claim[] {
   return first === undefined ? [] : [{ ...first, otherwise }];
 }
 
-export function claimsOf(object: JsonObject, { kind, namespace, name }: Locator): readonly Claim[] {
+export function ownerClaims(object: JsonObject, { kind, namespace, name }: Locator): readonly Claim[] {
   const labels = labelsOf(object);
   const tracking = textAt(object, "metadata", "annotations", "argocd.argoproj.io/tracking-id");
   const [app = ""] = tracking.split(":");
@@ -62,18 +62,18 @@ export function claimsOf(object: JsonObject, { kind, namespace, name }: Locator)
 /** These names become parts of paths and commands. */
 export const isName = (text: string): boolean => /^[a-z0-9][a-z0-9.-]{0,252}$/.test(text);
 
-export function helmReleaseOf(object: JsonObject): { readonly name: string; readonly namespace: string } | null {
-  const said = (key: string) => textAt(object, "metadata", "annotations", `meta.helm.sh/release-${key}`);
-  const release = { name: said("name"), namespace: said("namespace") };
+export function claimedHelmRelease(object: JsonObject): { readonly name: string; readonly namespace: string } | null {
+  const annotation = (key: string) => textAt(object, "metadata", "annotations", `meta.helm.sh/release-${key}`);
+  const release = { name: annotation("name"), namespace: annotation("namespace") };
   return isName(release.name) && isName(release.namespace) ? release : null;
 }
 
-export const controllerOf = (object: JsonObject): Json | undefined =>
+export const controllerReference = (object: JsonObject): Json | undefined =>
   listAt(object, "metadata", "ownerReferences").find((one) => at(one, "controller") === true);
 
 /** For the card. What an operator would do is not known, so this is never a refusal. */
 export function controllerNotes(object: JsonObject, operation: "update" | "delete"): readonly string[] {
-  const parent = controllerOf(object);
+  const parent = controllerReference(object);
   if (parent === undefined) return [];
   const may = operation === "delete" ? "create it again" : "overwrite this change";
   const name = textAt(object, "metadata", "name");
@@ -87,8 +87,10 @@ export function templateWrittenAt(object: JsonObject, manager: string): string |
   );
   const latest =
     entries
-      .map((one) => textAt(one, "time"))
+      .map((entry) => textAt(entry, "time"))
       .sort()
       .at(-1) ?? null;
-  return entries.every((one) => textAt(one, "manager") === manager || textAt(one, "time") !== latest) ? latest : null;
+  return entries.every((entry) => textAt(entry, "manager") === manager || textAt(entry, "time") !== latest)
+    ? latest
+    : null;
 }

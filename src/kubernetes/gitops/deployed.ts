@@ -1,15 +1,13 @@
 // Lists the objects and namespaces that a GitOps app deploys, directly and through its child apps.
 
-import { isSet } from "./inventory.ts";
 import { canonicalJson } from "../../core/json/digest.ts";
 import { type JsonObject, mapAt, textAt } from "../../core/json/json.ts";
 import { appKinds, type Deployed } from "../../core/kube/gitops-app.ts";
 import { oneLine } from "../../core/text/one-line.ts";
-import { inventory, isRemote, kindWord } from "./inventory.ts";
+import { inventory, isRemote, isSet, kindWord } from "./inventory.ts";
 
 /** With more objects the policy is asked about their namespaces instead. */
 const maxObjects = 100;
-
 
 /** With `anything`, the list of objects is not enough, because the revision may bring others. */
 export function deployedBy(app: JsonObject, reach: "listed" | "anything" = "listed"): readonly Deployed[] {
@@ -44,9 +42,11 @@ const childKinds = [
 ];
 
 /** The listed objects that deploy further ones. */
-export const childrenOf = (app: JsonObject): readonly ChildName[] =>
+export const childAppNames = (app: JsonObject): readonly ChildName[] =>
   inventory(app).flatMap(({ kind: word, namespace, name }) =>
-    childKinds.filter(({ kind, group }) => kindWord(kind, group) === word).map((one) => ({ ...one, namespace, name })),
+    childKinds
+      .filter(({ kind, group }) => kindWord(kind, group) === word)
+      .map((kind) => ({ ...kind, namespace, name })),
   );
 
 /** The apps below an app, at any depth. */
@@ -59,13 +59,13 @@ export interface Children {
 const anywhere: Deployed = { namespace: null, kind: "", name: "", isRemote: true };
 
 export function deployedThrough({ apps, unread }: Children): readonly Deployed[] {
-  const all = [...apps.flatMap(reachOfChild), ...(unread.length > 0 ? [anywhere] : [])];
+  const all = [...apps.flatMap(childAppReach), ...(unread.length > 0 ? [anywhere] : [])];
   return [...new Map(all.map((one) => [canonicalJson({ ...one }), one])).values()];
 }
 
 /** The parent's sync may change the child's source, so whole namespaces count. A ClusterRole does not stand for the whole cluster. */
-function reachOfChild(app: JsonObject): readonly Deployed[] {
-  if (isSet(app)) return reachOfSet(app);
+function childAppReach(app: JsonObject): readonly Deployed[] {
+  if (isSet(app)) return appSetReach(app);
   const namespaces = deployedBy(app, "anything");
   const unscoped = inventory(app).filter(({ namespace }) => namespace === null);
   if (isRemote(app) || unscoped.length === 0 || unscoped.length > maxObjects) return namespaces;
@@ -73,7 +73,7 @@ function reachOfChild(app: JsonObject): readonly Deployed[] {
 }
 
 /** For the apps that it has yet to generate. A generator or a patch may override the template. */
-function reachOfSet(set: JsonObject): readonly Deployed[] {
+function appSetReach(set: JsonObject): readonly Deployed[] {
   const { template, templatePatch, generators = [] } = mapAt(set, "spec");
   if (templatePatch !== undefined || /"destination":\{"/.test(JSON.stringify(generators))) return [anywhere];
   const destination = mapAt(template, "spec", "destination");
@@ -84,11 +84,11 @@ function reachOfSet(set: JsonObject): readonly Deployed[] {
   });
 }
 
-const namespacesOf = (deployed: readonly Deployed[]): string =>
+const formatNamespaces = (deployed: readonly Deployed[]): string =>
   [...new Set(deployed.map(({ namespace }) => namespace ?? "the whole cluster"))].sort().join(", ");
 
 export const formatAppDestination = (app: JsonObject): string =>
-  `${namespacesOf(deployedBy(app))}${isRemote(app) ? " (in another cluster)" : ""}`;
+  `${formatNamespaces(deployedBy(app))}${isRemote(app) ? " (in another cluster)" : ""}`;
 
 /** Empty for an app without children. */
 export function formatChildren({ apps, unread }: Children): string {
@@ -96,8 +96,7 @@ export function formatChildren({ apps, unread }: Children): string {
   const more = unread.length > 1 ? ` and ${unread.length - 1} more` : "";
   const remote = known.some((one) => one.isRemote) ? " (also in other clusters)" : "";
   return [
-    ...(known.length === 0 ? [] : [`The apps below it deploy to ${oneLine(namespacesOf(known), 400)}${remote}.`]),
+    ...(known.length === 0 ? [] : [`The apps below it deploy to ${oneLine(formatNamespaces(known), 400)}${remote}.`]),
     ...(unread.length === 0 ? [] : [`${unread[0]}${more} can't be read, so it counts as deploying anywhere.`]),
   ].join(" ");
 }
-

@@ -13,7 +13,7 @@ export interface FluxName {
 
 export const formatFluxName = ({ kind, namespace, name }: FluxName): string => `${kind} ${namespace}/${name}`;
 
-export const fluxNameOf = (object: JsonObject): FluxName => ({
+export const toFluxName = (object: JsonObject): FluxName => ({
   kind: textAt(object, "kind"),
   namespace: textAt(object, "metadata", "namespace"),
   name: textAt(object, "metadata", "name"),

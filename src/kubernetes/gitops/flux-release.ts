@@ -3,7 +3,7 @@
 
 import { at, type JsonObject, listAt, mapAt, textAt } from "../../core/json/json.ts";
 import { onlyOwned } from "../owned-fields.ts";
-import { helmReleaseOf } from "./claimed-owners.ts";
+import { claimedHelmRelease } from "./claimed-owners.ts";
 import { isRemote } from "./inventory.ts";
 
 export const helmManager = "helm-controller";
@@ -16,7 +16,7 @@ const entriesOfController = (object: JsonObject) =>
 
 /** A copy has the same labels and annotations, but another manager wrote it. */
 export function isOfRelease(app: JsonObject, object: JsonObject): boolean {
-  const [release, latest] = [helmReleaseOf(object), mapAt(app, "status", "history", 0)];
+  const [release, latest] = [claimedHelmRelease(object), mapAt(app, "status", "history", 0)];
   if (release === null || release.name !== latest.name || release.namespace !== latest.namespace) return false;
   return entriesOfController(object).length > 0 || listAt(object, "metadata", "managedFields").length === 0;
 }

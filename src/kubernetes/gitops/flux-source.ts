@@ -1,9 +1,9 @@
 // Reads which source a Flux object takes its files from, and which apps a new revision of a source reaches.
 
 import { at, type Json, type JsonObject, listAt, textAt } from "../../core/json/json.ts";
-import { type Children, childrenOf } from "./deployed.ts";
+import { type Children, childAppNames } from "./deployed.ts";
 import type { FluxName } from "./flux-names.ts";
-import { fluxNameOf, formatFluxName } from "./flux-names.ts";
+import { formatFluxName, toFluxName } from "./flux-names.ts";
 import { isRemote } from "./inventory.ts";
 
 export const sourceGroup = "source.toolkit.fluxcd.io";
@@ -17,41 +17,41 @@ export const fetchedKinds = {
   HelmChart: "helmcharts",
 } as const;
 
-const resolved = (reference: Json, holder: JsonObject): FluxName => ({
+const resolveReference = (reference: Json, holder: JsonObject): FluxName => ({
   kind: textAt(reference, "kind"),
   namespace: textAt(reference, "namespace") || textAt(holder, "metadata", "namespace"),
   name: textAt(reference, "name"),
 });
 
 /** Returns the source that the spec of an app or a HelmChart names. */
-export function sourceOf(object: JsonObject): FluxName | null {
+export function sourceName(object: JsonObject): FluxName | null {
   const reference =
     at(object, "spec", "chartRef") ??
     at(object, "spec", "chart", "spec", "sourceRef") ??
     at(object, "spec", "sourceRef");
-  return reference === undefined ? null : resolved(reference, object);
+  return reference === undefined ? null : resolveReference(reference, object);
 }
 
 /** Returns the HelmChart that helm-controller creates from `spec.chart`, in the source's namespace. */
-export function generatedChartOf(release: JsonObject): FluxName | null {
+export function generatedChartName(release: JsonObject): FluxName | null {
   const reference = at(release, "spec", "chart", "spec", "sourceRef");
   if (reference === undefined) return null;
-  const { namespace, name } = fluxNameOf(release);
-  return { ...resolved(reference, release), kind: "HelmChart", name: `${namespace}-${name}` };
+  const { namespace, name } = toFluxName(release);
+  return { ...resolveReference(reference, release), kind: "HelmChart", name: `${namespace}-${name}` };
 }
 
 /** A HelmRepository of this type is only an address. No controller handles it. */
 export const isStatic = (source: JsonObject): boolean =>
   source.kind === "HelmRepository" && textAt(source, "spec", "type") === "oci";
 
-function inputsOf(object: JsonObject): readonly FluxName[] {
+function inputNames(object: JsonObject): readonly FluxName[] {
   const included = listAt(object, "spec", "include").map((one) =>
-    resolved({ kind: "GitRepository", name: textAt(one, "repository", "name") }, object),
+    resolveReference({ kind: "GitRepository", name: textAt(one, "repository", "name") }, object),
   );
-  return [sourceOf(object), generatedChartOf(object), ...included].filter((one) => one !== null);
+  return [sourceName(object), generatedChartName(object), ...included].filter((one) => one !== null);
 }
 
-const keyOf = (object: JsonObject): string => formatFluxName(fluxNameOf(object));
+const fluxKey = (object: JsonObject): string => formatFluxName(toFluxName(object));
 
 const isFluxApp = ({ kind }: JsonObject): boolean => kind === "Kustomization" || kind === "HelmRelease";
 
@@ -60,24 +60,24 @@ const isFluxApp = ({ kind }: JsonObject): boolean => kind === "Kustomization" ||
  * includes one.
  */
 export function appsFedBy(sources: readonly JsonObject[], all: readonly JsonObject[]): readonly JsonObject[] {
-  const fed = new Set(sources.map(keyOf));
+  const fed = new Set(sources.map(fluxKey));
   // What an ExternalArtifact is made of is written in another controller's objects, so it may be any source.
   const isFed = (input: FluxName): boolean => input.kind === "ExternalArtifact" || fed.has(formatFluxName(input));
   const active = all.filter((one) => at(one, "spec", "suspend") !== true);
   for (let size = 0; size < fed.size; ) {
     size = fed.size;
-    for (const one of active) if (inputsOf(one).some(isFed)) fed.add(keyOf(one));
+    for (const one of active) if (inputNames(one).some(isFed)) fed.add(fluxKey(one));
   }
-  return active.filter((one) => isFluxApp(one) && fed.has(keyOf(one)));
+  return active.filter((one) => isFluxApp(one) && fed.has(fluxKey(one)));
 }
 
 /** These apps and all below them. A child that is not among `all` counts as unread. */
 export function withChildren(apps: readonly JsonObject[], all: readonly JsonObject[]): Children {
-  const known = new Map(all.map((one) => [keyOf(one), one]));
+  const known = new Map(all.map((one) => [fluxKey(one), one]));
   const found = new Set(apps);
   const unread = new Set<string>();
   for (const parent of found)
-    for (const key of childrenOf(parent).map(formatFluxName)) {
+    for (const key of childAppNames(parent).map(formatFluxName)) {
       const child = isRemote(parent) ? undefined : known.get(key);
       if (child === undefined) unread.add(key);
       else found.add(child);

@@ -40,5 +40,3 @@ export function listsObject(app: JsonObject, { kind, namespace, name }: Locator)
 }
 
 export const isSet = (app: JsonObject): boolean => app.kind === "ApplicationSet";
-
-

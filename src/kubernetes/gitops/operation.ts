@@ -5,7 +5,7 @@ import { appKinds } from "../../core/kube/gitops-app.ts";
 import type { Call } from "../../core/kube/kube.ts";
 import type { ObjectChange } from "../../core/records/object-change.ts";
 import { visible } from "../../core/text/visible.ts";
-import { revisionOf, shortRevision } from "./app.ts";
+import { formatRevision, shortRevision } from "./app.ts";
 
 /**
  * The controller merges a new operation into the state of the last one, and resumes from the result: with that one's `prune` and
@@ -28,7 +28,7 @@ export function withoutLastOperation(change: Pick<ObjectChange, "object" | "call
  */
 function withSources(operation: JsonObject, sources: readonly Json[]): JsonObject {
   const sync = mapAt(operation, "sync");
-  const isNeeded = sync.revisions !== undefined && sources.some((one) => textAt(one, "ref") !== "");
+  const isNeeded = sync.revisions !== undefined && sources.some((source) => textAt(source, "ref") !== "");
   return isNeeded ? { ...operation, sync: { sources, ...sync } } : operation;
 }
 
@@ -36,10 +36,10 @@ function withSources(operation: JsonObject, sources: readonly Json[]): JsonObjec
 export function formatOperation(operation: Json | undefined): string | null {
   const { sync, info: _info, initiatedBy: _by, retry, ...unknown } = mapAt(operation);
   const { revision: _one, revisions: _several, syncOptions, ...more } = mapAt(sync);
-  if (revisionOf(sync) === "" || Object.keys({ ...unknown, ...more }).length > 0) return null;
+  if (formatRevision(sync) === "" || Object.keys({ ...unknown, ...more }).length > 0) return null;
   const extras = [...listAt(syncOptions).map((one) => textAt(one)), ...(retry === undefined ? [] : ["retries"])];
   return visible(
-    `sync to ${shortRevision(revisionOf(sync))}${extras.length === 0 ? "" : ` with ${extras.join(", ")}`}`,
+    `sync to ${shortRevision(formatRevision(sync))}${extras.length === 0 ? "" : ` with ${extras.join(", ")}`}`,
   );
 }
 

@@ -43,24 +43,26 @@ export function contestedFields(app: JsonObject, { ref, live, after }: Edit): re
 
 function optsOut(object: JsonObject): boolean {
   const marks = { ...labelsOf(object), ...mapAt(object, "metadata", "annotations") };
-  const said = (key: string) => textAt(marks, key).toLowerCase();
+  const mark = (key: string) => textAt(marks, key).toLowerCase();
   return (
-    said("argocd.argoproj.io/hook") !== "" ||
-    said("helm.sh/hook") !== "" ||
-    said("argocd.argoproj.io/compare-options").includes("ignoreextraneous") ||
-    said("kustomize.toolkit.fluxcd.io/reconcile") === "disabled" ||
-    ["ignore", "ifnotpresent"].includes(said("kustomize.toolkit.fluxcd.io/ssa")) ||
-    said("helm.toolkit.fluxcd.io/driftDetection") === "disabled"
+    mark("argocd.argoproj.io/hook") !== "" ||
+    mark("helm.sh/hook") !== "" ||
+    mark("argocd.argoproj.io/compare-options").includes("ignoreextraneous") ||
+    mark("kustomize.toolkit.fluxcd.io/reconcile") === "disabled" ||
+    ["ignore", "ifnotpresent"].includes(mark("kustomize.toolkit.fluxcd.io/ssa")) ||
+    mark("helm.toolkit.fluxcd.io/driftDetection") === "disabled"
   );
 }
 
 /** A client-side apply also manages the server's defaults, so there only its annotation tells what the source holds. */
 function declaredBy(live: JsonObject, manager: string): JsonObject {
   const entries = listAt(live, "metadata", "managedFields").filter((one) => textAt(one, "manager") === manager);
-  const applied = entries.find((one) => textAt(one, "operation") === "Apply");
+  const applied = entries.find((entry) => textAt(entry, "operation") === "Apply");
   if (applied !== undefined) return mapAt(onlyOwned(live, mapAt(applied, "fieldsV1")));
   if (
-    !entries.some((one) => owns(mapAt(one, "fieldsV1"), ["f:metadata", "f:annotations", `f:${lastAppliedAnnotation}`]))
+    !entries.some((entry) =>
+      owns(mapAt(entry, "fieldsV1"), ["f:metadata", "f:annotations", `f:${lastAppliedAnnotation}`]),
+    )
   )
     return {};
   // The annotation of a Secret is redacted, and so no JSON.

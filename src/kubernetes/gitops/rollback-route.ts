@@ -3,9 +3,9 @@
 import { canonicalJson } from "../../core/json/digest.ts";
 import { type Json, type JsonObject, listAt, mapAt, textAt } from "../../core/json/json.ts";
 import { fullName, type Locator } from "../../core/kube/kube.ts";
-import { appTitle, healsItself, isArgo, revisionOf, syncsByItself } from "./app.ts";
-import { sourcesOf } from "./argo-history.ts";
-import { helmReleaseOf, templateWrittenAt } from "./claimed-owners.ts";
+import { appTitle, formatRevision, healsItself, isArgo, syncsByItself } from "./app.ts";
+import { argoSources } from "./argo-history.ts";
+import { claimedHelmRelease, templateWrittenAt } from "./claimed-owners.ts";
 import { argoManager } from "./reverts.ts";
 
 export interface RollbackRoute {
@@ -29,7 +29,7 @@ export function rolloutRollbackRoute(rollout: JsonObject, ref: Locator, to: stri
 }
 
 export function helmRollbackRoute(workload: JsonObject, ref: Locator): RollbackRoute | null {
-  const release = helmReleaseOf(workload);
+  const release = claimedHelmRelease(workload);
   if (release === null) return null;
   // After a manual change, the release's previous revision is one step too far back.
   if (templateWrittenAt(workload, "helm") === null) return directRollback("Its last change did not come from Helm.");
@@ -51,10 +51,10 @@ export function appRollbackRoute(workload: JsonObject, app: JsonObject, appRef: 
   if (writtenAt === null || writtenAt < from || writtenAt > to)
     return directRollback(`Its last change did not come from the last sync of ${title}.`);
   const earlier = history.at(last === history.at(-1) ? -2 : -1);
-  const revision = revisionOf(earlier);
+  const revision = formatRevision(earlier);
   const settings = (holder: Json | undefined) =>
-    canonicalJson(sourcesOf(holder).map((source) => ({ ...source, targetRevision: "" })));
-  if (!/^\w[\w.+:,-]*$/.test(revision) || revision === revisionOf(last) || settings(earlier) !== settings(app.spec))
+    canonicalJson(argoSources(holder).map((source) => ({ ...source, targetRevision: "" })));
+  if (!/^\w[\w.+:,-]*$/.test(revision) || revision === formatRevision(last) || settings(earlier) !== settings(app.spec))
     return directRollback(`${title} has no previous revision with the same settings.`);
   return {
     command: `sync ${fullName(appRef)} --to ${revision}${syncsByItself(app) ? " for 1h" : ""}`,
@@ -68,6 +68,6 @@ function unfinishedSync(app: JsonObject, writtenAt: string | null): JsonObject |
   const state = mapAt(app, "status", "operationState");
   const startedAt = textAt(state, "startedAt");
   if (writtenAt === null || startedAt === "" || state.phase === "Succeeded" || writtenAt < startedAt) return null;
-  const revision = revisionOf(state.syncResult) || revisionOf(mapAt(state, "operation", "sync"));
+  const revision = formatRevision(state.syncResult) || formatRevision(mapAt(state, "operation", "sync"));
   return { revision, deployStartedAt: startedAt, deployedAt: writtenAt };
 }

@@ -4,7 +4,7 @@ import { type JsonObject, mapAt } from "../../core/json/json.ts";
 import { requestAnnotation } from "../../core/kube/kube.ts";
 import { hasSeveralSources } from "./argo-history.ts";
 
-export function operationOf(
+export function buildOperation(
   app: JsonObject,
   revisions: readonly string[],
   by: { token: string; userId: string },

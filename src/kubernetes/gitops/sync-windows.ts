@@ -3,7 +3,7 @@
 import { at, type Json, type JsonObject, listAt, textAt } from "../../core/json/json.ts";
 import { oneLine } from "../../core/text/one-line.ts";
 import { parseGoDuration } from "../../core/time/go-duration.ts";
-import { isZone, shownAt } from "../../core/time/zone.ts";
+import { isZone, wallTimeAt } from "../../core/time/zone.ts";
 import { isValidSchedule, nextStart } from "../cron.ts";
 import { matchesGlob } from "./argo-glob.ts";
 
@@ -16,10 +16,12 @@ export interface WindowVerdict {
 
 export function checkSyncWindows(project: JsonObject, app: JsonObject, now: number): WindowVerdict {
   const windows = listAt(project, "spec", "syncWindows").filter((one) => appliesTo(one, app));
-  const invalid = windows.filter((one) => durationMs(one) === null || !isValidSchedule(scheduleOf(one).cron));
+  const invalid = windows.filter(
+    (window) => durationMs(window) === null || !isValidSchedule(windowSchedule(window).cron),
+  );
   if (invalid.length > 0) return { allows: "none", because: `Argo CD can't parse ${formatWindows(invalid)}` };
   const [denies = [], allows = []] = ["deny", "allow"].map((kind) =>
-    windows.filter((one) => textAt(one, "kind") === kind),
+    windows.filter((window) => textAt(window, "kind") === kind),
   );
   const denying = denies.filter((one) => isActive(one, now));
   if (denying.length > 0) return blockedBy(denying, `it is inside ${formatWindows(denying)}`);
@@ -30,7 +32,7 @@ export function checkSyncWindows(project: JsonObject, app: JsonObject, now: numb
 }
 
 const blockedBy = (windows: readonly Json[], because: string): WindowVerdict => ({
-  allows: windows.every((one) => at(one, "manualSync") === true) ? "manual" : "none",
+  allows: windows.every((window) => at(window, "manualSync") === true) ? "manual" : "none",
   because,
 });
 
@@ -43,11 +45,13 @@ function appliesTo(window: Json, app: JsonObject): boolean {
   };
   const matches = Object.entries(names)
     .filter(([key]) => listAt(window, key).length > 0)
-    .map(([key, values]) => listAt(window, key).some((glob) => values.some((one) => matchesGlob(textAt(glob), one))));
+    .map(([key, values]) =>
+      listAt(window, key).some((glob) => values.some((value) => matchesGlob(textAt(glob), value))),
+    );
   return matches.includes(true) && !(at(window, "andOperator") === true && matches.includes(false));
 }
 
-function scheduleOf(window: Json): { readonly cron: string; readonly zone: string } {
+function windowSchedule(window: Json): { readonly cron: string; readonly zone: string } {
   const text = textAt(window, "schedule");
   const [prefix = "", zone = ""] = /^(?:CRON_)?TZ=(\S+) /.exec(text) ?? [];
   return { cron: text.slice(prefix.length), zone };
@@ -55,8 +59,8 @@ function scheduleOf(window: Json): { readonly cron: string; readonly zone: strin
 
 /** Argo CD shifts the clock by the zone's offset of this moment, also across a change of the clocks. An unknown zone is UTC. */
 function isActive(window: Json, now: number): boolean {
-  const { cron, zone } = scheduleOf(window);
-  const offsetOf = (name: string) => (name !== "" && isZone(name) ? shownAt(now, name) - shownAt(now, "UTC") : 0);
+  const { cron, zone } = windowSchedule(window);
+  const offsetOf = (name: string) => (name !== "" && isZone(name) ? wallTimeAt(now, name) - wallTimeAt(now, "UTC") : 0);
   const local = now + offsetOf(textAt(window, "timeZone")) + offsetOf(zone);
   // For a date that never comes, Argo CD gets Go's zero time and takes the window for active.
   return (nextStart(cron, local - (durationMs(window) ?? 0)) ?? Number.NEGATIVE_INFINITY) < local;
@@ -67,10 +71,10 @@ const durationMs = (window: Json): number | null => parseGoDuration(textAt(windo
 const maxNamed = 3;
 
 function formatWindows(windows: readonly Json[]): string {
-  const named = windows.slice(0, maxNamed).map((one) => {
-    const said = (key: string) => oneLine(textAt(one, key), 80);
-    const about = [said("timeZone") || "UTC", said("description")].filter((text) => text !== "").join(", ");
-    return `the ${said("kind")} window “${said("schedule")}” for ${said("duration")} (${about})`;
+  const named = windows.slice(0, maxNamed).map((window) => {
+    const field = (key: string) => oneLine(textAt(window, key), 80);
+    const about = [field("timeZone") || "UTC", field("description")].filter((text) => text !== "").join(", ");
+    return `the ${field("kind")} window “${field("schedule")}” for ${field("duration")} (${about})`;
   });
   return [...named, ...(windows.length > maxNamed ? [`${windows.length - maxNamed} more`] : [])].join(" and ");
 }

@@ -14,15 +14,15 @@ const conditionsOf = memoizeWeak(
     ),
 );
 
-export const conditionOf = (object: Json | undefined, type: string): Json | undefined =>
+export const findCondition = (object: Json | undefined, type: string): Json | undefined =>
   isJsonObject(object) ? conditionsOf(object).get(type) : undefined;
 
 export const isTrue = (object: Json | undefined, type: string): boolean =>
-  textAt(conditionOf(object, type), "status") === "True";
+  textAt(findCondition(object, type), "status") === "True";
 
 /** Returns when the condition last changed. */
 export const changedAt = (object: Json | undefined, type: string): number | null =>
-  momentAt(conditionOf(object, type), "lastTransitionTime");
+  momentAt(findCondition(object, type), "lastTransitionTime");
 
 /** A parsed status condition. */
 export interface Condition {
@@ -35,7 +35,7 @@ export interface Condition {
 
 /** null if the object has no such condition. */
 export function conditionIn(object: Json | undefined, type: string): Condition | null {
-  const found = conditionOf(object, type);
+  const found = findCondition(object, type);
   if (found === undefined) return null;
   const status = textAt(found, "status");
   return {

@@ -2,10 +2,10 @@
 // Source of the reasons: k8s.io/kubernetes pkg/kubelet (container, images, kuberuntime) and k8s.io/cri-api pkg/errors.
 import { at, textAt } from "../../core/json/json.ts";
 import type { KubeObject } from "../../core/kube/kube.ts";
-import type { Ending } from "../../core/kube/pod-past.ts";
+import type { PodEnding } from "../../core/kube/pod-past.ts";
 import { minuteMs } from "../../core/time/duration.ts";
-import { type Container, containersOf, isFailing, isLost, isWanted, lengthOf } from "./containers.ts";
-import { eventsOf, lastSeen, type PodContext } from "./events.ts";
+import { type Container, containersOf, isFailing, isLost, isWanted, runLengthMs } from "./containers.ts";
+import { lastSeen, objectEvents, type PodContext } from "./events.ts";
 
 export type Trouble =
   | "none"
@@ -43,13 +43,14 @@ const byWaitingReason: ReadonlyMap<string, Trouble> = new Map([
   ["RunContainerError", "command"],
 ]);
 
-export function troubleOf(context: PodContext, pod: KubeObject, container: Container): Trouble {
+export function findTrouble(context: PodContext, pod: KubeObject, container: Container): Trouble {
   const { waits, lastEnd, isInit, isSidecar } = container;
   switch (container.state) {
     case "unreported":
       return isOver(pod) ? "none" : "creating";
     case "waiting": {
-      if (waits === "CrashLoopBackOff") return lastEnd === null ? "other" : ofEnding(context, pod, container, lastEnd);
+      if (waits === "CrashLoopBackOff")
+        return lastEnd === null ? "other" : endingTrouble(context, pod, container, lastEnd);
       if (isKilledAtStart(container.waitsBecause)) return "out-of-memory";
       const trouble = byWaitingReason.get(waits) ?? "other";
       return trouble === "creating" && isOver(pod) ? "none" : trouble;
@@ -59,11 +60,12 @@ export function troubleOf(context: PodContext, pod: KubeObject, container: Conta
       if (lastEnd === null || (isSidecar && isOver(pod))) return "none";
       const isRestarted = isSidecar || (!isInit && ["", "Always"].includes(textAt(pod, "spec", "restartPolicy")));
       if (container.end === null && !isRestarted) return "none";
-      const trouble = ofEnding(context, pod, container, lastEnd);
+      const trouble = endingTrouble(context, pod, container, lastEnd);
       return trouble === "clean-exit" && !endsAtOnce(container, lastEnd) ? "creating" : trouble;
     }
     case "running": {
-      const past = lastEnd !== null && isFailing(container, context.at) && ofEnding(context, pod, container, lastEnd);
+      const past =
+        lastEnd !== null && isFailing(container, context.at) && endingTrouble(context, pod, container, lastEnd);
       if (past !== false && (past !== "clean-exit" || (lastEnd !== null && endsAtOnce(container, lastEnd))))
         return past;
       if (isInit && !isSidecar) return "init-runs";
@@ -76,17 +78,17 @@ export function troubleOf(context: PodContext, pod: KubeObject, container: Conta
 const isOver = (pod: KubeObject): boolean => ["Failed", "Succeeded"].includes(textAt(pod, "status", "phase"));
 
 /** Many workers exit on purpose after some work, to be started again. That is trouble only if they do so at once. */
-export const endsAtOnce = ({ restarts }: Pick<Container, "restarts">, last: Ending): boolean =>
-  restarts >= 2 && lengthOf(last) < minuteMs;
+export const endsAtOnce = ({ restarts }: Pick<Container, "restarts">, last: PodEnding): boolean =>
+  restarts >= 2 && runLengthMs(last) < minuteMs;
 
 /** runc's words when the memory limit is too low even for the start. */
-export const isKilledAtStart = (said: string): boolean => said.includes("container init was OOM-killed");
+export const isKilledAtStart = (text: string): boolean => text.includes("container init was OOM-killed");
 
 /** The runtime writes this to the log when the kernel can't execute the command. The exit code is then 1 or 255. */
 const notExecuted =
   /^(?:standard_init_linux\.go:\d+: )?exec .*(?:exec format error|no such file or directory|permission denied)"?$/;
 
-function ofEnding(context: PodContext, pod: KubeObject, container: Container, end: Ending): Trouble {
+function endingTrouble(context: PodContext, pod: KubeObject, container: Container, end: PodEnding): Trouble {
   if (end.reason === "OOMKilled" || isKilledAtStart(end.message)) return "out-of-memory";
   if (["StartError", "ContainerCannotRun"].includes(end.reason)) return "command";
   if (hasFailedHook(context, pod, container)) return "hook";
@@ -99,7 +101,7 @@ function ofEnding(context: PodContext, pod: KubeObject, container: Container, en
 
 /** The pod's events with this reason, but not those about another of its containers. */
 export const eventsOfContainer = (context: PodContext, pod: KubeObject, { name }: Container, reason: string) =>
-  eventsOf(context, pod).filter((event) => {
+  objectEvents(context, pod).filter((event) => {
     const path = textAt(event, "involvedObject", "fieldPath");
     return event.reason === reason && (path === "" || path.endsWith(`{${name}}`));
   });
@@ -129,4 +131,4 @@ export function probeThatKills(context: PodContext, pod: KubeObject, container: 
 
 /** The first container of a wanted pod that has this trouble. */
 export const containerWith = (context: PodContext, pod: KubeObject, trouble: Trouble): Container | undefined =>
-  isWanted(pod) ? containersOf(pod).find((one) => troubleOf(context, pod, one) === trouble) : undefined;
+  isWanted(pod) ? containersOf(pod).find((one) => findTrouble(context, pod, one) === trouble) : undefined;

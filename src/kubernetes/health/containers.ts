@@ -1,7 +1,7 @@
 // Reads a pod's containers, each with its spec and status, and decides whether one is failing.
 import { at, isJsonObject, type Json, listAt, numberAt, textAt } from "../../core/json/json.ts";
 import type { KubeObject } from "../../core/kube/kube.ts";
-import type { Ending } from "../../core/kube/pod-past.ts";
+import type { PodEnding } from "../../core/kube/pod-past.ts";
 import { dayMs, hourMs, minuteMs } from "../../core/time/duration.ts";
 import { momentAt } from "./times.ts";
 
@@ -25,9 +25,9 @@ export interface Container {
   readonly waits: string;
   readonly waitsBecause: string;
   /** The last termination, of this run or the one before; null if it never terminated. */
-  readonly lastEnd: Ending | null;
+  readonly lastEnd: PodEnding | null;
   /** The same, but null if it exited cleanly. */
-  readonly end: Ending | null;
+  readonly end: PodEnding | null;
   /** When the kubelet took the pod. */
   readonly podStart: number | null;
 }
@@ -61,7 +61,7 @@ function some(pod: KubeObject, specs: string, statuses: string): readonly Contai
     const name = textAt(spec, "name");
     const status = listAt(pod, "status", statuses).find((one) => textAt(one, "name") === name);
     const isInit = specs === "initContainers";
-    const lastEnd = endingOf(status);
+    const lastEnd = parseEnding(status);
     return {
       name,
       spec,
@@ -82,7 +82,7 @@ function some(pod: KubeObject, specs: string, statuses: string): readonly Contai
   });
 }
 
-function endingOf(status: Json | undefined): Ending | null {
+function parseEnding(status: Json | undefined): PodEnding | null {
   const ended = [at(status, "state", "terminated"), at(status, "lastState", "terminated")].find(isJsonObject);
   if (ended === undefined) return null;
   return {
@@ -100,11 +100,11 @@ export const containerText = ({ name, isInit, isSidecar }: Container): string =>
   `${isSidecar ? "sidecar" : isInit ? "init container" : "container"} ${name}`;
 
 /** The program did not end by itself: its node restarted, or the kubelet restarted all containers of the pod. */
-export const isLost = ({ reason }: Ending): boolean =>
+export const isLost = ({ reason }: PodEnding): boolean =>
   ["Unknown", "ContainerStatusUnknown", "RestartingAllContainers"].includes(reason);
 
 /** How long the run lasted; 0 if unknown. */
-export const lengthOf = ({ startedAt, finishedAt }: Ending): number =>
+export const runLengthMs = ({ startedAt, finishedAt }: PodEnding): number =>
   startedAt === null || finishedAt === null ? 0 : finishedAt - startedAt;
 
 /** Whether a container fails now or again and again, and not only once some days ago. */
@@ -123,9 +123,9 @@ const recentMs = 10 * minuteMs;
 /** Until when a running container is likely to end again, as one with a memory leak is; 0 if it is not. */
 export function keepsEndingUntil(
   { restarts, podStart }: Pick<Container, "restarts" | "podStart">,
-  last: Ending,
+  last: PodEnding,
 ): number {
-  const [endedAt, ranMs] = [last.finishedAt ?? 0, lengthOf(last)];
+  const [endedAt, ranMs] = [last.finishedAt ?? 0, runLengthMs(last)];
   // Restarts before such a long run are irrelevant to this one.
   if (ranMs > dayMs) return 0;
   const ofMemory = last.reason === "OOMKilled" && restarts >= 2 ? endedAt + hourMs : 0;
@@ -140,7 +140,7 @@ const youngMs = 2 * hourMs;
  * Estimates when a running container first terminated: the status has only the last termination and the restart count.
  * Returns null for an older pod, whose restarts may be from last week.
  */
-export function firstEndOf(container: Pick<Container, "waits" | "restarts" | "lastEnd" | "podStart">): number | null {
+export function firstEndTime(container: Pick<Container, "waits" | "restarts" | "lastEnd" | "podStart">): number | null {
   const { waits, restarts, lastEnd, podStart: start } = container;
   const last = lastEnd?.finishedAt ?? null;
   if (start === null || last === null || waits !== "" || restarts < 2 || last - start > youngMs) return null;

@@ -12,7 +12,7 @@ export interface PodContext {
   log(pod: KubeObject, container: string): string;
 }
 
-export const eventsOf = (context: PodContext, pod: KubeObject): readonly KubeObject[] =>
+export const objectEvents = (context: PodContext, pod: KubeObject): readonly KubeObject[] =>
   context.events({
     kind: "Pod",
     namespace: textAt(pod, "metadata", "namespace"),

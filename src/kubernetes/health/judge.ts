@@ -5,9 +5,9 @@ import { rolloutState } from "../argo-rollout.ts";
 import { changedAt, isTrue } from "./conditions.ts";
 import { isWanted } from "./containers.ts";
 import { lastSeen, type PodContext } from "./events.ts";
-import { pastsOf, podIn } from "./pasts.ts";
+import { podIn, podPasts } from "./pasts.ts";
 import { presentSymptoms } from "./pod-symptoms.ts";
-import { repetitionsOf } from "./repetition.ts";
+import { repetitionSymptoms } from "./repetition.ts";
 import { isPlaceholder } from "./starting.ts";
 import type { Health, HealthFacts, Symptom } from "./symptom.ts";
 import { workloadState } from "./workload-status.ts";
@@ -26,13 +26,13 @@ export function judgeIn(context: PodContext, facts: HealthFacts): Health {
   const { workload, pods, now } = facts;
   const wanted = pods.filter(isWanted);
   const ready = wanted.filter((pod) => isTrue(pod, "Ready")).length;
-  const { desired, stuck } = statusOf(workload, wanted.length, now);
-  const past = repetitionsOf({ pasts: pastsOf(facts, context), desired, now });
+  const { desired, stuck } = workloadStatus(workload, wanted.length, now);
+  const past = repetitionSymptoms({ pasts: podPasts(facts, context), desired, now });
   const present = wanted.flatMap((pod) => presentSymptoms(context, pod));
   const down = new Set(present.filter(({ level }) => level === "failing").map(({ pod }) => pod)).size;
   const isOff = desired === 0 && wanted.length === 0 && workload.kind !== "DaemonSet";
-  const symptoms = isOff && stuck.length === 0 ? [] : [...merged(present, past), ...stuck];
-  const has = (level: Symptom["level"]): boolean => symptoms.some((one) => one.level === level);
+  const symptoms = isOff && stuck.length === 0 ? [] : [...mergeSymptoms(present, past), ...stuck];
+  const has = (level: Symptom["level"]): boolean => symptoms.some((symptom) => symptom.level === level);
   const isShort = ready + wanted.filter((pod) => !isTrue(pod, "Ready") && isPlaceholder(pod)).length < desired;
   const isUnsettled = isShort || symptoms.some(({ isPresent }) => isPresent);
   const calm = has("recovering") ? "recovering" : "well";
@@ -42,7 +42,7 @@ export function judgeIn(context: PodContext, facts: HealthFacts): Health {
 }
 
 /** A container that runs again and is not ready yet is one symptom, which fails if it lasts or if it repeats. */
-function merged(present: readonly Symptom[], past: readonly Symptom[]): readonly Symptom[] {
+function mergeSymptoms(present: readonly Symptom[], past: readonly Symptom[]): readonly Symptom[] {
   const keyOf = ({ pod, container, kind }: Symptom): string =>
     `${pod} ${container} ${kind === "restarts" ? "crash-loop" : kind}`;
   const repeated = new Set(past.filter(({ level }) => level === "failing").map(keyOf));
@@ -53,7 +53,11 @@ function merged(present: readonly Symptom[], past: readonly Symptom[]): readonly
   ];
 }
 
-function statusOf(workload: KubeObject, pods: number, now: number): { desired: number; stuck: readonly Symptom[] } {
+function workloadStatus(
+  workload: KubeObject,
+  pods: number,
+  now: number,
+): { desired: number; stuck: readonly Symptom[] } {
   const stuck = (reason: string, since: number | null): readonly Symptom[] => [
     {
       kind: "stuck",

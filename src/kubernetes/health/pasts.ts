@@ -2,10 +2,10 @@
 import { textAt } from "../../core/json/json.ts";
 import type { KubeObject } from "../../core/kube/kube.ts";
 import type { PodPast } from "../../core/kube/pod-past.ts";
-import { podsOf } from "../pod-names.ts";
+import { podNamePattern } from "../pod-names.ts";
 import { isWanted } from "./containers.ts";
-import { eventsOf, firstSeen, type PodContext } from "./events.ts";
-import { isOverOwnLimit, pastOf } from "./pod-past.ts";
+import { firstSeen, objectEvents, type PodContext } from "./events.ts";
+import { isOverOwnLimit, toPodPast } from "./pod-past.ts";
 import { inferredLosses } from "./probe-history.ts";
 import { flapping } from "./repetition.ts";
 import type { HealthFacts } from "./symptom.ts";
@@ -15,7 +15,7 @@ export const podIn = (event: KubeObject): string => textAt(event, "involvedObjec
 /** A pod loses its readiness only after several probes have failed. */
 const probesBeforeLossMs = 60_000;
 
-export function pastsOf(facts: HealthFacts, context: PodContext): readonly PodPast[] {
+export function podPasts(facts: HealthFacts, context: PodContext): readonly PodPast[] {
   const { workload, pods, events, watched = [] } = facts;
   const [kind, name] = [textAt(workload, "kind"), textAt(workload, "metadata", "name")];
   const namespace = textAt(workload, "metadata", "namespace");
@@ -25,7 +25,7 @@ export function pastsOf(facts: HealthFacts, context: PodContext): readonly PodPa
   );
   const losses = new Map(seen.filter(({ eviction }) => eviction === null).map((one) => [one.pod, one.unreadyAt]));
   const read = pods.map((pod): PodPast => {
-    const past = pastOf(pod, eventsOf(context, pod));
+    const past = toPodPast(pod, objectEvents(context, pod));
     if (!isWanted(pod)) return past;
     const known = losses.get(past.pod) ?? [];
     const inferred = known.length >= flapping.times ? [] : inferredLosses(context, pod);
@@ -34,8 +34,8 @@ export function pastsOf(facts: HealthFacts, context: PodContext): readonly PodPa
     return { ...past, unreadyAt: isEarlier ? inferred : known };
   });
   // StatefulSets and DaemonSets delete an evicted pod at once, so only its event or the watch knows of it.
-  const isOwn = (pod: string): boolean => new RegExp(`^${podsOf({ kind: { kind }, name })}$`).test(pod);
-  const told = events
+  const isOwn = (pod: string): boolean => new RegExp(`^${podNamePattern({ kind: { kind }, name })}$`).test(pod);
+  const evictions = events
     .filter(
       (event) => textAt(event, "reason") === "Evicted" && textAt(event, "type") === "Warning" && isOwn(podIn(event)),
     )
@@ -51,7 +51,7 @@ export function pastsOf(facts: HealthFacts, context: PodContext): readonly PodPa
         unreadyAt: [],
       };
     });
-  const gone = [...seen.filter(({ eviction }) => eviction !== null), ...told];
+  const gone = [...seen.filter(({ eviction }) => eviction !== null), ...evictions];
   for (const one of gone) if (!read.some((other) => isSameEviction(one, other))) read.push(one);
   return read;
 }

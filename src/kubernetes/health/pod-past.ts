@@ -3,7 +3,7 @@ import { textAt } from "../../core/json/json.ts";
 import { type KubeObject, labelsOf } from "../../core/kube/kube.ts";
 import type { Eviction, PodPast } from "../../core/kube/pod-past.ts";
 import { rolloutHash } from "../argo-rollout.ts";
-import { workloadOf } from "../pod-workload.ts";
+import { podWorkloadKey } from "../pod-workload.ts";
 import { changedAt } from "./conditions.ts";
 import { containersOf, isWanted } from "./containers.ts";
 import { firstSeen } from "./events.ts";
@@ -17,11 +17,11 @@ export function revisionOfPod(pod: KubeObject): string {
 }
 
 /** A status does not tell how often the pod stopped being ready, so `unreadyAt` is empty. */
-export function pastOf(pod: KubeObject, events: readonly KubeObject[] = []): PodPast {
+export function toPodPast(pod: KubeObject, events: readonly KubeObject[] = []): PodPast {
   return {
     namespace: textAt(pod, "metadata", "namespace"),
     pod: textAt(pod, "metadata", "name"),
-    workload: workloadOf(pod),
+    workload: podWorkloadKey(pod),
     revision: revisionOfPod(pod),
     restarted: (isWanted(pod) ? containersOf(pod) : []).flatMap(
       ({ name, state, restarts, podStart, runsSince, lastEnd }) =>
@@ -29,7 +29,7 @@ export function pastOf(pod: KubeObject, events: readonly KubeObject[] = []): Pod
           ? [{ name, restarts, podStart, runsSince, lastEnd: { ...lastEnd, message: "" } }]
           : [],
     ),
-    eviction: evictionOf(pod, events),
+    eviction: findEviction(pod, events),
     unreadyAt: [],
   };
 }
@@ -43,9 +43,9 @@ export const failedAt = (pod: KubeObject, events: readonly KubeObject[], reason:
   momentAt(pod, "metadata", "creationTimestamp");
 
 /** By the kubelet's message about an eviction. */
-export const isOverOwnLimit = (said: string): boolean => /exceed(s|ed)\b.*\blimit/.test(said);
+export const isOverOwnLimit = (text: string): boolean => /exceed(s|ed)\b.*\blimit/.test(text);
 
-function evictionOf(pod: KubeObject, events: readonly KubeObject[]): Eviction | null {
+function findEviction(pod: KubeObject, events: readonly KubeObject[]): Eviction | null {
   const at = textAt(pod, "status", "reason") === "Evicted" ? failedAt(pod, events, "Evicted") : null;
   if (at === null) return null;
   const ranMs = Math.max(0, at - (momentAt(pod, "status", "startTime") ?? at));

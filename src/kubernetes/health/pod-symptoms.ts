@@ -3,11 +3,11 @@ import { textAt } from "../../core/json/json.ts";
 import type { KubeObject } from "../../core/kube/kube.ts";
 import { minuteMs } from "../../core/time/duration.ts";
 import { changedAt, conditionIn, isTrue } from "./conditions.ts";
-import { type Trouble, troubleOf } from "./container-trouble.ts";
+import { findTrouble, type Trouble } from "./container-trouble.ts";
 import { type Container, containersOf } from "./containers.ts";
 import type { PodContext } from "./events.ts";
 import { revisionOfPod } from "./pod-past.ts";
-import { isPlaceholder, isStarting, startOf } from "./starting.ts";
+import { isPlaceholder, isStarting, podStartTime } from "./starting.ts";
 import type { Symptom, SymptomKind } from "./symptom.ts";
 
 /** How long a symptom must last to count as failing. */
@@ -35,11 +35,11 @@ const kinds: Readonly<Partial<Record<Trouble, SymptomKind>>> = {
 /** For a pod that is neither being deleted nor finished. */
 export function presentSymptoms(context: PodContext, pod: KubeObject): readonly Symptom[] {
   if (isPlaceholder(pod)) return [];
-  const since = changedAt(pod, "Ready") ?? startOf(pod);
+  const since = changedAt(pod, "Ready") ?? podStartTime(pod);
   const lastedMs = context.at - (since ?? 0);
   const base = { pod: textAt(pod, "metadata", "name"), revision: revisionOfPod(pod), isPresent: true, since };
   const ofContainers = containersOf(pod).flatMap((container): readonly Symptom[] => {
-    const kind = container.isReady ? undefined : kinds[troubleOf(context, pod, container)];
+    const kind = container.isReady ? undefined : kinds[findTrouble(context, pod, container)];
     if (kind === undefined) return [];
     const { name, restarts, waits, lastEnd } = container;
     const ended = kind === "cannot-start" ? null : lastEnd;
@@ -47,7 +47,7 @@ export function presentSymptoms(context: PodContext, pod: KubeObject): readonly 
       {
         ...base,
         kind,
-        level: lastedMs >= graceOf(kind, container) ? "failing" : "noted",
+        level: lastedMs >= graceMsFor(kind, container) ? "failing" : "noted",
         container: name,
         reason: ended?.reason || waits || (lastEnd?.reason ?? ""),
         count: Math.max(1, restarts),
@@ -65,7 +65,7 @@ export function presentSymptoms(context: PodContext, pod: KubeObject): readonly 
   return [{ ...base, ...what, level, count: 1, lastAt: context.at }];
 }
 
-function graceOf(kind: SymptomKind, { waits, restarts }: Container): number {
+function graceMsFor(kind: SymptomKind, { waits, restarts }: Container): number {
   if (waits === "CrashLoopBackOff") return 0;
   if (kind === "cannot-start") return graceMs.cannotStart;
   return restarts >= 2 ? graceMs.laterCrash : graceMs.firstCrash;

@@ -25,12 +25,17 @@ export function inferredLosses(context: PodContext, pod: KubeObject): readonly n
   if (changed === null || context.at - changed >= flapping.withinMs) return [];
   return (
     containersOf(pod)
-      .map((one) => lossesOf(context, pod, one, changed))
+      .map((one) => readinessLosses(context, pod, one, changed))
       .find((times) => times.length > 0) ?? []
   );
 }
 
-function lossesOf(context: PodContext, pod: KubeObject, container: Container, changed: number): readonly number[] {
+function readinessLosses(
+  context: PodContext,
+  pod: KubeObject,
+  container: Container,
+  changed: number,
+): readonly number[] {
   const { runsSince, spec } = container;
   // Failures during start-up, or of an earlier run, are not a loss of readiness.
   if (runsSince === null || changed - runsSince < startingMs) return [];

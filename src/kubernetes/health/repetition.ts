@@ -1,8 +1,8 @@
 // Judges the short episodes in the past of a workload's pods: one is noted, and those that repeat are a failure.
-import type { PodPast, Restarted } from "../../core/kube/pod-past.ts";
+import type { PodPast, RestartedContainer } from "../../core/kube/pod-past.ts";
 import { dayMs, hourMs, minuteMs } from "../../core/time/duration.ts";
 import { endsAtOnce } from "./container-trouble.ts";
-import { firstEndOf, isLost, keepsEndingUntil, lengthOf } from "./containers.ts";
+import { firstEndTime, isLost, keepsEndingUntil, runLengthMs } from "./containers.ts";
 import type { Symptom } from "./symptom.ts";
 
 export interface Episodes {
@@ -13,15 +13,15 @@ export interface Episodes {
 }
 
 /** The watch caches have all that it needs, so a watch asks it without a call to the cluster. */
-export const repetitionsOf = (episodes: Episodes): readonly Symptom[] => [
-  ...restartsOf(episodes),
-  ...evictionsOf(episodes),
-  ...episodes.pasts.flatMap((past) => flappingOf(past, episodes.now)),
+export const repetitionSymptoms = (episodes: Episodes): readonly Symptom[] => [
+  ...restartSymptoms(episodes),
+  ...evictionSymptoms(episodes),
+  ...episodes.pasts.flatMap((past) => flappingSymptoms(past, episodes.now)),
 ];
 
 /** Whether anything in it can still count, alone or with what happens to other pods. */
 export const mayCount = ({ restarted, eviction, unreadyAt }: PodPast, now: number): boolean =>
-  restarted.some((one) => now < Math.max(endOf(one) + hourMs, keepsEndingUntil(one, one.lastEnd))) ||
+  restarted.some((one) => now < Math.max(endTime(one) + hourMs, keepsEndingUntil(one, one.lastEnd))) ||
   (eviction !== null && now - eviction.at < hourMs) ||
   unreadyAt.some((at) => now - at < flapping.withinMs);
 
@@ -29,44 +29,47 @@ export const mayCount = ({ restarted, eviction, unreadyAt }: PodPast, now: numbe
 const minQuietMs = 2 * minuteMs;
 
 /** It counts until `countsUntil`, but as failing only while its next time is not overdue. */
-function levelOf(now: number, overdueAt: number, countsUntil: number): Pick<Symptom, "level" | "failsUntil"> {
+function symptomLevel(now: number, overdueAt: number, countsUntil: number): Pick<Symptom, "level" | "failsUntil"> {
   const failsUntil = Math.min(overdueAt, countsUntil);
   if (now < failsUntil) return { level: "failing", failsUntil };
   return { level: now < countsUntil ? "recovering" : "noted" };
 }
 
 const ofPod = ({ pod, revision }: PodPast) => ({ pod, revision, container: "", isPresent: false });
-const endOf = ({ lastEnd }: Restarted): number => lastEnd.finishedAt ?? 0;
+const endTime = ({ lastEnd }: RestartedContainer): number => lastEnd.finishedAt ?? 0;
 
-function restartsOf({ pasts, desired, now }: Episodes): readonly Symptom[] {
-  const isKilled = (one: Restarted): boolean => one.lastEnd.reason === "OOMKilled" && now - endOf(one) < hourMs;
+function restartSymptoms({ pasts, desired, now }: Episodes): readonly Symptom[] {
+  const isKilled = (container: RestartedContainer): boolean =>
+    container.lastEnd.reason === "OOMKilled" && now - endTime(container) < hourMs;
   const killed = Map.groupBy(
     pasts.flatMap(({ restarted }) => restarted.filter(isKilled)),
     ({ name }) => name,
   );
   // One kill each in half of the pods is the same fault as two kills in one.
-  const isSpread = (one: Restarted): boolean =>
-    isKilled(one) && (killed.get(one.name)?.length ?? 0) >= Math.max(2, desired / 2);
+  const isSpread = (container: RestartedContainer): boolean =>
+    isKilled(container) && (killed.get(container.name)?.length ?? 0) >= Math.max(2, desired / 2);
   return pasts.flatMap((past) =>
     past.restarted.flatMap((one): readonly Symptom[] => {
       const { name: container, restarts: count, lastEnd } = one;
       const { reason, exitCode } = lastEnd;
       const isHarmless = isLost(lastEnd) || (exitCode === 0 && reason !== "OOMKilled" && !endsAtOnce(one, lastEnd));
-      const until = isHarmless ? 0 : Math.max(keepsEndingUntil(one, lastEnd), isSpread(one) ? endOf(one) + hourMs : 0);
-      if (now >= Math.max(until, endOf(one) + dayMs)) return [];
-      const overdueAt = Math.max(one.runsSince ?? 0, endOf(one)) + Math.max(minQuietMs, 2 * lengthOf(lastEnd));
+      const until = isHarmless
+        ? 0
+        : Math.max(keepsEndingUntil(one, lastEnd), isSpread(one) ? endTime(one) + hourMs : 0);
+      if (now >= Math.max(until, endTime(one) + dayMs)) return [];
+      const overdueAt = Math.max(one.runsSince ?? 0, endTime(one)) + Math.max(minQuietMs, 2 * runLengthMs(lastEnd));
       const kind = isLost(lastEnd) ? "node-restart" : reason === "OOMKilled" ? "out-of-memory" : "restarts";
-      const since = count <= 1 ? endOf(one) : firstEndOf({ ...one, waits: "" });
+      const since = count <= 1 ? endTime(one) : firstEndTime({ ...one, waits: "" });
       return [
         {
           ...ofPod(past),
-          ...levelOf(now, overdueAt, until),
+          ...symptomLevel(now, overdueAt, until),
           kind,
           container,
           reason,
           count,
           since,
-          lastAt: endOf(one),
+          lastAt: endTime(one),
         },
       ];
     }),
@@ -79,7 +82,7 @@ const atOnceMs = 5 * minuteMs;
 export const areRepeated = (times: readonly number[], cause: "own-limit" | "node"): boolean =>
   cause === "own-limit" ? times.length >= 2 : times.length >= 3 && Math.max(...times) - Math.min(...times) > atOnceMs;
 
-function evictionsOf({ pasts, now }: Episodes): readonly Symptom[] {
+function evictionSymptoms({ pasts, now }: Episodes): readonly Symptom[] {
   const all = pasts.flatMap((past) =>
     past.eviction !== null && now - past.eviction.at < hourMs ? [{ ...past.eviction, past }] : [],
   );
@@ -91,7 +94,7 @@ function evictionsOf({ pasts, now }: Episodes): readonly Symptom[] {
     const ages = cause === "own-limit" ? alike.map(({ ranMs }) => ranMs) : [];
     const overdueAt = last + Math.max(atOnceMs, 2 * Math.max(0, ...gaps, ...ages));
     const lastThatRepeats = times.findLast((_, index) => areRepeated(times.slice(index), cause));
-    const level = levelOf(now, overdueAt, lastThatRepeats === undefined ? 0 : lastThatRepeats + hourMs);
+    const level = symptomLevel(now, overdueAt, lastThatRepeats === undefined ? 0 : lastThatRepeats + hourMs);
     return alike.map(
       ({ past, at }): Symptom => ({
         ...ofPod(past),
@@ -109,13 +112,13 @@ function evictionsOf({ pasts, now }: Episodes): readonly Symptom[] {
 /** This many losses of readiness within this time count as flapping. */
 export const flapping = { times: 3, withinMs: 15 * minuteMs };
 
-function flappingOf(past: PodPast, now: number): readonly Symptom[] {
+function flappingSymptoms(past: PodPast, now: number): readonly Symptom[] {
   const last = past.unreadyAt.at(-1) ?? 0;
   const times = past.unreadyAt.filter((at) => last - at < flapping.withinMs);
   const [since = last] = times;
   if (times.length === 0 || now - last >= flapping.withinMs) return [];
   const overdueAt = last + Math.max(minQuietMs, (2 * (last - since)) / Math.max(1, times.length - 1));
-  const level = levelOf(now, overdueAt, times.length >= flapping.times ? overdueAt : 0);
+  const level = symptomLevel(now, overdueAt, times.length >= flapping.times ? overdueAt : 0);
   const kind = times.length === 1 ? "not-ready" : "flapping";
   return [{ ...ofPod(past), ...level, kind, reason: "", count: times.length, since, lastAt: last }];
 }

@@ -5,7 +5,7 @@ import type { Overview, UnhealthyPod, WorkloadRow } from "../../core/ports/clust
 import { minuteMs } from "../../core/time/duration.ts";
 import { rolloutState } from "../argo-rollout.ts";
 import { graceMs } from "./pod-symptoms.ts";
-import { repetitionsOf } from "./repetition.ts";
+import { repetitionSymptoms } from "./repetition.ts";
 import type { Symptom } from "./symptom.ts";
 
 export interface Sign {
@@ -61,9 +61,9 @@ export function podSigns({
 }
 
 /** These also show problems without an unhealthy pod, such as a quota that refuses new pods. */
-export function workloadSigns({ object, health, ready, desired, updated, says }: WorkloadRow): Sign[] {
+export function workloadSigns({ object, health, ready, desired, updated, statusText }: WorkloadRow): Sign[] {
   if (health !== "stuck" && health !== "progressing" && ready >= desired) return [];
-  const isLate = health === "stuck" && says.endsWith("exceeded its progress deadline");
+  const isLate = health === "stuck" && statusText.endsWith("exceeded its progress deadline");
   return [
     {
       workload: `${object.kind.kind}/${object.name}`,
@@ -90,7 +90,7 @@ export function repeatingIn(
     [...byWorkload].flatMap(([key, own]) => {
       const desired = rows.get(key)?.desired;
       const isDeleted = desired === undefined && !isPartial && /\/(?:Deployment|StatefulSet|DaemonSet)\//.test(key);
-      const all = isDeleted || desired === 0 ? [] : repetitionsOf({ pasts: own, desired: desired ?? 0, now });
+      const all = isDeleted || desired === 0 ? [] : repetitionSymptoms({ pasts: own, desired: desired ?? 0, now });
       const failing = all.filter(({ level }) => level === "failing");
       return failing.length === 0 ? [] : [[key, failing] as const];
     }),

@@ -3,7 +3,7 @@ import { at, type Json, listAt, numberAt, textAt } from "../../core/json/json.ts
 import type { KubeObject } from "../../core/kube/kube.ts";
 import { minuteMs } from "../../core/time/duration.ts";
 import { type Container, containersOf } from "./containers.ts";
-import { eventsOf, lastSeen, type PodContext } from "./events.ts";
+import { lastSeen, objectEvents, type PodContext } from "./events.ts";
 import { momentAt } from "./times.ts";
 
 /** Every pod needs a while to start. */
@@ -12,11 +12,11 @@ export const startingMs = 2 * minuteMs;
 export const slowStartMs = 10 * minuteMs;
 
 /** A pod that waits for a node has no start time. */
-export const startOf = (pod: KubeObject): number | null =>
+export const podStartTime = (pod: KubeObject): number | null =>
   momentAt(pod, "status", "startTime") ?? momentAt(pod, "metadata", "creationTimestamp");
 
 export function isStarting(context: PodContext, pod: KubeObject): boolean {
-  const ageMs = context.at - (startOf(pod) ?? 0);
+  const ageMs = context.at - (podStartTime(pod) ?? 0);
   if (ageMs <= startingMs) return true;
   if (ageMs <= slowStartMs && (pullUnderWay(context, pod) !== undefined || isNodeComing(context, pod))) return true;
   const unready = containersOf(pod).filter((one) => !one.isReady && one.state === "running");
@@ -46,34 +46,36 @@ export function pullUnderWay(context: PodContext, pod: KubeObject): KubeObject |
   const waits = containersOf(pod).filter(({ state }) => state === "waiting");
   if (waits.length === 0 || !waits.every((one) => /^(ContainerCreating|PodInitializing)$/.test(one.waits)))
     return undefined;
-  const events = eventsOf(context, pod);
+  const events = objectEvents(context, pod);
   const isDone = (pull: KubeObject): boolean => {
     const image = /"[^"]+"/.exec(textAt(pull, "message"))?.[0] ?? "";
-    return events.some((one) => one.reason === "Pulled" && textAt(one, "message").includes(image));
+    return events.some((event) => event.reason === "Pulled" && textAt(event, "message").includes(image));
   };
-  return events.find((one) => one.reason === "Pulling" && !isDone(one));
+  return events.find((event) => event.reason === "Pulling" && !isDone(event));
 }
 
 const nodeOrdered = ["TriggeredScaleUp", "Nominated"];
 
 /** The newest event of a node autoscaler, such as the cluster autoscaler or Karpenter, about a pod without a node. */
 export function autoscalerEvent(context: PodContext, pod: KubeObject): KubeObject | undefined {
-  const told = eventsOf(context, pod).filter(
+  const autoscalerEvents = objectEvents(context, pod).filter(
     (event) =>
-      /autoscaler|karpenter/i.test(reporterOf(event)) ||
+      /autoscaler|karpenter/i.test(eventReporter(event)) ||
       [...nodeOrdered, "NotTriggerScaleUp", "FailedScaleUp"].includes(textAt(event, "reason")),
   );
   // If two events are in the same second, the refusal counts.
-  return told.toSorted((a, b) => lastSeen(b) - lastSeen(a) || Number(ordersNode(a)) - Number(ordersNode(b)))[0];
+  return autoscalerEvents.toSorted(
+    (a, b) => lastSeen(b) - lastSeen(a) || Number(ordersNode(a)) - Number(ordersNode(b)),
+  )[0];
 }
 
 export const ordersNode = (event: KubeObject): boolean => nodeOrdered.includes(textAt(event, "reason"));
 
-export const reporterOf = (event: KubeObject): string =>
+export const eventReporter = (event: KubeObject): string =>
   textAt(event, "source", "component") || textAt(event, "reportingComponent");
 
 export function isNodeComing(context: PodContext, pod: KubeObject): boolean {
-  if (textAt(pod, "spec", "nodeName") !== "" || context.at - (startOf(pod) ?? 0) > slowStartMs) return false;
+  if (textAt(pod, "spec", "nodeName") !== "" || context.at - (podStartTime(pod) ?? 0) > slowStartMs) return false;
   const event = autoscalerEvent(context, pod);
   return event !== undefined && ordersNode(event);
 }

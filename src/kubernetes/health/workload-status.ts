@@ -1,7 +1,7 @@
 // Reads the replica counts and health of a Deployment, StatefulSet or DaemonSet from its status.
 import { at, type Json, type JsonObject, listAt, numberAt, textAt } from "../../core/json/json.ts";
 import type { WorkloadHealth } from "../../core/ports/clusters.ts";
-import { imagesOf } from "../history.ts";
+import { templateImages } from "../history.ts";
 import { rolloutStatus } from "../rollout-status.ts";
 
 export interface WorkloadState {
@@ -12,7 +12,7 @@ export interface WorkloadState {
   readonly paused: boolean;
   readonly images: readonly string[];
   readonly health: WorkloadHealth;
-  readonly says: string;
+  readonly statusText: string;
 }
 
 /** A Deployment's, StatefulSet's or DaemonSet's numbers and health. */
@@ -28,34 +28,34 @@ export function workloadState(object: JsonObject): WorkloadState {
     updated: count("updatedNumberScheduled", "updatedReplicas"),
     available: count("numberAvailable", "availableReplicas"),
     paused: at(object, "spec", "paused") === true,
-    images: imagesOf(at(object, "spec", "template")),
+    images: templateImages(at(object, "spec", "template")),
   };
-  return { ...numbers, ...healthOf(object, numbers) };
+  return { ...numbers, ...workloadHealth(object, numbers) };
 }
 
-type Numbers = Omit<WorkloadState, "health" | "says">;
+type Numbers = Omit<WorkloadState, "health" | "statusText">;
 
-function healthOf(object: JsonObject, numbers: Numbers): Pick<WorkloadState, "health" | "says"> {
-  const failure = conditionOf(object, "ReplicaFailure");
+function workloadHealth(object: JsonObject, numbers: Numbers): Pick<WorkloadState, "health" | "statusText"> {
+  const failure = findCondition(object, "ReplicaFailure");
   if (failure !== undefined && textAt(failure, "status") === "True") {
-    return { health: "stuck", says: textAt(failure, "message") || "pods cannot be created" };
+    return { health: "stuck", statusText: textAt(failure, "message") || "pods cannot be created" };
   }
   const status = rolloutStatus(object);
-  if (status.kind === "failed") return { health: "stuck", says: status.says };
-  const says = `${numbers.ready} of ${numbers.desired} ready`;
+  if (status.kind === "failed") return { health: "stuck", statusText: status.message };
+  const statusText = `${numbers.ready} of ${numbers.desired} ready`;
   if (numbers.desired === 0 && textAt(object, "kind") !== "DaemonSet")
-    return { health: "scaled-to-zero", says: "scaled to 0" };
-  if (numbers.paused) return { health: "paused", says: `${says}, rollout paused` };
-  if (numbers.ready < numbers.desired && isRolledOut(object, numbers)) return { health: "degraded", says };
-  if (status.kind === "progressing") return { health: "progressing", says: status.says };
-  return { health: numbers.ready < numbers.desired ? "degraded" : "healthy", says };
+    return { health: "scaled-to-zero", statusText: "scaled to 0" };
+  if (numbers.paused) return { health: "paused", statusText: `${statusText}, rollout paused` };
+  if (numbers.ready < numbers.desired && isRolledOut(object, numbers)) return { health: "degraded", statusText };
+  if (status.kind === "progressing") return { health: "progressing", statusText: status.message };
+  return { health: numbers.ready < numbers.desired ? "degraded" : "healthy", statusText };
 }
 
 /** Whether the last rollout finished, which means that any missing pods were lost afterwards. */
 function isRolledOut(object: JsonObject, numbers: Numbers): boolean {
   if (numberAt(object, 0, "metadata", "generation") > numberAt(object, 0, "status", "observedGeneration")) return false;
   if (textAt(object, "kind") === "Deployment") {
-    const progressing = conditionOf(object, "Progressing");
+    const progressing = findCondition(object, "Progressing");
     return textAt(progressing, "reason") === "NewReplicaSetAvailable" && numbers.updated >= numbers.desired;
   }
   if (textAt(object, "kind") === "StatefulSet") {
@@ -68,5 +68,5 @@ function isRolledOut(object: JsonObject, numbers: Numbers): boolean {
   return numbers.updated >= numbers.desired;
 }
 
-const conditionOf = (object: JsonObject, type: string): Json | undefined =>
+const findCondition = (object: JsonObject, type: string): Json | undefined =>
   listAt(object, "status", "conditions").find((condition) => textAt(condition, "type") === type);

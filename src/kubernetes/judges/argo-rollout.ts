@@ -3,7 +3,7 @@
 import { at, type JsonObject, listAt, numberAt, textAt } from "../../core/json/json.ts";
 import type { Goal } from "../../core/records/plan.ts";
 import { analysisLines, formatRolloutState, type RolloutState, rolloutState } from "../argo-rollout.ts";
-import { imagesOf } from "../history.ts";
+import { templateImages } from "../history.ts";
 import type { JobStatus } from "../job-status.ts";
 import type { Live } from "../live/live.ts";
 import type { Judge } from "./judge.ts";
@@ -28,13 +28,13 @@ export const argoRollout: Judge = {
   name: "argo-rollout",
   read(rollout, expected) {
     const state = rolloutState(rollout);
-    const [kind, words] = verdictOf(rollout, state, expected);
-    const says = [words, formatRolloutState(state), ...analysisLines(rollout)].join(" ").trim();
-    return { kind, done: state.weight, total: 100, says };
+    const [kind, words] = judgeRollout(rollout, state, expected);
+    const message = [words, formatRolloutState(state), ...analysisLines(rollout)].join(" ").trim();
+    return { kind, done: state.weight, total: 100, message };
   },
 };
 
-function verdictOf(rollout: JsonObject, state: RolloutState, expected: JsonObject): Verdict {
+function judgeRollout(rollout: JsonObject, state: RolloutState, expected: JsonObject): Verdict {
   if (!state.isSeen || state.hash === expected.from) return unseen;
   if (expected.after === "restart") return afterRestart(rollout, textAt(expected, "restartAt"));
   if (expected.after === "scale") return afterScale(rollout, numberAt(expected, 0, "replicas"));
@@ -43,10 +43,11 @@ function verdictOf(rollout: JsonObject, state: RolloutState, expected: JsonObjec
     return state.isPausedByHand ? ["succeeded", "Paused."] : ["failed", "Somebody resumed it."];
   const isRelease = expected.after === "undo" || expected.after === "release";
   // A ReplicaSet's template has defaults and injected labels, so a copy of it can get another hash.
-  const isCopy = isRelease && imagesOf(at(rollout, "spec", "template")).join() === listAt(expected, "images").join();
+  const isCopy =
+    isRelease && templateImages(at(rollout, "spec", "template")).join() === listAt(expected, "images").join();
   if (state.hash !== expected.hash && !isCopy) return ["failed", "Another revision has replaced it."];
   if (isRelease) return untilPromoted(rollout, state);
-  return expected.after === "abort" ? afterAbort(rollout, state) : onTheWay(state, expected);
+  return expected.after === "abort" ? afterAbort(rollout, state) : progressVerdict(state, expected);
 }
 
 /** The controller copies `restartAt` to `restartedAt` once it has evicted the last older pod (rollout/restart.go). */
@@ -104,7 +105,7 @@ function afterAbort({ spec, status }: JsonObject, state: RolloutState): Verdict 
     : ["running", "Going back to the stable revision."];
 }
 
-function onTheWay(state: RolloutState, expected: JsonObject): Verdict {
+function progressVerdict(state: RolloutState, expected: JsonObject): Verdict {
   const { after } = expected;
   if (state.isAborted) return ["failed", `It was aborted (${state.message}).`];
   if (state.isPausedByHand) return ["failed", "Somebody paused it."];
@@ -119,6 +120,6 @@ function onTheWay(state: RolloutState, expected: JsonObject): Verdict {
     : unseen;
 }
 
-export function goalOf({ ref }: Live, expected: RolloutExpected): Goal {
+export function rolloutGoal({ ref }: Live, expected: RolloutExpected): Goal {
   return { kind: "status", object: ref, judge: argoRollout.name, expected };
 }

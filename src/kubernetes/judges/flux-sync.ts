@@ -1,13 +1,13 @@
 // Checks whether Flux has finished the sync that carries the plan's token.
 
 import { type Json, type JsonObject, textAt } from "../../core/json/json.ts";
-import { conditionOf, isTrue } from "../cert-manager.ts";
+import { findCondition, isTrue } from "../cert-manager.ts";
 import { appRow } from "../gitops/app.ts";
 import { status } from "./flux.ts";
 import type { Judge } from "./judge.ts";
 
 export const isOutOfRetries = (release: JsonObject): boolean =>
-  isTrue(release, "Stalled") && textAt(conditionOf(release, "Stalled"), "reason") === "RetriesExceeded";
+  isTrue(release, "Stalled") && textAt(findCondition(release, "Stalled"), "reason") === "RetriesExceeded";
 
 /** Ready is False for these too, but the controller has attempted nothing and comes back by itself. */
 export function isWaiting(ready: Json | undefined): boolean {
@@ -21,7 +21,7 @@ export const isRetrying = (app: JsonObject): boolean =>
   app.kind === "HelmRelease" &&
   isTrue(app, "Reconciling") &&
   !isTrue(app, "Stalled") &&
-  /^(Install|Upgrade|Test|Rollback|Uninstall)(Failed|Succeeded)$/.test(textAt(conditionOf(app, "Ready"), "reason"));
+  /^(Install|Upgrade|Test|Rollback|Uninstall)(Failed|Succeeded)$/.test(textAt(findCondition(app, "Ready"), "reason"));
 
 /**
  * A stalled release takes the token without a new attempt if the reset is missing, or came while it waited for a dependency.
@@ -30,7 +30,7 @@ export const isRetrying = (app: JsonObject): boolean =>
 function hasOldError(app: JsonObject, token: string): boolean {
   if (app.kind !== "HelmRelease" || !isTrue(app, "Stalled")) return false;
   const isOld = (time: string): boolean => Date.parse(time) + 1_000 <= Date.parse(token);
-  const since = (type: string): string => textAt(conditionOf(app, type), "lastTransitionTime");
+  const since = (type: string): string => textAt(findCondition(app, type), "lastTransitionTime");
   if (isOld(since("Ready"))) return true;
   if (isOutOfRetries(app) && textAt(app, "status", "lastHandledResetAt") !== token) return true;
   const isWaitPossible = textAt(app, "spec", "dependsOn", 0, "name") !== "";
@@ -46,7 +46,7 @@ export const fluxSync: Judge = {
     const { state, why, revision } = appRow(app);
     if (state === "in sync") return status("succeeded", `Flux has applied ${revision}.`);
     if (state !== "failing") return status("running", `Its state is “${state}”. ${why}`.trim());
-    if (isWaiting(conditionOf(app, "Ready"))) return status("running", `Flux is waiting: ${why}`);
+    if (isWaiting(findCondition(app, "Ready"))) return status("running", `Flux is waiting: ${why}`);
     if (isRetrying(app)) return status("running", `An attempt failed, and Flux tries again: ${why}`);
     return hasOldError(app, token)
       ? status("failed", `Flux reports no new attempt. Sync it again. Its error from before this sync: ${why}`)

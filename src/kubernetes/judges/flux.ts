@@ -1,15 +1,15 @@
 // Checks whether Flux has finished the fetch that carries the plan's token.
 
 import { textAt } from "../../core/json/json.ts";
-import { conditionOf, isTrue } from "../cert-manager.ts";
+import { findCondition, isTrue } from "../cert-manager.ts";
 import { safeLine, shortRevision } from "../gitops/app.ts";
-import { fluxNameOf, formatFluxName, requestedAtAnnotation } from "../gitops/flux-names.ts";
+import { formatFluxName, requestedAtAnnotation, toFluxName } from "../gitops/flux-names.ts";
 import type { JobStatus } from "../job-status.ts";
 import type { Judge } from "./judge.ts";
 
-export const status = (kind: JobStatus["kind"], says: string): JobStatus => ({
+export const status = (kind: JobStatus["kind"], message: string): JobStatus => ({
   kind,
-  says,
+  message,
   done: kind === "succeeded" ? 1 : 0,
   total: 1,
 });
@@ -18,11 +18,11 @@ export const status = (kind: JobStatus["kind"], says: string): JobStatus => ({
 export const fluxFetch: Judge = {
   name: "flux-fetch",
   read(source, { token }) {
-    const name = formatFluxName(fluxNameOf(source));
+    const name = formatFluxName(toFluxName(source));
     const handled = textAt(source, "status", "lastHandledReconcileAt");
     const latest = textAt(source, "metadata", "annotations", requestedAtAnnotation);
     const isHandled = handled !== "" && (handled === token || handled === latest);
-    const ready = conditionOf(source, "Ready");
+    const ready = findCondition(source, "Ready");
     if (isHandled && textAt(ready, "status") === "False")
       return status("failed", `Flux could not fetch ${name}: ${safeLine(textAt(ready, "message"))}`);
     if (!isHandled || !isTrue(source, "Ready")) return status("running", `Flux has not fetched ${name} yet.`);

@@ -7,9 +7,9 @@ import { isBlockedByWindow } from "../gitops/operation.ts";
 import type { JobStatus } from "../job-status.ts";
 import type { Judge } from "./judge.ts";
 
-const status = (kind: JobStatus["kind"], says: string): JobStatus => ({
+const status = (kind: JobStatus["kind"], message: string): JobStatus => ({
   kind,
-  says,
+  message,
   done: kind === "succeeded" ? 1 : 0,
   total: 1,
 });
@@ -26,17 +26,17 @@ export const argoSync: Judge = {
     const state = mapAt(app, "status", "operationState");
     if (!listAt(state, "operation", "info").some((one) => textAt(one, "value") === token))
       return status("running", "Argo CD has not reported on this sync.");
-    const said = safeLine(textAt(state, "message"));
-    if (state.phase === "Failed" || state.phase === "Error") return status("failed", `The sync failed: ${said}`);
+    const detail = safeLine(textAt(state, "message"));
+    if (state.phase === "Failed" || state.phase === "Error") return status("failed", `The sync failed: ${detail}`);
     if (state.phase === "Running" && isBlockedByWindow(state))
-      return { ...status("running", `${said}.`), waitLimit: { ms: blockedWithinMs, says: `${said}.` } };
-    if (state.phase !== "Succeeded") return status("running", `Argo CD is syncing. ${said}`.trim());
+      return { ...status("running", `${detail}.`), waitLimit: { ms: blockedWithinMs, message: `${detail}.` } };
+    if (state.phase !== "Succeeded") return status("running", `Argo CD is syncing. ${detail}`.trim());
     // Until Argo CD compares again, the health is that of the revision before.
     const isFresh = Date.parse(textAt(app, "status", "reconciledAt")) >= Date.parse(textAt(state, "finishedAt"));
     const health = (isFresh && textAt(app, "status", "health", "status")) || "not known yet";
     if (health === "Degraded") {
-      const says = `Argo CD has synced it, but its health is Degraded.${formatDegraded(app)}`;
-      return { ...status("running", says), waitLimit: { ms: degradedWithinMs, says, fails: true } };
+      const message = `Argo CD has synced it, but its health is Degraded.${formatDegraded(app)}`;
+      return { ...status("running", message), waitLimit: { ms: degradedWithinMs, message, fails: true } };
     }
     return health === "Healthy"
       ? status("succeeded", "Argo CD has synced it, and it is healthy.")

@@ -9,14 +9,14 @@ export const helmReleaseJudge: Judge = {
   read(secret, { action }) {
     const status = textAt(secret, "metadata", "labels", "status");
     const revision = textAt(secret, "metadata", "labels", "version");
-    const says = `Revision ${revision} is ${status}.`;
-    if (status !== "deployed") return { kind: isPending(status) ? "running" : "failed", done: 0, total: 1, says };
+    const message = `Revision ${revision} is ${status}.`;
+    if (status !== "deployed") return { kind: isPending(status) ? "running" : "failed", done: 0, total: 1, message };
     // The run has read the result of each test before this goal is followed.
     return {
       kind: "succeeded",
       done: 1,
       total: 1,
-      says: action === "test" ? `The tests of revision ${revision} passed.` : says,
+      message: action === "test" ? `The tests of revision ${revision} passed.` : message,
     };
   },
 };

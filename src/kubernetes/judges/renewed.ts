@@ -5,7 +5,7 @@ import { formatCondition, isTrue } from "../cert-manager.ts";
 import type { Judge } from "./judge.ts";
 
 /** The plan keeps this, to compare with. */
-export const issuanceOf = (certificate: JsonObject) => ({
+export const issuanceState = (certificate: JsonObject) => ({
   revision: numberAt(certificate, 0, "status", "revision"),
   notBefore: textAt(certificate, "status", "notBefore"),
   notAfter: textAt(certificate, "status", "notAfter"),
@@ -16,12 +16,12 @@ export const renewed: Judge = {
   name: "certificate-renewed",
   read(object, before) {
     const name = textAt(object, "metadata", "name");
-    const now = issuanceOf(object);
+    const now = issuanceState(object);
     if (now.revision <= numberAt(before, 0, "revision")) {
       if (now.failedAt === "" || now.failedAt === before.failedAt)
-        return { kind: "running", done: 0, total: 2, says: `Waiting for cert-manager to issue ${name}.` };
-      const says = `The renewal of ${name} failed: ${formatCondition(object, "Issuing")}.`;
-      return { kind: "failed", done: 0, total: 2, says };
+        return { kind: "running", done: 0, total: 2, message: `Waiting for cert-manager to issue ${name}.` };
+      const message = `The renewal of ${name} failed: ${formatCondition(object, "Issuing")}.`;
+      return { kind: "failed", done: 0, total: 2, message };
     }
     // One controller counts the revision. Another reads the dates from the Secret, and until then Ready is about the old one.
     if (!isTrue(object, "Ready") || (now.notBefore === before.notBefore && now.notAfter === before.notAfter))
@@ -29,10 +29,15 @@ export const renewed: Judge = {
         kind: "running",
         done: 1,
         total: 2,
-        says: `The new certificate of ${name} is issued, but not ready yet.`,
+        message: `The new certificate of ${name} is issued, but not ready yet.`,
       };
-    const says = `The new certificate of ${name} (revision ${now.revision}) is valid until ${now.notAfter.slice(0, 10)}.`;
+    const message = `The new certificate of ${name} (revision ${now.revision}) is valid until ${now.notAfter.slice(0, 10)}.`;
     const keepsKey = textAt(object, "spec", "privateKey", "rotationPolicy") === "Never";
-    return { kind: "succeeded", done: 2, total: 2, says: keepsKey ? `${says} It has the same private key.` : says };
+    return {
+      kind: "succeeded",
+      done: 2,
+      total: 2,
+      message: keepsKey ? `${message} It has the same private key.` : message,
+    };
   },
 };

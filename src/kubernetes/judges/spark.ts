@@ -5,7 +5,7 @@ import type { Progress } from "../../core/ports/clusters.ts";
 import { minuteMs } from "../../core/time/duration.ts";
 import type { JobStatus } from "../job-status.ts";
 import { isSuspended } from "../spark/application.ts";
-import { errorOf, exitIn, formatExit, hasEnded, stateOf, submissionOf } from "../spark/state.ts";
+import { appError, appState, formatExit, hasEnded, parseExit, submissionId } from "../spark/state.ts";
 import type { Judge } from "./judge.ts";
 
 /** `name` is as people type it. `from` is the submission before the write. */
@@ -22,10 +22,10 @@ export const sparkJudge: Judge = {
   read(object, expected) {
     const { until } = expected;
     const verdictOf = until === "scheduled" ? scheduled : until === "suspended" ? suspended : run;
-    const [kind, says, waitLimit] = verdictOf(object, expected);
+    const [kind, message, waitLimit] = verdictOf(object, expected);
     return {
       kind,
-      says,
+      message,
       done: kind === "succeeded" ? 1 : 0,
       total: 1,
       ...(waitLimit === undefined ? {} : { waitLimit }),
@@ -37,16 +37,16 @@ export const sparkJudge: Judge = {
 const begun = ["INVALIDATING", "PENDING_RERUN", "RESUMING", "SUSPENDING"];
 
 function unseen(app: JsonObject, name: string): Verdict {
-  const state = stateOf(app);
+  const state = appState(app);
   const [minutes, what] = begun.includes(state) ? [20, "gone on"] : [5, "picked the change up"];
-  const says = `The Spark Operator has not ${what} within ${minutes} minutes. The state is ${state}. Check that the operator runs. It may still act: \`/ops spark status ${name}\``;
-  return ["running", `Waiting for the Spark Operator. The state is ${state}.`, { ms: minutes * minuteMs, says }];
+  const message = `The Spark Operator has not ${what} within ${minutes} minutes. The state is ${state}. Check that the operator runs. It may still act: \`/ops spark status ${name}\``;
+  return ["running", `Waiting for the Spark Operator. The state is ${state}.`, { ms: minutes * minuteMs, message }];
 }
 
 function run(app: JsonObject, { from, until, name }: JsonObject): Verdict {
-  const state = stateOf(app);
+  const state = appState(app);
   if (isSuspended(app)) return ["failed", "Somebody suspended it."];
-  if (submissionOf(app) === from || submissionOf(app) === "") return unseen(app, String(name));
+  if (submissionId(app) === from || submissionId(app) === "") return unseen(app, String(name));
   if (state === "FAILED") return ["failed", failure(app, String(name))];
   if (state === "COMPLETED") return ["succeeded", `The run completed. Details: \`/ops spark status ${name}\``];
   if (state === "RUNNING" && until === "running")
@@ -55,15 +55,15 @@ function run(app: JsonObject, { from, until, name }: JsonObject): Verdict {
 }
 
 function failure(app: JsonObject, name: string): string {
-  const exit = exitIn(errorOf(app));
+  const exit = parseExit(appError(app));
   return `The run failed${exit === null ? "" : ` with ${formatExit(exit)}`}. To see why: \`/ops diagnose ${name}\``;
 }
 
 function suspended(app: JsonObject, { isRestarted, name }: JsonObject): Verdict {
   if (!isSuspended(app)) return ["failed", "Somebody resumed it."];
-  if (stateOf(app) === "SUSPENDED") return ["succeeded", "Suspended. The operator has deleted its driver."];
+  if (appState(app) === "SUSPENDED") return ["succeeded", "Suspended. The operator has deleted its driver."];
   if (hasEnded(app) && isRestarted !== true)
-    return ["failed", `The run ended as ${stateOf(app)} before it was suspended.`];
+    return ["failed", `The run ended as ${appState(app)} before it was suspended.`];
   return unseen(app, String(name));
 }
 

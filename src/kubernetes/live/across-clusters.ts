@@ -5,7 +5,7 @@ import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import type { CheckContext } from "../../core/verbs/check.ts";
 import { flag } from "../../core/verbs/params.ts";
 import { type ClusterCheckContext, inClusters } from "./in-clusters.ts";
-import { clusterOf } from "./live.ts";
+import { requireCluster } from "./live.ts";
 
 /** A channel's defaults do not apply to these flags. A flag that is left out means all. */
 export const acrossParams = {
@@ -17,7 +17,7 @@ export function targetsAcross(
   clusters: Clusters,
   only: { readonly cluster?: string | undefined; readonly namespace?: string | undefined },
 ): readonly CheckContext["target"][] | Refusal {
-  const named = only.cluster === undefined ? null : clusterOf(clusters, only.cluster);
+  const named = only.cluster === undefined ? null : requireCluster(clusters, only.cluster);
   if (isRefusal(named)) return named;
   const { namespace } = only;
   return (named === null ? clusters.all() : [named.info]).map(({ name: cluster }) =>
@@ -30,7 +30,7 @@ export type ClusterReader = Pick<CheckContext, "ports" | "person">;
 export async function readAcross<T>(
   reader: ClusterReader,
   targets: readonly CheckContext["target"][],
-  read: (here: ClusterCheckContext, missing: (says: string) => void) => Promise<readonly T[]>,
+  read: (here: ClusterCheckContext, missing: (message: string) => void) => Promise<readonly T[]>,
 ): Promise<{ readonly found: readonly T[]; readonly gaps: readonly string[] }> {
   const each = await Promise.all(
     targets.map(async (target) => {
@@ -41,7 +41,10 @@ export async function readAcross<T>(
         return missing;
       })({ ...reader, target, now: reader.ports.clock.now() });
       const where = target.kind === "everything" ? "" : `${target.cluster}: `;
-      return { found, gaps: verdicts.flatMap((one) => ("unchecked" in one ? [`${where}${one.unchecked}`] : [])) };
+      return {
+        found,
+        gaps: verdicts.flatMap((verdict) => ("unchecked" in verdict ? [`${where}${verdict.unchecked}`] : [])),
+      };
     }),
   );
   return { found: each.flatMap(({ found }) => found), gaps: [...new Set(each.flatMap(({ gaps }) => gaps))] };

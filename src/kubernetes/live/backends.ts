@@ -4,7 +4,7 @@ import type { ObjectRef } from "../../core/kube/kube.ts";
 import type { Cluster } from "../../core/ports/clusters.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { selectorText } from "../selector.ts";
-import { listerOf } from "./list.ts";
+import { createLister } from "./list.ts";
 import type { Live } from "./live.ts";
 
 type Found = Promise<readonly Live[] | Refusal>;
@@ -16,7 +16,7 @@ export async function listBeside(
   resource: string,
   matchLabels?: JsonObject,
 ): Found {
-  const list = await listerOf(cluster, namespace);
+  const list = await createLister(cluster, namespace);
   if (isRefusal(list)) return list;
   const { items, gaps } = await list(resource, matchLabels && { labelSelector: selectorText({ matchLabels }) });
   return gaps.length === 0
@@ -27,5 +27,5 @@ export async function listBeside(
 export const podsWith = (cluster: Cluster, service: ObjectRef, selector: JsonObject): Found =>
   listBeside(cluster, service, "pods.", selector);
 
-export const slicesOf = (cluster: Cluster, service: ObjectRef): Found =>
+export const listSlices = (cluster: Cluster, service: ObjectRef): Found =>
   listBeside(cluster, service, "endpointslices.discovery.k8s.io", { "kubernetes.io/service-name": service.name });

@@ -3,7 +3,7 @@
 import { mapConcurrently } from "../../core/async/map-concurrently.ts";
 import type { JsonObject } from "../../core/json/json.ts";
 import type { Cluster } from "../../core/ports/clusters.ts";
-import { type ChildName, type Children, childrenOf } from "../gitops/deployed.ts";
+import { type ChildName, type Children, childAppNames } from "../gitops/deployed.ts";
 import { isRemote } from "../gitops/inventory.ts";
 import type { Live } from "./live.ts";
 import { readIfPossible } from "./owners.ts";
@@ -12,25 +12,25 @@ import { readIfPossible } from "./owners.ts";
 const maxChildren = 1_000;
 const atOnce = 8;
 
-const keyOf = ({ kind, namespace, name }: ChildName): string => `${kind} ${namespace}/${name}`;
+const childKey = ({ kind, namespace, name }: ChildName): string => `${kind} ${namespace}/${name}`;
 
 export async function readChildren(cluster: Cluster, { object, ref }: Live): Promise<Children> {
   // Each app is read once, so an app that lists itself or its parent ends the walk.
-  const seen = new Set([keyOf({ ...ref, group: ref.kind.group, kind: ref.kind.kind })]);
-  const isNew = (child: ChildName): boolean => !seen.has(keyOf(child)) && seen.add(keyOf(child)).size > 0;
+  const seen = new Set([childKey({ ...ref, group: ref.kind.group, kind: ref.kind.kind })]);
+  const isNew = (child: ChildName): boolean => !seen.has(childKey(child)) && seen.add(childKey(child)).size > 0;
   const apps: JsonObject[] = [];
   const unread: string[] = [];
   for (let parents = [object]; parents.length > 0; apps.push(...parents)) {
     // The children of such an app are in another cluster. An app of the same name here is not one of them.
-    unread.push(...parents.filter(isRemote).flatMap(childrenOf).map(keyOf));
+    unread.push(...parents.filter(isRemote).flatMap(childAppNames).map(childKey));
     const wanted = parents
       .filter((one) => !isRemote(one))
-      .flatMap(childrenOf)
+      .flatMap(childAppNames)
       .filter(isNew);
     const found = await mapConcurrently(wanted.slice(0, maxChildren - apps.length), atOnce, (child) =>
       readIfPossible(cluster, child),
     );
-    unread.push(...wanted.filter((_, index) => !found[index]).map(keyOf));
+    unread.push(...wanted.filter((_, index) => !found[index]).map(childKey));
     parents = found.flatMap((one) => (one === null ? [] : [one.object]));
   }
   return { apps, unread };

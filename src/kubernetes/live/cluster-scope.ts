@@ -4,14 +4,14 @@ import type { Cluster, Clusters } from "../../core/ports/clusters.ts";
 import { isRefusal, type Refusal, refuse, withFixes } from "../../core/refusal.ts";
 import { nearest } from "../../core/text/nearest.ts";
 import type { Target } from "../../core/verbs/params.ts";
-import { clusterOf } from "./live.ts";
+import { requireCluster } from "./live.ts";
 
 /** Returns the named cluster, else the only or default one. Dispatch has already filled in the channel's default. */
 export function clusterFor(clusters: Clusters, named: string | undefined): Cluster | Refusal {
-  if (named !== undefined) return clusterOf(clusters, named);
+  if (named !== undefined) return requireCluster(clusters, named);
   const all = clusters.all();
   const chosen = all.length === 1 ? all[0] : all.find((info) => info.isDefault);
-  if (chosen !== undefined) return clusterOf(clusters, chosen.name);
+  if (chosen !== undefined) return requireCluster(clusters, chosen.name);
   return withFixes(
     [{ cluster: "CLUSTER" }],
     refuse(

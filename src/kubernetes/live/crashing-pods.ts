@@ -9,7 +9,7 @@ import { selectorText } from "../selector.ts";
 import type { Live } from "./live.ts";
 
 /** Without pods that are being deleted or have ended, such as evicted ones. */
-export async function runningPodsOf(cluster: Cluster, { ref, object }: Live): Promise<readonly KubeObject[] | Refusal> {
+export async function runningPods(cluster: Cluster, { ref, object }: Live): Promise<readonly KubeObject[] | Refusal> {
   const kind = await cluster.kindOf("pods");
   if (isRefusal(kind)) return kind;
   const labelSelector = selectorText(at(object, "spec", "selector"));
@@ -22,7 +22,7 @@ export async function runningPodsOf(cluster: Cluster, { ref, object }: Live): Pr
 }
 
 /** Such as `CrashLoopBackOff`. null for a pod that is ready, or may only be starting. */
-export function crashReasonOf(pod: KubeObject): string | null {
+export function crashReason(pod: KubeObject): string | null {
   const { trouble } = podState(pod);
   return trouble?.graceMs === 0 ? trouble.reason : null;
 }

@@ -1,17 +1,17 @@
 // Runs a routine check in each cluster of the target, on the objects that the policy lets the requester read.
 
 import { yieldToEventLoop } from "../../core/async/event-loop.ts";
-import { waitingFor } from "../../core/async/waiting.ts";
+import { trackWait } from "../../core/async/waiting.ts";
 import { type Json, listAt, mapAt, textAt } from "../../core/json/json.ts";
 import type { KubeObject } from "../../core/kube/kube.ts";
 import type { Cluster } from "../../core/ports/clusters.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import type { Check, CheckContext, Problem, Verdict } from "../../core/verbs/check.ts";
-import { clusterIn, type Target } from "../../core/verbs/params.ts";
+import { type Target, targetCluster } from "../../core/verbs/params.ts";
 import { rolloutResource } from "../argo-rollout.ts";
 import { scopeIn } from "./cluster-scope.ts";
-import { type ListFilter, listerOf } from "./list.ts";
-import { clusterOf, type Live } from "./live.ts";
+import { createLister, type ListFilter } from "./list.ts";
+import { type Live, requireCluster } from "./live.ts";
 import { hasRollouts } from "./rollouts.ts";
 
 export interface ClusterCheckContext extends CheckContext {
@@ -42,11 +42,11 @@ const maxPages = 60;
 export function inClusters(check: (here: ClusterCheckContext) => Promise<readonly Verdict[]>): Check["run"] {
   return async (checking) => {
     const { ports, target } = checking;
-    const only = clusterIn(target);
+    const only = targetCluster(target);
     const names = only === null ? ports.clusters.all().map(({ name }) => name) : [only];
     const namespace = target.kind === "namespace" ? target.namespace : null;
     const each = names.map(async (name): Promise<readonly Verdict[]> => {
-      const cluster = clusterOf(ports.clusters, name);
+      const cluster = requireCluster(ports.clusters, name);
       if (isRefusal(cluster)) return [{ unchecked: cluster.message }];
       const gaps: Verdict[] = [];
       const list: ClusterCheckContext["list"] = async (...resources) => {
@@ -56,13 +56,13 @@ export function inClusters(check: (here: ClusterCheckContext) => Promise<readonl
         return { items: lists.flatMap(({ items }) => items), isWhole: missing.length === 0 };
       };
       const here: ClusterCheckContext = { ...checking, cluster, namespace, scope: scopeIn(cluster, namespace), list };
-      const verdicts = await waitingFor(`the cluster ${name}`, check(here));
+      const verdicts = await trackWait(`the cluster ${name}`, check(here));
       const shown = (text: string): string => `${names.length > 1 ? `${name}: ` : ""}${cluster.hide(text)}`;
       return [...gaps, ...verdicts].map((one) =>
         "key" in one
           ? {
               key: `${name} ${one.key}`,
-              problem: one.problem && { ...hidden(cluster, one.problem), says: shown(one.problem.says) },
+              problem: one.problem && { ...hidden(cluster, one.problem), message: shown(one.problem.message) },
             }
           : { unchecked: shown(one.unchecked) },
       );
@@ -75,7 +75,7 @@ export function inClusters(check: (here: ClusterCheckContext) => Promise<readonl
 function hidden({ hide }: Cluster, problem: Problem): Problem {
   const paste = problem.byHand?.paste;
   if (paste === undefined || hide(paste) === paste) return problem;
-  return { ...problem, byHand: { says: "Change it in its manifest." } };
+  return { ...problem, byHand: { message: "Change it in its manifest." } };
 }
 
 /** Like `map`, but yields to the event loop so that other commands can run. */
@@ -86,7 +86,7 @@ export async function mapWithYield<T, R>(items: readonly T[], work: (item: T) =>
 }
 
 /** The flags with which a person would type `get` or `top` here. */
-export const flagsOf = ({ cluster, namespace }: ListingContext) => ({
+export const formatFlags = ({ cluster, namespace }: ListingContext) => ({
   cluster: cluster.info.name,
   ...(namespace === null ? { allNamespaces: "" } : { namespace }),
 });
@@ -104,9 +104,9 @@ export async function listReadable(
   const [kind = "", group] = resource.split(".");
   // A rule that denies Rollouts leaves no gap in a cluster that has none.
   if (resource === rolloutResource && !(await hasRollouts(here.cluster))) return { items: [], gaps: [] };
-  const denied = checks.denies("get", [here.scope], { ...flagsOf(here), kind });
+  const denied = checks.denies("get", [here.scope], { ...formatFlags(here), kind });
   if (denied !== null) return { items: [], gaps: [`${kind}: ${denied}`] };
-  const list = await listerOf(here.cluster, here.namespace, { maxPages, keep: kind === "pods" ? slimPod : slim });
+  const list = await createLister(here.cluster, here.namespace, { maxPages, keep: kind === "pods" ? slimPod : slim });
   if (isRefusal(list)) return { items: [], gaps: [list.message] };
   const { items, gaps } = await list(group === undefined ? `${kind}.` : resource, only);
   const denials = await mapWithYield(items, ({ ref }) => checks.denies("describe", [{ kind: "object", object: ref }]));

@@ -40,7 +40,7 @@ export function isFullyListed({ ref }: Live, ...lists: readonly Listed[]): boole
   return lists.every(({ whole }) => whole.includes(null) || whole.includes(ref.namespace));
 }
 
-export async function listerOf(
+export async function createLister(
   cluster: Cluster,
   scope: string | null,
   reach = defaultLimits,
@@ -82,11 +82,11 @@ async function listPages(cluster: Cluster, query: Query): Promise<Listed> {
     if (page.next === undefined) return { items, gaps: [], whole: [query.namespace] };
     asked = { ...first, from: page.next };
   }
-  return { items, gaps: [`${whatOf(cluster, query)}: only the first ${items.length} were read.`], whole: [] };
+  return { items, gaps: [`${describeListing(cluster, query)}: only the first ${items.length} were read.`], whole: [] };
 }
 
 async function afterRefusal(cluster: Cluster, query: Query, { code, message, hint }: Refusal): Promise<Listed> {
-  const what = whatOf(cluster, query);
+  const what = describeListing(cluster, query);
   const nothing = {
     items: [],
     whole: [],
@@ -102,6 +102,6 @@ async function afterRefusal(cluster: Cluster, query: Query, { code, message, hin
 
 export const notInAllNamespaces = "you may not list them in all namespaces.";
 
-function whatOf({ info }: Cluster, { kind, namespace }: ListQuery): string {
+function describeListing({ info }: Cluster, { kind, namespace }: ListQuery): string {
   return `${kind.resource}${kind.group && `.${kind.group}`}${namespace === null ? "" : ` in ${namespace}`} on ${info.name}`;
 }

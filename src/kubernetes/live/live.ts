@@ -12,7 +12,7 @@ export interface Live {
   readonly ref: ObjectRef;
 }
 
-export function clusterOf(clusters: Clusters, name: string): Cluster | Refusal {
+export function requireCluster(clusters: Clusters, name: string): Cluster | Refusal {
   const cluster = clusters.get(name);
   if (cluster !== null) return cluster;
   const names = clusters.all().map((info) => info.name);
@@ -20,14 +20,14 @@ export function clusterOf(clusters: Clusters, name: string): Cluster | Refusal {
 }
 
 export async function readLive(clusters: Clusters, target: ObjectRef): Promise<Live | Refusal> {
-  const cluster = clusterOf(clusters, target.cluster);
+  const cluster = requireCluster(clusters, target.cluster);
   if (isRefusal(cluster)) return cluster;
   const object = await cluster.read(target);
   if (isRefusal(object)) return object;
-  if (object === null) return gone(target);
+  if (object === null) return refuseGone(target);
   return { object, ref: { ...target, uid: textAt(object, "metadata", "uid") } };
 }
 
-export function gone(target: ObjectRef): Refusal {
+export function refuseGone(target: ObjectRef): Refusal {
   return refuse("no-such-target", `${fullName(target)} no longer exists.`, "What runs now: `/ops status`");
 }

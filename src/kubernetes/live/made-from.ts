@@ -7,7 +7,7 @@ import type { ObjectChange } from "../../core/records/object-change.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { hourMs } from "../../core/time/duration.ts";
 import type { CommandContext } from "../../core/verbs/context.ts";
-import { clusterOf, type Live, readLive } from "./live.ts";
+import { type Live, readLive, requireCluster } from "./live.ts";
 
 export interface Origin extends Live {
   readonly makes: Kind;
@@ -27,7 +27,7 @@ export const runsWithinMs = 6 * hourMs;
 export async function readOrigin(clusters: Clusters, target: ObjectRef, kind: string): Promise<Origin | Refusal> {
   const live = await readLive(clusters, target);
   if (isRefusal(live)) return live;
-  const cluster = clusterOf(clusters, target.cluster);
+  const cluster = requireCluster(clusters, target.cluster);
   if (isRefusal(cluster)) return cluster;
   const makes = await cluster.kindOfManifest(apiVersionOf(target.kind), kind);
   return isRefusal(makes) ? makes : { ...live, makes };

@@ -5,7 +5,7 @@ import type { Cluster, Clusters } from "../../core/ports/clusters.ts";
 import type { Observation } from "../../core/records/plan.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import type { Neighbours } from "../ownership.ts";
-import { clusterOf, type Live, readLive } from "./live.ts";
+import { type Live, readLive, requireCluster } from "./live.ts";
 
 export interface Workload extends Live {
   readonly neighbours: Neighbours;
@@ -17,22 +17,22 @@ export const noNeighbours: Neighbours = { autoscalers: [], disruptionBudgets: []
 export async function readWorkload(clusters: Clusters, target: ObjectRef): Promise<Workload | Refusal> {
   const live = await readLive(clusters, target);
   if (isRefusal(live)) return live;
-  const cluster = clusterOf(clusters, target.cluster);
+  const cluster = requireCluster(clusters, target.cluster);
   if (isRefusal(cluster)) return cluster;
-  const neighbours = await neighboursIn(cluster, target.namespace);
+  const neighbours = await readNeighbours(cluster, target.namespace);
   return isRefusal(neighbours) ? neighbours : { ...live, neighbours };
 }
 
 /** Lists all of them in a namespace. Their selectors and targets say which workloads they apply to. */
-export async function neighboursIn(cluster: Cluster, namespace: string | null): Promise<Neighbours | Refusal> {
-  const autoscalers = await listOf(cluster, "horizontalpodautoscalers.autoscaling", namespace);
+export async function readNeighbours(cluster: Cluster, namespace: string | null): Promise<Neighbours | Refusal> {
+  const autoscalers = await listObjects(cluster, "horizontalpodautoscalers.autoscaling", namespace);
   if (isRefusal(autoscalers)) return autoscalers;
-  const disruptionBudgets = await listOf(cluster, "poddisruptionbudgets.policy", namespace);
+  const disruptionBudgets = await listObjects(cluster, "poddisruptionbudgets.policy", namespace);
   return isRefusal(disruptionBudgets) ? disruptionBudgets : { autoscalers, disruptionBudgets };
 }
 
 /** Facts that the server can't guard: recorded in the plan with the version that was seen. */
-export function observationsOf(neighbours: Neighbours): readonly Observation[] {
+export function toObservations(neighbours: Neighbours): readonly Observation[] {
   return [...neighbours.autoscalers, ...neighbours.disruptionBudgets].map((object) => ({
     what: `${textAt(object, "kind")} ${textAt(object, "metadata", "name")}`,
     resourceVersion: textAt(object, "metadata", "resourceVersion"),
@@ -40,7 +40,7 @@ export function observationsOf(neighbours: Neighbours): readonly Observation[] {
 }
 
 /** Empty where the cluster serves no such kind. */
-async function listOf(
+async function listObjects(
   cluster: Cluster,
   word: string,
   namespace: string | null,

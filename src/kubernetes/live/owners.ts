@@ -30,14 +30,14 @@ export async function readIfPossible(
     namespace: kind.namespaced ? namespace : null,
     name,
   });
-  return object === null || isRefusal(object) ? null : liveOf(cluster, kind, object);
+  return object === null || isRefusal(object) ? null : readLiveOwner(cluster, kind, object);
 }
 
-function liveOf({ info }: Cluster, kind: Kind, object: KubeObject): Live {
-  const said = (key: string) => textAt(object, "metadata", key);
+function readLiveOwner({ info }: Cluster, kind: Kind, object: KubeObject): Live {
+  const meta = (key: string) => textAt(object, "metadata", key);
   return {
     object,
-    ref: { cluster: info.name, kind, namespace: said("namespace") || null, name: said("name"), uid: said("uid") },
+    ref: { cluster: info.name, kind, namespace: meta("namespace") || null, name: meta("name"), uid: meta("uid") },
   };
 }
 
@@ -65,16 +65,16 @@ async function appListing(cluster: Cluster, claim: Claim, owned: Locator): Promi
     namespace: namespace ?? defaultArgoNamespace,
     name,
   });
-  if (first !== null && !isRefusal(first) && listsObject(first, owned)) return liveOf(cluster, kind, first);
+  if (first !== null && !isRefusal(first) && listsObject(first, owned)) return readLiveOwner(cluster, kind, first);
   if (first !== null && !isRefusal(first) && lacksInventory(first)) {
     const object = await cluster.read(owned);
-    if (object !== null && !isRefusal(object) && isOfRelease(first, object)) return liveOf(cluster, kind, first);
+    if (object !== null && !isRefusal(object) && isOfRelease(first, object)) return readLiveOwner(cluster, kind, first);
   }
   if (namespace !== null) return isRefusal(first) ? first : null;
   const all = await cluster.list({ kind, namespace: null, fieldSelector: `metadata.name=${name}`, limit: 50 });
   if (isRefusal(all)) return isRefusal(first) ? first : null;
   const [only, other] = all.items.filter((app) => listsObject(app, owned));
-  return only === undefined || other !== undefined ? null : liveOf(cluster, kind, only);
+  return only === undefined || other !== undefined ? null : readLiveOwner(cluster, kind, only);
 }
 
 /** The repository and the path at which the app's objects are changed. */

@@ -5,7 +5,7 @@ import type { Clusters } from "../../core/ports/clusters.ts";
 import type { Target } from "../../core/verbs/params.ts";
 
 /** Labels are known only after a plan has read the object. Until then it may have any. */
-export function placesOf(clusters: Clusters, target: Target): readonly Place[] {
+export function resolvePlaces(clusters: Clusters, target: Target): readonly Place[] {
   if (target.kind === "everything") return clusters.all().map((info) => place(clusters, info.name, {}));
   if (target.kind === "cluster") return [place(clusters, target.cluster, {})];
   if (target.kind === "namespace") return [place(clusters, target.cluster, { namespace: target.namespace })];

@@ -1,5 +1,5 @@
 // Builds links to pages of external systems that show the target at the time of the problem. It makes no calls.
-import { mixedWarning, viewOf } from "../../core/config/cluster-scope.ts";
+import { mixedWarning, narrowToCluster } from "../../core/config/cluster-scope.ts";
 import type { Part, Text } from "../../core/messages/message.ts";
 import type { PagePlace } from "../../core/ports/pages.ts";
 import type { Systems } from "../../core/ports/systems.ts";
@@ -21,12 +21,12 @@ export function pagesAbout(
 ): readonly Page[] {
   const { cluster, since, at } = when;
   const time = { fromMs: Math.min(at - hourMs, (since ?? at) - beforeMs), untilMs: at };
-  const place = placeOf(target);
+  const place = pagePlace(target);
   if (place === null) return [];
   return systems.pages().flatMap(({ pages, title, clusters, clusterScope }) => {
     const url =
       clusters.length === 0 || clusters.includes(cluster) ? pages.about({ ...place, ...time, cluster }) : null;
-    const isMixed = mixedWarning(title, viewOf(clusterScope, cluster)) !== null;
+    const isMixed = mixedWarning(title, narrowToCluster(clusterScope, cluster)) !== null;
     return url === null ? [] : [{ title: isMixed ? `${title} (choose ${cluster} there)` : title, url }];
   });
 }
@@ -43,7 +43,7 @@ export function linksTo(pages: readonly Page[]): readonly Part[] {
   ];
 }
 
-function placeOf(target: Target): Pick<PagePlace, "namespace" | "object"> | null {
+function pagePlace(target: Target): Pick<PagePlace, "namespace" | "object"> | null {
   if (target.kind === "namespace") return { namespace: target.namespace, object: null };
   if (target.kind !== "object" || target.object.namespace === null) return null;
   const { namespace, name, kind } = target.object;

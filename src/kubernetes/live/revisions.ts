@@ -6,12 +6,12 @@ import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { rolloutRevision } from "../argo-rollout.ts";
 import { controllerRevisions, deploymentRevisions, type Revision } from "../history.ts";
 import { selectorText } from "../selector.ts";
-import { clusterOf, type Live } from "./live.ts";
+import { type Live, requireCluster } from "./live.ts";
 import { isRollout } from "./rollouts.ts";
 
 /** Oldest first. */
 export async function listRevisions(clusters: Clusters, live: Live): Promise<readonly Revision[] | Refusal> {
-  const cluster = clusterOf(clusters, live.ref.cluster);
+  const cluster = requireCluster(clusters, live.ref.cluster);
   if (isRefusal(cluster)) return cluster;
   const isDeployment = live.ref.kind.kind === "Deployment";
   const kind = await cluster.kindOf(

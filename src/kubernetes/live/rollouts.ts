@@ -4,7 +4,7 @@ import type { ObjectRef } from "../../core/kube/kube.ts";
 import type { Cluster, Clusters, TargetQuery } from "../../core/ports/clusters.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { rolloutResource } from "../argo-rollout.ts";
-import { clusterOf, type Live, readLive } from "./live.ts";
+import { type Live, readLive, requireCluster } from "./live.ts";
 
 export interface Rollout extends Live {
   /** The workload that `spec.workloadRef` names, or null. */
@@ -46,7 +46,7 @@ export async function readRollout(clusters: Clusters, target: ObjectRef): Promis
 export async function readReferred(clusters: Clusters, { ref, object }: Live): Promise<Live | null | Refusal> {
   const named = at(object, "spec", "workloadRef");
   if (!isRollout(ref) || named === undefined) return null;
-  const cluster = clusterOf(clusters, ref.cluster);
+  const cluster = requireCluster(clusters, ref.cluster);
   const kind = isRefusal(cluster)
     ? cluster
     : await cluster.kindOfManifest(textAt(named, "apiVersion"), textAt(named, "kind"));

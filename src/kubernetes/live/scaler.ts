@@ -3,8 +3,8 @@ import { numberAt, textAt } from "../../core/json/json.ts";
 import { type KubeObject, resourceName } from "../../core/kube/kube.ts";
 import type { Cluster } from "../../core/ports/clusters.ts";
 import { isRefusal } from "../../core/refusal.ts";
-import { isAutoscalerManager, type Scaler, type Scaling, scalerOf } from "../autoscaled.ts";
-import { ownerOf } from "../writers.ts";
+import { findScaler, isAutoscalerManager, type Scaler, type Scaling } from "../autoscaled.ts";
+import { findManager } from "../writers.ts";
 
 /** An autoscaler that the caller may not list is ignored. */
 export async function readScaler(cluster: Cluster, namespace: string | null, scaling: Scaling): Promise<Scaler> {
@@ -24,7 +24,7 @@ export async function readScaler(cluster: Cluster, namespace: string | null, sca
   ]);
   const needsEvents = scaling.by === null && horizontal !== null && horizontal.length > 0;
   const rescales = (needsEvents ? await list("events", "reason=SuccessfulRescale") : null) ?? [];
-  const found = scalerOf(scaling, { horizontal: horizontal ?? [], scaledObjects: scaledObjects ?? [], rescales });
+  const found = findScaler(scaling, { horizontal: horizontal ?? [], scaledObjects: scaledObjects ?? [], rescales });
   return found === "somebody" && (horizontal === null || scaledObjects === null) ? "unsure" : found;
 }
 
@@ -40,7 +40,7 @@ export async function readScalerSince(
     kind: textAt(live, "kind"),
     name: textAt(live, "metadata", "name"),
     to,
-    by: ownerOf(live, "replicas"),
+    by: findManager(live, "replicas"),
     notBefore: since,
     notAfter: Number.POSITIVE_INFINITY,
   });

@@ -1,17 +1,17 @@
 // Asks external systems for signals about a target under one timeout, and names those that do not answer.
 
-import { waitingFor } from "../../core/async/waiting.ts";
+import { trackWait } from "../../core/async/waiting.ts";
 import { formatUnknownCluster } from "../../core/config/cluster-scope.ts";
 import type { Ports } from "../../core/ports/index.ts";
-import type { Signal, Signalled, SignalPlace } from "../../core/ports/signals.ts";
+import type { Signal, SignalPlace, SignalResult } from "../../core/ports/signals.ts";
 import type { SignalServer } from "../../core/ports/systems.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { hourMs } from "../../core/time/duration.ts";
 import type { Target } from "../../core/verbs/params.ts";
-import { podsOf } from "../pod-names.ts";
+import { podNamePattern } from "../pod-names.ts";
 
 export interface CollectedSignals {
-  readonly signals: readonly Signalled[];
+  readonly signals: readonly SignalResult[];
   readonly unread: readonly string[];
 }
 
@@ -27,7 +27,7 @@ export async function signalsAbout(
   { cluster, zone }: { readonly cluster: string; readonly zone: string },
 ): Promise<CollectedSignals> {
   const untilMs = clock.now();
-  const place = { ...placeOf(target), cluster, zone, fromMs: untilMs - backMs, untilMs };
+  const place = { ...signalPlace(target), cluster, zone, fromMs: untilMs - backMs, untilMs };
   const over = new AbortController();
   const late = clock.wait(timeoutMs, over.signal).then(() => null);
   const servers = systems.signals().filter(({ clusters }) => clusters.length === 0 || clusters.includes(cluster));
@@ -41,7 +41,7 @@ async function askOne(
   place: SignalPlace,
   late: Promise<null>,
 ): Promise<CollectedSignals> {
-  const found = await waitingFor(title, Promise.race([signals.about(place), late]));
+  const found = await trackWait(title, Promise.race([signals.about(place), late]));
   if (found === null) return { signals: [], unread: [`${title} did not answer in time.`] };
   if (isRefusal(found)) return { signals: [], unread: [found.message] };
   const own = found.filter(({ alert }) => alert === undefined || alert.cluster === place.cluster);
@@ -59,10 +59,10 @@ function unknownAlerts(found: readonly Signal[], { workload }: SignalPlace, sect
   return [...new Set(lines)].slice(0, maxUnknown);
 }
 
-function placeOf(target: Target): Pick<SignalPlace, "namespace" | "workload" | "pods"> {
+function signalPlace(target: Target): Pick<SignalPlace, "namespace" | "workload" | "pods"> {
   if (target.kind === "namespace") return { namespace: target.namespace, workload: null, pods: null };
   if (target.kind !== "object" || target.object.namespace === null)
     return { namespace: null, workload: null, pods: null };
   const { object } = target;
-  return { namespace: object.namespace, workload: object.name, pods: podsOf(object) };
+  return { namespace: object.namespace, workload: object.name, pods: podNamePattern(object) };
 }

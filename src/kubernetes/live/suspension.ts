@@ -2,7 +2,7 @@
 
 import { at, type Json, mapAt, textAt } from "../../core/json/json.ts";
 import { fieldManager, fullName, pathOf } from "../../core/kube/kube.ts";
-import { roleOf } from "../../core/kube/role.ts";
+import { roleForVerb } from "../../core/kube/role.ts";
 import type { Person } from "../../core/person.ts";
 import type { Cluster, Clusters } from "../../core/ports/clusters.ts";
 import { isRefusal } from "../../core/refusal.ts";
@@ -17,7 +17,7 @@ import {
   setSuspension,
   withoutAutomated,
 } from "../gitops/argo-owners.ts";
-import { claimsOf, controllerOf } from "../gitops/claimed-owners.ts";
+import { controllerReference, ownerClaims } from "../gitops/claimed-owners.ts";
 import type { Live } from "./live.ts";
 import { provenOwner, readIfPossible } from "./owners.ts";
 
@@ -26,10 +26,10 @@ type Reader = Cluster;
 
 /** For a verb that only advises a suspension. The role applies to nothing but a dry run. */
 export const asSuspend = (clusters: Clusters, person: Person, cluster: Cluster): Reader =>
-  clusters.as({ kind: "person", person, role: roleOf("suspend") }).get(cluster.info.name) ?? cluster;
+  clusters.as({ kind: "person", person, role: roleForVerb("suspend") }).get(cluster.info.name) ?? cluster;
 
 /** A dry run tells whether the CRD knows `automated.enabled`. Reading the CRD would need another right. */
-export async function suspensionOf(cluster: Reader, { object, ref }: Live): Promise<Suspension> {
+export async function readSuspension(cluster: Reader, { object, ref }: Live): Promise<Suspension> {
   if (isApplicationSet(object)) return setSuspension(object);
   const usual = suspension(object);
   if (!isArgo(object) || !syncsByItself(object) || at(object, ...usual.field) !== undefined) return usual;
@@ -53,8 +53,8 @@ export type SpecOwner =
 export async function readSpecOwner(cluster: Reader, app: Live, known?: Suspension): Promise<SpecOwner | null> {
   const { object, ref } = app;
   if (!isArgo(object) && !isApplicationSet(object)) return null;
-  const how = async () => known ?? suspensionOf(cluster, app);
-  const controller = mapAt(controllerOf(object));
+  const how = async () => known ?? readSuspension(cluster, app);
+  const controller = mapAt(controllerReference(object));
   if (isApplicationSet(controller)) {
     const [kind, name] = [textAt(controller, "kind"), textAt(controller, "name")];
     const set = await readIfPossible(cluster, { group: ref.kind.group, kind, namespace: ref.namespace, name });
@@ -62,7 +62,7 @@ export async function readSpecOwner(cluster: Reader, app: Live, known?: Suspensi
     const leaves = setNeverUpdates(set.object) || setIgnores(set.object, ref.name, (await how()).field);
     return { kind: "read", live: set, undoes: !leaves };
   }
-  const claim = claimsOf(object, ref).find(({ kind }) => kind === "argo");
+  const claim = ownerClaims(object, ref).find(({ kind }) => kind === "argo");
   const parent = claim === undefined ? null : await provenOwner(cluster, claim, ref);
   if (isRefusal(parent)) return { kind: "unread", title: "Its parent app" };
   // An app that deploys itself heals nothing once it is suspended.

@@ -4,18 +4,18 @@ import { mapAt } from "../../core/json/json.ts";
 import type { ObjectRef } from "../../core/kube/kube.ts";
 import type { Cluster, Clusters } from "../../core/ports/clusters.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
-import { podsOf } from "../pod-names.ts";
-import { clusterOf, type Live } from "./live.ts";
+import { podNamePattern } from "../pod-names.ts";
+import { type Live, requireCluster } from "./live.ts";
 import type { Workload } from "./neighbours.ts";
 import { readWorkload } from "./neighbours.ts";
 import { podTemplateOf, readReferred } from "./rollouts.ts";
 import { checkWithoutRollouts, isDeployment, listReferringRollouts, refersTo } from "./workload-ref.ts";
 
 /** Matches the names of a workload's pods, with those that Rollouts run for it. */
-export async function podPatternOf(clusters: Clusters, ref: ObjectRef): Promise<string> {
+export async function readPodPattern(clusters: Clusters, ref: ObjectRef): Promise<string> {
   const rollouts = await rolloutsRunning(clusters.get(ref.cluster), ref);
-  const patterns = new Set([ref, ...rollouts.map((one) => one.ref)].map(podsOf));
-  return patterns.size === 1 ? podsOf(ref) : `(${[...patterns].join("|")})`;
+  const patterns = new Set([ref, ...rollouts.map((rollout) => rollout.ref)].map(podNamePattern));
+  return patterns.size === 1 ? podNamePattern(ref) : `(${[...patterns].join("|")})`;
 }
 
 /** The object with the pod template that it runs, as budgets and prices need it. */
@@ -40,7 +40,7 @@ export interface WorkloadWithRollouts extends Workload {
 }
 
 export async function readWithRollouts(clusters: Clusters, target: ObjectRef): Promise<WorkloadWithRollouts | Refusal> {
-  const cluster = clusterOf(clusters, target.cluster);
+  const cluster = requireCluster(clusters, target.cluster);
   if (isRefusal(cluster)) return cluster;
   const [live, all] = await Promise.all([
     readWorkload(clusters, target),

@@ -29,7 +29,7 @@ export async function workloadBehind(
   }
   const [only] = found;
   if (only === undefined || found.length > 1)
-    return unfit(
+    return refuseUnfit(
       route,
       "deployments",
       `${backend.id} selects ${found.length} workloads. A canary measures exactly one Deployment or StatefulSet.`,
@@ -53,7 +53,7 @@ async function labelsBehind(
   if (isRefusal(services)) return services;
   const selector = mapAt(services.find(({ ref }) => ref.name === name)?.object, "spec", "selector");
   if (Object.keys(selector).length === 0)
-    return unfit(route, "services", `${host} is not a Service with a selector in ${namespace}.`);
+    return refuseUnfit(route, "services", `${host} is not a Service with a selector in ${namespace}.`);
   if (subset === "") return selector;
   const rules = await listBeside(cluster, route, "destinationrules.networking.istio.io");
   if (isRefusal(rules)) return rules;
@@ -62,16 +62,16 @@ async function labelsBehind(
     .flatMap(({ object }) => listAt(object, "spec", "subsets"))
     .find((one) => textAt(one, "name") === subset);
   if (defined === undefined)
-    return unfit(
+    return refuseUnfit(
       route,
       "destinationrules",
       `No DestinationRule in ${namespace} defines the subset ${subset} of ${host}.`,
     );
   const labels = mapAt(defined, "labels");
   if (Object.keys(labels).some((key) => Object.hasOwn(selector, key) && selector[key] !== labels[key]))
-    return unfit(route, "services", `The Service ${host} selects no pod of the subset ${subset}.`);
+    return refuseUnfit(route, "services", `The Service ${host} selects no pod of the subset ${subset}.`);
   return { ...selector, ...labels };
 }
 
-const unfit = ({ cluster, namespace }: ObjectRef, kind: string, says: string): Refusal =>
-  refuse("bad-argument", says, `See what is there: \`/ops get ${kind} -n ${namespace} --cluster ${cluster}\``);
+const refuseUnfit = ({ cluster, namespace }: ObjectRef, kind: string, message: string): Refusal =>
+  refuse("bad-argument", message, `See what is there: \`/ops get ${kind} -n ${namespace} --cluster ${cluster}\``);

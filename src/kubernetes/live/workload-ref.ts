@@ -38,7 +38,7 @@ export async function listReferringRollouts(
   do {
     const page = await reader.list({ kind, namespace, limit: 500, ...(from === undefined ? {} : { from }) });
     if (isRefusal(page)) return page;
-    for (const object of page.items.filter((one) => at(one, "spec", "workloadRef") !== undefined)) {
+    for (const object of page.items.filter((item) => at(item, "spec", "workloadRef") !== undefined)) {
       const [name, uid] = [textAt(object, "metadata", "name"), textAt(object, "metadata", "uid")];
       found.push({ object, ref: { cluster: cluster.info.name, kind, namespace, name, uid } });
     }

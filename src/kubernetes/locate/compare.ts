@@ -5,14 +5,14 @@ import type { KubeObject } from "../../core/kube/kube.ts";
 import type { Path } from "./assignments.ts";
 import type { Identity } from "./fields.ts";
 
-export function identityOf(object: KubeObject): Identity {
+export function objectIdentity(object: KubeObject): Identity {
   const [group = "", version] = textAt(object, "apiVersion").split("/");
   const [namespace, name] = [textAt(object, "metadata", "namespace"), textAt(object, "metadata", "name")];
   return { group: version === undefined ? "" : group, kind: textAt(object, "kind"), namespace, name };
 }
 
 export function isNamed(object: KubeObject, wanted: Identity): boolean {
-  const { group, kind, namespace, name } = identityOf(object);
+  const { group, kind, namespace, name } = objectIdentity(object);
   return (
     group === wanted.group && kind === wanted.kind && name === wanted.name && [wanted.namespace, ""].includes(namespace)
   );
@@ -39,8 +39,11 @@ function without(value: Json, paths: readonly Path[]): Json {
 }
 
 /** Each object by its identity. Objects that `other` lacks may have random names, so they go by their kind and order. */
-function keyed(objects: readonly KubeObject[], other: readonly KubeObject[]): ReadonlyMap<string, KubeObject> {
-  const keyOf = (object: KubeObject) => Object.values(identityOf(object)).join("/");
+function indexByIdentity(
+  objects: readonly KubeObject[],
+  other: readonly KubeObject[],
+): ReadonlyMap<string, KubeObject> {
+  const keyOf = (object: KubeObject) => Object.values(objectIdentity(object)).join("/");
   const known = new Set(other.map(keyOf));
   const groups = Map.groupBy(objects, (object) =>
     known.has(keyOf(object)) ? keyOf(object) : `?${textAt(object, "kind")}`,
@@ -63,7 +66,11 @@ export function compare(
   again: readonly KubeObject[],
   after: readonly KubeObject[],
 ): Comparison | null {
-  const [first, second, edited] = [keyed(before, again), keyed(again, before), keyed(after, before)];
+  const [first, second, edited] = [
+    indexByIdentity(before, again),
+    indexByIdentity(again, before),
+    indexByIdentity(after, before),
+  ];
   if (first.size !== edited.size) return null;
   const pairs: Comparison["changed"][number][] = [];
   for (const [key, old] of first) {

@@ -2,7 +2,7 @@
 import { at } from "../../core/json/json.ts";
 import type { KubeObject } from "../../core/kube/kube.ts";
 import type { Path } from "./assignments.ts";
-import { type Comparison, differences, identityOf, isNamed } from "./compare.ts";
+import { type Comparison, differences, isNamed, objectIdentity } from "./compare.ts";
 import { hasValue, pathIn, type Target, valueIn, withoutFields } from "./fields.ts";
 import { fieldKind } from "./goal.ts";
 import { parseImage } from "./image.ts";
@@ -55,7 +55,7 @@ function spellings(image: string): readonly string[] {
 }
 
 export function describe({ after, path }: Difference): string {
-  const { kind, name } = identityOf(after);
+  const { kind, name } = objectIdentity(after);
   const steps = path.map((step, index) =>
     typeof step === "number" ? (at(after, ...path.slice(0, index + 1), "name") ?? step) : step,
   );

@@ -3,7 +3,7 @@ import { canonicalJson } from "../../core/json/digest.ts";
 import { at, isJsonObject, type Json, listAt, mapAt, textAt } from "../../core/json/json.ts";
 import type { KubeObject } from "../../core/kube/kube.ts";
 import type { FieldStep } from "../../core/records/edit.ts";
-import { namesOf } from "../three-way-merge.ts";
+import { itemNames } from "../three-way-merge.ts";
 import { isEmptyCollection, withValue } from "./assignments.ts";
 import { hasValue, isOptionalMap, pathToWrite, valueIn, type WantedField } from "./fields.ts";
 
@@ -28,7 +28,7 @@ function fieldsBetween(
 
 /** null if the list must be replaced as a whole. */
 function itemSteps(before: readonly Json[], after: readonly Json[], key?: FieldStep): readonly FieldStep[] | null {
-  const [old, now] = [before, after].map((list) => (list.length === 0 ? [] : namesOf(list)));
+  const [old, now] = [before, after].map((list) => (list.length === 0 ? [] : itemNames(list)));
   if (!old || !now) return before.length === after.length && !old && !now ? [...before.keys()] : null;
   const kept = old.filter((name) => now.includes(name));
   // A new item goes to the end. That is no good where an item depends on those before it.

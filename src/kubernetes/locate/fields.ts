@@ -3,7 +3,7 @@ import { at, type Json, listAt, mapAt, textAt } from "../../core/json/json.ts";
 import type { KubeObject } from "../../core/kube/kube.ts";
 import type { FieldStep } from "../../core/records/edit.ts";
 import { isScalar, valueAt } from "../edits.ts";
-import { quantity } from "../quantity.ts";
+import { parseQuantity } from "../quantity.ts";
 import { isEmptyCollection, type Path, withValue } from "./assignments.ts";
 
 export interface WantedField {
@@ -62,8 +62,8 @@ export function hasValue(object: KubeObject, field: WantedField): boolean {
 /** The cluster writes `0.5` CPUs as `500m`. */
 function isSame(found: Json | undefined, wanted: Json | undefined, path: readonly FieldStep[]): boolean {
   if (isScalar(wanted) && isScalar(found)) {
-    const amount = path.slice(0, -1).includes("resources") ? quantity(String(wanted)) : null;
-    return found === wanted || (amount !== null && amount === quantity(String(found)));
+    const amount = path.slice(0, -1).includes("resources") ? parseQuantity(String(wanted)) : null;
+    return found === wanted || (amount !== null && amount === parseQuantity(String(found)));
   }
   if (typeof found !== "object" || typeof wanted !== "object" || found === null || wanted === null)
     return found === wanted;

@@ -17,7 +17,7 @@ export interface Goal extends WantedField {
   readonly names: readonly string[];
 }
 
-export function goalOf(field: WantedField, workload: KubeObject): Goal {
+export function toGoal(field: WantedField, workload: KubeObject): Goal {
   const label = (key: string) => textAt(workload, "metadata", "labels", key);
   const labels = ["app.kubernetes.io/name", "app.kubernetes.io/component", "app"].map(label);
   return {
@@ -48,7 +48,7 @@ export function fieldName({ kind, path }: Goal, target: Target): string {
   return `${field} of ${workloadName(target)}`;
 }
 
-const wordsOf = (text: string): readonly string[] =>
+const splitWords = (text: string): readonly string[] =>
   text.match(/[A-Z]?[a-z\d]+|[A-Z\d]+(?![a-z])/g)?.map((word) => word.toLowerCase()) ?? [];
 
 const neutral = new Set(
@@ -58,10 +58,10 @@ const neutral = new Set(
 );
 
 /** Counts the words that name the workload or the field, less those that name something else. */
-export function fitOf(labels: readonly string[], goal: Goal): number {
+export function matchScore(labels: readonly string[], goal: Goal): number {
   const steps = goal.path.map(stepName);
-  const own = new Set([...goal.names, ...steps].flatMap(wordsOf));
-  const words = [...new Set(labels.flatMap(wordsOf))].filter((word) => !neutral.has(word));
+  const own = new Set([...goal.names, ...steps].flatMap(splitWords));
+  const words = [...new Set(labels.flatMap(splitWords))].filter((word) => !neutral.has(word));
   const known = words.filter((word) => own.has(word)).length;
   return Math.min(2 * known, 6) - 3 * Math.min(words.length - known, 2);
 }

@@ -9,11 +9,11 @@ export interface Leaf {
   readonly labels: readonly string[];
 }
 
-export function leavesOf(value: Json | undefined, path: Path = [], labels: readonly string[] = []): readonly Leaf[] {
+export function listLeaves(value: Json | undefined, path: Path = [], labels: readonly string[] = []): readonly Leaf[] {
   if (value === undefined) return [];
   if (value === null || typeof value !== "object") return [{ path, value, labels }];
-  if (!isJsonObject(value)) return listAt(value).flatMap((item, index) => leavesOf(item, [...path, index], labels));
+  if (!isJsonObject(value)) return listAt(value).flatMap((item, index) => listLeaves(item, [...path, index], labels));
   const ownName = typeof path.at(-1) === "number" ? textAt(value, "name") || textAt(value, "path") : "";
   const names = [ownName, textAt(value, "metadata", "name"), textAt(value, "target", "name")].filter(Boolean);
-  return Object.entries(value).flatMap(([key, item]) => leavesOf(item, [...path, key], [...labels, ...names, key]));
+  return Object.entries(value).flatMap(([key, item]) => listLeaves(item, [...path, key], [...labels, ...names, key]));
 }

@@ -4,7 +4,7 @@ import type { FieldStep } from "../../core/records/edit.ts";
 import { isScalar } from "../edits.ts";
 import type { Assignment, Path } from "./assignments.ts";
 import { pathToWrite, valueIn } from "./fields.ts";
-import { fitOf, type Goal } from "./goal.ts";
+import { type Goal, matchScore } from "./goal.ts";
 
 export interface ValuePlace extends Assignment {
   /** The chart's map or list. `path` begins with it. */
@@ -33,7 +33,7 @@ export function placesAmongValues(values: JsonObject, read: readonly Keys[], goa
       const isSimilar = rest.length > 0 && membersOf(at(values, ...holder)).some((one) => rendered.includes(one));
       if (!isSimilar && !resembles(holder.at(-1) ?? "", key, rest.length === 0)) return [];
       const bonus = (isSimilar ? 3 : 0) + (isRead.has(holder.join("\n")) ? 1 : 0);
-      return [{ holder, isGuess: false, score: fitOf(holder.slice(0, -1), goal) + bonus }];
+      return [{ holder, isGuess: false, score: matchScore(holder.slice(0, -1), goal) + bonus }];
     });
     const guessed = guesses(known, goal, index).map((holder) => ({ holder, isGuess: true, score: -100 }));
     return [...rated, ...guessed].flatMap((one) =>

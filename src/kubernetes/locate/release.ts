@@ -10,7 +10,7 @@ import { type Comparison, compare, isNamed } from "./compare.ts";
 import { describe } from "./consequences.ts";
 import { fieldsFor } from "./field-changes.ts";
 import { hasValue, type Target, type WantedField } from "./fields.ts";
-import { fieldName, type Goal, goalOf, workloadName } from "./goal.ts";
+import { fieldName, type Goal, toGoal, workloadName } from "./goal.ts";
 import type { Layer, ValuesCandidate } from "./layers.ts";
 import { valuesReadBy } from "./passed-through.ts";
 import { checkRender, doesMore, type Failed, misses } from "./prove.ts";
@@ -50,7 +50,7 @@ export async function locateValues(given: ReleaseSearch): Promise<LocatedValues 
     const workload: KubeObject = last?.workload ?? original;
     if (hasValue(workload, field)) continue;
     const due = search.fields.filter((one, other) => other <= index || hasValue(workload, one));
-    const proof: Proved | Refusal = await changeField(search, goalOf(field, workload), due, last?.changes ?? []);
+    const proof: Proved | Refusal = await changeField(search, toGoal(field, workload), due, last?.changes ?? []);
     if (isRefusal(proof)) return proof;
     last = proof;
   }

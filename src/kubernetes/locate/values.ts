@@ -4,7 +4,7 @@ import type { Rank } from "./choose.ts";
 import type { Goal } from "./goal.ts";
 import { imageAttempts, parseImage } from "./image.ts";
 import { type Layer, passedThroughCandidates, type ValuesCandidate } from "./layers.ts";
-import { leavesOf } from "./leaves.ts";
+import { listLeaves } from "./leaves.ts";
 import { matchesIn } from "./matches.ts";
 
 /** `read`: the paths that the chart's templates read. */
@@ -13,7 +13,7 @@ export function valuesCandidates<L extends Layer>(
   read: readonly (readonly string[])[],
   goal: Goal,
 ): readonly ValuesCandidate<L>[] {
-  const all = layers.flatMap((layer) => leavesOf(layer.values).map((leaf) => ({ ...leaf, layer })));
+  const all = layers.flatMap((layer) => listLeaves(layer.values).map((leaf) => ({ ...leaf, layer })));
   const byPath = Map.groupBy(all, ({ path }) => path.join("\n"));
   const effective = [...byPath.values()].flatMap((same) => same.slice(0, 1));
   // A file comes before the definition, because the parent need not sync then.

@@ -2,11 +2,11 @@
 
 import { type Json, type JsonObject, mapAt, textAt } from "../../core/json/json.ts";
 import { requestAnnotation } from "../../core/kube/kube.ts";
-import { secondsAt, writesOf } from "../writers.ts";
+import { managedWrites, secondsAt } from "../writers.ts";
 
 /** In whole seconds since the epoch, as Kubernetes keeps it. 0 if unknown. */
 export const lastWritten = (object: JsonObject): number =>
-  Math.max(0, ...writesOf(object).map((one) => secondsAt(one, "time")));
+  Math.max(0, ...managedWrites(object).map((one) => secondsAt(one, "time")));
 
 export const createdAt = (object: JsonObject): number => secondsAt(object, "metadata", "creationTimestamp");
 
@@ -19,8 +19,8 @@ export interface LastWrite {
 }
 
 /** `written` is the result of `lastWritten`. */
-export const writersIn = (object: JsonObject, written: number): string =>
-  writesOf(object)
+export const formatWriters = (object: JsonObject, written: number): string =>
+  managedWrites(object)
     .filter((one) => secondsAt(one, "time") === written)
     .map((one) => textAt(one, "manager"))
     .join("\n");
@@ -28,7 +28,7 @@ export const writersIn = (object: JsonObject, written: number): string =>
 /** Times are whole seconds, so a write in the second of the previous one shows only as a new manager. */
 function writesSince(object: JsonObject, { written, writers }: LastWrite): readonly Json[] {
   const known = writers.split("\n");
-  return writesOf(object).filter((one) => {
+  return managedWrites(object).filter((one) => {
     const seconds = secondsAt(one, "time");
     return seconds > written || (seconds === written && seconds > 0 && !known.includes(textAt(one, "manager")));
   });

@@ -25,7 +25,7 @@ export function startsTheSame(a: JsonObject, b: JsonObject): boolean {
  * Among the revisions that differ from this template, returns the newest with ready pods, else the newest, else null.
  */
 export function lastReady(revisions: readonly Revision[], template: JsonObject): Revision | null {
-  const others = revisions.toReversed().filter((one) => !startsTheSame(one.template, template));
+  const others = revisions.toReversed().filter((revision) => !startsTheSame(revision.template, template));
   return others.find(({ readyPods = 0 }) => readyPods > 0) ?? others[0] ?? null;
 }
 
@@ -34,9 +34,9 @@ export function lastReady(revisions: readonly Revision[], template: JsonObject):
  * `no-history` or `no-such-revision`, where kubectl does (polymorphichelpers/rollback.go).
  */
 export function undoTarget(revisions: readonly Revision[], toRevision: number | undefined): Revision | Refusal {
-  const list = revisions.map((one) => one.revision).join(", ");
+  const list = revisions.map((revision) => revision.revision).join(", ");
   if (toRevision !== undefined && toRevision !== 0) {
-    const found = revisions.find((one) => numbersOf(one).includes(toRevision));
+    const found = revisions.find((revision) => revisionNumbers(revision).includes(toRevision));
     if (found !== undefined) return found;
     const message = `There is no revision ${toRevision}.`;
     return refuse("no-such-revision", message, list === "" ? "There is no history." : `The history has ${list}.`);
@@ -48,7 +48,7 @@ export function undoTarget(revisions: readonly Revision[], toRevision: number | 
 }
 
 /** Its number, and those that it had before: an undo gives an old ReplicaSet a new one. */
-export function numbersOf({ revision, annotations }: Revision): readonly number[] {
+export function revisionNumbers({ revision, annotations }: Revision): readonly number[] {
   const former = ["deployment.kubernetes.io", "rollout.argoproj.io"].flatMap((owner) =>
     textAt(annotations, `${owner}/revision-history`).split(","),
   );
@@ -68,7 +68,7 @@ export function undoneAnnotations(deployment: JsonObject, target: Revision): Jso
 }
 
 /** The revision for which a ReplicaSet with these annotations was created, or "": an undo gives an old one a new number. */
-export function firstRevisionOf(annotations: JsonObject): string {
+export function firstRevision(annotations: JsonObject): string {
   const owner = Object.hasOwn(annotations, revisionAnnotation) ? "deployment.kubernetes.io" : "rollout.argoproj.io";
   const [first] = textAt(annotations, `${owner}/revision-history`).split(",");
   return first || textAt(annotations, `${owner}/revision`);

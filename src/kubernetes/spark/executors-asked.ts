@@ -1,7 +1,7 @@
 // Counts the executors that a Spark application or schedule may start, for a rule's limit on replicas.
 import type { Kind, KubeObject } from "../../core/kube/kube.ts";
 import { isSpark, isSuspended, runSpecOf } from "./application.ts";
-import { sizeOf } from "./size.ts";
+import { runSize } from "./size.ts";
 
 /** Spark's own default for `maxExecutors`. */
 const noMaximum = 2 ** 31 - 1;
@@ -10,7 +10,7 @@ const noMaximum = 2 ** 31 - 1;
 export function executorsAskedBy(kind: Kind, object: KubeObject | null): number | null {
   if (object === null || !isSpark(kind)) return null;
   if (isSuspended(object)) return 0;
-  const { executors, misread } = sizeOf(runSpecOf({ ...object, kind: kind.kind }));
+  const { executors, misread } = runSize(runSpecOf({ ...object, kind: kind.kind }));
   // Spark may read a count that the bot can't, such as “+500”.
   return misread.some((one) => /^\S*(?:instances|maxExecutors) /.test(one)) ? noMaximum : (executors.max ?? noMaximum);
 }

@@ -1,7 +1,7 @@
 // Computes the memory, cores and GPUs that the driver and executors of a Spark run request.
 // Sources: Spark's BasicDriverFeatureStep and BasicExecutorFeatureStep, and the operator's submission.go.
 import { at, type JsonObject, textAt } from "../../core/json/json.ts";
-import { quantity } from "../quantity.ts";
+import { parseQuantity } from "../quantity.ts";
 import type { Role } from "./application.ts";
 import { sparkAmount, sparkMiB } from "./memory.ts";
 
@@ -30,16 +30,16 @@ export interface RunSize extends Readonly<Record<Role, PodSize>> {
 
 /** A field of the spec, or a key of sparkConf. The first that is set counts. */
 type Place = readonly string[] | string;
-type Reader = ReturnType<typeof readerOf>;
+type Reader = ReturnType<typeof createReader>;
 
-function readerOf(spec: JsonObject) {
+function createReader(spec: JsonObject) {
   const misread = new Set<string>();
   const by =
     (parse: (text: string) => number | null, wanted: string) =>
     (...places: readonly Place[]): number | null => {
-      const place = places.find((one) => (at(spec, ...pathOf(one)) ?? "") !== "");
+      const place = places.find((one) => (at(spec, ...settingPath(one)) ?? "") !== "");
       if (place === undefined) return null;
-      const text = String(at(spec, ...pathOf(place)));
+      const text = String(at(spec, ...settingPath(place)));
       const value = parse(text);
       if (value === null)
         misread.add(`${[place].flat().join(".")} is “${text.slice(0, 40)}”, but Spark needs ${wanted}.`);
@@ -52,17 +52,17 @@ function readerOf(spec: JsonObject) {
     bytes: by((text) => sparkMiB(text, "b"), amount),
     count: by((text) => (/^\d{1,10}$/.test(text.trim()) ? Number(text) : null), "a whole number"),
     factor: by((text) => (/^(\d+\.?\d*|\.\d+)$/.test(text.trim()) ? Number(text) : null), "a number such as 0.2"),
-    cpu: by(quantity, "cores such as 2 or 500m"),
+    cpu: by(parseQuantity, "cores such as 2 or 500m"),
     isOn: (key: string) => textAt(spec, "sparkConf", key).trim().toLowerCase() === "true",
   };
 }
 
-const pathOf = (place: Place): readonly string[] => (typeof place === "string" ? ["sparkConf", place] : place);
+const settingPath = (place: Place): readonly string[] => (typeof place === "string" ? ["sparkConf", place] : place);
 
-export function sizeOf(spec: JsonObject): RunSize {
-  const read = readerOf(spec);
+export function runSize(spec: JsonObject): RunSize {
+  const read = createReader(spec);
   const sizes = { driver: podSize(spec, "driver", read), executor: podSize(spec, "executor", read) };
-  return { ...sizes, executors: countOf(spec, read), misread: [...read.misread] };
+  return { ...sizes, executors: executorCount(spec, read), misread: [...read.misread] };
 }
 
 function podSize(spec: JsonObject, role: Role, read: Reader): PodSize {
@@ -95,7 +95,7 @@ function podSize(spec: JsonObject, role: Role, read: Reader): PodSize {
   };
 }
 
-function countOf(spec: JsonObject, read: Reader): RunSize["executors"] {
+function executorCount(spec: JsonObject, read: Reader): RunSize["executors"] {
   const hasFields = at(spec, "dynamicAllocation", "enabled") === true;
   if (!hasFields && !read.isOn("spark.dynamicAllocation.enabled")) {
     const count = read.count(["executor", "instances"], "spark.executor.instances") ?? 1;

@@ -3,15 +3,15 @@
 import { type JsonObject, listAt, mapAt, textAt } from "../../core/json/json.ts";
 
 /** `NEW` before the operator has seen it. */
-export const stateOf = (app: JsonObject): string => textAt(app, "status", "applicationState", "state") || "NEW";
-export const hasEnded = (app: JsonObject): boolean => ["COMPLETED", "FAILED"].includes(stateOf(app));
+export const appState = (app: JsonObject): string => textAt(app, "status", "applicationState", "state") || "NEW";
+export const hasEnded = (app: JsonObject): boolean => ["COMPLETED", "FAILED"].includes(appState(app));
 export const hasFailed = (app: JsonObject): boolean =>
-  ["FAILED", "FAILING", "SUBMISSION_FAILED"].includes(stateOf(app));
+  ["FAILED", "FAILING", "SUBMISSION_FAILED"].includes(appState(app));
 
 /** The operator makes a new one for each run. The status has no observedGeneration. */
-export const submissionOf = (app: JsonObject): string => textAt(app, "status", "submissionID");
-export const driverOf = (app: JsonObject): string => textAt(app, "status", "driverInfo", "podName");
-export const errorOf = (app: JsonObject): string => textAt(app, "status", "applicationState", "errorMessage");
+export const submissionId = (app: JsonObject): string => textAt(app, "status", "submissionID");
+export const driverPodName = (app: JsonObject): string => textAt(app, "status", "driverInfo", "podName");
+export const appError = (app: JsonObject): string => textAt(app, "status", "applicationState", "errorMessage");
 
 export interface Executor {
   readonly pod: string;
@@ -20,7 +20,7 @@ export interface Executor {
 }
 
 /** Lists the current run's executors, including those whose pods Spark has deleted. */
-export function executorsOf(app: JsonObject): readonly Executor[] {
+export function listExecutors(app: JsonObject): readonly Executor[] {
   return Object.entries(mapAt(app, "status", "executorState"))
     .map(([pod, state]) => ({ pod, id: Number(/-exec-(\d+)$/.exec(pod)?.[1] ?? 0), state: String(state) }))
     .toSorted((a, b) => a.id - b.id);
@@ -32,7 +32,7 @@ export interface Exit {
 }
 
 /** From the operator's words in the status and in events: `… failed with ExitCode: 137, Reason: OOMKilled`. */
-export function exitIn(text: string): Exit | null {
+export function parseExit(text: string): Exit | null {
   const [, code, reason = ""] = /failed with ExitCode: (-?\d{1,3}), Reason: (\w{0,40})/.exec(text) ?? [];
   return code === undefined ? null : { exitCode: Number(code), reason };
 }
@@ -41,7 +41,7 @@ export const formatExit = ({ exitCode, reason }: Exit): string =>
   `exit code ${exitCode}${reason === "" || reason === "Error" ? "" : ` (${reason})`}`;
 
 /** The name of the schedule that made it; "" where none did. */
-export const scheduleOf = (app: JsonObject): string =>
+export const scheduleName = (app: JsonObject): string =>
   textAt(
     listAt(app, "metadata", "ownerReferences").find((one) => textAt(one, "kind") === "ScheduledSparkApplication"),
     "name",

@@ -50,12 +50,12 @@ export function damaged(why: string): BackupRefused {
 
 /** If the items throw, so do the bytes, and the checksum is never written. */
 export function backupBytes(backup: Backup): AsyncIterable<Buffer> {
-  const text = Readable.from(inChunks(linesOf(backup)), { objectMode: false });
+  const text = Readable.from(inChunks(backupLines(backup)), { objectMode: false });
   // The reader of the last stream gets the error.
   return pipeline(text, createGzip({ level: constants.Z_BEST_SPEED }), () => undefined);
 }
 
-async function* linesOf({ header, schema, items }: Backup): AsyncGenerator<string> {
+async function* backupLines({ header, schema, items }: Backup): AsyncGenerator<string> {
   const migrations = schema.migrations.map(({ name }) => name);
   yield JSON.stringify({ format: formatName, formatVersion, migrations, ...header });
   let open: TableShape | null = null;

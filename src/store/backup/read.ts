@@ -10,12 +10,12 @@ import { truncated, unpack } from "./unpack.ts";
 
 /** Reads only the header at once. Throws `BackupRefused`, and so do the items. */
 export async function readBackup(bytes: AsyncIterable<Uint8Array>): Promise<Backup> {
-  const values = valuesIn(bytes);
+  const values = readValues(bytes);
   try {
     const { value: first } = await values.next();
     if (!isJsonObject(first)) throw truncated();
-    const schema = schemaOf(first);
-    return { header: headerOf(first), schema, items: itemsIn(values, schema) };
+    const schema = parseSchema(first);
+    return { header: parseHeader(first), schema, items: readItems(values, schema) };
   } catch (error) {
     await values.return(null);
     throw error;
@@ -23,7 +23,7 @@ export async function readBackup(bytes: AsyncIterable<Uint8Array>): Promise<Back
 }
 
 /** Each line but the checksum. */
-async function* valuesIn(bytes: AsyncIterable<Uint8Array>): AsyncGenerator<Json, null> {
+async function* readValues(bytes: AsyncIterable<Uint8Array>): AsyncGenerator<Json, null> {
   const hash = createHash("sha256");
   let isWhole = false;
   for await (const lines of unpack(bytes))
@@ -47,12 +47,12 @@ function parse(line: string): Json {
   }
 }
 
-function schemaOf(first: JsonObject): Schema {
+function parseSchema(first: JsonObject): Schema {
   const names = listAt(first, "migrations").map(String);
   const known = migrations.map(({ name }) => name);
   if (numberAt(first, 0, "formatVersion") > formatVersion || names.some((name) => !known.includes(name)))
     throw new BackupRefused(
-      `The backup is of a newer version: Countersign ${programOf(first)} wrote it.`,
+      `The backup is of a newer version: Countersign ${parseProgram(first)} wrote it.`,
       "Use that version, or a later one.",
     );
   if (names.length === 0 || !isDeepStrictEqual(names, known.slice(0, names.length)))
@@ -61,17 +61,17 @@ function schemaOf(first: JsonObject): Schema {
 }
 
 /** It is printed, so it keeps only the characters of a version. */
-const programOf = (first: JsonObject): string =>
+const parseProgram = (first: JsonObject): string =>
   textAt(first, "program")
     .replace(/[^\w.+-]/g, "")
     .slice(0, 60);
 
-function headerOf(first: JsonObject): Header {
+function parseHeader(first: JsonObject): Header {
   const [takenAt, entries] = [numberAt(first, Number.NaN, "takenAt"), numberAt(first, Number.NaN, "entries")];
   if (Number.isNaN(new Date(takenAt).getTime()) || !Number.isSafeInteger(entries))
     throw damaged("its header is incomplete.");
   return {
-    program: programOf(first),
+    program: parseProgram(first),
     takenAt,
     entries,
     head: textAt(first, "head"),
@@ -81,10 +81,10 @@ function headerOf(first: JsonObject): Header {
 }
 
 /** Names of tables and columns come from the program's own migrations, never from the file. */
-async function* itemsIn(values: AsyncIterable<Json>, { tables }: Schema): AsyncGenerator<Item> {
+async function* readItems(values: AsyncIterable<Json>, { tables }: Schema): AsyncGenerator<Item> {
   let table: TableShape | undefined;
   for await (const value of values) {
-    if (Array.isArray(value) && table !== undefined) yield { kind: "row", table, row: rowOf(table, value) };
+    if (Array.isArray(value) && table !== undefined) yield { kind: "row", table, row: parseRow(table, value) };
     else if (textAt(value, "checkpoint") !== "") yield { kind: "checkpoint", note: textAt(value, "checkpoint") };
     else {
       table = tables.find(({ name, columns }) => isDeepStrictEqual(value, { table: name, columns }));
@@ -93,7 +93,7 @@ async function* itemsIn(values: AsyncIterable<Json>, { tables }: Schema): AsyncG
   }
 }
 
-function rowOf({ name, columns }: TableShape, values: readonly Json[]): Record<string, SqlValue> {
+function parseRow({ name, columns }: TableShape, values: readonly Json[]): Record<string, SqlValue> {
   const wrong = () => damaged(`a row does not fit the table ${name}.`);
   if (values.length !== columns.length) throw wrong();
   const row: Record<string, SqlValue> = {};

@@ -23,10 +23,14 @@ export interface Replacement {
 /** The setting is one of the rows, so no store can hold the data without it. */
 export function replacementFrom(backup: Backup, { id, at }: { readonly id: string; readonly at: number }): Replacement {
   const { takenAt, entries, head } = backup.header;
-  return { schema: backup.schema, rows: rowsOf(backup, JSON.stringify({ id, at, takenAt, entries, head })), now: at };
+  return {
+    schema: backup.schema,
+    rows: restoredRows(backup, JSON.stringify({ id, at, takenAt, entries, head })),
+    now: at,
+  };
 }
 
-async function* rowsOf({ schema, items }: Backup, restored: string): AsyncGenerator<TableRow> {
+async function* restoredRows({ schema, items }: Backup, restored: string): AsyncGenerator<TableRow> {
   for await (const item of items) {
     if (item.kind !== "row" || !isBackedUp(item.table)) continue;
     if (item.table.name === "settings" && item.row.name === "restored") continue;

@@ -2,7 +2,7 @@
 import { DatabaseSync } from "node:sqlite";
 import { checkKnown, type Migration, migrationsTable } from "../migrate.ts";
 import { migrations } from "../migrations/index.ts";
-import { type StoredTable, tablesOf } from "../offline.ts";
+import { readTables, type StoredTable } from "../offline.ts";
 
 export type TableShape = Pick<StoredTable, "name" | "columns" | "keys">;
 
@@ -19,7 +19,7 @@ export function schemaAfter(names: readonly string[]): Schema {
   const database = new DatabaseSync(":memory:");
   try {
     createTables(database, applied, 0);
-    const tables = tablesOf(database).map(({ name, columns, keys }) => ({ name, columns, keys }));
+    const tables = readTables(database).map(({ name, columns, keys }) => ({ name, columns, keys }));
     return { migrations: applied, tables };
   } finally {
     database.close();

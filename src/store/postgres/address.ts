@@ -29,21 +29,21 @@ const example = "postgres://USER:PASSWORD@HOST:5432/DATABASE";
  * Pure except for reading the certificate files. Error messages never hold the address, since it holds the password.
  * `name` is the variable that it came from; `caFile` is used if the address names none.
  */
-export function addressIn(text: string, name: string, caFile: string | null = null): Address {
-  const url = urlIn(text, name);
+export function parseAddress(text: string, name: string, caFile: string | null = null): Address {
+  const url = parseUrl(text, name);
   const given = new Map<string, string>();
   for (const [key, value] of url.searchParams) {
     if (!parameters.some((known) => known === key))
       throw new Error(`${name} has the unknown parameter “${key}”. Use ${parameters.join(", ")}.`);
     given.set(key, value);
   }
-  const host = given.get("host") ?? decoded(url.hostname.replace(/^\[(.+)\]$/, "$1"), name);
+  const host = given.get("host") ?? percentDecode(url.hostname.replace(/^\[(.+)\]$/, "$1"), name);
   if (host === "") throw new Error(`${name} names no host. Write it as ${example}.`);
-  const user = decoded(url.username, name);
+  const user = percentDecode(url.username, name);
   if (user === "") throw new Error(`${name} names no user. Write it as ${example}.`);
-  const database = decoded(url.pathname.slice(1), name);
+  const database = percentDecode(url.pathname.slice(1), name);
   if (database === "") throw new Error(`${name} names no database. Write it as ${example}.`);
-  const password = decoded(url.password, name);
+  const password = percentDecode(url.password, name);
   const port = url.port === "" ? 5432 : Number(url.port);
   return {
     host,
@@ -51,13 +51,13 @@ export function addressIn(text: string, name: string, caFile: string | null = nu
     database,
     user,
     password: () => password,
-    tls: tlsOf({ given, host, name, caFile }),
+    tls: tlsOptions({ given, host, name, caFile }),
     where: `${host}:${port}/${database}`,
     applicationName: given.get("application_name") ?? "countersign",
   };
 }
 
-function urlIn(text: string, name: string): URL {
+function parseUrl(text: string, name: string): URL {
   let url: URL;
   try {
     url = new URL(text);
@@ -71,7 +71,7 @@ function urlIn(text: string, name: string): URL {
   throw new Error(`${name} begins with ${url.protocol}//, but must be a PostgreSQL address: ${example}.`);
 }
 
-function decoded(text: string, name: string): string {
+function percentDecode(text: string, name: string): string {
   try {
     return decodeURIComponent(text);
   } catch {
@@ -87,11 +87,11 @@ interface TlsQuestion {
 }
 
 /** Without `sslmode`, the certificate and host name are verified, unless the database is on this machine. */
-function tlsOf({ given, host, name, caFile }: TlsQuestion): ConnectionOptions | null {
-  const mode = modeOf(given.get("sslmode") ?? (isLocalHost(host) ? "disable" : "verify-full"), name);
+function tlsOptions({ given, host, name, caFile }: TlsQuestion): ConnectionOptions | null {
+  const mode = parseSslMode(given.get("sslmode") ?? (isLocalHost(host) ? "disable" : "verify-full"), name);
   if (mode === "disable") return null;
   const caFrom = given.get("sslrootcert") ?? caFile;
-  const ca = caFrom === null ? null : contentsOf(caFrom, "its CA's certificate", name);
+  const ca = caFrom === null ? null : readContents(caFrom, "its CA's certificate", name);
   if (mode === "verify-ca" && ca === null)
     throw new Error(
       `${name} has sslmode=verify-ca without a CA: add sslrootcert=FILE, or use verify-full for public CAs.`,
@@ -101,20 +101,20 @@ function tlsOf({ given, host, name, caFile }: TlsQuestion): ConnectionOptions | 
     throw new Error(`${name} has only one of sslcert and sslkey: a client certificate needs both.`);
   return {
     ...(ca === null ? {} : { ca }),
-    ...(cert === undefined ? {} : { cert: contentsOf(cert, "its client certificate", name) }),
-    ...(key === undefined ? {} : { key: contentsOf(key, "its client key", name) }),
-    ...checkOf(mode, ca !== null),
+    ...(cert === undefined ? {} : { cert: readContents(cert, "its client certificate", name) }),
+    ...(key === undefined ? {} : { key: readContents(key, "its client key", name) }),
+    ...verifyOptions(mode, ca !== null),
   };
 }
 
 /** As in libpq, `require` with a CA checks the chain, and only `verify-full` checks the name. */
-function checkOf(mode: Exclude<SslMode, "disable">, hasCa: boolean): ConnectionOptions {
+function verifyOptions(mode: Exclude<SslMode, "disable">, hasCa: boolean): ConnectionOptions {
   if (mode === "verify-full") return { rejectUnauthorized: true };
   if (mode === "require" && !hasCa) return { rejectUnauthorized: false };
   return { rejectUnauthorized: true, checkServerIdentity: () => undefined };
 }
 
-function modeOf(text: string, name: string): SslMode {
+function parseSslMode(text: string, name: string): SslMode {
   const mode = sslModes.find((known) => known === text);
   if (mode !== undefined) return mode;
   throw new Error(`${name} has sslmode=${text}. Use ${sslModes.join(", ")}; verify-full is the safest.`);
@@ -127,7 +127,7 @@ function isLocalHost(host: string): boolean {
   );
 }
 
-function contentsOf(file: string, what: string, name: string): string {
+function readContents(file: string, what: string, name: string): string {
   try {
     return readLimited(file).toString();
   } catch (cause) {

@@ -46,20 +46,20 @@ async function tryOnce(pool: Pool, evidence: CommitEvidence): Promise<CommitOutc
 
 async function read(client: PoolClient, { record, transaction }: CommitEvidence): Promise<CommitOutcome> {
   if (record !== null) {
-    const rows = await rowsOf(client, "SELECT line FROM audit WHERE seq = ?", record.seq);
+    const rows = await queryRows(client, "SELECT line FROM audit WHERE seq = ?", record.seq);
     const line = rows[0]?.line;
     const kept = typeof line === "string" ? (JSON.parse(line) as { readonly hash?: unknown }).hash : null;
     return kept === record.hash ? "committed" : "not-committed";
   }
   // After a failover, the id may belong to another transaction. Such a round appended nothing to the audit log, and a
   // later read shows what it wrote.
-  const rows = await rowsOf(client, "SELECT pg_xact_status(CAST(CAST(? AS TEXT) AS xid8)) AS status", transaction);
+  const rows = await queryRows(client, "SELECT pg_xact_status(CAST(CAST(? AS TEXT) AS xid8)) AS status", transaction);
   const status = rows[0]?.status;
   if (status === "committed") return "committed";
   return status === "aborted" ? "not-committed" : "unknown";
 }
 
-async function rowsOf(client: PoolClient, sql: string, param: string | number): Promise<StatementResult["rows"]> {
+async function queryRows(client: PoolClient, sql: string, param: string | number): Promise<StatementResult["rows"]> {
   const [result] = await send(client, [{ sql, params: [param] }]);
   return result?.rows ?? [];
 }

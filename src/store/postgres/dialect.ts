@@ -19,7 +19,7 @@ export function tablesIn(sql: string): string {
 }
 
 /** `?` → `$1`, `$2`, …; statements written by hand hold no other question mark. */
-export function numbered(sql: string): string {
+export function numberPlaceholders(sql: string): string {
   let count = 0;
   return sql.replace(/\?/g, () => {
     count += 1;
@@ -31,7 +31,7 @@ export function numbered(sql: string): string {
 const numberTypes: ReadonlySet<number> = new Set([20, 21, 23]);
 
 /** Throws for a number that a double cannot hold exactly. */
-export function parserOf(type: number): (text: string) => string | number {
+export function typeParser(type: number): (text: string) => string | number {
   return numberTypes.has(type) ? exactNumber : (text) => text;
 }
 

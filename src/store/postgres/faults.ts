@@ -30,7 +30,7 @@ const unavailableCodes: ReadonlySet<string> = new Set([
 ]);
 
 /** The five characters of SQLSTATE, or null for an error that no server sent. */
-export function stateOf(error: unknown): string | null {
+export function sqlState(error: unknown): string | null {
   if (typeof error !== "object" || error === null || !("severity" in error)) return null;
   const { code } = error as { code?: unknown };
   return typeof code === "string" && /^[0-9A-Z]{5}$/.test(code) ? code : null;
@@ -39,18 +39,18 @@ export function stateOf(error: unknown): string | null {
 export function isUnavailable(error: unknown): boolean {
   if (error instanceof StoreUnavailable) return true;
   if (error instanceof Conflict) return false;
-  const state = stateOf(error);
+  const state = sqlState(error);
   // The error is not from the server: the connection is broken, or its data is unreadable.
   if (state === null) return true;
   return unavailableClasses.has(state.slice(0, 2)) || unavailableCodes.has(state);
 }
 
 /** `StoreUnavailable`, or an Error for a fault of ours. Neither names a value or a password. */
-export function faultOf(error: unknown, where: string): Error {
+export function toFault(error: unknown, where: string): Error {
   if (error instanceof StoreUnavailable || error instanceof Conflict) return error;
-  const says = errorMessage(error);
-  if (!isUnavailable(error)) return new Error(`the database refused a statement: ${says}`, { cause: error });
-  return new StoreUnavailable(`the database ${where} is unavailable: ${reasonOf(error, says)}`, { cause: error });
+  const message = errorMessage(error);
+  if (!isUnavailable(error)) return new Error(`the database refused a statement: ${message}`, { cause: error });
+  return new StoreUnavailable(`the database ${where} is unavailable: ${errorReason(error, message)}`, { cause: error });
 }
 
 /** By SQLSTATE, or by the system's own code where no server answered. */
@@ -74,7 +74,7 @@ const reasons: Readonly<Record<string, string>> = {
   ETIMEDOUT: "connection timeout (ETIMEDOUT)",
 };
 
-function reasonOf(error: unknown, says: string): string {
-  const code = stateOf(error) ?? (error as { readonly code?: unknown } | null)?.code;
-  return (typeof code === "string" ? reasons[code] : undefined) ?? says;
+function errorReason(error: unknown, message: string): string {
+  const code = sqlState(error) ?? (error as { readonly code?: unknown } | null)?.code;
+  return (typeof code === "string" ? reasons[code] : undefined) ?? message;
 }

@@ -1,6 +1,6 @@
 // Reads a PostgreSQL server's version and settings, and checks whether the bot can use it.
 
-import { refusalOf, type ServerFacts } from "./refusals.ts";
+import { explainRefusal, type ServerFacts } from "./refusals.ts";
 import { command, sendOne } from "./send.ts";
 import { sharesConnections } from "./session.ts";
 import { type PostgresOptions, withOwnConnection } from "./single-connection.ts";
@@ -43,7 +43,7 @@ export async function inspectDatabase(
   };
   return {
     ...facts,
-    refusal: refusalOf(facts, settings.address),
+    refusal: explainRefusal(facts, settings.address),
     fsync: row?.fsync !== "off",
     synchronousStandbys: String(row?.standbys ?? ""),
     maxConnections: Number(row?.connections),

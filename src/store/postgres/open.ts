@@ -13,7 +13,7 @@ import type { Address } from "./address.ts";
 import { askOn, type DatabaseClock, startClock } from "./clock.ts";
 import { commitLookUpOn } from "./commit-outcome.ts";
 import { postgres } from "./dialect.ts";
-import { faultOf } from "./faults.ts";
+import { toFault } from "./faults.ts";
 import { inspectDatabase } from "./inspect.ts";
 import { migrateOn } from "./migrate.ts";
 import { hasRequestsOn, holdsRecord, storedHeadOn } from "./offline.ts";
@@ -55,7 +55,7 @@ export async function connectDatabase(options: PostgresOptions): Promise<Connect
   const reads = poolOn(settings, { max: Math.max(1, settings.connections - 1), pipeline: false }, log);
   const clock = await startClock(askOn(reads), local, log).catch(async (error: unknown) => {
     await closeWithTimeout(reads, local);
-    throw faultOf(error, settings.address.where);
+    throw toFault(error, settings.address.where);
   });
   let closing: Promise<void> | null = null;
   const close = (): Promise<void> => {
@@ -75,10 +75,10 @@ export async function connectDatabase(options: PostgresOptions): Promise<Connect
 
 function poolOn(
   settings: PostgresSettings,
-  of: { readonly max: number; readonly pipeline: boolean },
+  input: { readonly max: number; readonly pipeline: boolean },
   log: Log,
 ): pg.Pool {
-  const pool = new pg.Pool(poolConfig(settings, of));
+  const pool = new pg.Pool(poolConfig(settings, input));
   pool.on("connect", (client) => client.on("error", () => undefined));
   pool.on("error", (error) => log.debug("an idle connection to the database ended", { why: error.message }));
   return pool;
@@ -123,7 +123,7 @@ async function readOn(pool: pg.Pool, statement: Statement, where: string): Promi
     return result;
   } catch (error) {
     client?.release(true);
-    throw faultOf(error, where);
+    throw toFault(error, where);
   }
 }
 

@@ -2,7 +2,7 @@
 import { StoreUnavailable } from "../../core/ports/store.ts";
 import { errorMessage } from "../../core/text/error-message.ts";
 import type { Address } from "./address.ts";
-import { stateOf } from "./faults.ts";
+import { sqlState } from "./faults.ts";
 
 /** The facts that a connection reports about its server. */
 export interface ServerFacts {
@@ -18,7 +18,7 @@ export interface ServerFacts {
 const oldest = 140_000;
 
 /** Why this server will not do, or null. */
-export function refusalOf(facts: ServerFacts, { where }: Pick<Address, "where">): string | null {
+export function explainRefusal(facts: ServerFacts, { where }: Pick<Address, "where">): string | null {
   if (facts.version < oldest) {
     const version = `${Math.floor(facts.version / 10_000)}.${facts.version % 10_000}`;
     return `The database ${where} is PostgreSQL ${version}, but the bot needs 14 or newer: upgrade it.`;
@@ -35,8 +35,8 @@ export function refusalOf(facts: ServerFacts, { where }: Pick<Address, "where">)
 
 /** Turns a connection error into a readable one. */
 export function cannotConnect(error: unknown, address: Address, name: string): StoreUnavailable {
-  const says = errorMessage(error);
-  return new StoreUnavailable(sentence(error, says, { address, name }), { cause: withoutSecrets(error) });
+  const message = errorMessage(error);
+  return new StoreUnavailable(sentence(error, message, { address, name }), { cause: withoutSecrets(error) });
 }
 
 interface Named {
@@ -44,32 +44,32 @@ interface Named {
   readonly name: string;
 }
 
-function sentence(error: unknown, says: string, { address, name }: Named): string {
+function sentence(error: unknown, message: string, { address, name }: Named): string {
   const { where, user, database } = address;
-  const state = stateOf(error);
-  if (state === "28P01" || /SASL|SCRAM/.test(says))
+  const state = sqlState(error);
+  if (state === "28P01" || /SASL|SCRAM/.test(message))
     return `The database ${where} rejected the password of ${user}: check ${name}.`;
   if (state === "28000")
-    return `The database ${where} does not allow ${user} to connect from here (${says}): check its pg_hba.conf, and sslmode in ${name}.`;
+    return `The database ${where} does not allow ${user} to connect from here (${message}): check its pg_hba.conf, and sslmode in ${name}.`;
   if (state === "3D000") return `There is no database “${database}” at ${where}: create it, or change ${name}.`;
   if (state === "53300")
     return `The database ${where} has no free connection: raise max_connections, or lower database.connections.`;
-  if (state === "57P03") return `The database ${where} is starting or stopping (${says}): try again in a moment.`;
-  if (state !== null) return `The database ${where} refused the connection: ${says} (${state}).`;
-  if (/does not support SSL/.test(says))
+  if (state === "57P03") return `The database ${where} is starting or stopping (${message}): try again in a moment.`;
+  if (state !== null) return `The database ${where} refused the connection: ${message} (${state}).`;
+  if (/does not support SSL/.test(message))
     return `The database ${where} does not support TLS: turn on ssl there. On a trusted network you can set sslmode=disable in ${name} instead.`;
   return isCertificate(error)
-    ? `The certificate of the database ${where} is not trusted (${codeOf(error)}): set its CA with sslrootcert in ${name} or database.caFile.`
-    : `The database ${where} is unreachable (${codeOf(error) ?? says}): check ${name}, that the database runs, and the network to it.`;
+    ? `The certificate of the database ${where} is not trusted (${errorCode(error)}): set its CA with sslrootcert in ${name} or database.caFile.`
+    : `The database ${where} is unreachable (${errorCode(error) ?? message}): check ${name}, that the database runs, and the network to it.`;
 }
 
-function codeOf(error: unknown): string | null {
+function errorCode(error: unknown): string | null {
   if (typeof error !== "object" || error === null || !("code" in error)) return null;
   return typeof error.code === "string" ? error.code : null;
 }
 
 function isCertificate(error: unknown): boolean {
-  return /CERT|SIGNATURE|ISSUER|ERR_SSL|ERR_TLS/.test(codeOf(error) ?? "");
+  return /CERT|SIGNATURE|ISSUER|ERR_SSL|ERR_TLS/.test(errorCode(error) ?? "");
 }
 
 /** Only what is known to be harmless: an error of a driver may carry its whole configuration. */

@@ -30,7 +30,7 @@ export function replaceStoreOn(options: Options, { schema, rows, now }: Replacem
       // Migrations put first rows into some tables.
       ...schema.tables.map(({ name }) => command(`DELETE FROM ${name}`)),
     ]);
-    for await (const batch of batchesOf(rows)) await send(client, [insertion(batch.table, batch.rows)]);
+    for await (const batch of toBatches(rows)) await send(client, [insertion(batch.table, batch.rows)]);
     await send(client, [command("COMMIT")]);
     return aside;
   }).catch((error: unknown) => {
@@ -87,7 +87,7 @@ interface Batch {
   readonly rows: Row[];
 }
 
-async function* batchesOf(rows: AsyncIterable<TableRow>): AsyncGenerator<Batch> {
+async function* toBatches(rows: AsyncIterable<TableRow>): AsyncGenerator<Batch> {
   let batch: Batch | null = null;
   let length = 0;
   for await (const { table, row } of rows) {

@@ -2,11 +2,11 @@
 // The units share one savepoint, because failures are rare and a savepoint for each costs two statements.
 import type { PoolClient } from "pg";
 import { StoreUnavailable } from "../../core/ports/store.ts";
-import { movingHead } from "../audit.ts";
+import { moveHeadStatements } from "../audit.ts";
 import type { AuditHead } from "../backend.ts";
 import { RowCache } from "../row-cache.ts";
 import type { Statement, StatementResult } from "../worker-messages.ts";
-import { faultOf } from "./faults.ts";
+import { toFault } from "./faults.ts";
 import { command, send } from "./send.ts";
 
 /** The facts that show afterwards whether a round was committed. */
@@ -61,7 +61,7 @@ export class Round {
   /** Throws `StoreUnavailable` if it does not get the write lock in time. The connection is then unusable. */
   static async begin(client: PoolClient, where: string): Promise<Round> {
     const began = await send(client, beginWrite).catch((error: unknown) => {
-      throw faultOf(error, where);
+      throw toFault(error, where);
     });
     const row = began.at(-1)?.rows[0];
     if (row === undefined)
@@ -142,7 +142,7 @@ export class Round {
     const [before, mine] = await Promise.allSettled([send(this.#client, pending), send(this.#client, statements)]);
     if (before.status === "rejected") {
       this.#isLost = true;
-      this.#why = faultOf(before.reason, this.#where);
+      this.#why = toFault(before.reason, this.#where);
       throw new StoreUnavailable("what came before it in the same transaction could not be written", {
         cause: this.#why,
       });
@@ -151,7 +151,7 @@ export class Round {
   }
 
   #failed(error: unknown): never {
-    const fault = faultOf(error, this.#where);
+    const fault = toFault(error, this.#where);
     if (fault instanceof StoreUnavailable) this.#isLost = true;
     throw fault;
   }
@@ -163,7 +163,7 @@ export class Round {
 
   /** Sends everything but the commit, so that row counts are checked before it. */
   async settle(): Promise<void> {
-    this.#pending.push(...movingHead(this.#storedHead, this.#head));
+    this.#pending.push(...moveHeadStatements(this.#storedHead, this.#head));
     if (this.#pending.length > 0) await this.send([]);
   }
 }

@@ -1,7 +1,7 @@
 // Sends pipelined statements on one PostgreSQL connection, and checks how many rows each one changed.
 import type { Client } from "pg";
 import type { Row, Statement, StatementResult } from "../worker-messages.ts";
-import { numbered } from "./dialect.ts";
+import { numberPlaceholders } from "./dialect.ts";
 import { Conflict } from "./faults.ts";
 
 /** Named statements are planned once per connection. Beyond this many, statements are planned each time. */
@@ -11,11 +11,11 @@ const prepared = new Map<string, { readonly text: string; readonly name?: string
 /** Control statements have nothing to plan. */
 const steering = /^(BEGIN|COMMIT|ROLLBACK|SAVEPOINT|RELEASE|SET|ALTER|CREATE|DECLARE|FETCH|CLOSE)\b/;
 
-function preparedOf(sql: string): { readonly text: string; readonly name?: string } {
+function toPrepared(sql: string): { readonly text: string; readonly name?: string } {
   if (steering.test(sql)) return { text: sql };
   const known = prepared.get(sql);
   if (known !== undefined) return known;
-  const text = sql.includes("?") ? numbered(sql) : sql;
+  const text = sql.includes("?") ? numberPlaceholders(sql) : sql;
   if (prepared.size >= maxNamed) return { text };
   const made = { text, name: `cs${prepared.size}` };
   prepared.set(sql, made);
@@ -28,7 +28,7 @@ function preparedOf(sql: string): { readonly text: string; readonly name?: strin
  */
 export async function send(client: Client, statements: readonly Statement[]): Promise<readonly StatementResult[]> {
   corkForTick(client);
-  const settled = await Promise.allSettled(statements.map((one) => sendOne(client, one)));
+  const settled = await Promise.allSettled(statements.map((statement) => sendOne(client, statement)));
   return settled.map((one, index) => {
     if (one.status === "rejected") throw one.reason;
     const { mustChange, sql } = statements[index] ?? {};
@@ -45,7 +45,7 @@ function corkForTick({ connection: { stream } }: Pick<Client, "connection">): vo
 }
 
 export async function sendOne(client: Pick<Client, "query">, { sql, params }: Statement): Promise<StatementResult> {
-  const { rows, rowCount } = await client.query<Row>({ ...preparedOf(sql), values: [...params] });
+  const { rows, rowCount } = await client.query<Row>({ ...toPrepared(sql), values: [...params] });
   return { rows, changes: rowCount ?? 0 };
 }
 

@@ -1,6 +1,6 @@
 // Timeouts and pool size for PostgreSQL.
 import type { PoolConfig } from "pg";
-import { parserOf } from "./dialect.ts";
+import { typeParser } from "./dialect.ts";
 import { beginSession, type PostgresSettings } from "./session.ts";
 
 /** Lets the server's timeout fire first, since that keeps the connection usable. */
@@ -8,7 +8,7 @@ const graceMs = 500;
 
 export function poolConfig(
   settings: PostgresSettings,
-  of: { readonly max: number; readonly pipeline: boolean },
+  input: { readonly max: number; readonly pipeline: boolean },
 ): PoolConfig {
   const { address, connectWithinMs, answerWithinMs } = settings;
   const { host, port, database, user, password, tls, applicationName } = address;
@@ -20,14 +20,14 @@ export function poolConfig(
     password,
     application_name: applicationName,
     ssl: tls ?? false,
-    max: of.max,
-    pipeline: of.pipeline,
+    max: input.max,
+    pipeline: input.pipeline,
     connectionTimeoutMillis: connectWithinMs,
     query_timeout: answerWithinMs + graceMs,
     onConnect: (client) => beginSession(client, settings),
     keepAlive: true,
     idleTimeoutMillis: 60_000,
     client_encoding: "UTF8",
-    types: { getTypeParser: (type: number) => parserOf(type) },
+    types: { getTypeParser: (type: number) => typeParser(type) },
   };
 }

@@ -1,6 +1,6 @@
 // One unit of work in a shared PostgreSQL transaction (a round). If it fails, the round takes back only its writes.
 import { StoreUnavailable } from "../../core/ports/store.ts";
-import { movingHead } from "../audit.ts";
+import { moveHeadStatements } from "../audit.ts";
 import type { AuditHead, Transaction } from "../backend.ts";
 import { type Database, databaseOn } from "../dialect.ts";
 import { TransactionRows } from "../row-cache.ts";
@@ -66,7 +66,7 @@ export class UnitOfWork implements Transaction {
     this.#mustBeUnderWay();
     this.#over = true;
     const storesHead = isLast && this.wrote.audit > 0;
-    if (storesHead) this.#unsent.push(...movingHead(this.#round.storedHead, this.#head));
+    if (storesHead) this.#unsent.push(...moveHeadStatements(this.#round.storedHead, this.#head));
     if (this.#answers.length > 0 && this.#unsent.length > 0) await this.#send();
     this.#round.keep({ sent: this.#sent, unsent: joinWrites(this.#unsent), head: this.#head, storesHead });
     this.rows.share();

@@ -7,7 +7,7 @@ import type { Transaction, Writes } from "../backend.ts";
 import type { AuditLoss } from "../store-on.ts";
 import type { LookUpCommit } from "./commit-outcome.ts";
 import { AuditRecordsLost, Continuity } from "./continuity.ts";
-import { faultOf } from "./faults.ts";
+import { toFault } from "./faults.ts";
 import { Round } from "./round.ts";
 import { UnitOfWork } from "./transaction.ts";
 
@@ -90,7 +90,7 @@ export class WriteQueue implements Writes {
     } catch (error) {
       client?.release(true);
       if (error instanceof AuditRecordsLost) this.#options.wentBack(error.loss);
-      const fault = faultOf(error, where);
+      const fault = toFault(error, where);
       log.error("database does not answer", { error: fault });
       // Everything that waited fails with this error. The next caller tries again.
       for (const { fail } of this.#waiting.splice(0)) fail(fault);
@@ -153,7 +153,7 @@ export class WriteQueue implements Writes {
   /** The commit got no answer. Its outcome is looked up, and the work is never repeated. */
   async #lookUp(round: Round, done: readonly Done[], error: unknown): Promise<void> {
     const { log, lookUp, where } = this.#options;
-    log.warn("no answer to a commit: checking whether it was written", { why: faultOf(error, where).message });
+    log.warn("no answer to a commit: checking whether it was written", { why: toFault(error, where).message });
     const outcome = await lookUp(round.evidence);
     log.warn("result of the unanswered commit", { outcome });
     if (outcome === "committed") {
@@ -161,8 +161,10 @@ export class WriteQueue implements Writes {
       for (const { settle } of done) settle();
       return;
     }
-    const says = outcome === "not-committed" ? "nothing was written" : "it is unknown whether it was written";
-    const fault = new StoreUnavailable(`the database ${where} did not answer to a commit: ${says}`, { cause: error });
+    const message = outcome === "not-committed" ? "nothing was written" : "it is unknown whether it was written";
+    const fault = new StoreUnavailable(`the database ${where} did not answer to a commit: ${message}`, {
+      cause: error,
+    });
     for (const { fail } of done) fail(fault);
   }
 }

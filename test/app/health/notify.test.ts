@@ -14,11 +14,11 @@ const part = (name: string): ComponentHealth => ({
   kind: "cluster",
   name,
   title: `Cluster ${name}`,
-  says: "gone",
+  problem: "gone",
   stops: true,
   since: 0,
 });
-const away = (name: string): HealthEvent => ({ kind: "away", part: part(name), says: "gone", since: 0 });
+const away = (name: string): HealthEvent => ({ kind: "away", part: part(name), problem: "gone", since: 0 });
 
 function parts(tell: string | null) {
   const config = { operations: { notifyChannel: tell } } as Config;

@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { type ProbeSources, probesOf } from "../../../src/app/health/probes.ts";
+import { buildProbes, type ProbeSources } from "../../../src/app/health/probes.ts";
 import type { ChangeBlockers } from "../../../src/core/components.ts";
 import { refuse } from "../../../src/core/refusal.ts";
 import { manualClock, temporaryStore } from "../../store/samples.ts";
@@ -36,7 +36,7 @@ function watched(more: Partial<ProbeSources>): ProbeSources {
     tokenRefusal: async () => null,
     traffic: () => null,
     refusing: nothingRefused,
-    unkept: () => null,
+    checkpointProblem: () => null,
     systems: () => null,
     clusters: () => new Map([["production", now]]),
     clock: manualClock(now),
@@ -46,7 +46,7 @@ function watched(more: Partial<ProbeSources>): ProbeSources {
 
 async function away(more: Partial<ProbeSources>): Promise<readonly string[]> {
   const looked = await Promise.all(
-    probesOf(watched(more), ["production"]).map(async ({ kind, look }) => ({
+    buildProbes(watched(more), ["production"]).map(async ({ kind, check: look }) => ({
       kind,
       says: await (async () => look())().catch(() => "it throws"),
     })),
@@ -88,12 +88,12 @@ for (const [name, more, parts] of cases)
 
 test("a cluster that was not heard yet is loading for half a minute, and unreachable after that", async () => {
   const clock = new HandClock();
-  const [probe] = probesOf(watched({ clock, clusters: () => new Map([["production", null]]) }), ["production"]).slice(
-    -1,
-  );
-  assert.match(JSON.stringify(await probe?.look()), /^\{"loading":/);
+  const [probe] = buildProbes(watched({ clock, clusters: () => new Map([["production", null]]) }), [
+    "production",
+  ]).slice(-1);
+  assert.match(JSON.stringify(await probe?.check()), /^\{"loading":/);
   clock.advance(31_000);
-  assert.match(String(await probe?.look()), /^It has not answered since the bot started/);
+  assert.match(String(await probe?.check()), /^It has not answered since the bot started/);
 });
 
 test("a store that hangs is away, and is back once it takes a transaction again", async (t) => {
@@ -113,6 +113,6 @@ test("a store that hangs is away, and is back once it takes a transaction again"
   failed.last = true;
   const probe = async (): Promise<boolean> => !(await away(of)).includes("store");
   while (!(await probe())) await pause();
-  const [store_] = probesOf({ ...watched({}), ...of }, []);
-  assert.equal(await store_?.look(), null);
+  const [store_] = buildProbes({ ...watched({}), ...of }, []);
+  assert.equal(await store_?.check(), null);
 });

@@ -12,12 +12,12 @@ import {
 } from "../../../src/app/health/transitions.ts";
 
 const everyMs = 5_000;
-const store = (says: string | null): CheckResult => ({
+const store = (problem: string | null): CheckResult => ({
   kind: "store",
   name: "",
   title: "The store",
-  says,
-  stops: says !== null,
+  problem,
+  stops: problem !== null,
 });
 
 /** One look each five seconds, beginning at 0. */
@@ -31,7 +31,7 @@ function told(
     const now = times[index] ?? 0;
     const stepped = updateHealth(known, each, now);
     known = stepped.known;
-    news.push(...stepped.news.map((one) => ({ ...one, at: now })));
+    news.push(...stepped.events.map((one) => ({ ...one, at: now })));
   });
   return { known, news };
 }
@@ -79,7 +79,7 @@ test("a clock that leaps makes no news by itself", () => {
 
 test("a part that was not looked at stays as it was known", () => {
   const { known } = told([[store("gone")], []]);
-  assert.equal(known.get("store")?.says, "gone");
+  assert.equal(known.get("store")?.problem, "gone");
 });
 
 test("whatever happens, away and back alternate, and nothing is told that did not last", () => {

@@ -7,18 +7,18 @@ import { healthMessage } from "../../../src/app/notify-admins.ts";
 import { silent } from "../../store/samples.ts";
 import { eventually, HandClock } from "../../support/hand-clock.ts";
 
-const probe = (look: Probe["look"], name = "production"): Probe => ({
+const probe = (look: Probe["check"], name = "production"): Probe => ({
   kind: "cluster",
   name,
   title: `Cluster ${name}`,
-  look,
+  check: look,
 });
 
 /** Looks until so much time has passed. */
-async function passes(clock: HandClock, watch: { look(): Promise<void> }, ms: number): Promise<void> {
+async function passes(clock: HandClock, watch: { checkNow(): Promise<void> }, ms: number): Promise<void> {
   for (let passed = 0; passed < ms; passed += 5_000) {
     clock.advance(5_000);
-    await watch.look();
+    await watch.checkNow();
   }
 }
 
@@ -31,13 +31,13 @@ test("a probe that throws, or that never answers, is a part that is away", async
     probe(() => new Promise(() => undefined), "two"),
     probe(() => null, "three"),
   ];
-  const watch = watchHealth({ probes, clock, log: silent, tell: async () => undefined });
+  const watch = watchHealth({ probes, clock, log: silent, notify: async () => undefined });
   t.after(() => watch.stop());
   await eventually(() => clock.waits.includes(4_000));
   clock.advance(4_000);
   await eventually(() => watch.parts().length === 3);
   assert.deepEqual(
-    watch.parts().map(({ name, says }) => [name, says === null]),
+    watch.parts().map(({ name, problem }) => [name, problem === null]),
     [
       ["one", false],
       ["two", false],
@@ -54,14 +54,14 @@ test("a look that is asked for after a change sees it, also while a round is und
     probes: [probe(() => looks.shift()?.() ?? null)],
     clock,
     log: silent,
-    tell: async () => undefined,
+    notify: async () => undefined,
   });
   t.after(() => watch.stop());
   const looked = watch.checkAgain();
   first.resolve(null);
   await looked;
   assert.deepEqual(
-    watch.parts().map(({ says }) => says),
+    watch.parts().map(({ problem }) => problem),
     ["halted"],
   );
 });
@@ -75,7 +75,7 @@ test("all that is new at once is one message; what could not be told is told wit
     probes: [probe(() => says, "one"), probe(() => says, "two")],
     clock,
     log: silent,
-    tell: async (news) => {
+    notify: async (news) => {
       if (isBroken) throw new Error("nobody listens");
       heard.push(news);
     },

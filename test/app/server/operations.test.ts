@@ -83,12 +83,12 @@ test("a port that is taken is said, and the bot goes on without", async (t) => {
   assert.deepEqual(said, ["health checks and metrics are off: can't listen on their port"]);
 });
 
-const part = (kind: ComponentHealth["kind"], name: string, says: string | null): ComponentHealth => ({
+const part = (kind: ComponentHealth["kind"], name: string, problem: string | null): ComponentHealth => ({
   kind,
   name,
   title: "",
-  says,
-  stops: says !== null,
+  problem,
+  stops: problem !== null,
   since: Date.UTC(2026, 0, 2, 3, 4, 5),
 });
 
@@ -96,7 +96,7 @@ test("what is not ready is listed with since when; a part may be left out of the
   const clusters = [part("cluster", "dev", "old"), part("cluster", "prod", null)];
   // Without the queue all is done from the store: no replica is taken out for it.
   const parts = [part("store", "", "gone"), part("queue", "", "gone"), ...clusters];
-  const named = (query: string, notServing: { says: string; since: number } | null = null) => {
+  const named = (query: string, notServing: { message: string; since: number } | null = null) => {
     const { status, body } = readiness({ notServing, parts }, new URLSearchParams(query));
     const { notReady } = JSON.parse(body) as { notReady: { part: string; since: string }[] };
     assert.equal(status, notReady.length === 0 ? 200 : 503);
@@ -106,7 +106,7 @@ test("what is not ready is listed with since when; a part may be left out of the
   assert.deepEqual(named(""), [`store ${at}`, `cluster:dev ${at}`]);
   assert.deepEqual(named("exclude=cluster:dev"), [`store ${at}`]);
   assert.deepEqual(named("exclude=cluster&exclude=store"), []);
-  assert.deepEqual(named("exclude=process&exclude=cluster&exclude=store", { says: "", since: 0 }), [
+  assert.deepEqual(named("exclude=process&exclude=cluster&exclude=store", { message: "", since: 0 }), [
     "process 1970-01-01T00:00:00.000Z",
   ]);
 });

@@ -39,7 +39,7 @@ async function signedIn(t: TestContext) {
   const [first = assert.fail()] = await store.links.all();
   const logged: unknown[] = [];
   const log = { ...silent, warn: (...said: readonly unknown[]) => void logged.push(said) };
-  const deps = { store, clock, log, book, channels: { audit: "C0AUDIT01" }, nudge: () => undefined };
+  const deps = { store, clock, log, linkCache: book, channels: { audit: "C0AUDIT01" }, nudge: () => undefined };
   const renewing = { ...deps, provider: company, settings, stopping: new AbortController().signal };
   const person = async (userId = ana): Promise<Person> => {
     const found = await bench.people.person(userId);
@@ -116,7 +116,7 @@ test("while the provider is down the groups last their time and the token stays;
   company.refreshTokens.clear();
   pass(6 * hourMs);
   assert.deepEqual([await renew(), (await person()).groups, await held()], ["refused", [], null]);
-  assert.match(bench.identity.standing(await person()).tooOld ?? "", /did not renew them\. To sign in again/);
+  assert.match(bench.identity.groupSources(await person()).tooOld ?? "", /did not renew them\. To sign in again/);
   assert.match(
     JSON.stringify(await lastEvent()),
     /identity\.unrenewed.*invalid_grant|invalid_grant.*identity\.unrenewed/,
@@ -128,11 +128,11 @@ test("while the provider is down the groups last their time and the token stays;
 
 test("Guarantee (sign-in): Replicas send each refresh token to the provider only once", async (t) => {
   const { bench, company, pass, renew } = await signedIn(t);
-  const book = makeLinkCache(await bench.store.links.all(), issuer);
+  const linkCache = makeLinkCache(await bench.store.links.all(), issuer);
   for (let round = 1; round <= 3; round += 1) {
     pass(6 * hourMs);
-    assert.deepEqual((await Promise.all([renew(), renew({ book })])).toSorted(), ["renewed", "skipped"]);
-    assert.equal(await renew({ book }), "skipped");
+    assert.deepEqual((await Promise.all([renew(), renew({ linkCache })])).toSorted(), ["renewed", "skipped"]);
+    assert.equal(await renew({ linkCache }), "skipped");
   }
   assert.deepEqual([company.renewals.length, new Set(company.renewals).size], [3, 3]);
 });
@@ -180,7 +180,7 @@ test("Guarantee (sign-in): Logout and unlink erase the refresh token and revoke 
     const { bench, company, person, pass, renew, held } = await signedIn(t);
     pass(6 * hourMs);
     // By another replica, so this one's copy of the link is out of date.
-    await renew({ book: makeLinkCache(await bench.store.links.all(), issuer) });
+    await renew({ linkCache: makeLinkCache(await bench.store.links.all(), issuer) });
     const token = (await held())?.token;
     const revoked: string[] = [];
     company.revoke = (sent) => new Promise(() => revoked.push(sent));
@@ -198,7 +198,7 @@ test("Guarantee (sign-in): Renewed groups expire when the sign-in is as old as r
   assert.deepEqual((await person()).groups, ["sre", "dba"]);
   pass(1);
   assert.deepEqual((await person()).groups, []);
-  assert.match(bench.identity.standing(await person()).tooOld ?? "", /renewed for 2 days after a sign-in/);
+  assert.match(bench.identity.groupSources(await person()).tooOld ?? "", /renewed for 2 days after a sign-in/);
   await startRenewals({ ...deps, signIn: { config, provider: company }, accepted: () => config }).stop();
   assert.deepEqual([await held(), company.refreshTokens.size], [null, 0]);
 });

@@ -7,7 +7,7 @@ import { signInRoutes } from "../../../src/app/web/sign-in.ts";
 import type { IdentityConfig } from "../../../src/core/config/config.ts";
 import { makeRouter } from "../../../src/core/http/route.ts";
 import { asGroupName } from "../../../src/core/ids.ts";
-import { humanOf, type Person, refOf } from "../../../src/core/person.ts";
+import { humanIdOf, type Person, toPersonRef } from "../../../src/core/person.ts";
 import type { GroupConfig } from "../../../src/core/policy/policy.ts";
 import type { Identity } from "../../../src/core/ports/identity.ts";
 import type { Authentication } from "../../../src/core/ports/identity-provider.ts";
@@ -79,7 +79,7 @@ export interface SignInHarness {
 
 export function member(userId: string, name = userId, groups: readonly string[] = []): Person {
   const account = { enterpriseId: null, teamId: team, userId };
-  const human = humanOf(account, null);
+  const human = humanIdOf(account, null);
   const known = { assurance: "directory", zone: "UTC", subject: null } as const;
   return { human, account, name, groups: groups.map(asGroupName), ...known };
 }
@@ -106,12 +106,14 @@ export async function startSignInHarness(
     person: async (userId) => person(userId),
     known: person,
     members: async (name) =>
-      [...directoryOf.values()].flatMap((one) => (!isRefusal(one) && one.groups.includes(name) ? [refOf(one)] : [])),
+      [...directoryOf.values()].flatMap((one) =>
+        !isRefusal(one) && one.groups.includes(name) ? [toPersonRef(one)] : [],
+      ),
     channel: async () => ({ name: "ops", isDirect: false }),
   };
   const open = async () => {
-    const book = makeLinkCache(await store.links.all(), issuer);
-    const people = linkedPeople(fromSlack, { book, groups: () => groups, clock, ...settings });
+    const linkCache = makeLinkCache(await store.links.all(), issuer);
+    const people = linkedPeople(fromSlack, { linkCache, groups: () => groups, clock, ...settings });
     let offerStepUp: StepUpOffer = async () => {
       throw new Error("nothing is offered yet");
     };
@@ -146,7 +148,7 @@ export async function startSignInHarness(
       random,
       log: silent,
       people,
-      book,
+      linkCache,
       groups: () => groups,
       config,
       providers: { slack, company },
@@ -168,7 +170,7 @@ export async function startSignInHarness(
         return isRefusal(known) ? [] : known.groups;
       },
     });
-    return { book, people, flow, purpose, identity, votePurpose: voteWay, voting };
+    return { book: linkCache, people, flow, purpose, identity, votePurpose: voteWay, voting };
   };
   let opened = await open();
   let other: typeof opened | null = null;

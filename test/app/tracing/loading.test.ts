@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { globSync, readFileSync } from "node:fs";
 import { test } from "node:test";
-import { headersIn } from "../../../src/app/tracing/open.ts";
+import { parseHeaders } from "../../../src/app/tracing/open.ts";
 
 test("nothing imports the SDK but the one place that loads it when it is configured", () => {
   const found = globSync("src/**/*.ts").flatMap((file) =>
@@ -14,7 +14,7 @@ test("nothing imports the SDK but the one place that loads it when it is configu
 });
 
 test("headers are read as OTEL_EXPORTER_OTLP_HEADERS has them, and nothing else passes for them", () => {
-  assert.deepEqual(headersIn(null), {});
-  assert.deepEqual(headersIn("a=1, b=x%20y=z"), { a: "1", b: "x y=z" });
-  assert.throws(() => headersIn("token"), /not name=value/);
+  assert.deepEqual(parseHeaders(null), {});
+  assert.deepEqual(parseHeaders("a=1, b=x%20y=z"), { a: "1", b: "x y=z" });
+  assert.throws(() => parseHeaders("token"), /not name=value/);
 });

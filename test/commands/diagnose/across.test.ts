@@ -1,7 +1,7 @@
 // Tests causes that lie in another object than the one that fails, from the question to the answer.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { addressesOf } from "../../../src/commands/diagnose/network/addresses.ts";
+import { podAddresses } from "../../../src/commands/diagnose/network/addresses.ts";
 import type { JsonObject } from "../../../src/core/json/json.ts";
 import type { KubeObject } from "../../../src/core/kube/kube.ts";
 import { app, askAbout, inNamespace, type Question } from "./apps.ts";
@@ -181,7 +181,7 @@ test("a drain that a budget blocks shows for the namespace and the cluster, and 
 
 test("no part of a password is taken for a host, and the host behind it is still found", () => {
   const hostsIn = (container: JsonObject) =>
-    addressesOf(
+    podAddresses(
       { get: () => undefined, log: () => "" },
       object("v1", "Pod", "web", { spec: { containers: [{ name: "app", ...container }] } }),
     ).map(({ host }) => host);

@@ -117,7 +117,7 @@ test("the terminal shows each fix with its sentence, and what to paste line by l
     const lines = terminal(facts).split("\n");
     for (const next of diagnose(facts).causes.flatMap((one) => one.next)) {
       if (next.kind === "run") continue;
-      const wanted = [`   → ${next.says}`, ...(next.paste?.split("\n") ?? []).map((line) => `     ${line}`)];
+      const wanted = [`   → ${next.message}`, ...(next.paste?.split("\n") ?? []).map((line) => `     ${line}`)];
       for (const line of wanted) assert.ok(lines.includes(line), `${cause}: ${line}`);
     }
   }

@@ -75,7 +75,7 @@ async function ask(fault: Fault, twin: Twin) {
   else assert.deepEqual(facts.unread, []);
   const { causes, risks } = diagnose(facts);
   const told = [...causes, ...risks].filter(({ object }) => !fault.isOfCluster || object.name === name);
-  return { told, objects: facts.objects, text: JSON.stringify(told.map(({ cause, says }) => [cause, says])) };
+  return { told, objects: facts.objects, text: JSON.stringify(told.map(({ cause, message }) => [cause, message])) };
 }
 
 /** What no controller has looked at yet gives nothing either, and that proves nothing. */

@@ -102,7 +102,7 @@ test("all nodes are read where a pod finds none, so that a cordoned one that wou
   sample.objects.put({ ...node, metadata: { ...node.metadata, labels }, spec: { unschedulable: true } } as JsonObject);
   sample.advance(1_000);
   const [found] = (await ask("picky")).causes;
-  assert.match(found?.says ?? "", /node-3 is cordoned/);
+  assert.match(found?.message ?? "", /node-3 is cordoned/);
 });
 
 test("a claim that waits has its StorageClass looked for", async (t) => {

@@ -6,7 +6,7 @@ import type { Facts } from "../../../src/commands/diagnose/facts.ts";
 import { ago, crashing, deployment, event, factsOf, object, pod, replicaSet, service, waiting } from "./objects.ts";
 
 const causesOf = (facts: Facts): readonly string[] => diagnose(facts).causes.map(({ cause }) => cause);
-const saysOf = (facts: Facts): string => diagnose(facts).causes[0]?.says ?? "";
+const saysOf = (facts: Facts): string => diagnose(facts).causes[0]?.message ?? "";
 
 test("a release that crashes is the cause, with its log's reason and the way back", () => {
   const sets = [replicaSet(1, 3_000), replicaSet(2, 5)];
@@ -25,7 +25,7 @@ test("a release that crashes is the cause, with its log's reason and the way bac
     causes.map(({ cause }) => cause),
     ["container-crashes"],
   );
-  assert.equal(causes[0]?.says, "Release 2 ends with exit code 1: X is not set");
+  assert.equal(causes[0]?.message, "Release 2 ends with exit code 1: X is not set");
   assert.deepEqual(causes[0]?.next[0], {
     kind: "run",
     label: "Roll back to 1",
@@ -93,8 +93,8 @@ test("a missing entry is told with who took it out", () => {
   });
   const [found] = diagnose(factsOf([deployment(1, 0), replicaSet(1, 9_000), waits, settings])).causes;
   assert.equal(found?.cause, "missing-entry");
-  assert.match(found?.says ?? "", /the ConfigMap checkout-settings has no entry PAYMENTS_URL/);
-  assert.ok(found?.evidence.some(({ says }) => says.startsWith("deploy-bot changed it")));
+  assert.match(found?.message ?? "", /the ConfigMap checkout-settings has no entry PAYMENTS_URL/);
+  assert.ok(found?.evidence.some(({ message }) => message.startsWith("deploy-bot changed it")));
 });
 
 test("a container that the kubelet restarts did not crash", () => {

@@ -59,7 +59,7 @@ test("throttling comes with the command that raises the limit, and alone it alar
 test("the first read has the same deadline as all others", { timeout: 10_000 }, async () => {
   const never = () => new Promise<never>(() => {});
   const { cluster } = fakeCluster([]);
-  const silent = { ...cluster, lookOver: never, shared: { ...cluster.shared, read: never } };
+  const silent = { ...cluster, loadOverview: never, shared: { ...cluster.shared, read: never } };
   for (const [target, ms, says] of [
     [await targetOf(cluster, deployment()), 3_000, /^test did not answer about .*checkout within 3 seconds/],
     [{ kind: "cluster", cluster: "test" }, 5_000, /^test has not answered yet/],

@@ -11,9 +11,9 @@ import { sparkLogs } from "./spark-logs.ts";
 const failed = sparkApp("FAILED", exited(1), ["FAILED"]);
 
 function firstOf(facts: Facts) {
-  const { says, evidence, next } = diagnose(facts).causes[0] ?? assert.fail("no cause");
-  const steps = next.map((one) => (one.kind === "run" ? one.label : one.says)).join(" | ");
-  return { says, evidence: evidence.map((one) => one.says).join(" "), steps };
+  const { message, evidence, next } = diagnose(facts).causes[0] ?? assert.fail("no cause");
+  const steps = next.map((one) => (one.kind === "run" ? one.label : one.message)).join(" | ");
+  return { says: message, evidence: evidence.map((one) => one.message).join(" "), steps };
 }
 
 test("a Spark driver's exception is in the headline, and a re-run is offered only if it can help", () => {

@@ -122,7 +122,7 @@ export function fakeCluster(
       asked.push(`certificate ${name}`);
       return null;
     },
-    lookOver: async (scope) => cache.overview(scope),
+    loadOverview: async (scope) => cache.overview(scope),
     hide: (value) => value,
   };
   return { cluster: { ...cluster, shared: cluster } as Cluster, asked, refused };

@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { after, before, describe, test } from "node:test";
 import { diagnose } from "../../../src/commands/diagnose/diagnose.ts";
 import type { Next } from "../../../src/commands/diagnose/finding.ts";
-import { commandOf } from "../../../src/commands/diagnose/gather/command.ts";
+import { formatCommand } from "../../../src/commands/diagnose/gather/command.ts";
 import { at, numberAt, textAt } from "../../../src/core/json/json.ts";
 import { startKubelet } from "../../cluster/kubelet.ts";
 import { until } from "../../cluster/until.ts";
@@ -91,7 +91,7 @@ async function carryOut(fix: Next): Promise<void> {
     return;
   }
   const asked = chat.then(async () => {
-    const card = await requestChange(place, ana, commandOf(fix, "production"));
+    const card = await requestChange(place, ana, formatCommand(fix, "production"));
     await approve(place, ben, card);
     return card;
   });
@@ -109,5 +109,5 @@ async function ask(fault: Fixed) {
   const { causes, risks } = diagnose(facts);
   const told = [...causes, ...risks];
   const subject = facts.objects.find((one) => one.kind === kind && textAt(one, "metadata", "namespace") === twin.name);
-  return { told, subject, text: JSON.stringify(told.map(({ cause, says }) => [cause, says])) };
+  return { told, subject, text: JSON.stringify(told.map(({ cause, message }) => [cause, message])) };
 }

@@ -5,7 +5,7 @@ import fc from "fast-check";
 import { type Diagnosis, diagnose } from "../../../src/commands/diagnose/diagnose.ts";
 import type { Facts } from "../../../src/commands/diagnose/facts.ts";
 import { render } from "../../../src/commands/diagnose/gather/render.ts";
-import { keyOf, type Named, nameOf } from "../../../src/commands/diagnose/named.ts";
+import { nameOf, type ObjectName, objectKey } from "../../../src/commands/diagnose/named.ts";
 import { at, listAt, numberAt, textAt } from "../../../src/core/json/json.ts";
 import type { KubeObject } from "../../../src/core/kube/kube.ts";
 import { isRefusal } from "../../../src/core/refusal.ts";
@@ -26,7 +26,7 @@ function clusterOf(chosen: readonly Facts[], forbidden: readonly string[] = []) 
   const placed = moved
     .flatMap((one) => one.objects)
     .map((one) => (kindOf("", nameOf(one).kind).namespaced ? one : inNamespace("", one)));
-  const objects = [...new Map(placed.map((one) => [keyOf(nameOf(one)), one])).values()];
+  const objects = [...new Map(placed.map((one) => [objectKey(nameOf(one)), one])).values()];
   const questions = objects.filter(
     ({ kind }) => !["Event", "EndpointSlice", "Lease", "Namespace"].includes(String(kind)),
   );
@@ -53,9 +53,9 @@ const failing = ({ causes }: Diagnosis) => causes.flatMap((one) => [one, ...one.
 /** More facts may give an object a better cause, or show that nothing needs it. */
 function assertWider(wide: Diagnosis, narrow: Diagnosis): void {
   const told = new Set(
-    [...failing(wide), ...wide.risks].flatMap(({ object, harmed }) => [object, ...harmed]).map(keyOf),
+    [...failing(wide), ...wide.risks].flatMap(({ object, harmed }) => [object, ...harmed]).map(objectKey),
   );
-  const isTold = (one: Named): boolean => told.has(keyOf(one));
+  const isTold = (one: ObjectName): boolean => told.has(objectKey(one));
   const lost = narrow.causes.filter(
     ({ object, harmed }) => !isTold(object) && !(harmed.length > 0 && harmed.every(isTold)),
   );
@@ -149,10 +149,10 @@ async function holdsWell(cluster: FakeCluster, asked: Question): Promise<void> {
   assert.deepEqual([cluster.refused, answer.unread], [[], []]);
   const isAsked = (one: KubeObject) =>
     asked === null ||
-    (typeof asked === "string" ? nameOf(one).namespace === asked : keyOf(nameOf(one)) === keyOf(nameOf(asked)));
+    (typeof asked === "string" ? nameOf(one).namespace === asked : objectKey(nameOf(one)) === objectKey(nameOf(asked)));
   const unhealthy = facts.objects.filter((one) => isAsked(one) && isPlainlyUnhealthy(one, facts.objects));
   assert.deepEqual(
-    unhealthy.map((one) => keyOf(nameOf(one))),
+    unhealthy.map((one) => objectKey(nameOf(one))),
     [],
     JSON.stringify(answer.target),
   );

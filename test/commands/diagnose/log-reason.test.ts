@@ -1,7 +1,7 @@
 // Tests which line of a log is taken for the reason of a failure, and how it is worded.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { reasonIn } from "../../../src/commands/diagnose/log-reason.ts";
+import { findExitReason } from "../../../src/commands/diagnose/log-reason.ts";
 import { sparkLogs } from "./spark-logs.ts";
 
 const traceback =
@@ -86,7 +86,7 @@ const logs: Readonly<Record<string, readonly [log: string, reason: string]>> = {
 };
 
 for (const [name, [log, reason]] of Object.entries(logs))
-  test(`the reason in a log with ${name}`, () => assert.equal(reasonIn(log), reason));
+  test(`the reason in a log with ${name}`, () => assert.equal(findExitReason(log), reason));
 
 test("Guarantee (secrets): The reason that is taken from a log holds no secret, wherever it is cut", () => {
   const token = `ghp_${"c3D4".repeat(9)}`;
@@ -96,5 +96,5 @@ test("Guarantee (secrets): The reason that is taken from a log holds no secret, 
       JSON.stringify({ level: "error", msg: "x".repeat(before), error: `${token} was refused` }),
       `ValueError: ${"x".repeat(before)} refused:\n${token}`,
     ])
-      assert.doesNotMatch(reasonIn(log), /ghp_|c3D4/);
+      assert.doesNotMatch(findExitReason(log), /ghp_|c3D4/);
 });

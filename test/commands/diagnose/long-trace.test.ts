@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { Gathering } from "../../../src/commands/diagnose/gather/gathering.ts";
-import { reasonIn } from "../../../src/commands/diagnose/log-reason.ts";
+import { findExitReason } from "../../../src/commands/diagnose/log-reason.ts";
 import { systemClock } from "../../../src/core/time/system-clock.ts";
 import { fakeCluster } from "./fake-cluster.ts";
 
@@ -37,7 +37,7 @@ test("the exception above a long stack trace is found, and older errors stay out
   };
   for (const [reason, trace] of Object.entries(traces)) {
     const { text } = await gathered([...earlier, ...trace]);
-    assert.equal(reasonIn(text), reason);
+    assert.equal(findExitReason(text), reason);
     assert.doesNotMatch(text, /no such host/);
   }
 });

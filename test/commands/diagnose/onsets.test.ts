@@ -49,5 +49,5 @@ test("a service finds no pod since its endpoints last changed, and who changed i
   const workload = deployment(1);
   const { causes, since } = diagnose(factsOf([workload, replicaSet(1, 9_000), pod("checkout-1-a"), changed, slice]));
   assert.equal(since, now - 27 * 60_000);
-  assert.ok(causes[0]?.evidence.some(({ says }) => says.startsWith("helm changed it")));
+  assert.ok(causes[0]?.evidence.some(({ message }) => message.startsWith("helm changed it")));
 });

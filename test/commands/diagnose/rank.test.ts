@@ -16,10 +16,10 @@ const about = (slug: string, layer: Layer, weight: number, harmed = deployment()
     {
       object: nameOf(harmed),
       since: null,
-      says: slug,
+      message: slug,
       harmed: [nameOf(harmed)],
       next: [],
-      evidence: [{ says: "It says so.", weight }],
+      evidence: [{ message: "It says so.", weight }],
     },
   ],
 });

@@ -56,7 +56,7 @@ test("a webhook that fails leads to its service and to how to do without it", as
   const [cause] = diagnosis.causes;
   assert.equal(cause?.cause, "webhook-fails");
   assert.deepEqual(cause?.object, { kind: "Service", namespace: "policy", name: "checker" });
-  assert.ok(cause?.evidence.some(({ says }) => says === "No pod stands behind Service policy/checker."));
+  assert.ok(cause?.evidence.some(({ message }) => message === "No pod stands behind Service policy/checker."));
   const pastes = (cause?.next ?? []).flatMap((next) => (next.kind === "edit" ? (next.paste ?? "") : []));
   assert.match(pastes.join(), /^kubectl patch validatingwebhookconfiguration checker .*"\/webhooks\/1\/failurePolicy"/);
   assert.ok(asked.includes("read Service checker"));

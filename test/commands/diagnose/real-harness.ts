@@ -83,7 +83,7 @@ export async function startRealHarness(laterMs: number, namespaces: readonly str
         const told = [...found.causes, ...found.risks];
         const isWhole = explaining === undefined || told[0]?.explains.some((one) => one.cause === explaining) === true;
         if (told[0]?.cause === cause && isWhole) return found;
-        throw new Error(JSON.stringify(told.map((one) => [one.cause, one.weight, one.says])));
+        throw new Error(JSON.stringify(told.map((one) => [one.cause, one.weight, one.message])));
       }),
     stop: async () => {
       await clusters.close();

@@ -30,12 +30,12 @@ test("a sidecar that the kubelet restarts did not crash", () => {
 
 test("a ValidatingAdmissionPolicy is a policy", () => {
   const found = refused("ValidatingAdmissionPolicy 'teams' with binding 'all' denied request: pods need a team");
-  assert.equal(found?.says, "New pods can't be created: teams does not allow them: pods need a team");
+  assert.equal(found?.message, "New pods can't be created: teams does not allow them: pods need a team");
 });
 
 test("a quota that is too small for one pod is not called used up", () => {
   const found = refused("exceeded quota: compute, requested: cpu=2, used: cpu=0, limited: cpu=1");
-  assert.equal(found?.says, "New pods can't be created: the quota compute has no room for cpu=2: cpu 0 of 1 used");
+  assert.equal(found?.message, "New pods can't be created: the quota compute has no room for cpu=2: cpu 0 of 1 used");
 });
 
 test("a StorageClass that came after its claim does not hide that no volume is made", () => {

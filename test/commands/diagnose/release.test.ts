@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { diagnose } from "../../../src/commands/diagnose/diagnose.ts";
-import { commandOf } from "../../../src/commands/diagnose/gather/command.ts";
+import { formatCommand } from "../../../src/commands/diagnose/gather/command.ts";
 import { type JsonObject, mapAt } from "../../../src/core/json/json.ts";
 import type { KubeObject } from "../../../src/core/kube/kube.ts";
 import { crashing, deployment, factsOf, pod, replicaSet, unscheduled, waiting } from "./objects.ts";
@@ -59,6 +59,6 @@ test("a release is blamed only if it changed what the cause depends on", () => {
 
 test("Guarantee (diagnosis): The text of a finding can't change what its rollback does", () => {
   const { causes } = diagnose(factsOf([deployment(1, 0), release(1, 900, v1), release(2, 5, v2), failing(crashing())]));
-  const commands = causes[0]?.next.flatMap((one) => (one.kind === "run" ? [commandOf(one, "production")] : []));
+  const commands = causes[0]?.next.flatMap((one) => (one.kind === "run" ? [formatCommand(one, "production")] : []));
   assert.equal(commands?.[0], "rollback production:shop/deployment/checkout --to 1");
 });

@@ -3,13 +3,13 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import {
   closestExclusion,
-  obstacleOf,
   parseSchedulerMessage,
+  toObstacle,
 } from "../../../src/commands/diagnose/scheduler-message.ts";
 
 const behind = (message: string) => {
   const found = closestExclusion(parseSchedulerMessage(message).exclusions);
-  return found === undefined ? null : [found.nodes, obstacleOf(found)];
+  return found === undefined ? null : [found.nodes, toObstacle(found)];
 };
 
 test("the reason that is looked at last is what keeps the pod from the nodes that were nearest to taking it", () => {

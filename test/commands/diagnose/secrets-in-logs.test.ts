@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { Gathering } from "../../../src/commands/diagnose/gather/gathering.ts";
-import { reasonIn } from "../../../src/commands/diagnose/log-reason.ts";
+import { findExitReason } from "../../../src/commands/diagnose/log-reason.ts";
 import type { Json } from "../../../src/core/json/json.ts";
 import { systemClock } from "../../../src/core/time/system-clock.ts";
 import { knownSecrets } from "../../../src/kubernetes/redact-known.ts";
@@ -11,7 +11,7 @@ import { fakeCluster } from "./fake-cluster.ts";
 test("a token that begins before the end of a long line is not shown in half", () => {
   const token = `ghp_${"a1B2".repeat(9)}`;
   for (const before of [100, 130, 140, 150]) {
-    const said = reasonIn(`error: ${"x".repeat(before)} ${token} was refused`);
+    const said = findExitReason(`error: ${"x".repeat(before)} ${token} was refused`);
     assert.ok(!said.includes("ghp_"), said);
   }
 });

@@ -42,14 +42,14 @@ test("pods that request more CPU than any node has", async () => {
   const { causes, state } = await bed.first("not-enough-cpu", await bed.about("apps/v1", "Deployment", "shop", "big"));
   assert.equal(state, "failing");
   assert.equal(causes.length, 1);
-  assert.match(causes[0]?.says ?? "", /^its pod can't get a node: too little free CPU on 1 of 2 nodes/);
+  assert.match(causes[0]?.message ?? "", /^its pod can't get a node: too little free CPU on 1 of 2 nodes/);
 });
 
 test("a taint that pods don't tolerate", async () => {
   await bed.apply("shop", deployment("picky", onGpus));
   const { causes } = await bed.first("taint-not-tolerated", await bed.about("apps/v1", "Deployment", "shop", "picky"));
   assert.equal(causes.length, 1);
-  assert.match(causes[0]?.says ?? "", /dedicated=gpu:NoSchedule/);
+  assert.match(causes[0]?.message ?? "", /dedicated=gpu:NoSchedule/);
 });
 
 test("a volume without its StorageClass, which explains why its pod gets no node", async () => {
@@ -102,7 +102,7 @@ test("what looks alike and is well gives nothing", async () => {
 test("a node that is not ready, for itself and for the pods that need it, not for those that go on running", async () => {
   await bed.admin("annotate", "node", "node-b", "countersign.test/fate=not-ready");
   const sick = await bed.first("node-not-ready", await bed.about("v1", "Node", null, "node-b"));
-  assert.match(sick.causes[0]?.evidence[0]?.says ?? "", /cni plugin not initialized/);
+  assert.match(sick.causes[0]?.evidence[0]?.message ?? "", /cni plugin not initialized/);
   const tolerant = await bed.about("apps/v1", "Deployment", "well", "tolerant");
   // Until the node has its taint, a new pod would still be put there.
   await until(

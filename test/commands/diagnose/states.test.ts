@@ -26,8 +26,8 @@ import {
 function first(facts: Facts): string {
   const [found] = diagnose(facts).causes;
   if (found === undefined) return "";
-  const steps = found.next.map((one) => (one.kind === "run" ? `${one.label} ${one.flags ?? ""}` : one.says));
-  return [found.cause, found.says, ...found.evidence.map(({ says }) => says), ...steps].join(" | ");
+  const steps = found.next.map((one) => (one.kind === "run" ? `${one.label} ${one.flags ?? ""}` : one.message));
+  return [found.cause, found.message, ...found.evidence.map(({ message }) => message), ...steps].join(" | ");
 }
 const plus = (facts: Facts, ...more: readonly KubeObject[]): Facts => ({
   ...facts,

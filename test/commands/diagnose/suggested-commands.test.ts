@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { diagnose } from "../../../src/commands/diagnose/diagnose.ts";
-import { commandOf } from "../../../src/commands/diagnose/gather/command.ts";
+import { formatCommand } from "../../../src/commands/diagnose/gather/command.ts";
 import { verbs } from "../../../src/commands/index.ts";
 import { isRefusal } from "../../../src/core/refusal.ts";
 import { parse } from "../../../src/dispatch/parse/parse.ts";
@@ -12,7 +12,7 @@ test("every command that a diagnosis offers is one, with parameters that it take
   const offered = cases.flatMap(({ facts }) => {
     const { causes, risks } = diagnose(facts);
     return [...causes, ...risks].flatMap(({ next }) =>
-      next.flatMap((one) => (one.kind === "run" ? commandOf(one, "production") : [])),
+      next.flatMap((one) => (one.kind === "run" ? formatCommand(one, "production") : [])),
     );
   });
   assert.ok(offered.length > 50);

@@ -115,7 +115,7 @@ test("a rollout that waits for the volume of its own old pod needs another strat
   const [found] = diagnose(facts).causes;
   assert.equal(found?.cause, "volume-attached-elsewhere");
   assert.deepEqual(
-    found.next.map((next) => (next.kind === "edit" ? next.says : next.verb)),
+    found.next.map((next) => (next.kind === "edit" ? next.message : next.verb)),
     ["Set strategy.type to Recreate: the old pod keeps the volume that the new one needs."],
   );
 });

@@ -20,9 +20,9 @@ const possible = (slug: string, weight: number): Cause => ({
     {
       object: on,
       since: null,
-      says: slug,
+      message: slug,
       harmed: [on],
-      evidence: [{ says: "It says so.", weight }],
+      evidence: [{ message: "It says so.", weight }],
       next: ["restart", "logs"].map((verb) => ({ kind: "run", label: verb, verb, on })),
     },
   ],

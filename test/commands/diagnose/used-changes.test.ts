@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { diagnose } from "../../../src/commands/diagnose/diagnose.ts";
 import type { UsedChange } from "../../../src/commands/diagnose/facts.ts";
-import { usedChanges } from "../../../src/commands/diagnose/gather/of-changes.ts";
+import { usedChanges } from "../../../src/commands/diagnose/gather/changes.ts";
 import type { Cluster } from "../../../src/core/ports/clusters.ts";
 import type { RecentChange, SeenChanges } from "../../../src/core/ports/recent-changes.ts";
 import { HandClock } from "../../support/hand-clock.ts";
@@ -26,7 +26,7 @@ const change = (more: Partial<UsedChange> = {}): UsedChange => ({
   ...more,
 });
 const evidence = (...changes: readonly UsedChange[]): readonly string[] =>
-  (diagnose({ ...facts, changes }).causes[0]?.evidence ?? []).map(({ says }) => says).slice(1);
+  (diagnose({ ...facts, changes }).causes[0]?.evidence ?? []).map(({ message }) => message).slice(1);
 
 test("who changed a ConfigMap of the failing pods shortly before is named", () => {
   assert.deepEqual(evidence(change()), ["deploy-bot changed ConfigMap settings 4 minutes before."]);
@@ -52,7 +52,7 @@ function unwatched(kind: string, created: number, writes: Readonly<Record<string
   });
   const young = { ...deployment(1, 0), metadata: { ...deployment().metadata, creationTimestamp: ago(30) } };
   const [cause] = diagnose(factsOf([young, replicaSet(1, 30), user, used])).causes;
-  return cause.evidence.map(({ says }) => says).slice(1);
+  return cause.evidence.map(({ message }) => message).slice(1);
 }
 
 test("a write just before the crash is named from the object's own metadata", () => {
@@ -74,7 +74,7 @@ test("a ConfigMap that is missing was deleted, and when", () => {
   const changes = [change({ isDeletion: true, by: null, at: minutesAgo(10) })];
   const [cause] = diagnose({ ...factsOf([deployment(1, 0), replicaSet(1, 3_000), stuck, said]), changes }).causes;
   assert.equal(cause?.cause, "missing-configmap");
-  assert.ok(cause?.evidence.some(({ says }) => says === "ConfigMap settings was deleted a minute before."));
+  assert.ok(cause?.evidence.some(({ message }) => message === "ConfigMap settings was deleted a minute before."));
 });
 
 test("only what pods use is asked for, and a cluster that does not say keeps nobody waiting", async () => {

@@ -5,7 +5,7 @@ import fc from "fast-check";
 import { repeatText } from "../../../src/changes/display/runbook.ts";
 import { nextFiveTimes } from "../../../src/commands/runbooks/schedules/repeat.ts";
 import { readTiming } from "../../../src/core/cron/read-timing.ts";
-import { backAt } from "../../../src/core/cron/times.ts";
+import { undoTime } from "../../../src/core/cron/times.ts";
 import { isRefusal } from "../../../src/core/refusal.ts";
 import { weekdays } from "../../../src/core/time/weekdays.ts";
 import { runs } from "../../support/property-runs.ts";
@@ -50,8 +50,8 @@ for (const [text, cron, words] of [
 test("“until” with days waits for the next of them", () => {
   const timing = readTiming("weekdays at 20:00 until weekdays at 07:00", here);
   assert.ok(!isRefusal(timing));
-  assert.equal(backAt(timing, Date.UTC(2026, 0, 8, 20)), Date.UTC(2026, 0, 9, 7));
-  assert.equal(backAt(timing, Date.UTC(2026, 0, 9, 20)), Date.UTC(2026, 0, 12, 7));
+  assert.equal(undoTime(timing, Date.UTC(2026, 0, 8, 20)), Date.UTC(2026, 0, 9, 7));
+  assert.equal(undoTime(timing, Date.UTC(2026, 0, 9, 20)), Date.UTC(2026, 0, 12, 7));
 });
 
 for (const [text, note] of [

@@ -1,7 +1,7 @@
 // Tests when schedules fire on the daylight saving days of 2026. All instants are in UTC.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { backAt, isDayOf, nextTime } from "../../../src/core/cron/times.ts";
+import { isCalendarDay, nextTime, undoTime } from "../../../src/core/cron/times.ts";
 
 const [berlin, newYork, lordHowe] = ["Europe/Berlin", "America/New_York", "Australia/Lord_Howe"];
 const at = (text: string): number => Date.parse(`2026-${text}Z`);
@@ -46,18 +46,18 @@ for (const [what, cron, minute, started, back] of [
   ["the next day where it starts after the gap", "0 3 * * *", 150, "03-29T01:00", "03-30T00:30"],
   ["in the first of a double hour", "0 1 * * *", 150, "10-24T23:00", "10-25T00:30"],
 ] as const)
-  test(`it is undone ${what}`, () => assert.equal(backAt(timing(berlin, cron, minute), at(started)), at(back)));
+  test(`it is undone ${what}`, () => assert.equal(undoTime(timing(berlin, cron, minute), at(started)), at(back)));
 
 test("what never comes has no next time, and what stays has no end", () => {
   assert.equal(nextTime(timing(berlin, "0 0 31 2 *"), at("01-01T00:00")), null);
-  assert.equal(backAt(timing(berlin, "0 1 * * *"), at("01-01T00:00")), null);
+  assert.equal(undoTime(timing(berlin, "0 1 * * *"), at("01-01T00:00")), null);
 });
 
 test("a calendar's days go from midnight to midnight in its zone", () => {
   const calendar = { name: "holidays", zone: berlin, days: [{ from: "2026-12-24", until: "2026-12-26" }] };
   const moments = ["12-23T22:59", "12-23T23:00", "12-26T22:59", "12-26T23:00"];
   assert.deepEqual(
-    moments.map((one) => isDayOf(calendar, at(one))),
+    moments.map((one) => isCalendarDay(calendar, at(one))),
     [false, true, true, false],
   );
 });

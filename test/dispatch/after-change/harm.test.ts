@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { minuteMs } from "../../../src/core/time/duration.ts";
-import { harmOf } from "../../../src/dispatch/after-change/harm.ts";
+import { findHarm } from "../../../src/dispatch/after-change/harm.ts";
 
 const now = 60 * minuteMs;
 const sign = { isOfChange: true, isPresent: true, level: "failing", pod: "new", reason: "", usualRestarts: 0 };
@@ -64,5 +64,5 @@ for (const [what, isHarm, signs, { events = [], state = "done", patience = 1 } =
   test(`${what}: ${isHarm ? "harm" : "no harm"}`, () => {
     const moment = { now, windowMs: now, state };
     const all = { signs, events, moment, before: {}, health: { desired: 1, ready: 0 } };
-    assert.equal(harmOf(all as never, patience) !== null, isHarm);
+    assert.equal(findHarm(all as never, patience) !== null, isHarm);
   });

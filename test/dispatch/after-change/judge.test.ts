@@ -4,7 +4,7 @@ import { test } from "node:test";
 import type { KubeObject } from "../../../src/core/kube/kube.ts";
 import type { TrafficPoint } from "../../../src/core/ports/gauge.ts";
 import type { ChangeVerdict } from "../../../src/core/records/after-change.ts";
-import { isChangedSince, specMarksOf } from "../../../src/dispatch/after-change/changed-since.ts";
+import { isChangedSince, specFingerprint } from "../../../src/dispatch/after-change/changed-since.ts";
 import type { Finding, Moment } from "../../../src/dispatch/after-change/finding.ts";
 import { judgeAll, judgeWorkload, type Reading } from "../../../src/dispatch/after-change/judge.ts";
 import { judgeErrors } from "../../../src/dispatch/after-change/judge-errors.ts";
@@ -228,7 +228,7 @@ test("a workload counts as changed by its spec, its uid or its deletion, but not
     metadata: { uid, managedFields: [{ manager, fieldsV1: { "f:spec": { "f:replicas": {} } } }] },
     spec: { replicas: 2, template: { image: "v1" }, ...spec },
   });
-  const workload = { object: { uid: "a" } as never, before: null, ...specMarksOf(live({})) };
+  const workload = { object: { uid: "a" } as never, before: null, ...specFingerprint(live({})) };
   const changed = [
     live({ template: { image: "v2" } }),
     live({ replicas: 5 }),

@@ -7,7 +7,7 @@ import { after, before, test } from "node:test";
 import { listAt, numberAt } from "../../../src/core/json/json.ts";
 import type { KubeObject } from "../../../src/core/kube/kube.ts";
 import { watchesUser } from "../../../src/kubernetes/rbac-watches.ts";
-import { ownerOf } from "../../../src/kubernetes/writers.ts";
+import { findManager } from "../../../src/kubernetes/writers.ts";
 import { startTestCluster } from "../../cluster/start.ts";
 import { createNamespace, output, type TestCluster } from "../../cluster/test-cluster.ts";
 import { until } from "../../cluster/until.ts";
@@ -82,7 +82,7 @@ test("the stories with an HPA end the same under the real one", { concurrency: 3
         const [live, hpa, events] = await Promise.all(
           ["deployment web", "hpa web", "events --field-selector reason=SuccessfulRescale"].map(web.get),
         );
-        assert.equal(ownerOf(live ?? {}, "replicas") !== null, isOwned);
+        assert.equal(findManager(live ?? {}, "replicas") !== null, isOwned);
         const managedFields = listAt(live, "metadata", "managedFields");
         return {
           managedFields,

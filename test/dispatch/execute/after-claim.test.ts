@@ -56,7 +56,7 @@ test("once the bot refuses all changes, the rest of a plan is not written", asyn
 
 test("a runner that lost its claim records nothing more", async () => {
   const request = await insert(store, executing());
-  assert.deepEqual(await finish(request, { kind: "lost", says: "taken over" }), { ...request, isWatched: false });
+  assert.deepEqual(await finish(request, { kind: "lost", message: "taken over" }), { ...request, isWatched: false });
 });
 
 test("a runner that leaves ends its lease, so that another one goes on at once", async () => {

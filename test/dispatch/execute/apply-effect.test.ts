@@ -31,8 +31,8 @@ function staged({ looks = [], sends = [], effect: more, ...script }: EffectScrip
   const effects = { get: () => ({ identity, clusters: [], open: () => effect }) };
   const at = new Stage({ changes: [notice], ...script, deps: { effects, ...script.deps } });
   const effect: Effect = {
-    again: "if-undone",
-    look: at.answering("look", looks),
+    retry: "if-undone",
+    readState: at.answering("look", looks),
     send: at.answering("call", sends),
     ...more,
   };
@@ -57,7 +57,7 @@ for (const state of ["other", "done"] as const)
   });
 
 test("a first call is sent even if it may never be repeated", async () => {
-  const at = staged({ looks: ["undone"], sends: [{ kind: "done" }], effect: { again: "never" } });
+  const at = staged({ looks: ["undone"], sends: [{ kind: "done" }], effect: { retry: "never" } });
   assert.equal(summaryOf(await at.apply()), "all-written");
 });
 
@@ -95,7 +95,7 @@ test("a call that nothing can read back is not repeated after it got no answer",
 
 test("an interrupted call is not repeated if it may still arrive, or is forbidden by now", async () => {
   const script = { known: "intended", looks: ["undone"] } as const;
-  assert.match(summaryOf(await staged({ ...script, effect: { again: "never" } }).apply()), /^unknown: .*still come/);
+  assert.match(summaryOf(await staged({ ...script, effect: { retry: "never" } }).apply()), /^unknown: .*still come/);
   assert.match(summaryOf(await staged(script).apply(frozen)), /^failed: .*Not sent again: Changes there are frozen/);
 });
 
@@ -155,13 +155,13 @@ for (const [state, kind] of [
   });
 
 test("an effect that can be followed is judged by its end, not by its start", async () => {
-  const failed = { kind: "failed", says: "The run failed." } as const;
+  const failed = { kind: "failed", message: "The run failed." } as const;
   assert.deepEqual(await watch(staged({ looks: ["done"], effect: { follow: async () => failed } })), failed);
 });
 
 test("a call that nothing can read back is confirmed only by its recorded answer", async () => {
   assert.equal((await watch(staged({ changes: [call], known: "written" }))).kind, "reached");
-  const unconfirmed = { kind: "aborted", says: "no answer was recorded" };
+  const unconfirmed = { kind: "aborted", message: "no answer was recorded" };
   assert.deepEqual(await watch(staged({ changes: [call], known: "found-done" })), unconfirmed);
 });
 

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import type { Json } from "../../../src/core/json/json.ts";
-import { refOf } from "../../../src/core/person.ts";
+import { toPersonRef } from "../../../src/core/person.ts";
 import type { Rule } from "../../../src/core/policy/policy.ts";
 import type { BreakGlassUse } from "../../../src/core/records/request.ts";
 import { refuse } from "../../../src/core/refusal.ts";
@@ -106,7 +106,7 @@ test("a request waits for groups that have expired, and says how to renew them",
 });
 
 test("break-glass is not voided while its user can't be looked up", async () => {
-  const use = { by: refOf(cleo), at: start, reason: "down", skipped: "all", version: 1, voidedAt: null };
+  const use = { by: toPersonRef(cleo), at: start, reason: "down", skipped: "all", version: 1, voidedAt: null };
   const request = { votes: [], brokenGlass: { ...use, throughFreezes: false } as BreakGlassUse };
   const staged = await stage(store, { request, deps: { people: peopleWithout("cleo") } });
   assert.equal(await reasonToWait(staged), directoryDown.message);

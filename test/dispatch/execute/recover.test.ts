@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Config } from "../../../src/core/config/config.ts";
 import type { RequestId } from "../../../src/core/ids.ts";
-import { refOf } from "../../../src/core/person.ts";
+import { toPersonRef } from "../../../src/core/person.ts";
 import type { Rule } from "../../../src/core/policy/policy.ts";
 import type { People } from "../../../src/core/ports/people.ts";
 import type { BreakGlass } from "../../../src/core/records/break-glass.ts";
@@ -88,7 +88,7 @@ test("a change that was not begun is not sent if its approvals no longer count",
 
 test("a request that was being verified is only watched again, as the requester", async () => {
   const goals = [{ kind: "gone", object }] as const;
-  const follow = async () => ({ kind: "reached", says: "It is gone." }) as const;
+  const follow = async () => ({ kind: "reached", message: "It is gone." }) as const;
   const at = interrupted({ known: "written", request: { state: "verifying" }, plan: { goals }, cluster: { follow } });
   const deps = { ...at.acting.deps, clusters: { ...at.acting.deps.clusters, get: () => assert.fail("as the bot") } };
   await recover({ ...at.acting, deps }, at.stored.id, () => false);
@@ -189,7 +189,14 @@ for (const [what, script, code] of [
 
 test("after an interruption, break-glass stands for missing approvals only while its user still has the right", async () => {
   const { version, plan } = executing();
-  const use = { by: refOf(ann), at: start, reason: "an outage", skipped: "all", throughFreezes: false, voidedAt: null };
+  const use = {
+    by: toPersonRef(ann),
+    at: start,
+    reason: "an outage",
+    skipped: "all",
+    throughFreezes: false,
+    voidedAt: null,
+  };
   const request = { votes: [], brokenGlass: { ...use, version, digest: plan.digest } };
   const withRightFor = (group: string) => {
     const breakGlass = { groups: [group], match: makeMatch(), exceptRisks: [], assurance: "none" };

@@ -210,7 +210,7 @@ export const shutDown: Event = (at) => {
 
 /** An outcome in one line: how it ended, and what it says. */
 export function summaryOf(ended: ApplyOutcome): string {
-  return "says" in ended ? `${ended.kind === "stopped" ? ended.outcome : ended.kind}: ${ended.says}` : ended.kind;
+  return "message" in ended ? `${ended.kind === "stopped" ? ended.outcome : ended.kind}: ${ended.message}` : ended.kind;
 }
 
 /** Lets all work end that waits for no clock. Nothing on a stage waits for a disk or a network. */

@@ -28,7 +28,7 @@ async function lookUp(change: PreviewedChange, script: Script, first?: (at: Stag
   const at = new Stage({ changes: [change], known: "intended", ...script });
   first?.(at);
   const resolved = await resolveUnknownOutcome(at.acting, at.stored, { index: 0, change, holder: held });
-  return { at, ended: "says" in resolved ? summaryOf(resolved) : resolved.kind };
+  return { at, ended: "message" in resolved ? summaryOf(resolved) : resolved.kind };
 }
 
 const unchanged = live(before);

@@ -17,10 +17,10 @@ import { forbidden, live, object, unapproved } from "./samples.ts";
 import { endLease, type Script, Stage, settled } from "./stage.ts";
 
 const gone: Goal = { kind: "gone", object };
-const reached: GoalOutcome = { kind: "reached", says: "The cluster says so." };
+const reached: GoalOutcome = { kind: "reached", message: "The cluster says so." };
 
 const untilStopped: Cluster["follow"] = (_goal, signal) =>
-  new Promise((resolve) => signal.addEventListener("abort", () => resolve({ kind: "aborted", says: "Stopped." })));
+  new Promise((resolve) => signal.addEventListener("abort", () => resolve({ kind: "aborted", message: "Stopped." })));
 
 function written(goal: Goal, script: Script = {}): Stage {
   const cluster = { follow: async () => reached, ...script.cluster };
@@ -40,7 +40,10 @@ for (const [kind, end] of [
   ["aborted", "unconfirmed: Not confirmed: So it is."],
 ] as const)
   test(`a goal that is ${kind} ends its request as ${end.split(":")[0]}`, async () => {
-    assert.equal(await watch(written(gone, { cluster: { follow: async () => ({ kind, says: "So it is." }) } })), end);
+    assert.equal(
+      await watch(written(gone, { cluster: { follow: async () => ({ kind, message: "So it is." }) } })),
+      end,
+    );
   });
 
 for (const [kind, jobs] of [
@@ -54,7 +57,7 @@ for (const [kind, jobs] of [
       plan: { goals: [gone], followUp: stored.invocation },
       others: [{ ...stored, id: "r-0000002" as RequestId, state: "pending" }],
       deps: { systems: { ...noSystems, marks: () => [{} as never] } },
-      cluster: { follow: async () => ({ kind, says: "So it is." }) },
+      cluster: { follow: async () => ({ kind, message: "So it is." }) },
     });
     await watch(at);
     assert.deepEqual(
@@ -71,7 +74,7 @@ test("a request without a follow-up gets no job for one", async () => {
 
 test("progress is shown while another goal has reported none yet", async () => {
   const follow: Cluster["follow"] = (goal, signal, progress) => {
-    if (goal === gone) progress({ done: 1, total: 2, says: "1 of 2 pods are gone" });
+    if (goal === gone) progress({ done: 1, total: 2, message: "1 of 2 pods are gone" });
     return untilStopped(goal, signal, progress);
   };
   const at = written(gone, { plan: { goals: [gone, { ...gone }] }, cluster: { follow } });
@@ -150,7 +153,7 @@ for (const [state, count] of [
 ] as const)
   test(`progress ${count === 0 ? "does not update" : "updates"} the card of a request that is ${state}`, async () => {
     const at = written(gone, { request: { state } });
-    progressReporter(at.acting.deps, at.stored)({ done: 1, total: 2, says: "1 of 2 pods are ready" });
+    progressReporter(at.acting.deps, at.stored)({ done: 1, total: 2, message: "1 of 2 pods are ready" });
     await settled();
     assert.equal(at.posted.length, count);
   });

@@ -125,7 +125,10 @@ test("the approvals channel hears of a private incident's request only if it nee
     assert.equal(await outcomeOf(asked), "stored");
     mock.restoreAll();
     const id = asked.commandContext.requestId ?? assert.fail();
-    return { isPrivate: (await store.incidents.ofPrivate([id])).has(id), isTold: keys.includes(`private:${id}`) };
+    return {
+      isPrivate: (await store.incidents.privateIncidentsFor([id])).has(id),
+      isTold: keys.includes(`private:${id}`),
+    };
   };
   assert.deepEqual(await traces({ incident: incident.id, ...needing(both) }), { isPrivate: true, isTold: true });
   assert.deepEqual(await traces({ incident: incident.id }), { isPrivate: true, isTold: false });

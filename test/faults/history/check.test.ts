@@ -1,7 +1,7 @@
 // Tests that the history checker finds each broken invariant in a constructed history, and none in a clean one.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { vkeyOf } from "../../../src/audit/note.ts";
+import { formatVkey } from "../../../src/audit/note.ts";
 import type { HumanId, RequestId } from "../../../src/core/ids.ts";
 import { digestOf } from "../../../src/core/json/digest.ts";
 import type { AuditActor, AuditEvent } from "../../../src/core/records/audit.ts";
@@ -107,7 +107,7 @@ function history(events: readonly AuditEvent[] = story, more: Partial<History> =
     log,
     rules: { approvals: 2, from: ["leads", "platform"], groupMaxAgeMs: 300 * second },
     checkpoints: [checkpointAt(log, log.length, signer)],
-    key: vkeyOf(signer),
+    key: formatVkey(signer),
     sinks: [{ name: "slack", text: "all is well" }],
     canaries: ["plain-canary-one"],
     endedAt: timeOf(60),

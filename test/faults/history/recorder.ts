@@ -6,7 +6,7 @@ import { DEMO_REAPER } from "../../../demo/cluster/seed/rights.ts";
 import type { ActOutcome } from "../../../demo/slack/acts/outcome.ts";
 import type { Message, ViewRecord } from "../../../demo/slack/records.ts";
 import { findBot } from "../../../src/app/server/control-client.ts";
-import { checkpointsIn } from "../../../src/audit/files.ts";
+import { readCheckpoints } from "../../../src/audit/files.ts";
 import { actionIdOf, type TestEnv, writesOf } from "../../support/test-env.ts";
 import type { OpenedBackend } from "./backends.ts";
 import type { ClusterCall, FrontEvent, History, Loss, Rules, ShownCard, Sink, UserAction } from "./history.ts";
@@ -172,7 +172,7 @@ export class Recorder {
       ...(this.#cards === null ? {} : { cards: this.#cards }),
       grantsLeft: grantsIn(testEnv),
       log,
-      checkpoints: await checkpointsIn(join(testEnv.directory, "checkpoints")),
+      checkpoints: await readCheckpoints(join(testEnv.directory, "checkpoints")),
       key: readFileSync(join(testEnv.directory, "data", "keys", "audit.vkey"), "utf8").trim(),
       sinks: sinksOf(testEnv),
     };

@@ -9,5 +9,5 @@ export async function checkpointsAgree({ log, checkpoints, key }: History): Prom
   const verifier = parseVkey(key);
   if (verifier === null) return `the public key cannot be read: ${key}`;
   const verdict = await verifyLog({ lines: log, checkpoints, verifier });
-  return verdict.ok ? null : verdict.says;
+  return verdict.ok ? null : verdict.message;
 }

@@ -4,7 +4,12 @@ import { test } from "node:test";
 import fc from "fast-check";
 import type { Grant } from "../../../src/core/records/access.ts";
 import { isRefusal } from "../../../src/core/refusal.ts";
-import { endRetryDelayMs, nextWarning, warningDue, warningsOf } from "../../../src/features/access/model/grant-jobs.ts";
+import {
+  endRetryDelayMs,
+  nextWarning,
+  warningDue,
+  warningLeadTimes,
+} from "../../../src/features/access/model/grant-jobs.ts";
 import { type GrantEvent, stepGrant } from "../../../src/features/access/model/grant-lifecycle.ts";
 import { checkMayEndGrant } from "../../../src/features/access/model/may-end.ts";
 import { makePerson } from "../../approvals/make.ts";
@@ -23,8 +28,8 @@ const events: readonly GrantEvent[] = [
   { kind: "extended", lengthMs: 3 * hour, token: null },
   { kind: "end", how: "revoked", by: bo, reason: null },
   { kind: "end", how: "expired", by: null, reason: null },
-  { kind: "gone", says: "gone" },
-  { kind: "never-began", says: "denied" },
+  { kind: "gone", message: "gone" },
+  { kind: "never-began", message: "denied" },
   { kind: "handed-over", to: bo },
 ];
 
@@ -94,7 +99,7 @@ test("a token that nobody is given any more is erased with the step that says so
   const erasing = [{ kind: "erase-token", of: requestId("1") }];
   assert.deepEqual(erased({ kind: "end", how: "revoked", by: bo, reason: null }), erasing);
   assert.deepEqual(erased({ kind: "extended", lengthMs: 3 * hour, token: tokenOf("2", now + 3 * hour) }), erasing);
-  assert.deepEqual(erased({ kind: "gone", says: "gone" }), []);
+  assert.deepEqual(erased({ kind: "gone", message: "gone" }), []);
 });
 
 test("credentials are handed over once, and again only after an extension", () => {
@@ -107,9 +112,9 @@ test("credentials are handed over once, and again only after an extension", () =
 });
 
 test("holders are warned ten minutes before the end, of long grants an hour before too, of short ones at half their time", () => {
-  assert.deepEqual(warningsOf({ lengthMs: 10 * minute }), [5 * minute]);
-  assert.deepEqual(warningsOf({ lengthMs: 2 * hour }), [10 * minute]);
-  assert.deepEqual(warningsOf({ lengthMs: 4 * hour }), [60 * minute, 10 * minute]);
+  assert.deepEqual(warningLeadTimes({ lengthMs: 10 * minute }), [5 * minute]);
+  assert.deepEqual(warningLeadTimes({ lengthMs: 2 * hour }), [10 * minute]);
+  assert.deepEqual(warningLeadTimes({ lengthMs: 4 * hour }), [60 * minute, 10 * minute]);
   const long = active(4 * hour);
   for (const [at, due] of [
     [0, null],

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { type TestContext, test } from "node:test";
 import { asClusterName } from "../../../src/core/ids.ts";
 import type { ObjectRef } from "../../../src/core/kube/kube.ts";
-import { type Person, refOf } from "../../../src/core/person.ts";
+import { type Person, toPersonRef } from "../../../src/core/person.ts";
 import type { Grant } from "../../../src/core/records/access.ts";
 import { isRefusal } from "../../../src/core/refusal.ts";
 import { ana, bob, type SignInHarness, startSignInHarness } from "../../app/server/sign-in-harness.ts";
@@ -52,7 +52,7 @@ async function begun(t: TestContext, more: Partial<Grant> = {}) {
     id,
     state: "active",
     credential: "token",
-    beneficiary: refOf(await personOf(bench, ana)),
+    beneficiary: toPersonRef(await personOf(bench, ana)),
     objects: ["ServiceAccount", "Secret", "RoleBinding"].map(object),
     activeAt: now,
     endsAt: now + hour,

@@ -51,7 +51,7 @@ async function beforeBinding(credential = "token") {
     const acting = { deps: jobDeps(store, { checkChangesAllowed: () => world.locked }), clusters } as ExecutionContext;
     const cutShort = await makeTokenFirst(acting, request, { index, holder: held, isResumed });
     const storedUntil = await store.grantTokens.expiresAt(id);
-    return { asked, storedUntil, says: cutShort && `${cutShort.kind}: ${cutShort.says}` };
+    return { asked, storedUntil, says: cutShort && `${cutShort.kind}: ${cutShort.message}` };
   }
   const keep = (expiresAt: number) => store.transact((tx) => tx.grantTokens.put(id, { ...issued, expiresAt }));
   return { id, world, make, keep };

@@ -25,8 +25,11 @@ type Answer = { readonly allowed: boolean; readonly reason: string } | Refusal;
 
 async function remove(reads: readonly Read[], { answer = { allowed: false, reason: "" } as Answer, deps = {} } = {}) {
   const { clusters, writes } = scriptedObject({ reads, more: { mayDo: async () => answer } });
-  const { kind, says } = await removeGrant(jobDeps(store, { clusters, ...deps }), sampleGrant({ id, objects, probe }));
-  return `${writes.length} deleted, ${kind}: ${says}`;
+  const { kind, message } = await removeGrant(
+    jobDeps(store, { clusters, ...deps }),
+    sampleGrant({ id, objects, probe }),
+  );
+  return `${writes.length} deleted, ${kind}: ${message}`;
 }
 
 const gone = "gone: Checked: the cluster no longer allows it.";
@@ -80,8 +83,8 @@ async function member(other?: Grant["state"]) {
     });
   async function end(): Promise<string> {
     const deps = jobDeps(store, { accessTargets: { get: () => target } });
-    const { kind, says } = await removeGrant(deps, sampleGrant({ id: own, state: "ending", membership }));
-    return `${target.calls.length} removed, ${kind}: ${says}`;
+    const { kind, message } = await removeGrant(deps, sampleGrant({ id: own, state: "ending", membership }));
+    return `${target.calls.length} removed, ${kind}: ${message}`;
   }
   return { own, target, end };
 }
@@ -125,7 +128,7 @@ test("a membership in a system that is no longer configured is not gone", async 
     jobDeps(store, { accessTargets: { get: () => null } }),
     sampleGrant({ membership }),
   );
-  assert.deepEqual(removal, { kind: "not-yet", says: "The system “github” is not configured." });
+  assert.deepEqual(removal, { kind: "not-yet", message: "The system “github” is not configured." });
 });
 
 const failedWrites = async (request: Grant["id"]) =>

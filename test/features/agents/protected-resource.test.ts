@@ -48,7 +48,7 @@ async function arrive(t: TestContext, agents: (issuer: string) => object = () =>
   const door = openResourceServer({ inForce: () => now.config, clock, log, secrets: { identity: identitySecrets } });
   const times = { iss: issuer, exp: clock.now() / 1000 + 3_600 };
   const claims = { ...times, sub: "ana", aud: resource, client_id: "claude", scope: "read propose" };
-  const shown = (token: string) => door.bearerOf(new Map([["authorization", `Bearer ${token}`]]));
+  const shown = (token: string) => door.authenticate(new Map([["authorization", `Bearer ${token}`]]));
   const asked = (path: string) => provider.calls.filter((one) => one === path).length;
   const signed = (more: object = {}) => shown(key.sign({ ...claims, ...more }));
   return { provider, issuer, clock, logged, now, door, times, claims, shown, signed, asked };
@@ -74,7 +74,7 @@ test("the metadata stands at both addresses, and a bare call is told where", asy
       bearer_methods_supported: ["header"],
       countersign_login: { client_id: "cli", scopes: { read: "read", propose: "propose" } },
     });
-  const bare = await door.bearerOf(new Map());
+  const bare = await door.authenticate(new Map());
   assert.match(said(bare), /^401 Sign in/);
   assert.equal(challengeOf(bare), `Bearer scope="read propose", ${metadata}`);
   const lacks = door.lacksScope("propose");
@@ -130,7 +130,7 @@ test("Guarantee (sign-in): An agent needs an unexpired access token that the ide
   assert.match(said(await signed({ scope: "openid reading" })), /^403 .*lacks the scope read/);
   const query = new URLSearchParams({ access_token: key.sign(claims) });
   for (const headers of [new Map(), new Map([["authorization", `Bearer ${key.sign(claims)}`]])])
-    assert.match(said(await door.bearerOf(headers, query)), /^400 A token in the address/);
+    assert.match(said(await door.authenticate(headers, query)), /^400 A token in the address/);
 });
 
 test("tokens as Okta, Entra ID, Keycloak and Auth0 document them name the linked person", async (t) => {

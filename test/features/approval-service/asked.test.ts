@@ -10,7 +10,7 @@ import { effectChanges } from "../../../src/core/records/plan.ts";
 import { isRefusal } from "../../../src/core/refusal.ts";
 import { commandsAs } from "../../../src/core/verbs/command-text.ts";
 import type { CommandContext } from "../../../src/core/verbs/context.ts";
-import { credentialsIn } from "../../../src/features/approval-service/model/credentials.ts";
+import { findCredentials } from "../../../src/features/approval-service/model/credentials.ts";
 import { readApprovalBody } from "../../../src/features/approval-service/model/request-body.ts";
 import { statement } from "../../../src/features/approval-service/model/verb.ts";
 import { migration } from "../../support/caller.ts";
@@ -69,7 +69,7 @@ test("Guarantee (statements): The approval service detects credentials and other
     [{ Authorization: "Basic YW5hOnNlY3JldA==" }, ["basic credentials in Authorization"]],
     [{ secret: "db-login", page_token: "abc", resetPassword: true, password: "" }, []],
   ];
-  for (const [value, found] of cases) assert.deepEqual(credentialsIn(value), found);
+  for (const [value, found] of cases) assert.deepEqual(findCredentials(value), found);
 });
 
 function viewOf(parameters: object, more: object = {}) {

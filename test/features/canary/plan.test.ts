@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { galleryRoute, meshDefinitions, storefront } from "../../../demo/cluster/seed/storefront.ts";
 import { isRefusal } from "../../../src/core/refusal.ts";
-import { verdictOf } from "../../../src/features/canary/verdict.ts";
+import { judgeTraffic } from "../../../src/features/canary/verdict.ts";
 import { openVerbHarness, type VerbHarness } from "../../commands/harness.ts";
 
 const to = (host: string, subset?: string) => ({ destination: { host, ...(subset && { subset }) }, weight: 1 });
@@ -59,7 +59,7 @@ test("Guarantee (delivery): A canary step never passes early, without metrics or
     ["No data.", "wait wait fail"],
   ] as const) {
     const kinds: string[] = [4, 5, 7].map(
-      (minutes) => verdictOf(canary, { writtenAt: 0, countsFrom: 0, now: minutes * 60_000 }, served).kind,
+      (minutes) => judgeTraffic(canary, { writtenAt: 0, countsFrom: 0, now: minutes * 60_000 }, served).kind,
     );
     assert.equal(kinds.join(" "), expected);
   }

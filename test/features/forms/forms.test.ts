@@ -8,12 +8,18 @@ import type { AnyAction } from "../../../src/core/verbs/action.ts";
 import { revisionOption } from "../../../src/core/verbs/revision-option.ts";
 import { parse } from "../../../src/dispatch/parse/parse.ts";
 import type { Parsed } from "../../../src/dispatch/parse/parsed.ts";
-import { entryOf } from "../../../src/dispatch/parse/usage.ts";
+import { toVerbEntry } from "../../../src/dispatch/parse/usage.ts";
 import { exampleText } from "../../../src/dispatch/parse/whole-command.ts";
 import { split } from "../../../src/features/forms/compound.ts";
-import { hintOf, labelOf } from "../../../src/features/forms/labels.ts";
-import { allQuestions, questionsOf } from "../../../src/features/forms/questions.ts";
-import { checkValues, cleaned, textOf, valuesOf, withValues } from "../../../src/features/forms/values.ts";
+import { fieldHint, fieldLabel } from "../../../src/features/forms/labels.ts";
+import { allQuestions, formQuestions } from "../../../src/features/forms/questions.ts";
+import {
+  checkValues,
+  cleanValues,
+  formCommandText,
+  toFormValues,
+  withValues,
+} from "../../../src/features/forms/values.ts";
 import { runs } from "../../support/property-runs.ts";
 
 function parsed(text: string): Parsed {
@@ -29,23 +35,23 @@ test("every example of every verb comes back from its form as the same command",
     for (const example of action.examples) {
       // A form spells its verb out.
       const { typedWord: _, ...typed } = parsed(example);
-      const values = valuesOf(typed);
-      const shown = questionsOf(typed.action, values).map(({ key }) => [key, values[key] ?? ""]);
-      const base = parsed(textOf(typed));
-      const back = withValues(base, cleaned(base, Object.fromEntries(shown)));
+      const values = toFormValues(typed);
+      const shown = formQuestions(typed.action, values).map(({ key }) => [key, values[key] ?? ""]);
+      const base = parsed(formCommandText(typed));
+      const back = withValues(base, cleanValues(base, Object.fromEntries(shown)));
       assert.deepEqual({ ...back, typed: { ...back.typed } }, { ...typed, typed: { ...typed.typed } }, example);
     }
 });
 
 test("labels are words, each is used once in a form, and nothing shows a member id", () => {
   for (const action of verbs.values()) {
-    const questions = questionsOf(action, {});
-    const labels = questions.map((one) => labelOf(action, one));
+    const questions = formQuestions(action, {});
+    const labels = questions.map((one) => fieldLabel(action, one));
     for (const label of labels) assert.match(label, /^[A-Z](?![A-Z]*$)[\w -]+$/, action.name);
     assert.deepEqual(labels, [...new Set(labels)], action.name);
     const keys = allQuestions(action).map(({ key }) => key);
     assert.deepEqual(keys, [...new Set(keys)], action.name);
-    const texts = [...questions.map((one) => hintOf(action, one)), ...entryOf(action).examples];
+    const texts = [...questions.map((one) => fieldHint(action, one)), ...toVerbEntry(action).examples];
     assert.doesNotMatch([...texts, exampleText(bare(action))].join("\n"), /@[UW]\d/, action.name);
   }
 });
@@ -67,8 +73,11 @@ test("Guarantee (slack): A value in a form stays the value of its field, and nev
   );
   fc.assert(
     fc.property(filled, ({ action, values }) => {
-      const base = parsed(textOf(bare(action)));
-      const given = cleaned(base, { ...values, "dry-run": "x", private: "x", cluster: "x" } as Record<string, string>);
+      const base = parsed(formCommandText(bare(action)));
+      const given = cleanValues(base, { ...values, "dry-run": "x", private: "x", cluster: "x" } as Record<
+        string,
+        string
+      >);
       // Refused at its field, or the whole name of a release.
       const isParted = action.name === "freeze" || action.name === "delegate";
       fc.pre(!(isParted && checkValues(base, given).size > 0) && !/\//.test(given.release ?? ""));

@@ -2,13 +2,13 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Request } from "../../../src/core/records/request.ts";
-import { commitTextOf } from "../../../src/features/git/run/message.ts";
+import { buildCommitText } from "../../../src/features/git/run/message.ts";
 
 function textsWith(typed: string) {
   const person = { name: typed };
   const vote = { choice: "approve", voter: person, withdrawnAt: null, voidedAt: null, version: 1, digest: "d" };
   const request = { id: "r-4k7m2qx", version: 1, reason: typed, requester: person, votes: [vote] };
-  return commitTextOf({ ...request, plan: { title: `Scale ${typed}`, digest: "d" } } as unknown as Request);
+  return buildCommitText({ ...request, plan: { title: `Scale ${typed}`, digest: "d" } } as unknown as Request);
 }
 
 const triggers: readonly (readonly [string, RegExp])[] = [

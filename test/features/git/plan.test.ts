@@ -2,12 +2,12 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { followedBy } from "../../../src/features/git/plan/follows.ts";
-import { merged } from "../../../src/features/git/plan/objects.ts";
+import { mergeValue } from "../../../src/features/git/plan/objects.ts";
 
 test("the expected object keeps defaults and injected containers, and loses what Git drops", () => {
   const live = { gone: 1, default: 1, containers: [{ name: "app", image: "a:1", pull: "Always" }, { name: "mesh" }] };
   const old = { gone: 1, containers: [{ name: "app", image: "a:1" }] };
-  assert.deepEqual(merged(live, old, { containers: [{ name: "app", image: "a:2" }] }), {
+  assert.deepEqual(mergeValue(live, old, { containers: [{ name: "app", image: "a:2" }] }), {
     default: 1,
     containers: [{ name: "app", image: "a:2", pull: "Always" }, { name: "mesh" }],
   });

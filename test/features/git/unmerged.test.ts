@@ -1,12 +1,12 @@
 // Tests what a stored request with a commit counts as, and on which server it runs.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { changedAtOf, type Request } from "../../../src/core/records/request.ts";
+import { changeStartedAt, type Request } from "../../../src/core/records/request.ts";
 import { isRefusal } from "../../../src/core/refusal.ts";
 import { isBeingChecked } from "../../../src/dispatch/after-change/check.ts";
 import { commitStepParts } from "../../../src/dispatch/render/commit-steps.ts";
 import { pastChangesPort } from "../../../src/dispatch/request/past-changes.ts";
-import { runOf, type Subject } from "../../../src/features/git/run/run.ts";
+import { createRun, type Subject } from "../../../src/features/git/run/run.ts";
 
 const change = { kind: "commit", delivery: "pullRequest", system: "gitea", identity: "a", repository: "acme/deploy" };
 
@@ -19,9 +19,12 @@ test("Guarantee (git): A pull request counts as a change only from its merge on"
       afterChange: {},
       execution,
     } as unknown as Request;
-    const store = { requests: { list: async () => [request] }, incidents: { ofPrivate: async () => new Set() } };
-    const past = await pastChangesPort({ store } as unknown as Subject["deps"]).of("coupons");
-    return [isBeingChecked(request), changedAtOf(request), past.length];
+    const store = {
+      requests: { list: async () => [request] },
+      incidents: { privateIncidentsFor: async () => new Set() },
+    };
+    const past = await pastChangesPort({ store } as unknown as Subject["deps"]).list("coupons");
+    return [isBeingChecked(request), changeStartedAt(request), past.length];
   };
   assert.deepEqual(await counts("proposed", {}), [false, null, 0]);
   assert.deepEqual(await counts("written", { landed: { at: 2 } }), [true, 2, 1]);
@@ -49,7 +52,7 @@ test("Guarantee (git): A commit runs only on the server and in the repository th
   const same = { system: "gitea", identity: "a", settings: { name: "acme/deploy" } };
   const isRefused = (other: object) =>
     isRefusal(
-      runOf({ change, deps: { systems: { repositories: () => [{ ...same, ...other }] } } } as unknown as Subject),
+      createRun({ change, deps: { systems: { repositories: () => [{ ...same, ...other }] } } } as unknown as Subject),
     );
   const others = [{}, { system: "gitea/other" }, { identity: "b" }, { settings: { name: "acme/other" } }];
   assert.deepEqual(others.map(isRefused), [false, true, true, true]);

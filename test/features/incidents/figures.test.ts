@@ -4,7 +4,7 @@ import { test } from "node:test";
 import { listIncidents } from "../../../src/commands/incidents/list.ts";
 import type { Incident } from "../../../src/core/records/incident.ts";
 import { isOngoing } from "../../../src/core/records/incident-status.ts";
-import { svgOf } from "../../../src/integrations/pictures/svg.ts";
+import { renderSvg } from "../../../src/integrations/pictures/svg.ts";
 import { declaredAt, owner, sampleIncident } from "../../store/incident-samples.ts";
 import { personNamed } from "../../support/scripted-adapter.ts";
 
@@ -57,7 +57,7 @@ test("the figures are medians by service and by the zone's month, and a month wi
       [null, null, 30, null],
     ],
   );
-  assert.match(svgOf(picture), /Oct 2026.*Nov 2026.*Dec 2026.*Jan 2027/s);
+  assert.match(renderSvg(picture), /Oct 2026.*Nov 2026.*Dec 2026.*Jan 2027/s);
   for (const typed of ["Search", "shop/search", "production:shop/search"])
     assert.deepEqual(answer(usual, typed).rows, rows.slice(2));
 });

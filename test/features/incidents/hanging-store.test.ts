@@ -4,7 +4,7 @@ import { test } from "node:test";
 import { setImmediate as turn } from "node:timers/promises";
 import { verbs } from "../../../src/commands/index.ts";
 import { StoreUnavailable } from "../../../src/core/ports/store.ts";
-import { commandContextOf } from "../../../src/dispatch/command-context.ts";
+import { buildCommandContext } from "../../../src/dispatch/command-context.ts";
 import { parse } from "../../../src/dispatch/parse/parse.ts";
 import { sampleIncident } from "../../store/incident-samples.ts";
 import { personNamed } from "../../support/scripted-adapter.ts";
@@ -15,7 +15,7 @@ test("Guarantee (incidents): While the database hangs or is down, a read in an i
   const deps = { store: { incidents }, clock: { now: () => 0, wait: () => turn() } };
   const input = { origin: { channelId: "C-inc-1" } };
   const ask = (text: string) =>
-    commandContextOf(deps, input, {
+    buildCommandContext(deps, input, {
       parsed: parse(text, verbs),
       person: personNamed("ana"),
       channel: { isOurs: true },

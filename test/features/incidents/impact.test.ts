@@ -2,12 +2,12 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { incidents } from "../../../src/config/sections/incidents.ts";
-import { firedAlert } from "../../../src/core/alerts/fired-alert.ts";
+import { parseFiredAlert } from "../../../src/core/alerts/fired-alert.ts";
 import { readSetting } from "../../../src/core/config/settings.ts";
-import { type Judged, judgeLook } from "../../../src/features/incidents/model/impact/judge.ts";
+import { type Judgement, judgeSample } from "../../../src/features/incidents/model/impact/judge.ts";
 import { metricCandidates, readMetric, troubledMetric } from "../../../src/features/incidents/model/impact/metric.ts";
 import { impactText } from "../../../src/features/incidents/model/impact/text.ts";
-import { actOn } from "../../../src/features/incidents/model/lifecycle.ts";
+import { applyAct } from "../../../src/features/incidents/model/lifecycle.ts";
 import { openIncident } from "../../../src/features/incidents/model/open.ts";
 import { overIncident } from "../../../src/features/incidents/model/report/plots.ts";
 
@@ -32,7 +32,11 @@ function plot(lines, unit = "share") {
 function judged(picture, { incident = opened, kind = "errors", pods = ready } = {}) {
   const candidate = metricCandidates(incident).find((one) => one.kind === kind);
   const metric = troubledMetric(candidate, picture, incident);
-  return judgeLook(undefined, { at: picture.untilMs, pods, reading: metric && readMetric(metric, picture, incident) });
+  return judgeSample(undefined, {
+    at: picture.untilMs,
+    pods,
+    reading: metric && readMetric(metric, picture, incident),
+  });
 }
 
 const errors = (...values) => plot({ all: [0.002, 0.002, 0.002, 0.002, ...values] });
@@ -78,7 +82,7 @@ test("response times count if the diagnosis plotted them", () => {
 test("an alert's query recovers at its threshold, from below too, and not by a series that vanishes", () => {
   const labels = { alertname: "FewOrders", namespace: "shop", service: "checkout" };
   const alert = {
-    ...firedAlert({ labels, annotations: {}, since: 0 }, []),
+    ...parseFiredAlert({ labels, annotations: {}, since: 0 }, []),
     cluster: "production",
     query: "orders < 5",
   };
@@ -91,9 +95,9 @@ test("an alert's query recovers at its threshold, from below too, and not by a s
 
 /** The news of one look a minute, with its minute. */
 function newsOf(looks) {
-  let measured: Judged["measured"];
+  let measured: Judgement["measured"];
   return looks.flatMap((pods, minute) => {
-    const found = judgeLook(measured, { at: minute * minuteMs, pods, reading: null });
+    const found = judgeSample(measured, { at: minute * minuteMs, pods, reading: null });
     ({ measured } = found);
     return found.news === undefined ? [] : [`${minute} ${found.news}`];
   });
@@ -113,7 +117,8 @@ test("pods must have failed, and stay ready for two minutes, and longer after a 
 
 test("another service and a reopening begin without figures", () => {
   const incident = { ...opened, measured: judged(errors(0.3, 0.3, 0, 0)).measured };
-  const after = (...acts) => acts.reduce((one, act) => actOn(one, { text: "", ...act }, occasion).incident, incident);
+  const after = (...acts) =>
+    acts.reduce((one, act) => applyAct(one, { text: "", ...act }, occasion).incident, incident);
   assert.equal(after({ kind: "service", service }).measured, undefined);
   assert.equal(after({ kind: "resolve" }, { kind: "reopen" }).measured, undefined);
 });

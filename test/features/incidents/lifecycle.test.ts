@@ -2,12 +2,12 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { incidents } from "../../../src/config/sections/incidents.ts";
-import { firedAlert } from "../../../src/core/alerts/fired-alert.ts";
+import { parseFiredAlert } from "../../../src/core/alerts/fired-alert.ts";
 import { readSetting } from "../../../src/core/config/settings.ts";
 import { readDelivery } from "../../../src/features/incidents/alert-webhook.ts";
-import { withWorst, worstOf } from "../../../src/features/incidents/model/alerts.ts";
+import { withWorst, worstAlert } from "../../../src/features/incidents/model/alerts.ts";
 import { escalationDue, reminderDue, responseDue } from "../../../src/features/incidents/model/due.ts";
-import { actOn } from "../../../src/features/incidents/model/lifecycle.ts";
+import { applyAct } from "../../../src/features/incidents/model/lifecycle.ts";
 import { mergeSteps } from "../../../src/features/incidents/model/merge.ts";
 import { openIncident } from "../../../src/features/incidents/model/open.ts";
 import { summaryMessage, updateDraft } from "../../../src/features/incidents/model/summary.ts";
@@ -20,9 +20,9 @@ const occasion = { by, now: 0, config };
 const service = { cluster: "production", namespace: "shop", name: "checkout" };
 const opened = (id = "inc-1") =>
   openIncident(id, { title: "checkout fails", service, announcedIn: "C1" }, occasion).incident;
-const after = (...acts) => acts.reduce((incident, act) => actOn(incident, act, occasion).incident, opened());
+const after = (...acts) => acts.reduce((incident, act) => applyAct(incident, act, occasion).incident, opened());
 const p0 = { kind: "severity", severity: "P0" };
-const alertOf = (labels) => firedAlert({ labels, annotations: {}, since: 0 }, []);
+const alertOf = (labels) => parseFiredAlert({ labels, annotations: {}, since: 0 }, []);
 
 test("response times are 5 minutes, 15 minutes, 2 hours and the next business day, also when the clocks change", () => {
   const friday = Date.parse("2026-10-23T15:00Z");
@@ -59,7 +59,7 @@ test("Guarantee (incidents): A severity stops relaxing rules when the incident m
 });
 
 test("an alert raises a proposed severity, and neither lowers it nor overrules a person", () => {
-  const rated = (severity) => worstOf([alertOf({ alertname: "constructor", severity })], config, {});
+  const rated = (severity) => worstAlert([alertOf({ alertname: "constructor", severity })], config, {});
   assert.deepEqual(
     ["Critical", "p0", "info", "odd"].map((one) => withWorst(opened(), rated(one), 0).incident.severity),
     ["P1", "P0", "P2", "P2"],
@@ -106,7 +106,7 @@ test("every call follows the incident, and offers the lead only while that is fr
 
 test("an incident's length is the same in its summary, its end and its update", () => {
   const began = { ...opened(), startedAt: -12 * minuteMs };
-  const { incident, says } = actOn(began, { kind: "resolve", text: "" }, { ...occasion, now: 6 * minuteMs });
+  const { incident, says } = applyAct(began, { kind: "resolve", text: "" }, { ...occasion, now: 6 * minuteMs });
   for (const said of [summaryMessage(incident, config), says, updateDraft(incident, config)])
     assert.deepEqual([...new Set(JSON.stringify(said).match(/\b\d+m\b/g))], ["18m"]);
 });
@@ -136,6 +136,9 @@ test("naming the service calls its own on-call at once, and nobody twice", () =>
   const later = { by, now: minuteMs, config: { ...config, escalation } };
   const called = { ...opened(), escalation: { steps: 1, at: 0 } };
   const dueIn = (namespace: string) =>
-    escalationDue(actOn(called, { kind: "service", service: { ...service, namespace } }, later).incident, later.config);
+    escalationDue(
+      applyAct(called, { kind: "service", service: { ...service, namespace } }, later).incident,
+      later.config,
+    );
   assert.deepEqual([dueIn("data"), dueIn("web")], [minuteMs, 120 * minuteMs]);
 });

@@ -4,7 +4,7 @@ import { test } from "node:test";
 import type { Picture } from "../../../src/core/messages/picture.ts";
 import { plotFile } from "../../../src/core/messages/plot-file.ts";
 import type { Incident, TimelineEntry } from "../../../src/core/records/incident.ts";
-import { recoveryIn } from "../../../src/features/incidents/model/recovery.ts";
+import { findRecovery } from "../../../src/features/incidents/model/recovery.ts";
 import { draftReport } from "../../../src/features/incidents/model/report/draft.ts";
 import type { ReportedRequest } from "../../../src/features/incidents/model/report/facts.ts";
 import { overIncident } from "../../../src/features/incidents/model/report/plots.ts";
@@ -34,7 +34,7 @@ const change = (verb: string, at: number, isOfService = true): ReportedRequest =
   request: `r-${verb}`,
   url: null,
   at: minute(at),
-  says: "",
+  summary: "",
   change: { title: verb, verb, at: minute(at), isOfService },
 });
 
@@ -108,7 +108,7 @@ test("recovery is the first good value after the last bad one, and neither noise
     plotOf([0.3, 0.002], undefined, []),
   ];
   assert.deepEqual(
-    pictures.map((one) => recoveryIn(one, declaredAt)),
+    pictures.map((one) => findRecovery(one, declaredAt)),
     [{ at: minute(3) }, { at: minute(2) }, { at: minute(2) }, "not-yet", "unseen", "unseen"],
   );
 });

@@ -78,7 +78,7 @@ function filledWith(text: string, over: Partial<Incident>, happened: readonly Ti
   if (entries.length === 0) return drafted(over, []);
   return drafted({ ...over, ...said }, entries, {
     merged: [sampleIncident("inc-2", said)],
-    deeds: [{ request: "r-0000001", url: null, at: 0, says: text }],
+    deeds: [{ request: "r-0000001", url: null, at: 0, summary: text }],
     plots: [{ picture, source: { metric: "up" } }],
   });
 }

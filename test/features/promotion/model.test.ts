@@ -4,7 +4,7 @@ import { test } from "node:test";
 import { isRefusal } from "../../../src/core/refusal.ts";
 import { workloadImages } from "../../../src/features/promotion/health.ts";
 import { workloadsBehind } from "../../../src/features/promotion/model/behind.ts";
-import { runningImagesOf } from "../../../src/features/promotion/model/running.ts";
+import { runningImages } from "../../../src/features/promotion/model/running.ts";
 
 const [a, b] = ["a", "b"].map((digit) => `sha256:${digit.repeat(64)}`);
 const ready = "2026-01-01T10:00:00Z";
@@ -38,7 +38,7 @@ function running(...pods) {
   const status = { replicas: 1, updatedReplicas: 1, availableReplicas: 1 };
   const template = { spec: { containers: [{ name: "web", image: "web:2" }] } };
   const live = { ref, object: { kind: "Deployment", spec: { template }, status } };
-  return runningImagesOf({ holder: live, runner: live, pods: pods.map(pod) });
+  return runningImages({ holder: live, runner: live, pods: pods.map(pod) });
 }
 
 test("an image is pinned only by a digest that its registry can serve, and only if all pods agree", () => {

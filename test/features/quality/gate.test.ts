@@ -4,7 +4,7 @@ import { test } from "node:test";
 import type { JsonObject } from "../../../src/core/json/json.ts";
 import type { Validation } from "../../../src/core/records/quality.ts";
 import { refuse } from "../../../src/core/refusal.ts";
-import { gateOf } from "../../../src/features/quality/model/gate.ts";
+import { evaluateGate } from "../../../src/features/quality/model/gate.ts";
 import type { Dataset } from "../../../src/features/quality/model/port.ts";
 import { mergeValidations } from "../../../src/features/quality/port.ts";
 
@@ -25,7 +25,7 @@ const annotated = (key: string, value: string) => ({
   metadata: { annotations: { [`countersign.dev/${key}`]: value } },
 });
 const stateOf = (ended: readonly Validation[], object: JsonObject = {}, running: string | null = null) =>
-  gateOf({ object } as Dataset, { ended, running }, now).state;
+  evaluateGate({ object } as Dataset, { ended, running }, now).state;
 
 test("Guarantee (data quality): A quality gate opens only for a recent validation that passed", () => {
   assert.equal(stateOf([passed(26), passed(30, failed)]), "passed");
@@ -42,7 +42,7 @@ test("Guarantee (data quality): A quality gate opens only for a recent validatio
   assert.equal(stateOf([passed(2)], { status: { lastScheduleTime: "2026-12-18T10:00:01Z" } }), "passed");
   assert.equal(stateOf([passed(2)], { status: { lastScheduleTime: "2026-12-18T11:00:00Z" } }), "no result");
   const unread = refuse("cluster-unreachable", "No answer.", "Try again.");
-  assert.equal(gateOf({ object: {} } as Dataset, unread, now).state, "unknown");
+  assert.equal(evaluateGate({ object: {} } as Dataset, unread, now).state, "unknown");
 });
 
 test("the history keeps the newest 30, each once, and a failure before a pass of the same second", () => {

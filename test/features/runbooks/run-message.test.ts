@@ -4,7 +4,7 @@ import { test } from "node:test";
 import type { Step } from "../../../src/core/records/planned-runbook.ts";
 import type { Run } from "../../../src/core/records/run.ts";
 import { runMessage } from "../../../src/features/runbooks/model/run-message.ts";
-import { afterResult, movedTo } from "../../../src/features/runbooks/state-machine.ts";
+import { afterResult, moveTo } from "../../../src/features/runbooks/state-machine.ts";
 
 const step = (name: string, role = "step") => ({ name, role, says: name, onFailure: "stop", work: {} }) as Step;
 const procedure = { steps: [step("a"), step("b"), step("c"), step("clean", "finally")], objectives: {} };
@@ -32,7 +32,7 @@ function stepsOf(run: Run): string {
 }
 
 test("steps that are still to come wait, and after a failure they are skipped", () => {
-  const first = movedTo(procedure, queued, 0, 0);
+  const first = moveTo(procedure, queued, 0, 0);
   const second = after(first, "done");
   const failed = after(second, "failed");
   assert.deepEqual([queued, first, second, failed, after(failed, "done")].map(stepsOf), [

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { isRefusal } from "../../../src/core/refusal.ts";
-import { fill } from "../../../src/core/runbooks/fill.ts";
+import { fillPlaceholders } from "../../../src/core/runbooks/fill.ts";
 import type { Parameter } from "../../../src/core/runbooks/runbook.ts";
 import { readValues } from "../../../src/features/runbooks/model/values.ts";
 
@@ -52,7 +52,7 @@ for (const [key, values] of Object.entries(wrong))
 
 test("texts are filled at any depth and once; keys and other placeholders stay", () => {
   const others = "{{c}} {{.X}} {{constructor}}";
-  assert.deepEqual(fill({ "{{a}}": [{ x: "{{a}}-{{b}}" }, others, 1, null] }, { a: "{{b}}", b: "$&" }), {
+  assert.deepEqual(fillPlaceholders({ "{{a}}": [{ x: "{{a}}-{{b}}" }, others, 1, null] }, { a: "{{b}}", b: "$&" }), {
     "{{a}}": [{ x: "{{b}}-$&" }, others, 1, null],
   });
 });

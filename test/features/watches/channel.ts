@@ -48,7 +48,7 @@ export async function startChannel(t: TestContext, { limit = 10, shared = [] } =
   const answers = { holds: true, access: "allowed", scopes: [] };
   const rights = {
     holds: async () => answers.holds,
-    accessOf: async (_task, _incident, scopes) => Object.assign(answers, { scopes }).access,
+    accessFor: async (_task, _incident, scopes) => Object.assign(answers, { scopes }).access,
   };
   const clock = manualClock();
   const store = await temporaryStore(t, { clock });

@@ -5,7 +5,7 @@ import { loadContext } from "../../../src/app/load-context.ts";
 import { mayEverUse } from "../../../src/approvals/policy/may-ever.ts";
 import { isConfigErrors, loadConfig } from "../../../src/config/load.ts";
 import { renderConfigErrors } from "../../../src/config/problem.ts";
-import { labelSelectorOf } from "../../../src/core/kube/label-selector.ts";
+import { parseLabelSelector } from "../../../src/core/kube/label-selector.ts";
 import { isRefusal, refuse } from "../../../src/core/refusal.ts";
 import { accountOfChannel } from "../../../src/features/watches/subscriptions/account.ts";
 import { Annotations } from "../../../src/features/watches/subscriptions/annotations.ts";
@@ -59,10 +59,10 @@ test("a typed selector matches as the API server's does", () => {
     "x notin (y)",
     "acme.io/empty=",
   ])
-    assert.ok(selectorMatches(labelSelectorOf(text), labels), text);
+    assert.ok(selectorMatches(parseLabelSelector(text), labels), text);
   for (const text of ["team=data", "team=shop,team=zoo", "!team", "tier notin (web)", "team!=shop", "gone"])
-    assert.ok(!isRefusal(labelSelectorOf(text)) && !selectorMatches(labelSelectorOf(text), labels), text);
-  for (const text of ["", " ", "a>1", "a=b,"]) assert.ok(isRefusal(labelSelectorOf(text)), text);
+    assert.ok(!isRefusal(parseLabelSelector(text)) && !selectorMatches(parseLabelSelector(text), labels), text);
+  for (const text of ["", " ", "a>1", "a=b,"]) assert.ok(isRefusal(parseLabelSelector(text)), text);
 });
 
 test("an annotation may name its channels in any usual spelling", () => {

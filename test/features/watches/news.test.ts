@@ -2,14 +2,14 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { dayMs, hourMs, minuteMs } from "../../../src/core/time/duration.ts";
-import { firstNotified, weigh } from "../../../src/features/watches/notices/news.ts";
-import { impactOf } from "../../../src/features/watches/topics/alerts/groups.ts";
+import { firstNotified, judgeNews } from "../../../src/features/watches/notices/news.ts";
+import { groupImpact } from "../../../src/features/watches/topics/alerts/groups.ts";
 import { declare, open, over, startChannel } from "./channel.ts";
 
 const crash = { causes: [["crash", "1"]], count: 1 };
 const memory = { causes: [["memory"]], count: 1 };
 const alerts = (severity: string, ...nodes: readonly string[]) =>
-  impactOf({ active: nodes.map((name) => ({ alert: { severity, object: { kind: "Node", name } } })) });
+  groupImpact({ active: nodes.map((name) => ({ alert: { severity, object: { kind: "Node", name } } })) });
 const words = (...all: readonly string[]) => ({ causes: all.map((one) => ["crash", "1", one]) });
 
 for (const [what, told, state, minutes, seen, isNews] of [
@@ -35,16 +35,19 @@ for (const [what, told, state, minutes, seen, isNews] of [
 ])
   test(`${what} is ${isNews ? "a new message" : "an edit"}`, () => {
     const before = { state, muted: null, notified: firstNotified(told, 0) };
-    assert.equal(weigh(before, seen, minutes * minuteMs).isNews, isNews);
+    assert.equal(judgeNews(before, seen, minutes * minuteMs).isNews, isNews);
   });
 
 test("an alert that outlasts its silence is news, and so is the return of what an earlier release stored", () => {
   const before = { state: "open", muted: null, notified: firstNotified(alerts("warning", "a"), dayMs) };
-  const silenced = weigh(before, alerts("warning"), dayMs + 1);
+  const silenced = judgeNews(before, alerts("warning"), dayMs + 1);
   assert.equal(silenced.isNews, false);
-  assert.equal(weigh({ ...before, notified: silenced.notified }, alerts("warning", "a"), dayMs + hourMs).isNews, true);
+  assert.equal(
+    judgeNews({ ...before, notified: silenced.notified }, alerts("warning", "a"), dayMs + hourMs).isNews,
+    true,
+  );
   assert.deepEqual(
-    ["open", "over"].map((state) => weigh({ state, muted: null }, crash, dayMs).isNews),
+    ["open", "over"].map((state) => judgeNews({ state, muted: null }, crash, dayMs).isNews),
     [false, true],
   );
 });

@@ -7,7 +7,7 @@ import { readConfig } from "../../../src/cli/settings.ts";
 import { systemClock } from "../../../src/core/time/system-clock.ts";
 import { makeOnCall } from "../../../src/identity/on-call/schedules.ts";
 import { calendar } from "../../../src/integrations/ical/calendar.ts";
-import { eventsIn } from "../../../src/integrations/ical/events.ts";
+import { parseEvents } from "../../../src/integrations/ical/events.ts";
 import { configText } from "../../cli/config.ts";
 import { serveFake } from "../../support/serve-fake.ts";
 import { writeTemporaryFile } from "../../support/temporary-file.ts";
@@ -19,12 +19,12 @@ const inZone = (zone: string, ...more: string[]) =>
   text(`DTSTART;TZID=${zone}:20261221T090000`, `DTEND;TZID=${zone}:20261221T170000`, ...more);
 const hour = (ms: number) => new Date(ms).toISOString().slice(5, 13);
 const times = (written: string) =>
-  eventsIn(written, always).occurrences.map(({ from, until }) => `${hour(from)} ${hour(until)}`);
+  parseEvents(written, always).occurrences.map(({ from, until }) => `${hour(from)} ${hour(until)}`);
 
 test("a zone that is not defined may have its Windows name, or a path before its IANA name", () => {
   for (const zone of ["Pacific Standard Time", '"Pacific Standard Time"', "/mozilla.org/1/America/Los_Angeles"]) {
     assert.deepEqual(times(inZone(zone)), ["12-21T17 12-22T01"], zone);
-    assert.deepEqual(eventsIn(inZone(zone), always).warnings, []);
+    assert.deepEqual(parseEvents(inZone(zone), always).warnings, []);
   }
 });
 
@@ -62,7 +62,7 @@ test("doctor warns of an unknown zone", async (t) => {
 
 test("line ends, trailing spaces and a byte order mark change nothing", () => {
   const plain = inZone("Europe/Berlin", "SUMMARY:Ana ", " Ortiz");
-  const expected = eventsIn(plain, always);
+  const expected = parseEvents(plain, always);
   assert.equal(expected.occurrences[0]?.title, "Ana Ortiz");
   for (const variant of [
     plain.replaceAll("\r\n", "\r"),
@@ -70,5 +70,5 @@ test("line ends, trailing spaces and a byte order mark change nothing", () => {
     plain.replaceAll(/\r\n(?! )/g, " \t\r\n"),
     `\uFEFF\r\n${plain}\r\n`,
   ])
-    assert.deepEqual(eventsIn(variant, always), expected);
+    assert.deepEqual(parseEvents(variant, always), expected);
 });

@@ -58,9 +58,9 @@ for (const [name, open] of [
     const { open: effect, temporary } = effects(port);
     const input = { for: "2h", by: "ana", why: "a \\ “release”" };
     const made = effect(change("silence", 'service="checkout", severity=~"crit.*"', input), "r-abc1234-0");
-    assert.equal(await made?.look(), "undone");
+    assert.equal(await made?.readState(), "undone");
     assert.deepEqual(await made?.send(5_000, Date.now()), { kind: "done" });
-    assert.equal(await made?.look(), "done");
+    assert.equal(await made?.readState(), "done");
     assert.deepEqual(await firing(port, "service=checkout"), ["HighErrorRate silenced", "SlowRequests inhibited"]);
     const things = await temporary?.();
     assert.ok(things !== undefined && !isRefusal(things));
@@ -73,11 +73,11 @@ for (const [name, open] of [
     const silence = isRefusal(all) ? undefined : all.find(({ key }) => key === "r-abc1234-0");
     assert.equal(silence?.why, input.why);
     const ended = effect(change("end", "silence r-abc1234", { id: silence?.id ?? "" }), "r-abc1235-0");
-    assert.equal(await ended?.look(), "undone");
+    assert.equal(await ended?.readState(), "undone");
     assert.deepEqual(await ended?.send(5_000, Date.now()), { kind: "done" });
-    assert.deepEqual(await ended?.look(), { stays: "the silence is over" });
+    assert.deepEqual(await ended?.readState(), { stays: "the silence is over" });
     // Nor is it made again.
-    assert.equal(await made?.look(), "other");
+    assert.equal(await made?.readState(), "other");
     assert.deepEqual(await firing(port, "service=checkout"), both);
 
     const wrong = effect(change("silence", 'service="checkout", pod=~"("', input), "r-abc1236-0");

@@ -65,8 +65,9 @@ async function begun(text: string, manifest?: Json, port = plain) {
     const over = new AbortController();
     let looksLeft = 8;
     const clock = { wait: async () => --looksLeft === 0 && over.abort() } as unknown as Clock;
-    const { kind, says } = (await effect.follow?.(over.signal, () => undefined, { says: "", clock })) ?? assert.fail();
-    return `${kind}: ${says}`;
+    const { kind, message } =
+      (await effect.follow?.(over.signal, () => undefined, { answer: "", clock })) ?? assert.fail();
+    return `${kind}: ${message}`;
   };
   return { draft, change, effect, send, end, view: { ...effectView(change), ...changeDisplay(change) } };
 }
@@ -179,7 +180,7 @@ test("Guarantee (execution): A DataOS resource that changed after the approval i
   const theirs = changed("cluster/minerva", "description", "theirs");
   kept("cluster/minerva").resource = theirs;
   for (const { effect, send } of all)
-    assert.deepEqual([await effect.look(), (await send()).kind], ["other", "refused"]);
+    assert.deepEqual([await effect.readState(), (await send()).kind], ["other", "refused"]);
   assert.equal(kept("cluster/minerva").resource, theirs);
 });
 

@@ -2,7 +2,7 @@
 import { after } from "node:test";
 import { listAt, textAt } from "../../../src/core/json/json.ts";
 import { gitea } from "../../../src/integrations/gitea/index.ts";
-import { inPath } from "../../../src/integrations/system/git/calls.ts";
+import { encodePath } from "../../../src/integrations/system/git/calls.ts";
 import { contractBranches, contractFiles, gitHostContract } from "../../contracts/git-hosts.ts";
 import { openRepository } from "../../support/git-hosts.ts";
 import { startRealGitea } from "../../support/real-gitea.ts";
@@ -15,9 +15,9 @@ const states = { pending: "pending", passed: "success", failed: "failure" };
 gitHostContract("A real Gitea", {
   open: (settings) => openRepository(gitea, server, { name: "acme/deploy", ...settings }),
   async push(branch, path, text) {
-    const sha = textAt(await api("GET", `/contents/${inPath(path)}?ref=${branch}`), "sha");
+    const sha = textAt(await api("GET", `/contents/${encodePath(path)}?ref=${branch}`), "sha");
     const content = Buffer.from(text).toString("base64");
-    return textAt(await api("PUT", `/contents/${inPath(path)}`, { branch, sha, content }), "commit", "sha");
+    return textAt(await api("PUT", `/contents/${encodePath(path)}`, { branch, sha, content }), "commit", "sha");
   },
   async protect(branch, { checks = [], needsReview }) {
     const rules = { enable_status_check: true, status_check_contexts: checks, required_approvals: needsReview ? 1 : 0 };

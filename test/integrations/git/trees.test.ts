@@ -6,10 +6,10 @@ import { type TestContext, test } from "node:test";
 import { fakeGitea } from "../../../demo/fakes/gitea/fake.ts";
 import { type FakeChanges, FakeRepository } from "../../../demo/fakes/system/git/fake-repository.ts";
 import { archiveOf, zipOf } from "../../../demo/fakes/system/git/fake-trees.ts";
-import { zipOf as packed } from "../../../src/audit/evidence/zip.ts";
+import { buildZip as packed } from "../../../src/audit/evidence/zip.ts";
 import { giteaHost } from "../../../src/integrations/gitea/host.ts";
 import { JsonApi } from "../../../src/integrations/https/json.ts";
-import { caught } from "../../../src/integrations/system/git/calls.ts";
+import { catchRefusal } from "../../../src/integrations/system/git/calls.ts";
 import { treeLimits } from "../../../src/integrations/system/git/commit-files.ts";
 import { writeTree } from "../../../src/integrations/system/git/write-tree.ts";
 import { refused } from "../../contracts/systems.ts";
@@ -29,7 +29,7 @@ async function served(t: TestContext, files: FakeChanges) {
     const api = new JsonApi({ system: "Gitea", base: server.url, ca, headers, privateAddresses: true });
     const host = giteaHost({ api, name: git.name, credential: { client: async () => api } });
     const folder = { directory, reserve: async () => undefined };
-    return caught(() => writeTree(host, git.get("main").id, folder, { ...treeLimits, ...limits }));
+    return catchRefusal(() => writeTree(host, git.get("main").id, folder, { ...treeLimits, ...limits }));
   };
   return { git, server, beside, directory, write };
 }

@@ -13,9 +13,9 @@ import type { CommandContext } from "../../../src/core/verbs/context.ts";
 import { readArgs } from "../../../src/core/verbs/read-args.ts";
 import { parse } from "../../../src/dispatch/parse/parse.ts";
 import { whoTriggered } from "../../../src/dispatch/request/deployments.ts";
-import { reachOf } from "../../../src/features/runbooks/plan-step.ts";
+import { affectedTargets } from "../../../src/features/runbooks/plan-step.ts";
 import { githubActions } from "../../../src/integrations/github-actions/index.ts";
-import { givenIn, inputsIn } from "../../../src/integrations/github-actions/inputs.ts";
+import { parseGivenValues, parseInputs } from "../../../src/integrations/github-actions/inputs.ts";
 import { JsonApi } from "../../../src/integrations/https/json.ts";
 import { appCredential } from "../../../src/integrations/system/github-app.ts";
 import { openInstance } from "../../../src/integrations/system/open.ts";
@@ -69,15 +69,15 @@ async function opened(t: TestContext, { environments = ["production"] } = {}) {
 const send = (effect: Effect) => effect.send(30_000, 0);
 
 /** Its time is up after four looks. */
-async function followed(effect: Effect, says = ""): Promise<string> {
+async function followed(effect: Effect, answer = ""): Promise<string> {
   const late = new AbortController();
   let looks = 0;
   const wait = async () => {
     looks += 1;
     if (looks === 4) late.abort();
   };
-  const outcome = await effect.follow?.(late.signal, () => {}, { says, clock: { now: () => 0, wait } });
-  return `${outcome?.kind}: ${outcome?.says}`;
+  const outcome = await effect.follow?.(late.signal, () => {}, { answer, clock: { now: () => 0, wait } });
+  return `${outcome?.kind}: ${outcome?.message}`;
 }
 
 test("an installation token is shared, and renewed before it expires", async (t) => {
@@ -152,18 +152,18 @@ test("wrong inputs, names and states are refused with the reason", async (t) => 
 
 test("a workflow's file is read as it is written", async () => {
   for (const on of ["workflow_dispatch", "[workflow_dispatch]", "\n  workflow_dispatch:"])
-    assert.deepEqual(await inputsIn(`on: ${on}`, "a.yml"), []);
+    assert.deepEqual(await parseInputs(`on: ${on}`, "a.yml"), []);
   assert.partialDeepStrictEqual(
-    await inputsIn("on: {workflow_dispatch: {inputs: {go: {type: choice, options: [1.10]}}}}", "a.yml"),
+    await parseInputs("on: {workflow_dispatch: {inputs: {go: {type: choice, options: [1.10]}}}}", "a.yml"),
     [{ choices: ["1.10"] }],
   );
   const defaults = ["null", "~", "NULL", "", '"null"', "'~'", "nullable"].map((one, at) => `i${at}: {default: ${one}}`);
   assert.partialDeepStrictEqual(
-    await inputsIn(`on: {workflow_dispatch: {inputs: {${defaults.join(", ")}}}}`, "a.yml"),
+    await parseInputs(`on: {workflow_dispatch: {inputs: {${defaults.join(", ")}}}}`, "a.yml"),
     ["", "", "", "", "null", "~", "nullable"].map((fallback) => ({ fallback })),
   );
-  assert.match(refused(await inputsIn("on: push", "a.yml")), /no trigger/);
-  assert.match(refused(await inputsIn("on: [", "a.yml")), /not valid YAML/);
+  assert.match(refused(await parseInputs("on: push", "a.yml")), /no trigger/);
+  assert.match(refused(await parseInputs("on: [", "a.yml")), /not valid YAML/);
 });
 
 test("Guarantee (delivery): The bot starts no workflow on a branch that moved since the approval, and cancels a run that starts on another commit", async (t) => {
@@ -188,7 +188,7 @@ test("after a lost answer a run is found by its marker, and never guessed", asyn
     const { effect } = await planned(`workflow run ${text}`);
     failNext("POST", "cut-after");
     assert.equal((await send(effect)).kind, "unknown");
-    assert.equal(effect.again, "never");
+    assert.equal(effect.retry, "never");
     assert.match(await followed(effect), end);
   }
 });
@@ -220,7 +220,7 @@ test("an approval or a rejection is for one deployment, not for a later job of t
   const { effect } = await planned("workflow deploy 104 Production");
   await send(effect);
   repo.deploy(repo.runs[0] ?? assert.fail());
-  assert.equal(await effect.look(), "done");
+  assert.equal(await effect.readState(), "done");
   assert.equal((await gate.reject(first, "no")).kind, "refused");
   assert.equal(posts("_rule").length, 1);
 });
@@ -250,8 +250,8 @@ test("only the newest run that tested this very commit is its CI result", async 
 test("what a runbook's step may change includes the workflow's commit", async (t) => {
   const { planned, repo } = await opened(t);
   const { draft } = await planned("workflow run ci.yml");
-  const step = { invoked: { targets: {} } } as Parameters<typeof reachOf>[0];
-  assert.ok(String(await reachOf(step, effectChanges(draft.changes))).includes(`acme/shop@${repo.head()}`));
+  const step = { invoked: { targets: {} } } as Parameters<typeof affectedTargets>[0];
+  assert.ok(String(await affectedTargets(step, effectChanges(draft.changes))).includes(`acme/shop@${repo.head()}`));
 });
 
 test("a log hides values with secret names, and a key whose first line GitHub has masked", async (t) => {
@@ -282,10 +282,10 @@ test("a failed job shows its exception, also where the stack trace is longer tha
 });
 
 test("a choice that the workflow offers is no credential, whatever the input's name", async () => {
-  const inputs = await inputsIn("on: {workflow_dispatch: {inputs: {reset_password: {type: boolean}}}}", "a.yml");
+  const inputs = await parseInputs("on: {workflow_dispatch: {inputs: {reset_password: {type: boolean}}}}", "a.yml");
   assert.ok(!isRefusal(inputs));
-  assert.deepEqual(givenIn("reset_password=true", inputs, ""), new Map([["reset_password", "true"]]));
-  assert.match(refused(givenIn("reset_password=hunter2", inputs, "")), /seems to contain a credential/);
+  assert.deepEqual(parseGivenValues("reset_password=true", inputs, ""), new Map([["reset_password", "true"]]));
+  assert.match(refused(parseGivenValues("reset_password=hunter2", inputs, "")), /seems to contain a credential/);
 });
 
 test("Guarantee (delivery): A person who started a workflow through the bot can't approve a deployment that the workflow triggers on that commit", async (t) => {

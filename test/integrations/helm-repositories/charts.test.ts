@@ -8,8 +8,8 @@ import { partsNeedingApproval } from "../../../src/config/approved-sections.ts";
 import { chartRepositoriesFor } from "../../../src/core/ports/chart-system.ts";
 import type { ReleaseChange } from "../../../src/core/records/helm.ts";
 import { isRefusal } from "../../../src/core/refusal.ts";
-import { reachOf, type StepInvoked } from "../../../src/features/runbooks/plan-step.ts";
-import { entryIn } from "../../../src/integrations/helm-repositories/index-entry.ts";
+import { affectedTargets, type StepInvoked } from "../../../src/features/runbooks/plan-step.ts";
+import { findEntry } from "../../../src/integrations/helm-repositories/index-entry.ts";
 import { chartsFor, pinnedChart } from "../../../src/integrations/kubernetes/helm/chart-source.ts";
 import { openManifests } from "../../../src/integrations/yaml/manifests.ts";
 import { plainTextOf } from "../../commands/make.ts";
@@ -92,7 +92,7 @@ test("Guarantee (delivery): The approval of a run covers only the archive that a
   const reach = (args: object, digest: string) => {
     const step = { invoked: { targets: {}, invocation: { args } }, ports: { clusters: new Map() } };
     const change = { kind: "release", name: "shop", chart: { ...metadata, repository: "ours", digest } };
-    return reachOf(step as unknown as StepInvoked, [change as ReleaseChange]);
+    return affectedTargets(step as unknown as StepInvoked, [change as ReleaseChange]);
   };
   const [version, values] = [{ version: "1.0.0" }, { set: "replicas=3" }];
   assert.notDeepEqual(await reach(version, "sha256:a"), await reach(version, "sha256:b"));
@@ -193,12 +193,12 @@ test("an index is read in each layout, also beside megabytes of other charts", a
     JSON.stringify(index),
     flow,
   ]) {
-    assert.deepEqual(await entryIn(text, metadata, manifests), { url: "shop-1.0.0.tgz", digest: "of-1.0.0" });
+    assert.deepEqual(await findEntry(text, metadata, manifests), { url: "shop-1.0.0.tgz", digest: "of-1.0.0" });
     for (const absent of [
       { name: "shop", version: "2.0.0" },
       { name: "sho", version: "1.0.0" },
     ])
-      assert.equal(await entryIn(text, absent, manifests), null);
+      assert.equal(await findEntry(text, absent, manifests), null);
   }
-  assert.equal(await entryIn("<html>Sign in</html>", metadata, manifests), "unreadable");
+  assert.equal(await findEntry("<html>Sign in</html>", metadata, manifests), "unreadable");
 });

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { proxyFor } from "../../../src/integrations/https/proxy.ts";
-import { tunnelTargetOf } from "../../../src/integrations/https/resolve.ts";
+import { resolveTunnelTarget } from "../../../src/integrations/https/resolve.ts";
 import { useNames } from "../../support/names.ts";
 
 const isProxied = (url: string, NO_PROXY: string): boolean =>
@@ -52,7 +52,7 @@ test("Guarantee (secrets): The password in a proxy variable is in no message, al
 const targetOf = (url: string, privateAddresses: boolean, withinMs = 10_000): Promise<string> => {
   const over = new AbortController();
   const timer = setTimeout(() => over.abort(), withinMs);
-  return tunnelTargetOf(new URL(url), { privateAddresses, onlyPrivate: url.startsWith("http:") }, over.signal)
+  return resolveTunnelTarget(new URL(url), { privateAddresses, onlyPrivate: url.startsWith("http:") }, over.signal)
     .catch((error: Error) => error.message)
     .finally(() => clearTimeout(timer));
 };

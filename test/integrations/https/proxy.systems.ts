@@ -9,7 +9,7 @@ import { callBot } from "../../../src/cli/agent/bot-client.ts";
 import { type CallOptions, call } from "../../../src/integrations/https/get.ts";
 import { JsonApi } from "../../../src/integrations/https/json.ts";
 import { providerFetch } from "../../../src/integrations/oidc/call.ts";
-import { settingsOf } from "../../../src/integrations/oidc/settings.ts";
+import { validateSettings } from "../../../src/integrations/oidc/settings.ts";
 import { exportLogs } from "../../../src/integrations/otlp-logs/export.ts";
 import { runCli } from "../../cli/capture.ts";
 import { configText } from "../../cli/config.ts";
@@ -109,7 +109,7 @@ test("a proxy that stays silent, or that has an untrusted certificate, gets no r
 
 test("the identity provider, both exporters and the CLI go through it", async (t) => {
   const { proxy, api, port, url } = await behind(t);
-  const provider = providerFetch(settingsOf({ issuer: url, title: "IdP", clientId: "bot", ca: api.ca }));
+  const provider = providerFetch(validateSettings({ issuer: url, title: "IdP", clientId: "bot", ca: api.ca }));
   await provider(`${url}/keys`, { method: "GET", headers: {}, body: undefined, redirect: "manual" });
   await exportLogs({ url: new URL(`${url}/v1/logs`), headers: {}, ca: api.ca }, []);
   process.env.OTEL_EXPORTER_OTLP_CERTIFICATE = writeTemporaryFile(t, "ca.pem", api.ca);

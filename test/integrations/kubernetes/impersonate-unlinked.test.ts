@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { ImpersonationConfig } from "../../../src/core/config/config.ts";
 import type { Person } from "../../../src/core/person.ts";
-import { clusterIdentityOf } from "../../../src/integrations/kubernetes/impersonate.ts";
+import { mapCaller } from "../../../src/integrations/kubernetes/impersonate.ts";
 
 const mapping: ImpersonationConfig = {
   user: { claim: "email", prefix: "oidc:" },
@@ -15,7 +15,7 @@ const mapping: ImpersonationConfig = {
 
 test("the groups that the mapping gives to people without a sign-in don't expire", () => {
   const person = { name: "ana", isLapsed: true } as Person;
-  assert.deepEqual(clusterIdentityOf("prod", mapping, { kind: "person", person, role: "restart" }), {
+  assert.deepEqual(mapCaller("prod", mapping, { kind: "person", person, role: "restart" }), {
     user: "guest",
     uid: null,
     groups: ["guests", "countersign:approved:restart"],

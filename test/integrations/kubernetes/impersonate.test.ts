@@ -6,7 +6,7 @@ import type { ImpersonationConfig } from "../../../src/core/config/config.ts";
 import { mappedClaims } from "../../../src/core/kube/impersonation-claims.ts";
 import type { Link, Person } from "../../../src/core/person.ts";
 import { isRefusal } from "../../../src/core/refusal.ts";
-import { clusterIdentityOf, impersonationHeaders } from "../../../src/integrations/kubernetes/impersonate.ts";
+import { impersonationHeaders, mapCaller } from "../../../src/integrations/kubernetes/impersonate.ts";
 import { personNamed } from "../../support/scripted-adapter.ts";
 
 const mapping: ImpersonationConfig = {
@@ -25,7 +25,7 @@ function ana(link: Partial<Link> = {}): Person {
 }
 
 const as = (person: Person, more: Partial<ImpersonationConfig> = {}, role: string | null = null) =>
-  clusterIdentityOf("prod", { ...mapping, ...more }, { kind: "person", person, role });
+  mapCaller("prod", { ...mapping, ...more }, { kind: "person", person, role });
 
 const refusedAs = (who: ReturnType<typeof as>): string =>
   who !== null && isRefusal(who) ? `${who.code}: ${who.message}` : JSON.stringify(who);
@@ -65,8 +65,8 @@ test("groups that are too old are not sent: reads go without them, and what chan
 });
 
 test("without a mapping everybody is the bot, and the bot is never anybody else", () => {
-  assert.equal(clusterIdentityOf("prod", null, { kind: "person", person: ana(), role: "restart" }), null);
-  assert.equal(clusterIdentityOf("prod", mapping, { kind: "bot" }), null);
+  assert.equal(mapCaller("prod", null, { kind: "person", person: ana(), role: "restart" }), null);
+  assert.equal(mapCaller("prod", mapping, { kind: "bot" }), null);
 });
 
 test("who has not signed in is refused, or is the one user that the mapping names for all of them", () => {
@@ -153,7 +153,7 @@ test("Guarantee (accounts): An automation account acts in a cluster under its ow
     accountPerson({ name: "reports", title: "Reports", user, groups }, "UTC");
   for (const mapped of [null, mapping]) {
     const called = (person: Person, role: string | null = null) =>
-      clusterIdentityOf("prod", mapped, { kind: "person", person, role });
+      mapCaller("prod", mapped, { kind: "person", person, role });
     const own = { user: "countersign-reports", uid: null, groups: ["viewers"], extra: {} };
     assert.deepEqual(called(account("countersign-reports")), own);
     assert.match(refusedAs(called(account("countersign-reports"), "restart")), /accounts can only read/);

@@ -42,7 +42,7 @@ async function bed(t: TestContext) {
     await connection.close();
     return answer.kind === "answer"
       ? answer.status
-      : `${answer.mayHaveLanded ? "unknown" : "not sent"}: ${answer.says}`;
+      : `${answer.mayHaveLanded ? "unknown" : "not sent"}: ${answer.message}`;
   };
   return { host, post };
 }

@@ -220,7 +220,7 @@ describe("kubernetes reads", () => {
     assert.deepEqual(health, {
       reachable: true,
       version: "v1.36.0",
-      says: "Cluster staging is reachable, version v1.36.0.",
+      message: "Cluster staging is reachable, version v1.36.0.",
     });
     assert.equal(at.server.heard.length, 2);
   });

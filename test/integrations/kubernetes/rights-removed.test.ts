@@ -19,7 +19,7 @@ test("rights removed show within 30 s, and never is anything answered unfiltered
     const hers = at.clusters.as({ kind: "person", person: personNamed("ana"), role: null }).get("staging");
     assert.ok(hers !== null);
     assert.equal(hers.overview(scope), null, "not before the cluster was asked");
-    const first = await hers.lookOver(scope);
+    const first = await hers.loadOverview(scope);
     assert.ok(first !== null && !isRefusal(first) && !first.isPartial);
     assert.deepEqual(hers.overview(scope), at.cluster.overview(scope), "then at once, as much as the bot keeps");
     allowed = false;
@@ -27,12 +27,12 @@ test("rights removed show within 30 s, and never is anything answered unfiltered
     assert.notEqual(hers.overview(scope), null);
     at.clock.advance(1);
     assert.equal(hers.overview(scope), null);
-    const later = await hers.lookOver(scope);
+    const later = await hers.loadOverview(scope);
     assert.ok(later !== null && isRefusal(later) && later.code === "cluster-forbids");
     assert.equal(hers.overview(scope), null);
     const { link: _, ...stranger } = personNamed("ana");
     const nobody = at.clusters.as({ kind: "person", person: stranger, role: null }).get("staging");
-    const refused = await nobody?.lookOver(scope);
+    const refused = await nobody?.loadOverview(scope);
     assert.ok(refused !== null && isRefusal(refused) && refused.code === "not-linked");
     assert.equal(nobody?.overview(scope), null);
   } finally {

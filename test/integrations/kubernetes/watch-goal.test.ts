@@ -39,7 +39,7 @@ describe("kubernetes follow", () => {
     const watches = playCheckout(deployment("u1", 0));
     const told: string[] = [];
     const following = at.cluster.follow({ kind: "rollout", object: checkout }, new AbortController().signal, (step) =>
-      told.push(step.says),
+      told.push(step.message),
     );
     await eventually(() => watches.length === 1);
     watches[0]?.destroy();
@@ -49,7 +49,7 @@ describe("kubernetes follow", () => {
     feed(watches[1], "MODIFIED", deployment("u1", 1));
     feed(watches[1], "MODIFIED", deployment("u1", 2));
     const outcome = await following;
-    assert.deepEqual(outcome, { kind: "reached", says: 'deployment "checkout" successfully rolled out' });
+    assert.deepEqual(outcome, { kind: "reached", message: 'deployment "checkout" successfully rolled out' });
     const waits = 'Waiting for deployment "checkout" rollout to finish:';
     assert.deepEqual(told, [
       `${waits} 0 of 2 updated replicas are available...`,
@@ -62,14 +62,14 @@ describe("kubernetes follow", () => {
     const watches = playCheckout(deployment("u2", 2));
     const goal = { kind: "rollout", object: checkout } as const;
     const other = await at.cluster.follow(goal, never, () => undefined);
-    assert.ok(other.kind === "failed" && other.says.includes("created again"));
+    assert.ok(other.kind === "failed" && other.message.includes("created again"));
     const following = at.cluster.follow({ ...goal, object: { ...checkout, uid: "" } }, never, () => undefined);
     assert.equal((await following).kind, "reached");
     const gone = playCheckout(deployment("u1", 1));
     const watching = at.cluster.follow(goal, never, () => undefined);
     await eventually(() => gone.length === 1);
     feed(gone[0], "DELETED", deployment("u1", 1));
-    assert.deepEqual(await watching, { kind: "failed", says: "checkout was deleted." });
+    assert.deepEqual(await watching, { kind: "failed", message: "checkout was deleted." });
     assert.equal(watches.length, 0);
   });
 

@@ -15,7 +15,7 @@ type Answers = readonly (Answer | NoAnswer)[];
 const answer = (status: number, body?: Json): Answer => ({ kind: "answer", status, body, text: "", header: () => "" });
 const failure = (status: number, message = "no") => answer(status, { kind: "Status", message });
 const fieldConflict = answer(409, { kind: "Status", details: { causes: [{ reason: "FieldManagerConflict" }] } });
-const silence = (mayHaveLanded: boolean): NoAnswer => ({ kind: "no-answer", mayHaveLanded, says: "timed out" });
+const silence = (mayHaveLanded: boolean): NoAnswer => ({ kind: "no-answer", mayHaveLanded, message: "timed out" });
 const pod = (resourceVersion: string) => ({ kind: "Pod", metadata: { name: "web", uid: "u-1", resourceVersion } });
 
 const pods = "/api/v1/namespaces/shop/pods";

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import { systemClock } from "../../../src/core/time/system-clock.ts";
 import { openProvider } from "../../../src/integrations/oidc/provider.ts";
-import { type GivenSettings, settingsOf } from "../../../src/integrations/oidc/settings.ts";
+import { type GivenSettings, validateSettings } from "../../../src/integrations/oidc/settings.ts";
 import { startCertifiedProvider } from "../../support/certified-provider.ts";
 import { openPlainBrowser } from "../../support/plain-browser.ts";
 import { json, type Lie } from "./hostile-provider.ts";
@@ -16,7 +16,7 @@ async function signedInAtCertified(t: TestContext, claimsInIdToken: boolean) {
   const { issuer, clientId, ca, stop } = await startCertifiedProvider(options);
   t.after(stop);
   const wanted = { scopes: ["email", "groups"], groupsClaim: "groups", claims: ["email"] };
-  const settings = settingsOf({
+  const settings = validateSettings({
     ...client,
     ...wanted,
     issuer,
@@ -46,7 +46,7 @@ for (const claimsInIdToken of [true, false])
     assert.equal(await provider.revoke(second.refreshToken), true);
     assert.deepEqual(await provider.renew(second.refreshToken, proven), {
       kind: "refused",
-      says: "Acme no longer accepts the sign-in (invalid_grant).",
+      message: "Acme no longer accepts the sign-in (invalid_grant).",
       refreshToken: second.refreshToken,
     });
   });
@@ -84,8 +84,8 @@ test("Guarantee (sign-in): A renewal gives groups only from a complete and verif
     hostile.lie(lie);
     const answer = await provider.renew(old, known);
     assert.deepEqual([answer.kind, answer.refreshToken], [kind, token], String(says));
-    assert.match("says" in answer ? answer.says : "", says);
-    assert.doesNotMatch("says" in answer ? answer.says : "", /refresh-token|eyJ/);
+    assert.match("message" in answer ? answer.message : "", says);
+    assert.doesNotMatch("message" in answer ? answer.message : "", /refresh-token|eyJ/);
   }
 });
 

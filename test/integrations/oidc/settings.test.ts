@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { addressProblem } from "../../../src/integrations/oidc/address.ts";
 import { openProvider } from "../../../src/integrations/oidc/provider.ts";
-import { type GivenSettings, settingsOf } from "../../../src/integrations/oidc/settings.ts";
+import { type GivenSettings, validateSettings } from "../../../src/integrations/oidc/settings.ts";
 import { slackSettings } from "../../../src/integrations/oidc/slack.ts";
 import { HandClock } from "../../support/hand-clock.ts";
 import { newSecrets, redirectUri } from "./visits.ts";
@@ -34,13 +34,13 @@ const wrong: readonly (readonly [Partial<GivenSettings>, RegExp])[] = [
 
 for (const [change, named] of wrong) {
   test(`settings are refused: ${JSON.stringify(change)}`, () => {
-    assert.throws(() => settingsOf({ ...good, ...change }), { message: named });
+    assert.throws(() => validateSettings({ ...good, ...change }), { message: named });
   });
 }
 
 test("openid is always asked for, once", () => {
-  assert.deepEqual(settingsOf(good).scopes, ["openid", "profile"]);
-  assert.deepEqual(settingsOf({ ...good, scopes: ["groups", "openid"] }).scopes, ["openid", "groups"]);
+  assert.deepEqual(validateSettings(good).scopes, ["openid", "profile"]);
+  assert.deepEqual(validateSettings({ ...good, scopes: ["groups", "openid"] }).scopes, ["openid", "groups"]);
 });
 
 test("only https is called, and http on this machine where it is allowed", () => {

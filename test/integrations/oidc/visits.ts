@@ -9,7 +9,7 @@ import type {
 } from "../../../src/core/ports/identity-provider.ts";
 import { isRefusal, type Refusal } from "../../../src/core/refusal.ts";
 import { openProvider } from "../../../src/integrations/oidc/provider.ts";
-import { type GivenSettings, settingsOf } from "../../../src/integrations/oidc/settings.ts";
+import { type GivenSettings, validateSettings } from "../../../src/integrations/oidc/settings.ts";
 import { HandClock } from "../../support/hand-clock.ts";
 import { type HostileProvider, startHostileProvider } from "./hostile-provider.ts";
 
@@ -35,7 +35,7 @@ export function providerAt(
   clock: HandClock,
   given: Partial<GivenSettings> = {},
 ): IdentityProvider {
-  const settings = settingsOf({
+  const settings = validateSettings({
     title: "Example Corp sign-in",
     clientId: "countersign",
     clientSecret: "hush",

@@ -8,7 +8,11 @@ import type { Effect } from "../../../src/core/ports/effects.ts";
 import { isRefusal } from "../../../src/core/refusal.ts";
 import * as ofOperator from "../../../src/integrations/operators/operator-effect.ts";
 import { readRegistry } from "../../../src/integrations/operators/registry.ts";
-import { linesOf, registrationOf, resourceEffect } from "../../../src/integrations/operators/resource-effect.ts";
+import {
+  flattenResource,
+  registrationId,
+  resourceEffect,
+} from "../../../src/integrations/operators/resource-effect.ts";
 import { serverNamed } from "../../../src/integrations/operators/resources.ts";
 import { silentForMs } from "../../../src/integrations/operators/watch.ts";
 import { heldMs, maxAttempts } from "../../../src/operator-kit/advance.ts";
@@ -53,10 +57,10 @@ async function stage(t: TestContext, broker: Broker) {
     const input = {
       operator: name,
       type: "export",
-      ...linesOf({ version: "v1beta", owner: "Ana", description: "", tags: [], spec }),
+      ...flattenResource({ version: "v1beta", owner: "Ana", description: "", tags: [], spec }),
     };
     const before = {
-      registration: registrationOf(server as Exclude<typeof server, { kind: "refusal" }>),
+      registration: registrationId(server as Exclude<typeof server, { kind: "refusal" }>),
       "last command": after,
     };
     const change = {
@@ -72,8 +76,8 @@ async function stage(t: TestContext, broker: Broker) {
   /** Each wait of the following lets `stepMs` pass. */
   async function end(one: Effect, stepMs = 0) {
     const hurried = { now: () => clock.now(), wait: () => clock.wait(2).then(() => clock.jump(stepMs)) };
-    const outcome = await one.follow?.(t.signal, () => undefined, { says: "", clock: hurried });
-    return `${outcome?.kind}: ${outcome?.says}`;
+    const outcome = await one.follow?.(t.signal, () => undefined, { answer: "", clock: hurried });
+    return `${outcome?.kind}: ${outcome?.message}`;
   }
   const send = (one: Effect) => one.send(8_000, clock.now());
   const run = (one: Effect, stepMs = 0) => send(one).then(() => end(one, stepMs));
@@ -121,7 +125,10 @@ export function operatorFailureTests(called: string, broker: Broker): void {
     assert.equal((await send(effect("k"))).kind, "done");
     await serve();
     assert.match(await end(effect("k")), /^reached/);
-    assert.deepEqual([await effect("k").look(), await effect("other").look(), runs.length], ["done", "other", 1]);
+    assert.deepEqual(
+      [await effect("k").readState(), await effect("other").readState(), runs.length],
+      ["done", "other", 1],
+    );
   });
 
   test(`${called}: a full stream refuses, and a command that waits in it keeps its operator from being deleted`, async (t) => {
@@ -136,7 +143,7 @@ export function operatorFailureTests(called: string, broker: Broker): void {
       on: name,
       input: { name },
     } as const;
-    const deleting = ofOperator.operatorEffect(on, { ...change, before: ofOperator.linesOf(server.operator) });
+    const deleting = ofOperator.operatorEffect(on, { ...change, before: ofOperator.flattenOperator(server.operator) });
     assert.match(JSON.stringify(await send(deleting)), /"refused".*2 dependent resources/);
   });
 

@@ -5,7 +5,7 @@ import fc from "fast-check";
 import { verbs } from "../../../src/commands/index.ts";
 import { isRefusal } from "../../../src/core/refusal.ts";
 import { parse } from "../../../src/dispatch/parse/parse.ts";
-import { pairsIn } from "../../../src/integrations/operators/schema/fields.ts";
+import { parsePairs } from "../../../src/integrations/operators/schema/fields.ts";
 import { formInput } from "../../../src/integrations/slack/receive/form-input.ts";
 
 /** A text is the error under the field. */
@@ -23,7 +23,7 @@ function sent(typed: Readonly<Record<string, string>>) {
   if (input.kind === "errors") return Object.values(input.errors).join();
   const parsed = parse(input.text, verbs);
   assert.ok(!isRefusal(parsed), input.text);
-  const pairs = pairsIn(parsed.typed.values ?? "", "");
+  const pairs = parsePairs(parsed.typed.values ?? "", "");
   assert.ok(!isRefusal(pairs), input.text);
   return { pairs: Object.fromEntries(pairs), reason: parsed.reason };
 }

@@ -12,8 +12,8 @@ import { isRefusal } from "../../../src/core/refusal.ts";
 import type { CommandContext } from "../../../src/core/verbs/context.ts";
 import { readArgs } from "../../../src/core/verbs/read-args.ts";
 import { parse } from "../../../src/dispatch/parse/parse.ts";
-import { respelled } from "../../../src/dispatch/parse/respell.ts";
-import { fieldsOf, specOf } from "../../../src/integrations/operators/schema/fields.ts";
+import { respell } from "../../../src/dispatch/parse/respell.ts";
+import { buildSpec, listFields } from "../../../src/integrations/operators/schema/fields.ts";
 import { schemaFaults, valueFaults } from "../../../src/integrations/operators/schema/validate.ts";
 import { defaultLimits } from "../../../src/integrations/yaml/limits.ts";
 import { parseManifest } from "../../../src/integrations/yaml/parse.ts";
@@ -128,9 +128,9 @@ test("Guarantee (operators): No regular expression or reference in an operator's
   };
   assert.deepEqual(schemaFaults(nested), []);
   assert.deepEqual(valueFaults(nested, { a: `${"a".repeat(5_000)}!`, b: "b" }), [
-    { path: ["a"], says: "must match the pattern “^(a+)+$”" },
+    { path: ["a"], message: "must match the pattern “^(a+)+$”" },
   ]);
-  assert.match(valueFaults({ allOf: [{ $ref: "#" }] }, {})[0]?.says ?? "", /refers to itself/);
+  assert.match(valueFaults({ allOf: [{ $ref: "#" }] }, {})[0]?.message ?? "", /refers to itself/);
 });
 
 test("typed values take the schema's types, and a text stays a text", () => {
@@ -141,9 +141,9 @@ test("typed values take the schema's types, and a text stays a text", () => {
     map: { type: "object" },
     in: { $ref: "#/$defs/in" },
   };
-  const fields = fieldsOf({ properties, $defs: { in: { properties: { list: { type: "array" } } } } });
+  const fields = listFields({ properties, $defs: { in: { properties: { list: { type: "array" } } } } });
   const pairs = { v: "1.10", n: "9007199254740993", on: "true", "map.day": "1", "in.list": '["a"]' };
-  assert.deepEqual(specOf(fields, new Map(Object.entries(pairs)), {}), {
+  assert.deepEqual(buildSpec(fields, new Map(Object.entries(pairs)), {}), {
     v: "1.10",
     n: "9007199254740993",
     on: true,
@@ -155,7 +155,7 @@ test("typed values take the schema's types, and a text stays a text", () => {
 test("Guarantee (operators): If no operators are configured, “get operator” and “apply” keep their Kubernetes meaning", async () => {
   const verbOf = async (text: string, manifest: string | null, known = systems as typeof noSystems) => {
     const input = { text, document: manifest === null ? null : { text: manifest } } as CommandInput;
-    const { parsed } = await respelled({ verbs, manifests, systems: known }, input, parse(text, verbs));
+    const { parsed } = await respell({ verbs, manifests, systems: known }, input, parse(text, verbs));
     return isRefusal(parsed) ? parsed.code : parsed.action.name;
   };
   assert.equal(await verbOf("get operators", null, noSystems), "get");

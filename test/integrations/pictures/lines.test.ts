@@ -2,12 +2,20 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { burstPlot } from "../../../src/commands/cluster/logs/log-answer.ts";
-import { pictureOf } from "../../../src/integrations/prometheus/plot.ts";
+import { buildPicture } from "../../../src/integrations/prometheus/plot.ts";
 
 function plotted(perMinute: readonly number[], untilMs: number) {
-  const sought = { text: "", level: null, namespace: "shop", cluster: null, pods: null, fromMs: 0, untilMs };
-  const found = { lines: [], patterns: [], patternsOf: null, warnings: [], where: "shop", server: "Loki", zone: "UTC" };
-  return burstPlot({ ...found, sought, perMinute })[0]?.picture?.series[0]?.points.map(([, count]) => count);
+  const query = { text: "", level: null, namespace: "shop", cluster: null, pods: null, fromMs: 0, untilMs };
+  const found = {
+    lines: [],
+    patterns: [],
+    patternSampleSize: null,
+    warnings: [],
+    where: "shop",
+    server: "Loki",
+    zone: "UTC",
+  };
+  return burstPlot({ ...found, query, perMinute })[0]?.picture?.series[0]?.points.map(([, count]) => count);
 }
 
 test("a minute that has just begun does not end a burst, but may begin one", () => {
@@ -19,7 +27,7 @@ test("a minute that has just begun does not end a burst, but may begin one", () 
 test("a line has a gap where Prometheus has no values", () => {
   const samples = [0, 1, 7, 8].map((minute) => [minute * 60_000, 1] as const);
   const range = { fromMs: 0, untilMs: 480_000, stepMs: 60_000, zone: "UTC" };
-  const { series } = pictureOf({ ...range, title: "up", unit: "", series: [{ labels: {}, samples }], limits: [] });
+  const { series } = buildPicture({ ...range, title: "up", unit: "", series: [{ labels: {}, samples }], limits: [] });
   assert.deepEqual(
     series[0]?.points.map(([, value]) => value),
     [1, 1, null, 1, 1],

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { releaseMarks, requestMarks, withMarks } from "../../../src/commands/cluster/changes/plot-marks.ts";
-import { momentsIn } from "../../../src/commands/cluster/diagnose.ts";
+import { plotMarkers } from "../../../src/commands/cluster/diagnose.ts";
 import { type Message, message } from "../../../src/core/messages/message.ts";
 import type { Picture } from "../../../src/core/messages/picture.ts";
 import type { Ports } from "../../../src/core/ports/index.ts";
@@ -75,5 +75,5 @@ test("a store that fails or hangs costs only its own lines", async () => {
 });
 
 test("after a rollback, a diagnosis marks a release with the number that it had then", () => {
-  assert.deepEqual(momentsIn({ objects: sets }, picture)[0], { atMs: ago(40), says: "release 41" });
+  assert.deepEqual(plotMarkers({ objects: sets }, picture)[0], { atMs: ago(40), says: "release 41" });
 });

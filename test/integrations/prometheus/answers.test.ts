@@ -5,7 +5,7 @@ import { test } from "node:test";
 import { loadFake } from "../../../demo/fakes/index.ts";
 import { isRefusal } from "../../../src/core/refusal.ts";
 import { system } from "../../../src/integrations/prometheus/system.ts";
-import { apiOf } from "../../../src/integrations/system/open.ts";
+import { createApi } from "../../../src/integrations/system/open.ts";
 import { portOf, serveFake } from "../../support/serve-fake.ts";
 import { writeTemporaryFile } from "../../support/temporary-file.ts";
 import type { ApiFault } from "../../support/tls-api.ts";
@@ -60,7 +60,7 @@ test("numbers keep the digits of a port that the environment names", async (t) =
     settings: undefined,
   };
   const opened = system.open(
-    apiOf(system, configured, () => port),
+    createApi(system, configured, () => port),
     { queries: {} },
   );
   const answer = await opened.at(port, 0);

@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import { checkClusterLabel } from "../../../src/cli/doctor/cluster-labels.ts";
-import { viewOf } from "../../../src/core/config/cluster-scope.ts";
-import { type ClusterSettings, scopeOf } from "../../../src/core/config/covered-clusters.ts";
+import { narrowToCluster } from "../../../src/core/config/cluster-scope.ts";
+import { buildClusterScope, type ClusterSettings } from "../../../src/core/config/covered-clusters.ts";
 import { isRefusal } from "../../../src/core/refusal.ts";
 import { addMatcher, matchersOn } from "../../../src/integrations/prometheus/add-matcher.ts";
 import { inView } from "../../../src/integrations/prometheus/in-view.ts";
@@ -14,7 +14,7 @@ import { goodToken } from "../../support/serve-fake.ts";
 import { narrowedQueries } from "./queries.ts";
 
 const opened = (t: TestContext, settings: ClusterSettings) =>
-  openedOn(t, prometheus, goodToken, scopeOf(settings, ["staging", "production"]));
+  openedOn(t, prometheus, goodToken, buildClusterScope(settings, ["staging", "production"]));
 const success = (data: object) => ({ status: 200, body: { status: "success", data } });
 const labelled = { clusterLabel: "k8s" };
 
@@ -47,7 +47,7 @@ test("Guarantee (clusters): A canary is judged only by the request metrics of it
 
 test("targets and rules of other clusters are left out", async (t) => {
   const { api, instance } = await opened(t, labelled);
-  const port = inView(instance.port as Prometheus, viewOf(instance.clusterScope, "production"));
+  const port = inView(instance.port as Prometheus, narrowToCluster(instance.clusterScope, "production"));
   const labelSets = [{ k8s: "staging" }, { k8s: "production" }, {}];
   api.failNext("GET", success({ activeTargets: labelSets.map((labels) => ({ labels })) }));
   const targets = await port.targets();

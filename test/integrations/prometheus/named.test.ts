@@ -5,7 +5,7 @@ import { test } from "node:test";
 import fc from "fast-check";
 import { loadFake } from "../../../demo/fakes/index.ts";
 import { verbs } from "../../../src/commands/index.ts";
-import { problemsIn } from "../../../src/config/walk-schema.ts";
+import { findProblems } from "../../../src/config/walk-schema.ts";
 import { readSetting } from "../../../src/core/config/settings.ts";
 import { isRefusal } from "../../../src/core/refusal.ts";
 import { commandText } from "../../../src/dispatch/parse/command-text.ts";
@@ -107,7 +107,7 @@ test("Guarantee (input): A name inserted into a PromQL query stays a single stri
 });
 
 test("the configuration says what is wrong with a query of its own", () => {
-  const wrong = (queries: Record<string, string>) => problemsIn(ownQueries, queries).map(({ says }) => says);
+  const wrong = (queries: Record<string, string>) => findProblems(ownQueries, queries).map(({ message }) => message);
   assert.deepEqual(wrong({ depth: 'x{namespace="$namespace"} == 5 # costs $5' }), []);
   assert.match(wrong({ "queue depth": "x" }).join(), /A name has letters/);
   assert.match(wrong({ depth: "x{pod=~`$pods`}" }).join(), /backticks/);

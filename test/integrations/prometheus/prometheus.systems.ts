@@ -11,7 +11,7 @@ import { gauge } from "../../../src/integrations/prometheus/gauge.ts";
 import { namedQuery } from "../../../src/integrations/prometheus/named.ts";
 import type { Prometheus, PromqlResult } from "../../../src/integrations/prometheus/port.ts";
 import { system } from "../../../src/integrations/prometheus/system.ts";
-import { quoted } from "../../../src/integrations/prometheus/text.ts";
+import { quote } from "../../../src/integrations/prometheus/text.ts";
 import { oneApproval, requestAndComplete } from "../../support/chat.ts";
 import { lineOf } from "../../support/incidents.ts";
 import { portOf, serveFake } from "../../support/serve-fake.ts";
@@ -132,7 +132,7 @@ test("Debian's Prometheus reads back each text as it was put into a query", asyn
   await fc.assert(
     fc.asyncProperty(text, async (given) => {
       // In what replaces, a dollar would stand for a group.
-      const query = `label_replace(vector(1), "x", ${quoted(given.replaceAll("$", "$$$$"))}, "", "")`;
+      const query = `label_replace(vector(1), "x", ${quote(given.replaceAll("$", "$$$$"))}, "", "")`;
       const answer = await prometheus.at(query, 0);
       assert.ok(!isRefusal(answer), said(answer));
       assert.equal(answer.series[0]?.labels.x ?? "", given);

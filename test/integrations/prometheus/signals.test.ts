@@ -5,10 +5,10 @@ import { test } from "node:test";
 import { loadFake } from "../../../demo/fakes/index.ts";
 import type { SignalPlace } from "../../../src/core/ports/signals.ts";
 import { isRefusal, refuse } from "../../../src/core/refusal.ts";
-import { riseOf } from "../../../src/integrations/prometheus/rise.ts";
+import { findRise } from "../../../src/integrations/prometheus/rise.ts";
 import type { Rule } from "../../../src/integrations/prometheus/state.ts";
 import { system } from "../../../src/integrations/prometheus/system.ts";
-import { thresholdOf } from "../../../src/integrations/prometheus/threshold.ts";
+import { findThreshold } from "../../../src/integrations/prometheus/threshold.ts";
 import { portOf, serveFake } from "../../support/serve-fake.ts";
 
 const minute = 60_000;
@@ -20,7 +20,7 @@ const latency = { min: 0.25, surely: Number.POSITIVE_INFINITY, needsBaseline: tr
 const course = (usual: number, value: number, since: number) =>
   Array.from({ length: 91 }, (_, at) => [at * 2 * minute, at * 2 >= since ? value : usual] as const);
 
-const rises: readonly (readonly [string, ReturnType<typeof course>, typeof errors, ReturnType<typeof riseOf>])[] = [
+const rises: readonly (readonly [string, ReturnType<typeof course>, typeof errors, ReturnType<typeof findRise>])[] = [
   ["errors rise to 31 %", course(0.002, 0.31, 158), errors, { value: 0.31, since: 158 * minute }],
   ["1.9 % of requests fail", course(0, 0.019, 158), errors, null],
   ["twice as many fail as usual", course(0.02, 0.04, 158), errors, null],
@@ -41,7 +41,7 @@ const rises: readonly (readonly [string, ReturnType<typeof course>, typeof error
 
 for (const [name, samples, limits, expected] of rises)
   test(`${name}: ${expected === null ? "no symptom" : "a symptom"}`, () => {
-    assert.deepEqual(riseOf(samples, range, limits), expected);
+    assert.deepEqual(findRise(samples, range, limits), expected);
   });
 
 const query = 'sum(rate(http_requests_total{namespace="shop",code=~"5.."}[5m])) / sum(rate(http_requests_total{}[5m]))';
@@ -68,7 +68,7 @@ const thresholds: readonly (readonly [string, Rule, number | null])[] = [
 
 for (const [name, one, value] of thresholds)
   test(`a rule about ${name} gives ${value === null ? "no threshold" : "its threshold"}`, () => {
-    const found = thresholdOf([one], query, { namespace: "shop", workload: "checkout", pods: null });
+    const found = findThreshold([one], query, { namespace: "shop", workload: "checkout", pods: null });
     assert.deepEqual(found, value === null ? [] : [{ value, says: "alert Errors" }]);
   });
 
@@ -93,7 +93,7 @@ test("checkout fails, with a plot; the others are well, and one without metrics 
   };
   const [symptom, ...others] = await tell("checkout");
   assert.deepEqual(others, []);
-  assert.match(symptom?.says ?? "", /^31\.\d % of requests fail$/);
+  assert.match(symptom?.message ?? "", /^31\.\d % of requests fail$/);
   assert.ok(Math.abs((symptom?.since ?? 0) - (untilMs - 22 * minute)) <= 4 * minute);
   assert.deepEqual(
     [symptom?.picture?.unit, symptom?.picture?.bounds],
@@ -125,7 +125,7 @@ test("a container that is often throttled is named, and a failure of that query 
       /throttled/.test(text) ? answer : port.over(text, ...more);
     const place = { cluster: "production", namespace: "shop", workload, pods: `${workload}-.*`, zone: "UTC" };
     const found = await system.signals?.({ ...port, over }).about({ ...place, ...range });
-    return isRefusal(found) ? found.message : found?.map(({ says }) => says).join();
+    return isRefusal(found) ? found.message : found?.map(({ message }) => message).join();
   };
   const rising = (to: number) => ({
     series: [{ labels: { container: "app" }, samples: course(0.04, to, 160) }],

@@ -7,7 +7,7 @@ import type { FakeSystemAnswer, FakeSystemCall } from "../../../demo/fakes/syste
 import { check } from "../../../src/core/config/settings.ts";
 import type { EffectChange } from "../../../src/core/records/plan.ts";
 import { effects } from "../../../src/integrations/query-engine/effects.ts";
-import { queryOf, shapeOf } from "../../../src/integrations/query-engine/query.ts";
+import { parseQuery, stripValues } from "../../../src/integrations/query-engine/query.ts";
 import { settings } from "../../../src/integrations/query-engine/settings.ts";
 import { system } from "../../../src/integrations/query-engine/system.ts";
 import { queryEngineContract } from "../../contracts/query-engine.ts";
@@ -40,7 +40,7 @@ test("a query is found although its list is above the limit, and the list's refu
   const huge = { status: 200, text: " ".repeat(32_000_001) };
   const { coordinator } = await opened(t, "trino", ({ path }) => (path === "/v1/query" ? huge : undefined));
   assert.match(JSON.stringify(await coordinator.active()), /larger than 32000000 bytes.*kill query ID` still works/);
-  assert.partialDeepStrictEqual(await coordinator.fateOf(id), { kind: "active" });
+  assert.partialDeepStrictEqual(await coordinator.queryState(id), { kind: "active" });
 });
 
 for (const [product, header, activeWorkers] of [
@@ -80,7 +80,7 @@ test("durations and sizes are read in the units that Trino writes", () => {
     totalCpuTime: "19.00ms",
     userMemoryReservation: "2kB",
   };
-  const query = queryOf({ queryId: "a", state: "RUNNING", resourceGroupId: ["global", "etl"], queryStats }, []);
+  const query = parseQuery({ queryId: "a", state: "RUNNING", resourceGroupId: ["global", "etl"], queryStats }, []);
   const read = { queuedMs: 0.5, elapsedMs: 5_400_000, cpuMs: 19, memoryBytes: 2048, group: "global.etl" };
   assert.partialDeepStrictEqual(query, read);
 });
@@ -106,9 +106,9 @@ async function killed(t: TestContext, product: "trino" | "presto", instead?: Ins
   const effect = effects(coordinator).open(change, "r-abc1234-0") ?? assert.fail();
   assert.equal((await effect.send(30_000, 0)).kind, "done");
   const stop = new AbortController();
-  const after = { says: "", clock: { wait: async () => stop.abort() } };
+  const after = { answer: "", clock: { wait: async () => stop.abort() } };
   const outcome = await effect.follow?.(stop.signal, () => undefined, after as never);
-  return `${outcome?.kind}: ${outcome?.says}`;
+  return `${outcome?.kind}: ${outcome?.message}`;
 }
 
 test("Guarantee (execution): A query is reported as killed only when the query engine shows that it has failed", async (t) => {
@@ -135,7 +135,7 @@ for (const [sql, shape] of [
   [`SELECT ghp_${"a1".repeat(18)}`, "SELECT [redacted: GitHub token]"],
   [`SELECT '${"secret ".repeat(150_000)}' FROM t`, "SELECT ? …"],
 ] as const)
-  test(`the shape of a query: ${shape}`, () => assert.equal(shapeOf(sql), shape));
+  test(`the shape of a query: ${shape}`, () => assert.equal(stripValues(sql), shape));
 
 test("Guarantee (secrets): The bot shows no string literal or comment of an SQL query", () => {
   const noise = fc.string({ unit: fc.constantFrom("'", '"', "`", "$$", "--", "/*", "*/", "\\", " ", "\n", "a") });
@@ -145,7 +145,7 @@ test("Guarantee (secrets): The bot shows no string literal or comment of an SQL 
     noise.map((text) => `/* ${text.replaceAll("*", "")}PRIVATE */`),
     noise.map((text) => `"${text.replaceAll('"', '""')}"`),
   );
-  fc.assert(fc.property(fc.array(piece), (pieces) => !shapeOf(pieces.join(" x ")).includes("PRIVATE")));
+  fc.assert(fc.property(fc.array(piece), (pieces) => !stripValues(pieces.join(" x ")).includes("PRIVATE")));
 });
 
 test("USER:PASSWORD is sent as Basic, any other token as Bearer", () => {

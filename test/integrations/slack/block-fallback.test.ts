@@ -11,7 +11,7 @@ import { hourMs } from "../../../src/core/time/duration.ts";
 import { withBlockFallback } from "../../../src/integrations/slack/block-fallback.ts";
 import { BlockSupport } from "../../../src/integrations/slack/block-support.ts";
 import { openSlackSession } from "../../../src/integrations/slack/connect.ts";
-import { failureOf } from "../../../src/integrations/slack/failure.ts";
+import { toFailure } from "../../../src/integrations/slack/failure.ts";
 import { makeSender } from "../../../src/integrations/slack/outbox/sender.ts";
 import { fit, messageBudget } from "../../../src/integrations/slack/render/fit.ts";
 import { until } from "../../cluster/until.ts";
@@ -138,7 +138,7 @@ test("a refusal that comes late is left to the caller's retry, since another rep
   const support = new BlockSupport(clock, "auto");
   const { blocks } = fit(withNewerPieces, messageBudget);
   const sent = withBlockFallback({ call: slow }, { support, clock, log }).call("chat.postMessage", { blocks });
-  assert.deepEqual([(await sent.then(() => null, failureOf))?.kind, calls], ["unknown", 1]);
+  assert.deepEqual([(await sent.then(() => null, toFailure))?.kind, calls], ["unknown", 1]);
   assert.ok(support.avoids("chat.postMessage", blocks));
 });
 

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { code, message } from "../../../src/core/messages/message.ts";
 import { refuse } from "../../../src/core/refusal.ts";
-import { commandsIn, sentence } from "../../../src/core/verbs/command-text.ts";
+import { findCommands, sentence } from "../../../src/core/verbs/command-text.ts";
 import { commandPrefix, messageAs, withCommandPrefix } from "../../../src/integrations/slack/command-prefix.ts";
 import { fakeSurface } from "../../support/slack-harness.ts";
 
@@ -17,7 +17,7 @@ const origin = {
 
 test("a command in backticks is code, and a test can read it", () => {
   assert.deepEqual(sentence(refusal.hint), ["List them: ", code("/ops get pods -n shop"), ""]);
-  assert.deepEqual(commandsIn(refusal.hint), ["get pods -n shop"]);
+  assert.deepEqual(findCommands(refusal.hint), ["get pods -n shop"]);
 });
 
 test("a slash command of another name, and a thread, where Slack takes no slash command", async () => {

@@ -45,7 +45,10 @@ async function bench(t: TestContext, answers: Partial<Surface> = {}) {
   const heard: ChatEvent[] = [];
   const surface = fakeSurface({
     ...answers,
-    incidentChannels: { isIncidentChannel: async (id) => id === room, heard: async (event) => void heard.push(event) },
+    incidentChannels: {
+      isIncidentChannel: async (id) => id === room,
+      onEvent: async (event) => void heard.push(event),
+    },
   });
   const { slack, stop, connection } = await startSlackHarness("socket", surface);
   t.after(stop);

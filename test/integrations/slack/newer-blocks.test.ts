@@ -10,7 +10,7 @@ import { messageLines } from "../../../src/features/agents/mcp/render.ts";
 import { makeOwnPosts } from "../../../src/integrations/slack/own-posts.ts";
 import { leafLetters } from "../../../src/integrations/slack/receive/letters.ts";
 import { checkBlocks } from "../../../src/integrations/slack/render/check.ts";
-import { pressOf } from "../../../src/integrations/slack/render/controls.ts";
+import { parsePress } from "../../../src/integrations/slack/render/controls.ts";
 import { fit, messageBudget } from "../../../src/integrations/slack/render/fit.ts";
 import { type BlockContainer, olderBlocks } from "../../../src/integrations/slack/render/older-blocks.ts";
 import { outboxBody, readOutboxBody } from "../../../src/store/outbox-body.ts";
@@ -92,12 +92,12 @@ test("entries of a menu keep their route and value, however many or long they ar
   const values = ["a:b", "x".repeat(200), "1", "2", "3", "4", "5"];
   const more = [...values, "1"].map((value): Button => ({ action: "run-command", label: "Go", value }));
   const { blocks } = drawn([{ kind: "buttons", buttons: [], more }]);
-  const presses = pressablesOf(blocks).map(({ actionId, value }) => pressOf(actionId, value));
+  const presses = pressablesOf(blocks).map(({ actionId, value }) => parsePress(actionId, value));
   assert.deepEqual(
     presses.map((press) => `${press?.action} ${press?.value}`).sort(),
     values.map((value) => `run-command ${value}`).sort(),
   );
-  assert.equal(pressOf("cs:more:0:0", "no route"), null);
+  assert.equal(parsePress("cs:more:0:0", "no route"), null);
 });
 
 test("Guarantee (secrets): Redaction reaches folded details, steps, captions and the entries of menus", () => {

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { WebAPIRateLimitedError } from "@slack/web-api";
-import { failureOf } from "../../../src/integrations/slack/failure.ts";
+import { toFailure } from "../../../src/integrations/slack/failure.ts";
 import { retryingApi } from "../../../src/integrations/slack/retrying-api.ts";
 import { manualClock } from "../../store/samples.ts";
 
@@ -37,7 +37,7 @@ test("whose turn would come too late is refused at once, and the others are answ
   const refused: string[] = [];
   for (const user of names)
     api.call("users.info", { user }).catch((error: unknown) => {
-      assert.equal(failureOf(error).kind, "rate-limited");
+      assert.equal(toFailure(error).kind, "rate-limited");
       refused.push(user);
     });
   await settled();

@@ -2,19 +2,19 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { setImmediate as turn } from "node:timers/promises";
-import { waitingFor } from "../../../src/core/async/waiting.ts";
-import { namingSlowSources } from "../../../src/integrations/slack/receive/still-waiting.ts";
+import { trackWait } from "../../../src/core/async/waiting.ts";
+import { withSlowSourceNotice } from "../../../src/integrations/slack/receive/still-waiting.ts";
 import { HandClock } from "../../support/hand-clock.ts";
 
 /** Each source answers after its ms. Slack never confirms the line. */
 function waitOn(sources: Readonly<Record<string, number>>) {
   const clock = new HandClock();
   const said: string[] = [];
-  const answer = namingSlowSources(
+  const answer = withSlowSourceNotice(
     clock,
     ({ summary }) => new Promise(() => said.push(summary)),
     async () => {
-      await Promise.all(Object.entries(sources).map(([name, ms]) => waitingFor(name, clock.wait(ms))));
+      await Promise.all(Object.entries(sources).map(([name, ms]) => trackWait(name, clock.wait(ms))));
       return "the answer";
     },
   );

@@ -26,7 +26,7 @@ function makeGate() {
 test("a message that was acknowledged just before the stop is answered", async (t) => {
   const gate = makeGate();
   const isIncidentChannel = () => gate.enter().then(() => true);
-  const surface = fakeSurface({ incidentChannels: { isIncidentChannel, heard: async () => undefined } });
+  const surface = fakeSurface({ incidentChannels: { isIncidentChannel, onEvent: async () => undefined } });
   const { slack, connection, stop } = await startSlackHarness("http", surface);
   t.after(stop);
   await slack.as(ANA).say("#payments", "!status");

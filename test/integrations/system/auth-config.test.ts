@@ -5,7 +5,7 @@ import { loadContext } from "../../../src/app/load-context.ts";
 import { isConfigErrors, withPolicy } from "../../../src/config/load.ts";
 import type { Config } from "../../../src/core/config/config.ts";
 import { systems } from "../../../src/integrations/index.ts";
-import { configuredOf } from "../../../src/integrations/system/open.ts";
+import { configuredServers } from "../../../src/integrations/system/open.ts";
 import { isOverNats } from "../../../src/integrations/system/over-nats.ts";
 import { configWith, errorsOf } from "./open-server.ts";
 
@@ -43,7 +43,7 @@ const wrong: readonly (readonly [string, RegExp])[] = [
 for (const [text, says] of wrong)
   test(`it is named with its line: ${says.source}`, () => assert.match(errorsOf(text), says));
 
-const serversIn = (config: Config) => systems.flatMap((system) => configuredOf(system, config));
+const serversIn = (config: Config) => systems.flatMap((system) => configuredServers(system, config));
 
 test("trackers, access targets, PagerDuty and calendars take it too", () => {
   const auth = "auth: { tokenFile: /token }";

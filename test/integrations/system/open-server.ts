@@ -7,7 +7,7 @@ import type { Config } from "../../../src/core/config/config.ts";
 import type { Clock } from "../../../src/core/ports/clock.ts";
 import type { JsonApi } from "../../../src/integrations/https/json.ts";
 import { system as prometheus } from "../../../src/integrations/prometheus/system.ts";
-import { apiOf, configuredOf } from "../../../src/integrations/system/open.ts";
+import { configuredServers, createApi } from "../../../src/integrations/system/open.ts";
 import { configText } from "../../cli/config.ts";
 
 /** A configuration with `identity` needs this. */
@@ -48,9 +48,9 @@ export function clientOf(
   clock?: Pick<Clock, "now">,
 ): JsonApi {
   const config = configWith(`prometheus: ${JSON.stringify([{ allowPrivateNetwork: true, ...server }])}`);
-  const [configured] = configuredOf(prometheus, config);
+  const [configured] = configuredServers(prometheus, config);
   assert.ok(configured);
-  return apiOf(prometheus, configured, (name) => env[name], clock);
+  return createApi(prometheus, configured, (name) => env[name], clock);
 }
 
 /** The text of the answer, the message of the refusal, or `unknown`. */

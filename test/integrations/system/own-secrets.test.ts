@@ -10,7 +10,7 @@ import { after, test } from "node:test";
 import { kubeconfig, writeKubeconfig } from "../../../demo/cluster/kubeconfig.ts";
 import { checkOpenable } from "../../../src/app/openable.ts";
 import type { Config } from "../../../src/core/config/config.ts";
-import { ownSecretsOf } from "../../../src/core/secrets/own-secrets.ts";
+import { createOwnSecrets } from "../../../src/core/secrets/own-secrets.ts";
 import { systemClock } from "../../../src/core/time/system-clock.ts";
 import { systems } from "../../../src/integrations/index.ts";
 import { connect } from "../../../src/integrations/kubernetes/connect.ts";
@@ -125,7 +125,11 @@ test("the secret of GitHub's webhook and each kind of cloud credential are own s
   ]) {
     const value = `the-value-of-${variable}`;
     const set = /_(FILE|PATH)$/.test(variable) ? fileWith(variable, value) : value;
-    assert.notEqual(ownSecretsOf(config, (name) => (name === variable ? set : undefined))({ value }), null, variable);
+    assert.notEqual(
+      createOwnSecrets(config, (name) => (name === variable ? set : undefined))({ value }),
+      null,
+      variable,
+    );
   }
 });
 
@@ -164,7 +168,7 @@ test("Guarantee (secrets): A file that names an own secret for a system, the sig
 });
 
 test("Guarantee (secrets): No kubeconfig, exec plugin or public CA file passes on one of the bot's own secrets", async () => {
-  const secrets = ownSecretsOf(configOf(base), named);
+  const secrets = createOwnSecrets(configOf(base), named);
   const access = { kind: "kubeconfig", file: path("kubeconfig"), context: null } as const;
   const exec = { command: "/bin/true", args: [], env: {}, passEnv: ["QUEUE"] };
   await assert.rejects(connect({ ...access, exec }, systemClock, undefined, secrets), /QUEUE, of exec.passEnv, holds/);

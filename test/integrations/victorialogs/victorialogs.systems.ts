@@ -5,7 +5,7 @@ import fc from "fast-check";
 import type { LogSearchQuery } from "../../../src/core/ports/log-search.ts";
 import { isRefusal } from "../../../src/core/refusal.ts";
 import { JsonApi } from "../../../src/integrations/https/json.ts";
-import { filterOf, system } from "../../../src/integrations/victorialogs/system.ts";
+import { buildFilter, system } from "../../../src/integrations/victorialogs/system.ts";
 import { given, logSearchContract } from "../../contracts/log-search.ts";
 import { sampleRows, startVictoriaLogs } from "./server.ts";
 
@@ -60,7 +60,7 @@ test("where no field has the level, it is looked for in the text", async () => {
     cluster: null,
     earlier: null,
   };
-  const query = filterOf({ ...inTests({ level: "error" }), text: "required" }, fields);
+  const query = buildFilter({ ...inTests({ level: "error" }), text: "required" }, fields);
   const start = new Date(untilMs - 3_600_000).toISOString();
   const answer = await fetch(`${server.url}/select/logsql/query?${new URLSearchParams({ query, start })}`);
   assert.equal((await answer.text()).trimEnd().split("\n").length, 44);

@@ -4,15 +4,15 @@ src/approvals/policy/policy.ts:
   'decideWithImplied: sum.kind === "deny"': It only saves work. `withPart` returns a denied whole unchanged.
   'decideWithImplied: !isRestricted(policy, part)': It only saves work. An implied question that no restricting rule or freeze concerns is allowed, and `withPart` then returns the whole unchanged.
   'decideByRules: rule.effect.kind !== "deny"': A deny rule that may match a place has either denied above, or is replaced there by a rule that denies or covers the place. Only a circle of replacements leaves the place uncovered, and loading refuses that.
-  'replacementsOf: replaces !== null': It only saves work. The result is searched only for rules whose `replaces` is another rule's name.
+  'replacingRules: replaces !== null': It only saves work. The result is searched only for rules whose `replaces` is another rule's name.
   'counts: other !== rule': The next condition is false for the rule itself, since `further` holds it. Loading also refuses a rule that replaces itself.
   'uncoveredPlace: rule.effect.kind !== "deny"': The only caller has already returned a denial if a deny rule is in force at any place, so `rules.has(rule)` is false for each.
 src/approvals/policy/implied.ts:
   'withIntent: intent === question.verb': Only `isOfVerb` reads the intent, after the verb has failed to match the same patterns. An intent that equals the verb fails too.
 src/approvals/quorum/quorum.ts:
-  'solve: leaves.length === 0': No alternative is empty. `leavesOf` yields at least one leaf in each, and `alternatives` yields nothing for a need without parts.
-  'leavesOf: !Number.isInteger(distinctGroups)': The schema takes only whole numbers. For a fraction, `subsets` never reaches the size 0, so it yields no alternative either.
+  'solve: leaves.length === 0': No alternative is empty. `needLeaves` yields at least one leaf in each, and `alternatives` yields nothing for a need without parts.
+  'needLeaves: !Number.isInteger(distinctGroups)': The schema takes only whole numbers. For a fraction, `subsets` never reaches the size 0, so it yields no alternative either.
   'fillBest: missing.length === 0': It only ends the search early. No later assignment can be better than a full one.
   'withoutImplied: at !== index': The last condition is false for the part itself, since it does not come before itself and is always within itself.
 src/approvals/lifecycle/lifecycle.ts:
-  'digests: effect.kind === "ask"': Only `notifyLevel` returns an `ask` effect, and always together with a `card` effect.
+  'digestEffects: effect.kind === "ask"': Only `notifyLevel` returns an `ask` effect, and always together with a `card` effect.

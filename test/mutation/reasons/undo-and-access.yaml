@@ -1,5 +1,5 @@
 src/features/canary/advance.ts:
-  'judge: isStored': A canary that has ended or moved on never returns to its step. So `shift` and `recordOutcome` find the same in their own transactions, and store and send nothing.
+  'judgeStep: isStored': A canary that has ended or moved on never returns to its step. So `shift` and `recordOutcome` find the same in their own transactions, and store and send nothing.
 src/dispatch/auto-undo/job.ts:
   'advanceAutoUndo: change.autoUndo.isDelayed !== true': It only saves a transaction. `recordDelay` finds the same in its own, and stores nothing.
 src/dispatch/renames/compare.ts:
@@ -11,4 +11,4 @@ src/dispatch/renames/follow.ts:
 src/dispatch/renames/records.ts:
   'renameFreezes: moved.length > 0': It only saves the write of an empty list.
 src/dispatch/restore/reset.ts:
-  'signEverybodyOut: !(await tx.links.replace(ended(link, clock.now()), link.revision))': The link was read in this transaction, under the write lock, so its revision is the stored one.
+  'signEverybodyOut: !(await tx.links.replace(endLink(link, clock.now()), link.revision))': The link was read in this transaction, under the write lock, so its revision is the stored one.

@@ -1,7 +1,7 @@
 // Tests what is specific to each platform: its requests, its states and the limits of its idempotency.
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
-import { runStatusOf } from "../../../src/operator-kit/adapters/databricks/states.ts";
+import { parseRunStatus } from "../../../src/operator-kit/adapters/databricks/states.ts";
 import { factory, listLagMs } from "./fakes/azure-data-factory.ts";
 import { addRun, guidOf, ok } from "./fakes/fake.ts";
 import {
@@ -86,11 +86,11 @@ describe("Databricks", () => {
 
   test("every documented state has its meaning", () => {
     const lives = (states: string) =>
-      states.split(" ").map((one) => runStatusOf({ state: { life_cycle_state: one } }).runtime);
+      states.split(" ").map((one) => parseRunStatus({ state: { life_cycle_state: one } }).runtime);
     const ends = (states: string) =>
       states
         .split(" ")
-        .map((one) => runStatusOf({ state: { life_cycle_state: "TERMINATED", result_state: one } }).runtime);
+        .map((one) => parseRunStatus({ state: { life_cycle_state: "TERMINATED", result_state: one } }).runtime);
     const failures =
       "FAILED TIMEDOUT SUCCESS_WITH_FAILURES MAXIMUM_CONCURRENT_RUNS_REACHED EXCLUDED DISABLED UPSTREAM_FAILED";
     assert.deepEqual(new Set(lives("PENDING QUEUED BLOCKED")), new Set(["pending"]));
@@ -102,10 +102,10 @@ describe("Databricks", () => {
 
   test("the newer field is read alone, and a success needs both to agree", () => {
     const status = (code: string) => ({ status: { state: "TERMINATED", termination_details: { code } } });
-    assert.equal(runStatusOf(status("SUCCESS")).runtime, "succeeded");
-    assert.equal(runStatusOf(status("USER_CANCELED")).runtime, "stopped");
+    assert.equal(parseRunStatus(status("SUCCESS")).runtime, "succeeded");
+    assert.equal(parseRunStatus(status("USER_CANCELED")).runtime, "stopped");
     const state = { life_cycle_state: "TERMINATED", result_state: "SUCCESS" };
-    assert.equal(runStatusOf({ state, ...status("DRIVER_ERROR") }).runtime, "failed");
+    assert.equal(parseRunStatus({ state, ...status("DRIVER_ERROR") }).runtime, "failed");
   });
 });
 

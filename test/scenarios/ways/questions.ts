@@ -8,7 +8,7 @@ import { noEffects } from "../../../src/core/ports/effects.ts";
 import type { Store } from "../../../src/core/ports/store.ts";
 import type { Request } from "../../../src/core/records/request.ts";
 import { isRefusal } from "../../../src/core/refusal.ts";
-import { questionAbout } from "../../../src/dispatch/plan/question.ts";
+import { buildQuestion } from "../../../src/dispatch/plan/question.ts";
 import { makePerson } from "../../approvals/make.ts";
 
 export const person = makePerson("ana", ["engineers"]);
@@ -40,7 +40,7 @@ async function read(store: Store, { command, id }: Requested): Promise<Planned> 
   const action = verbs.get(request?.invocation.verb ?? "");
   assert.ok(request && action, command);
   const asked = { person, now: request.createdAt, dryRun: false };
-  const question = await questionAbout(deps, { action, invocation: request.invocation }, request.plan, asked);
+  const question = await buildQuestion(deps, { action, invocation: request.invocation }, request.plan, asked);
   assert.ok(!isRefusal(question), command);
   return { command, id, request, question };
 }

@@ -1,7 +1,7 @@
 // Gives a fake commit's files as Git trees, and as the ZIP archive that `git archive` writes.
 
 import { crc32 } from "node:zlib";
-import { folderOf, treeId } from "../../../../src/integrations/system/git/files.ts";
+import { parentFolder, treeId } from "../../../../src/integrations/system/git/files.ts";
 import { modes, type TreeEntry } from "../../../../src/integrations/system/git/host.ts";
 import type { FakeCommit, FakeFile, FakeRepository } from "./fake-repository.ts";
 
@@ -18,14 +18,14 @@ export function treesOf(commit: FakeCommit): ReadonlyMap<string, FakeTree> {
   if (cached !== undefined) return cached;
   const inside = new Map<string, TreeEntry[]>([["", []]]);
   for (const [path, { mode, id }] of commit.files) {
-    for (let folder = folderOf(path); !inside.has(folder); folder = folderOf(folder)) inside.set(folder, []);
-    inside.get(folderOf(path))?.push({ path, mode, id });
+    for (let folder = parentFolder(path); !inside.has(folder); folder = parentFolder(folder)) inside.set(folder, []);
+    inside.get(parentFolder(path))?.push({ path, mode, id });
   }
   const trees = new Map<string, FakeTree>();
   for (const [path, entries] of [...inside].sort(([a], [b]) => b.length - a.length)) {
     const id = treeId(entries);
     trees.set(path, { id, entries });
-    if (path !== "") inside.get(folderOf(path))?.push({ path, mode: modes.folder, id });
+    if (path !== "") inside.get(parentFolder(path))?.push({ path, mode: modes.folder, id });
   }
   known.set(commit, trees);
   return trees;
@@ -55,7 +55,7 @@ export function shownEntry({ path, mode, id }: TreeEntry): { path: string; mode:
 export function archiveOf({ id, files }: FakeCommit): Buffer {
   const attributes = files.get(".gitattributes")?.content.toString().split("\n") ?? [];
   const has = (path: string, name: string): boolean =>
-    path !== "" && (attributes.includes(`${path} ${name}`) || has(folderOf(path), name));
+    path !== "" && (attributes.includes(`${path} ${name}`) || has(parentFolder(path), name));
   const kept = [...files].filter(([path, { mode }]) => mode !== modes.submodule && !has(path, "export-ignore"));
   return zipOf(
     kept.map(([path, { mode, content }]) => ({

@@ -16,15 +16,15 @@ export const controllers: readonly Controller[] = [
 const effects = new Map<string, readonly Effect[]>();
 for (const { groups, kinds } of controllers)
   for (const [effect, names = ""] of Object.entries(kinds) as [Effect, string][])
-    for (const key of groups.flatMap((group) => names.split(" ").map((name) => keyOf(group, name))))
+    for (const key of groups.flatMap((group) => names.split(" ").map((name) => kindKey(group, name))))
       effects.set(key, [...(effects.get(key) ?? []), effect]);
 
 /** Returns null for a kind that is not in the catalogue. */
-export function effectsOf({ group, kind }: Pick<Kind, "group" | "kind">): readonly Effect[] | null {
-  return effects.get(keyOf(group, kind)) ?? effects.get(keyOf(group, "*")) ?? null;
+export function catalogueEffects({ group, kind }: Pick<Kind, "group" | "kind">): readonly Effect[] | null {
+  return effects.get(kindKey(group, kind)) ?? effects.get(kindKey(group, "*")) ?? null;
 }
 
-function keyOf(group: string, kind: string): string {
+function kindKey(group: string, kind: string): string {
   return `${group}/${kind.toLowerCase()}`;
 }
 

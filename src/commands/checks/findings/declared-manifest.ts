@@ -11,7 +11,7 @@ import { scopeIn } from "../../../kubernetes/live/cluster-scope.ts";
 import type { ClusterCheckContext } from "../../../kubernetes/live/in-clusters.ts";
 import type { Live } from "../../../kubernetes/live/live.ts";
 import { lastAppliedAnnotation } from "../../../kubernetes/normalise.ts";
-import { titleOf } from "./fixes.ts";
+import { formatTitle } from "./fixes.ts";
 
 export interface DeclaredManifest {
   readonly manifest: JsonObject;
@@ -22,7 +22,7 @@ export interface DeclaredManifest {
 }
 
 /** A string says why the manifest can't be read. Null means that no manifest is known. */
-type Found = DeclaredManifest | string | null;
+type ManifestLookup = DeclaredManifest | string | null;
 type Release = ReadonlyMap<string, JsonObject> | string;
 
 /** How far a cluster's clock may be ahead of the bot's. */
@@ -34,7 +34,7 @@ const annotation = ({ object }: Live, name: string): string => textAt(object, "m
 export function createManifestFinder(
   here: ClusterCheckContext,
   kinds: readonly string[],
-): (live: Live) => Promise<Found> {
+): (live: Live) => Promise<ManifestLookup> {
   const releases = new Map<string, Promise<Release>>();
   return async (live) => {
     const name = annotation(live, "meta.helm.sh/release-name");
@@ -45,16 +45,16 @@ export function createManifestFinder(
     releases.set(source, reading);
     const release = await reading;
     if (typeof release === "string") return `${source}: ${release}`;
-    const manifest = release.get(titleOf(live.ref));
+    const manifest = release.get(formatTitle(live.ref));
     return manifest === undefined ? null : { manifest, source, isSecret: true };
   };
 }
 
-function lastApplied(live: Live): Found {
+function lastApplied(live: Live): ManifestLookup {
   const text = annotation(live, lastAppliedAnnotation);
   if (text === "") return null;
   const read = readJson(text);
-  if (read.kind !== "json") return `${titleOf(live.ref)}: its last-applied annotation ${read.problem}.`;
+  if (read.kind !== "json") return `${formatTitle(live.ref)}: its last-applied annotation ${read.problem}.`;
   const manifest = read.value;
   // Operators copy their own resource's annotations to what they create.
   return isJsonObject(manifest) && manifest.kind === live.ref.kind.kind
@@ -62,7 +62,7 @@ function lastApplied(live: Live): Found {
     : null;
 }
 
-async function appliedByBot({ ports }: ClusterCheckContext, live: Live): Promise<Found> {
+async function appliedByBot({ ports }: ClusterCheckContext, live: Live): Promise<ManifestLookup> {
   const applied = listAt(live.object, "metadata", "managedFields").find(
     (one) => textAt(one, "manager") === applyManager && textAt(one, "operation") === "Apply",
   );
@@ -108,7 +108,7 @@ async function readRelease(
   const documents = text === null ? null : await ports.manifests.read(text);
   // The parser's error message may quote the manifest.
   if (documents === null || isRefusal(documents)) return "Its manifest can't be read.";
-  const keyOf = (one: JsonObject): string =>
-    `${textAt(one, "kind")} ${textAt(one, "metadata", "namespace") || namespace}/${textAt(one, "metadata", "name")}`;
+  const keyOf = (object: JsonObject): string =>
+    `${textAt(object, "kind")} ${textAt(object, "metadata", "namespace") || namespace}/${textAt(object, "metadata", "name")}`;
   return new Map(documents.map(({ content }) => [keyOf(content), content]));
 }

@@ -27,7 +27,7 @@ export interface Digest {
 export const shortHash = (text: string, length = 14): string => hash("sha256", text).slice(0, length);
 
 /** A finding is known if it was first reported before `at`. */
-export function digestOf(results: readonly Result[], before: CheckMemory["findings"], at: number): Digest {
+export function buildDigest(results: readonly Result[], before: CheckMemory["findings"], at: number): Digest {
   const each = results.map(({ name, verdicts }) => ({ name, ...compare(verdicts, before[name] ?? [], at) }));
   const findings = each
     .flatMap((one) => one.findings)
@@ -51,9 +51,9 @@ export function digestOf(results: readonly Result[], before: CheckMemory["findin
 
 function compare(verdicts: readonly Verdict[], before: readonly RememberedFinding[], at: number) {
   const unseen = new Map(before.map((one) => [one[0], one]));
-  const reasons = [...new Set(verdicts.flatMap((one) => ("unchecked" in one ? [one.unchecked] : [])))];
+  const reasons = [...new Set(verdicts.flatMap((verdict) => ("unchecked" in verdict ? [verdict.unchecked] : [])))];
   const things = Map.groupBy(
-    verdicts.filter((one) => "key" in one),
+    verdicts.filter((verdict) => "key" in verdict),
     ({ key }) => shortHash(key),
   );
   const findings: Finding[] = [];

@@ -13,7 +13,7 @@ export function placeText(target: CheckContext["target"]): string {
 export const shortName = ({ namespace, name }: Pick<Locator, "namespace" | "name">): string =>
   namespace ? `${namespace}/${name}` : name;
 
-export const titleOf = (ref: Locator): string => `${ref.kind.kind} ${shortName(ref)}`;
+export const formatTitle = (ref: Locator): string => `${ref.kind.kind} ${shortName(ref)}`;
 
 /** Names of roles and bindings may hold any text, which must not add arguments to another person's command. */
 export const isSafeInCommand = (name: string): boolean => /^[a-z0-9]([a-z0-9.:-]{0,251}[a-z0-9])?$/.test(name);
@@ -27,14 +27,14 @@ export function describeFix(ref: Locator): SuggestedFix {
 /** Nobody reads a longer command before pasting it. */
 const maxCommandLength = 700;
 
-/** Builds a manual fix. `says` has no full stop. The command is left out unless it is safe to paste. */
-export function byHand(says: string, paste: string | null): ManualFix {
+/** Builds a manual fix. `message` has no full stop. The command is left out unless it is safe to paste. */
+export function byHand(message: string, paste: string | null): ManualFix {
   const isSafe =
     paste !== null &&
     paste.length <= maxCommandLength &&
     !paste.includes("`") &&
-    isPastable({ kind: "edit", says, paste });
-  return isSafe ? { says: `${says}:`, paste } : { says: `${says}.` };
+    isPastable({ kind: "edit", message, paste });
+  return isSafe ? { message: `${message}:`, paste } : { message: `${message}.` };
 }
 
 export function patchCommand(ref: Locator, type: "merge" | "strategic" | "json", patch: Json): string | null {

@@ -1,6 +1,6 @@
 // Renders the digest of routine checks: the counts, the findings with their buttons, and what was not checked.
 
-import { folded } from "../../../core/messages/folded.ts";
+import { foldParts } from "../../../core/messages/folded.ts";
 import { type Button, code, type Message, message, type Piece, time } from "../../../core/messages/message.ts";
 import { counted } from "../../../core/text/plural.ts";
 import type { SuggestedFix } from "../../../core/verbs/check.ts";
@@ -24,47 +24,51 @@ const maxLineLength = 300;
 
 export function render(digest: Digest, view: View): Message {
   const { set, place, id, show } = view;
-  const summary = summaryOf(digest, view);
+  const summary = renderSummary(digest, view);
   const all = digest[show];
   const page = Math.min(view.page, Math.max(1, Math.ceil(all.length / pageSize)));
   const left = all.length - page * pageSize;
-  const again = `${commandOf(set, place)} --digest ${id} --show`;
+  const again = `${checksCommand(set, place)} --digest ${id} --show`;
   const more: SuggestedFix[] = [];
   if (left > 0) more.push({ label: `${left} more ${show}`, command: `${again} ${show} --page ${page + 1}` });
   if (show === "new" && digest.known.length > 0)
     more.push({ label: `Show ${digest.known.length} known`, command: `${again} known` });
-  const rows = all.slice((page - 1) * pageSize, page * pageSize).map((one) => rowOf(one, show));
+  const rows = all.slice((page - 1) * pageSize, page * pageSize).map((one) => renderRow(one, show));
   const isWell = digest.known.length === 0 && digest.unchecked.length === 0;
   return message(summary, [
     { kind: "heading", icon: digest.new.length > 0 ? "warn" : isWell ? "ok" : "info", text: summary },
     ...rows.slice(0, maxOpen).flat(),
-    ...folded(counted(rows.length - maxOpen, "more finding"), rows.slice(maxOpen).flat()),
-    ...folded(notesTitle(digest), notesOf(digest, view), rows.length > 0 && digest.unchecked.length > 0),
-    ...(more.length === 0 ? [] : [{ kind: "buttons", buttons: more.map(buttonOf) } as const]),
+    ...foldParts(counted(rows.length - maxOpen, "more finding"), rows.slice(maxOpen).flat()),
+    ...foldParts(notesTitle(digest), renderNotes(digest, view), rows.length > 0 && digest.unchecked.length > 0),
+    ...(more.length === 0 ? [] : [{ kind: "buttons", buttons: more.map(renderButton) } as const]),
   ]);
 }
 
-function summaryOf(digest: Digest, { set, place }: View): string {
+function renderSummary(digest: Digest, { set, place }: View): string {
   const title = `${set.charAt(0).toUpperCase()}${set.slice(1)} check, ${place.replace(/[:/]$/, "") || "all clusters"}`;
   const counts = `${digest.new.length} new, ${digest.known.length} known, ${digest.fine} fine`;
   return `${title}: ${counts}${digest.unchecked.length > 0 ? " (incomplete)" : ""}`;
 }
 
-function rowOf({ says, isFailing, since, fix, byHand }: Finding, show: Shown): readonly Piece[] {
-  const text = show === "new" ? [oneLine(says)] : [oneLine(says), "\nKnown since ", time(since)];
+function renderRow({ message, isFailing, since, fix, byHand }: Finding, show: Shown): readonly Piece[] {
+  const text = show === "new" ? [oneLine(message)] : [oneLine(message), "\nKnown since ", time(since)];
   return [
-    { kind: "text", icon: isFailing ? "stop" : "warn", text: byHand ? [...text, `\n${oneLine(byHand.says)}`] : text },
+    {
+      kind: "text",
+      icon: isFailing ? "stop" : "warn",
+      text: byHand ? [...text, `\n${oneLine(byHand.message)}`] : text,
+    },
     ...(byHand?.paste === undefined ? [] : [{ kind: "code", text: byHand.paste } as const]),
-    { kind: "buttons", buttons: [buttonOf(fix)] },
+    { kind: "buttons", buttons: [renderButton(fix)] },
   ];
 }
 
 const notesTitle = ({ unchecked }: Digest): string => `Incomplete: ${unchecked.map(({ name }) => name).join(", ")}`;
 
-function notesOf({ unchecked, forgotten }: Digest, { set, place }: View): readonly Piece[] {
+function renderNotes({ unchecked, forgotten }: Digest, { set, place }: View): readonly Piece[] {
   const notes = unchecked.flatMap(({ name, reasons }): Piece[] => {
     const shown = reasons.slice(0, name === set ? 20 : 1);
-    const toSee = name === set ? ["Name a namespace to see them."] : [code(`/ops ${commandOf(name, place)}`)];
+    const toSee = name === set ? ["Name a namespace to see them."] : [code(`/ops ${checksCommand(name, place)}`)];
     const more = shown.length === reasons.length ? [] : [` And ${reasons.length - shown.length} more. `, ...toSee];
     return shown.map((reason) => ({
       kind: "small",
@@ -75,9 +79,9 @@ function notesOf({ unchecked, forgotten }: Digest, { set, place }: View): readon
   return forgotten === 0 ? notes : [...notes, { kind: "small", text: [full] }];
 }
 
-const commandOf = (set: string, place: string): string => `checks ${set} ${place}`.trim();
+const checksCommand = (set: string, place: string): string => `checks ${set} ${place}`.trim();
 
-const buttonOf = ({ label, command }: SuggestedFix): Button => ({ action: "run-command", label, value: command });
+const renderButton = ({ label, command }: SuggestedFix): Button => ({ action: "run-command", label, value: command });
 
 /** Keeps untrusted text on one line, so that it can't pass for a row or a command. */
 const oneLine = (text: string): string =>

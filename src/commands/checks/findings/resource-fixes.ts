@@ -4,7 +4,7 @@ import { at, type Json, listAt, textAt } from "../../../core/json/json.ts";
 import { type ObjectRef, typedName } from "../../../core/kube/kube.ts";
 import type { ManualFix, Problem } from "../../../core/verbs/check.ts";
 import type { Live } from "../../../kubernetes/live/live.ts";
-import { quantity } from "../../../kubernetes/quantity.ts";
+import { parseQuantity } from "../../../kubernetes/quantity.ts";
 import { byHand, describeFix, isSafeInCommand } from "./fixes.ts";
 
 export interface Owner {
@@ -21,7 +21,7 @@ export interface ContainerUsage {
 type Fixes = Pick<Problem, "fix" | "byHand">;
 
 /** Returns the workload that controls a pod, or null for a standalone pod. */
-export function ownerOf({ object }: Live): Owner | null {
+export function findOwner({ object }: Live): Owner | null {
   const owner = listAt(object, "metadata", "ownerReferences").find((one) => at(one, "controller") === true);
   const [kind, name] = [textAt(owner, "kind"), textAt(owner, "name")];
   if (owner === undefined || kind === "Node") return null;
@@ -39,14 +39,14 @@ export function fixForNode({ ref, object }: Live, isOvercommitted: boolean): Fix
 /** An idle container uses next to nothing, and needs more to start. */
 const minLimitBytes = 64 * 2 ** 20;
 
-const mebi = (bytes: number): string => `${Math.max(1, Math.ceil(bytes / 2 ** 20))}Mi`;
-const milli = (millicores: number): string => `${Math.max(10, Math.round(millicores))}m`;
+const formatMebibytes = (bytes: number): string => `${Math.max(1, Math.ceil(bytes / 2 ** 20))}Mi`;
+const formatMillicores = (millicores: number): string => `${Math.max(10, Math.round(millicores))}m`;
 const amount = (container: Json | undefined, ...path: string[]): number | null =>
-  quantity(textAt(container, "resources", ...path));
+  parseQuantity(textAt(container, "resources", ...path));
 
 /** A remaining ReplicaSet owner has another controller, which would restore its template. */
 function setResources(pod: Live, container: string, flags: string): string | null {
-  const owner = ownerOf(pod);
+  const owner = findOwner(pod);
   if (owner === null || !["Deployment", "StatefulSet", "DaemonSet"].includes(owner.kind)) return null;
   const what = `${owner.kind.toLowerCase()}/${owner.name} -n ${pod.ref.namespace}`;
   return `kubectl set resources ${what} -c ${container} ${flags}`;
@@ -63,11 +63,12 @@ export function fixForMissingResources(pod: Live, used: readonly ContainerUsage[
     const lacks = (...path: string[]) =>
       amount(container, ...path) === null && at(pod.object, "spec", "resources", ...path) === undefined;
     const requests = [
-      ...(lacks("requests", "cpu") ? [`cpu=${use ? milli(use.cpuMillicores) : "CPU"}`] : []),
-      ...(lacks("requests", "memory") ? [`memory=${use ? mebi(use.memoryBytes) : "SIZE"}`] : []),
+      ...(lacks("requests", "cpu") ? [`cpu=${use ? formatMillicores(use.cpuMillicores) : "CPU"}`] : []),
+      ...(lacks("requests", "memory") ? [`memory=${use ? formatMebibytes(use.memoryBytes) : "SIZE"}`] : []),
     ];
     const limit =
-      use && mebi(Math.max(2 * use.memoryBytes, minLimitBytes, amount(container, "requests", "memory") ?? 0));
+      use &&
+      formatMebibytes(Math.max(2 * use.memoryBytes, minLimitBytes, amount(container, "requests", "memory") ?? 0));
     const flags = [
       ...(requests.length > 0 ? [`--requests ${requests.join()}`] : []),
       ...(lacks("limits", "memory") ? [`--limits memory=${limit ?? "SIZE"}`] : []),
@@ -80,12 +81,12 @@ export function fixForMissingResources(pod: Live, used: readonly ContainerUsage[
 }
 
 /** More replicas share the CPU load of a Deployment. They rarely lower the memory of each. */
-export function fixForNearLimit(pod: Live, spec: Json | undefined, of: { resource: string; pods: number }): Fixes {
-  const { resource, pods } = of;
+export function fixForNearLimit(pod: Live, spec: Json | undefined, usage: { resource: string; pods: number }): Fixes {
+  const { resource, pods } = usage;
   const raised = 1.5 * (amount(spec, "limits", resource) ?? 0);
-  const value = resource === "cpu" ? milli(raised * 1_000) : mebi(raised);
+  const value = resource === "cpu" ? formatMillicores(raised * 1_000) : formatMebibytes(raised);
   const paste = setResources(pod, textAt(spec, "name"), `--limits ${resource}=${value}`);
-  const owner = ownerOf(pod);
+  const owner = findOwner(pod);
   if (resource !== "cpu" || owner?.kind !== "Deployment" || !isSafeInCommand(owner.name))
     return { fix: describeFix(pod.ref), byHand: byHand(`Raise the limit to ${value}`, paste) };
   return {

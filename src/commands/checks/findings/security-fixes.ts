@@ -16,7 +16,7 @@ export function securityFix(live: Live, weaknesses: Weaknesses): Pick<Problem, "
   if (!ref.kind.kind.endsWith("Binding"))
     return {
       fix: describeFix(ref),
-      byHand: (ref.kind.kind.endsWith("Role") ? ofRole : ofWorkload)(live, weaknesses),
+      byHand: (ref.kind.kind.endsWith("Role") ? fixForRole : fixForWorkload)(live, weaknesses),
     };
   const advice = byHand("If somebody needs it, bind a narrower role first", null);
   const fix = isSafeInCommand(ref.name)
@@ -25,7 +25,7 @@ export function securityFix(live: Live, weaknesses: Weaknesses): Pick<Problem, "
   return { fix, byHand: advice };
 }
 
-function ofRole({ ref, object }: Live, weaknesses: Weaknesses): ManualFix {
+function fixForRole({ ref, object }: Live, weaknesses: Weaknesses): ManualFix {
   const bare = { apiVersion: textAt(object, "apiVersion"), kind: ref.kind.kind, metadata: { name: ref.name } };
   const steps = listAt(object, "rules")
     .map((value, index) => ({ value, path: `/rules/${index}` }))
@@ -45,7 +45,7 @@ function ofRole({ ref, object }: Live, weaknesses: Weaknesses): ManualFix {
 const nested = (path: readonly string[], value: Json): JsonObject =>
   mapAt(path.reduceRight((inner: Json, key) => ({ [key]: inner }), value));
 
-function ofWorkload({ ref, object }: Live, weaknesses: Weaknesses): ManualFix {
+function fixForWorkload({ ref, object }: Live, weaknesses: Weaknesses): ManualFix {
   const path = [...(ref.kind.kind === "CronJob" ? ["spec", "jobTemplate"] : []), "spec", "template", "spec"];
   const spec = mapAt(object, ...path);
   const alone = (container: Json) => weaknesses({ ...object, ...nested(path, { containers: [container] }) });
@@ -69,7 +69,7 @@ function ofWorkload({ ref, object }: Live, weaknesses: Weaknesses): ManualFix {
   const image = `${textAt(latest, "name")}=${textAt(latest, "image").replace(/:latest$/, "")}`;
   if (ref.kind.kind === "CronJob" || !/^[a-z0-9-]+=\w[\w./:-]{0,300}$/.test(image))
     return byHand("Change that in its manifest", null);
-  return { says: "Name a version in place of TAG:", paste: `/ops set image ${typedName(ref)} ${image}:TAG` };
+  return { message: "Name a version in place of TAG:", paste: `/ops set image ${typedName(ref)} ${image}:TAG` };
 }
 
 function containerPatch(container: JsonObject, alone: (container: Json) => readonly string[]): readonly Json[] {

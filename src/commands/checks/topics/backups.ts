@@ -5,7 +5,7 @@ import type { Check, Verdict } from "../../../core/verbs/check.ts";
 import { inClusters } from "../../../kubernetes/live/in-clusters.ts";
 import { readClusterBackups } from "../../backups/backups.ts";
 import { ageLine } from "../../backups/render.ts";
-import { type BackupStatus, backupStatusOf } from "../../backups/status.ts";
+import { type BackupStatus, backupStatus } from "../../backups/status.ts";
 import { describeFix } from "../findings/fixes.ts";
 
 export const backups: Check = {
@@ -16,12 +16,12 @@ export const backups: Check = {
     if (denied !== null) return [{ unchecked: denied }];
     return (await readClusterBackups(ports.clusters, cluster.info.name, scope)).flatMap(({ systems, gaps }) => [
       ...gaps.map((unchecked) => ({ unchecked })),
-      ...systems.map((system) => verdictOf(backupStatusOf(system, now), now)),
+      ...systems.map((system) => judgeBackup(backupStatus(system, now), now)),
     ]);
   }),
 };
 
-function verdictOf(status: BackupStatus, now: number): Verdict {
+function judgeBackup(status: BackupStatus, now: number): Verdict {
   const { system, state } = status;
   const { ref } = system.sources[0];
   const what = `Backup of ${ref.namespace}/${system.name}`;
@@ -30,11 +30,11 @@ function verdictOf(status: BackupStatus, now: number): Verdict {
   if (state === "within RPO") return { key, problem: null };
   if (state === "unknown")
     return { unchecked: `${what}: ${system.isWhole ? ageLine(status, now) : "Only a part could be read."}` };
-  const says = `${what} is ${state}. ${ageLine(status, now).slice(0, -1)}`;
+  const message = `${what} is ${state}. ${ageLine(status, now).slice(0, -1)}`;
   const isFailing = state !== "paused";
   const fix =
     system.start !== null && isFailing
       ? { label: "Back up now", command: `backup ${typedName(system.start)}` }
       : describeFix(ref);
-  return { key, problem: { says, isFailing, fix, ...(system.isWhole && { how: state }) } };
+  return { key, problem: { message, isFailing, fix, ...(system.isWhole && { how: state }) } };
 }

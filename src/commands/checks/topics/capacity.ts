@@ -3,17 +3,22 @@
 import { at, type Json, listAt, textAt } from "../../../core/json/json.ts";
 import { isRefusal } from "../../../core/refusal.ts";
 import type { Check, Verdict } from "../../../core/verbs/check.ts";
-import { type ClusterCheckContext, flagsOf, inClusters, mapWithYield } from "../../../kubernetes/live/in-clusters.ts";
+import {
+  type ClusterCheckContext,
+  formatFlags,
+  inClusters,
+  mapWithYield,
+} from "../../../kubernetes/live/in-clusters.ts";
 import type { Live } from "../../../kubernetes/live/live.ts";
-import { requestOf } from "../../../kubernetes/pod-requests.ts";
-import { quantity } from "../../../kubernetes/quantity.ts";
-import { describeFix, shortName, titleOf } from "../findings/fixes.ts";
+import { podRequestTotal } from "../../../kubernetes/pod-requests.ts";
+import { parseQuantity } from "../../../kubernetes/quantity.ts";
+import { describeFix, formatTitle, shortName } from "../findings/fixes.ts";
 import {
   type ContainerUsage,
+  findOwner,
   fixForMissingResources,
   fixForNearLimit,
   fixForNode,
-  ownerOf,
 } from "../findings/resource-fixes.ts";
 
 const fullFrom = 0.9;
@@ -26,45 +31,48 @@ export const capacity: Check = {
     const { items, isWhole } = await here.list("pods");
     const pods = items.filter(({ object }) => !["Succeeded", "Failed"].includes(textAt(object, "status", "phase")));
     // A Job has another name each time, and would always be new.
-    const lasting = pods.filter((pod) => !workloadOf(pod).startsWith("Job "));
-    const usage = await usageOf(here);
+    const lasting = pods.filter((pod) => !podWorkload(pod).startsWith("Job "));
+    const usage = await readUsage(here);
     const usedBy = (pod: Live) => (typeof usage === "string" ? undefined : usage.get(shortName(pod.ref)));
     const ofWorkloads = [
-      ...(typeof usage === "string" ? [{ unchecked: `CPU and memory use: ${usage}` }] : await ofUsage(lasting, usedBy)),
-      ...(await mapWithYield(lasting, (pod) => ofSettings(pod, usedBy(pod) ?? []))),
+      ...(typeof usage === "string"
+        ? [{ unchecked: `CPU and memory use: ${usage}` }]
+        : await judgeUsage(lasting, usedBy)),
+      ...(await mapWithYield(lasting, (pod) => judgeSettings(pod, usedBy(pod) ?? []))),
     ];
     if (here.namespace !== null) return ofWorkloads;
     if (!isWhole) return [{ unchecked: "Nodes: their sums need all pods." }, ...ofWorkloads];
     const byNode = Map.groupBy(pods, ({ object }) => textAt(object, "spec", "nodeName"));
     const nodes = await here.list("nodes");
     return [
-      ...(await mapWithYield(nodes.items, (node) => ofNode(node, byNode.get(node.ref.name) ?? []))),
+      ...(await mapWithYield(nodes.items, (node) => judgeNode(node, byNode.get(node.ref.name) ?? []))),
       ...ofWorkloads,
     ];
   }),
 };
 
-const percent = (share: number): string => `${Math.round(share * 100)}%`;
-const containersOf = ({ object }: Live): readonly Json[] => listAt(object, "spec", "containers");
-const limitOf = (container: Json | undefined, resource: string): number =>
-  quantity(textAt(container, "resources", "limits", resource)) ?? 0;
+const formatPercent = (share: number): string => `${Math.round(share * 100)}%`;
+const podContainers = ({ object }: Live): readonly Json[] => listAt(object, "spec", "containers");
+const containerLimit = (container: Json | undefined, resource: string): number =>
+  parseQuantity(textAt(container, "resources", "limits", resource)) ?? 0;
 
-function workloadOf(pod: Live): string {
-  const owner = ownerOf(pod);
-  return owner === null ? titleOf(pod.ref) : `${owner.kind} ${pod.ref.namespace}/${owner.name}`;
+function podWorkload(pod: Live): string {
+  const owner = findOwner(pod);
+  return owner === null ? formatTitle(pod.ref) : `${owner.kind} ${pod.ref.namespace}/${owner.name}`;
 }
 
-function ofNode(node: Live, pods: readonly Live[]): Verdict {
+function judgeNode(node: Live, pods: readonly Live[]): Verdict {
   const { ref, object } = node;
-  const key = titleOf(ref);
+  const key = formatTitle(ref);
   const share = (resource: string, amounts: readonly number[]): number =>
-    amounts.reduce((sum, one) => sum + one, 0) / (quantity(textAt(object, "status", "allocatable", resource)) ?? 0);
+    amounts.reduce((sum, one) => sum + one, 0) /
+    (parseQuantity(textAt(object, "status", "allocatable", resource)) ?? 0);
   const requested = (resource: string) =>
     share(
       resource,
-      pods.map((pod) => requestOf(pod.object, resource)),
+      pods.map((pod) => podRequestTotal(pod.object, resource)),
     );
-  const limits = pods.flatMap(containersOf).map((one) => limitOf(one, "memory"));
+  const limits = pods.flatMap(podContainers).map((one) => containerLimit(one, "memory"));
   const shares = [
     { what: "CPU requests", is: requested("cpu"), max: fullFrom },
     { what: "memory requests", is: requested("memory"), max: fullFrom },
@@ -72,55 +80,55 @@ function ofNode(node: Live, pods: readonly Live[]): Verdict {
   ];
   if (shares.some(({ is }) => !Number.isFinite(is))) return { unchecked: `${key} reports no capacity.` };
   const over = shares.filter(({ is, max }) => is >= max);
-  const says = `${key}: ${over.map(({ what, is }) => `${what} are ${percent(is)}`).join(" and ")} of its capacity`;
+  const message = `${key}: ${over.map(({ what, is }) => `${what} are ${formatPercent(is)}`).join(" and ")} of its capacity`;
   const how = over.map(({ what }) => what).join();
-  return { key, problem: how === "" ? null : { says, how, ...fixForNode(node, how.includes("limits")) } };
+  return { key, problem: how === "" ? null : { message, how, ...fixForNode(node, how.includes("limits")) } };
 }
 
 /** Pods are judged, and not their templates: a LimitRange may have filled in the values. */
-function ofSettings(pod: Live, used: readonly ContainerUsage[]): Verdict {
+function judgeSettings(pod: Live, used: readonly ContainerUsage[]): Verdict {
   const lacks = (...path: string[]): boolean =>
     at(pod.object, "spec", "resources", ...path) === undefined &&
-    containersOf(pod).some((one) => at(one, "resources", ...path) === undefined);
+    podContainers(pod).some((one) => at(one, "resources", ...path) === undefined);
   const how = [
     ...(lacks("requests", "cpu") ? ["no CPU request"] : []),
     ...(lacks("requests", "memory") ? ["no memory request"] : []),
     ...(lacks("limits", "memory") ? ["no memory limit"] : []),
   ].join(", ");
-  const key = workloadOf(pod);
+  const key = podWorkload(pod);
   if (how === "") return { key, problem: null };
-  const says = `${key} has a container with ${how}`;
-  return { key, problem: { says, how, fix: describeFix(pod.ref), byHand: fixForMissingResources(pod, used) } };
+  const message = `${key} has a container with ${how}`;
+  return { key, problem: { message, how, fix: describeFix(pod.ref), byHand: fixForMissingResources(pod, used) } };
 }
 
 /** Returns the usage by pod, or the reason why it is unknown. */
-async function usageOf(here: ClusterCheckContext): Promise<ReadonlyMap<string, readonly ContainerUsage[]> | string> {
-  const denied = here.ports.checks.denies("top", [here.scope], { ...flagsOf(here), what: "pods" });
+async function readUsage(here: ClusterCheckContext): Promise<ReadonlyMap<string, readonly ContainerUsage[]> | string> {
+  const denied = here.ports.checks.denies("top", [here.scope], { ...formatFlags(here), what: "pods" });
   if (denied !== null) return denied;
   const usage = await here.cluster.usage("pods", here.namespace);
   return isRefusal(usage) ? usage.message : Map.groupBy(usage, ({ namespace, name }) => `${namespace}/${name}`);
 }
 
-async function ofUsage(
+async function judgeUsage(
   pods: readonly Live[],
   usedBy: (pod: Live) => readonly ContainerUsage[] | undefined,
 ): Promise<readonly Verdict[]> {
-  const alike = Map.groupBy(pods, workloadOf);
+  const alike = Map.groupBy(pods, podWorkload);
   const each = await mapWithYield(pods, (pod): Verdict[] => {
     const used = usedBy(pod);
-    const workload = workloadOf(pod);
+    const workload = podWorkload(pod);
     if (used === undefined) return [{ unchecked: `A pod of ${workload} has no metrics.` }];
     return used.map(({ container, cpuMillicores, memoryBytes }) => {
-      const spec = containersOf(pod).find((one) => textAt(one, "name") === container);
+      const spec = podContainers(pod).find((one) => textAt(one, "name") === container);
       const near = [
-        { how: "memory", share: memoryBytes / limitOf(spec, "memory") },
-        { how: "CPU", share: cpuMillicores / 1_000 / limitOf(spec, "cpu") },
+        { how: "memory", share: memoryBytes / containerLimit(spec, "memory") },
+        { how: "CPU", share: cpuMillicores / 1_000 / containerLimit(spec, "cpu") },
       ].find(({ share }) => Number.isFinite(share) && share >= fullFrom);
       const key = `${workload} use`;
       if (near === undefined) return { key, problem: null };
-      const says = `${workload}: container ${container} uses ${percent(near.share)} of its ${near.how} limit`;
-      const of = { resource: near.how.toLowerCase(), pods: alike.get(workload)?.length ?? 1 };
-      return { key, problem: { says, how: near.how, ...fixForNearLimit(pod, spec, of) } };
+      const message = `${workload}: container ${container} uses ${formatPercent(near.share)} of its ${near.how} limit`;
+      const usage = { resource: near.how.toLowerCase(), pods: alike.get(workload)?.length ?? 1 };
+      return { key, problem: { message, how: near.how, ...fixForNearLimit(pod, spec, usage) } };
     });
   });
   return each.flat();

@@ -13,10 +13,10 @@ import { Gathering } from "../../diagnose/gather/gathering.ts";
 import {
   type ClusterCertificate,
   certificateFix,
-  problemOf,
+  findProblem,
   readCertificates,
 } from "../../secrets/values/cluster-certificates.ts";
-import { titleOf } from "../findings/fixes.ts";
+import { formatTitle } from "../findings/fixes.ts";
 
 const atOnce = 4;
 const eachMs = 5_000;
@@ -36,32 +36,32 @@ export const certificates: Check = {
       uses.filter(({ name }) => name !== ""),
       atOnce,
       async ({ ingress, name }) => {
-        const verdict = await verdictOf(here, ingress, name);
+        const verdict = await judgeCertificate(here, ingress, name);
         const held = bySecret.get(`${ingress.ref.namespace}/${name}`);
         if (held === undefined || !("key" in verdict)) return verdict;
         reported.add(held);
-        return { ...verdict, problem: joined(verdict.problem, held, here.now) };
+        return { ...verdict, problem: joinProblems(verdict.problem, held, here.now) };
       },
     );
     return [
       ...ofIngresses,
       ...all
         .filter((held) => !reported.has(held))
-        .map((held) => ({ key: titleOf(held.ref), problem: problemOf(held, here.now) })),
+        .map((held) => ({ key: formatTitle(held.ref), problem: findProblem(held, here.now) })),
       ...gaps.map((unchecked) => ({ unchecked })),
     ];
   }),
 };
 
 /** One finding for an ingress and its certificate. A renewal does not add a missing host. */
-function joined(ofIngress: Problem | null, held: ClusterCertificate, now: number): Problem | null {
-  if (ofIngress === null) return problemOf(held, now);
+function joinProblems(ofIngress: Problem | null, held: ClusterCertificate, now: number): Problem | null {
+  if (ofIngress === null) return findProblem(held, now);
   return held.managed === null || ofIngress.how === "certificate-for-other-host"
     ? ofIngress
     : { ...ofIngress, fix: certificateFix(held) };
 }
 
-async function verdictOf(
+async function judgeCertificate(
   { ports, cluster, now }: ClusterCheckContext,
   { ref, object }: Live,
   name: string,
@@ -73,12 +73,12 @@ async function verdictOf(
   await gathering.certificate({ kind: "Secret", namespace: ref.namespace ?? "", name });
   const facts = gathering.facts({ at: now, target: null });
   if (facts.certificates.length + facts.absent.length === 0)
-    return { unchecked: `${titleOf(ref)}: ${facts.unread[0] ?? `The Secret ${name} holds no certificate.`}` };
+    return { unchecked: `${formatTitle(ref)}: ${facts.unread[0] ?? `The Secret ${name} holds no certificate.`}` };
   const { causes, risks } = diagnose({ ...facts, signals: [] }, certificateCauses);
   const [found] = [...causes, ...risks];
   const fix = { label: "Diagnose", command: `diagnose ${typedName(ref)}` };
   return {
-    key: `${titleOf(ref)} ${name}`,
-    problem: found === undefined ? null : { says: found.says, how: found.cause, isFailing: !found.isRisk, fix },
+    key: `${formatTitle(ref)} ${name}`,
+    problem: found === undefined ? null : { message: found.message, how: found.cause, isFailing: !found.isRisk, fix },
   };
 }

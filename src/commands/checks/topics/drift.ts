@@ -7,7 +7,7 @@ import { driftedFields } from "../../../kubernetes/drifted.ts";
 import { inClusters, mapWithYield, workloadKinds } from "../../../kubernetes/live/in-clusters.ts";
 import type { Live } from "../../../kubernetes/live/live.ts";
 import { createManifestFinder, type DeclaredManifest } from "../findings/declared-manifest.ts";
-import { describeFix, titleOf } from "../findings/fixes.ts";
+import { describeFix, formatTitle } from "../findings/fixes.ts";
 
 const replicas = "spec.replicas";
 
@@ -21,7 +21,7 @@ export const drift: Check = {
     const declaredOf = createManifestFinder(here, [...new Set(items.map(({ ref }) => ref.kind.kind))]);
     const bare: string[] = [];
     const verdicts = await mapWithYield(items.filter(isDeclarable), async (live): Promise<Verdict[]> => {
-      const key = titleOf(live.ref);
+      const key = formatTitle(live.ref);
       const declared = await declaredOf(live);
       if (typeof declared === "string") return [{ unchecked: declared }];
       if (declared === null) {
@@ -34,12 +34,12 @@ export const drift: Check = {
       if (fields.length === 0) return [{ key, problem: null }];
       if (fields.includes(replicas) && !autoscalers.isWhole)
         return [{ unchecked: `${key} differs, but an autoscaler may have scaled it.` }];
-      const says = `${key} differs from ${declared.source} in ${some(fields.map((one) => one.replace("spec.template.spec.", "")))}`;
-      return [{ key, problem: { says, how: fields.toSorted().join(), fix: fixFor(live, declared, fields) } }];
+      const message = `${key} differs from ${declared.source} in ${formatSome(fields.map((field) => field.replace("spec.template.spec.", "")))}`;
+      return [{ key, problem: { message, how: fields.toSorted().join(), fix: fixFor(live, declared, fields) } }];
     });
     return [
       ...verdicts.flat(),
-      ...(bare.length === 0 ? [] : [{ unchecked: `No manifest is known for ${some(bare)}.` }]),
+      ...(bare.length === 0 ? [] : [{ unchecked: `No manifest is known for ${formatSome(bare)}.` }]),
     ];
   }),
 };
@@ -48,12 +48,12 @@ export const drift: Check = {
 const isDeclarable = ({ ref, object }: Live): boolean =>
   listAt(object, "metadata", "ownerReferences").length === 0 &&
   ref.name !== "kube-root-ca.crt" &&
-  titleOf(ref) !== "Service default/kubernetes";
+  formatTitle(ref) !== "Service default/kubernetes";
 
 const scaledBy = ({ ref, object }: Live): string =>
   `${textAt(object, "spec", "scaleTargetRef", "kind")} ${ref.namespace}/${textAt(object, "spec", "scaleTargetRef", "name")}`;
 
-const some = (names: readonly string[]): string =>
+const formatSome = (names: readonly string[]): string =>
   `${names.slice(0, 3).join(", ")}${names.length > 3 ? ` and ${names.length - 3} more` : ""}`;
 
 function fixFor({ ref }: Live, { manifest, isSecret }: DeclaredManifest, fields: readonly string[]): SuggestedFix {

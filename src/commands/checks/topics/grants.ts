@@ -23,7 +23,7 @@ export const grants: Check = {
     return [
       ...(all.length === maxGrants ? [{ unchecked: `Only the newest ${maxGrants} grants were read.` }] : []),
       ...[...byHolder.values()].flatMap((held) =>
-        held.map((one) => ({ key: one.id, problem: problemOf(one, held.length, now) })),
+        held.map((one) => ({ key: one.id, problem: findProblem(one, held.length, now) })),
       ),
     ];
   },
@@ -37,15 +37,15 @@ function isIn({ objects }: Grant, target: CheckContext["target"]): boolean {
   return target.kind === "cluster" || binding.namespace === null || binding.namespace === target.namespace;
 }
 
-function problemOf(grant: Grant, held: number, now: number): Problem | null {
+function findProblem(grant: Grant, held: number, now: number): Problem | null {
   const { id, role, where, beneficiary, ending, activeAt, endsAt } = grant;
   const what = `The grant of ${role} on ${where} to ${beneficiary.name}`;
   if (now - (ending?.at ?? endsAt ?? now) > graceMs) {
     const fix = { label: "Show why", command: `grants @${beneficiary.userId}` };
-    return { says: `${what} should have ended, and is not removed yet`, how: "stuck", isFailing: true, fix };
+    return { message: `${what} should have ended, and is not removed yet`, how: "stuck", isFailing: true, fix };
   }
   const fix = { label: "Revoke", command: `revoke ${id}` };
   const days = Math.ceil(((endsAt ?? now) - (activeAt ?? now)) / dayMs);
-  if (days > maxDays) return { says: `${what} lasts ${days} days (limit ${maxDays})`, how: "long", fix };
-  return held > maxPerHolder ? { says: `${what} is one of ${held} that they hold at once`, how: "many", fix } : null;
+  if (days > maxDays) return { message: `${what} lasts ${days} days (limit ${maxDays})`, how: "long", fix };
+  return held > maxPerHolder ? { message: `${what} is one of ${held} that they hold at once`, how: "many", fix } : null;
 }

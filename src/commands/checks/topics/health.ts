@@ -6,10 +6,10 @@ import { isRefusal } from "../../../core/refusal.ts";
 import type { Check, SuggestedFix, Verdict } from "../../../core/verbs/check.ts";
 import { inClusters } from "../../../kubernetes/live/in-clusters.ts";
 import { runDiagnosis } from "../../cluster/diagnose.ts";
-import { commandOf, formatTarget } from "../../diagnose/gather/command.ts";
+import { formatCommand, formatTarget } from "../../diagnose/gather/command.ts";
 import { withinPolicy } from "../../diagnose/gather/within-policy.ts";
-import { keyOf, type Named } from "../../diagnose/named.ts";
-import type { Ranked } from "../../diagnose/rank.ts";
+import { type ObjectName, objectKey } from "../../diagnose/named.ts";
+import type { RankedFinding } from "../../diagnose/rank.ts";
 import { shortName } from "../findings/fixes.ts";
 
 export const health: Check = {
@@ -22,7 +22,7 @@ export const health: Check = {
     const clusters = await withinPolicy(ports, scope, person);
     const seen = await runDiagnosis({ clusters, clock: ports.clock, systems: noSystems }, scope, person.zone);
     if (isRefusal(seen)) return [{ unchecked: seen.message }];
-    const overview = await cluster.lookOver(
+    const overview = await cluster.loadOverview(
       namespace === null ? { kind: "cluster" } : { kind: "namespace", namespace },
     );
     if (isRefusal(overview)) return [{ unchecked: overview.message }];
@@ -32,14 +32,14 @@ export const health: Check = {
     return [
       ...(overview.isPartial ? [{ unchecked: `You may list only some workloads and pods on ${name}.` }] : []),
       ...unread.filter((one) => !stopped.includes(one)).map((unchecked) => ({ unchecked })),
-      ...causes.map((cause) => failing(cause.on, cause.says, fixFor(cause, name))),
+      ...causes.map((cause) => failingVerdict(cause.on, cause.message, fixFor(cause, name))),
       ...fromOverview({ ...overview, troubled: overview.troubled.filter((pod) => !isOfFailedCron(pod, causes)) }, name),
     ];
   }),
 };
 
 /** The CronJob has a finding of its own. It names its Jobs after the minute of their start. */
-const isOfFailedCron = ({ namespace, workload }: UnhealthyPod, causes: readonly Ranked[]): boolean =>
+const isOfFailedCron = ({ namespace, workload }: UnhealthyPod, causes: readonly RankedFinding[]): boolean =>
   causes.some(
     ({ on }) =>
       on.kind === "CronJob" && on.namespace === namespace && workload.replace(/-\d+$/, "") === `Job/${on.name}`,
@@ -47,17 +47,17 @@ const isOfFailedCron = ({ namespace, workload }: UnhealthyPod, causes: readonly 
 
 function fromOverview({ workloads, troubled }: Overview, cluster: string): readonly Verdict[] {
   const withTrouble = new Set(troubled.map(({ namespace, workload }) => `${namespace} ${workload}`));
-  const ofWorkloads = workloads.map(({ object, health: state, says }) => {
+  const ofWorkloads = workloads.map(({ object, health: state, statusText }) => {
     const on = { kind: object.kind.kind, namespace: object.namespace ?? "", name: object.name };
     if (state === "progressing" && !withTrouble.has(`${on.namespace} ${on.kind}/${on.name}`))
       return { unchecked: `${on.kind} ${shortName(on)} is still rolling out.` };
     return state === "degraded" || state === "stuck"
-      ? failing(on, says, diagnoseFix(on, cluster))
-      : { key: keyOf(on), problem: null };
+      ? failingVerdict(on, statusText, diagnoseFix(on, cluster))
+      : { key: objectKey(on), problem: null };
   });
   const ofPods = troubled.map(({ namespace, name: pod, workload, reason }) => {
     const [kind = "Pod", name = pod] = workload === "" ? [] : workload.split("/");
-    return failing(
+    return failingVerdict(
       { kind, namespace, name },
       `pod ${pod} is ${reason}`,
       diagnoseFix({ kind: "Pod", namespace, name: pod }, cluster),
@@ -66,17 +66,17 @@ function fromOverview({ workloads, troubled }: Overview, cluster: string): reado
   return [...ofWorkloads, ...ofPods];
 }
 
-const failing = (on: Named, says: string, fix: SuggestedFix): Verdict => ({
-  key: keyOf(on),
-  problem: { says: `${on.kind} ${shortName(on)}: ${says}`, isFailing: true, fix },
+const failingVerdict = (on: ObjectName, message: string, fix: SuggestedFix): Verdict => ({
+  key: objectKey(on),
+  problem: { message: `${on.kind} ${shortName(on)}: ${message}`, isFailing: true, fix },
 });
 
-const diagnoseFix = (on: Named, cluster: string): SuggestedFix => ({
+const diagnoseFix = (on: ObjectName, cluster: string): SuggestedFix => ({
   label: "Diagnose",
   command: `diagnose ${formatTarget(on, cluster)}`,
 });
 
-function fixFor({ next, on }: Ranked, cluster: string): SuggestedFix {
+function fixFor({ next, on }: RankedFinding, cluster: string): SuggestedFix {
   const step = next.find((one) => one.kind === "run");
-  return step === undefined ? diagnoseFix(on, cluster) : { label: step.label, command: commandOf(step, cluster) };
+  return step === undefined ? diagnoseFix(on, cluster) : { label: step.label, command: formatCommand(step, cluster) };
 }

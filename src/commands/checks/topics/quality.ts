@@ -15,18 +15,18 @@ export const quality: Check = {
     if (denied !== null) return [{ unchecked: denied }];
     const found = await findDatasets(ports, scope);
     if (isRefusal(found)) return [{ unchecked: found.message }];
-    return [...found.gaps.map((unchecked) => ({ unchecked })), ...found.statuses.map(verdictOf)];
+    return [...found.gaps.map((unchecked) => ({ unchecked })), ...found.statuses.map(judgeDataset)];
   }),
 };
 
-function verdictOf({ dataset: { ref }, gate: { state, says } }: DatasetStatus): Verdict {
+function judgeDataset({ dataset: { ref }, gate: { state, message } }: DatasetStatus): Verdict {
   const key = fullName(ref);
   if (state === "passed") return { key, problem: null };
-  if (state === "unknown" || state === "running") return { unchecked: `Dataset ${shortName(ref)}: ${says}` };
+  if (state === "unknown" || state === "running") return { unchecked: `Dataset ${shortName(ref)}: ${message}` };
   const fix =
     state === "stale" || state === "no result"
       ? { label: "Validate", command: `validate ${typedName(ref)}` }
       : { label: "Show", command: `quality ${typedName(ref)}` };
-  const sentence = `The gate of the dataset ${shortName(ref)} is closed. ${says.slice(0, -1)}`;
-  return { key, problem: { says: sentence, isFailing: state !== "quarantined", how: state, fix } };
+  const sentence = `The gate of the dataset ${shortName(ref)} is closed. ${message.slice(0, -1)}`;
+  return { key, problem: { message: sentence, isFailing: state !== "quarantined", how: state, fix } };
 }

@@ -4,7 +4,7 @@ import { textAt } from "../../../core/json/json.ts";
 import type { Check, Problem } from "../../../core/verbs/check.ts";
 import { inClusters } from "../../../kubernetes/live/in-clusters.ts";
 import type { Live } from "../../../kubernetes/live/live.ts";
-import { fullest } from "../../diagnose/unaffected.ts";
+import { fullestResource } from "../../diagnose/unaffected.ts";
 import { byHand, describeFix, patchCommand, shortName } from "../findings/fixes.ts";
 
 const fullFrom = 0.9;
@@ -14,12 +14,12 @@ export const quotas: Check = {
   set: "daily",
   run: inClusters(async ({ list }) => {
     const { items } = await list("resourcequotas");
-    return items.map((quota) => ({ key: shortName(quota.ref), problem: problemOf(quota) }));
+    return items.map((quota) => ({ key: shortName(quota.ref), problem: findProblem(quota) }));
   }),
 };
 
-function problemOf({ ref, object }: Live): Problem | null {
-  const { name, share } = fullest(object);
+function findProblem({ ref, object }: Live): Problem | null {
+  const { name, share } = fullestResource(object);
   if (share < fullFrom) return null;
   const state = share >= 1 ? "used up" : "nearly used up";
   const amounts = `${textAt(object, "status", "used", name)} of ${textAt(object, "status", "hard", name)}`;
@@ -27,7 +27,7 @@ function problemOf({ ref, object }: Live): Problem | null {
   const raised = textAt(object, "status", "hard", name).replace(/^[\d.]+/, (n) => String(Math.ceil(Number(n) * 1.5)));
   const patch = patchCommand(ref, "merge", { spec: { hard: { [name]: raised } } });
   return {
-    says: `Quota ${shortName(ref)} is ${state}: ${name} ${amounts}`,
+    message: `Quota ${shortName(ref)} is ${state}: ${name} ${amounts}`,
     how: `${name} ${state}`,
     fix: describeFix(ref),
     byHand: byHand(`Free some, or raise it to ${raised}`, patch),

@@ -5,7 +5,7 @@ import { labelsOf } from "../../../core/kube/kube.ts";
 import type { RiskFact } from "../../../core/policy/risk.ts";
 import type { Check } from "../../../core/verbs/check.ts";
 import { inClusters, mapWithYield, workloadKinds } from "../../../kubernetes/live/in-clusters.ts";
-import { titleOf } from "../findings/fixes.ts";
+import { formatTitle } from "../findings/fixes.ts";
 import { securityFix, type Weaknesses } from "../findings/security-fixes.ts";
 
 export const security: Check = {
@@ -20,15 +20,15 @@ export const security: Check = {
         !rights.includes(ref.kind.resource) || labelsOf(object)["kubernetes.io/bootstrapping"] !== "rbac-defaults",
     );
     return mapWithYield(own, ({ ref, object }) => {
-      const key = titleOf(ref);
+      const key = formatTitle(ref);
       const facts = ports.checks.risksOf(ref, object).filter(isWeakness);
       const [first] = facts;
       if (first === undefined) return { key, problem: null };
       const name = `${ref.kind.kind} ${ref.name}`;
-      const says = first.says.includes(name) ? first.says.replace(name, () => key) : `${key}: ${first.says}`;
+      const message = first.says.includes(name) ? first.says.replace(name, () => key) : `${key}: ${first.says}`;
       // A new subject in a powerful binding makes a new finding. A different image tag does not.
       const how = JSON.stringify([
-        facts.map((one) => (one.kind === "mutable-tag" ? one.kind : one.says)),
+        facts.map((fact) => (fact.kind === "mutable-tag" ? fact.kind : fact.says)),
         object.subjects,
       ]);
       const weaknesses: Weaknesses = (part) =>
@@ -36,7 +36,7 @@ export const security: Check = {
           .risksOf(ref, part)
           .filter(isWeakness)
           .map(({ kind }) => kind);
-      return { key, problem: { says: says.slice(0, -1), how, ...securityFix({ ref, object }, weaknesses) } };
+      return { key, problem: { message: message.slice(0, -1), how, ...securityFix({ ref, object }, weaknesses) } };
     });
   }),
 };

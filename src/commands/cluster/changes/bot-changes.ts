@@ -5,7 +5,7 @@ import type { Caller, Cluster } from "../../../core/ports/clusters.ts";
 import type { ChangesQuery } from "../../../core/ports/recent-changes.ts";
 import type { Requests } from "../../../core/ports/requests.ts";
 import { changedObjects } from "../../../core/records/plan.ts";
-import { changedAtOf, type Request, type RequestState, type StepRecord } from "../../../core/records/request.ts";
+import { changeStartedAt, type Request, type RequestState, type StepRecord } from "../../../core/records/request.ts";
 import { isRefusal } from "../../../core/refusal.ts";
 
 /** Only this many of the newest requests are searched. */
@@ -45,9 +45,9 @@ export async function listBotChanges(
   const oldest = listed.at(-1)?.createdAt ?? 0;
   const known = new Map<string, Promise<boolean>>();
   const found = listed.flatMap((request) => {
-    const at = changedAtOf(request) ?? 0;
+    const at = changeStartedAt(request) ?? 0;
     const hasWritten = request.execution?.steps.some(({ state }) => wrote.has(state)) === true;
-    const objects = objectsIn(request, cluster.info.name).filter((object) => isMeant(object, query));
+    const objects = changedObjectRefs(request, cluster.info.name).filter((object) => isMeant(object, query));
     return at < query.since || !hasWritten || objects.length === 0 ? [] : [{ request, at, objects }];
   });
   const shown = await Promise.all(
@@ -62,7 +62,7 @@ export async function listBotChanges(
   };
 }
 
-const objectsIn = (request: Request, cluster: string): readonly ObjectRef[] =>
+const changedObjectRefs = (request: Request, cluster: string): readonly ObjectRef[] =>
   changedObjects(request.plan.changes).filter((object) => object.cluster === cluster);
 
 const isMeant = ({ kind, namespace, name }: ObjectRef, query: ChangesQuery): boolean =>

@@ -11,7 +11,7 @@ export function completeSince({ gaplessSince, droppedUntil }: SeenChanges, now: 
 }
 
 /** Empty where all of the period is covered. Agents have no `audit`. */
-export function gapsOf(facts: Facts, { isForProgram }: { readonly isForProgram: boolean }): readonly string[] {
+export function coverageGaps(facts: Facts, { isForProgram }: { readonly isForProgram: boolean }): readonly string[] {
   const { since, until, seen, own, auditFilter, hasRevisions } = facts;
   const [from, askedMs] = [completeSince(seen, until), until - since];
   const command = ["audit", ...(auditFilter === "" ? [] : [auditFilter]), "--since", formatDuration(askedMs)].join(" ");
@@ -28,10 +28,10 @@ export function gapsOf(facts: Facts, { isForProgram }: { readonly isForProgram: 
   const earlier = hasRevisions
     ? "Before that it has releases and the bot's own requests, and may miss other changes."
     : "Before that it has the bot's own requests, and may miss other changes. For earlier releases, name a workload.";
-  return [`${limitOf(facts, from)}.`, earlier, ...requests, ...more];
+  return [`${describeLimit(facts, from)}.`, earlier, ...requests, ...more];
 }
 
-function limitOf({ since, until, seen: { gaplessSince, droppedUntil } }: Facts, from: number): string {
+function describeLimit({ since, until, seen: { gaplessSince, droppedUntil } }: Facts, from: number): string {
   if (gaplessSince === null)
     return `This does not cover the ${formatDuration(until - since)} asked for: the bot has just begun to watch`;
   const why =

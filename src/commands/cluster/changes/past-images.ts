@@ -18,7 +18,9 @@ export function withPastImages(
   changes: readonly RecentChange[],
 ): Promise<readonly RecentChange[]> {
   const vague = changes.filter(({ what, kind }) => what === "changed" && kinds.includes(kind)).slice(0, maxLookedUp);
-  return Promise.all(changes.map((one) => (vague.includes(one) ? withImages(clusters, cluster, one) : one)));
+  return Promise.all(
+    changes.map((change) => (vague.includes(change) ? withImages(clusters, cluster, change) : change)),
+  );
 }
 
 async function withImages(clusters: Clusters, cluster: Cluster, change: RecentChange): Promise<RecentChange> {

@@ -9,10 +9,10 @@ import { minuteMs } from "../../../core/time/duration.ts";
 import { shortImage } from "../../../kubernetes/images.ts";
 import { readLive } from "../../../kubernetes/live/live.ts";
 import { listRevisions } from "../../../kubernetes/live/revisions.ts";
-import { firstRevisionOf } from "../../../kubernetes/revisions/undo-target.ts";
+import { firstRevision } from "../../../kubernetes/revisions/undo-target.ts";
 import type { BotChange } from "./bot-changes.ts";
 
-interface Wanted {
+interface ReleaseQuery {
   /** In ms. */
   readonly since: number;
   readonly until: number;
@@ -35,7 +35,7 @@ const ofTemplate: readonly RecentChange["what"][] = [
 export async function pastReleases(
   clusters: Clusters,
   object: ObjectRef,
-  { since, until, seen, own }: Wanted,
+  { since, until, seen, own }: ReleaseQuery,
 ): Promise<readonly RecentChange[] | null> {
   const { kind } = object.kind;
   if (!kinds.includes(kind)) return null;
@@ -56,7 +56,7 @@ export async function pastReleases(
       namespace: object.namespace ?? "",
       name: object.name,
       what: "deployed",
-      to: visible(`${firstRevisionOf(annotations) || revision} (${images.map(shortImage).join(", ")})`),
+      to: visible(`${firstRevision(annotations) || revision} (${images.map(shortImage).join(", ")})`),
       at,
       firstAt: at,
       times: 1,

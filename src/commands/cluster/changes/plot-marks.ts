@@ -10,14 +10,14 @@ import type { AnyAction } from "../../../core/verbs/action.ts";
 import type { Target } from "../../../core/verbs/params.ts";
 import { readLive } from "../../../kubernetes/live/live.ts";
 import { listRevisions } from "../../../kubernetes/live/revisions.ts";
-import { firstRevisionOf } from "../../../kubernetes/revisions/undo-target.ts";
+import { firstRevision } from "../../../kubernetes/revisions/undo-target.ts";
 import { listBotChanges } from "./bot-changes.ts";
 
 const needs = ["clusters", "requests", "policy", "clock"] as const;
-type Needed = Pick<Ports, (typeof needs)[number]>;
+type NeededPorts = Pick<Ports, (typeof needs)[number]>;
 type Moments = Picture["moments"];
 
-export type Marks = (ports: Needed, object: ObjectRef, person: Person) => Promise<Moments>;
+export type Marks = (ports: NeededPorts, object: ObjectRef, person: Person) => Promise<Moments>;
 
 /** How long the answer waits for the markers. */
 const timeoutMs = 500;
@@ -29,7 +29,7 @@ export const releaseMarks: Marks = async ({ clusters }, object) => {
   if (isRefusal(revisions)) return [];
   return revisions.map(({ createdAt, annotations }) => ({
     atMs: createdAt,
-    says: `release ${firstRevisionOf(annotations)}`.trim(),
+    says: `release ${firstRevision(annotations)}`.trim(),
   }));
 };
 
@@ -47,15 +47,15 @@ export function withMarks(verb: AnyAction, marks: readonly Marks[]): AnyAction {
   return {
     ...verb,
     needs: [...new Set([...verb.needs, ...needs])],
-    async observe(ports: Needed, args: { readonly target?: Target }, commandContext) {
+    async observe(ports: NeededPorts, args: { readonly target?: Target }, commandContext) {
       const facts = await verb.observe?.(ports, args, commandContext);
-      const said = isRefusal(facts) ? facts : verb.answer?.(facts, args, commandContext);
-      if (said === undefined || isRefusal(said) || args.target?.kind !== "object") return said;
-      if (said.attachments.every(({ picture }) => picture === undefined)) return said;
-      const moments = await momentsOf(ports, marks, { object: args.target.object, person: commandContext.person });
-      return { ...said, attachments: said.attachments.map((one) => marked(one, moments)) };
+      const answer = isRefusal(facts) ? facts : verb.answer?.(facts, args, commandContext);
+      if (answer === undefined || isRefusal(answer) || args.target?.kind !== "object") return answer;
+      if (answer.attachments.every(({ picture }) => picture === undefined)) return answer;
+      const moments = await readMarkers(ports, marks, { object: args.target.object, person: commandContext.person });
+      return { ...answer, attachments: answer.attachments.map((attachment) => withMarkers(attachment, moments)) };
     },
-    answer: (said: Message) => said,
+    answer: (message: Message) => message,
   };
 }
 
@@ -63,8 +63,8 @@ export function withMarks(verb: AnyAction, marks: readonly Marks[]): AnyAction {
  * Returns markers only if the person may run `changes` there. The plot is shown without them if the cluster or the
  * store is unreachable.
  */
-async function momentsOf(
-  ports: Needed,
+async function readMarkers(
+  ports: NeededPorts,
   marks: readonly Marks[],
   { object, person }: { readonly object: ObjectRef; readonly person: Person },
 ): Promise<Moments> {
@@ -79,7 +79,7 @@ async function momentsOf(
   return found.flat();
 }
 
-function marked(attachment: Attachment, moments: Moments): Attachment {
+function withMarkers(attachment: Attachment, moments: Moments): Attachment {
   const { picture } = attachment;
   if (picture === undefined) return attachment;
   const within = moments.filter(({ atMs }) => atMs >= picture.fromMs && atMs <= picture.untilMs);

@@ -1,8 +1,8 @@
 // Renders the answer of `changes`: one line per change or bot request, and notes on what may be missing.
 
-import { requesterText, stateOf } from "../../../changes/render/request.ts";
+import { formatState, requesterText } from "../../../changes/render/request.ts";
 import { fieldManager } from "../../../core/kube/kube.ts";
-import { folded } from "../../../core/messages/folded.ts";
+import { foldParts } from "../../../core/messages/folded.ts";
 import {
   bold,
   code,
@@ -20,7 +20,7 @@ import { counted } from "../../../core/text/plural.ts";
 import { visible } from "../../../core/text/visible.ts";
 import { formatDuration, formatDurationArg } from "../../../core/time/duration.ts";
 import type { BotChange } from "./bot-changes.ts";
-import { completeSince, gapsOf } from "./coverage.ts";
+import { completeSince, coverageGaps } from "./coverage.ts";
 import type { Facts } from "./facts.ts";
 import { formatRecentChange } from "./format-change.ts";
 
@@ -39,26 +39,26 @@ const toSee = "To see fewer, name a workload, or add a shorter --since.";
 
 /** An installation creates many objects at once, and “was changed” does not say what. */
 const ranks: Partial<Record<RecentChange["what"], number>> = { deployed: 1, changed: 2, created: 3 };
-const rankOf = ({ what, kind }: RecentChange): number =>
+const changeRank = ({ what, kind }: RecentChange): number =>
   what === "deployed" && kind !== "HelmRelease" ? 0 : (ranks[what] ?? 0);
 
 export function render(facts: Facts, isForProgram = false): Message | Refusal {
   const { where, since, until, seen, own } = facts;
-  const ofRequest = new Map(own.requests.map((one) => [one.request.id as string, [] as RecentChange[]]));
+  const ofRequest = new Map(own.requests.map((request) => [request.request.id as string, [] as RecentChange[]]));
   const others: RecentChange[] = [];
-  for (const change of seen.changes) (ofRequest.get(requestOf(change, own.requests) ?? "") ?? others).push(change);
+  for (const change of seen.changes) (ofRequest.get(findRequest(change, own.requests) ?? "") ?? others).push(change);
   const lines: Line[] = [
-    ...others.map((change) => ({ at: change.at, text: changeText(change, facts), rank: rankOf(change) })),
-    ...own.requests.map((one) => ({
-      at: one.at,
-      text: requestText(one, ofRequest.get(one.request.id) ?? []),
+    ...others.map((change) => ({ at: change.at, text: changeText(change, facts), rank: changeRank(change) })),
+    ...own.requests.map((request) => ({
+      at: request.at,
+      text: requestText(request, ofRequest.get(request.request.id) ?? []),
       rank: 0,
     })),
   ].sort((a, b) => b.at - a.at);
-  const [stale, gaps] = [staleWarning(facts), gapsOf(facts, { isForProgram })];
-  const notes = folded(
+  const [stale, gaps] = [staleWarning(facts), coverageGaps(facts, { isForProgram })];
+  const notes = foldParts(
     "What may be missing",
-    notesOf(facts).map((text): Piece => ({ kind: "small", text })),
+    renderNotes(facts).map((text): Piece => ({ kind: "small", text })),
     lines.length > 0,
   );
   if (lines.length === 0) {
@@ -82,7 +82,7 @@ export function render(facts: Facts, isForProgram = false): Message | Refusal {
   const listed = message(`${count} to ${where} in the last ${back}`, [
     ...stale,
     { kind: "list", rows: lines.filter((line) => telling.includes(line)).map((line) => [pieceOf(line)]), toSee },
-    ...folded(counted(rest.length, "more change"), rest.slice(0, maxFolded).map(pieceOf)),
+    ...foldParts(counted(rest.length, "more change"), rest.slice(0, maxFolded).map(pieceOf)),
     ...notes,
   ]);
   return withGapsFirst(listed, [...gaps, ...left]);
@@ -95,7 +95,7 @@ const aroundMs = 5_000;
  * Finds the request behind a change: the one that the object names, or else by object and time if no other author is
  * named, as with a scaling or a deletion.
  */
-function requestOf(change: RecentChange, own: readonly BotChange[]): string | null {
+function findRequest(change: RecentChange, own: readonly BotChange[]): string | null {
   if (change.request !== null) return change.request;
   const isNobodys = change.by === null && (change.what === "deleted" || change.what === "changed");
   if (change.by !== fieldManager && !isNobodys) return null;
@@ -133,7 +133,7 @@ function requestText({ request }: BotChange, changes: readonly RecentChange[]): 
     ...requesterText(request.requester),
     " ",
     code(request.id),
-    ...(request.state === "done" ? [] : [`. It ${stateOf(request)}.`]),
+    ...(request.state === "done" ? [] : [`. It ${formatState(request)}.`]),
   ];
 }
 
@@ -147,7 +147,7 @@ function staleWarning({ until, seen: { asOf } }: Facts): readonly Part[] {
   ];
 }
 
-function notesOf({ since, until, seen }: Facts): readonly Text[] {
+function renderNotes({ since, until, seen }: Facts): readonly Text[] {
   const { gaplessSince, droppedUntil, unwatched, hidden } = seen;
   const notes: Text[] = [];
   if (gaplessSince === null) notes.push(["The bot has just begun to watch this cluster: changes may be missing."]);

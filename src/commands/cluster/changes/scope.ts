@@ -9,7 +9,7 @@ import type { ChangedObject } from "../../../core/ports/recent-changes.ts";
 import { isRefusal, type Refusal } from "../../../core/refusal.ts";
 import type { Target } from "../../../core/verbs/params.ts";
 import { clusterFor } from "../../../kubernetes/live/cluster-scope.ts";
-import { clusterOf, gone } from "../../../kubernetes/live/live.ts";
+import { refuseGone, requireCluster } from "../../../kubernetes/live/live.ts";
 import { readReferred } from "../../../kubernetes/live/rollouts.ts";
 import { rolloutsRunning } from "../../../kubernetes/live/with-rollouts.ts";
 import { settingsUsedBy } from "../../diagnose/needs.ts";
@@ -22,11 +22,11 @@ export interface ChangesScope {
   readonly where: string;
 }
 
-export async function changesScopeOf(clusters: Clusters, target: Target): Promise<ChangesScope | Refusal> {
+export async function resolveChangesScope(clusters: Clusters, target: Target): Promise<ChangesScope | Refusal> {
   const cluster =
     target.kind === "everything"
       ? clusterFor(clusters, undefined)
-      : clusterOf(clusters, target.kind === "object" ? target.object.cluster : target.cluster);
+      : requireCluster(clusters, target.kind === "object" ? target.object.cluster : target.cluster);
   if (isRefusal(cluster)) return cluster;
   const { name } = cluster.info;
   if (target.kind === "namespace") {
@@ -47,7 +47,7 @@ async function aboutObject(
 ): Promise<readonly ChangedObject[] | Refusal> {
   const live = await cluster.read(object);
   if (isRefusal(live)) return live;
-  if (live === null) return gone(object);
+  if (live === null) return refuseGone(object);
   const namespace = object.namespace ?? "";
   const release = textAt(live, "metadata", "annotations", "meta.helm.sh/release-name");
   const referred = await readReferred(clusters, { ref: object, object: live });

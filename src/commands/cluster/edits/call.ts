@@ -1,13 +1,13 @@
 // Turns edits into the call that makes them in the cluster.
 
-import { jsonPatch, mergePatch, patchOf } from "../../../changes/drafts/change.ts";
+import { jsonPatch, mergePatch, patchChange } from "../../../changes/drafts/change.ts";
 import type { Json, JsonObject } from "../../../core/json/json.ts";
 import { isBuiltInGroup } from "../../../core/policy/built-in-groups.ts";
 import type { Edit, FieldPath } from "../../../core/records/edit.ts";
 import type { ObjectChange } from "../../../core/records/object-change.ts";
 import { applyEdits, indexIn, isScalar, valueAt } from "../../../kubernetes/edits.ts";
 import type { Live } from "../../../kubernetes/live/live.ts";
-import { mergePatchOf } from "../../../kubernetes/merge-patch.ts";
+import { buildMergePatch } from "../../../kubernetes/merge-patch.ts";
 
 /**
  * Each call has the same result whether or not the edits are made already, so an undo can be dry-run before its change.
@@ -16,13 +16,13 @@ import { mergePatchOf } from "../../../kubernetes/merge-patch.ts";
 export function changeForEdits(live: Live, edits: readonly Edit[]): ObjectChange {
   const { object, ref } = live;
   if (!edits.every((edit) => replacesValue(object, edit))) {
-    const change = patchOf(live, mergePatchOf(object, applyEdits(object, edits)));
+    const change = patchChange(live, buildMergePatch(object, applyEdits(object, edits)));
     return { ...change, call: { ...change.call, contentType: mergePatch } };
   }
-  if (isBuiltInGroup(ref.kind.group)) return patchOf(live, applyEdits({}, edits));
+  if (isBuiltInGroup(ref.kind.group)) return patchChange(live, applyEdits({}, edits));
   // Custom kinds take no strategic merge patch.
   const body = edits.flatMap((edit) => operations(object, edit));
-  const change = patchOf(live, {});
+  const change = patchChange(live, {});
   return { ...change, call: { ...change.call, contentType: jsonPatch, body, guard: "json-patch-test" } };
 }
 

@@ -1,7 +1,7 @@
 // Builds a verb's whole draft from the values that it wants: the call, the goals, the ownership risks and the undo.
 
 import { draft } from "../../../changes/drafts/change.ts";
-import { rolloutOf } from "../../../changes/drafts/rollout.ts";
+import { rolloutGoalsAndNotes } from "../../../changes/drafts/rollout.ts";
 import { fullName } from "../../../core/kube/kube.ts";
 import type { RiskFact } from "../../../core/policy/risk.ts";
 import { type Edit, invertEdits, startsWith } from "../../../core/records/edit.ts";
@@ -61,7 +61,7 @@ type Effects = Pick<Draft, "goals" | "risks"> & Partial<Draft>;
 
 function effectsOnPods(live: WorkloadWithRollouts, holder: Live): Effects {
   // The planner follows each Rollout whose template changes.
-  const { goals, notes } = isRollout(live.ref) ? { goals: [], notes: [] } : rolloutOf(live.object, live.ref);
+  const { goals, notes } = isRollout(live.ref) ? { goals: [], notes: [] } : rolloutGoalsAndNotes(live.object, live.ref);
   const facts = holderFacts(live, holder);
   return { ...facts, goals, notes: [...notes, ...facts.notes] };
 }

@@ -8,13 +8,13 @@ export interface FoundLogs {
   readonly perMinute: readonly number[] | null;
   readonly patterns: readonly LogPattern[];
   /** The number of lines that the patterns come from; null if they come from all. */
-  readonly patternsOf: number | null;
+  readonly patternSampleSize: number | null;
   readonly warnings: readonly string[];
   /** Why it may cover less than the period that was asked for. */
   readonly gaps?: readonly string[];
   /** What the server's way of searching can miss. */
   readonly notes: readonly string[];
-  readonly sought: LogSearchQuery;
+  readonly query: LogSearchQuery;
   /** For people: "production:shop/checkout". */
   readonly where: string;
   readonly server: string;

@@ -6,7 +6,7 @@ import { fullName, type KubeObject, type ObjectRef } from "../../../core/kube/ku
 import type { Cluster, Clusters, LogText } from "../../../core/ports/clusters.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import { rolloutHash } from "../../../kubernetes/argo-rollout.ts";
-import { clusterOf, readLive } from "../../../kubernetes/live/live.ts";
+import { readLive, requireCluster } from "../../../kubernetes/live/live.ts";
 import { isRollout, readReferred } from "../../../kubernetes/live/rollouts.ts";
 import { selectorText } from "../../../kubernetes/selector.ts";
 
@@ -37,9 +37,9 @@ interface Args {
 }
 
 export async function readLiveLog(clusters: Clusters, args: Args): Promise<LiveLog | Refusal> {
-  const cluster = clusterOf(clusters, args.target.cluster);
+  const cluster = requireCluster(clusters, args.target.cluster);
   if (isRefusal(cluster)) return cluster;
-  const pods = await podsOf(cluster, args.target, clusters);
+  const pods = await listPods(cluster, args.target, clusters);
   if (isRefusal(pods)) return pods;
   const [pod] = pods.toSorted(args.previous ? byRestarts : byProblemScore);
   if (pod === undefined)
@@ -56,7 +56,7 @@ export async function readLiveLog(clusters: Clusters, args: Args): Promise<LiveL
       `${textAt(pod, "metadata", "name")} has no container “${container}”.`,
       `Its containers: ${names.join(", ")}`,
     );
-  if (args.previous && restartsOf(pod, container) === 0) {
+  if (args.previous && restartCount(pod, container) === 0) {
     return refuse(
       "no-logs",
       `Container ${container} of ${textAt(pod, "metadata", "name")} has not restarted, so it has no earlier log.`,
@@ -79,12 +79,12 @@ export async function readLiveLog(clusters: Clusters, args: Args): Promise<LiveL
     others: pods.length - 1,
     log,
     hasFailed,
-    ...startOf(pod, container, args),
+    ...containerStart(pod, container, args),
   };
 }
 
 /** A container that waits to be restarted still has the log of its last run. */
-function startOf(pod: KubeObject, container: string, { previous }: Args): Pick<LiveLog, "startedAt"> {
+function containerStart(pod: KubeObject, container: string, { previous }: Args): Pick<LiveLog, "startedAt"> {
   const status = containerStatuses(pod, "all").find((one) => textAt(one, "name") === container);
   const current = textAt(status, "state", "running", "startedAt") || textAt(status, "state", "terminated", "startedAt");
   const last = textAt(status, "lastState", "terminated", "startedAt");
@@ -92,7 +92,7 @@ function startOf(pod: KubeObject, container: string, { previous }: Args): Pick<L
   return Number.isNaN(startedAt) ? {} : { startedAt };
 }
 
-async function podsOf(
+async function listPods(
   cluster: Cluster,
   object: ObjectRef,
   clusters: Parameters<typeof readLive>[0],
@@ -135,12 +135,12 @@ function byProblemScore(a: KubeObject, b: KubeObject): number {
 }
 
 function byRestarts(a: KubeObject, b: KubeObject): number {
-  return restartsOf(b) - restartsOf(a);
+  return restartCount(b) - restartCount(a);
 }
 
 function problemScore(pod: KubeObject): number {
   const unready = listAt(pod, "status", "containerStatuses").some((one) => at(one, "ready") !== true);
-  return (unready ? 1_000_000 : 0) + restartsOf(pod);
+  return (unready ? 1_000_000 : 0) + restartCount(pod);
 }
 
 /** SIGKILL and SIGTERM come from outside, so an error in the log is not why it ended. */
@@ -154,7 +154,7 @@ function endedWithError(pod: KubeObject, container: string, { previous }: Args):
 }
 
 /** Counts the restarts of one container, or of all containers of the pod. */
-function restartsOf(pod: KubeObject, container?: string): number {
+function restartCount(pod: KubeObject, container?: string): number {
   return containerStatuses(pod, "app-first")
     .filter((one) => container === undefined || textAt(one, "name") === container)
     .reduce<number>((sum, one) => sum + numberAt(one, 0, "restartCount"), 0);

@@ -1,6 +1,6 @@
 // Renders the result of a log search: the count, the trend, the most frequent patterns and the newest lines.
 
-import { folded } from "../../../core/messages/folded.ts";
+import { foldParts } from "../../../core/messages/folded.ts";
 import {
   type Attachment,
   bold,
@@ -18,21 +18,21 @@ import { formatSparkline } from "../../../core/messages/sparkline.ts";
 import { type LogSearchQuery, logLevels } from "../../../core/ports/log-search.ts";
 import { dayMs, formatDuration, minuteMs } from "../../../core/time/duration.ts";
 import type { FoundLogs } from "./found-logs.ts";
-import { riseIn } from "./log-rise.ts";
+import { findRise } from "./log-rise.ts";
 import { plainLine } from "./log-text.ts";
 
 export const logMessage = (found: FoundLogs): Message => withGapsFirst(linesMessage(found), found.gaps);
 
 function linesMessage(found: FoundLogs): Message {
-  const { lines, perMinute, sought, where, server, gaps = [] } = found;
-  const over = `over the last ${formatDuration(Math.floor((sought.untilMs - sought.fromMs) / minuteMs) * minuteMs)}`;
-  const level = sought.level === null ? "" : ` of level ${sought.level} or worse`;
-  const what: Text = [level, ...(sought.text === "" ? [] : [" with ", code(sought.text)]), " in ", code(where)];
+  const { lines, perMinute, query, where, server, gaps = [] } = found;
+  const over = `over the last ${formatDuration(Math.floor((query.untilMs - query.fromMs) / minuteMs) * minuteMs)}`;
+  const level = query.level === null ? "" : ` of level ${query.level} or worse`;
+  const what: Text = [level, ...(query.text === "" ? [] : [" with ", code(query.text)]), " in ", code(where)];
   const warned = [
     ...found.warnings
-      .filter((says) => !gaps.includes(says))
-      .map((says): Part => ({ kind: "text", icon: "warn", text: [says] })),
-    ...found.notes.map((says): Part => ({ kind: "small", text: [says] })),
+      .filter((message) => !gaps.includes(message))
+      .map((message): Part => ({ kind: "text", icon: "warn", text: [message] })),
+    ...found.notes.map((message): Part => ({ kind: "small", text: [message] })),
   ];
   // If a part could not be searched, the answer must not claim that there are no lines.
   const none = found.warnings.length + gaps.length === 0 ? "has no lines" : "found no lines";
@@ -40,7 +40,7 @@ function linesMessage(found: FoundLogs): Message {
     return message(`No lines found in ${where}`, [
       { kind: "text", icon: "info", text: [`${server} ${none}`, ...what, ` ${over}.`] },
       ...warned,
-      { kind: "small", text: [`Look further back with --since, or ${formatSearchHint(sought)}.`] },
+      { kind: "small", text: [`Look further back with --since, or ${formatSearchHint(query)}.`] },
     ]);
   const total = perMinute?.reduce((sum, count) => sum + count, 0) ?? 0;
   const count = total < lines.length ? `At least ${lines.length}` : total.toLocaleString("en");
@@ -48,9 +48,9 @@ function linesMessage(found: FoundLogs): Message {
   const parts: Part[] = [
     { kind: "text", text: [bold(counted), ...what, ` ${over}, ${server}`] },
     ...warned,
-    ...(perMinute === null ? [] : trendParts(perMinute, sought.fromMs)),
+    ...(perMinute === null ? [] : trendParts(perMinute, query.fromMs)),
     ...patternParts(found),
-    ...folded("The newest lines", newest(found, total), found.patterns.length > 0),
+    ...foldParts("The newest lines", newest(found, total), found.patterns.length > 0),
   ];
   return message(`${counted} found in ${where}`, parts, burstPlot(found));
 }
@@ -63,26 +63,27 @@ function formatSearchHint({ text, level }: LogSearchQuery): string {
 }
 
 function trendParts(minutes: readonly number[], fromMs: number): readonly Part[] {
-  const [rise, max] = [riseIn(minutes), Math.max(...minutes)];
+  const [rise, max] = [findRise(minutes), Math.max(...minutes)];
   const bars = code(formatSparkline(minutes, { low: 0, high: max }));
   if (rise === null) return [{ kind: "small", text: [bars, ` at most ${max} a minute`] }];
   const from = `, from ${rise.before} to at most ${rise.max} a minute `;
   return [{ kind: "text", icon: "high", text: ["They rose at ", time(fromMs + rise.minute * minuteMs), from, bars] }];
 }
 
-function patternParts({ patterns, patternsOf }: FoundLogs): readonly Part[] {
+function patternParts({ patterns, patternSampleSize }: FoundLogs): readonly Part[] {
   if (patterns.length === 0) return [];
   const width = Math.max(...patterns.map(({ count }) => String(count).length));
   const rows = patterns.map(({ count, text }) => `${String(count).padStart(width)}  ${plainLine(text)}`);
-  const of = patternsOf === null ? "" : `, of the newest ${patternsOf.toLocaleString("en")} lines`;
+  const sampleNote =
+    patternSampleSize === null ? "" : `, of the newest ${patternSampleSize.toLocaleString("en")} lines`;
   return [
-    { kind: "small", text: [`Most frequent${of}`] },
+    { kind: "small", text: [`Most frequent${sampleNote}`] },
     { kind: "code", text: rows.join("\n") },
   ];
 }
 
-function newest({ lines, sought }: FoundLogs, total: number): readonly Piece[] {
-  const isLong = sought.untilMs - sought.fromMs >= dayMs;
+function newest({ lines, query }: FoundLogs, total: number): readonly Piece[] {
+  const isLong = query.untilMs - query.fromMs >= dayMs;
   const at = (ms: number): string =>
     new Date(ms)
       .toISOString()
@@ -100,10 +101,10 @@ function newest({ lines, sought }: FoundLogs, total: number): readonly Piece[] {
  * Plots log lines per minute when a search finds a burst. Returns no plot if the rate was steady, because a flat line
  * adds nothing to the count.
  */
-export function burstPlot({ perMinute, sought, where, zone }: FoundLogs): readonly Attachment[] {
-  const rise = perMinute === null ? null : riseIn(perMinute);
+export function burstPlot({ perMinute, query, where, zone }: FoundLogs): readonly Attachment[] {
+  const rise = perMinute === null ? null : findRise(perMinute);
   if (perMinute === null || rise === null) return [];
-  const { fromMs, untilMs, text, level } = sought;
+  const { fromMs, untilMs, text, level } = query;
   const title = `Lines a minute${level === null ? "" : ` of level ${level}`}${text === "" ? "" : ` with “${text}”`}, ${where}`;
   // The last minute is not over: with fewer lines so far, it would look like the end of the burst.
   const isShort = fromMs + perMinute.length * minuteMs > untilMs && (perMinute.at(-1) ?? 0) < (perMinute.at(-2) ?? 0);

@@ -13,7 +13,7 @@ export interface Rise {
 const maxQuietMinutes = 2;
 
 /** Finds the last rise to three times the usual rate. Null if there is none, or if the rate was high from the start. */
-export function riseIn(minutes: readonly number[]): Rise | null {
+export function findRise(minutes: readonly number[]): Rise | null {
   const usual = quantileOf(minutes, 1 / 5);
   const high = Math.max(usual * 3, usual + 3);
   let [began, quiet] = [0, Number.POSITIVE_INFINITY];

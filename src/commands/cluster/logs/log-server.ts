@@ -4,7 +4,7 @@ import type { Person } from "../../../core/person.ts";
 import type { Clusters } from "../../../core/ports/clusters.ts";
 import type { LogServer, SystemInstance, Systems } from "../../../core/ports/systems.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
-import { clusterOf } from "../../../kubernetes/live/live.ts";
+import { requireCluster } from "../../../kubernetes/live/live.ts";
 import { type AskedServer, serverFor } from "./server-for.ts";
 
 /** Returns the named server, else the cluster's, else the only one. */
@@ -13,7 +13,7 @@ export function logServerFor(systems: Pick<Systems, "logs">, asked: AskedServer)
 }
 
 /** Returns the clusters whose data the server may hold. */
-export function clustersOf({ clusters }: Pick<SystemInstance, "clusters">, known: Clusters): readonly string[] {
+export function serverClusters({ clusters }: Pick<SystemInstance, "clusters">, known: Clusters): readonly string[] {
   return clusters.length > 0 ? clusters : known.all().map(({ name }) => name);
 }
 
@@ -26,8 +26,8 @@ export async function checkLogAccess(
   server: Pick<SystemInstance, "clusters">,
   { person, namespace }: { readonly person: Person; readonly namespace: string | null },
 ): Promise<Refusal | null> {
-  for (const name of clustersOf(server, clusters)) {
-    const cluster = clusterOf(clusters, name);
+  for (const name of serverClusters(server, clusters)) {
+    const cluster = requireCluster(clusters, name);
     if (isRefusal(cluster)) return cluster;
     const access = { verb: "get", group: "", resource: "pods", subresource: "log", namespace };
     const may = await cluster.canI({ kind: "person", person, role: null }, access);

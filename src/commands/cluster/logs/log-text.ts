@@ -29,7 +29,7 @@ const varying: readonly (readonly [RegExp, string])[] = [
 ];
 
 /** Finds the most frequent patterns, for servers that can't do so themselves. */
-export async function patternsIn(texts: readonly string[], max: number): Promise<readonly LogPattern[]> {
+export async function findPatterns(texts: readonly string[], max: number): Promise<readonly LogPattern[]> {
   const counts = new Map<string, number>();
   for (const text of await mapInSlices(texts, plainLine)) {
     const pattern = varying.reduce((line, [each, name]) => line.replaceAll(each, name), text);

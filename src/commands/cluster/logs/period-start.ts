@@ -12,7 +12,7 @@ interface Range {
 const alwaysKeptMs = 6 * hourMs;
 
 /** Returns the first tenth of the period, in whole minutes, or null if it is certainly retained. */
-export function startOf({ fromMs, untilMs }: Range): Range | null {
+export function firstTenth({ fromMs, untilMs }: Range): Range | null {
   if (untilMs - fromMs <= alwaysKeptMs + minuteMs) return null;
   return { fromMs, untilMs: fromMs + Math.ceil((untilMs - fromMs) / 10 / minuteMs) * minuteMs };
 }

@@ -3,7 +3,7 @@ import type { LogSearch, LogSearchQuery } from "../../../core/ports/log-search.t
 import { isRefusal, type Refusal } from "../../../core/refusal.ts";
 import { minuteMs } from "../../../core/time/duration.ts";
 import type { FoundLogs } from "./found-logs.ts";
-import { patternsIn } from "./log-text.ts";
+import { findPatterns } from "./log-text.ts";
 
 /** About as many lines as a phone shows without much scrolling. */
 const maxLines = 10;
@@ -16,33 +16,33 @@ export function recentRange(ms: number, untilMs: number): Pick<LogSearchQuery, "
   return { fromMs: Math.floor((untilMs - ms) / minuteMs) * minuteMs, untilMs };
 }
 
-type Found = Pick<FoundLogs, "lines" | "perMinute" | "patterns" | "patternsOf" | "warnings" | "notes">;
+type SearchResult = Pick<FoundLogs, "lines" | "perMinute" | "patterns" | "patternSampleSize" | "warnings" | "notes">;
 
 /** Counts and patterns may be missing: the lines themselves are what people need most. */
-export async function searchLogs(logs: LogSearch, sought: LogSearchQuery): Promise<Found | Refusal> {
+export async function searchLogs(logs: LogSearch, query: LogSearchQuery): Promise<SearchResult | Refusal> {
   const [lines, minutes, own] = await Promise.all([
-    logs.lines(sought, maxLines),
-    logs.perMinute(sought),
-    logs.patterns(sought, maxPatterns),
+    logs.lines(query, maxLines),
+    logs.perMinute(query),
+    logs.patterns(query, maxPatterns),
   ]);
   if (isRefusal(lines)) return lines;
-  const more = own === null && lines.found.length >= maxLines ? await logs.lines(sought, patternSampleSize) : lines;
+  const more = own === null && lines.found.length >= maxLines ? await logs.lines(query, patternSampleSize) : lines;
   const texts = isRefusal(more) ? [] : more.found.map(({ text }) => text);
-  const patterns = own ?? { found: await patternsIn(texts, maxPatterns), warnings: [] };
+  const patterns = own ?? { found: await findPatterns(texts, maxPatterns), warnings: [] };
   const warnings = [lines, minutes, patterns, more].flatMap((one) => (isRefusal(one) ? [one.message] : one.warnings));
   const total = isRefusal(minutes) ? 0 : minutes.found.reduce((sum, count) => sum + count, 0);
   return {
     lines: lines.found,
     perMinute: isRefusal(minutes) ? null : minutes.found,
     patterns: isRefusal(patterns) ? [] : patterns.found,
-    patternsOf: own === null && texts.length < total ? texts.length : null,
+    patternSampleSize: own === null && texts.length < total ? texts.length : null,
     warnings: [...new Set(warnings)],
     notes: lines.notes ?? [],
   };
 }
 
 /** Searches for any line in the scope. A refusal is ignored, because the search itself was answered. */
-export async function hasLinesIn(logs: LogSearch, sought: LogSearchQuery): Promise<boolean> {
-  const lines = await logs.lines({ ...sought, text: "", level: null }, 1);
+export async function hasLinesIn(logs: LogSearch, query: LogSearchQuery): Promise<boolean> {
+  const lines = await logs.lines({ ...query, text: "", level: null }, 1);
   return isRefusal(lines) || lines.found.length > 0;
 }

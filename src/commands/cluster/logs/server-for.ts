@@ -26,7 +26,7 @@ export function serverFor<Server extends SystemInstance & { readonly system: str
       `No ${title} is configured.`,
       `The admin of the bot adds it to the configuration: ${known}, with its url.`,
     );
-  const isNamed = (one: Server): boolean => [one.name, one.system, one.key].includes(named ?? one.name);
+  const isNamed = (server: Server): boolean => [server.name, server.system, server.key].includes(named ?? server.name);
   const ofCluster = all.filter(({ clusters }) => cluster !== null && clusters.some((name) => name === cluster));
   const others = all.filter(({ clusters }) => cluster === null || clusters.length === 0);
   const fitting = (named !== undefined ? all : ofCluster.length > 0 ? ofCluster : others).filter(isNamed);

@@ -1,15 +1,15 @@
 // Reads a pod's log from an external log system when the cluster does not have it.
 
-import { waitingFor } from "../../../core/async/waiting.ts";
-import { viewOf } from "../../../core/config/cluster-scope.ts";
+import { trackWait } from "../../../core/async/waiting.ts";
+import { narrowToCluster } from "../../../core/config/cluster-scope.ts";
 import type { ObjectRef } from "../../../core/kube/kube.ts";
 import { leftOut } from "../../../core/messages/without-rows.ts";
 import type { Person } from "../../../core/person.ts";
 import type { Ports } from "../../../core/ports/index.ts";
 import { isRefusal } from "../../../core/refusal.ts";
 import { dayMs } from "../../../core/time/duration.ts";
-import { podPatternOf } from "../../../kubernetes/live/with-rollouts.ts";
-import { checkLogAccess, clustersOf, logServerFor } from "./log-server.ts";
+import { readPodPattern } from "../../../kubernetes/live/with-rollouts.ts";
+import { checkLogAccess, logServerFor, serverClusters } from "./log-server.ts";
 import { recentRange } from "./search-logs.ts";
 
 export interface StoredLog {
@@ -43,8 +43,8 @@ export async function readStoredLog(
   const { cluster, namespace } = object;
   const server = logServerFor(systems, { cluster });
   if (namespace === null || isRefusal(server)) return null;
-  const view = viewOf(server.clusterScope, cluster);
-  if (clustersOf(view, clusters).some((one) => one !== cluster)) return null;
+  const view = narrowToCluster(server.clusterScope, cluster);
+  if (serverClusters(view, clusters).some((one) => one !== cluster)) return null;
   if (await isDeniedByPolicy(policy, server.system, { object, person })) return null;
   if ((await checkLogAccess(clusters, view, { person, namespace })) !== null) return null;
   const sought = {
@@ -52,10 +52,10 @@ export async function readStoredLog(
     level: null,
     namespace,
     cluster: view.matcher,
-    pods: await podPatternOf(clusters, object),
+    pods: await readPodPattern(clusters, object),
     ...recentRange(since, requestedAt),
   };
-  const found = await waitingFor(server.title, server.logs.lines(sought, max));
+  const found = await trackWait(server.title, server.logs.lines(sought, max));
   if (isRefusal(found)) return null;
   const { found: lines, warnings } = found;
   const [newest] = lines;

@@ -1,5 +1,5 @@
 // Renders the answer of `traces`: failed traces first, then the slowest.
-import { folded } from "../../../core/messages/folded.ts";
+import { foldParts } from "../../../core/messages/folded.ts";
 import {
   bold,
   code,
@@ -16,32 +16,37 @@ import { formatDuration } from "../../../core/time/duration.ts";
 import { formatDurationWithFractions } from "../../../core/time/format-age.ts";
 
 interface Shown extends FoundTraces {
-  readonly sought: TraceSearchQuery;
+  readonly query: TraceSearchQuery;
   /** The display name of the trace system. */
   readonly server: string;
 }
 
-export function tracesMessage({ failed, failedCount, slow, sought, server, warnings, ...more }: Shown): Message {
-  const { service, operation, namespace } = sought;
-  const over = `in the last ${formatDuration(sought.untilMs - sought.fromMs)}`;
+export function tracesMessage({ failed, failedCount, slow, query, server, warnings, ...more }: Shown): Message {
+  const { service, operation, namespace } = query;
+  const over = `in the last ${formatDuration(query.untilMs - query.fromMs)}`;
   const where = namespace === null ? "" : ` in namespace ${namespace}`;
-  const of: readonly Span[] = [code(service), ...(operation === null ? [] : [", ", code(operation)]), where];
-  const warned = warnings.map((says): Part => ({ kind: "text", icon: "warn", text: [says] }));
+  const subject: readonly Span[] = [code(service), ...(operation === null ? [] : [", ", code(operation)]), where];
+  const warned = warnings.map((message): Part => ({ kind: "text", icon: "warn", text: [message] }));
   const has = more.hasMoreFailed ? "gave" : "has";
   if (failed.length + slow.length === 0)
     return message(`${server} ${has} no traces of ${service}${where} ${over}.`, [
-      { kind: "text", icon: "info", text: [`${server} ${has} no traces of `, ...of, ` ${over}.`] },
+      { kind: "text", icon: "info", text: [`${server} ${has} no traces of `, ...subject, ` ${over}.`] },
       ...warned,
-      { kind: "small", text: [`Look further back with --since, or check ${whatToCheck(sought)}.`] },
+      { kind: "small", text: [`Look further back with --since, or check ${whatToCheck(query)}.`] },
     ]);
   const none = more.hasMoreFailed ? "none failed of the newest traces" : "no failed trace";
   const count = failedCount === 0 ? none : `${more.hasMoreFailed ? "at least " : ""}${failedCount} failed`;
   const toSee = "To see others, add --operation NAME or a shorter --since.";
   return message(`${service}${where}: ${count} ${over}`, [
-    { kind: "text", text: [...of, ": ", bold(count), ` ${over}, ${server}`] },
+    { kind: "text", text: [...subject, ": ", bold(count), ` ${over}, ${server}`] },
     ...warned,
-    { kind: "list", rows: (failed.length > 0 ? failed : slow).map(rowOf), others: failedCount - failed.length, toSee },
-    ...folded("The slowest that did not fail", failed.length > 0 ? slow.flatMap(rowOf) : []),
+    {
+      kind: "list",
+      rows: (failed.length > 0 ? failed : slow).map(renderRow),
+      others: failedCount - failed.length,
+      toSee,
+    },
+    ...foldParts("The slowest that did not fail", failed.length > 0 ? slow.flatMap(renderRow) : []),
     ...(more.hasSlower ? [{ kind: "small", text: [`There may be slower ones. ${toSee}`] } as const] : []),
   ]);
 }
@@ -51,7 +56,7 @@ function whatToCheck({ namespace, operation }: TraceSearchQuery): string {
   return operation === null ? "the service's name" : "the operation's name";
 }
 
-function rowOf({ id, span, cause, page }: FoundTrace): readonly Piece[] {
+function renderRow({ id, span, cause, page }: FoundTrace): readonly Piece[] {
   const icon: Icon = span.hasFailed ? "stop" : "wait";
   const link: Span = page === null ? code(id) : { kind: "link", url: page, text: "Open the trace" };
   const where = cause.service === span.service ? cause.name : `${cause.service}: ${cause.name}`;

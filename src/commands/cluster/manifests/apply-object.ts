@@ -18,7 +18,7 @@ import type { ObjectChange } from "../../../core/records/object-change.ts";
 import { type FieldConflict, isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import { applyManager } from "../../../kubernetes/field-managers.ts";
 import { withoutFields } from "../../../kubernetes/field-path.ts";
-import { neighboursIn, noNeighbours } from "../../../kubernetes/live/neighbours.ts";
+import { noNeighbours, readNeighbours } from "../../../kubernetes/live/neighbours.ts";
 import { isSameNormalized, normalizeObject } from "../../../kubernetes/normalise.ts";
 import type { Neighbours } from "../../../kubernetes/ownership.ts";
 
@@ -58,10 +58,10 @@ export async function locate(
   const kind = await cluster.kindOfManifest(textAt(content, "apiVersion"), textAt(content, "kind"));
   if (isRefusal(kind)) return kind;
   const name = textAt(content, "metadata", "name");
-  return { cluster: cluster.info.name, kind, namespace: namespaceOf(kind, content, namespace), name };
+  return { cluster: cluster.info.name, kind, namespace: chooseNamespace(kind, content, namespace), name };
 }
 
-function namespaceOf(kind: Kind, content: JsonObject, fallback: string | null): string | null {
+function chooseNamespace(kind: Kind, content: JsonObject, fallback: string | null): string | null {
   if (!kind.namespaced) return null;
   const own = textAt(content, "metadata", "namespace");
   return own === "" ? (fallback ?? "default") : own;
@@ -96,12 +96,12 @@ export async function prepareDocument(
   const live = await cluster.read(place);
   if (isRefusal(live)) return live;
   const ref: ObjectRef = { ...place, uid: textAt(live ?? undefined, "metadata", "uid") };
-  const sent = { index: document.index, ref, body: bodyOf(document.content, place), live, force: false, takes: [] };
+  const sent = { index: document.index, ref, body: applyBody(document.content, place), live, force: false, takes: [] };
   const tried = await preview(cluster, sent, options.conflicts);
-  return isRefusal(tried) || "conflicts" in tried ? tried : finished(cluster, tried.sent, tried.after);
+  return isRefusal(tried) || "conflicts" in tried ? tried : toPreparedDocument(cluster, tried.sent, tried.after);
 }
 
-interface Tried {
+interface DryRunResult {
   readonly sent: Sent;
   readonly after: KubeObject | null;
 }
@@ -110,7 +110,7 @@ async function preview(
   cluster: Cluster,
   sent: Sent,
   way: ConflictMode,
-): Promise<Tried | ConflictingDocument | Refusal> {
+): Promise<DryRunResult | ConflictingDocument | Refusal> {
   const after = await cluster.preview(applyChange(sent).call);
   if (!isRefusal(after)) return { sent, after };
   const { conflicts = [] } = after;
@@ -132,17 +132,21 @@ async function preview(
 
 type Sent = Omit<PreparedDocument, "after" | "unchanged" | "neighbours">;
 
-async function finished(cluster: Cluster, sent: Sent, after: KubeObject | null): Promise<PreparedDocument | Refusal> {
+async function toPreparedDocument(
+  cluster: Cluster,
+  sent: Sent,
+  after: KubeObject | null,
+): Promise<PreparedDocument | Refusal> {
   const { live, ref } = sent;
   const unchanged = live !== null && after !== null && isSameNormalized(live, after);
   const replicas = (object: KubeObject | null) => at(object ?? undefined, "spec", "replicas");
   const scales = live !== null && replicas(live) !== undefined && replicas(live) !== replicas(after);
-  const neighbours = scales ? await neighboursIn(cluster, ref.namespace) : noNeighbours;
+  const neighbours = scales ? await readNeighbours(cluster, ref.namespace) : noNeighbours;
   return isRefusal(neighbours) ? neighbours : { ...sent, after, unchanged, neighbours };
 }
 
 /** Returns the document without the fields that a client must not send in server-side apply. */
-function bodyOf(content: JsonObject, place: Locator): JsonObject {
+function applyBody(content: JsonObject, place: Locator): JsonObject {
   const { status: _status, ...body } = content;
   const {
     managedFields: _fields,

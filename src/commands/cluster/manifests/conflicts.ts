@@ -14,10 +14,10 @@ const maxValueLength = 100;
 /** Takes all documents at once, so that every value that must be hidden is known. */
 export function conflictRefusal(cluster: Cluster, all: readonly ConflictingDocument[]): Refusal {
   const shown = cluster.hide(all.flatMap(({ live, body }) => [live, body]));
-  const told = all.map((one, index) =>
+  const described = all.map((one, index) =>
     withValues(one, redactSide(fullName(one.ref), shown.slice(2 * index, 2 * index + 2))),
   );
-  const objects = told.map(
+  const objects = described.map(
     (conflicts) => `${conflicts[0]?.object ?? ""}: ${conflicts.map(formatConflict).join("; ")}.`,
   );
   return {
@@ -26,7 +26,7 @@ export function conflictRefusal(cluster: Cluster, all: readonly ConflictingDocum
       objects.join("\n"),
       "To keep these fields as they are, add --conflicts leave. To replace them with the manifest's values, add --conflicts take.",
     ),
-    conflicts: told.flat(),
+    conflicts: described.flat(),
   };
 }
 
@@ -37,7 +37,7 @@ function withValues(
   const object = fullName(ref);
   const isSecret = ref.kind.group === "" && ref.kind.kind === "Secret";
   return conflicts.map((conflict) => {
-    const values = { there: valueIn(live, conflict.field), wanted: valueIn(body, conflict.field) };
+    const values = { there: formatValueAt(live, conflict.field), wanted: formatValueAt(body, conflict.field) };
     return { ...conflict, object, ...(isSecret ? {} : { values }) };
   });
 }
@@ -48,7 +48,7 @@ function formatConflict({ field, owner, values }: FieldConflict): string {
   return values === undefined ? whose : `${whose}, which set ${values.there}; the manifest has ${values.wanted}`;
 }
 
-function valueIn(object: unknown, field: string): string {
+function formatValueAt(object: unknown, field: string): string {
   const value = isJsonObject(object) ? fieldAt(object as JsonObject, field) : undefined;
   if (value === undefined) return "nothing";
   const text = visible(typeof value === "string" ? value : JSON.stringify(value));

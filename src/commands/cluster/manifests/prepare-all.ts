@@ -63,9 +63,9 @@ async function inDocument({ document, refusal }: DocumentError, { manifests, tex
   if (faults.length === 0) return `${where}: ${refusal.message}`;
   const fields = faults.map(({ field }) => field);
   const lines = await manifests.linesOf(text, document.index, fields);
-  const says = faults.map(({ field, says }, index) => {
+  const message = faults.map(({ field, says }, index) => {
     const line = lines[index] ?? null;
     return `${line === null ? "" : `line ${line}, `}${field} ${says}`;
   });
-  return `${where} is invalid: ${says.join("; ")}.`;
+  return `${where} is invalid: ${message.join("; ")}.`;
 }

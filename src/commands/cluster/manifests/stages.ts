@@ -19,12 +19,14 @@ export async function splitStages(
 ): Promise<Stages | Refusal> {
   const existing = await cluster.namespaces();
   if (isRefusal(existing)) return existing;
-  const comingNamespaces = new Set(documents.filter(isNamespace).map((one) => textAt(one.content, "metadata", "name")));
+  const comingNamespaces = new Set(
+    documents.filter(isNamespace).map((document) => textAt(document.content, "metadata", "name")),
+  );
   const comingKinds = new Set(documents.flatMap(kindsDefined));
   const now: ManifestDocument[] = [];
   const later: ManifestDocument[] = [];
   for (const document of documents) {
-    const kind = `${groupOf(textAt(document.content, "apiVersion"))}/${textAt(document.content, "kind")}`;
+    const kind = `${apiGroup(textAt(document.content, "apiVersion"))}/${textAt(document.content, "kind")}`;
     const place = await locate(cluster, document, namespace);
     if (isRefusal(place)) {
       if (place.code !== "no-such-kind" || !comingKinds.has(kind)) return place;
@@ -42,25 +44,25 @@ export async function splitStages(
 /** Refuses two documents for the same object. It compares by API group, because versions are views of one object. */
 export function checkDuplicates(documents: readonly ManifestDocument[], namespace: string | null): Refusal | null {
   const seen = new Map<string, ManifestDocument>();
-  for (const one of documents) {
-    const { content } = one;
+  for (const document of documents) {
+    const { content } = document;
     const place = textAt(content, "metadata", "namespace") || (namespace ?? "default");
     const name = textAt(content, "metadata", "name");
-    const key = [groupOf(textAt(content, "apiVersion")), textAt(content, "kind"), place, name].join(" ");
+    const key = [apiGroup(textAt(content, "apiVersion")), textAt(content, "kind"), place, name].join(" ");
     const twin = seen.get(key);
     if (twin !== undefined) {
       return refuse(
         "duplicate-object",
-        `Documents ${twin.index} (line ${twin.line}) and ${one.index} (line ${one.line}) are both ${textAt(content, "kind")} ${name}.`,
+        `Documents ${twin.index} (line ${twin.line}) and ${document.index} (line ${document.line}) are both ${textAt(content, "kind")} ${name}.`,
         "Remove one of them.",
       );
     }
-    seen.set(key, one);
+    seen.set(key, document);
   }
   return null;
 }
 
-function groupOf(apiVersion: string): string {
+function apiGroup(apiVersion: string): string {
   return apiVersion.includes("/") ? (apiVersion.split("/")[0] ?? "") : "";
 }
 

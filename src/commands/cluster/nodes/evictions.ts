@@ -7,24 +7,24 @@ import { type Refusal, refuse } from "../../../core/refusal.ts";
 import { counted } from "../../../core/text/plural.ts";
 import { type Drained, isFinished } from "../../../kubernetes/drain.ts";
 import { selectorMatches } from "../../../kubernetes/selector.ts";
-import { namespacedNameOf } from "./pods-on-node.ts";
+import { namespacedName } from "./pods-on-node.ts";
 
 export interface PodToEvict {
   readonly pod: KubeObject;
-  readonly fate: Drained;
+  readonly outcome: Drained;
 }
 
 /**
  * Evicts only the pod with this uid. The approved state shows what is lost: the pod's owners (none if nothing recreates
  * it) and its emptyDir volumes.
  */
-export function evictionOf(
-  { pod, fate }: PodToEvict,
+export function planEviction(
+  { pod, outcome }: PodToEvict,
   { cluster, kind }: Pick<ObjectRef, "cluster" | "kind">,
 ): ObjectChange {
   const { name = "", namespace = "", uid = "", labels = {}, ownerReferences = [] } = mapAt(pod, "metadata");
   const object: ObjectRef = { cluster, kind, name: String(name), namespace: String(namespace), uid: String(uid) };
-  const volumes = fate.loses.map((volume) => ({ name: volume, emptyDir: {} }));
+  const volumes = outcome.loses.map((volume) => ({ name: volume, emptyDir: {} }));
   return {
     kind: "object",
     object,
@@ -40,7 +40,7 @@ export function evictionOf(
     before: {
       apiVersion: "v1",
       kind: "Pod",
-      metadata: { name, namespace, labels, ...(fate.isUnmanaged ? {} : { ownerReferences }) },
+      metadata: { name, namespace, labels, ...(outcome.isUnmanaged ? {} : { ownerReferences }) },
       spec: { nodeName: textAt(pod, "spec", "nodeName"), ...(volumes.length === 0 ? {} : { volumes }) },
     },
   };
@@ -50,20 +50,25 @@ export function evictionOf(
 export function evictionRisks(evictions: readonly ObjectChange[], node: string): readonly RiskFact[] {
   if (evictions.length === 0) return [];
   const count = counted(evictions.length, "pod is", "pods are");
-  const told = evictions.flatMap(({ before }): readonly RiskFact[] => {
-    const name = `Pod ${namespacedNameOf(before ?? {})}`;
+  const risks = evictions.flatMap(({ before }): readonly RiskFact[] => {
+    const name = `Pod ${namespacedName(before ?? {})}`;
     const lost = listAt(before ?? {}, "spec", "volumes").map((volume) => textAt(volume, "name"));
     const isUnmanaged = at(before ?? {}, "metadata", "ownerReferences") === undefined;
     return [
-      ...(lost.length === 0 ? [] : [high("data-loss", `${name} loses its emptyDir data: ${lost.join(", ")}.`)]),
-      ...(isUnmanaged ? [high("deletion", `${name} has no controller, so nothing creates it again.`)] : []),
+      ...(lost.length === 0 ? [] : [highRisk("data-loss", `${name} loses its emptyDir data: ${lost.join(", ")}.`)]),
+      ...(isUnmanaged ? [highRisk("deletion", `${name} has no controller, so nothing creates it again.`)] : []),
     ];
   });
-  const says = `${count} evicted. Controllers create new ones on other nodes.`;
-  return [...told, { kind: "deletion", level: "medium", says, object: node }];
+  const message = `${count} evicted. Controllers create new ones on other nodes.`;
+  return [...risks, { kind: "deletion", level: "medium", says: message, object: node }];
 }
 
-const high = (kind: RiskFact["kind"], says: string): RiskFact => ({ kind, level: "high", says, object: "" });
+const highRisk = (kind: RiskFact["kind"], message: string): RiskFact => ({
+  kind,
+  level: "high",
+  says: message,
+  object: "",
+});
 
 /** Budgets that allow no disruption now, with the pods that wait for them. */
 export function blockedRisks(leaving: readonly PodToEvict[], budgets: readonly KubeObject[]): readonly RiskFact[] {
@@ -71,15 +76,15 @@ export function blockedRisks(leaving: readonly PodToEvict[], budgets: readonly K
     .filter((budget) => at(budget, "status", "disruptionsAllowed") === 0)
     .flatMap((budget) => {
       const pods = leaving.filter(({ pod }) => guards(budget, pod)).map(({ pod }) => textAt(pod, "metadata", "name"));
-      const says = `PodDisruptionBudget ${namespacedNameOf(budget)} allows no disruption now. It blocks ${pods.join(", ")}.`;
+      const message = `PodDisruptionBudget ${namespacedName(budget)} allows no disruption now. It blocks ${pods.join(", ")}.`;
       return pods.length === 0
         ? []
-        : [{ kind: "pdb-blocks", level: "medium", says, object: namespacedNameOf(budget) } as const];
+        : [{ kind: "pdb-blocks", level: "medium", says: message, object: namespacedName(budget) } as const];
     });
 }
 
 /** Pods that a budget may hold back come last, so that the others do not wait for them. */
-export function guardedLast(leaving: readonly PodToEvict[], budgets: readonly KubeObject[]): readonly PodToEvict[] {
+export function sortGuardedLast(leaving: readonly PodToEvict[], budgets: readonly KubeObject[]): readonly PodToEvict[] {
   const isGuarded = ({ pod }: PodToEvict): boolean => budgets.some((budget) => guards(budget, pod));
   return [...leaving.filter((one) => !isGuarded(one)), ...leaving.filter(isGuarded)];
 }
@@ -95,7 +100,7 @@ export function checkOverlappingBudgets(
     const names = [first, second].map((budget) => textAt(budget, "metadata", "name")).join(" and ");
     return refuse(
       "cluster-rejects",
-      `Pod ${namespacedNameOf(pod)} can't be evicted: it has two PodDisruptionBudgets, ${names}.`,
+      `Pod ${namespacedName(pod)} can't be evicted: it has two PodDisruptionBudgets, ${names}.`,
       "Delete one of them first, or change its selector.",
     );
   }

@@ -19,6 +19,6 @@ export function otherNodesNotes(others: number): readonly string[] {
 }
 
 export function noNodesLeftRisks(others: number, object: string): readonly RiskFact[] {
-  const says = "No other node accepts new pods, so restarted pods will stay pending.";
-  return others > 0 ? [] : [{ kind: "no-nodes-left", level: "high", says, object }];
+  const message = "No other node accepts new pods, so restarted pods will stay pending.";
+  return others > 0 ? [] : [{ kind: "no-nodes-left", level: "high", says: message, object }];
 }

@@ -3,7 +3,7 @@ import { textAt } from "../../../core/json/json.ts";
 import type { Kind, KubeObject } from "../../../core/kube/kube.ts";
 import type { Cluster } from "../../../core/ports/clusters.ts";
 import { isRefusal, type Refusal } from "../../../core/refusal.ts";
-import { controllerOf } from "../../../kubernetes/drain.ts";
+import { controllerReference } from "../../../kubernetes/drain.ts";
 
 /** This is more pods than any kubelet runs. */
 const maxPods = 2_000;
@@ -24,18 +24,18 @@ export async function podsOnNode(cluster: Cluster, node: string): Promise<PodsOn
   if (isRefusal(listed)) return listed;
   const missingSets = await setsMissing(cluster, listed.items);
   if (isRefusal(missingSets)) return missingSets;
-  const pods = listed.items.toSorted((a, b) => (namespacedNameOf(a) < namespacedNameOf(b) ? -1 : 1));
+  const pods = listed.items.toSorted((a, b) => (namespacedName(a) < namespacedName(b) ? -1 : 1));
   return { kind, pods, missingSets };
 }
 
 /** `namespace/name` */
-export function namespacedNameOf(object: KubeObject): string {
+export function namespacedName(object: KubeObject): string {
   return `${textAt(object, "metadata", "namespace")}/${textAt(object, "metadata", "name")}`;
 }
 
 async function setsMissing(cluster: Cluster, pods: readonly KubeObject[]): Promise<ReadonlySet<string> | Refusal> {
   const owners = pods
-    .map((pod) => ({ namespace: textAt(pod, "metadata", "namespace"), owner: controllerOf(pod) }))
+    .map((pod) => ({ namespace: textAt(pod, "metadata", "namespace"), owner: controllerReference(pod) }))
     .filter(({ owner }) => textAt(owner, "kind") === "DaemonSet");
   const sets = new Map(
     owners.map(({ namespace, owner }) => {
@@ -56,7 +56,7 @@ async function setsMissing(cluster: Cluster, pods: readonly KubeObject[]): Promi
 }
 
 /** All disruption budgets; none where the cluster has no such kind. */
-export async function budgetsOf(cluster: Cluster): Promise<readonly KubeObject[] | Refusal> {
+export async function listBudgets(cluster: Cluster): Promise<readonly KubeObject[] | Refusal> {
   const kind = await cluster.kindOf("poddisruptionbudgets.policy");
   if (isRefusal(kind)) return kind.code === "no-such-kind" ? [] : kind;
   const listed = await cluster.list({ kind, namespace: null, limit: 2_000 });

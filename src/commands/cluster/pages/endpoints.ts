@@ -5,10 +5,10 @@ import type { KubeObject } from "../../../core/kube/kube.ts";
 import type { Part } from "../../../core/messages/message.ts";
 import { phoneTable } from "../../../core/messages/phone-table.ts";
 import { counted } from "../../../core/text/plural.ts";
-import { type Endpoint, endpointsIn } from "../../../kubernetes/endpoints.ts";
+import { type Endpoint, listEndpoints } from "../../../kubernetes/endpoints.ts";
 import { fieldsPart, type RelatedObjects } from "./related.ts";
 
-function ofSubsets(endpoints: KubeObject): readonly Endpoint[] {
+function subsetEndpoints(endpoints: KubeObject): readonly Endpoint[] {
   return listAt(endpoints, "subsets").flatMap((subset) =>
     [true, false].flatMap((isReady) =>
       listAt(subset, isReady ? "addresses" : "notReadyAddresses").map((one) => ({
@@ -29,12 +29,12 @@ function readyText(endpoints: readonly Endpoint[]): string {
 }
 
 export function readyOf(slices: RelatedObjects): string {
-  return slices === null ? "you can't list EndpointSlices there" : readyText(slices.flatMap(endpointsIn));
+  return slices === null ? "you can't list EndpointSlices there" : readyText(slices.flatMap(listEndpoints));
 }
 
 export function endpointsParts(object: KubeObject): readonly Part[] {
   const isSlice = textAt(object, "kind") === "EndpointSlice";
-  const endpoints = isSlice ? endpointsIn(object) : ofSubsets(object);
+  const endpoints = isSlice ? listEndpoints(object) : subsetEndpoints(object);
   const ports = isSlice ? listAt(object, "ports") : listAt(object, "subsets").flatMap((one) => listAt(one, "ports"));
   const service = textAt(object, "metadata", "labels", "kubernetes.io/service-name");
   const isAnyReady = endpoints.some(({ isReady }) => isReady);

@@ -22,7 +22,7 @@ const pages: ReadonlyMap<string, Page> = new Map<string, Page>([
 ]);
 
 /** Renders the object's page, most important facts first. Returns null for a kind without a page. */
-export async function pageOf(
+export async function renderPage(
   cluster: Cluster,
   { kind }: ObjectRef,
   object: KubeObject,

@@ -7,7 +7,7 @@ import { phoneTable } from "../../../core/messages/phone-table.ts";
 import type { Cluster } from "../../../core/ports/clusters.ts";
 import { readyOf } from "./endpoints.ts";
 import { fieldsPart, listRelated, type RelatedObjects } from "./related.ts";
-import { externalOf } from "./service.ts";
+import { externalAddress } from "./service.ts";
 
 export async function ingressPage(cluster: Cluster, ingress: KubeObject): Promise<readonly Part[]> {
   const namespace = textAt(ingress, "metadata", "namespace");
@@ -32,7 +32,7 @@ function ingressParts(ingress: KubeObject, slices: RelatedObjects): readonly Par
     fieldsPart([
       ["TLS", tls.join("; ") || "none"],
       ["Class", textAt(ingress, "spec", "ingressClassName") || "the default"],
-      ["External address", externalOf(ingress) || "not assigned yet"],
+      ["External address", externalAddress(ingress) || "not assigned yet"],
     ]),
   ];
 }
@@ -41,6 +41,6 @@ function backendCells(backend: Json | undefined, slices: RelatedObjects): readon
   const service = textAt(backend, "service", "name");
   if (service === "") return [`${textAt(backend, "resource", "kind")} ${textAt(backend, "resource", "name")}`, ""];
   const port = at(backend, "service", "port", "number") ?? at(backend, "service", "port", "name") ?? "";
-  const own = slices?.filter((one) => textAt(one, "metadata", "labels", "kubernetes.io/service-name") === service);
+  const own = slices?.filter((slice) => textAt(slice, "metadata", "labels", "kubernetes.io/service-name") === service);
   return [`${service}:${String(port)}`, readyOf(own ?? null)];
 }

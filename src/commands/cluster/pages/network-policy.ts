@@ -15,11 +15,11 @@ export async function networkPolicyPage(cluster: Cluster, policy: KubeObject): P
 
 /** A direction listed in `policyTypes` is closed if it has no rule. An unlisted direction is not restricted. */
 export function networkPolicyParts(policy: KubeObject, pods: RelatedObjects): readonly Part[] {
-  const said = listAt(policy, "spec", "policyTypes").map(String);
+  const declared = listAt(policy, "spec", "policyTypes").map(String);
   // Without `policyTypes`, Ingress always applies, and Egress applies if it has rules (networking.k8s.io/v1,
   // NetworkPolicySpec).
   const types =
-    said.length > 0 ? said : ["Ingress", ...(listAt(policy, "spec", "egress").length > 0 ? ["Egress"] : [])];
+    declared.length > 0 ? declared : ["Ingress", ...(listAt(policy, "spec", "egress").length > 0 ? ["Egress"] : [])];
   const way = (type: "Ingress" | "Egress", word: "from" | "to"): string => {
     if (!types.includes(type)) return "not restricted by this policy";
     const rules = listAt(policy, "spec", type.toLowerCase());

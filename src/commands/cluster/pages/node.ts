@@ -6,8 +6,8 @@ import type { Part } from "../../../core/messages/message.ts";
 import { phoneTable } from "../../../core/messages/phone-table.ts";
 import type { Cluster } from "../../../core/ports/clusters.ts";
 import { isFinished } from "../../../kubernetes/drain.ts";
-import { requestOf } from "../../../kubernetes/pod-requests.ts";
-import { cpuMillicores, mebibytes, quantity } from "../../../kubernetes/quantity.ts";
+import { podRequestTotal } from "../../../kubernetes/pod-requests.ts";
+import { cpuMillicores, formatMebibytes, parseQuantity } from "../../../kubernetes/quantity.ts";
 import { fieldsPart, listRelated, nameOf, type RelatedObjects } from "./related.ts";
 
 export async function nodePage(cluster: Cluster, node: KubeObject): Promise<readonly Part[]> {
@@ -29,17 +29,19 @@ function nodeParts(node: KubeObject, pods: RelatedObjects): readonly Part[] {
       ["Kubelet", textAt(node, "status", "nodeInfo", "kubeletVersion")],
       ["Address", textAt(address, "address")],
     ]),
-    ...fullness(node, pods),
+    ...renderAllocation(node, pods),
   ];
 }
 
 /** Ready is good when it is true, every other condition when it is not. */
 function stateParts(node: KubeObject): readonly Part[] {
   const conditions = listAt(node, "status", "conditions");
-  const ready = conditions.find((one) => textAt(one, "type") === "Ready");
+  const ready = conditions.find((condition) => textAt(condition, "type") === "Ready");
   const isReady = textAt(ready, "status") === "True";
   const why = textAt(ready, "message") || "the kubelet has reported nothing yet";
-  const others = conditions.filter((one) => textAt(one, "type") !== "Ready" && textAt(one, "status") !== "False");
+  const others = conditions.filter(
+    (condition) => textAt(condition, "type") !== "Ready" && textAt(condition, "status") !== "False",
+  );
   const isCordoned = at(node, "spec", "unschedulable") === true;
   return [
     { kind: "text", icon: isReady ? "ok" : "stop", text: [isReady ? "Ready" : `Not ready: ${why}`] },
@@ -57,33 +59,33 @@ function taintText(taint: Parameters<typeof textAt>[0]): string {
 
 const units = {
   cpu: (text: string) => `${cpuMillicores(text)}m`,
-  memory: (text: string) => mebibytes(quantity(text) ?? 0),
+  memory: (text: string) => formatMebibytes(parseQuantity(text) ?? 0),
 };
 
 /**
  * Compares the requests of running pods with the node's allocatable resources. The scheduler decides by these, not by
  * usage.
  */
-function fullness(node: KubeObject, pods: RelatedObjects): readonly Part[] {
+function renderAllocation(node: KubeObject, pods: RelatedObjects): readonly Part[] {
   if (pods === null)
     return [{ kind: "small", text: ["You can't list the pods of all namespaces, so requests are not shown."] }];
   const running = pods.filter((pod) => !isFinished(pod));
   const allocatable = (resource: string): string => textAt(node, "status", "allocatable", resource);
   const row = (name: string, requested: number, resource: "cpu" | "memory"): readonly string[] => {
-    const all = quantity(allocatable(resource)) ?? 0;
+    const all = parseQuantity(allocatable(resource)) ?? 0;
     const show = units[resource];
-    return [name, show(String(requested)), show(allocatable(resource)), percent(requested, all)];
+    return [name, show(String(requested)), show(allocatable(resource)), formatPercent(requested, all)];
   };
-  const sum = (resource: string) => running.reduce((total, pod) => total + requestOf(pod, resource), 0);
+  const sum = (resource: string) => running.reduce((total, pod) => total + podRequestTotal(pod, resource), 0);
   const max = allocatable("pods");
   const rows = [
     row("CPU", sum("cpu"), "cpu"),
     row("Memory", sum("memory"), "memory"),
-    ["Pods", String(running.length), max, percent(running.length, Number(max))],
+    ["Pods", String(running.length), max, formatPercent(running.length, Number(max))],
   ];
   return [phoneTable({ columns: ["", "REQUESTED", "ALLOCATABLE", "%"], rows }, { verdict: ["%"] })];
 }
 
-export function percent(part: number, all: number): string {
+export function formatPercent(part: number, all: number): string {
   return all > 0 ? `${Math.round((100 * part) / all)}%` : "";
 }

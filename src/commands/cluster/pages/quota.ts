@@ -4,8 +4,8 @@ import { at, listAt, mapAt, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import type { Part } from "../../../core/messages/message.ts";
 import { phoneTable } from "../../../core/messages/phone-table.ts";
-import { quantity } from "../../../kubernetes/quantity.ts";
-import { percent } from "./node.ts";
+import { parseQuantity } from "../../../kubernetes/quantity.ts";
+import { formatPercent } from "./node.ts";
 import { fieldsPart } from "./related.ts";
 
 export function quotaParts(quota: KubeObject): readonly Part[] {
@@ -13,7 +13,7 @@ export function quotaParts(quota: KubeObject): readonly Part[] {
   const amounts = hard.map((resource) => {
     const limit = textAt(quota, "status", "hard", resource) || textAt(quota, "spec", "hard", resource);
     const used = textAt(quota, "status", "used", resource);
-    const [part, all] = [quantity(used) ?? 0, quantity(limit) ?? 0];
+    const [part, all] = [parseQuantity(used) ?? 0, parseQuantity(limit) ?? 0];
     return { resource, used, limit, part, all, share: all > 0 ? part / all : part > 0 ? 1 : 0 };
   });
   const full = amounts.filter(({ part, all, used }) => used !== "" && part >= all).map(({ resource }) => resource);
@@ -24,7 +24,7 @@ export function quotaParts(quota: KubeObject): readonly Part[] {
       : { kind: "text", icon: "stop", text: [`Used up: ${full.join(", ")}`] };
   const rows = amounts
     .toSorted((a, b) => b.share - a.share)
-    .map(({ resource, used, limit, part, all }) => [resource, used || "unknown", limit, percent(part, all)]);
+    .map(({ resource, used, limit, part, all }) => [resource, used || "unknown", limit, formatPercent(part, all)]);
   const isScoped = scopes.length > 0 || at(quota, "spec", "scopeSelector") !== undefined;
   return [
     state,

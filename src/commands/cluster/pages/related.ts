@@ -27,8 +27,8 @@ interface Field {
 
 /** Leaves out fields with an empty value. */
 export function fieldsPart(fields: readonly (readonly [label: string, value: string])[]): Part {
-  const told = fields.filter(([, value]) => value !== "").map(([label, value]): Field => ({ label, value: [value] }));
-  return { kind: "fields", fields: told };
+  const rows = fields.filter(([, value]) => value !== "").map(([label, value]): Field => ({ label, value: [value] }));
+  return { kind: "fields", fields: rows };
 }
 
 export const nameOf = (object: KubeObject): string => textAt(object, "metadata", "name");

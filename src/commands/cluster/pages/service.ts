@@ -3,7 +3,7 @@ import { at, type Json, listAt, mapAt, numberAt, textAt } from "../../../core/js
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import type { Part } from "../../../core/messages/message.ts";
 import type { Cluster } from "../../../core/ports/clusters.ts";
-import { endpointsIn } from "../../../kubernetes/endpoints.ts";
+import { listEndpoints } from "../../../kubernetes/endpoints.ts";
 import { selectorText } from "../../../kubernetes/selector.ts";
 import { endpointRows, readyOf } from "./endpoints.ts";
 import { fieldsPart, listRelated, nameOf, podsText, type RelatedObjects } from "./related.ts";
@@ -24,7 +24,7 @@ export async function servicePage(cluster: Cluster, service: KubeObject): Promis
 function serviceParts(service: KubeObject, pods: RelatedObjects, slices: RelatedObjects): readonly Part[] {
   const type = textAt(service, "spec", "type") || "ClusterIP";
   const selector = selectorText({ matchLabels: mapAt(service, "spec", "selector") });
-  const endpoints = (slices ?? []).flatMap(endpointsIn);
+  const endpoints = (slices ?? []).flatMap(listEndpoints);
   const isAnswered = endpoints.some(({ isReady }) => isReady);
   const isElsewhere = type === "ExternalName";
   const state: Part = { kind: "text", icon: isAnswered ? "ok" : "stop", text: [`Endpoints: ${readyOf(slices)}`] };
@@ -38,7 +38,7 @@ function serviceParts(service: KubeObject, pods: RelatedObjects, slices: Related
       ["Ports", listAt(service, "spec", "ports").map(portText).join(", ")],
       ["Type", type],
       ["Address", textAt(service, "spec", "externalName") || textAt(service, "spec", "clusterIP")],
-      ["External address", externalOf(service)],
+      ["External address", externalAddress(service)],
     ]),
     ...endpointRows(endpoints),
   ];
@@ -53,7 +53,7 @@ function portText(port: Json): string {
   return `${before}${numberAt(port, 0, "port")} → ${String(to)}/${textAt(port, "protocol") || "TCP"}${after}`;
 }
 
-export function externalOf(object: KubeObject): string {
+export function externalAddress(object: KubeObject): string {
   const given = listAt(object, "status", "loadBalancer", "ingress").map(
     (one) => textAt(one, "hostname") || textAt(one, "ip"),
   );

@@ -5,10 +5,10 @@ import { fullName, type KubeObject, type ObjectRef } from "../../../core/kube/ku
 import type { RiskFact } from "../../../core/policy/risk.ts";
 import type { PastChange } from "../../../core/ports/past-changes.ts";
 import { ownObjectChanges } from "../../../core/records/plan.ts";
-import { imagesOf } from "../../../kubernetes/history.ts";
+import { templateImages } from "../../../kubernetes/history.ts";
 
 const hasImage = (workload: KubeObject | null, image: string): boolean =>
-  imagesOf(at(workload, "spec", "template")).includes(image);
+  templateImages(at(workload, "spec", "template")).includes(image);
 
 /** `past` is newest first, so an image that has worked since gets no warning. */
 export function badImageRisks(workload: ObjectRef, images: readonly string[], past: readonly PastChange[]): RiskFact[] {
@@ -20,8 +20,8 @@ export function badImageRisks(workload: ObjectRef, images: readonly string[], pa
       ),
     );
     if (last?.isUndone !== true && last?.isWorse !== true) return [];
-    const says = `${image} made things worse when it was rolled out${last.credit}${last.isUndone === true ? ", and was undone" : ""}.`;
+    const message = `${image} made things worse when it was rolled out${last.credit}${last.isUndone === true ? ", and was undone" : ""}.`;
     // Rules that allow `bad-revision` were written for rollbacks, and must not allow this.
-    return [{ kind: "bad-revision", level: "high", says, object: fullName(workload), catalogued: true }];
+    return [{ kind: "bad-revision", level: "high", says: message, object: fullName(workload), catalogued: true }];
   });
 }

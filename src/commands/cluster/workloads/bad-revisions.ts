@@ -15,7 +15,7 @@ import { listRevisions } from "../../../kubernetes/live/revisions.ts";
 import { isRollout } from "../../../kubernetes/live/rollouts.ts";
 import type { WorkloadWithRollouts } from "../../../kubernetes/live/with-rollouts.ts";
 import { isSameNormalized } from "../../../kubernetes/normalise.ts";
-import { numbersOf } from "../../../kubernetes/revisions/undo-target.ts";
+import { revisionNumbers } from "../../../kubernetes/revisions/undo-target.ts";
 
 /** Oldest first, each with its `problem` if it has one. */
 export async function listMarkedRevisions(
@@ -25,21 +25,21 @@ export async function listMarkedRevisions(
   const revisions = await listRevisions(clusters, live);
   if (isRefusal(revisions)) return revisions;
   const holders = [live, ...(live.referred === undefined || isRefusal(live.referred) ? [] : [live.referred])];
-  const found = await Promise.all(holders.map(({ ref }) => pastChanges.of(fullName(ref))));
+  const found = await Promise.all(holders.map(({ ref }) => pastChanges.list(fullName(ref))));
   const past = found
     .flat()
     .filter(({ plan }) =>
       ownObjectChanges(plan.changes).some(({ object }) => holders.some(({ ref }) => ref.uid === object.uid)),
     );
   const failedAnalyses = isRollout(live.ref) ? await revisionsWithFailedAnalysis(clusters, live) : [];
-  return revisions.map((one) => {
+  return revisions.map((revision) => {
     const problem =
-      rolledBackByBot(one, past) ??
-      failedByBot(one, past) ??
-      (failedAnalyses.includes(one.revision) ? "failed its analysis" : null) ??
-      (isRolledBack(one, revisions) ? "was rolled back" : null) ??
-      (isRollout(live.ref) && isNeverPromoted(one, revisions, live) ? "was never fully promoted" : null);
-    return problem === null ? one : { ...one, problem };
+      rolledBackByBot(revision, past) ??
+      failedByBot(revision, past) ??
+      (failedAnalyses.includes(revision.revision) ? "failed its analysis" : null) ??
+      (isRolledBack(revision, revisions) ? "was rolled back" : null) ??
+      (isRollout(live.ref) && isNeverPromoted(revision, revisions, live) ? "was never fully promoted" : null);
+    return problem === null ? revision : { ...revision, problem };
   });
 }
 
@@ -81,13 +81,13 @@ function failedByBot({ template }: Revision, past: readonly PastChange[]): strin
 }
 
 /** Whether anybody rolled it back: the next revision restored a template that is older than this one. */
-export function isRolledBack(one: Revision, all: readonly Revision[]): boolean {
-  const next = all.find((other) => numbersOf(other).includes(one.revision + 1));
+export function isRolledBack(revision: Revision, all: readonly Revision[]): boolean {
+  const next = all.find((other) => revisionNumbers(other).includes(revision.revision + 1));
   if (next === undefined) return false;
   // A ControllerRevision keeps no former numbers.
-  return one.data === null
-    ? Math.min(...numbersOf(next)) < Math.min(...numbersOf(one))
-    : next.createdAt < one.createdAt;
+  return revision.data === null
+    ? Math.min(...revisionNumbers(next)) < Math.min(...revisionNumbers(revision))
+    : next.createdAt < revision.createdAt;
 }
 
 function isNeverPromoted({ revision }: Revision, all: readonly Revision[], { object }: Live): boolean {

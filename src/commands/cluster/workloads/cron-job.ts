@@ -1,6 +1,6 @@
 // The plans of `pause` and `resume` for a CronJob.
 
-import { boundTo, draft, formatObjectInProse, patchOf } from "../../../changes/drafts/change.ts";
+import { boundTo, draft, formatObjectInProse, patchChange } from "../../../changes/drafts/change.ts";
 import { fullName } from "../../../core/kube/kube.ts";
 import type { Draft } from "../../../core/records/plan.ts";
 import { type Refusal, refuse } from "../../../core/refusal.ts";
@@ -12,7 +12,7 @@ import { ownershipFacts } from "../../../kubernetes/ownership.ts";
 export const isCronJob = ({ ref }: Live): boolean => ref.kind.kind === "CronJob" && ref.kind.group === "batch";
 
 /** A rule that allows pausing a rollout says nothing about stopping backups, so the rules for `apply` must allow it too. */
-function shared({ ref, object }: Live): Pick<Draft, "goals" | "risks" | "alsoDecidedAs"> {
+function commonDraftFields({ ref, object }: Live): Pick<Draft, "goals" | "risks" | "alsoDecidedAs"> {
   const where = { cluster: ref.cluster, ...(ref.namespace === null ? {} : { namespace: ref.namespace }) };
   const owners = ownershipFacts(object, fullName(ref), { autoscalers: [], disruptionBudgets: [] });
   return {
@@ -27,9 +27,9 @@ export function pauseCronJob(live: Live): Draft | Refusal {
   if (isSuspended(live))
     return refuse("already-so", `${name} is already paused.`, `To continue: \`/ops resume ${name}\``);
   return draft({
-    ...shared(live),
+    ...commonDraftFields(live),
     title: `Pause the CronJob ${formatObjectInProse(live.ref)}`,
-    changes: [patchOf(live, { spec: { suspend: true } })],
+    changes: [patchChange(live, { spec: { suspend: true } })],
     undo: { kind: "command", invocation: { verb: "resume", args: { target: name } }, says: "Resume the CronJob" },
     notes: ["It starts no Jobs until it is resumed. A Job that runs now goes on."],
   });
@@ -41,9 +41,9 @@ export function resumeCronJob(live: Live, commandContext: CommandContext): Draft
   return (
     checkNotHeld(live, commandContext) ??
     draft({
-      ...shared(live),
+      ...commonDraftFields(live),
       title: `Resume the CronJob ${formatObjectInProse(live.ref)}`,
-      changes: [boundTo(patchOf(live, { spec: { suspend: false } }), "spec.jobTemplate", "spec.schedule")],
+      changes: [boundTo(patchChange(live, { spec: { suspend: false } }), "spec.jobTemplate", "spec.schedule")],
       undo: { kind: "command", invocation: { verb: "pause", args: { target: name } }, says: "Pause again" },
       notes: ["If it missed a start while it was paused, Kubernetes may start that Job at once."],
     })

@@ -2,7 +2,7 @@
 
 import { at, type Json, numberAt, textAt } from "../../../core/json/json.ts";
 import type { KubeObject, ObjectRef } from "../../../core/kube/kube.ts";
-import { folded } from "../../../core/messages/folded.ts";
+import { foldParts } from "../../../core/messages/folded.ts";
 import { bold, type Piece, time } from "../../../core/messages/message.ts";
 import { phoneTable } from "../../../core/messages/phone-table.ts";
 import type { Cluster } from "../../../core/ports/clusters.ts";
@@ -51,7 +51,7 @@ export async function listEvents(cluster: Cluster, query: EventQuery): Promise<E
   const { involved, namespace } = query;
   const owned = involved === undefined || query.withOwned !== true ? null : await ownedWithRollouts(cluster, involved);
   const selector = [
-    ...(involved === undefined || owned !== null ? [] : [selectorOf(involved)]),
+    ...(involved === undefined || owned !== null ? [] : [eventSelector(involved)]),
     ...(query.warningsOnly === true ? ["type=Warning"] : []),
   ].join(",");
   const asked = { kind: core, namespace, limit: pageSize, ...(selector === "" ? {} : { fieldSelector: selector }) };
@@ -59,7 +59,7 @@ export async function listEvents(cluster: Cluster, query: EventQuery): Promise<E
   let page = await cluster.list(asked);
   for (let pages = 1; !isRefusal(page); pages += 1) {
     const meant = owned === null ? page.items : page.items.filter((event) => owned(at(event, "involvedObject")));
-    lines.push(...meant.map(lineOf));
+    lines.push(...meant.map(toEventLine));
     if (page.next === undefined || pages === maxPages)
       return { lines: lines.toSorted((a, b) => b.at - a.at), remaining: page.remaining };
     page = await cluster.list({ ...asked, from: page.next });
@@ -76,12 +76,12 @@ async function ownedWithRollouts(cluster: Cluster, object: ObjectRef): Promise<R
 /**
  * Selects by uid, to exclude an earlier object of the same name. Nodes go by name, because the kubelet gives no uid.
  */
-function selectorOf({ kind, name, uid }: ObjectRef): string {
+function eventSelector({ kind, name, uid }: ObjectRef): string {
   const byName = `involvedObject.name=${name},involvedObject.kind=${kind.kind}`;
   return kind.kind === "Node" && kind.group === "" ? byName : `${byName},involvedObject.uid=${uid}`;
 }
 
-function lineOf(event: KubeObject): EventLine {
+function toEventLine(event: KubeObject): EventLine {
   const seen = firstTime(
     at(event, "series", "lastObservedTime"),
     at(event, "lastTimestamp"),
@@ -121,12 +121,12 @@ export function eventParts(events: readonly EventLine[], withObjects: boolean): 
   );
   const shown = (warnings.length > 0 ? warnings : other).slice(0, maxEventsShown);
   const rest = [...warnings, ...other].slice(shown.length);
-  const about = (event: EventLine): readonly string[] => (withObjects ? [objectOf(event)] : []);
+  const about = (event: EventLine): readonly string[] => (withObjects ? [formatObject(event)] : []);
   const lines = shown.flatMap((event): readonly Piece[] => [
     {
       kind: "text",
       ...(event.type === "Warning" ? { icon: "warn" } : {}),
-      text: [bold(reasonOf(event)), `: ${event.text}`],
+      text: [bold(formatReason(event)), `: ${event.text}`],
     },
     { kind: "small", text: [...about(event).map((one) => `${one} · `), event.at === 0 ? "unknown" : time(event.at)] },
   ]);
@@ -135,28 +135,29 @@ export function eventParts(events: readonly EventLine[], withObjects: boolean): 
   const title = `${counted(rest.length, "more event")}${moreWarnings === 0 ? "" : `, with ${counted(moreWarnings, "warning")}`}`;
   const columns = ["REASON", "MESSAGE", ...(withObjects ? ["OBJECT"] : []), "LAST SEEN"];
   const rows = rest.map((event) => [markedReason(event), event.text, ...about(event), lastSeen(event)]);
-  return [...lines, ...folded(title, [phoneTable({ caption: title, columns, rows }, { verdict: ["REASON"] })])];
+  return [...lines, ...foldParts(title, [phoneTable({ caption: title, columns, rows }, { verdict: ["REASON"] })])];
 }
 
 /** All events in their order, for programs. */
 export function eventTable(events: readonly EventLine[], withObjects: boolean): readonly Piece[] {
   const columns = ["LAST SEEN", "REASON", "MESSAGE", ...(withObjects ? ["OBJECT"] : [])];
-  const rows = events.map((one) => [
-    lastSeen(one),
-    markedReason(one),
-    one.text,
-    ...(withObjects ? [objectOf(one)] : []),
+  const rows = events.map((event) => [
+    lastSeen(event),
+    markedReason(event),
+    event.text,
+    ...(withObjects ? [formatObject(event)] : []),
   ]);
   return [{ kind: "table", columns, rows }];
 }
 
-const objectOf = ({ namespace, object }: EventLine): string => (namespace === "" ? object : `${namespace}/${object}`);
-const markedReason = (event: EventLine): string => `${event.type === "Warning" ? "⚠️ " : ""}${reasonOf(event)}`;
-const reasonOf = ({ reason, count }: EventLine): string => (count > 1 ? `${reason} ×${count}` : reason || "Event");
-const lastSeen = ({ at: ms }: EventLine): string => clock(ms).slice(ms === 0 ? 0 : "2026-".length);
+const formatObject = ({ namespace, object }: EventLine): string =>
+  namespace === "" ? object : `${namespace}/${object}`;
+const markedReason = (event: EventLine): string => `${event.type === "Warning" ? "⚠️ " : ""}${formatReason(event)}`;
+const formatReason = ({ reason, count }: EventLine): string => (count > 1 ? `${reason} ×${count}` : reason || "Event");
+const lastSeen = ({ at: ms }: EventLine): string => formatClock(ms).slice(ms === 0 ? 0 : "2026-".length);
 
 /** Formats a time in UTC, to the second. */
-export function clock(ms: number): string {
+export function formatClock(ms: number): string {
   return ms === 0 ? "unknown" : `${new Date(ms).toISOString().slice(0, 19).replace("T", " ")}Z`;
 }
 

@@ -32,7 +32,7 @@ export function withExpiries(answer: Message, seen: Seen, shown: readonly Expiry
   const place = healthy < 0 ? answer.parts.length : healthy;
   const parts: Message["parts"] = [
     ...answer.parts.slice(0, place),
-    ...shown.map((one) => lineOf(one, now)),
+    ...shown.map((one) => renderLine(one, now)),
     { kind: "small", text: ["To see all, and to renew: ", code("/ops certificates")] },
     ...answer.parts.slice(place),
   ];
@@ -48,7 +48,7 @@ function maySee(checks: Checks, { object }: Expiry): boolean {
   return (checks.denies("describe", places) ?? checks.denies("get", places, typed)) === null;
 }
 
-function lineOf({ object, endsAt }: Expiry, now: number): Part {
+function renderLine({ object, endsAt }: Expiry, now: number): Part {
   return {
     kind: "text",
     icon: "warn",

@@ -1,5 +1,5 @@
 // Renders the answer of `status`.
-import { folded } from "../../../core/messages/folded.ts";
+import { foldParts } from "../../../core/messages/folded.ts";
 import {
   bold,
   code,
@@ -14,10 +14,10 @@ import {
 import { phoneTable } from "../../../core/messages/phone-table.ts";
 import type { Overview, OverviewScope, UnhealthyPod, WorkloadRow } from "../../../core/ports/clusters.ts";
 import { counted } from "../../../core/text/plural.ts";
-import { imagesOf, maxExplained, podTable, problemParts } from "./status-problems.ts";
-import type { Completed } from "./status-unwatched.ts";
+import { formatImages, maxExplained, podTable, problemParts } from "./status-problems.ts";
+import type { CompletedStatus } from "./status-unwatched.ts";
 
-export interface ClusterStatus extends Partial<Omit<Completed, "overview">> {
+export interface ClusterStatus extends Partial<Omit<CompletedStatus, "overview">> {
   readonly cluster: string;
   readonly environment: string;
   readonly scope: OverviewScope;
@@ -48,34 +48,35 @@ export function render(seen: readonly ClusterStatus[], isForProgram = false): Me
   return made;
 }
 
-function isSame(one: ClusterStatus, other: ClusterStatus | undefined): boolean {
-  const { cluster, overview, isLoading } = one;
+function isSame(status: ClusterStatus, other: ClusterStatus | undefined): boolean {
+  const { cluster, overview, isLoading } = status;
   return (
     other?.overview === overview &&
     other.cluster === cluster &&
     other.isLoading === isLoading &&
-    (other.notes ?? []).join() === (one.notes ?? []).join() &&
-    (other.unread ?? []).join() === (one.unread ?? []).join() &&
-    (other.failed === one.failed || (other.failed?.length === 0 && one.failed?.length === 0))
+    (other.notes ?? []).join() === (status.notes ?? []).join() &&
+    (other.unread ?? []).join() === (status.unread ?? []).join() &&
+    (other.failed === status.failed || (other.failed?.length === 0 && status.failed?.length === 0))
   );
 }
 
 function renderUncached(seen: readonly ClusterStatus[], isForProgram: boolean): Message {
-  const isCalm = (one: ClusterStatus): number => Number(one.overview !== null && !hasProblems(one, one.overview));
+  const isCalm = (status: ClusterStatus): number =>
+    Number(status.overview !== null && !hasProblems(status, status.overview));
   const worstFirst = seen.length === 1 ? seen : seen.toSorted((a, b) => isCalm(a) - isCalm(b));
   const parts = worstFirst.flatMap((one) =>
-    one.overview === null ? unknown(one) : known(one, one.overview, isForProgram),
+    one.overview === null ? renderUnknown(one) : renderKnown(one, one.overview, isForProgram),
   );
-  const troubled = seen.flatMap((one) => [...unwell(one.overview), ...(one.failed ?? [])]);
-  const pods = podsOf(seen);
-  return { ...message(summaryOf(seen, troubled), parts), ...(pods && { pods }) };
+  const troubled = seen.flatMap((one) => [...unhealthyWorkloads(one.overview), ...(one.failed ?? [])]);
+  const pods = observedPods(seen);
+  return { ...message(renderSummary(seen, troubled), parts), ...(pods && { pods }) };
 }
 
 /** Pods of a healthy rollout may be in these states for minutes. */
 const passingReasons = ["Pending", "ContainerCreating", "PodInitializing", "NotReady", "Terminating"];
 const slowStartMs = 3 * 60_000;
 
-function podsOf([one]: readonly ClusterStatus[]): PodsSeen | undefined {
+function observedPods([one]: readonly ClusterStatus[]): PodsSeen | undefined {
   if (one?.scope.kind !== "workload" || one.overview?.live !== true || one.overview.isPartial) return undefined;
   const [row] = one.overview.workloads;
   if (row === undefined) return undefined;
@@ -90,30 +91,30 @@ function podsOf([one]: readonly ClusterStatus[]): PodsSeen | undefined {
 }
 
 /** Never reports unknown or outdated state as healthy. */
-function summaryOf(seen: readonly ClusterStatus[], troubled: readonly Pick<WorkloadRow, "object">[]): string {
-  const those = (label: string, wanted: (one: ClusterStatus) => boolean): string => {
+function renderSummary(seen: readonly ClusterStatus[], troubled: readonly Pick<WorkloadRow, "object">[]): string {
+  const those = (label: string, wanted: (status: ClusterStatus) => boolean): string => {
     const names = seen.filter(wanted).map((one) => one.cluster);
     return names.length === 0 ? "" : `${label}: ${names.join(", ")}`;
   };
   const names = troubled.slice(0, 3).map((row) => row.object.name);
-  const says = troubled.length === 0 ? "" : `${troubled.length} unhealthy: ${names.join(", ")}`;
+  const message = troubled.length === 0 ? "" : `${troubled.length} unhealthy: ${names.join(", ")}`;
   const unsure = [
     those("Not up to date", (one) => one.overview?.live === false),
     those("Still loading", (one) => one.isLoading),
     those("Not all was read", (one) => (one.unread ?? []).length > 0),
     those("Unknown", (one) => one.overview === null && !one.isLoading),
   ].filter((one) => one !== "");
-  if (unsure.length > 0) return [...(says === "" ? [] : [says]), ...unsure].join(". ");
-  if (says !== "") return troubled.length > 3 ? `${says} …` : says;
+  if (unsure.length > 0) return [...(message === "" ? [] : [message]), ...unsure].join(". ");
+  if (message !== "") return troubled.length > 3 ? `${message} …` : message;
   const strays = seen.flatMap((one) => strayPods(one.overview));
   if (strays.length > 0) return `${counted(strays.length, "pod is", "pods are")} in trouble.`;
   const isPartial = seen.some((one) => one.overview?.isPartial === true);
   if (isPartial) return "No unhealthy workloads among those that you may list.";
-  const some = seen.some((one) => (one.overview?.workloads.length ?? 0) > 0);
-  return some ? "No unhealthy workloads." : "Nothing runs there.";
+  const hasWorkloads = seen.some((one) => (one.overview?.workloads.length ?? 0) > 0);
+  return hasWorkloads ? "No unhealthy workloads." : "Nothing runs there.";
 }
 
-function unwell(overview: Overview | null): readonly WorkloadRow[] {
+function unhealthyWorkloads(overview: Overview | null): readonly WorkloadRow[] {
   return overview === null ? [] : overview.workloads.filter((row) => !isWell(row));
 }
 
@@ -125,7 +126,11 @@ const strayPods = (overview: Overview | null): readonly UnhealthyPod[] =>
     ({ workload }) => !/^(?:Deployment|StatefulSet|DaemonSet|Rollout|Job|SparkApplication|Pod)\//.test(workload),
   );
 
-function hasProblems({ scope, failed = [] }: ClusterStatus, overview: Overview, bad = unwell(overview)): boolean {
+function hasProblems(
+  { scope, failed = [] }: ClusterStatus,
+  overview: Overview,
+  bad = unhealthyWorkloads(overview),
+): boolean {
   const { nodes, pods, troubled } = overview;
   const isNodeDown = scope.kind === "cluster" && nodes !== null && nodes.ready < nodes.total;
   // A pod that has ended may be left over. One that can't start or keeps crashing is trouble now.
@@ -133,41 +138,41 @@ function hasProblems({ scope, failed = [] }: ClusterStatus, overview: Overview, 
   return isNodeDown || problems > 0;
 }
 
-function unknown(one: ClusterStatus): readonly Part[] {
-  if (one.isLoading)
+function renderUnknown(status: ClusterStatus): readonly Part[] {
+  if (status.isLoading)
     return [
-      { kind: "heading", icon: "wait", text: `${one.cluster}${environmentOf(one)}` },
+      { kind: "heading", icon: "wait", text: `${status.cluster}${formatEnvironment(status)}` },
       { kind: "text", text: ["Still loading: the bot has just started. Try again in a few seconds."] },
     ];
   return [
-    { kind: "heading", icon: "warn", text: `${one.cluster}${environmentOf(one)}` },
+    { kind: "heading", icon: "warn", text: `${status.cluster}${formatEnvironment(status)}` },
     {
       kind: "text",
       text: [
         "Unknown: the cluster has not answered since the bot started. To see the cause: ",
-        code(`/ops get pods --cluster ${one.cluster}`),
+        code(`/ops get pods --cluster ${status.cluster}`),
       ],
     },
   ];
 }
 
-function known(one: ClusterStatus, overview: Overview, isForProgram: boolean): readonly Part[] {
-  const { cluster, scope, failed = [], unread = [], notes = [] } = one;
-  const bad = unwell(overview);
-  const isUnwell = hasProblems(one, overview, bad);
+function renderKnown(status: ClusterStatus, overview: Overview, isForProgram: boolean): readonly Part[] {
+  const { cluster, scope, failed = [], unread = [], notes = [] } = status;
+  const bad = unhealthyWorkloads(overview);
+  const isUnwell = hasProblems(status, overview, bad);
   const isGreen = overview.live && !overview.isPartial && unread.length === 0 && !isUnwell;
   const [only] = scope.kind === "workload" ? overview.workloads : [];
   const small = (text: Text): Piece => ({ kind: "small", text });
   const { total } = overview.pods;
   return [
-    { kind: "heading", icon: isGreen ? "ok" : "warn", text: `${titleOf(one)}${environmentOf(one)}` },
-    ...staleWarningParts(one, overview),
-    { kind: "text", text: countsOf(scope, overview, only) },
+    { kind: "heading", icon: isGreen ? "ok" : "warn", text: `${formatTitle(status)}${formatEnvironment(status)}` },
+    ...staleWarningParts(status, overview),
+    { kind: "text", text: renderCounts(scope, overview, only) },
     ...(isForProgram ? programTable(scope, overview, bad) : []),
     ...(isUnwell || overview.troubled.length > 0
       ? problemParts({ cluster, scope, bad, failed, pods: overview.troubled, isUnwell })
       : []),
-    ...(only === undefined && !isForProgram ? otherWorkloads(one, overview.workloads, { bad, isUnwell }) : []),
+    ...(only === undefined && !isForProgram ? otherWorkloads(status, overview.workloads, { bad, isUnwell }) : []),
     ...(only === undefined || total === 0 || total === only.desired
       ? []
       : [small([`${counted(total, "pod exists", "pods exist")} now.`])]),
@@ -179,7 +184,7 @@ function known(one: ClusterStatus, overview: Overview, isForProgram: boolean): r
 }
 
 /** A workload's ready pods are counted against those that it wants, as kubectl does. */
-function countsOf(scope: OverviewScope, { pods, nodes, isPartial }: Overview, only: WorkloadRow | undefined): Text {
+function renderCounts(scope: OverviewScope, { pods, nodes, isPartial }: Overview, only: WorkloadRow | undefined): Text {
   const wanted = only?.desired ?? pods.total;
   const ready =
     pods.ready > wanted
@@ -187,7 +192,7 @@ function countsOf(scope: OverviewScope, { pods, nodes, isPartial }: Overview, on
       : `${pods.ready} of ${counted(wanted, "pod")} ready`;
   const unlisted = only === undefined ? "" : `${only.ready} of ${wanted} ready. `;
   return [
-    ...(only === undefined ? [] : [bold(only.health), ` · ${imagesOf(only)} · `]),
+    ...(only === undefined ? [] : [bold(only.health), ` · ${formatImages(only)} · `]),
     isPartial && pods.total === 0 ? `${unlisted}No pods that you may list` : ready,
     pods.pending > 0 ? `, ${pods.pending} pending` : "",
     pods.failed > 0 ? `, ${pods.failed} failed` : "",
@@ -197,17 +202,17 @@ function countsOf(scope: OverviewScope, { pods, nodes, isPartial }: Overview, on
 
 /** Renders the workloads that have no line of their own. If there is a problem, the healthy ones are folded. */
 function otherWorkloads(
-  one: ClusterStatus,
+  status: ClusterStatus,
   all: readonly WorkloadRow[],
   { bad, isUnwell }: { readonly bad: readonly WorkloadRow[]; readonly isUnwell: boolean },
 ): readonly Piece[] {
-  const { kind } = one.scope;
+  const { kind } = status.scope;
   const moreBad = bad.slice(maxExplained);
   const well = bad.length === 0 ? all : all.filter(isWell);
   const listed = well.slice(0, Math.max(0, listedWhenWell - moreBad.length));
-  const rows = [...moreBad, ...listed].map((row) => rowOf(row, kind));
+  const rows = [...moreBad, ...listed].map((row) => renderRow(row, kind));
   // Only unhealthy workloads make the table long enough for pages.
-  const caption = rows.length > listedWhenWell ? { caption: `Workloads of ${titleOf(one)}` } : {};
+  const caption = rows.length > listedWhenWell ? { caption: `Workloads of ${formatTitle(status)}` } : {};
   const parts: Piece[] = [];
   if (moreBad.length > 0)
     parts.push({
@@ -218,7 +223,7 @@ function otherWorkloads(
   parts.push(...moreHealthy(well.length - listed.length, kind));
   if (!isUnwell || moreBad.length > 0) return parts;
   const isAllHealthy = well.every((row) => row.health === "healthy");
-  return folded(counted(well.length, isAllHealthy ? "healthy workload" : "other workload"), parts);
+  return foldParts(counted(well.length, isAllHealthy ? "healthy workload" : "other workload"), parts);
 }
 
 /** One table for programs: of the workloads, the unhealthy ones first, or of one workload's pods in trouble. */
@@ -226,7 +231,7 @@ function programTable({ kind }: OverviewScope, overview: Overview, bad: readonly
   if (kind === "workload") return podTable(overview.troubled);
   const listed = [...bad, ...overview.workloads.filter(isWell).slice(0, Math.max(0, listedWhenWell - bad.length))];
   if (listed.length === 0) return [];
-  const rows = listed.map((row) => rowOf(row, kind));
+  const rows = listed.map((row) => renderRow(row, kind));
   return [{ kind: "table", columns, rows }, ...moreHealthy(overview.workloads.length - listed.length, kind)];
 }
 
@@ -243,29 +248,29 @@ function staleWarningParts({ cluster }: ClusterStatus, { live, asOf }: Overview)
 }
 
 /** Shown only if the cluster's name does not include it. */
-function environmentOf(one: ClusterStatus): string {
-  return one.environment === one.cluster ? "" : ` (${one.environment})`;
+function formatEnvironment(status: ClusterStatus): string {
+  return status.environment === status.cluster ? "" : ` (${status.environment})`;
 }
 
-function titleOf(one: ClusterStatus): string {
-  switch (one.scope.kind) {
+function formatTitle(status: ClusterStatus): string {
+  switch (status.scope.kind) {
     case "cluster":
-      return one.cluster;
+      return status.cluster;
     case "namespace":
-      return `${one.cluster}:${one.scope.namespace}`;
+      return `${status.cluster}:${status.scope.namespace}`;
     case "workload":
-      return `${one.cluster}:${one.scope.object.namespace}/${one.scope.object.name}`;
+      return `${status.cluster}:${status.scope.object.namespace}/${status.scope.object.name}`;
   }
 }
 
 /** Kept short, so that a phone also shows readiness and health. It uses kubectl's short kinds, and omits a known namespace. */
-function rowOf(row: WorkloadRow, scope: OverviewScope["kind"]): readonly string[] {
+function renderRow(row: WorkloadRow, scope: OverviewScope["kind"]): readonly string[] {
   const kind = row.object.kind.shortNames[0] ?? row.object.kind.singular;
   const name = `${kind}/${row.object.name}`;
   return [
     scope === "namespace" ? name : `${row.object.namespace}/${name}`,
     `${row.ready}/${row.desired}`,
     row.health,
-    imagesOf(row),
+    formatImages(row),
   ];
 }

@@ -1,6 +1,6 @@
 // Renders the problems in the answer of `status`: one line for each, then the next steps.
 import { fullName, type ObjectRef } from "../../../core/kube/kube.ts";
-import { folded } from "../../../core/messages/folded.ts";
+import { foldParts } from "../../../core/messages/folded.ts";
 import { type Button, bold, code, type Piece } from "../../../core/messages/message.ts";
 import type { OverviewScope, UnhealthyPod, WorkloadRow } from "../../../core/ports/clusters.ts";
 import { counted } from "../../../core/text/plural.ts";
@@ -24,7 +24,7 @@ const listedPods = 10;
 /** The capacity of one overflow menu. */
 const maxInMenu = 5;
 
-export const imagesOf = (row: WorkloadRow): string => row.images.map(shortImage).join(", ");
+export const formatImages = (row: WorkloadRow): string => row.images.map(shortImage).join(", ");
 
 export function problemParts(problems: Problems): readonly Piece[] {
   const { scope, pods } = problems;
@@ -35,13 +35,13 @@ export function problemParts(problems: Problems): readonly Piece[] {
   const moreFailed = problems.failed.length - failed.length;
   return [
     ...bad.flatMap((row) => workloadLine(row, pods, scope.kind === "workload")),
-    ...failed.map(({ object, says }) =>
-      warning([code(`${object.namespace}/${object.kind.singular}/${object.name}`), ` ${says}`]),
+    ...failed.map(({ object, statusText }) =>
+      warning([code(`${object.namespace}/${object.kind.singular}/${object.name}`), ` ${statusText}`]),
     ),
     ...(moreFailed > 0 ? [{ kind: "small", text: [`and ${moreFailed} more that failed`] } as const] : []),
     ...podLines(others),
     ...(problems.isUnwell ? [nextSteps(problems)] : []),
-    ...folded(`${counted(explained.length, "pod")} in trouble`, podLines(explained)),
+    ...foldParts(`${counted(explained.length, "pod")} in trouble`, podLines(explained)),
   ];
 }
 
@@ -56,22 +56,25 @@ function belongsTo(pod: UnhealthyPod, { kind, namespace, name }: ObjectRef): boo
 
 /** `isNamed`: the heading has the workload's name, health, images and count already. */
 function workloadLine(row: WorkloadRow, pods: readonly UnhealthyPod[], isNamed: boolean): readonly Piece[] {
-  const { object, says } = row;
+  const { object, statusText } = row;
   const own = pods.filter((pod) => belongsTo(pod, object));
   const reasons = [...Map.groupBy(own, (pod) => pod.reason)].map(
     ([reason, { length }]) => `${counted(length, "pod")}: ${reason}`,
   );
   const ready = `${row.ready} of ${row.desired} ready`;
-  const why = [...(reasons.length === 0 ? [] : [reasons.join(", ")]), ...(says === ready ? [] : [says])].join(" · ");
+  const why = [
+    ...(reasons.length === 0 ? [] : [reasons.join(", ")]),
+    ...(statusText === ready ? [] : [statusText]),
+  ].join(" · ");
   if (isNamed) return why === "" ? [] : [warning([why])];
   const kind = object.kind.shortNames[0] ?? object.kind.singular;
-  const facts = [...(why.includes(ready) ? [] : [ready]), imagesOf(row)].filter((one) => one !== "");
+  const facts = [...(why.includes(ready) ? [] : [ready]), formatImages(row)].filter((one) => one !== "");
   return [
     warning([
       code(`${object.namespace}/${kind}/${object.name}`),
       " ",
       bold(row.health),
-      ...facts.map((one) => ` · ${one}`),
+      ...facts.map((fact) => ` · ${fact}`),
     ]),
     ...(why === "" ? [] : [{ kind: "small", text: [why] } as const]),
   ];
@@ -109,7 +112,9 @@ function nextSteps({ cluster, scope, bad, failed, pods }: Problems): Piece {
   const place = `${cluster}:${scope.kind === "namespace" ? `${scope.namespace}/` : ""}`;
   const why: Button = { ...button("Why?", `diagnose ${only === null ? place : fullName(only)}`), style: "primary" };
   if (only === null) {
-    const more = objects.slice(0, maxInMenu).map((one) => button(`Diagnose ${one.name}`, `diagnose ${fullName(one)}`));
+    const more = objects
+      .slice(0, maxInMenu)
+      .map((object) => button(`Diagnose ${object.name}`, `diagnose ${fullName(object)}`));
     return { kind: "buttons", buttons: [why], more };
   }
   const isFailing = bad.some(({ health }) => health === "stuck" || health === "degraded" || pods.length > 0);

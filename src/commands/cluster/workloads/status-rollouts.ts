@@ -7,7 +7,7 @@ import { typedName } from "../../../core/kube/kube.ts";
 import type { Cluster, Overview, OverviewScope, WorkloadHealth, WorkloadRow } from "../../../core/ports/clusters.ts";
 import { isRefusal } from "../../../core/refusal.ts";
 import { formatRolloutState, rolloutState } from "../../../kubernetes/argo-rollout.ts";
-import { imagesOf } from "../../../kubernetes/history.ts";
+import { templateImages } from "../../../kubernetes/history.ts";
 import type { Live } from "../../../kubernetes/live/live.ts";
 import { isDeployment, listReferringRollouts, refersTo } from "../../../kubernetes/live/workload-ref.ts";
 
@@ -48,7 +48,7 @@ export async function withRollouts(cluster: Cluster, overview: Overview, scope: 
   return { overview: { ...overview, workloads, ...pods }, counted, notes: notes.flat() };
 }
 
-const countOf = ({ object }: Live, field: string): number => numberAt(object, 0, "status", field);
+const replicaCount = ({ object }: Live, field: string): number => numberAt(object, 0, "status", field);
 
 export function rolloutRow(rollout: Live): WorkloadRow {
   const none = {
@@ -57,9 +57,9 @@ export function rolloutRow(rollout: Live): WorkloadRow {
     updated: 0,
     available: 0,
     health: "scaled-to-zero",
-    says: "scaled to 0",
+    statusText: "scaled to 0",
   } as const;
-  const images = imagesOf(at(rollout.object, "spec", "template"));
+  const images = templateImages(at(rollout.object, "spec", "template"));
   return addRollout(
     { ...none, images, object: rollout.ref, paused: rolloutState(rollout.object).isPausedByHand },
     rollout,
@@ -67,28 +67,31 @@ export function rolloutRow(rollout: Live): WorkloadRow {
 }
 
 function addRollout(row: WorkloadRow, rollout: Live): WorkloadRow {
-  const [desired, available] = [numberAt(rollout.object, 1, "spec", "replicas"), countOf(rollout, "availableReplicas")];
+  const [desired, available] = [
+    numberAt(rollout.object, 1, "spec", "replicas"),
+    replicaCount(rollout, "availableReplicas"),
+  ];
   const state = rolloutState(rollout.object);
-  const health = healthOf(rollout, desired);
-  const says = `Rollout ${rollout.ref.name}: ${available} of ${desired} ready. ${formatRolloutState(state)} ${state.message}`;
+  const health = rolloutHealth(rollout, desired);
+  const message = `Rollout ${rollout.ref.name}: ${available} of ${desired} ready. ${formatRolloutState(state)} ${state.message}`;
   const isWorse = row.health === "scaled-to-zero" || (row.health === "healthy" && health !== "scaled-to-zero");
   return {
     ...row,
     desired: row.desired + desired,
     ready: row.ready + available,
     available: row.available + available,
-    updated: row.updated + countOf(rollout, "updatedReplicas"),
-    ...(isWorse ? { health, says: says.trim() } : {}),
+    updated: row.updated + replicaCount(rollout, "updatedReplicas"),
+    ...(isWorse ? { health, statusText: message.trim() } : {}),
   };
 }
 
-function healthOf(rollout: Live, desired: number): WorkloadHealth {
+function rolloutHealth(rollout: Live, desired: number): WorkloadHealth {
   const { phase, isStable, isSeen } = rolloutState(rollout.object);
   if (desired === 0) return "scaled-to-zero";
   if (phase === "Degraded") return "degraded";
   if (phase === "Paused") return "paused";
   if (!isStable || !isSeen) return "progressing";
-  return countOf(rollout, "availableReplicas") < desired ? "degraded" : "healthy";
+  return replicaCount(rollout, "availableReplicas") < desired ? "degraded" : "healthy";
 }
 
 /** The overview of a namespace or a cluster counts these pods already. */
@@ -97,7 +100,7 @@ async function withTheirPods(
   { pods, troubled }: Overview,
   rollouts: readonly Live[],
 ): Promise<Pick<Overview, "pods" | "troubled">> {
-  const all = await Promise.all(rollouts.map(({ ref }) => cluster.lookOver({ kind: "workload", object: ref })));
+  const all = await Promise.all(rollouts.map(({ ref }) => cluster.loadOverview({ kind: "workload", object: ref })));
   const seen = all.flatMap((one) => (one === null || isRefusal(one) ? [] : [one]));
   const sum = (field: keyof typeof pods) => seen.reduce((total, one) => total + one.pods[field], pods[field]);
   return {

@@ -3,20 +3,22 @@ import { textAt } from "../../../core/json/json.ts";
 import type { ObjectRef } from "../../../core/kube/kube.ts";
 import { jobStatus } from "../../../kubernetes/job-status.ts";
 import type { Live } from "../../../kubernetes/live/live.ts";
-import { hasFailed, scheduleOf, stateOf } from "../../../kubernetes/spark/state.ts";
+import { appState, hasFailed, scheduleName } from "../../../kubernetes/spark/state.ts";
 
 export interface FailedRun {
   readonly object: ObjectRef;
   /** Continues a sentence that begins with the run's name. */
-  readonly says: string;
+  readonly statusText: string;
 }
 
 const createdAt = ({ object }: Live): string => textAt(object, "metadata", "creationTimestamp");
-const placeOf = ({ ref }: Live, name: string): string => `${ref.namespace}/${name}`;
+const formatPlace = ({ ref }: Live, name: string): string => `${ref.namespace}/${name}`;
 
 /** Of the runs of one schedule, only the newest that has ended counts. */
 function lastEnded(ended: readonly Live[], scheduleIn: (run: Live) => string): readonly Live[] {
-  const series = Map.groupBy(ended, (run) => (scheduleIn(run) === "" ? run.ref.uid : placeOf(run, scheduleIn(run))));
+  const series = Map.groupBy(ended, (run) =>
+    scheduleIn(run) === "" ? run.ref.uid : formatPlace(run, scheduleIn(run)),
+  );
   return [...series.values()].flatMap((runs) =>
     runs
       .toSorted((a, b) => createdAt(b).localeCompare(createdAt(a)) || b.ref.name.localeCompare(a.ref.name))
@@ -24,28 +26,30 @@ function lastEnded(ended: readonly Live[], scheduleIn: (run: Live) => string): r
   );
 }
 
-const cronOf = ({ object }: Live): string =>
+const owningCronJob = ({ object }: Live): string =>
   textAt(object, "metadata", "ownerReferences", 0, "kind") === "CronJob"
     ? textAt(object, "metadata", "ownerReferences", 0, "name")
     : "";
 
 export function failedJobs(jobs: readonly Live[], crons: readonly Live[]): readonly FailedRun[] {
-  const byPlace = new Map(crons.map((cron) => [placeOf(cron, cron.ref.name), cron]));
+  const byPlace = new Map(crons.map((cron) => [formatPlace(cron, cron.ref.name), cron]));
   const ended = jobs.filter(({ object }) => jobStatus(object).kind !== "running");
-  return lastEnded(ended, cronOf).flatMap((job) => {
-    const cron = byPlace.get(placeOf(job, cronOf(job)));
+  return lastEnded(ended, owningCronJob).flatMap((job) => {
+    const cron = byPlace.get(formatPlace(job, owningCronJob(job)));
     // A CronJob may keep no Job that succeeded.
     const isOver = textAt(cron?.object, "status", "lastSuccessfulTime") > createdAt(job);
     if (jobStatus(job.object).kind !== "failed" || isOver) return [];
     return [
-      cron === undefined ? { object: job.ref, says: "failed" } : { object: cron.ref, says: "failed in its last run" },
+      cron === undefined
+        ? { object: job.ref, statusText: "failed" }
+        : { object: cron.ref, statusText: "failed in its last run" },
     ];
   });
 }
 
 export function failedSparkRuns(apps: readonly Live[]): readonly FailedRun[] {
-  const ended = apps.filter(({ object }) => hasFailed(object) || stateOf(object) === "COMPLETED");
-  return lastEnded(ended, ({ object }) => scheduleOf(object))
+  const ended = apps.filter(({ object }) => hasFailed(object) || appState(object) === "COMPLETED");
+  return lastEnded(ended, ({ object }) => scheduleName(object))
     .filter(({ object }) => hasFailed(object))
-    .map(({ ref }) => ({ object: ref, says: "failed" }));
+    .map(({ ref }) => ({ object: ref, statusText: "failed" }));
 }

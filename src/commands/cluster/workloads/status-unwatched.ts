@@ -5,12 +5,12 @@ import type { Ports } from "../../../core/ports/index.ts";
 import { isRefusal } from "../../../core/refusal.ts";
 import type { CommandContext } from "../../../core/verbs/context.ts";
 import { rolloutResource } from "../../../kubernetes/argo-rollout.ts";
-import { listerOf } from "../../../kubernetes/live/list.ts";
+import { createLister } from "../../../kubernetes/live/list.ts";
 import { applications } from "../../../kubernetes/spark/application.ts";
 import { rolloutRow, rowsToCheck, withRollouts } from "./status-rollouts.ts";
 import { type FailedRun, failedJobs, failedSparkRuns } from "./status-runs.ts";
 
-export interface Completed {
+export interface CompletedStatus {
   readonly overview: Overview;
   readonly notes: readonly string[];
   readonly failed: readonly FailedRun[];
@@ -18,7 +18,7 @@ export interface Completed {
   readonly unread: readonly string[];
 }
 
-export interface Asked {
+export interface StatusQuery {
   readonly cluster: Cluster;
   readonly scope: OverviewScope;
   readonly overview: Overview;
@@ -36,36 +36,42 @@ const kinds = {
 } as const;
 
 /** An overview is cached for a second at most, and so is the extra data that was read for each reader. */
-const kept = new WeakMap<Overview, Map<string, Completed>>();
-const readerOf = ({ person, stepOf }: CommandContext): string => JSON.stringify([person, stepOf]);
+const kept = new WeakMap<Overview, Map<string, CompletedStatus>>();
+const readerKey = ({ person, stepOf }: CommandContext): string => JSON.stringify([person, stepOf]);
 
 /** Returns null if that needs a request. */
-export function completedNow({ scope, overview, context }: Asked): Completed | null {
+export function completeFromCache({ scope, overview, context }: StatusQuery): CompletedStatus | null {
   const isWatched = scope.kind === "workload" && scope.object.kind.kind !== "Rollout";
   const isWhole = !overview.live || (isWatched && rowsToCheck(overview, scope).length === 0);
   return isWhole
     ? { overview, notes: [], failed: [], unread: [] }
-    : (kept.get(overview)?.get(readerOf(context)) ?? null);
+    : (kept.get(overview)?.get(readerKey(context)) ?? null);
 }
 
-export async function completed(ports: Pick<Ports, "clock" | "checks">, asked: Asked): Promise<Completed> {
-  const { overview, context } = asked;
-  const known = completedNow(asked);
+export async function completeStatus(
+  ports: Pick<Ports, "clock" | "checks">,
+  statusQuery: StatusQuery,
+): Promise<CompletedStatus> {
+  const { overview, context } = statusQuery;
+  const known = completeFromCache(statusQuery);
   if (known !== null) return known;
   const over = new AbortController();
   const late = ports.clock.wait(timeoutMs, over.signal).then(() => null);
-  const found = await Promise.race([read(ports, asked), late]).finally(() => over.abort("over"));
+  const found = await Promise.race([read(ports, statusQuery), late]).finally(() => over.abort("over"));
   if (found === null) return { overview, notes: [], failed: [], unread: ["Jobs", "Rollouts"] };
-  kept.set(overview, (kept.get(overview) ?? new Map()).set(readerOf(context), found));
+  kept.set(overview, (kept.get(overview) ?? new Map()).set(readerKey(context), found));
   return found;
 }
 
-async function read({ checks }: Pick<Ports, "checks">, { cluster, scope, overview }: Asked): Promise<Completed | null> {
+async function read(
+  { checks }: Pick<Ports, "checks">,
+  { cluster, scope, overview }: StatusQuery,
+): Promise<CompletedStatus | null> {
   const only = scope.kind === "workload" ? scope.object : null;
   if (only !== null && only.kind.kind !== "Rollout")
     return { ...(await withRollouts(cluster, overview, scope)), failed: [], unread: [] };
   const namespace = scope.kind === "namespace" ? scope.namespace : (only?.namespace ?? null);
-  const list = await listerOf({ ...cluster, list: cluster.shared.list }, namespace);
+  const list = await createLister({ ...cluster, list: cluster.shared.list }, namespace);
   if (isRefusal(list)) return null;
   const unread: string[] = [];
   const all = async (word: keyof typeof kinds) => {

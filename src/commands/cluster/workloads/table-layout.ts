@@ -8,7 +8,7 @@ const verdicts = ["HEALTH STATUS", "STATUS", "PHASE", "STATE", "READY", "SYNC ST
 const fine = /^(?:running|ready|active|bound|available|healthy|synced|true|approved,issued|)$/i;
 const ended = /^(?:completed?|succeeded)$/i;
 
-export function layoutOf(columns: readonly string[]): TableLayout {
+export function tableLayout(columns: readonly string[]): TableLayout {
   const verdict = verdicts.filter((one) => columns.includes(one));
   const indexes = verdict.map((one) => columns.indexOf(one));
   return {
@@ -30,7 +30,7 @@ const maxPodLines = 4;
 /** A phone cuts off READY and RESTARTS, so these lines repeat their values. Empty for other kinds. */
 export function podLines(columns: readonly string[], rows: readonly (readonly string[])[]): readonly Piece[] {
   if (!isOfPods(columns)) return [];
-  const { isProblem } = layoutOf(columns);
+  const { isProblem } = tableLayout(columns);
   const pods = rows.map((row) => {
     const cell = (column: string): string => row[columns.indexOf(column)] ?? "";
     // The server writes `8 (2m ago)`.
@@ -40,8 +40,8 @@ export function podLines(columns: readonly string[], rows: readonly (readonly st
     .filter(({ isBad, restarts }) => isBad || restarts > 0)
     .sort((a, b) => Number(b.isBad) - Number(a.isBad) || b.restarts - a.restarts);
   const lines = notable.slice(0, maxPodLines).map(({ cell, restarts, isBad }): Piece => {
-    const says = ` ${cell("STATUS")}, ${cell("READY")} ready, ${counted(restarts, "restart")}`;
-    return { kind: "text", icon: isBad ? "warn" : "info", text: [code(cell("NAME")), says] };
+    const message = ` ${cell("STATUS")}, ${cell("READY")} ready, ${counted(restarts, "restart")}`;
+    return { kind: "text", icon: isBad ? "warn" : "info", text: [code(cell("NAME")), message] };
   });
   const [more, fine] = [notable.length - lines.length, pods.length - notable.length];
   const rest = [

@@ -1,7 +1,7 @@
 // Collects the ownership risks and notes for a change to a workload's pod template.
 import { fullName } from "../../../core/kube/kube.ts";
 import type { Draft } from "../../../core/records/plan.ts";
-import { observationsOf, type Workload } from "../../../kubernetes/live/neighbours.ts";
+import { toObservations, type Workload } from "../../../kubernetes/live/neighbours.ts";
 import { ownershipFacts } from "../../../kubernetes/ownership.ts";
 
 /** Facts for a pause. It replaces no pod and is in no manifest, so disruption budgets and kubectl do not matter. */
@@ -16,7 +16,7 @@ export function templateFacts(live: Workload): Pick<Draft, "risks" | "observatio
   const isScaled = facts.some((fact) => fact.kind === "autoscaler-owns");
   return {
     risks: facts.filter((fact) => fact.kind !== "autoscaler-owns"),
-    observations: observationsOf(live.neighbours),
+    observations: toObservations(live.neighbours),
     notes: isScaled ? ["Its HorizontalPodAutoscaler still controls the replicas."] : [],
   };
 }

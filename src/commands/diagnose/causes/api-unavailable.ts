@@ -4,10 +4,10 @@ import type { KubeObject } from "../../../core/kube/kube.ts";
 import { conditionIn } from "../../../kubernetes/health/conditions.ts";
 import type { Cause } from "../cause.ts";
 import type { Evidence, Next } from "../finding.ts";
-import { keyOf, type Named, nameOf } from "../named.ts";
+import { nameOf, type ObjectName, objectKey } from "../named.ts";
 import { resultPreface } from "../rank.ts";
-import type { World } from "../world.ts";
-import { scaledBy } from "./autoscaler.ts";
+import type { Snapshot } from "../snapshot.ts";
+import { scaleTarget } from "./autoscaler.ts";
 import { servicePorts } from "./service-ports.ts";
 import { serviceSelectsNothing } from "./service-selects-nothing.ts";
 
@@ -18,48 +18,51 @@ export const apiUnavailable: Cause = {
     "An API that another server adds to the cluster does not answer. Autoscalers lack metrics, and namespaces can't be deleted.",
   shownBy: "The APIService's condition Available.",
   fix: "Mend the pods behind its service. If its server was removed for good, delete the APIService.",
-  find: (world) =>
-    world.all("APIService").flatMap((api) => {
+  find: (snapshot) =>
+    snapshot.all("APIService").flatMap((api) => {
       const available = conditionIn(api, "Available");
       if (available?.isFalse !== true) return [];
       const group = textAt(api, "spec", "group");
-      const service = serviceOf(api);
-      const harmed = harmedBy(world, group);
+      const service = backingService(api);
+      const harmed = harmedBy(snapshot, group);
       const isLeftOver = available.reason === "ServiceNotFound" || harmed.some(({ kind }) => kind === "Namespace");
       const next: readonly Next[] =
         service === null
           ? []
           : [
               { kind: "run", label: "Diagnose it", verb: "diagnose", on: service },
-              ...(isLeftOver ? [removal(api)] : []),
+              ...(isLeftOver ? [removalStep(api)] : []),
             ];
       return [
         {
           object: nameOf(api),
           since: available.since,
-          harmed: [...harmed, ...(service === null || isOwnTrouble(world, service) ? [] : [service])],
+          harmed: [...harmed, ...(service === null || isOwnTrouble(snapshot, service) ? [] : [service])],
           next,
-          says: `The API ${group} does not answer${service === null ? "" : `: its server is ${service.namespace}/${service.name}`}`,
+          message: `The API ${group} does not answer${service === null ? "" : `: its server is ${service.namespace}/${service.name}`}`,
           // The finding is certain, but user-facing services may still work, so their causes rank higher.
-          evidence: [{ says: `${available.reason}: ${available.message}`, weight: 70 }, ...resultsOf(world, harmed)],
+          evidence: [
+            { message: `${available.reason}: ${available.message}`, weight: 70 },
+            ...effectEvidence(snapshot, harmed),
+          ],
         },
       ];
     }),
 };
 
-const removal = (api: KubeObject): Next => ({
+const removalStep = (api: KubeObject): Next => ({
   kind: "edit",
-  says: "Only if its server was removed for good, remove the API too. Whatever still uses it stays broken:",
+  message: "Only if its server was removed for good, remove the API too. Whatever still uses it stays broken:",
   paste: `kubectl delete apiservice ${nameOf(api).name}`,
 });
 
 const maxResults = 2;
 
 /** Describes its effect on the target, or else on the first object that it harms. */
-function resultsOf({ target }: World, harmed: readonly Named[]): readonly Evidence[] {
-  const asked = harmed.filter((one) => target !== null && keyOf(one) === keyOf(target));
+function effectEvidence({ target }: Snapshot, harmed: readonly ObjectName[]): readonly Evidence[] {
+  const asked = harmed.filter((one) => target !== null && objectKey(one) === objectKey(target));
   return (asked.length > 0 ? asked : harmed).slice(0, maxResults).map(({ kind, name }) => ({
-    says:
+    message:
       kind === "Namespace"
         ? `${resultPreface}the namespace ${name} stays Terminating: its deletion waits for this API.`
         : `${resultPreface}the autoscaler of ${name} gets no metrics.`,
@@ -68,23 +71,23 @@ function resultsOf({ target }: World, harmed: readonly Named[]): readonly Eviden
 }
 
 /** A service that does not reach its workload has a cause of its own, which this one must not hide. */
-function isOwnTrouble(world: World, named: Named): boolean {
+function isOwnTrouble(snapshot: Snapshot, named: ObjectName): boolean {
   const causes = [serviceSelectsNothing, ...servicePorts];
-  return causes.some(({ find }) => find(world).some(({ object }) => keyOf(object) === keyOf(named)));
+  return causes.some(({ find }) => find(snapshot).some(({ object }) => objectKey(object) === objectKey(named)));
 }
 
-function serviceOf(api: KubeObject): Named | null {
+function backingService(api: KubeObject): ObjectName | null {
   const [namespace, name] = [textAt(api, "spec", "service", "namespace"), textAt(api, "spec", "service", "name")];
   return name === "" ? null : { kind: "Service", namespace, name };
 }
 
 /** Returns the workloads whose autoscaler needs this API, and the namespaces that can't be deleted without it. */
-function harmedBy(world: World, group: string): readonly Named[] {
-  const scaled = world
+function harmedBy(snapshot: Snapshot, group: string): readonly ObjectName[] {
+  const scaled = snapshot
     .all("HorizontalPodAutoscaler")
     .filter((one) => conditionIn(one, "ScalingActive")?.message.includes(group) === true)
-    .map(scaledBy);
-  const ending = world
+    .map(scaleTarget);
+  const ending = snapshot
     .all("Namespace")
     .filter((one) => conditionIn(one, "NamespaceDeletionDiscoveryFailure")?.message.includes(group) === true)
     .map(nameOf);

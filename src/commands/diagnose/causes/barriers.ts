@@ -1,7 +1,7 @@
 // Lists the obstacles that keep the scheduler from placing a pod, each with its explanation and fix.
 import type { Obstacle } from "../scheduler-message.ts";
 
-interface Known {
+interface BarrierFacts {
   /** `2 of 3 nodes` */
   readonly where: string;
   readonly resource: string;
@@ -18,7 +18,7 @@ export interface Barrier {
   readonly weight: number;
   readonly means: string;
   readonly fix: string;
-  readonly says: (known: Known) => string;
+  readonly describe: (known: BarrierFacts) => string;
   readonly edit: (resource: string) => string;
 }
 
@@ -29,7 +29,7 @@ const resourceBarrier = (slug: string, resource: string, name: string): Barrier 
   weight: 85,
   means: `Pods wait because no node that they may go to has as much free ${name} as they request.`,
   fix: `Add a node, lower the request, or make room; uncordon a node where one is closed.`,
-  says: ({ where }) => `too little free ${name} on ${where}`,
+  describe: ({ where }) => `too little free ${name} on ${where}`,
   edit: () => `Add a node, or lower resources.requests.${resource}.`,
 });
 
@@ -44,7 +44,7 @@ export const barriers: readonly Barrier[] = [
     weight: 85,
     means: "Pods wait because nodes run as many pods as the kubelet allows.",
     fix: "Add a node, or raise the kubelet's maxPods.",
-    says: ({ where }) => `the limit of pods is reached on ${where}`,
+    describe: ({ where }) => `the limit of pods is reached on ${where}`,
     edit: () => "Add a node, or raise the kubelet's maxPods.",
   },
   {
@@ -53,7 +53,7 @@ export const barriers: readonly Barrier[] = [
     weight: 85,
     means: "Pods wait because no node has enough left of something else that they request, such as GPUs or local disk.",
     fix: "Add a node that has it, or see whether its device plugin runs.",
-    says: ({ where, resource }) => `too little free ${resource} on ${where}`,
+    describe: ({ where, resource }) => `too little free ${resource} on ${where}`,
     edit: (resource) => `Add a node with ${resource}, or see whether its device plugin runs.`,
   },
   {
@@ -62,7 +62,7 @@ export const barriers: readonly Barrier[] = [
     weight: 85,
     means: "Pods wait because the nodes that they may go to are cordoned.",
     fix: "Uncordon a node when its maintenance is over.",
-    says: ({ where, cordoned }) => (cordoned === "" ? `a cordon closes ${where}` : cordoned),
+    describe: ({ where, cordoned }) => (cordoned === "" ? `a cordon closes ${where}` : cordoned),
     edit: () => "Uncordon a node when its maintenance is over, or add one.",
   },
   {
@@ -71,7 +71,7 @@ export const barriers: readonly Barrier[] = [
     weight: 85,
     means: "Pods wait because nodes have a taint that they don't tolerate.",
     fix: "Add a toleration to the pod template if the pods belong there; otherwise remove the taint or add a node.",
-    says: ({ where, taint }) => `an untolerated taint on ${where}${taint === "" ? "" : ` (${taint})`}`,
+    describe: ({ where, taint }) => `an untolerated taint on ${where}${taint === "" ? "" : ` (${taint})`}`,
     edit: () => "If the pods belong there, add a toleration to the pod template; otherwise remove the taint.",
   },
   {
@@ -80,7 +80,7 @@ export const barriers: readonly Barrier[] = [
     weight: 85,
     means: "Pods wait because no node has the labels that their node selector or node affinity asks for.",
     fix: "Correct the selector, or label a node.",
-    says: ({ where }) => `the node selector or affinity excludes ${where}`,
+    describe: ({ where }) => `the node selector or affinity excludes ${where}`,
     edit: () => "Correct nodeSelector or nodeAffinity in the pod template, or label a node.",
   },
   {
@@ -89,7 +89,7 @@ export const barriers: readonly Barrier[] = [
     weight: 85,
     means: "Pods wait because another pod has their host port on every node.",
     fix: "Use a Service instead of a host port, run fewer pods, or add a node.",
-    says: ({ where }) => `the host port is taken on ${where}`,
+    describe: ({ where }) => `the host port is taken on ${where}`,
     edit: () => "Remove hostPort from the pod template, run fewer pods, or add a node.",
   },
   {
@@ -98,7 +98,7 @@ export const barriers: readonly Barrier[] = [
     weight: 85,
     means: "Pods wait because only one pod may use their volume, and another one has it.",
     fix: "Run one pod with the strategy Recreate, or give each pod a volume of its own.",
-    says: () => "only one pod may use the volume",
+    describe: () => "only one pod may use the volume",
     edit: () => "Run one pod with strategy.type Recreate, or give each pod a volume of its own.",
   },
   {
@@ -107,7 +107,7 @@ export const barriers: readonly Barrier[] = [
     weight: 85,
     means: "Pods wait because nodes have as many volumes attached as they can have.",
     fix: "Add a node.",
-    says: ({ where }) => `the limit of attached volumes is reached on ${where}`,
+    describe: ({ where }) => `the limit of attached volumes is reached on ${where}`,
     edit: () => "Add a node, or move pods with volumes to others.",
   },
   {
@@ -117,7 +117,7 @@ export const barriers: readonly Barrier[] = [
     means:
       "Pods wait because their volume can only be used in one zone or on one node, and that has no place for them.",
     fix: "Add or uncordon a node in the volume's zone.",
-    says: ({ where }) => `the volume can't be used from ${where}, as it is in another zone or on another node`,
+    describe: ({ where }) => `the volume can't be used from ${where}, as it is in another zone or on another node`,
     edit: () => "Add or uncordon a node where the volume is.",
   },
   {
@@ -127,7 +127,7 @@ export const barriers: readonly Barrier[] = [
     weight: 60,
     means: "Pods wait for a node until their volume is there.",
     fix: "See what keeps the PersistentVolumeClaim from its volume.",
-    says: () => "the volume is not there yet",
+    describe: () => "the volume is not there yet",
     edit: () => "See what keeps the PersistentVolumeClaim from its volume.",
   },
   {
@@ -136,7 +136,7 @@ export const barriers: readonly Barrier[] = [
     weight: 85,
     means: "Pods wait because their topology spread constraints allow no more of them where there is room.",
     fix: "Add a node where there are fewest of them, or set whenUnsatisfiable to ScheduleAnyway.",
-    says: ({ where }) => `the topology spread constraints exclude ${where}`,
+    describe: ({ where }) => `the topology spread constraints exclude ${where}`,
     edit: () => "Add a node in the emptiest zone, or set whenUnsatisfiable: ScheduleAnyway.",
   },
   {
@@ -146,7 +146,7 @@ export const barriers: readonly Barrier[] = [
     means:
       "Pods wait because pod affinity or anti-affinity excludes the nodes, such as one pod for each node with too few nodes.",
     fix: "Add a node, run fewer pods, or make the rule a preference.",
-    says: ({ where }) => `pod affinity or anti-affinity rules exclude ${where}`,
+    describe: ({ where }) => `pod affinity or anti-affinity rules exclude ${where}`,
     edit: () => "Add a node, run fewer pods, or use preferredDuringSchedulingIgnoredDuringExecution.",
   },
   {
@@ -155,7 +155,7 @@ export const barriers: readonly Barrier[] = [
     weight: 75,
     means: "Pods wait because the scheduler finds no node for them, for a reason that has no cause of its own here.",
     fix: "Read what the scheduler says.",
-    says: () => "the scheduler finds none",
+    describe: () => "the scheduler finds none",
     edit: () => "Read what the scheduler says.",
   },
 ];

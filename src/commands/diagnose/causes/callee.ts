@@ -2,29 +2,29 @@
 import { at, listAt, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import { nearest } from "../../../core/text/nearest.ts";
-import { endpointsOf, podsBehind, workloadsBehind } from "../backends.ts";
+import { podsBehind, serviceEndpoints, workloadsBehind } from "../backends.ts";
 import type { Cause } from "../cause.ts";
 import type { Next } from "../finding.ts";
 import { nameOf } from "../named.ts";
 import { type Call, callsOf, formatCall, isNewCaller } from "../network/calls.ts";
 import { isUnserved } from "../network/unserved.ts";
-import type { World } from "../world.ts";
+import type { Snapshot } from "../snapshot.ts";
 import { scaleUpSteps } from "./risks.ts";
 
 interface Obstacle {
   readonly object: KubeObject;
   /** Continues “frontage calls stock, …”. */
-  readonly says: string;
+  readonly message: string;
   /** The weight for each state of the caller. 0 means no finding. */
   readonly weights: Readonly<Record<Call["harm"], number>>;
   readonly next: readonly Next[];
 }
 
-const edit = (says: string): readonly Next[] => [{ kind: "edit", says }];
+const editStep = (message: string): readonly Next[] => [{ kind: "edit", message }];
 
-function missing(world: World, call: Call): Obstacle | null {
+function missingCallee(snapshot: Snapshot, call: Call): Obstacle | null {
   const { service, isQualified, harm, workload } = call;
-  const others = world.all("Service").map(nameOf);
+  const others = snapshot.all("Service").map(nameOf);
   const here = others.filter(({ namespace }) => namespace === service.namespace).map(({ name }) => name);
   const [near] = nearest(service.name, here);
   const elsewhere = others.find(({ name }) => name === service.name);
@@ -33,9 +33,9 @@ function missing(world: World, call: Call): Obstacle | null {
   if (harm !== "proven" && near === undefined && !isQualified) return null;
   return {
     object: workload,
-    says: `but ${service.namespace} has no service ${service.name}`,
+    message: `but ${service.namespace} has no service ${service.name}`,
     weights: { proven: 90, likely: near === undefined ? 45 : 75, none: 0 },
-    next: edit(
+    next: editStep(
       meant === ""
         ? "Correct the address, or create the service."
         : `Correct the address. There is a service ${meant}.`,
@@ -43,44 +43,46 @@ function missing(world: World, call: Call): Obstacle | null {
   };
 }
 
-function obstacleOf(world: World, call: Call): Obstacle | null {
+function findObstacle(snapshot: Snapshot, call: Call): Obstacle | null {
   const { callee, port, pods, workload } = call;
-  if (callee === undefined) return missing(world, call);
+  if (callee === undefined) return missingCallee(snapshot, call);
   if (textAt(callee, "spec", "type") === "ExternalName") return null;
   const ports = listAt(callee, "spec", "ports").map((one) => at(one, "port"));
   // Callers of a headless service connect to the pods themselves.
   if (port !== null && ports.length > 0 && !ports.includes(port) && textAt(callee, "spec", "clusterIP") !== "None")
     return {
       object: callee,
-      says: `but that service has only port ${ports.join(", ")}`,
-      weights: { proven: 90, likely: 85, none: isNewCaller(world, call) ? 60 : 0 },
-      next: edit(`Correct the port in ${nameOf(workload).name}, or add ${port} to the service ${nameOf(callee).name}.`),
+      message: `but that service has only port ${ports.join(", ")}`,
+      weights: { proven: 90, likely: 85, none: isNewCaller(snapshot, call) ? 60 : 0 },
+      next: editStep(
+        `Correct the port in ${nameOf(workload).name}, or add ${port} to the service ${nameOf(callee).name}.`,
+      ),
     };
-  const behind = podsBehind(world, callee).length > 0 ? [] : workloadsBehind(world, callee);
+  const behind = podsBehind(snapshot, callee).length > 0 ? [] : workloadsBehind(snapshot, callee);
   const [off] = behind.every((one) => at(one, "spec", "replicas") === 0) ? behind : [];
-  if (off !== undefined && endpointsOf(world, callee)?.length === 0)
+  if (off !== undefined && serviceEndpoints(snapshot, callee)?.length === 0)
     return {
       object: off,
-      says: `but ${nameOf(off).name} is scaled to 0`,
+      message: `but ${nameOf(off).name} is scaled to 0`,
       weights: { proven: 90, likely: 80, none: 0 },
-      next: scaleUpSteps(world, off),
+      next: scaleUpSteps(snapshot, off),
     };
-  if (isUnserved(world, callee))
+  if (isUnserved(snapshot, callee))
     return {
       object: callee,
-      says: "but nothing is behind that service",
+      message: "but nothing is behind that service",
       weights: { proven: 90, likely: 80, none: 0 },
       next: [{ kind: "run", label: "Describe", verb: "describe", on: nameOf(callee) }],
     };
-  const nodes = (endpointsOf(world, callee) ?? []).map((one) => textAt(one, "nodeName"));
+  const nodes = (serviceEndpoints(snapshot, callee) ?? []).map((one) => textAt(one, "nodeName"));
   const alone = pods.map((pod) => textAt(pod, "spec", "nodeName")).find((node) => node !== "" && !nodes.includes(node));
   if (textAt(callee, "spec", "internalTrafficPolicy") !== "Local" || nodes.length === 0 || alone === undefined)
     return null;
   return {
     object: callee,
-    says: `but that service leads only to pods on the caller's node, and ${alone} has none`,
+    message: `but that service leads only to pods on the caller's node, and ${alone} has none`,
     weights: { proven: 90, likely: 85, none: 65 },
-    next: edit(`Set internalTrafficPolicy of the service ${nameOf(callee).name} to Cluster.`),
+    next: editStep(`Set internalTrafficPolicy of the service ${nameOf(callee).name} to Cluster.`),
   };
 }
 
@@ -92,9 +94,9 @@ export const callFails: Cause = {
     "A workload calls a service that does not exist, lacks the port, is scaled to 0, or has no pod that the caller can reach.",
   shownBy: "The address in the caller's variables, arguments, ConfigMaps or log, and the service.",
   fix: "Correct the address or the service, or scale up what is behind it.",
-  find: (world) =>
-    callsOf(world).flatMap((call) => {
-      const obstacle = obstacleOf(world, call);
+  find: (snapshot) =>
+    callsOf(snapshot).flatMap((call) => {
+      const obstacle = findObstacle(snapshot, call);
       const weight = obstacle?.weights[call.harm] ?? 0;
       if (obstacle === null || weight === 0) return [];
       const { workload, host, port, pods, harm } = call;
@@ -103,8 +105,8 @@ export const callFails: Cause = {
           object: nameOf(obstacle.object),
           since: null,
           harmed: harm === "none" ? [nameOf(workload)] : pods.map(nameOf),
-          says: `${nameOf(workload).name} calls ${host}${port === null ? "" : `:${port}`}, ${obstacle.says}`,
-          evidence: [{ says: formatCall(call), weight }],
+          message: `${nameOf(workload).name} calls ${host}${port === null ? "" : `:${port}`}, ${obstacle.message}`,
+          evidence: [{ message: formatCall(call), weight }],
           next: obstacle.next,
         },
       ];

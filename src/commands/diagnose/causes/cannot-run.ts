@@ -10,100 +10,103 @@ import { nameOf } from "../named.ts";
 import { formatPodCount, groupPodsBySymptom, onWorkload, problemSince } from "../pod-groups.ts";
 import { releaseBehind, rollbackSteps } from "../release.ts";
 import { oneNodeEvidence } from "../restarts.ts";
-import type { World } from "../world.ts";
-import { lackingIn } from "./missing-settings.ts";
+import type { Snapshot } from "../snapshot.ts";
+import { parseMissingSetting } from "./missing-settings.ts";
 
 interface StartFailure {
   /** The message of the kubelet, the runtime or the log. */
-  readonly said: string;
+  readonly reported: string;
   readonly what: string;
 }
-type Look = (world: World, pod: KubeObject, container: Container) => StartFailure | null;
+type SymptomMatcher = (snapshot: Snapshot, pod: KubeObject, container: Container) => StartFailure | null;
 
 /** Error messages of runc, shells and the kernel. */
 const execErrors =
   /executable file not found|no such file|not found|permission denied|exec format error|cannot execute/i;
 
 /** Strips the chain of programs that passed the error on. */
-const innermost = (said: string): string =>
-  brief(said.replace(/^.*(?:container process|container init|desc =):? /s, "").replace(/: unknown$/, ""), 160);
+const innermostError = (text: string): string =>
+  brief(text.replace(/^.*(?:container process|container init|desc =):? /s, "").replace(/: unknown$/, ""), 160);
 
-const command: Look = (world, pod, { end, name, waitsBecause }) => {
-  const log = world.log(pod, name).split("\n");
+const commandSymptom: SymptomMatcher = (snapshot, pod, { end, name, waitsBecause }) => {
+  const log = snapshot.log(pod, name).split("\n");
   const isRefused = end === null || ["StartError", "ContainerCannotRun"].includes(end.reason);
   const texts = [
     end?.message ?? "",
     waitsBecause,
     isRefused ? "" : (log.findLast((line) => execErrors.test(line)) ?? ""),
   ];
-  const said = (
+  const reported = (
     texts.find((text) => execErrors.test(text)) ??
     (end?.message || (isRefused ? waitsBecause : ""))
   ).trim();
   // A mount or a working directory can be missing too.
-  if (isRefused && !(/\bexec\b/.test(said) && execErrors.test(said)))
-    return { said: said || "StartError", what: `the container runtime refuses it${said && `: ${innermost(said)}`}` };
+  if (isRefused && !(/\bexec\b/.test(reported) && execErrors.test(reported)))
+    return {
+      reported: reported || "StartError",
+      what: `the container runtime refuses it${reported && `: ${innermostError(reported)}`}`,
+    };
   const program =
     /exec: \\?"([^"\\]+)|exec (\.?\/\S+):|(?:^|: )([\w./-]+): (?:not found|command not found|permission denied)/i.exec(
-      said,
+      reported,
     );
   const named = program?.[1] ?? program?.[2] ?? program?.[3] ?? "its command";
-  const what = /exec format/i.test(said)
+  const what = /exec format/i.test(reported)
     ? `${named} is built for another kind of processor`
-    : /permission denied|cannot execute/i.test(said) || (end?.exitCode === 126 && !execErrors.test(said))
+    : /permission denied|cannot execute/i.test(reported) || (end?.exitCode === 126 && !execErrors.test(reported))
       ? `${named} may not be executed`
       : `its image has no ${named === "its command" ? "such command" : `command ${named}`}`;
-  return { said: brief(said, 500) || `Exit code ${end?.exitCode}.`, what };
+  return { reported: brief(reported, 500) || `Exit code ${end?.exitCode}.`, what };
 };
 
-const hook: Look = (world, pod, container) => {
-  const [failed] = eventsOfContainer(world, pod, container, "FailedPostStartHook");
+const hookSymptom: SymptomMatcher = (snapshot, pod, container) => {
+  const [failed] = eventsOfContainer(snapshot, pod, container, "FailedPostStartHook");
   return {
-    said: textAt(failed, "message") || container.waitsBecause || container.waits,
+    reported: textAt(failed, "message") || container.waitsBecause || container.waits,
     what: "its postStart hook fails",
   };
 };
 
-const creation: Look = (_, __, { waits, waitsBecause }) => {
-  if (lackingIn(waitsBecause) !== null) return null;
+const creationSymptom: SymptomMatcher = (_, __, { waits, waitsBecause }) => {
+  if (parseMissingSetting(waitsBecause) !== null) return null;
   const what = /runAsNonRoot and image will run as root/.test(waitsBecause)
     ? "runAsNonRoot is set, and its image runs as root"
     : /runAsNonRoot and image has non-numeric user/.test(waitsBecause)
       ? "runAsNonRoot is set, and its image names its user without a number"
-      : innermost(waitsBecause) || waits;
-  return { said: waitsBecause || waits, what };
+      : innermostError(waitsBecause) || waits;
+  return { reported: waitsBecause || waits, what };
 };
 
-const quoted: Look = (_, __, { waits, waitsBecause, lastEnd }) => {
+const quoted: SymptomMatcher = (_, __, { waits, waitsBecause, lastEnd }) => {
   const isOfEnd = lastEnd !== null && ["", "CrashLoopBackOff"].includes(waits);
   const [reason, message] = isOfEnd ? [lastEnd.reason, lastEnd.message] : [waits, waitsBecause];
   return {
-    said: isOfEnd ? `It ended with exit code ${lastEnd.exitCode}.` : `It waits with the reason ${waits}.`,
+    reported: isOfEnd ? `It ended with exit code ${lastEnd.exitCode}.` : `It waits with the reason ${waits}.`,
     what: `${reason}${message === "" ? "" : `: ${brief(message, 200)}`}`,
   };
 };
 
-const failing = (cause: Omit<Cause, "find">, trouble: Trouble, look: Look): Cause => ({
+const defineCause = (cause: Omit<Cause, "find">, trouble: Trouble, symptomMatcher: SymptomMatcher): Cause => ({
   ...cause,
-  find: (world) =>
-    groupPodsBySymptom(world, (pod) => {
-      const container = containerWith(world, pod, trouble);
-      const found = container === undefined ? null : look(world, pod, container);
+  find: (snapshot) =>
+    groupPodsBySymptom(snapshot, (pod) => {
+      const container = containerWith(snapshot, pod, trouble);
+      const found = container === undefined ? null : symptomMatcher(snapshot, pod, container);
       if (container === undefined || found === null) return null;
       // What follows a colon is quoted, and may name the pod.
       const key = `${container.name} ${found.what.split(/[:"]/)[0]}`;
-      return { ...found, key, container, since: problemSince(world, pod, ["BackOff", "Failed"]) };
+      return { ...found, key, container, since: problemSince(snapshot, pod, ["BackOff", "Failed"]) };
     }).map((group) => {
-      const release = releaseBehind(world, group);
-      const { container, said, what } = group.sign;
+      const release = releaseBehind(snapshot, group);
+      const { container, reported, what } = group.sign;
       const verb = trouble === "other" ? "run" : "start";
       return {
         ...onWorkload(group),
-        says: `${containerText(container)} of ${formatPodCount(world, group)} can't ${verb}: ${what}`,
+        message: `${containerText(container)} of ${formatPodCount(snapshot, group)} can't ${verb}: ${what}`,
         evidence: [
-          { says: said, weight: trouble === "other" ? 75 : 90 },
+          { message: reported, weight: trouble === "other" ? 75 : 90 },
           ...(release?.evidence ?? []),
-          ...oneNodeEvidence(world, group),
+          ...oneNodeEvidence(snapshot, group),
         ],
         next: [
           ...rollbackSteps(release, group.workload),
@@ -114,7 +117,7 @@ const failing = (cause: Omit<Cause, "find">, trouble: Trouble, look: Look): Caus
 });
 
 export const cannotRun: readonly Cause[] = [
-  failing(
+  defineCause(
     {
       slug: "hook-fails",
       layer: "configuration",
@@ -123,9 +126,9 @@ export const cannotRun: readonly Cause[] = [
       fix: "Correct lifecycle.postStart in the pod template.",
     },
     "hook",
-    hook,
+    hookSymptom,
   ),
-  failing(
+  defineCause(
     {
       slug: "command-cannot-run",
       layer: "container",
@@ -135,9 +138,9 @@ export const cannotRun: readonly Cause[] = [
       fix: "Correct command and args in the pod template, or the image. If it began with a release, roll back.",
     },
     "command",
-    command,
+    commandSymptom,
   ),
-  failing(
+  defineCause(
     {
       slug: "container-not-created",
       layer: "container",
@@ -146,9 +149,9 @@ export const cannotRun: readonly Cause[] = [
       fix: "Correct what the message names, often the security context.",
     },
     "not-created",
-    creation,
+    creationSymptom,
   ),
-  failing(
+  defineCause(
     {
       slug: "container-fails",
       layer: "container",

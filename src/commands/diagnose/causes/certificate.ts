@@ -6,20 +6,20 @@ import { reachedBy } from "../backends.ts";
 import type { Cause } from "../cause.ts";
 import type { Certificate } from "../facts.ts";
 import type { Finding } from "../finding.ts";
-import { type Named, nameOf } from "../named.ts";
-import { backendsOf, type World } from "../world.ts";
+import { nameOf, type ObjectName } from "../named.ts";
+import { ingressServiceNames, type Snapshot } from "../snapshot.ts";
 
 /** Certificates are usually renewed 30 days before they expire. With less than this left, renewal has failed. */
 const soonMs = 14 * dayMs;
 
 interface Use {
   readonly ingress: KubeObject;
-  readonly secret: Named;
+  readonly secret: ObjectName;
   readonly hosts: readonly string[];
 }
 
-const usesOf = (world: World): readonly Use[] =>
-  world.all("Ingress").flatMap((ingress) =>
+const certificateUses = (snapshot: Snapshot): readonly Use[] =>
+  snapshot.all("Ingress").flatMap((ingress) =>
     listAt(ingress, "spec", "tls").flatMap((tls): readonly Use[] => {
       const name = textAt(tls, "secretName");
       const hosts = listAt(tls, "hosts").filter((host) => typeof host === "string");
@@ -31,31 +31,37 @@ const usesOf = (world: World): readonly Use[] =>
 /** Returns the services that the hosts of one certificate route to. */
 const servicesFor = (ingress: KubeObject, hosts: readonly string[]): readonly string[] =>
   hosts.length === 0
-    ? backendsOf(ingress)
+    ? ingressServiceNames(ingress)
     : listAt(ingress, "spec", "rules")
         .filter((rule) => hosts.includes(textAt(rule, "host")))
         .flatMap((rule) => listAt(rule, "http", "paths").map((path) => textAt(path, "backend", "service", "name")));
 
-const found = (world: World, { ingress, secret, hosts }: Use, says: string, shown: string, weight: number) => ({
+const found = (
+  snapshot: Snapshot,
+  { ingress, secret, hosts }: Use,
+  message: string,
+  shown: string,
+  weight: number,
+) => ({
   object: secret,
-  harmed: reachedBy(world, ingress, servicesFor(ingress, hosts)),
-  says,
-  evidence: [{ says: shown, weight }],
+  harmed: reachedBy(snapshot, ingress, servicesFor(ingress, hosts)),
+  message,
+  evidence: [{ message: shown, weight }],
 });
 
 type CertificateFinding = Omit<Finding, "cause" | "next" | "since">;
 const ofCertificates = (
-  world: World,
+  snapshot: Snapshot,
   judge: (use: Use, certificate: Certificate) => (CertificateFinding & { readonly since: number | null }) | null,
 ) =>
-  usesOf(world).flatMap((use) => {
-    const certificate = world.certificate(use.secret);
-    const told = certificate === undefined ? null : judge(use, certificate);
+  certificateUses(snapshot).flatMap((use) => {
+    const certificate = snapshot.certificate(use.secret);
+    const verdict = certificate === undefined ? null : judge(use, certificate);
     const { namespace, name } = use.secret;
     const paste = `kubectl describe secret ${name} --namespace ${namespace}`;
-    return told === null
+    return verdict === null
       ? []
-      : [{ ...told, next: [{ kind: "edit" as const, says: "Its annotations tell who renews it:", paste }] }];
+      : [{ ...verdict, next: [{ kind: "edit" as const, message: "Its annotations tell who renews it:", paste }] }];
   });
 
 const missing: Cause = {
@@ -66,17 +72,17 @@ const missing: Cause = {
     "An ingress names a Secret with its certificate, and there is none. People get the controller's own, which is rarely right.",
   shownBy: "The ingress names the Secret, and it was looked for.",
   fix: "Create it, or see why cert-manager did not.",
-  find: (world) =>
-    usesOf(world)
-      .filter(({ secret }) => world.isAbsent(secret))
+  find: (snapshot) =>
+    certificateUses(snapshot)
+      .filter(({ secret }) => snapshot.isAbsent(secret))
       .map((use) => ({
         ...found(
-          ...([world, use] as const),
-          `The Secret ${use.secret.name} with the certificate of ${hostsOf(use)} does not exist, so browsers may refuse it`,
+          ...([snapshot, use] as const),
+          `The Secret ${use.secret.name} with the certificate of ${formatHosts(use)} does not exist, so browsers may refuse it`,
           ...([`The Secret ${use.secret.name} was looked for in ${use.secret.namespace}.`, 65] as const),
         ),
         since: null,
-        next: [{ kind: "edit", says: `Create the Secret ${use.secret.name}, of type kubernetes.io/tls.` }],
+        next: [{ kind: "edit", message: `Create the Secret ${use.secret.name}, of type kubernetes.io/tls.` }],
       })),
 };
 
@@ -87,14 +93,14 @@ const expired: Cause = {
   means: "The certificate of an ingress has expired, or is not valid yet. Browsers and clients refuse it.",
   shownBy: "The dates in the certificate.",
   fix: "Renew it, and see why it was not renewed by itself.",
-  find: (world) =>
-    ofCertificates(world, (use, { notBefore, notAfter }) => {
-      if (notAfter > world.at && notBefore <= world.at) return null;
-      const isOver = notAfter <= world.at;
-      const says = isOver ? "its certificate has expired" : "its certificate is not valid yet";
-      const shown = `Its dates are ${day(notBefore)} to ${day(notAfter)}.`;
+  find: (snapshot) =>
+    ofCertificates(snapshot, (use, { notBefore, notAfter }) => {
+      if (notAfter > snapshot.at && notBefore <= snapshot.at) return null;
+      const isOver = notAfter <= snapshot.at;
+      const message = isOver ? "its certificate has expired" : "its certificate is not valid yet";
+      const shown = `Its dates are ${formatDay(notBefore)} to ${formatDay(notAfter)}.`;
       const since = isOver ? notAfter : null;
-      return { ...found(world, use, `Browsers refuse ${hostsOf(use)}: ${says}`, shown, 95), since };
+      return { ...found(snapshot, use, `Browsers refuse ${formatHosts(use)}: ${message}`, shown, 95), since };
     }),
 };
 
@@ -105,12 +111,12 @@ const wrongHost: Cause = {
   means: "The certificate of an ingress is for other hosts than the ingress serves. Browsers refuse it.",
   shownBy: "The names in the certificate.",
   fix: "Renew it with the missing name, or name the right Secret.",
-  find: (world) =>
-    ofCertificates(world, (use, { names }) => {
-      const bare = use.hosts.filter((host) => !names.some((name) => isFor(name, host)));
+  find: (snapshot) =>
+    ofCertificates(snapshot, (use, { names }) => {
+      const bare = use.hosts.filter((host) => !names.some((name) => coversHost(name, host)));
       if (bare.length === 0 || names.length === 0) return null;
-      const says = `Browsers refuse ${bare.join(", ")}: the certificate in ${use.secret.name} is for other hosts`;
-      return { ...found(world, use, says, `It is for ${names.slice(0, 5).join(", ")}.`, 70), since: null };
+      const message = `Browsers refuse ${bare.join(", ")}: the certificate in ${use.secret.name} is for other hosts`;
+      return { ...found(snapshot, use, message, `It is for ${names.slice(0, 5).join(", ")}.`, 70), since: null };
     }),
 };
 
@@ -121,23 +127,23 @@ const expiresSoon: Cause = {
   means: "The certificate of an ingress ends within 14 days, and nothing has renewed it.",
   shownBy: "The dates in the certificate.",
   fix: "Renew it.",
-  find: (world) =>
-    ofCertificates(world, (use, { notAfter }) => {
-      const left = notAfter - world.at;
+  find: (snapshot) =>
+    ofCertificates(snapshot, (use, { notAfter }) => {
+      const left = notAfter - snapshot.at;
       if (left <= 0 || left > soonMs) return null;
       const days = Math.floor(left / dayMs);
       const when = days === 0 ? "today" : days === 1 ? "tomorrow" : `in ${days} days`;
-      const says = `The certificate of ${hostsOf(use)} ends ${when}`;
-      return { ...found(world, use, says, `It is valid until ${day(notAfter)}.`, 60), since: null };
+      const message = `The certificate of ${formatHosts(use)} ends ${when}`;
+      return { ...found(snapshot, use, message, `It is valid until ${formatDay(notAfter)}.`, 60), since: null };
     }),
 };
 
 export const certificateCauses: readonly Cause[] = [missing, expired, wrongHost, expiresSoon];
 
-const hostsOf = ({ hosts, ingress }: Use): string => (hosts.length === 0 ? nameOf(ingress).name : hosts.join(", "));
-const day = (ms: number): string => new Date(ms).toISOString().slice(0, 10);
+const formatHosts = ({ hosts, ingress }: Use): string => (hosts.length === 0 ? nameOf(ingress).name : hosts.join(", "));
+const formatDay = (ms: number): string => new Date(ms).toISOString().slice(0, 10);
 
 /** RFC 6125: a star stands for one whole label. */
-const isFor = (name: string, host: string): boolean =>
+const coversHost = (name: string, host: string): boolean =>
   name.toLowerCase() === host.toLowerCase() ||
   (name.startsWith("*.") && host.toLowerCase().split(".").slice(1).join(".") === name.slice(2).toLowerCase());

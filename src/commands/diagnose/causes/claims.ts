@@ -7,12 +7,12 @@ import { lastSeen } from "../../../kubernetes/health/events.ts";
 import { momentAt } from "../../../kubernetes/health/times.ts";
 import type { Cause } from "../cause.ts";
 import type { Next } from "../finding.ts";
-import { type Named, nameOf } from "../named.ts";
+import { nameOf, type ObjectName } from "../named.ts";
 import { namedIn } from "../pod-groups.ts";
 import { isReady } from "../release.ts";
+import type { Snapshot } from "../snapshot.ts";
 import { settlingMs } from "../unscheduled.ts";
-import { candidatesFor, misfitOf } from "../volume-fit.ts";
-import type { World } from "../world.ts";
+import { candidatesFor, describeMisfit } from "../volume-fit.ts";
 
 /** Most providers create a volume in less time. */
 const provisioningMs = 2 * minuteMs;
@@ -23,100 +23,106 @@ const maxRetryIntervalMs = 10 * minuteMs;
 /** The pods of a deleted claim have usually ended by then. */
 const deletingMs = 5 * minuteMs;
 
-const claimsOf = (pod: KubeObject): readonly string[] =>
+const podClaimNames = (pod: KubeObject): readonly string[] =>
   listAt(pod, "spec", "volumes")
     .map((volume) => textAt(volume, "persistentVolumeClaim", "claimName"))
     .filter((name) => name !== "");
 
 /** Returns the pods that use the claim and are not ready. */
-const usersOf = (world: World, claim: Named): readonly Named[] =>
-  world
+const claimUsers = (snapshot: Snapshot, claim: ObjectName): readonly ObjectName[] =>
+  snapshot
     .all("Pod")
     .filter((pod) => isWanted(pod) && !isReady(pod) && textAt(pod, "metadata", "namespace") === claim.namespace)
-    .filter((pod) => claimsOf(pod).includes(claim.name))
+    .filter((pod) => podClaimNames(pod).includes(claim.name))
     .map(nameOf);
 
 const noClass = /storageclass\S* "[^"]*" not found/;
 
 interface Unbound {
   readonly why: "class" | "provisioner" | "lost" | "fit" | "deleted";
-  readonly said: string;
+  readonly reported: string;
   readonly weight: number;
   readonly since?: number | null;
 }
 
 /** Matches the messages of pkg/controller/volume/persistentvolume/pv_controller.go and of external provisioners. */
-function unbound(world: World, claim: KubeObject): Unbound | null {
+function findUnbound(snapshot: Snapshot, claim: KubeObject): Unbound | null {
   const phase = textAt(claim, "status", "phase");
-  const told = world.events(nameOf(claim)).map((event) => ({
+  const events = snapshot.events(nameOf(claim)).map((event) => ({
     reason: textAt(event, "reason"),
     message: textAt(event, "message"),
     at: lastSeen(event),
   }));
-  const lost = told.find(({ reason }) => reason === "ClaimLost");
+  const lost = events.find(({ reason }) => reason === "ClaimLost");
   if (phase === "Lost")
-    return { why: "lost", said: lost?.message ?? "The claim's phase is Lost.", weight: 95, since: lost?.at ?? null };
+    return {
+      why: "lost",
+      reported: lost?.message ?? "The claim's phase is Lost.",
+      weight: 95,
+      since: lost?.at ?? null,
+    };
   const deleted = momentAt(claim, "metadata", "deletionTimestamp");
   if (deleted !== null) {
-    const users = world
+    const users = snapshot
       .dependents(nameOf(claim))
-      .map(world.get)
+      .map(snapshot.get)
       .filter((pod) => pod !== undefined);
     const [holder] = users.filter((pod) => textAt(pod, "spec", "nodeName") !== "").map(nameOf);
     const isNeeded = users.some((pod) => isWanted(pod) && textAt(pod, "spec", "nodeName") === "");
-    if (!isNeeded && world.at - deleted <= deletingMs) return null;
+    if (!isNeeded && snapshot.at - deleted <= deletingMs) return null;
     const finalizers = listAt(claim, "metadata", "finalizers").join(", ");
-    const said =
+    const reported =
       holder === undefined ? `Its finalizers: ${finalizers || "none"}.` : `It stays until ${holder.name} is gone.`;
-    return { why: "deleted", said, weight: 95, since: deleted };
+    return { why: "deleted", reported, weight: 95, since: deleted };
   }
   if (phase !== "Pending") return null;
   const unfit = withoutFit(
-    world,
+    snapshot,
     claim,
-    told.find(({ reason }) => /^(FailedBinding|VolumeMismatch)$/.test(reason))?.message,
+    events.find(({ reason }) => /^(FailedBinding|VolumeMismatch)$/.test(reason))?.message,
   );
   if (unfit !== undefined) return unfit;
   const name = textAt(claim, "spec", "storageClassName");
-  const storageClass: Named = { kind: "StorageClass", namespace: "", name };
-  if (name !== "" && world.isAbsent(storageClass))
-    return { why: "class", said: `StorageClass ${name} was looked for and is not there.`, weight: 95 };
+  const storageClass: ObjectName = { kind: "StorageClass", namespace: "", name };
+  if (name !== "" && snapshot.isAbsent(storageClass))
+    return { why: "class", reported: `StorageClass ${name} was looked for and is not there.`, weight: 95 };
   // The class may have come after the claim.
-  const current = world.get(storageClass) === undefined ? told : told.filter(({ message }) => !noClass.test(message));
+  const current =
+    snapshot.get(storageClass) === undefined ? events : events.filter(({ message }) => !noClass.test(message));
   // Between two attempts the newest event only says that the claim waits, so a recent failure still counts.
   const last =
     current.find(
-      ({ reason, at }) => /^(ProvisioningFailed|FailedBinding)$/.test(reason) && world.at - at < maxRetryIntervalMs,
+      ({ reason, at }) => /^(ProvisioningFailed|FailedBinding)$/.test(reason) && snapshot.at - at < maxRetryIntervalMs,
     ) ?? current[0];
   if (last === undefined || !/^(ProvisioningFailed|FailedBinding|ExternalProvisioning)$/.test(last.reason)) return null;
   if (noClass.test(last.message) || /no storage class is set/.test(last.message))
-    return { why: "class", said: last.message, weight: 90 };
+    return { why: "class", reported: last.message, weight: 90 };
   const created = momentAt(claim, "metadata", "creationTimestamp") ?? 0;
-  if (world.at - created <= provisioningMs) return null;
-  return { why: "provisioner", said: last.message, weight: last.reason === "ExternalProvisioning" ? 70 : 90 };
+  if (snapshot.at - created <= provisioningMs) return null;
+  return { why: "provisioner", reported: last.message, weight: last.reason === "ExternalProvisioning" ? 70 : 90 };
 }
 
 /** Returns undefined for a claim whose volume will be provisioned instead of chosen from existing ones. */
-function withoutFit(world: World, claim: KubeObject, told: string | undefined): Unbound | null | undefined {
+function withoutFit(snapshot: Snapshot, claim: KubeObject, told: string | undefined): Unbound | null | undefined {
   const [name, named] = [at(claim, "spec", "storageClassName"), textAt(claim, "spec", "volumeName")];
-  const storageClass: Named = { kind: "StorageClass", namespace: "", name: classIn(claim) };
-  const volumes = candidatesFor(world, claim);
+  const storageClass: ObjectName = { kind: "StorageClass", namespace: "", name: classIn(claim) };
+  const volumes = candidatesFor(snapshot, claim);
   const isStatic =
     name === "" ||
     named !== "" ||
-    world.get(storageClass)?.provisioner === "kubernetes.io/no-provisioner" ||
-    (world.isAbsent(storageClass) && volumes.length > 0);
+    snapshot.get(storageClass)?.provisioner === "kubernetes.io/no-provisioner" ||
+    (snapshot.isAbsent(storageClass) && volumes.length > 0);
   if (!isStatic) return undefined;
-  const waitsForPod = world.get(storageClass)?.volumeBindingMode === "WaitForFirstConsumer" && named === "";
-  const isYoung = world.at - (momentAt(claim, "metadata", "creationTimestamp") ?? 0) <= settlingMs;
-  if (isYoung || (waitsForPod && usersOf(world, nameOf(claim)).length === 0)) return null;
-  const misfits = volumes.map((volume) => [nameOf(volume).name, misfitOf(volume, claim)]);
+  const waitsForPod = snapshot.get(storageClass)?.volumeBindingMode === "WaitForFirstConsumer" && named === "";
+  const isYoung = snapshot.at - (momentAt(claim, "metadata", "creationTimestamp") ?? 0) <= settlingMs;
+  if (isYoung || (waitsForPod && claimUsers(snapshot, nameOf(claim)).length === 0)) return null;
+  const misfits = volumes.map((volume) => [nameOf(volume).name, describeMisfit(volume, claim)]);
   if (misfits.some(([, why]) => why === "")) return null;
   const said = misfits.slice(0, 3).map((words) => `PersistentVolume ${words.join(" ")}.`);
   const asked = named === "" ? `of the class "${storageClass.name}"` : `named ${named}`;
   return {
     why: "fit",
-    said: said.join(" ") || `It asks for an existing volume ${asked}${told ? `: ${told}` : ""}.`,
+    reported: said.join(" ") || `It asks for an existing volume ${asked}${told ? `: ${told}` : ""}.`,
     weight: 90,
   };
 }
@@ -124,24 +130,24 @@ function withoutFit(world: World, claim: KubeObject, told: string | undefined): 
 const claimCause = (
   why: Unbound["why"],
   words: Pick<Cause, "slug" | "means" | "fix">,
-  says: (claim: KubeObject) => string,
+  describe: (claim: KubeObject) => string,
   next: (claim: KubeObject) => readonly Next[],
 ): Cause => ({
   ...words,
   layer: "storage",
   shownBy: "The claim's phase, and Kubernetes' events about it.",
-  find: (world) =>
-    world.all("PersistentVolumeClaim").flatMap((claim) => {
-      const found = unbound(world, claim);
+  find: (snapshot) =>
+    snapshot.all("PersistentVolumeClaim").flatMap((claim) => {
+      const found = findUnbound(snapshot, claim);
       if (found?.why !== why) return [];
       const object = nameOf(claim);
       return [
         {
           object,
           since: found.since === undefined ? momentAt(claim, "metadata", "creationTimestamp") : found.since,
-          harmed: [...usersOf(world, object), object],
-          says: says(claim),
-          evidence: [{ says: found.said, weight: found.weight }],
+          harmed: [...claimUsers(snapshot, object), object],
+          message: describe(claim),
+          evidence: [{ message: found.reported, weight: found.weight }],
           next: next(claim),
         },
       ];
@@ -150,7 +156,7 @@ const claimCause = (
 
 const nameIn = (claim: KubeObject): string => textAt(claim, "metadata", "name");
 const classIn = (claim: KubeObject): string => textAt(claim, "spec", "storageClassName");
-const events = (claim: KubeObject): readonly Next[] => [
+const eventsStep = (claim: KubeObject): readonly Next[] => [
   { kind: "run", label: "Events", verb: "events", on: nameOf(claim) },
 ];
 
@@ -160,25 +166,25 @@ const missing: Cause = {
   means: "Pods name a PersistentVolumeClaim that does not exist.",
   shownBy: "The scheduler names the claim, and it is not in the cluster.",
   fix: "Create the claim, or correct its name in the pod template.",
-  find: (world) => {
-    const named = world
+  find: (snapshot) => {
+    const named = snapshot
       .all("Pod")
-      .flatMap((pod) => claimsOf(pod).map((name) => namedIn(pod, "PersistentVolumeClaim", name)));
+      .flatMap((pod) => podClaimNames(pod).map((name) => namedIn(pod, "PersistentVolumeClaim", name)));
     return [...new Map(named.map((one) => [`${one.namespace}/${one.name}`, one])).values()].flatMap((object) => {
-      const harmed = usersOf(world, object);
-      const first = harmed.map((pod) => world.get(pod)).find((pod) => pod !== undefined);
-      if (!world.isAbsent(object) || first === undefined) return [];
+      const harmed = claimUsers(snapshot, object);
+      const first = harmed.map((pod) => snapshot.get(pod)).find((pod) => pod !== undefined);
+      if (!snapshot.isAbsent(object) || first === undefined) return [];
       return [
         {
           object,
           harmed,
           since: momentAt(first, "metadata", "creationTimestamp"),
-          says: `the PersistentVolumeClaim ${object.name} does not exist`,
-          evidence: [{ says: "It was looked for and is not there.", weight: 95 }],
+          message: `the PersistentVolumeClaim ${object.name} does not exist`,
+          evidence: [{ message: "It was looked for and is not there.", weight: 95 }],
           next: [
             {
               kind: "edit",
-              says: `Create the PersistentVolumeClaim ${object.name}, or correct the name in the pod template.`,
+              message: `Create the PersistentVolumeClaim ${object.name}, or correct the name in the pod template.`,
             },
           ],
         },
@@ -204,7 +210,7 @@ export const claims: readonly Cause[] = [
     (claim) => [
       {
         kind: "edit",
-        says:
+        message:
           classIn(claim) === ""
             ? `Mark a StorageClass as the default, or make the claim ${nameIn(claim)} again with one of these:`
             : `Create the StorageClass ${classIn(claim)}, or make the claim ${nameIn(claim)} again with one of these:`,
@@ -224,7 +230,7 @@ export const claims: readonly Cause[] = [
     (claim) => [
       {
         kind: "edit",
-        says: `Provide a PersistentVolume with ${textAt(claim, "spec", "resources", "requests", "storage")} and ${listAt(claim, "spec", "accessModes").join(", ")}, or make the claim ${nameIn(claim)} again to fit one.`,
+        message: `Provide a PersistentVolume with ${textAt(claim, "spec", "resources", "requests", "storage")} and ${listAt(claim, "spec", "accessModes").join(", ")}, or make the claim ${nameIn(claim)} again to fit one.`,
       },
     ],
   ),
@@ -240,7 +246,7 @@ export const claims: readonly Cause[] = [
     (claim) => [
       {
         kind: "edit",
-        says: `To keep the data, set persistentVolumeReclaimPolicy of its volume to Retain before the last pod ends. Then make the claim ${nameIn(claim)} again.`,
+        message: `To keep the data, set persistentVolumeReclaimPolicy of its volume to Retain before the last pod ends. Then make the claim ${nameIn(claim)} again.`,
       },
     ],
   ),
@@ -252,7 +258,7 @@ export const claims: readonly Cause[] = [
       fix: "Read the storage system's words, and see whether its provisioner runs: often a limit, a right or a zone.",
     },
     (claim) => `the volume ${nameIn(claim)} is not made by the storage system`,
-    events,
+    eventsStep,
   ),
   claimCause(
     "lost",
@@ -265,7 +271,7 @@ export const claims: readonly Cause[] = [
     (claim) => [
       {
         kind: "edit",
-        says: `Look for the disk of ${at(claim, "spec", "volumeName") ?? nameIn(claim)} at the storage provider, then restore from a backup.`,
+        message: `Look for the disk of ${at(claim, "spec", "volumeName") ?? nameIn(claim)} at the storage provider, then restore from a backup.`,
       },
     ],
   ),

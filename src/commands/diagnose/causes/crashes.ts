@@ -5,13 +5,13 @@ import { containerWith } from "../../../kubernetes/health/container-trouble.ts";
 import { type Container, containersOf, containerText } from "../../../kubernetes/health/containers.ts";
 import type { Cause } from "../cause.ts";
 import type { Evidence, Next } from "../finding.ts";
-import { lastLineOf, logPreface, reasonIn } from "../log-reason.ts";
+import { findExitReason, lastLogLine, logPreface } from "../log-reason.ts";
 import { nameOf } from "../named.ts";
 import { formatPodCount, groupPodsBySymptom, onWorkload } from "../pod-groups.ts";
 import { releaseBehind, rollbackSteps } from "../release.ts";
 import { endingSince, oneNodeEvidence, readyNowEvidence } from "../restarts.ts";
 import { runAgain } from "../run-again.ts";
-import type { World } from "../world.ts";
+import type { Snapshot } from "../snapshot.ts";
 
 export const crashes: Cause = {
   slug: "container-crashes",
@@ -19,25 +19,25 @@ export const crashes: Cause = {
   means: "A container's program ends with an error again and again, so Kubernetes waits longer before each new start.",
   shownBy: "The exit code and the number of restarts in the pod's status, and the last lines of its log.",
   fix: "Read the log. If it began with a release, roll back; otherwise mend what the log names.",
-  find: (world) =>
-    groupPodsBySymptom(world, (pod) => symptomOf(world, pod, "crash")).map((group) => {
+  find: (snapshot) =>
+    groupPodsBySymptom(snapshot, (pod) => findSymptom(snapshot, pod, "crash")).map((group) => {
       const { container, why, pod } = group.sign;
-      const release = releaseBehind(world, group);
+      const release = releaseBehind(snapshot, group);
       const which = containersOf(pod).length > 1 ? `: ${containerText(container)}` : "";
-      const named = release === null ? upper(containerText(container)) : `Release ${release.revision}${which}`;
+      const named = release === null ? capitalize(containerText(container)) : `Release ${release.revision}${which}`;
       return {
         ...onWorkload(group),
-        says: `${named} ends with exit code ${container.end?.exitCode}${why === "" ? "" : `: ${why}`}`,
+        message: `${named} ends with exit code ${container.end?.exitCode}${why === "" ? "" : `: ${why}`}`,
         evidence: [
-          ...evidenceOf(container, formatPodCount(world, group), why),
-          ...readyNowEvidence(world, container),
+          ...crashEvidence(container, formatPodCount(snapshot, group), why),
+          ...readyNowEvidence(snapshot, container),
           ...(release?.evidence ?? []),
-          ...oneNodeEvidence(world, group),
+          ...oneNodeEvidence(snapshot, group),
         ],
         next: [
           ...rollbackSteps(release, group.workload),
           logStep(pod, container),
-          ...runAgain(world, group.workload, pod),
+          ...runAgain(snapshot, group.workload, pod),
         ],
       };
     }),
@@ -49,34 +49,37 @@ export const exitsCleanly: Cause = {
   means: "A container's program ends without an error, but is meant to keep running, so Kubernetes restarts it.",
   shownBy: "Exit code 0 in the pod's status, with CrashLoopBackOff or with restarts right after each start.",
   fix: "Keep the program in the foreground. Run work that ends as a Job or as an init container.",
-  find: (world) =>
-    groupPodsBySymptom(world, (pod) => symptomOf(world, pod, "clean-exit")).map((group) => {
+  find: (snapshot) =>
+    groupPodsBySymptom(snapshot, (pod) => findSymptom(snapshot, pod, "clean-exit")).map((group) => {
       const { container, pod } = group.sign;
-      const release = releaseBehind(world, group);
-      const last = lastLineOf(world.log(pod, container.name));
+      const release = releaseBehind(snapshot, group);
+      const last = lastLogLine(snapshot.log(pod, container.name));
       return {
         ...onWorkload(group),
-        says: `${upper(containerText(container))} ends with exit code 0 and is restarted again and again: its program does not keep running`,
+        message: `${capitalize(containerText(container))} ends with exit code 0 and is restarted again and again: its program does not keep running`,
         evidence: [
-          { says: `${upper(formatPodCount(world, group))} restarted, the last time with exit code 0.`, weight: 80 },
-          ...(last === "" ? [] : [{ says: `${logPreface}${last}`, weight: 0 }]),
+          {
+            message: `${capitalize(formatPodCount(snapshot, group))} restarted, the last time with exit code 0.`,
+            weight: 80,
+          },
+          ...(last === "" ? [] : [{ message: `${logPreface}${last}`, weight: 0 }]),
           ...(release?.evidence ?? []),
         ],
         next: [
           ...rollbackSteps(release, group.workload),
           logStep(pod, container),
-          { kind: "edit", says: "Keep the program in the foreground, or run it as a Job or as an init container." },
+          { kind: "edit", message: "Keep the program in the foreground, or run it as a Job or as an init container." },
         ],
       };
     }),
 };
 
-function symptomOf(world: World, pod: KubeObject, trouble: "crash" | "clean-exit") {
-  const container = containerWith(world, pod, trouble);
+function findSymptom(snapshot: Snapshot, pod: KubeObject, trouble: "crash" | "clean-exit") {
+  const container = containerWith(snapshot, pod, trouble);
   if (container === undefined) return null;
   const message = container.end?.message ?? "";
-  const why = reasonIn(world.log(pod, container.name)) || reasonIn(message) || lastLineOf(message);
-  const since = endingSince(world, pod, container, ["BackOff"]);
+  const why = findExitReason(snapshot.log(pod, container.name)) || findExitReason(message) || lastLogLine(message);
+  const since = endingSince(snapshot, pod, container, ["BackOff"]);
   return { key: `${container.name} ${container.end?.exitCode}`, since, container, why, pod };
 }
 
@@ -98,16 +101,16 @@ const signals: Readonly<Record<number, string>> = {
   143: "SIGTERM: something told the program to stop",
 };
 
-function evidenceOf({ restarts, end, waits }: Container, pods: string, why: string): readonly Evidence[] {
+function crashEvidence({ restarts, end, waits }: Container, pods: string, why: string): readonly Evidence[] {
   const how = restarts > 0 ? "restarted, the last time" : "ended";
   const signal = signals[end?.exitCode ?? 0];
   return [
     {
-      says: `${upper(pods)} ${how} with exit code ${end?.exitCode}${signal === undefined ? "" : `, which is ${signal}`}.`,
+      message: `${capitalize(pods)} ${how} with exit code ${end?.exitCode}${signal === undefined ? "" : `, which is ${signal}`}.`,
       weight: why === "" && waits === "CrashLoopBackOff" ? 70 : 60,
     },
-    ...(why === "" ? [] : [{ says: `${logPreface}${why}`, weight: 25, isSaid: true } as const]),
+    ...(why === "" ? [] : [{ message: `${logPreface}${why}`, weight: 25, isInSummary: true } as const]),
   ];
 }
 
-export const upper = (text: string): string => `${text.charAt(0).toUpperCase()}${text.slice(1)}`;
+export const capitalize = (text: string): string => `${text.charAt(0).toUpperCase()}${text.slice(1)}`;

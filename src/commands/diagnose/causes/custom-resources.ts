@@ -8,12 +8,12 @@ import { lastSeen } from "../../../kubernetes/health/events.ts";
 import { earliest, momentAt } from "../../../kubernetes/health/times.ts";
 import { brief } from "../brief.ts";
 import type { Cause } from "../cause.ts";
-import { type Failing, failingResources, ownedBy, servedWith } from "../custom/harm.ts";
+import { type FailingResource, failingResources, ownedBy, servedWith } from "../custom/harm.ts";
 import { gatewayGroup, steeredBy } from "../custom/references.ts";
 import { isArgoRollout } from "../custom.ts";
 import type { Evidence, Next } from "../finding.ts";
-import { keyOf, nameOf } from "../named.ts";
-import type { World } from "../world.ts";
+import { nameOf, objectKey } from "../named.ts";
+import type { Snapshot } from "../snapshot.ts";
 import { deliveryCauses } from "./delivery.ts";
 
 const degraded: Cause = {
@@ -22,8 +22,8 @@ const degraded: Cause = {
   means: "An Argo Rollout was aborted, is not up within its deadline, or has a spec that its controller refuses.",
   shownBy: "The Rollout's phase Degraded, with its message and its analyses.",
   fix: "Abort it, or go back to the stable revision. Retry it when the cause is gone.",
-  find: (world) =>
-    world.custom.filter(isArgoRollout).flatMap((rollout) => {
+  find: (snapshot) =>
+    snapshot.custom.filter(isArgoRollout).flatMap((rollout) => {
       const { phase, isSeen, isAborted, revision, message } = rolloutState(rollout);
       // After `retry` or a new template the phase is left over until the controller reacts.
       if (phase !== "Degraded" || !isSeen) return [];
@@ -34,54 +34,59 @@ const degraded: Cause = {
           object: on,
           since,
           harmed: [on],
-          says: `The Rollout ${on.name} is degraded${isAborted ? `: revision ${revision} was aborted` : ""}`,
+          message: `The Rollout ${on.name} is degraded${isAborted ? `: revision ${revision} was aborted` : ""}`,
           evidence: [
-            { says: message || "Its phase is Degraded.", weight: 80 },
-            ...analysisLines(rollout).map((says) => ({ says, weight: 5 })),
+            { message: message || "Its phase is Degraded.", weight: 80 },
+            ...analysisLines(rollout).map((message) => ({ message, weight: 5 })),
           ],
-          next: [...recoverySteps(world, rollout), { kind: "run", label: "Its steps", verb: "rollouts", on }],
+          next: [...recoverySteps(snapshot, rollout), { kind: "run", label: "Its steps", verb: "rollouts", on }],
         },
       ];
     }),
 };
 
-function recoverySteps(world: World, rollout: KubeObject): readonly Next[] {
+function recoverySteps(snapshot: Snapshot, rollout: KubeObject): readonly Next[] {
   const [{ isAborted, isStable }, on] = [rolloutState(rollout), nameOf(rollout)];
   const hash = textAt(rollout, "status", "stableRS");
   if (isStable || hash === "") return [];
   if (!isAborted) return [{ kind: "run", label: "Abort", verb: "abort", on }];
-  const stable = world
+  const stable = snapshot
     .all("ReplicaSet")
-    .find((set) => world.controller(set) === rollout && textAt(set, "metadata", "labels", rolloutHash) === hash);
+    .find((set) => snapshot.controller(set) === rollout && textAt(set, "metadata", "labels", rolloutHash) === hash);
   const to = Number(textAt(stable, "metadata", "annotations", rolloutRevision));
   return to > 0 ? [{ kind: "run", label: `Go back to ${to}`, verb: "undo", on, flags: `--to ${to}` }] : [];
 }
 
 type Role = "steers" | "routes" | "other";
 
-function roleOf(object: KubeObject): Role {
+function resourceRole(object: KubeObject): Role {
   if (textAt(object, "apiVersion").startsWith(`${gatewayGroup}/`)) return "routes";
   return steeredBy(object).length > 0 ? "steers" : "other";
 }
 
 /** An operator often keeps the error itself out of the status, and writes it in an event. */
-function warningOf(world: World, { object, failures }: Pick<Failing, "object" | "failures">): readonly Evidence[] {
-  const event = world.events(nameOf(object)).find(({ type }) => type === "Warning");
+function warningEvidence(
+  snapshot: Snapshot,
+  { object, failures }: Pick<FailingResource, "object" | "failures">,
+): readonly Evidence[] {
+  const event = snapshot.events(nameOf(object)).find(({ type }) => type === "Warning");
   if (event === undefined || lastSeen(event) < (failures[0]?.since ?? 0) - minuteMs) return [];
   const message = textAt(event, "message").trim();
-  if (failures.some(({ said }) => said.includes(message))) return [];
-  return [{ says: `Its last warning: ${brief(message, 300)}`, weight: 0 }];
+  if (failures.some(({ reported }) => reported.includes(message))) return [];
+  return [{ message: `Its last warning: ${brief(message, 300)}`, weight: 0 }];
 }
 
 const findings =
-  (isWanted: (failing: Failing) => boolean): Cause["find"] =>
-  (world) => {
-    const wanted = failingResources(world).filter(isWanted);
+  (isWanted: (failingResource: FailingResource) => boolean): Cause["find"] =>
+  (snapshot) => {
+    const wanted = failingResources(snapshot).filter(isWanted);
     const known = new Set(
-      (wanted.length === 0 ? [] : deliveryCauses).flatMap(({ find }) => find(world)).map(({ object }) => keyOf(object)),
+      (wanted.length === 0 ? [] : deliveryCauses)
+        .flatMap(({ find }) => find(snapshot))
+        .map(({ object }) => objectKey(object)),
     );
     return wanted
-      .filter(({ object }) => !known.has(keyOf(nameOf(object))))
+      .filter(({ object }) => !known.has(objectKey(nameOf(object))))
       .map(({ object, failures, isLasting }) => {
         const [on, [first]] = [nameOf(object), failures];
         const [steered] = steeredBy(object);
@@ -92,18 +97,20 @@ const findings =
         return {
           object: on,
           since: earliest(failures.map(({ since }) => since)),
-          harmed: [on, ...ownedBy(world, object), ...servedWith(world, object)],
-          says: `${on.kind} ${on.name}${steered === undefined ? "" : `, which controls ${steered.name},`} ${what}`,
+          harmed: [on, ...ownedBy(snapshot, object), ...servedWith(snapshot, object)],
+          message: `${on.kind} ${on.name}${steered === undefined ? "" : `, which controls ${steered.name},`} ${what}`,
           evidence: failures
             .slice(0, 3)
-            .map(({ what: told, said }, index) => ({
-              says: brief(
-                index === 0 && said !== "" ? said : `Its status says: ${told}${said === "" ? "" : `: ${said}`}`,
+            .map(({ what: told, reported }, index) => ({
+              message: brief(
+                index === 0 && reported !== ""
+                  ? reported
+                  : `Its status says: ${told}${reported === "" ? "" : `: ${reported}`}`,
                 300,
               ),
               weight: index === 0 ? weight : 0,
             }))
-            .toSpliced(1, 0, ...warningOf(world, { object, failures })),
+            .toSpliced(1, 0, ...warningEvidence(snapshot, { object, failures })),
           next: [
             { kind: "run" as const, label: "Describe", verb: "describe", on },
             { kind: "run" as const, label: "Events", verb: "events", on },
@@ -113,7 +120,7 @@ const findings =
   };
 
 const inRole = (role: Role) =>
-  findings(({ object, isLasting, isAsked }) => (isLasting || isAsked) && roleOf(object) === role);
+  findings(({ object, isLasting, isAsked }) => (isLasting || isAsked) && resourceRole(object) === role);
 
 const shownBy =
   "A failing condition or phase in its status: an error for 2 minutes, any other for 10. A shorter time is a hint, if you ask about the object.";

@@ -6,7 +6,7 @@ import { isWanted } from "../../../kubernetes/health/containers.ts";
 import { selectorMatches } from "../../../kubernetes/selector.ts";
 import type { Cause } from "../cause.ts";
 import { nameOf } from "../named.ts";
-import { templateLabels, type World } from "../world.ts";
+import { type Snapshot, templateLabels } from "../snapshot.ts";
 
 const covers = (budget: KubeObject, pod: KubeObject): boolean =>
   nameOf(budget).namespace === nameOf(pod).namespace && selectorMatches(at(budget, "spec", "selector"), labelsOf(pod));
@@ -19,7 +19,7 @@ const isTooStrict = (budget: KubeObject): boolean =>
   allowsNone(budget) &&
   numberAt(budget, 0, "status", "desiredHealthy") >= numberAt(budget, 0, "status", "expectedPods");
 
-const numbers = (budget: KubeObject): string =>
+const formatBudget = (budget: KubeObject): string =>
   `It wants ${numberAt(budget, 0, "status", "desiredHealthy")} healthy pods, and there are ${numberAt(budget, 0, "status", "currentHealthy")}.`;
 
 const drainBlocked: Cause = {
@@ -28,33 +28,33 @@ const drainBlocked: Cause = {
   means: "A node is being drained, and a disruption budget allows no eviction of a pod there. The drain never ends.",
   shownBy: "A cordoned node whose pods are covered by a budget that allows no disruption.",
   fix: "Give the workload another pod, or change the budget.",
-  find: (world) =>
-    world.all("Node").flatMap((node) => {
+  find: (snapshot) =>
+    snapshot.all("Node").flatMap((node) => {
       const { name } = nameOf(node);
-      const isKnown = isAsked(world, name) || world.isListed("Pod", null, `spec.nodeName=${name}`);
+      const isKnown = isAsked(snapshot, name) || snapshot.isListed("Pod", null, `spec.nodeName=${name}`);
       if (at(node, "spec", "unschedulable") !== true || !isKnown) return [];
-      const left = world.all("Pod").filter((pod) => textAt(pod, "spec", "nodeName") === name && isDrained(pod));
-      const budgets = world.all("PodDisruptionBudget");
+      const left = snapshot.all("Pod").filter((pod) => textAt(pod, "spec", "nodeName") === name && isDrained(pod));
+      const budgets = snapshot.all("PodDisruptionBudget");
       // If other pods remain too, nobody is draining the node: it is only cordoned.
-      if (left.some((pod) => holds(budgets, pod).length === 0)) return [];
+      if (left.some((pod) => blockingBudgets(budgets, pod).length === 0)) return [];
       return budgets.flatMap((budget) => {
-        const held = left.find((pod) => holds(budgets, pod)[0] === budget);
+        const held = left.find((pod) => blockingBudgets(budgets, pod)[0] === budget);
         if (held === undefined) return [];
-        const all = holds(budgets, held).map((one) => nameOf(one).name);
-        const workload = nameOf(world.workload(held));
+        const all = blockingBudgets(budgets, held).map((one) => nameOf(one).name);
+        const workload = nameOf(snapshot.workload(held));
         return [
           {
             object: nameOf(budget),
             since: conditionIn(budget, "DisruptionAllowed")?.since ?? null,
             // The pods run. The problem is that the node can't be drained.
             harmed: [nameOf(node)],
-            says: `${name} can't be drained: the disruption budget of ${workload.namespace}/${workload.name} allows no eviction`,
+            message: `${name} can't be drained: the disruption budget of ${workload.namespace}/${workload.name} allows no eviction`,
             evidence: [
               {
-                says:
+                message:
                   all.length > 1
                     ? `Kubernetes evicts no pod that has several budgets: ${all.join(", ")}.`
-                    : numbers(budget),
+                    : formatBudget(budget),
                 weight: 80,
               },
             ],
@@ -65,10 +65,10 @@ const drainBlocked: Cause = {
     }),
 };
 
-const isAsked = ({ target }: World, node: string): boolean => target?.kind === "Node" && target.name === node;
+const isAsked = ({ target }: Snapshot, node: string): boolean => target?.kind === "Node" && target.name === node;
 
 /** The budgets that keep a pod from being evicted. */
-export function holds(budgets: readonly KubeObject[], pod: KubeObject): readonly KubeObject[] {
+export function blockingBudgets(budgets: readonly KubeObject[], pod: KubeObject): readonly KubeObject[] {
   const covering = budgets.filter((budget) => covers(budget, pod));
   return covering.length > 1 ? covering : covering.filter(allowsNone);
 }
@@ -84,20 +84,20 @@ const tooStrict: Cause = {
   means: "A disruption budget wants as many pods as there are, so no node under them can be drained or upgraded.",
   shownBy: "The budget's status.",
   fix: "Let it do without one pod, or run one more.",
-  find: (world) =>
-    world
+  find: (snapshot) =>
+    snapshot
       .all("PodDisruptionBudget")
       .filter(isTooStrict)
       .map((budget) => ({
         object: nameOf(budget),
         since: null,
-        harmed: workloadsOf(world, budget),
-        says: `The disruption budget ${nameOf(budget).name} allows no eviction, so the nodes of its pods can't be drained`,
-        evidence: [{ says: numbers(budget), weight: 40 }],
+        harmed: budgetWorkloads(snapshot, budget),
+        message: `The disruption budget ${nameOf(budget).name} allows no eviction, so the nodes of its pods can't be drained`,
+        evidence: [{ message: formatBudget(budget), weight: 40 }],
         next: [
           {
             kind: "edit" as const,
-            says: "To allow the eviction of one pod at a time:",
+            message: "To allow the eviction of one pod at a time:",
             paste: `kubectl patch pdb ${nameOf(budget).name} --namespace ${nameOf(budget).namespace} --type merge --patch '{"spec":{"minAvailable":null,"maxUnavailable":1}}'`,
           },
         ],
@@ -111,11 +111,11 @@ const forNothing: Cause = {
   means: "A disruption budget's selector matches no pods, so it protects none.",
   shownBy: "The budget's status and the labels of the workloads that were read.",
   fix: "Correct its selector, or delete it.",
-  find: (world) =>
-    world.all("PodDisruptionBudget").flatMap((budget) => {
+  find: (snapshot) =>
+    snapshot.all("PodDisruptionBudget").flatMap((budget) => {
       // The budget's name suggests the intended workload. Without one, nothing is reported.
       const meant = ["Deployment", "StatefulSet"]
-        .map((kind) => world.get({ ...nameOf(budget), kind }))
+        .map((kind) => snapshot.get({ ...nameOf(budget), kind }))
         .find((one) => one !== undefined);
       const isForNone =
         conditionIn(budget, "DisruptionAllowed") !== null && numberAt(budget, 0, "status", "expectedPods") === 0;
@@ -127,16 +127,16 @@ const forNothing: Cause = {
           since: null,
           harmed: [nameOf(meant)],
           next: [],
-          says: `The disruption budget ${nameOf(budget).name} protects no pod: its selector matches none`,
-          evidence: [{ says: "Its labels are not those of the workload with its name.", weight: 30 }],
+          message: `The disruption budget ${nameOf(budget).name} protects no pod: its selector matches none`,
+          evidence: [{ message: "Its labels are not those of the workload with its name.", weight: 30 }],
         },
       ];
     }),
 };
 
-const workloadsOf = (world: World, budget: KubeObject) =>
+const budgetWorkloads = (snapshot: Snapshot, budget: KubeObject) =>
   ["Deployment", "StatefulSet"]
-    .flatMap(world.all)
+    .flatMap(snapshot.all)
     .filter(
       (one) =>
         nameOf(one).namespace === nameOf(budget).namespace &&

@@ -5,17 +5,17 @@ import { type KubeObject, labelsOf } from "../../../core/kube/kube.ts";
 import { changedAt } from "../../../kubernetes/health/conditions.ts";
 import { isWanted } from "../../../kubernetes/health/containers.ts";
 import type { Cause } from "../cause.ts";
-import { failedLookupsOf } from "../logged.ts";
+import { failedLookupLines } from "../logged.ts";
 import { nameOf } from "../named.ts";
 import { isReady } from "../release.ts";
-import type { World } from "../world.ts";
+import type { Snapshot } from "../snapshot.ts";
 
 /** CoreDNS keeps the label of its predecessor. */
 const dnsLabel = { "k8s-app": "kube-dns" } as const;
 const isDns = (pod: KubeObject): boolean =>
   nameOf(pod).namespace === "kube-system" && labelsOf(pod)["k8s-app"] === dnsLabel["k8s-app"] && isWanted(pod);
 
-export const dnsPodsOf = memoizeWeak((world: World) => world.all("Pod").filter(isDns));
+export const dnsPodsOf = memoizeWeak((snapshot: Snapshot) => snapshot.all("Pod").filter(isDns));
 
 export const dnsDown: Cause = {
   slug: "dns-down",
@@ -23,22 +23,22 @@ export const dnsDown: Cause = {
   means: "No pod of the cluster's DNS is ready, so programs find no service by name.",
   shownBy: "The pods of CoreDNS, and logs of names that can't be resolved.",
   fix: "Mend CoreDNS.",
-  find: (world) => {
-    const pods = dnsPodsOf(world);
-    const off = world.all("Deployment").find((one) => isDns(one) && at(one, "spec", "replicas") === 0);
+  find: (snapshot) => {
+    const pods = dnsPodsOf(snapshot);
+    const off = snapshot.all("Deployment").find((one) => isDns(one) && at(one, "spec", "replicas") === 0);
     const [first = off] = pods;
     if (first === undefined || pods.some(isReady)) return [];
-    const lost = world.all("Pod").filter((pod) => !isDns(pod) && failedLookupsOf(world, pod).length > 0);
-    const workload = nameOf(world.workload(first));
+    const lost = snapshot.all("Pod").filter((pod) => !isDns(pod) && failedLookupLines(snapshot, pod).length > 0);
+    const workload = nameOf(snapshot.workload(first));
     return [
       {
         object: workload,
         since: changedAt(first, "Ready"),
         harmed: lost.length === 0 ? [workload] : lost.map(nameOf),
-        says: "Names can't be resolved: the cluster's DNS is down",
+        message: "Names can't be resolved: the cluster's DNS is down",
         evidence: [
           {
-            says:
+            message:
               pods.length === 0 ? "CoreDNS is scaled to 0." : `None of the ${pods.length} pods of CoreDNS is ready.`,
             weight: 90,
           },

@@ -9,22 +9,24 @@ import type { Cause } from "../cause.ts";
 import { failingResources } from "../custom/harm.ts";
 import { failuresOf } from "../custom/status.ts";
 import { isArgoRollout } from "../custom.ts";
-import { keyOf, nameOf } from "../named.ts";
+import { nameOf, objectKey } from "../named.ts";
 import { isLongOver, isOverAndDone } from "../past-failures.ts";
+import type { Snapshot } from "../snapshot.ts";
 import { isRelevantRun } from "../spark/runs.ts";
-import type { World } from "../world.ts";
 
-const oldJobs = (world: World): readonly KubeObject[] =>
-  world.all("Job").filter((job) => isTrue(job, "Failed") && isLongOver(world, job, changedAt(job, "Failed") ?? 0));
+const oldJobs = (snapshot: Snapshot): readonly KubeObject[] =>
+  snapshot
+    .all("Job")
+    .filter((job) => isTrue(job, "Failed") && isLongOver(snapshot, job, changedAt(job, "Failed") ?? 0));
 
 const createdAt = (job: KubeObject): number => momentAt(job, "metadata", "creationTimestamp") ?? 0;
 
 /** The CronJob, if it is meant to run and nothing has run since this Job. */
-function waitingCron(world: World, job: KubeObject): KubeObject | undefined {
-  const cron = world.controller(job);
+function waitingCron(snapshot: Snapshot, job: KubeObject): KubeObject | undefined {
+  const cron = snapshot.controller(job);
   if (cron?.kind !== "CronJob" || at(cron, "spec", "suspend") === true) return undefined;
   if ((momentAt(cron, "status", "lastSuccessfulTime") ?? 0) > createdAt(job)) return undefined;
-  return world.all("Job").some((one) => world.controller(one) === cron && createdAt(one) > createdAt(job))
+  return snapshot.all("Job").some((one) => snapshot.controller(one) === cron && createdAt(one) > createdAt(job))
     ? undefined
     : cron;
 }
@@ -35,9 +37,9 @@ const lastRunFailed: Cause = {
   means: "The last run of a CronJob failed over a day ago, and none has run since.",
   shownBy: "The condition Failed of its newest Job.",
   fix: "Diagnose the CronJob, fix the reason, then run it again.",
-  find: (world) =>
-    oldJobs(world).flatMap((job) => {
-      const cron = waitingCron(world, job);
+  find: (snapshot) =>
+    oldJobs(snapshot).flatMap((job) => {
+      const cron = waitingCron(snapshot, job);
       if (cron === undefined) return [];
       const on = nameOf(cron);
       return [
@@ -45,25 +47,25 @@ const lastRunFailed: Cause = {
           object: on,
           since: changedAt(job, "Failed"),
           harmed: [on, nameOf(job)],
-          says: `The last run of the CronJob ${on.name} failed`,
-          evidence: [{ says: `The Job ${nameOf(job).name} failed, and none has run since.`, weight: 70 }],
+          message: `The last run of the CronJob ${on.name} failed`,
+          evidence: [{ message: `The Job ${nameOf(job).name} failed, and none has run since.`, weight: 70 }],
           next: [{ kind: "run" as const, label: "Diagnose it", verb: "diagnose", on }],
         },
       ];
     }),
 };
 
-function leftOver(world: World): readonly KubeObject[] {
-  const current = new Set(failingResources(world).map(({ object }) => object));
+function leftoverJobs(snapshot: Snapshot): readonly KubeObject[] {
+  const current = new Set(failingResources(snapshot).map(({ object }) => object));
   const isAlone = (pod: KubeObject): boolean =>
-    world.controller(pod) === undefined && textAt(pod, "status", "phase") === "Failed";
+    snapshot.controller(pod) === undefined && textAt(pod, "status", "phase") === "Failed";
   return [
-    ...oldJobs(world).filter(
-      (job) => world.controller(job)?.kind !== "CronJob" || at(world.controller(job), "spec", "suspend") === true,
+    ...oldJobs(snapshot).filter(
+      (job) => snapshot.controller(job)?.kind !== "CronJob" || at(snapshot.controller(job), "spec", "suspend") === true,
     ),
-    ...world.all("Pod").filter((pod) => isAlone(pod) && isWanted(pod) && isOverAndDone(world, pod)),
-    ...world.all("SparkApplication").filter((app) => hasFailed(app) && !isRelevantRun(world, app)),
-    ...world.custom.filter((one) => !isArgoRollout(one) && failuresOf(one).length > 0 && !current.has(one)),
+    ...snapshot.all("Pod").filter((pod) => isAlone(pod) && isWanted(pod) && isOverAndDone(snapshot, pod)),
+    ...snapshot.all("SparkApplication").filter((app) => hasFailed(app) && !isRelevantRun(snapshot, app)),
+    ...snapshot.custom.filter((one) => !isArgoRollout(one) && failuresOf(one).length > 0 && !current.has(one)),
   ];
 }
 
@@ -75,16 +77,16 @@ const failedEarlier: Cause = {
     "A Job, a pod or another single run has failed and is still there. It is over a day old, or a later run has replaced it.",
   shownBy: "Its status.",
   fix: "Diagnose it by name, or delete it.",
-  find: (world) =>
-    (world.target === null || world.target.kind === "Namespace" ? leftOver(world) : []).map((run) => {
+  find: (snapshot) =>
+    (snapshot.target === null || snapshot.target.kind === "Namespace" ? leftoverJobs(snapshot) : []).map((run) => {
       const on = nameOf(run);
-      const top = nameOf(world.workload(run));
+      const top = nameOf(snapshot.workload(run));
       return {
         object: on,
         since: null,
-        harmed: keyOf(top) === keyOf(on) ? [on] : [on, top],
-        says: `${on.kind} ${on.name} failed earlier`,
-        evidence: [{ says: "It has ended, and is not counted as failing now.", weight: 15 }],
+        harmed: objectKey(top) === objectKey(on) ? [on] : [on, top],
+        message: `${on.kind} ${on.name} failed earlier`,
+        evidence: [{ message: "It has ended, and is not counted as failing now.", weight: 15 }],
         next: [],
       };
     }),

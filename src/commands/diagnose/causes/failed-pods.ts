@@ -9,34 +9,34 @@ import type { Cause } from "../cause.ts";
 import type { Next } from "../finding.ts";
 import { nameOf } from "../named.ts";
 import { type Group, groupPodsBySymptom, lacksReadyPods, onWorkload } from "../pod-groups.ts";
-import type { World } from "../world.ts";
+import type { Snapshot } from "../snapshot.ts";
 
-interface Ended {
+interface EndedPod {
   readonly key: string;
   readonly since: number | null;
   readonly reason: string;
-  readonly said: string;
+  readonly reported: string;
 }
 
 /** A pod that failed once and was replaced is no longer a problem. */
 const recentMs = 15 * minuteMs;
 const oftenMs = hourMs;
 
-function endedOf(world: World, pod: KubeObject): Ended | null {
+function findEnded(snapshot: Snapshot, pod: KubeObject): EndedPod | null {
   if (textAt(pod, "status", "phase") !== "Failed" || textAt(pod, "metadata", "deletionTimestamp") !== "") return null;
   const disruption = isTrue(pod, "DisruptionTarget") ? conditionIn(pod, "DisruptionTarget") : null;
   const reason = textAt(pod, "status", "reason") || (disruption?.reason ?? "");
-  const since = failedAt(pod, world.events(nameOf(pod)), reason);
-  const said = textAt(pod, "status", "message").trim() || disruption?.message || reason;
-  return reason === "" || since === null ? null : { key: "", since, reason, said };
+  const since = failedAt(pod, snapshot.events(nameOf(pod)), reason);
+  const reported = textAt(pod, "status", "message").trim() || disruption?.message || reason;
+  return reason === "" || since === null ? null : { key: "", since, reason, reported };
 }
 
 /**
  * Nothing replaces a bare pod, so it always matters. Other failures matter if they are recent and the workload lacks
  * pods, or if they repeat, because the replacements will then fail too.
  */
-function matters(world: World, { workload, pods, sign }: Group<Ended>): boolean {
-  const ages = pods.map((pod) => world.at - (endedOf(world, pod)?.since ?? 0));
+function isRelevant(snapshot: Snapshot, { workload, pods, sign }: Group<EndedPod>): boolean {
+  const ages = pods.map((pod) => snapshot.at - (findEnded(snapshot, pod)?.since ?? 0));
   const age = Math.min(...ages);
   const kind = textAt(workload, "kind");
   if (!["Deployment", "StatefulSet", "DaemonSet", "ReplicaSet"].includes(kind)) return age < dayMs;
@@ -48,39 +48,39 @@ function matters(world: World, { workload, pods, sign }: Group<Ended>): boolean 
   return lacksReadyPods(workload) && (age < recentMs || (pods.length >= 3 && age < oftenMs));
 }
 
-const isOverDiskLimit = ({ reason, said }: Ended): boolean => reason === "Evicted" && isOverOwnLimit(said);
-const isShutdown = ({ reason }: Ended): boolean => ["Terminated", "NodeShutdown", "NodeLost"].includes(reason);
+const isOverDiskLimit = ({ reason, reported }: EndedPod): boolean => reason === "Evicted" && isOverOwnLimit(reported);
+const isShutdown = ({ reason }: EndedPod): boolean => ["Terminated", "NodeShutdown", "NodeLost"].includes(reason);
 
-const isRefused = ({ reason, said }: Ended): boolean =>
-  said.startsWith("Pod was rejected") ||
+const isRefused = ({ reason, reported }: EndedPod): boolean =>
+  reported.startsWith("Pod was rejected") ||
   /^OutOf|^Unexpected|^Insufficient|^(NodeAffinity|NodePorts|TopologyAffinityError|AppArmor|Sysctl\w*|PodOS\w*|InvalidNodeInfo|UnknownReason)$/.test(
     reason,
   );
 
 type FailureCause = Pick<Cause, "slug" | "means" | "fix"> & {
-  readonly isIt: (ended: Ended) => boolean;
-  readonly says: (ended: Ended, node: string) => string;
-  readonly next?: (group: Group<Ended>) => readonly Next[];
+  readonly isIt: (ended: EndedPod) => boolean;
+  readonly describe: (ended: EndedPod, node: string) => string;
+  readonly next?: (group: Group<EndedPod>) => readonly Next[];
 };
 
-const ended = ({ isIt, says, next, ...words }: FailureCause): Cause => ({
+const defineCause = ({ isIt, describe, next, ...words }: FailureCause): Cause => ({
   ...words,
   layer: "pod",
   shownBy: "The reason and the message in the status of failed pods.",
-  find: (world) =>
-    groupPodsBySymptom(world, (pod) => {
-      const found = endedOf(world, pod);
-      return found !== null && isIt(found) ? { ...found, key: says(found, "") } : null;
+  find: (snapshot) =>
+    groupPodsBySymptom(snapshot, (pod) => {
+      const found = findEnded(snapshot, pod);
+      return found !== null && isIt(found) ? { ...found, key: describe(found, "") } : null;
     })
-      .filter((group) => matters(world, group))
+      .filter((group) => isRelevant(snapshot, group))
       .map((group) => {
         const { pods, sign, workload } = group;
         const node = textAt(pods[0], "spec", "nodeName") || "its node";
         return {
           ...onWorkload(group),
           ...(isShutdown(sign) && { mayBeRoutine: true }),
-          says: `${pods.length === 1 ? "a pod was" : `${pods.length} pods were`} ${says(sign, node)}`,
-          evidence: [{ says: sign.said, weight: 85 }],
+          message: `${pods.length === 1 ? "a pod was" : `${pods.length} pods were`} ${describe(sign, node)}`,
+          evidence: [{ message: sign.reported, weight: 85 }],
           next: next?.(group) ?? [{ kind: "run", label: "Events", verb: "events", on: nameOf(workload) }],
         };
       }),
@@ -90,56 +90,57 @@ const ended = ({ isIt, says, next, ...words }: FailureCause): Cause => ({
 const low = /low on resource: ([\w-]+(?:\.[\w-]+)*)/;
 
 export const failedPods: readonly Cause[] = [
-  ended({
+  defineCause({
     slug: "disk-limit-exceeded",
     means: "The kubelet ended pods because they wrote more to the node's disk than their limit allows.",
     fix: "Raise resources.limits.ephemeral-storage or the emptyDir's sizeLimit, or write less.",
     isIt: isOverDiskLimit,
-    says: () => "evicted for exceeding the disk limit",
+    describe: () => "evicted for exceeding the disk limit",
     next: () => [
-      { kind: "edit", says: "Raise resources.limits.ephemeral-storage or emptyDir.sizeLimit, or write less." },
+      { kind: "edit", message: "Raise resources.limits.ephemeral-storage or emptyDir.sizeLimit, or write less." },
     ],
   }),
-  ended({
+  defineCause({
     slug: "evicted",
     means: "A node was short of memory, disk or process ids, and the kubelet ended pods there.",
     fix: "Set requests to what the pods use, so that they get nodes with room.",
     isIt: (one) => one.reason === "Evicted" && !isOverDiskLimit(one),
-    says: ({ said }, node) =>
-      `evicted${node === "" ? "" : ` from ${node}`}, which was low on ${low.exec(said)?.[1] ?? /\[(\w+)Pressure/.exec(said)?.[1]?.toLowerCase() ?? "resources"}`,
+    describe: ({ reported }, node) =>
+      `evicted${node === "" ? "" : ` from ${node}`}, which was low on ${low.exec(reported)?.[1] ?? /\[(\w+)Pressure/.exec(reported)?.[1]?.toLowerCase() ?? "resources"}`,
     next: ({ sign }) => {
-      const what = low.exec(sign.said)?.[1] ?? (sign.said.includes("DiskPressure") ? "ephemeral-storage" : "memory");
-      return [{ kind: "edit", says: `Set resources.requests.${what} to what the pods use.` }];
+      const what =
+        low.exec(sign.reported)?.[1] ?? (sign.reported.includes("DiskPressure") ? "ephemeral-storage" : "memory");
+      return [{ kind: "edit", message: `Set resources.requests.${what} to what the pods use.` }];
     },
   }),
-  ended({
+  defineCause({
     slug: "pod-deadline-exceeded",
     means: "Pods ran longer than their activeDeadlineSeconds, and the kubelet ended them.",
     fix: "Raise activeDeadlineSeconds, or see why the work takes longer.",
     isIt: ({ reason }) => reason === "DeadlineExceeded",
-    says: () => "ended after activeDeadlineSeconds",
-    next: () => [{ kind: "edit", says: "Raise activeDeadlineSeconds, or see why the work takes longer." }],
+    describe: () => "ended after activeDeadlineSeconds",
+    next: () => [{ kind: "edit", message: "Raise activeDeadlineSeconds, or see why the work takes longer." }],
   }),
-  ended({
+  defineCause({
     slug: "node-shut-down",
     means: "A node shut down and ended its pods, and they have no successors yet.",
     fix: "Wait for the successors, or start pods again that no controller looks after.",
     isIt: isShutdown,
-    says: (_, node) => `ended: ${node || "the node"} shut down or was lost`,
+    describe: (_, node) => `ended: ${node || "the node"} shut down or was lost`,
   }),
-  ended({
+  defineCause({
     slug: "kubelet-refuses-pods",
     means:
       "The scheduler sent pods to a node whose kubelet refuses them, such as OutOfcpu or UnexpectedAdmissionError.",
     fix: "Read the kubelet's words: room that something outside Kubernetes uses, a device plugin that restarted, or changed labels.",
     isIt: (one) => one.reason !== "Evicted" && !isShutdown(one) && isRefused(one),
-    says: ({ reason }, node) => `refused by the kubelet${node === "" ? "" : ` of ${node}`}: ${reason}`,
+    describe: ({ reason }, node) => `refused by the kubelet${node === "" ? "" : ` of ${node}`}: ${reason}`,
   }),
-  ended({
+  defineCause({
     slug: "pod-failed",
     means: "Pods were ended for a reason that no other cause names, such as a preemption or a drain.",
     fix: "Correct what the message names, and start pods again that no controller looks after.",
     isIt: (one) => !["Evicted", "DeadlineExceeded"].includes(one.reason) && !isShutdown(one) && !isRefused(one),
-    says: ({ reason }, node) => `ended${node === "" ? "" : ` on ${node}`}: ${reason}`,
+    describe: ({ reason }, node) => `ended${node === "" ? "" : ` on ${node}`}: ${reason}`,
   }),
 ];

@@ -5,9 +5,9 @@ import { nameOf } from "../named.ts";
 
 const unfinished =
   (isPending: boolean): Cause["find"] =>
-  (world) =>
-    world.helmReleases
-      .filter((one) => (one.isPending === true) === isPending)
+  (snapshot) =>
+    snapshot.helmReleases
+      .filter((release) => (release.isPending === true) === isPending)
       .map(({ namespace, name, revision }) => {
         const isFirst = revision <= 1;
         const paste = isFirst
@@ -17,18 +17,23 @@ const unfinished =
           object: { kind: "Secret", namespace, name: `sh.helm.release.v1.${name}.v${revision}` },
           since: null,
           harmed: ["Deployment", "StatefulSet", "DaemonSet"]
-            .flatMap(world.all)
+            .flatMap(snapshot.all)
             .filter(
               (one) =>
                 nameOf(one).namespace === namespace &&
                 textAt(one, "metadata", "annotations", releaseAnnotation) === name,
             )
             .map(nameOf),
-          says: `Helm's ${isFirst ? "install" : "last upgrade"} of ${name} did not finish`,
+          message: `Helm's ${isFirst ? "install" : "last upgrade"} of ${name} did not finish`,
           evidence: [
-            { says: `Revision ${revision} of ${name} ${isPending ? "is still pending" : "has failed"}.`, weight: 55 },
+            {
+              message: `Revision ${revision} of ${name} ${isPending ? "is still pending" : "has failed"}.`,
+              weight: 55,
+            },
           ],
-          next: [{ kind: "edit" as const, says: isFirst ? "To start anew:" : "To go back to the one before:", paste }],
+          next: [
+            { kind: "edit" as const, message: isFirst ? "To start anew:" : "To go back to the one before:", paste },
+          ],
         };
       });
 

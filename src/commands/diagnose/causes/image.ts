@@ -7,11 +7,11 @@ import { containersOf, containerText } from "../../../kubernetes/health/containe
 import { brief } from "../brief.ts";
 import type { Cause } from "../cause.ts";
 import type { Evidence } from "../finding.ts";
-import { type Named, nameOf } from "../named.ts";
+import { nameOf, type ObjectName } from "../named.ts";
 import { groupPodsBySymptom, namedIn, onWorkload, problemSince } from "../pod-groups.ts";
 import { type DependsOn, releaseBehind, rollbackSteps } from "../release.ts";
 import { oneNodeEvidence } from "../restarts.ts";
-import type { World } from "../world.ts";
+import type { Snapshot } from "../snapshot.ts";
 
 /** Error messages of container runtimes, the most certain first. */
 const pullErrors = {
@@ -27,32 +27,33 @@ const pullErrors = {
 type PullError = keyof typeof pullErrors;
 type Why = PullError | "no secret";
 
-function symptomOf(world: World, pod: KubeObject) {
-  const container = containerWith(world, pod, "image");
+function findSymptom(snapshot: Snapshot, pod: KubeObject) {
+  const container = containerWith(snapshot, pod, "image");
   if (container === undefined) return null;
   const image = textAt(container.spec, "image");
-  const told = world
+  const eventMessages = snapshot
     .events(nameOf(pod))
     .map((event) => textAt(event, "message"))
     .filter((text) => text.includes(image) && /failed to pull|error/i.test(text));
-  const said =
-    [container.waitsBecause, ...told].find((text) => reasonOf(text, image) !== null) ?? container.waitsBecause;
-  const since = problemSince(world, pod, ["Failed", "BackOff", "InspectFailed"]);
-  const why = reasonOf(said, image) ?? reasonOf(container.waits, image) ?? "other";
-  const secret = why === "denied" ? missingPullSecret(world, pod) : null;
+  const reported =
+    [container.waitsBecause, ...eventMessages].find((text) => classifyPullError(text, image) !== null) ??
+    container.waitsBecause;
+  const since = problemSince(snapshot, pod, ["Failed", "BackOff", "InspectFailed"]);
+  const why = classifyPullError(reported, image) ?? classifyPullError(container.waits, image) ?? "other";
+  const secret = why === "denied" ? missingPullSecret(snapshot, pod) : null;
   return {
     key: image,
     since,
     image,
     container,
-    said: said || (told[0] ?? ""),
+    said: reported || (eventMessages[0] ?? ""),
     secret,
     why: secret === null ? why : ("no secret" as const),
   };
 }
 
 /** Ignores the image's name and URL, so that the tag 1.0.403 is not read as HTTP 403. */
-function reasonOf(text: string, image: string): PullError | null {
+function classifyPullError(text: string, image: string): PullError | null {
   const answer = text.replaceAll(/https?:\/\/\S+/g, "").replaceAll(image, "");
   return (Object.keys(pullErrors) as readonly PullError[]).find((why) => pullErrors[why].test(answer)) ?? null;
 }
@@ -61,12 +62,12 @@ function reasonOf(text: string, image: string): PullError | null {
  * An earlier release helps only if it has another image or pull secret. If the registry is down, it must use another
  * registry.
  */
-const pullOf =
+const pullSettings =
   (image: string, why: Why): DependsOn =>
   ({ spec }) => {
-    const source = (one: string): string => (["unreachable", "limited"].includes(why) ? registryOf(one) : one);
+    const source = (one: string): string => (["unreachable", "limited"].includes(why) ? imageRegistry(one) : one);
     const containers = listContainers(spec, "init-first");
-    const alike = containers.filter((one) => source(textAt(one, "image")) === source(image));
+    const alike = containers.filter((container) => source(textAt(container, "image")) === source(image));
     const signsIn = ["denied", "no secret", "limited"].includes(why);
     return [
       alike.map((one) => (why === "other" ? textAt(one, "imagePullPolicy") : "")),
@@ -75,46 +76,46 @@ const pullOf =
   };
 
 /** "" for Docker Hub. */
-const registryOf = (image: string): string => /^([^/]*[.:][^/]*)\//.exec(image)?.[1] ?? "";
+const imageRegistry = (image: string): string => /^([^/]*[.:][^/]*)\//.exec(image)?.[1] ?? "";
 
 /** `bitnami/redis` and `redis` are different images, and the path may be what is wrong. */
 const repositoryAndTag = (image: string): string =>
-  registryOf(image) === "" ? image : image.slice(registryOf(image).length + 1);
+  imageRegistry(image) === "" ? image : image.slice(imageRegistry(image).length + 1);
 
 type ImageCause = Pick<Cause, "slug" | "means" | "fix"> & {
   readonly why: Why;
-  readonly says: (image: string, secret: string, said: string) => string;
+  readonly describe: (image: string, secret: string, text: string) => string;
 };
 
-const imageCause = ({ why, says, ...words }: ImageCause): Cause => ({
+const imageCause = ({ why, describe, ...words }: ImageCause): Cause => ({
   ...words,
   layer: "image",
   shownBy: "The container runtime's own words in the pod's status and events.",
-  find: (world) =>
-    groupPodsBySymptom(world, (pod) => {
-      const sign = symptomOf(world, pod);
+  find: (snapshot) =>
+    groupPodsBySymptom(snapshot, (pod) => {
+      const sign = findSymptom(snapshot, pod);
       return sign?.why === why ? sign : null;
     }).map((group) => {
       const { image, said, secret, container } = group.sign;
-      const release = releaseBehind(world, group, pullOf(image, why));
+      const release = releaseBehind(snapshot, group, pullSettings(image, why));
       const isOneOfSeveral = containersOf(group.pods[0] ?? group.workload).length > 1;
       const name = secret?.object.name ?? "";
       return {
         ...onWorkload(group),
         ...(secret === null ? {} : { object: secret.object }),
-        ...(["unreachable", "limited"].includes(why) && { origin: `registry ${registryOf(image)}` }),
-        says: says(why === "invalid" ? brief(image, 160) : repositoryAndTag(image), name, said),
+        ...(["unreachable", "limited"].includes(why) && { origin: `registry ${imageRegistry(image)}` }),
+        message: describe(why === "invalid" ? brief(image, 160) : repositoryAndTag(image), name, said),
         evidence: [
-          { says: said || `Its pods wait for the image ${image}.`, weight: 85 },
+          { message: said || `Its pods wait for the image ${image}.`, weight: 85 },
           ...(secret?.evidence ?? []),
-          ...(isOneOfSeveral ? [{ says: `It is the image of ${containerText(container)}.`, weight: 0 }] : []),
+          ...(isOneOfSeveral ? [{ message: `It is the image of ${containerText(container)}.`, weight: 0 }] : []),
           ...(release?.evidence ?? []),
-          ...oneNodeEvidence(world, group),
+          ...oneNodeEvidence(snapshot, group),
         ],
         next: [
           ...(name === ""
             ? []
-            : [{ kind: "edit" as const, says: `Create the Secret ${name} with the registry's password.` }]),
+            : [{ kind: "edit" as const, message: `Create the Secret ${name} with the registry's password.` }]),
           ...rollbackSteps(release, group.workload),
           { kind: "run", label: "Events", verb: "events", on: nameOf(group.workload) },
         ],
@@ -128,44 +129,44 @@ export const imageCauses: readonly Cause[] = [
     why: "invalid",
     means: "A container's image is no valid name, so no registry was asked. Often a variable in it was not replaced.",
     fix: "Correct the image in the pod template. If it began with a release, roll back.",
-    says: (image) => `The image ${image} is no valid name`,
+    describe: (image) => `The image ${image} is no valid name`,
   }),
   imageCause({
     slug: "image-not-found",
     why: "missing",
     means: "The registry has no image of this name and tag.",
     fix: "Correct the name or the tag, or push the image. If it began with a release, roll back.",
-    says: (image) => `The registry has no image ${image}`,
+    describe: (image) => `The registry has no image ${image}`,
   }),
   imageCause({
     slug: "image-pull-denied",
     why: "denied",
     means: "The registry refuses the image to this cluster: the pull secret is wrong or expired, or none is named.",
     fix: "Renew the pull secret that the pod or its service account names.",
-    says: (image, _, said) =>
-      `The registry refuses the image ${image}: its pull secret is missing or wrong${/does not exist/.test(said) ? ", or there is no such repository" : ""}`,
+    describe: (image, _, reported) =>
+      `The registry refuses the image ${image}: its pull secret is missing or wrong${/does not exist/.test(reported) ? ", or there is no such repository" : ""}`,
   }),
   imageCause({
     slug: "pull-secret-missing",
     why: "no secret",
     means: "The registry refuses the image, because the Secret with its password does not exist.",
     fix: "Create the Secret that imagePullSecrets names, in the pod's own namespace.",
-    says: (image, secret) => `The registry refuses the image ${image}: the pull secret ${secret} does not exist`,
+    describe: (image, secret) => `The registry refuses the image ${image}: the pull secret ${secret} does not exist`,
   }),
   imageCause({
     slug: "image-pull-limited",
     why: "limited",
     means: "The registry allows no more pulls for now.",
     fix: "Wait, sign in to the registry with a pull secret, or use a mirror.",
-    says: (image) => `The registry limits pulls, so the image ${image} can't be fetched now`,
+    describe: (image) => `The registry limits pulls, so the image ${image} can't be fetched now`,
   }),
   imageCause({
     slug: "registry-unreachable",
     why: "unreachable",
     means: "Nodes can't reach the registry, or don't trust its certificate.",
     fix: "See whether the registry is up, and whether its name resolves on the nodes.",
-    says: (image, _, said) =>
-      /x509|HTTP response to HTTPS/.test(said)
+    describe: (image, _, reported) =>
+      /x509|HTTP response to HTTPS/.test(reported)
         ? `The registry of ${image} has no certificate that the node trusts`
         : `The registry of ${image} does not answer`,
   }),
@@ -175,8 +176,8 @@ export const imageCauses: readonly Cause[] = [
     means:
       "A node can't fetch or read a container's image, for another reason, such as a full disk or an image for another processor.",
     fix: "Correct what the container runtime names.",
-    says: (image, _, said) => {
-      const why = said.split(": ").findLast((part) => !/^(not found|unknown)$|^Back-off/.test(part)) ?? "";
+    describe: (image, _, reported) => {
+      const why = reported.split(": ").findLast((part) => !/^(not found|unknown)$|^Back-off/.test(part)) ?? "";
       return `The image ${image} can't be fetched${why === "" ? "" : `: ${brief(why, 160)}`}`;
     },
   }),
@@ -186,25 +187,25 @@ export const imageCauses: readonly Cause[] = [
 const notRetrieved = /^Unable to retrieve some image pull secrets \(([^)]+)\)/;
 
 interface MissingSecret {
-  readonly object: Named;
+  readonly object: ObjectName;
   readonly evidence: readonly Evidence[];
 }
 
 /**
  * Null where one of the pod's pull secrets is there, or none is named: then the registry refuses for another reason.
  */
-function missingPullSecret(world: World, pod: KubeObject): MissingSecret | null {
+function missingPullSecret(snapshot: Snapshot, pod: KubeObject): MissingSecret | null {
   const named = listAt(pod, "spec", "imagePullSecrets").map((one) => namedIn(pod, "Secret", textAt(one, "name")));
-  const told = world.events(nameOf(pod)).map((event) => textAt(event, "message"));
-  const said = told.find((text) => notRetrieved.test(text)) ?? "";
+  const eventMessages = snapshot.events(nameOf(pod)).map((event) => textAt(event, "message"));
+  const said = eventMessages.find((text) => notRetrieved.test(text)) ?? "";
   const missed = notRetrieved.exec(said)?.[1]?.split(/,\s*/) ?? [];
-  const isMissing = (one: Named): boolean =>
-    world.isAbsent(one) || (missed.includes(one.name) && world.get(one) === undefined);
+  const isMissing = (name: ObjectName): boolean =>
+    snapshot.isAbsent(name) || (missed.includes(name.name) && snapshot.get(name) === undefined);
   const [object] = named;
   if (object === undefined || !named.every(isMissing)) return null;
-  const looked = { says: `Secret ${object.name} was looked for and is not there.`, weight: 10 };
+  const looked = { message: `Secret ${object.name} was looked for and is not there.`, weight: 10 };
   return {
     object,
-    evidence: [...(said === "" ? [] : [{ says: said, weight: 5 }]), ...(world.isAbsent(object) ? [looked] : [])],
+    evidence: [...(said === "" ? [] : [{ message: said, weight: 5 }]), ...(snapshot.isAbsent(object) ? [looked] : [])],
   };
 }

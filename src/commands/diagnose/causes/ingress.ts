@@ -9,8 +9,8 @@ import { momentAt } from "../../../kubernetes/health/times.ts";
 import { inSameNamespace, reachedBy } from "../backends.ts";
 import { brief } from "../brief.ts";
 import type { Cause } from "../cause.ts";
-import { keyOf, type Named, nameOf } from "../named.ts";
-import { actionOf, backendsOf, type World } from "../world.ts";
+import { nameOf, type ObjectName, objectKey } from "../named.ts";
+import { albActionServices, ingressServiceNames, type Snapshot } from "../snapshot.ts";
 
 const missingService: Cause = {
   slug: "ingress-service-missing",
@@ -19,30 +19,30 @@ const missingService: Cause = {
   means: "An ingress leads to a service that does not exist. People get an error 503.",
   shownBy: "The ingress names the service, and it was looked for.",
   fix: "Correct the name in the ingress, or create the service.",
-  find: (world) =>
-    world.all("Ingress").flatMap((ingress) => {
+  find: (snapshot) =>
+    snapshot.all("Ingress").flatMap((ingress) => {
       const { namespace, name } = nameOf(ingress);
-      return backendsOf(ingress)
-        .map((service): Named => ({ kind: "Service", namespace, name: service }))
-        .filter(world.isAbsent)
+      return ingressServiceNames(ingress)
+        .map((service): ObjectName => ({ kind: "Service", namespace, name: service }))
+        .filter(snapshot.isAbsent)
         .map((service) => ({
           object: nameOf(ingress),
           since: null,
-          harmed: [nameOf(ingress), ...meantBy(world, service)],
-          says: `The ingress ${name} leads to the service ${service.name}, which does not exist`,
-          evidence: [{ says: `The service ${service.name} was looked for in ${namespace}.`, weight: 90 }],
-          next: [{ kind: "edit", says: `Correct the service's name in the ingress ${name}, or create it.` }],
+          harmed: [nameOf(ingress), ...guessIntendedServices(snapshot, service)],
+          message: `The ingress ${name} leads to the service ${service.name}, which does not exist`,
+          evidence: [{ message: `The service ${service.name} was looked for in ${namespace}.`, weight: 90 }],
+          next: [{ kind: "edit", message: `Correct the service's name in the ingress ${name}, or create it.` }],
         }));
     }),
 };
 
 /** Returns workloads with a similar name that no ingress routes to. Others are unrelated. */
-function meantBy(world: World, service: Named): readonly Named[] {
-  const reached = new Set(world.all("Ingress").flatMap((ingress) => reachedBy(world, ingress).map(keyOf)));
+function guessIntendedServices(snapshot: Snapshot, service: ObjectName): readonly ObjectName[] {
+  const reached = new Set(snapshot.all("Ingress").flatMap((ingress) => reachedBy(snapshot, ingress).map(objectKey)));
   return ["Deployment", "StatefulSet"]
-    .flatMap(world.all)
+    .flatMap(snapshot.all)
     .map(nameOf)
-    .filter((one) => one.namespace === service.namespace && !reached.has(keyOf(one)))
+    .filter((one) => one.namespace === service.namespace && !reached.has(objectKey(one)))
     .filter((one) => nearest(service.name, [one.name]).length > 0);
 }
 
@@ -53,10 +53,10 @@ const missingPort: Cause = {
   means: "An ingress leads to a port that its service does not have. People get an error 503.",
   shownBy: "The ports of the ingress and of the service.",
   fix: "Correct the port in the ingress.",
-  find: (world) =>
-    world.all("Ingress").flatMap((ingress) =>
+  find: (snapshot) =>
+    snapshot.all("Ingress").flatMap((ingress) =>
       ingressBackends(ingress).flatMap(({ service, port }) => {
-        const found = world.get({ ...nameOf(ingress), kind: "Service", name: service });
+        const found = snapshot.get({ ...nameOf(ingress), kind: "Service", name: service });
         const ports = listAt(found, "spec", "ports");
         const isThere = ports.some((one) => [at(one, "port"), at(one, "name")].includes(port));
         // A service that points outside the cluster needs no ports.
@@ -66,10 +66,10 @@ const missingPort: Cause = {
           {
             object: nameOf(ingress),
             since: null,
-            harmed: reachedBy(world, ingress, [service]),
-            says: `The ingress ${nameOf(ingress).name} leads to port ${port} of ${service}, which has only ${has.join(", ")}`,
-            evidence: [{ says: `The service ${service} has no port ${port}.`, weight: 90 }],
-            next: [{ kind: "edit" as const, says: `Correct the port in the ingress ${nameOf(ingress).name}.` }],
+            harmed: reachedBy(snapshot, ingress, [service]),
+            message: `The ingress ${nameOf(ingress).name} leads to port ${port} of ${service}, which has only ${has.join(", ")}`,
+            evidence: [{ message: `The service ${service} has no port ${port}.`, weight: 90 }],
+            next: [{ kind: "edit" as const, message: `Correct the port in the ingress ${nameOf(ingress).name}.` }],
           },
         ];
       }),
@@ -77,13 +77,13 @@ const missingPort: Cause = {
 };
 
 export const ingressBackends = (ingress: KubeObject) =>
-  [at(ingress, "spec", "defaultBackend"), ...pathsOf(ingress).map(({ backend }) => backend)].flatMap((backend) => {
+  [at(ingress, "spec", "defaultBackend"), ...ingressPaths(ingress).map(({ backend }) => backend)].flatMap((backend) => {
     const service = textAt(backend, "service", "name");
     const port = at(backend, "service", "port", "number") ?? at(backend, "service", "port", "name");
-    return service === "" || actionOf(ingress, backend) !== null ? [] : [{ service, port }];
+    return service === "" || albActionServices(ingress, backend) !== null ? [] : [{ service, port }];
   });
 
-const pathsOf = (ingress: KubeObject) =>
+const ingressPaths = (ingress: KubeObject) =>
   listAt(ingress, "spec", "rules").flatMap((rule) =>
     listAt(rule, "http", "paths").map((path) => ({
       address: `${textAt(rule, "host")}${textAt(path, "path") || "/"}`,
@@ -99,19 +99,19 @@ const unknownClass: Cause = {
   means: "An ingress is of a class that the cluster does not have, so no controller serves it.",
   shownBy: "The ingress names the class, and it was looked for.",
   fix: "Correct ingressClassName.",
-  find: (world) =>
-    world.all("Ingress").flatMap((ingress) => {
+  find: (snapshot) =>
+    snapshot.all("Ingress").flatMap((ingress) => {
       const name = textAt(ingress, "spec", "ingressClassName");
       const isServed = listAt(ingress, "status", "loadBalancer", "ingress").length > 0;
-      if (name === "" || isServed || !world.isAbsent({ kind: "IngressClass", namespace: "", name })) return [];
+      if (name === "" || isServed || !snapshot.isAbsent({ kind: "IngressClass", namespace: "", name })) return [];
       return [
         {
           object: nameOf(ingress),
           since: null,
-          harmed: reachedBy(world, ingress),
-          says: `Nobody serves the ingress ${nameOf(ingress).name}: its class ${name} does not exist`,
-          evidence: [{ says: `The IngressClass ${name} was looked for.`, weight: 90 }],
-          next: [{ kind: "edit", says: "To see which there are:", paste: "kubectl get ingressclass" }],
+          harmed: reachedBy(snapshot, ingress),
+          message: `Nobody serves the ingress ${nameOf(ingress).name}: its class ${name} does not exist`,
+          evidence: [{ message: `The IngressClass ${name} was looked for.`, weight: 90 }],
+          next: [{ kind: "edit", message: "To see which there are:", paste: "kubectl get ingressclass" }],
         },
       ];
     }),
@@ -125,10 +125,10 @@ const claimedTwice: Cause = {
     "Two ingresses claim the same host and path for different services. Controllers serve one of them, often the older.",
   shownBy: "The rules of both.",
   fix: "Take the path out of one of them.",
-  find: (world) =>
-    world.all("Ingress").flatMap((ingress) => {
+  find: (snapshot) =>
+    snapshot.all("Ingress").flatMap((ingress) => {
       const rival = claims(ingress).flatMap((claim) => {
-        const others = claimants(world).get(claim.address) ?? [];
+        const others = claimants(snapshot).get(claim.address) ?? [];
         const older = others
           .map((one) => one.ingress)
           .find((other) => isOlder(other, ingress) && claimsToo(other, claim, ingress));
@@ -140,32 +140,35 @@ const claimedTwice: Cause = {
         {
           object: nameOf(ingress),
           since: momentAt(ingress, "metadata", "creationTimestamp"),
-          harmed: reachedBy(world, ingress, [textAt(claim.backend, "service", "name")]),
-          says: `${claim.address} is claimed by two ingresses: ${nameOf(older).name} and ${nameOf(ingress).name}`,
+          harmed: reachedBy(snapshot, ingress, [textAt(claim.backend, "service", "name")]),
+          message: `${claim.address} is claimed by two ingresses: ${nameOf(older).name} and ${nameOf(ingress).name}`,
           evidence: [
-            { says: `${nameOf(older).name} is older, and leads it to ${serviceIn(older, claim.address)}.`, weight: 70 },
+            {
+              message: `${nameOf(older).name} is older, and leads it to ${serviceIn(older, claim.address)}.`,
+              weight: 70,
+            },
           ],
-          next: [{ kind: "edit", says: `Take ${claim.address} out of one of them.` }],
+          next: [{ kind: "edit", message: `Take ${claim.address} out of one of them.` }],
         },
       ];
     }),
 };
 
-type Claim = ReturnType<typeof pathsOf>[number];
+type Claim = ReturnType<typeof ingressPaths>[number];
 
 /** A canary shares its host and path on purpose. */
 const claims = (ingress: KubeObject): readonly Claim[] =>
-  at(ingress, "metadata", "annotations", "nginx.ingress.kubernetes.io/canary") === "true" ? [] : pathsOf(ingress);
+  at(ingress, "metadata", "annotations", "nginx.ingress.kubernetes.io/canary") === "true" ? [] : ingressPaths(ingress);
 
-const claimants = memoizeWeak((world: World) =>
+const claimants = memoizeWeak((snapshot: Snapshot) =>
   Map.groupBy(
-    world.all("Ingress").flatMap((ingress) => claims(ingress).map(({ address }) => ({ address, ingress }))),
+    snapshot.all("Ingress").flatMap((ingress) => claims(ingress).map(({ address }) => ({ address, ingress }))),
     ({ address }) => address,
   ),
 );
 
 const serviceIn = (ingress: KubeObject, address: string): string =>
-  textAt(pathsOf(ingress).find((one) => one.address === address)?.backend, "service", "name");
+  textAt(ingressPaths(ingress).find((one) => one.address === address)?.backend, "service", "name");
 
 const claimsToo = (other: KubeObject, { address, type, backend }: Claim, ingress: KubeObject): boolean =>
   textAt(other, "spec", "ingressClassName") === textAt(ingress, "spec", "ingressClassName") &&
@@ -191,21 +194,25 @@ const rejected: Cause = {
     "The controller of an ingress warns that it can't apply it, for example because of an annotation or a cloud's limit.",
   shownBy: "A recent warning event about the ingress, which repeats unless the ingress has no address.",
   fix: "Fix what the event names.",
-  find: (world) =>
-    world.all("Ingress").flatMap((ingress) => {
+  find: (snapshot) =>
+    snapshot.all("Ingress").flatMap((ingress) => {
       const on = nameOf(ingress);
-      const told = world.events(on).find((one) => one.type === "Warning" && world.at - lastSeen(one) < retryMs);
-      if (told === undefined) return [];
+      const warning = snapshot
+        .events(on)
+        .find((one) => one.type === "Warning" && snapshot.at - lastSeen(one) < retryMs);
+      if (warning === undefined) return [];
       const hasAddress = listAt(ingress, "status", "loadBalancer", "ingress").length > 0;
-      const isKnown = ownCauses.some(({ find }) => find(world).some(({ object }) => keyOf(object) === keyOf(on)));
-      if (isKnown || (hasAddress && timesSeen(told) < 3) || /deprecat/i.test(textAt(told, "message"))) return [];
+      const isKnown = ownCauses.some(({ find }) =>
+        find(snapshot).some(({ object }) => objectKey(object) === objectKey(on)),
+      );
+      if (isKnown || (hasAddress && timesSeen(warning) < 3) || /deprecat/i.test(textAt(warning, "message"))) return [];
       return [
         {
           object: on,
-          since: firstSeen(told),
-          harmed: reachedBy(world, ingress),
-          says: `The controller of the ingress ${on.name} can't apply it: ${textAt(told, "reason")}`,
-          evidence: [{ says: brief(textAt(told, "message"), 300), weight: hasAddress ? 55 : 70 }],
+          since: firstSeen(warning),
+          harmed: reachedBy(snapshot, ingress),
+          message: `The controller of the ingress ${on.name} can't apply it: ${textAt(warning, "reason")}`,
+          evidence: [{ message: brief(textAt(warning, "message"), 300), weight: hasAddress ? 55 : 70 }],
           next: [{ kind: "run", label: "Events", verb: "events", on }],
         },
       ];

@@ -9,7 +9,7 @@ import { earliest, momentAt } from "../../../kubernetes/health/times.ts";
 import type { Cause } from "../cause.ts";
 import { nameOf } from "../named.ts";
 import { groupPodsBySymptom, onWorkload } from "../pod-groups.ts";
-import type { World } from "../world.ts";
+import type { Snapshot } from "../snapshot.ts";
 
 /** A pod's spec does not mark its helper containers, so they are recognised by name and image. */
 const helpers =
@@ -21,7 +21,7 @@ const isHelper = ({ name, spec }: Container): boolean =>
 const helperMs = 2 * minuteMs;
 const otherMs = 10 * minuteMs;
 
-function heldOpen(world: World, pod: KubeObject) {
+function heldOpen(snapshot: Snapshot, pod: KubeObject) {
   if (!isWanted(pod) || textAt(pod, "metadata", "ownerReferences", 0, "kind") !== "Job") return null;
   const all = containersOf(pod).filter(({ isInit }) => !isInit);
   const main = all.find((one) => !isHelper(one)) ?? all[0];
@@ -31,10 +31,10 @@ function heldOpen(world: World, pod: KubeObject) {
   // The kubelet starts it again.
   if (main.end !== null && textAt(pod, "spec", "restartPolicy") === "OnFailure") return null;
   const isSure = running.every(isHelper);
-  if (world.at - endedAt <= (isSure ? helperMs : otherMs)) return null;
+  if (snapshot.at - endedAt <= (isSure ? helperMs : otherMs)) return null;
   const names = running.map(({ name }) => name).join(", ");
   const since = earliest([endedAt, changedAt(pod, "Ready")]);
-  return { key: names, since, names, main, isSure, job: world.controller(pod) };
+  return { key: names, since, names, main, isSure, job: snapshot.controller(pod) };
 }
 
 const sidecarHolds: Cause = {
@@ -44,29 +44,32 @@ const sidecarHolds: Cause = {
   means: "A Job never ends: its work is done, but another container of its pod, such as a proxy, keeps running.",
   shownBy: "A pod of a Job whose main container has ended while another one runs.",
   fix: "Make the other container a sidecar: an init container with restartPolicy Always.",
-  find: (world) =>
-    groupPodsBySymptom(world, (pod) => heldOpen(world, pod)).map((group) => {
+  find: (snapshot) =>
+    groupPodsBySymptom(snapshot, (pod) => heldOpen(snapshot, pod)).map((group) => {
       const { names, main, isSure, job = group.workload } = group.sign;
       return {
         ...onWorkload(group),
-        says: `the Job ${nameOf(job).name} can't end: container ${main.name} has ended, but ${names} keeps running`,
+        message: `the Job ${nameOf(job).name} can't end: container ${main.name} has ended, but ${names} keeps running`,
         evidence: [
-          { says: `Container ${main.name} ended with exit code ${main.lastEnd?.exitCode}.`, weight: isSure ? 85 : 60 },
+          {
+            message: `Container ${main.name} ended with exit code ${main.lastEnd?.exitCode}.`,
+            weight: isSure ? 85 : 60,
+          },
         ],
         next: [
           {
             kind: "edit",
-            says: `Move ${names} to initContainers with restartPolicy: Always, so that it ends with the work.`,
+            message: `Move ${names} to initContainers with restartPolicy: Always, so that it ends with the work.`,
           },
         ],
       };
     }),
 };
 
-const jobsOf = (world: World, cron: KubeObject): readonly KubeObject[] =>
-  world.all("Job").filter((job) => world.controller(job) === cron);
+const cronJobRuns = (snapshot: Snapshot, cron: KubeObject): readonly KubeObject[] =>
+  snapshot.all("Job").filter((job) => snapshot.controller(job) === cron);
 const isOver = (job: KubeObject): boolean => isTrue(job, "Complete") || isTrue(job, "Failed");
-const lastSuccessOf = (cron: KubeObject): number => momentAt(cron, "status", "lastSuccessfulTime") ?? 0;
+const lastSuccessTime = (cron: KubeObject): number => momentAt(cron, "status", "lastSuccessfulTime") ?? 0;
 
 const replaced: Cause = {
   slug: "cron-job-replaced",
@@ -74,13 +77,13 @@ const replaced: Cause = {
   means: "A CronJob's Jobs never finish: each runs longer than the schedule allows, and concurrencyPolicy is Replace.",
   shownBy: "Kubernetes' events SuccessfulDelete about two Jobs or more since the last one that finished.",
   fix: "Start it less often, or set concurrencyPolicy to Forbid.",
-  find: (world) =>
-    world.all("CronJob").flatMap((cron) => {
+  find: (snapshot) =>
+    snapshot.all("CronJob").flatMap((cron) => {
       if (textAt(cron, "spec", "concurrencyPolicy") !== "Replace" || at(cron, "spec", "suspend") === true) return [];
-      const events = world.events(nameOf(cron));
+      const events = snapshot.events(nameOf(cron));
       // Finished Jobs are deleted too, when the history is full.
       const finished = events.filter(({ reason }) => reason === "SawCompletedJob").map(lastSeen);
-      const after = Math.max(lastSuccessOf(cron), ...finished) + minuteMs;
+      const after = Math.max(lastSuccessTime(cron), ...finished) + minuteMs;
       const deleted = events.filter((event) => event.reason === "SuccessfulDelete" && lastSeen(event) > after);
       const count = deleted.reduce((sum, event) => sum + (firstSeen(event) > after ? timesSeen(event) : 1), 0);
       if (count < 2) return [];
@@ -90,9 +93,9 @@ const replaced: Cause = {
           object,
           since: earliest(deleted.map(firstSeen)),
           harmed: [object],
-          says: `the CronJob ${object.name} never finishes: each Job is replaced by the next before it ends`,
-          evidence: [{ says: `${count} Jobs were deleted since the last one finished.`, weight: 80 }],
-          next: [{ kind: "edit", says: "Start it less often, or set spec.concurrencyPolicy to Forbid." }],
+          message: `the CronJob ${object.name} never finishes: each Job is replaced by the next before it ends`,
+          evidence: [{ message: `${count} Jobs were deleted since the last one finished.`, weight: 80 }],
+          next: [{ kind: "edit", message: "Start it less often, or set spec.concurrencyPolicy to Forbid." }],
         },
       ];
     }),
@@ -108,23 +111,23 @@ const pileUp: Cause = {
   means: "A CronJob keeps starting Jobs while none of the earlier ones ends.",
   shownBy: "More than three unfinished Jobs, and no success since the oldest of them began.",
   fix: "See why they do not end. Set activeDeadlineSeconds, and concurrencyPolicy to Forbid.",
-  find: (world) =>
-    world.all("CronJob").flatMap((cron) => {
-      const open = jobsOf(world, cron).filter((job) => !isOver(job) && at(job, "spec", "suspend") !== true);
+  find: (snapshot) =>
+    snapshot.all("CronJob").flatMap((cron) => {
+      const open = cronJobRuns(snapshot, cron).filter((job) => !isOver(job) && at(job, "spec", "suspend") !== true);
       const since = earliest(open.map((job) => momentAt(job, "metadata", "creationTimestamp")));
-      if (open.length <= maxOverlapping || lastSuccessOf(cron) > (since ?? 0)) return [];
+      if (open.length <= maxOverlapping || lastSuccessTime(cron) > (since ?? 0)) return [];
       const object = nameOf(cron);
       return [
         {
           object,
           since,
           harmed: [object],
-          says: `the Jobs of the CronJob ${object.name} pile up: none of them ends`,
-          evidence: [{ says: `${open.length} of its Jobs are unfinished.`, weight: 75 }],
+          message: `the Jobs of the CronJob ${object.name} pile up: none of them ends`,
+          evidence: [{ message: `${open.length} of its Jobs are unfinished.`, weight: 75 }],
           next: [
             {
               kind: "edit",
-              says: "Set spec.concurrencyPolicy to Forbid and spec.jobTemplate.spec.activeDeadlineSeconds.",
+              message: "Set spec.concurrencyPolicy to Forbid and spec.jobTemplate.spec.activeDeadlineSeconds.",
             },
           ],
         },

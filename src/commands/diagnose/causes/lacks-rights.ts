@@ -4,11 +4,11 @@ import type { KubeObject } from "../../../core/kube/kube.ts";
 import { containersOf, isFailing, isWanted } from "../../../kubernetes/health/containers.ts";
 import type { Cause } from "../cause.ts";
 import type { Next } from "../finding.ts";
-import { reasonIn } from "../log-reason.ts";
+import { findExitReason } from "../log-reason.ts";
 import { nameOf } from "../named.ts";
 import { formatPodCount, groupPodsBySymptom, onWorkload, problemSince } from "../pod-groups.ts";
 import { releaseBehind, rollbackSteps } from "../release.ts";
-import type { World } from "../world.ts";
+import type { Snapshot } from "../snapshot.ts";
 
 /** Source: k8s.io/apiserver pkg/endpoints/handlers/responsewriters/errors.go */
 const refusal =
@@ -22,22 +22,22 @@ interface Right {
   readonly namespace: string;
 }
 
-function rightIn(log: string): Right | null {
+function parseMissingRight(log: string): Right | null {
   // An error that the program survives is not why it exits.
-  if (!reasonIn(log).includes("is forbidden")) return null;
+  if (!findExitReason(log).includes("is forbidden")) return null;
   const found = [...log.replaceAll('\\"', '"').matchAll(new RegExp(refusal, "g"))].at(-1);
   if (found === undefined) return null;
   const [, home = "", account = "", verb = "", resource = "", group = "", namespace = ""] = found;
   return { account: `${home}:${account}`, verb, resource: group === "" ? resource : `${resource}.${group}`, namespace };
 }
 
-function symptomOf(world: World, pod: KubeObject) {
-  const failing = isWanted(pod) ? containersOf(pod).filter((one) => !one.isReady || isFailing(one, world.at)) : [];
-  const right = failing.map(({ name }) => rightIn(world.log(pod, name))).find((one) => one !== null);
+function findSymptom(snapshot: Snapshot, pod: KubeObject) {
+  const failing = isWanted(pod) ? containersOf(pod).filter((one) => !one.isReady || isFailing(one, snapshot.at)) : [];
+  const right = failing.map(({ name }) => parseMissingRight(snapshot.log(pod, name))).find((one) => one !== null);
   const own = `${nameOf(pod).namespace}:${textAt(pod, "spec", "serviceAccountName") || "default"}`;
   // A log can name any account, so only rights for the pod's own account are suggested.
   if (right?.account !== own) return null;
-  return { ...right, key: Object.values(right).join(" "), since: problemSince(world, pod, ["BackOff"]) };
+  return { ...right, key: Object.values(right).join(" "), since: problemSince(snapshot, pod, ["BackOff"]) };
 }
 
 export const lacksRights: Cause = {
@@ -46,19 +46,19 @@ export const lacksRights: Cause = {
   means: "A program asks the API server for something that its service account may not do, and ends or stays unready.",
   shownBy: "The API server's refusal in the container's log.",
   fix: "Give the service account the right, or another service account to the pods.",
-  find: (world) =>
-    groupPodsBySymptom(world, (pod) => symptomOf(world, pod)).map((group) => {
+  find: (snapshot) =>
+    groupPodsBySymptom(snapshot, (pod) => findSymptom(snapshot, pod)).map((group) => {
       const { account, verb, resource, namespace } = group.sign;
-      const release = releaseBehind(world, group);
+      const release = releaseBehind(snapshot, group);
       const where = namespace === "" ? "in the whole cluster" : `in ${namespace}`;
       return {
         ...onWorkload(group),
-        says: `${formatPodCount(world, group)} can't run: the service account ${account.split(":")[1]} may not ${verb} ${resource} ${where}`,
+        message: `${formatPodCount(snapshot, group)} can't run: the service account ${account.split(":")[1]} may not ${verb} ${resource} ${where}`,
         evidence: [
-          { says: "The API server refuses it in the last lines of the log.", weight: 85 },
+          { message: "The API server refuses it in the last lines of the log.", weight: 85 },
           ...(release?.evidence ?? []),
         ],
-        next: [...rollbackSteps(release, group.workload), grant(group.sign)],
+        next: [...rollbackSteps(release, group.workload), grantStep(group.sign)],
       };
     }),
 };
@@ -72,7 +72,7 @@ function verbsFor({ verb, resource }: Right): { readonly verbs: readonly string[
   return { verbs: [verb], why: "" };
 }
 
-function grant(right: Right): Next {
+function grantStep(right: Right): Next {
   const { account, verb, resource, namespace } = right;
   const { verbs, why } = verbsFor(right);
   const name = `${account.split(":")[1]}-${verb}-${resource.split(/[./]/)[0]}`;
@@ -83,7 +83,7 @@ function grant(right: Right): Next {
       : "";
   return {
     kind: "edit",
-    says: `To give it the right${why}${warning}:`,
+    message: `To give it the right${why}${warning}:`,
     paste: [
       `kubectl create ${kind} ${name} --verb ${verbs.join(",")} --resource ${resource}${place}`,
       `kubectl create ${kind}binding ${name} --${kind} ${name} --serviceaccount ${account}${place}`,

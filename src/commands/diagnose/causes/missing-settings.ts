@@ -8,14 +8,14 @@ import { recentChangeEvidence } from "../changed.ts";
 import { nameOf } from "../named.ts";
 import { formatPodCount, groupPodsBySymptom, namedIn, onWorkload, problemSince } from "../pod-groups.ts";
 import { type DependsOn, releaseBehind, rollbackSteps } from "../release.ts";
-import type { World } from "../world.ts";
+import type { Snapshot } from "../snapshot.ts";
 
 /** The kubelet's messages, from k8s.io/kubernetes pkg/kubelet/kubelet_pods.go and pkg/volume. */
 const missingObject = /(configmap|secret)s? "([^"/]+(?:\/[^"]+)?)" not found/i;
 const missingItem = /for volume "([^"]+)".*references non-existent (config|secret) key: (\S+)/;
 const missingKey = /couldn't find key (\S+) in (ConfigMap|Secret) ([^\s/]+)\/(\S+)/i;
 
-interface Lacking {
+interface MissingSetting {
   readonly kind: "ConfigMap" | "Secret";
   readonly name: string;
   /** "" where the whole object is missing. */
@@ -23,23 +23,26 @@ interface Lacking {
 }
 
 /** A key that a volume lacks is recognized only with the pod, since the kubelet names just the volume. */
-export function lackingIn(text: string, pod?: KubeObject): Lacking | null {
+export function parseMissingSetting(text: string, pod?: KubeObject): MissingSetting | null {
   const item = missingItem.exec(text);
-  if (item !== null) return itemOf(pod, item);
+  if (item !== null) return findMissingItem(pod, item);
   const entry = missingKey.exec(text);
-  if (entry !== null) return { kind: kindOf(entry[2]), name: entry[4] ?? "", entry: entry[1] ?? "" };
+  if (entry !== null) return { kind: parseKind(entry[2]), name: entry[4] ?? "", entry: entry[1] ?? "" };
   const object = missingObject.exec(text);
   if (object?.[2] === undefined) return null;
-  return { kind: kindOf(object[1]), name: object[2].split("/").at(-1) ?? "", entry: "" };
+  return { kind: parseKind(object[1]), name: object[2].split("/").at(-1) ?? "", entry: "" };
 }
 
-function itemOf(pod: KubeObject | undefined, [, volumeName, word, entry = ""]: RegExpExecArray): Lacking | null {
+function findMissingItem(
+  pod: KubeObject | undefined,
+  [, volumeName, word, entry = ""]: RegExpExecArray,
+): MissingSetting | null {
   const volume = listAt(pod, "spec", "volumes").find((one) => textAt(one, "name") === volumeName);
   const source = [volume, ...listAt(volume, "projected", "sources")]
     .map((one) => at(one, word === "secret" ? "secret" : "configMap"))
     .find((one) => listAt(one, "items").some((item) => textAt(item, "key") === entry));
   const name = textAt(source, "name") || textAt(source, "secretName");
-  return name === "" ? null : { kind: kindOf(word), name, entry };
+  return name === "" ? null : { kind: parseKind(word), name, entry };
 }
 
 /** Once a container of the pod has started, its volumes are mounted, whatever older events say. */
@@ -49,38 +52,41 @@ export const isBeforeFirstStart = (pod: KubeObject): boolean =>
   );
 
 /** Whether a template names the object, and the entry where one is missing. */
-const usesOf =
-  ({ name, entry }: Lacking): DependsOn =>
+const usesSetting =
+  ({ name, entry }: MissingSetting): DependsOn =>
   ({ spec }) => {
     const containers = listContainers(spec, "init-first");
     const sources = [
       ...listAt(spec, "volumes").map((one) => ({ ...mapAt(one), name: null })),
-      ...containers.flatMap((one) => [...listAt(one, "envFrom"), ...listAt(one, "env").map((v) => at(v, "valueFrom"))]),
+      ...containers.flatMap((container) => [
+        ...listAt(container, "envFrom"),
+        ...listAt(container, "env").map((v) => at(v, "valueFrom")),
+      ]),
     ].map((one) => JSON.stringify(one ?? null));
     const words = [name, entry].filter((word) => word !== "").map((word) => JSON.stringify(word));
     return sources.some((text) => words.every((word) => text.includes(word)) && !text.includes('"optional":true'));
   };
 
-const kindOf = (word = ""): Lacking["kind"] => (word.toLowerCase() === "secret" ? "Secret" : "ConfigMap");
+const parseKind = (word = ""): MissingSetting["kind"] => (word.toLowerCase() === "secret" ? "Secret" : "ConfigMap");
 
-function symptomOf(world: World, pod: KubeObject) {
+function findSymptom(snapshot: Snapshot, pod: KubeObject) {
   if (!isWanted(pod)) return null;
   const waits = containersOf(pod).filter(({ waits }) =>
     ["CreateContainerConfigError", "ContainerCreating", "PodInitializing"].includes(waits),
   );
   if (waits.length === 0) return null;
-  const told = world
+  const eventMessages = snapshot
     .events(nameOf(pod))
     .filter((event) => ["Failed", "FailedMount"].includes(textAt(event, "reason")) && isBeforeFirstStart(pod))
     .map((event) => textAt(event, "message"));
-  for (const said of [...waits.map(({ waitsBecause }) => waitsBecause), ...told]) {
-    const lacking = lackingIn(said, pod);
+  for (const reported of [...waits.map(({ waitsBecause }) => waitsBecause), ...eventMessages]) {
+    const lacking = parseMissingSetting(reported, pod);
     if (lacking === null) continue;
     // It may have been created since: then the next attempt succeeds.
-    const there = world.get(namedIn(pod, lacking.kind, lacking.name));
+    const there = snapshot.get(namedIn(pod, lacking.kind, lacking.name));
     if (there !== undefined && (lacking.entry === "" || hasEntry(there, lacking.entry))) continue;
-    const since = problemSince(world, pod, ["Failed", "FailedMount"]);
-    return { key: `${lacking.kind} ${lacking.name} ${lacking.entry}`, since, said, lacking };
+    const since = problemSince(snapshot, pod, ["Failed", "FailedMount"]);
+    return { key: `${lacking.kind} ${lacking.name} ${lacking.entry}`, since, said: reported, lacking };
   }
   return null;
 }
@@ -88,34 +94,37 @@ function symptomOf(world: World, pod: KubeObject) {
 const hasEntry = (object: KubeObject, entry: string): boolean =>
   ["data", "binaryData"].some((part) => at(object, part, entry) !== undefined);
 
-const settingsCause = (words: Pick<Cause, "slug" | "means" | "fix">, wanted: (lacking: Lacking) => boolean): Cause => ({
+const settingsCause = (
+  words: Pick<Cause, "slug" | "means" | "fix">,
+  wanted: (missingSetting: MissingSetting) => boolean,
+): Cause => ({
   ...words,
   layer: "configuration",
   shownBy: "The kubelet names what it misses, and it is not in the cluster.",
-  find: (world) =>
-    groupPodsBySymptom(world, (pod) => {
-      const sign = symptomOf(world, pod);
+  find: (snapshot) =>
+    groupPodsBySymptom(snapshot, (pod) => {
+      const sign = findSymptom(snapshot, pod);
       return sign !== null && wanted(sign.lacking) ? sign : null;
     }).map((group) => {
       const { lacking, said } = group.sign;
       const object = namedIn(group.workload, lacking.kind, lacking.name);
-      const there = world.get(object);
-      const release = releaseBehind(world, group, usesOf(lacking));
+      const there = snapshot.get(object);
+      const release = releaseBehind(snapshot, group, usesSetting(lacking));
       const what = `${lacking.kind} ${lacking.name}`;
       return {
         ...onWorkload(group),
         object,
-        says:
+        message:
           lacking.entry === ""
-            ? `${formatPodCount(world, group)} can't start: the ${what} does not exist`
-            : `${formatPodCount(world, group)} can't start: the ${what} has no entry ${lacking.entry}`,
+            ? `${formatPodCount(snapshot, group)} can't start: the ${what} does not exist`
+            : `${formatPodCount(snapshot, group)} can't start: the ${what} has no entry ${lacking.entry}`,
         evidence: [
-          { says: said, weight: 75 },
-          ...(there === undefined && !world.isAbsent(object)
+          { message: said, weight: 75 },
+          ...(there === undefined && !snapshot.isAbsent(object)
             ? []
             : [
                 {
-                  says:
+                  message:
                     there === undefined
                       ? `${what} was looked for and is not there.`
                       : `${what} is there, without this entry.`,
@@ -127,7 +136,10 @@ const settingsCause = (words: Pick<Cause, "slug" | "means" | "fix">, wanted: (la
         ],
         next: [
           ...rollbackSteps(release, group.workload),
-          { kind: "edit", says: lacking.entry === "" ? `Create the ${what}.` : `Add ${lacking.entry} to the ${what}.` },
+          {
+            kind: "edit",
+            message: lacking.entry === "" ? `Create the ${what}.` : `Add ${lacking.entry} to the ${what}.`,
+          },
         ],
       };
     }),

@@ -25,46 +25,46 @@ export const namespaceHangs: Cause = {
   means: "A namespace is being deleted and can't end, because something in it stays. Nothing new can be created in it.",
   shownBy: "The namespace's conditions, which name what is left and which finalizers hold it.",
   fix: "Start the controller that owns the finalizer, so that it can clean up.",
-  find: (world) =>
-    world.all("Namespace").flatMap((namespace) => {
+  find: (snapshot) =>
+    snapshot.all("Namespace").flatMap((namespace) => {
       const since = momentAt(namespace, "metadata", "deletionTimestamp");
-      if (since === null || world.at - since < usualMs) return [];
+      if (since === null || snapshot.at - since < usualMs) return [];
       const { name } = nameOf(namespace);
       const told = signs.flatMap((type) => {
         const sign = conditionIn(namespace, type);
         return sign?.isTrue === true ? [sign.message] : [];
       });
-      const evidence = told.map((says, index): Evidence => ({ says, weight: index === 0 ? 90 : 5 }));
+      const evidence = told.map((message, index): Evidence => ({ message, weight: index === 0 ? 90 : 5 }));
       const inIt = ["Deployment", "StatefulSet", "DaemonSet"]
-        .flatMap(world.all)
+        .flatMap(snapshot.all)
         .filter((one) => nameOf(one).namespace === name);
       return [
         {
           object: nameOf(namespace),
           since,
           harmed: [nameOf(namespace), ...inIt.map(nameOf)],
-          says: `The namespace ${name} is being deleted and can't end${leftIn(namespace)}`,
-          evidence: evidence.length > 0 ? evidence : [{ says: "Its deletion began and has not ended.", weight: 70 }],
+          message: `The namespace ${name} is being deleted and can't end${describeRemaining(namespace)}`,
+          evidence: evidence.length > 0 ? evidence : [{ message: "Its deletion began and has not ended.", weight: 70 }],
           next: nextSteps(namespace, name),
         },
       ];
     }),
 };
 
-const leftIn = (namespace: KubeObject): string => {
-  const left = resourcesIn(namespace).map(({ count, resource }) => `${count} ${resource}`);
+const describeRemaining = (namespace: KubeObject): string => {
+  const left = parseRemainingResources(namespace).map(({ count, resource }) => `${count} ${resource}`);
   return left.length === 0 ? "" : `: still there: ${left.join(", ")}`;
 };
 
 /** “pods. has 1 resource instances, certificates.cert-manager.io has 2 resource instances”. */
-const resourcesIn = (namespace: KubeObject) =>
+const parseRemainingResources = (namespace: KubeObject) =>
   [
     ...(conditionIn(namespace, "NamespaceContentRemaining")?.message ?? "").matchAll(/(\S+?)\.? has (\d+) resource/g),
   ].map(([, resource = "", count = ""]) => ({ resource, count }));
 
 const nextSteps = (namespace: KubeObject, name: string): readonly Next[] => {
-  const left = resourcesIn(namespace).map(({ resource }) => resource);
+  const left = parseRemainingResources(namespace).map(({ resource }) => resource);
   return left.length === 0
     ? []
-    : [{ kind: "edit", says: "To see what is left:", paste: `kubectl get ${left.join(",")} --namespace ${name}` }];
+    : [{ kind: "edit", message: "To see what is left:", paste: `kubectl get ${left.join(",")} --namespace ${name}` }];
 };

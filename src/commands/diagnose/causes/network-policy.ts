@@ -2,35 +2,36 @@
 import { at, listAt, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import { isWanted } from "../../../kubernetes/health/containers.ts";
-import { entrancesOf, podsBehind, targetOf } from "../backends.ts";
+import { findEntrances, podsBehind, targetPort } from "../backends.ts";
 import { brief } from "../brief.ts";
 import type { Cause } from "../cause.ts";
 import type { Next } from "../finding.ts";
-import { failedLookupsOf } from "../logged.ts";
+import { failedLookupLines } from "../logged.ts";
 import { nameOf } from "../named.ts";
 import { type Call, callsOf, formatCall, isNewCaller } from "../network/calls.ts";
 import {
   allows,
-  anybody,
+  allowsAnyPeer,
   anybodyOutside,
   changedIn,
   type Direction,
   isNew,
-  likeliest,
+  likeliestPolicy,
   type PeerTest,
   policiesOn,
   thisPod,
 } from "../network/policies.ts";
 import { formatPodCount, groupPodsBySymptom, onWorkload, problemSince } from "../pod-groups.ts";
 import { isReady } from "../release.ts";
-import type { World } from "../world.ts";
+import type { Snapshot } from "../snapshot.ts";
 import { dnsPodsOf } from "./dns-down.ts";
 
-const namesOf = (policies: readonly KubeObject[]): string => policies.map((one) => nameOf(one).name).join(", ");
+const formatPolicyNames = (policies: readonly KubeObject[]): string =>
+  policies.map((policy) => nameOf(policy).name).join(", ");
 
 const seeRules = (policy: KubeObject): Next => ({
   kind: "edit",
-  says: "To see its rules:",
+  message: "To see its rules:",
   paste: `kubectl describe networkpolicy ${nameOf(policy).name} --namespace ${nameOf(policy).namespace}`,
 });
 
@@ -38,23 +39,24 @@ const isController = (pod: KubeObject): boolean =>
   /ingress|gateway|traefik|envoy|haproxy|kong|contour/.test(nameOf(pod).name);
 
 /** Returns who new policies block from a service's ports: everybody, or callers that come through its ingress. */
-function closedTo(world: World, service: KubeObject) {
-  const pod = podsBehind(world, service).find(isReady);
+function findBlockedCallers(snapshot: Snapshot, service: KubeObject) {
+  const pod = podsBehind(snapshot, service).find(isReady);
   // A headless service only provides DNS names.
   if (pod === undefined || textAt(service, "spec", "clusterIP") === "None") return null;
-  const policies = policiesOn(world, pod, "Ingress");
-  const policy = likeliest(policies, "Ingress");
-  const ports = listAt(service, "spec", "ports").map((port) => targetOf(pod, port));
-  if (policy === undefined || !policies.some((one) => isNew(one, world.at)) || ports.length === 0) return null;
+  const policies = policiesOn(snapshot, pod, "Ingress");
+  const policy = likeliestPolicy(policies, "Ingress");
+  const ports = listAt(service, "spec", "ports").map((port) => targetPort(pod, port));
+  if (policy === undefined || !policies.some((one) => isNew(one, snapshot.at)) || ports.length === 0) return null;
   const closed = { pod, policy, policies, ports };
-  if (!ports.some((port) => allows(policies, "Ingress", port, anybody))) return { ...closed, entrance: undefined };
-  const [entrance] = entrancesOf(world, service);
+  if (!ports.some((port) => allows(policies, "Ingress", port, allowsAnyPeer)))
+    return { ...closed, entrance: undefined };
+  const [entrance] = findEntrances(snapshot, service);
   const peers = [
-    anybodyOutside(world),
-    ...world
+    anybodyOutside(snapshot),
+    ...snapshot
       .all("Pod")
       .filter(isController)
-      .map((one) => thisPod(world, one)),
+      .map((one) => thisPod(snapshot, one)),
   ];
   const isOpen = ports.some((port) => peers.some((peer) => allows(policies, "Ingress", port, peer)));
   return entrance === undefined || isOpen ? null : { ...closed, entrance };
@@ -68,9 +70,9 @@ const blocksAll: Cause = {
     "A new network policy lets nobody connect to the port that a service leads to, or nobody from outside although an ingress leads to it.",
   shownBy: "The rules of all policies that select the pods; none allows the port.",
   fix: "Add a rule for who needs the service.",
-  find: (world) =>
-    world.all("Service").flatMap((service) => {
-      const closed = closedTo(world, service);
+  find: (snapshot) =>
+    snapshot.all("Service").flatMap((service) => {
+      const closed = findBlockedCallers(snapshot, service);
       if (closed === null) return [];
       const { pod, policy, policies, ports, entrance } = closed;
       const whom =
@@ -82,9 +84,11 @@ const blocksAll: Cause = {
         {
           object: nameOf(policy),
           since: Math.max(...policies.map(changedIn)),
-          harmed: [nameOf(world.workload(pod)), nameOf(service)],
-          says: `The network policy ${nameOf(policy).name} lets ${whom} connect to ${nameOf(service).name}`,
-          evidence: [{ says: `No rule of ${namesOf(policies)} ${rule}.`, weight: entrance === undefined ? 80 : 70 }],
+          harmed: [nameOf(snapshot.workload(pod)), nameOf(service)],
+          message: `The network policy ${nameOf(policy).name} lets ${whom} connect to ${nameOf(service).name}`,
+          evidence: [
+            { message: `No rule of ${formatPolicyNames(policies)} ${rule}.`, weight: entrance === undefined ? 80 : 70 },
+          ],
           next: [seeRules(policy)],
         },
       ];
@@ -92,24 +96,24 @@ const blocksAll: Cause = {
 };
 
 /** The policies, of the caller or of the callee, that allow the call to no pod of the service. */
-function barrierOf(world: World, { callee, pod, port }: Call) {
-  const behind = callee === undefined ? [] : podsBehind(world, callee).slice(0, 10);
+function findBarrier(snapshot: Snapshot, { callee, pod, port }: Call) {
+  const behind = callee === undefined ? [] : podsBehind(snapshot, callee).slice(0, 10);
   const [first] = behind;
   const all = listAt(callee, "spec", "ports");
   const asked = all.filter((one) => at(one, "port") === port);
   if (first === undefined || all.length === 0) return null;
-  const portsOf = (target: KubeObject) => (asked.length > 0 ? asked : all).map((one) => targetOf(target, one));
+  const portsOf = (target: KubeObject) => (asked.length > 0 ? asked : all).map((one) => targetPort(target, one));
   const isClosed = (direction: Direction, target: KubeObject): boolean => {
     const [own, peer] = direction === "Egress" ? [pod, target] : [target, pod];
-    const policies = policiesOn(world, own, direction);
+    const policies = policiesOn(snapshot, own, direction);
     return (
-      policies.length > 0 && !portsOf(target).some((one) => allows(policies, direction, one, thisPod(world, peer)))
+      policies.length > 0 && !portsOf(target).some((one) => allows(policies, direction, one, thisPod(snapshot, peer)))
     );
   };
   const direction = (["Egress", "Ingress"] as const).find((one) => behind.every((target) => isClosed(one, target)));
   if (direction === undefined || at(pod, "spec", "hostNetwork") === true || at(first, "spec", "hostNetwork") === true)
     return null;
-  const policies = policiesOn(world, direction === "Egress" ? pod : first, direction);
+  const policies = policiesOn(snapshot, direction === "Egress" ? pod : first, direction);
   return { direction, policies, target: first, port: portsOf(first)[0] };
 }
 
@@ -122,18 +126,20 @@ const blocksCall: Cause = {
   shownBy:
     "The address in the caller's variables, arguments, ConfigMaps or log, and the rules of all policies on both ends.",
   fix: "Add a rule for the call. A rule names the pod's port, not the service's.",
-  find: (world) =>
-    (world.all("NetworkPolicy").length === 0 ? [] : callsOf(world)).flatMap((call) => {
-      const barrier = barrierOf(world, call);
-      const policy = barrier === null ? undefined : likeliest(barrier.policies, barrier.direction);
+  find: (snapshot) =>
+    (snapshot.all("NetworkPolicy").length === 0 ? [] : callsOf(snapshot)).flatMap((call) => {
+      const barrier = findBarrier(snapshot, call);
+      const policy = barrier === null ? undefined : likeliestPolicy(barrier.policies, barrier.direction);
       const { callee, harm, workload, pods } = call;
       if (barrier === null || policy === undefined || callee === undefined) return [];
       const { direction, policies, target, port } = barrier;
-      const isRecent = policies.some((one) => isNew(one, world.at)) || isNewCaller(world, call);
+      const isRecent = policies.some((one) => isNew(one, snapshot.at)) || isNewCaller(snapshot, call);
       const weight = { proven: 90, likely: isRecent ? 85 : 60, none: isRecent ? 65 : 0 }[harm];
       if (
         weight === 0 ||
-        (direction === "Ingress" && closedTo(world, callee)?.entrance === undefined && closedTo(world, callee) !== null)
+        (direction === "Ingress" &&
+          findBlockedCallers(snapshot, callee)?.entrance === undefined &&
+          findBlockedCallers(snapshot, callee) !== null)
       )
         return [];
       const [from, to] = [nameOf(workload).name, nameOf(callee).name];
@@ -145,15 +151,15 @@ const blocksCall: Cause = {
           // The callee's pods are healthy, and their causes are not effects of this one.
           harmed: [
             ...(harm === "none" ? [nameOf(workload)] : pods.map(nameOf)),
-            ...(direction === "Ingress" && isReady(target) ? [nameOf(world.workload(target))] : []),
+            ...(direction === "Ingress" && isReady(target) ? [nameOf(snapshot.workload(target))] : []),
           ],
-          says: `The network policy ${nameOf(policy).name} keeps ${from} from calling ${to}`,
+          message: `The network policy ${nameOf(policy).name} keeps ${from} from calling ${to}`,
           evidence: [
             {
-              says: `No ${direction.toLowerCase()} rule of ${namesOf(policies)} allows port ${port?.number}/${port?.protocol} ${rule}.`,
+              message: `No ${direction.toLowerCase()} rule of ${formatPolicyNames(policies)} allows port ${port?.number}/${port?.protocol} ${rule}.`,
               weight,
             },
-            { says: formatCall(call), weight: 0 },
+            { message: formatCall(call), weight: 0 },
           ],
           next: [seeRules(policy)],
         },
@@ -164,12 +170,12 @@ const blocksCall: Cause = {
 /** OpenShift's DNS listens on 5353. */
 const dnsPorts = [53, 5353].map((number) => ({ number, name: "dns", protocol: "UDP" }));
 
-function theDns(world: World): PeerTest {
-  const [pod] = dnsPodsOf(world);
+function theDns(snapshot: Snapshot): PeerTest {
+  const [pod] = dnsPodsOf(snapshot);
   // An address may be that of a cache on the node.
   return pod === undefined
-    ? anybodyOutside(world)
-    : (peer, policy) => at(peer, "ipBlock") !== undefined || thisPod(world, pod)(peer, policy);
+    ? anybodyOutside(snapshot)
+    : (peer, policy) => at(peer, "ipBlock") !== undefined || thisPod(snapshot, pod)(peer, policy);
 }
 
 const blocksNames: Cause = {
@@ -178,31 +184,33 @@ const blocksNames: Cause = {
   means: "Network policies do not let pods send to port 53, by UDP, of the cluster's DNS: no name can be resolved.",
   shownBy: "The rules of all policies that select the pods, and their logs or the names that they call.",
   fix: "Allow port 53, UDP and TCP, to kube-system.",
-  find: (world) =>
-    groupPodsBySymptom(world, (pod) => {
-      const policies = isWanted(pod) ? policiesOn(world, pod, "Egress") : [];
-      const policy = likeliest(policies, "Egress");
-      if (policy === undefined || dnsPorts.some((port) => allows(policies, "Egress", port, theDns(world)))) return null;
-      const said = failedLookupsOf(world, pod).at(-1);
-      const isRecent = policies.some((one) => isNew(one, world.at));
-      const call = callsOf(world).find(
+  find: (snapshot) =>
+    groupPodsBySymptom(snapshot, (pod) => {
+      const policies = isWanted(pod) ? policiesOn(snapshot, pod, "Egress") : [];
+      const policy = likeliestPolicy(policies, "Egress");
+      if (policy === undefined || dnsPorts.some((port) => allows(policies, "Egress", port, theDns(snapshot))))
+        return null;
+      const failedLookup = failedLookupLines(snapshot, pod).at(-1);
+      const isRecent = policies.some((one) => isNew(one, snapshot.at));
+      const call = callsOf(snapshot).find(
         ({ pods, harm, callee }) => pods.includes(pod) && callee !== undefined && (harm !== "none" || isRecent),
       );
-      const sign = said === undefined ? call && formatCall(call) : `The log says: ${brief(said.trim(), 200)}`;
+      const sign =
+        failedLookup === undefined ? call && formatCall(call) : `The log says: ${brief(failedLookup.trim(), 200)}`;
       if (sign === undefined) return null;
-      const hasPort = dnsPorts.some((port) => allows(policies, "Egress", port, anybody));
-      return { key: nameOf(policy).name, since: problemSince(world, pod, ["BackOff"]), sign, policy, hasPort };
+      const hasPort = dnsPorts.some((port) => allows(policies, "Egress", port, allowsAnyPeer));
+      return { key: nameOf(policy).name, since: problemSince(snapshot, pod, ["BackOff"]), sign, policy, hasPort };
     }).map((group) => {
       const { policy, sign, hasPort } = group.sign;
       return {
         ...onWorkload(group),
         object: nameOf(policy),
-        says: `The network policy ${nameOf(policy).name} keeps ${formatPodCount(world, group)} from resolving names`,
+        message: `The network policy ${nameOf(policy).name} keeps ${formatPodCount(snapshot, group)} from resolving names`,
         evidence: [
-          { says: `No rule allows port 53 ${hasPort ? "to the cluster's DNS" : "by UDP"}.`, weight: 60 },
-          { says: sign, weight: 32 },
+          { message: `No rule allows port 53 ${hasPort ? "to the cluster's DNS" : "by UDP"}.`, weight: 60 },
+          { message: sign, weight: 32 },
         ],
-        next: [{ kind: "edit", says: "Add to its egress rules:", paste: names }],
+        next: [{ kind: "edit", message: "Add to its egress rules:", paste: names }],
       };
     }),
 };

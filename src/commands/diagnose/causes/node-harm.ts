@@ -5,11 +5,11 @@ import { minuteMs } from "../../../core/time/duration.ts";
 import { changedAt, isTrue } from "../../../kubernetes/health/conditions.ts";
 import { isWanted } from "../../../kubernetes/health/containers.ts";
 import { momentAt } from "../../../kubernetes/health/times.ts";
-import { type Named, nameOf } from "../named.ts";
-import { isUnhealthyNodeTaint, selectsNode, untolerated } from "../node-rules.ts";
+import { nameOf, type ObjectName } from "../named.ts";
+import { isUnhealthyNodeTaint, selectsNode, untoleratedTaints } from "../node-rules.ts";
 import { lacksReadyPods } from "../pod-groups.ts";
-import { unscheduledOf } from "../unscheduled.ts";
-import type { World } from "../world.ts";
+import type { Snapshot } from "../snapshot.ts";
+import { findUnscheduled } from "../unscheduled.ts";
 
 /** Clocks differ, and conditions are written one after the other. */
 const slackMs = 2 * minuteMs;
@@ -18,27 +18,32 @@ const slackMs = 2 * minuteMs;
  * Returns pending pods that could run on the node if it were healthy, and pods that it evicted. With `stops`, also
  * returns pods that became unready with it. A pod that failed earlier has a cause of its own.
  */
-export function harmedBy(world: World, node: KubeObject, since: number | null, stops: boolean): readonly Named[] {
+export function harmedBy(
+  snapshot: Snapshot,
+  node: KubeObject,
+  since: number | null,
+  stops: boolean,
+): readonly ObjectName[] {
   const name = textAt(node, "metadata", "name");
   const isSince = (moment: number | null): boolean => moment !== null && moment >= (since ?? 0) - slackMs;
-  return world
+  return snapshot
     .all("Pod")
     .filter((pod) => {
       if (textAt(pod, "spec", "nodeName") !== name) {
-        const taints = untolerated(pod, node);
+        const taints = untoleratedTaints(pod, node);
         return (
           taints.length > 0 &&
           taints.every(isUnhealthyNodeTaint) &&
           selectsNode(pod, node) &&
-          unscheduledOf(world, pod) !== null
+          findUnscheduled(snapshot, pod) !== null
         );
       }
       const changed = changedAt(pod, "Ready");
       if (textAt(pod, "status", "reason") === "Evicted")
-        return lacksReadyPods(world.workload(pod)) && isSince(changedAt(pod, "DisruptionTarget") ?? changed);
+        return lacksReadyPods(snapshot.workload(pod)) && isSince(changedAt(pod, "DisruptionTarget") ?? changed);
       if (!stops) return false;
       const deleted = momentAt(pod, "metadata", "deletionTimestamp");
-      return deleted === null ? isWanted(pod) && !isTrue(pod, "Ready") && isSince(changed) : world.at > deleted;
+      return deleted === null ? isWanted(pod) && !isTrue(pod, "Ready") && isSince(changed) : snapshot.at > deleted;
     })
     .map(nameOf);
 }

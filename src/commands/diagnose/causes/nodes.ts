@@ -3,18 +3,18 @@ import { type Json, listAt, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import { counted } from "../../../core/text/plural.ts";
 import { minuteMs } from "../../../core/time/duration.ts";
-import { conditionOf, isTrue } from "../../../kubernetes/health/conditions.ts";
+import { findCondition, isTrue } from "../../../kubernetes/health/conditions.ts";
 import { earliest, momentAt } from "../../../kubernetes/health/times.ts";
 import type { Cause } from "../cause.ts";
 import type { Next } from "../finding.ts";
-import { type Named, nameOf } from "../named.ts";
+import { nameOf, type ObjectName } from "../named.ts";
 import { isCordoned } from "../node-rules.ts";
-import type { World } from "../world.ts";
+import type { Snapshot } from "../snapshot.ts";
 import { harmedBy } from "./node-harm.ts";
 
 type NodeCause = Pick<Cause, "slug" | "means" | "fix"> & {
   readonly type: string;
-  readonly says: (node: string, status: string) => string;
+  readonly describe: (node: string, status: string) => string;
   readonly next: (node: KubeObject) => readonly Next[];
 };
 
@@ -25,49 +25,49 @@ const settledMs = 30_000;
 const joiningMs = 2 * minuteMs;
 
 /** True for a node that joins, is under maintenance, or is being removed by a node autoscaler. */
-const isComingOrGoing = (world: World, node: KubeObject): boolean =>
+const isComingOrGoing = (snapshot: Snapshot, node: KubeObject): boolean =>
   isCordoned(node) ||
-  world.at - (momentAt(node, "metadata", "creationTimestamp") ?? 0) < joiningMs ||
+  snapshot.at - (momentAt(node, "metadata", "creationTimestamp") ?? 0) < joiningMs ||
   listAt(node, "spec", "taints").some((taint) =>
     ["ToBeDeletedByClusterAutoscaler", "karpenter.sh/disrupted"].includes(textAt(taint, "key")),
   );
 
 /** The pods of DaemonSets stay on a drained node, and are the first on a new one. Others may wait for it. */
-function isRotated(world: World, node: KubeObject, harmed: readonly Named[]): boolean {
+function isRotated(snapshot: Snapshot, node: KubeObject, harmed: readonly ObjectName[]): boolean {
   const isLeftOn = (pod: KubeObject | undefined): boolean =>
     textAt(pod, "spec", "nodeName") !== "" &&
     !["DaemonSet", "Node"].includes(textAt(pod, "metadata", "ownerReferences", 0, "kind"));
-  return isComingOrGoing(world, node) && !harmed.map(world.get).some(isLeftOn);
+  return isComingOrGoing(snapshot, node) && !harmed.map(snapshot.get).some(isLeftOn);
 }
 
-const conditionCause = ({ type, says, next, ...words }: NodeCause): Cause => ({
+const conditionCause = ({ type, describe, next, ...words }: NodeCause): Cause => ({
   ...words,
   layer: "node",
   shownBy: `The condition ${type} in the node's status.`,
-  find: (world) =>
-    world.all("Node").flatMap((node) => {
-      const condition = conditionOf(node, type);
+  find: (snapshot) =>
+    snapshot.all("Node").flatMap((node) => {
+      const condition = findCondition(node, type);
       const status = textAt(condition, "status");
       const isSick = type === "Ready" ? ["False", "Unknown"].includes(status) : status === "True";
       const since = isSick ? momentAt(condition, "lastTransitionTime") : null;
-      if (!isSick || world.at - (since ?? 0) < settledMs) return [];
-      const harmed = harmedBy(world, node, since, ["Ready", "NetworkUnavailable"].includes(type));
-      if (isComingOrGoing(world, node) && harmed.length === 0) return [];
+      if (!isSick || snapshot.at - (since ?? 0) < settledMs) return [];
+      const harmed = harmedBy(snapshot, node, since, ["Ready", "NetworkUnavailable"].includes(type));
+      if (isComingOrGoing(snapshot, node) && harmed.length === 0) return [];
       const { name } = nameOf(node);
       return [
         {
           object: nameOf(node),
           since,
           harmed: [nameOf(node), ...harmed],
-          ...(isRotated(world, node, harmed) && { mayBeRoutine: true }),
-          says: says(name, status),
+          ...(isRotated(snapshot, node, harmed) && { mayBeRoutine: true }),
+          message: describe(name, status),
           evidence: [
-            { says: textAt(condition, "message") || `${type} is ${status}.`, weight: 90 },
+            { message: textAt(condition, "message") || `${type} is ${status}.`, weight: 90 },
             ...(harmed.length === 0
               ? []
               : [
                   {
-                    says: `${counted(harmed.length, "pod suffers", "pods suffer")} from it.`,
+                    message: `${counted(harmed.length, "pod suffers", "pods suffer")} from it.`,
                     weight: 5,
                   },
                 ]),
@@ -91,20 +91,20 @@ const silent: Cause = {
   means: "A node's kubelet stopped reporting, and the node still counts as ready: nobody has noticed yet.",
   shownBy: "An old lease in kube-node-lease, while the node's status says Ready.",
   fix: "See whether the machine runs, and whether kube-controller-manager does, which should notice.",
-  find: (world) =>
-    world.all("Node").flatMap((node) => {
+  find: (snapshot) =>
+    snapshot.all("Node").flatMap((node) => {
       const { name } = nameOf(node);
-      const since = momentAt(world.get({ kind: "Lease", namespace: "kube-node-lease", name }), "spec", "renewTime");
+      const since = momentAt(snapshot.get({ kind: "Lease", namespace: "kube-node-lease", name }), "spec", "renewTime");
       if (since === null || !isTrue(node, "Ready")) return [];
-      const beat = momentAt(conditionOf(node, "Ready"), "lastHeartbeatTime") ?? 0;
-      if (world.at - Math.max(since, beat) <= leaseMs) return [];
+      const beat = momentAt(findCondition(node, "Ready"), "lastHeartbeatTime") ?? 0;
+      if (snapshot.at - Math.max(since, beat) <= leaseMs) return [];
       return [
         {
           object: nameOf(node),
           since,
-          harmed: [nameOf(node), ...harmedBy(world, node, since, true)],
-          says: `the kubelet of ${name} stopped reporting`,
-          evidence: [{ says: `It last renewed its lease at ${new Date(since).toISOString()}.`, weight: 80 }],
+          harmed: [nameOf(node), ...harmedBy(snapshot, node, since, true)],
+          message: `the kubelet of ${name} stopped reporting`,
+          evidence: [{ message: `It last renewed its lease at ${new Date(since).toISOString()}.`, weight: 80 }],
           next: describe(node),
         },
       ];
@@ -128,24 +128,24 @@ const reported: Cause = {
   means: "An agent on a node, such as node-problem-detector, reports a fault of its kernel, disk or container runtime.",
   shownBy: "A condition in the node's status, such as KernelDeadlock or ReadonlyFilesystem.",
   fix: "Drain the node, then repair or replace it.",
-  find: (world) =>
-    world.all("Node").flatMap((node) => {
+  find: (snapshot) =>
+    snapshot.all("Node").flatMap((node) => {
       const problems = listAt(node, "status", "conditions").filter(isProblem);
-      const since = earliest(problems.map((one) => momentAt(one, "lastTransitionTime")));
-      if (problems.length === 0 || world.at - (since ?? 0) < settledMs) return [];
-      const harmed = harmedBy(world, node, since, true);
-      if (isComingOrGoing(world, node) && harmed.length === 0) return [];
+      const since = earliest(problems.map((problem) => momentAt(problem, "lastTransitionTime")));
+      if (problems.length === 0 || snapshot.at - (since ?? 0) < settledMs) return [];
+      const harmed = harmedBy(snapshot, node, since, true);
+      if (isComingOrGoing(snapshot, node) && harmed.length === 0) return [];
       const object = nameOf(node);
-      const states = problems.map((one) => `${textAt(one, "type")}=${textAt(one, "status")}`);
-      const said = problems.map((one) => textAt(one, "message") || textAt(one, "reason")).join(" ");
+      const states = problems.map((problem) => `${textAt(problem, "type")}=${textAt(problem, "status")}`);
+      const messages = problems.map((problem) => textAt(problem, "message") || textAt(problem, "reason")).join(" ");
       return [
         {
           object,
           since,
           harmed: [object, ...harmed],
-          says: `node ${object.name} reports ${states.join(", ")}`,
-          evidence: [{ says: said.trim() || "Its status says so.", weight: 80 }],
-          next: [...describe(node), { kind: "edit", says: `Drain ${object.name}, then repair or replace it.` }],
+          message: `node ${object.name} reports ${states.join(", ")}`,
+          evidence: [{ message: messages.trim() || "Its status says so.", weight: 80 }],
+          next: [...describe(node), { kind: "edit", message: `Drain ${object.name}, then repair or replace it.` }],
         },
       ];
     }),
@@ -157,13 +157,13 @@ export const nodes: readonly Cause[] = [
     type: "Ready",
     means: "A node's kubelet does not report, or says that it can't run pods.",
     fix: "See whether the machine, its network and its kubelet run. If it is gone for good, delete the node, so that its pods move.",
-    says: (node, status) =>
+    describe: (node, status) =>
       status === "Unknown" ? `node ${node} is not ready: its kubelet stopped reporting` : `node ${node} is not ready`,
     next: (node) => [
       ...describe(node),
       {
         kind: "edit",
-        says: `See whether the machine ${nameOf(node).name} and its kubelet run. If it is gone for good, delete the node.`,
+        message: `See whether the machine ${nameOf(node).name} and its kubelet run. If it is gone for good, delete the node.`,
       },
     ],
   }),
@@ -172,7 +172,7 @@ export const nodes: readonly Cause[] = [
     type: "NetworkUnavailable",
     means: "A node's network is not set up, so pods there reach nobody.",
     fix: "See whether the network plugin's pod on that node runs.",
-    says: (node) => `the network of node ${node} is not set up`,
+    describe: (node) => `the network of node ${node} is not set up`,
     next: describe,
   }),
   conditionCause({
@@ -180,10 +180,10 @@ export const nodes: readonly Cause[] = [
     type: "MemoryPressure",
     means: "A node is short of memory: the kubelet takes no new pods and evicts others.",
     fix: "Find what uses more memory than it requests, and raise its request.",
-    says: (node) => `node ${node} is short of memory`,
+    describe: (node) => `node ${node} is short of memory`,
     next: (node) => [
       ...describe(node),
-      { kind: "edit", says: "Find what uses more memory than it requests, and raise its request." },
+      { kind: "edit", message: "Find what uses more memory than it requests, and raise its request." },
     ],
   }),
   conditionCause({
@@ -191,10 +191,10 @@ export const nodes: readonly Cause[] = [
     type: "DiskPressure",
     means: "A node is short of disk: the kubelet removes images, takes no new pods and evicts others.",
     fix: "Free disk on the node: logs, images, emptyDir volumes.",
-    says: (node) => `node ${node} is short of disk`,
+    describe: (node) => `node ${node} is short of disk`,
     next: (node) => [
       ...describe(node),
-      { kind: "edit", says: "Free disk on the node: logs, images, emptyDir volumes." },
+      { kind: "edit", message: "Free disk on the node: logs, images, emptyDir volumes." },
     ],
   }),
   conditionCause({
@@ -202,10 +202,10 @@ export const nodes: readonly Cause[] = [
     type: "PIDPressure",
     means: "A node is short of process ids: programs there can't start others.",
     fix: "Find what starts so many processes, and set podPidsLimit.",
-    says: (node) => `node ${node} is short of process ids`,
+    describe: (node) => `node ${node} is short of process ids`,
     next: (node) => [
       ...describe(node),
-      { kind: "edit", says: "Find what starts so many processes, and set podPidsLimit." },
+      { kind: "edit", message: "Find what starts so many processes, and set podPidsLimit." },
     ],
   }),
   silent,

@@ -14,8 +14,8 @@ import { nameOf } from "../named.ts";
 import { formatPodCount, type Group, groupPodsBySymptom, onWorkload } from "../pod-groups.ts";
 import { isReady } from "../release.ts";
 import { oneNodeEvidence } from "../restarts.ts";
-import type { World } from "../world.ts";
-import { isBeforeFirstStart, lackingIn } from "./missing-settings.ts";
+import type { Snapshot } from "../snapshot.ts";
+import { isBeforeFirstStart, parseMissingSetting } from "./missing-settings.ts";
 
 /** Volumes are attached and mounted within this time, even if the previous pod has just been deleted. */
 const creatingMs = 2 * minuteMs;
@@ -29,147 +29,147 @@ const reasons: Readonly<Record<string, "mount" | "attach" | "sandbox">> = {
   NetworkNotReady: "sandbox",
 };
 
-interface Hangs {
+interface Hang {
   readonly key: string;
   readonly since: number | null;
-  readonly said: string;
+  readonly reported: string;
   readonly volume: string;
   readonly node: string;
 }
 
-function hangs(world: World, pod: KubeObject): Hangs | null {
+function findHang(snapshot: Snapshot, pod: KubeObject): Hang | null {
   const waits = containersOf(pod).some(({ waits }) => ["ContainerCreating", "PodInitializing"].includes(waits));
   if (!isWanted(pod) || !waits || !isBeforeFirstStart(pod) || textAt(pod, "spec", "nodeName") === "") return null;
   // A mount timeout is less informative than the failure before it.
-  const told = world
+  const events = snapshot
     .events(nameOf(pod))
     .filter((event) => Object.hasOwn(reasons, textAt(event, "reason")))
     .toSorted((a, b) => Number(isVague(a)) - Number(isVague(b)));
-  const [event] = told;
+  const [event] = events;
   const began = changedAt(pod, "PodScheduled") ?? (event === undefined ? null : firstSeen(event));
-  if (event === undefined || began === null || world.at - began <= creatingMs) return null;
-  const said = textAt(event, "message").trim();
+  if (event === undefined || began === null || snapshot.at - began <= creatingMs) return null;
+  const reported = textAt(event, "message").trim();
   // A missing ConfigMap or Secret has its own cause.
-  if (lackingIn(said, pod) !== null || pullUnderWay(world, pod) !== undefined) return null;
+  if (parseMissingSetting(reported, pod) !== null || pullUnderWay(snapshot, pod) !== undefined) return null;
   const kind = reasons[textAt(event, "reason")] ?? "mount";
-  const volume = /volume "([^"]+)"|unmounted volumes=\[(\S+?)\]/.exec(said);
+  const volume = /volume "([^"]+)"|unmounted volumes=\[(\S+?)\]/.exec(reported);
   const named = volume?.[1] ?? volume?.[2] ?? "";
   // People know a PersistentVolume by its claim.
-  const claim = world
+  const claim = snapshot
     .all("PersistentVolumeClaim")
     .find((one) => named !== "" && textAt(one, "spec", "volumeName") === named);
   const name = claim === undefined ? named : nameOf(claim).name;
-  const isElsewhere = /^Multi-Attach error|^Waiting for detach/.test(said);
+  const isElsewhere = /^Multi-Attach error|^Waiting for detach/.test(reported);
   return {
     key: isElsewhere ? "elsewhere" : kind,
     since: began,
-    said,
+    reported,
     volume: name,
     node: textAt(pod, "spec", "nodeName"),
   };
 }
 
 /** True if an event of the pod is one that these causes, or those of missing settings, report. */
-export const hasOwnCause = (world: World, pod: KubeObject): boolean =>
+export const hasOwnCause = (snapshot: Snapshot, pod: KubeObject): boolean =>
   isBeforeFirstStart(pod) &&
-  pullUnderWay(world, pod) === undefined &&
-  world.events(nameOf(pod)).some((event) => Object.hasOwn(reasons, textAt(event, "reason")));
+  pullUnderWay(snapshot, pod) === undefined &&
+  snapshot.events(nameOf(pod)).some((event) => Object.hasOwn(reasons, textAt(event, "reason")));
 
 const isVague = (event: KubeObject): boolean => textAt(event, "message").startsWith("Unable to attach or mount");
 
-const hanging = (
+const defineCause = (
   key: string,
-  words: Pick<Cause, "slug" | "means" | "fix"> & { readonly says: (hangs: Hangs) => string },
-  next: (world: World, group: Group<Hangs>) => readonly Next[],
+  words: Pick<Cause, "slug" | "means" | "fix"> & { readonly describe: (hangs: Hang) => string },
+  next: (snapshot: Snapshot, group: Group<Hang>) => readonly Next[],
 ): Cause => ({
   slug: words.slug,
   means: words.means,
   fix: words.fix,
   layer: "pod",
   shownBy: "Kubernetes' events about a pod that stays in ContainerCreating.",
-  find: (world) =>
-    groupPodsBySymptom(world, (pod) => {
-      const found = hangs(world, pod);
+  find: (snapshot) =>
+    groupPodsBySymptom(snapshot, (pod) => {
+      const found = findHang(snapshot, pod);
       return found?.key === key ? found : null;
     }).map((group) => ({
       ...onWorkload(group),
-      says: `${formatPodCount(world, group)} can't start: ${words.says(group.sign)}`,
-      evidence: [{ says: group.sign.said, weight: 85 }, ...oneNodeEvidence(world, group)],
-      next: next(world, group),
+      message: `${formatPodCount(snapshot, group)} can't start: ${words.describe(group.sign)}`,
+      evidence: [{ message: group.sign.reported, weight: 85 }, ...oneNodeEvidence(snapshot, group)],
+      next: next(snapshot, group),
     })),
 });
 
-const volumeText = ({ volume }: Hangs): string => (volume === "" ? "a volume" : `the volume ${volume}`);
+const volumeText = ({ volume }: Hang): string => (volume === "" ? "a volume" : `the volume ${volume}`);
 
-const events = (_: World, { pods, workload }: Group<Hangs>): readonly Next[] => [
+const eventsStep = (_: Snapshot, { pods, workload }: Group<Hang>): readonly Next[] => [
   { kind: "run", label: "Events", verb: "events", on: nameOf(pods[0] ?? workload) },
 ];
 
 /** Returns next steps for the pod that still holds the volume, if the event names it. A ready pod is left alone. */
-function holders(world: World, { sign, workload }: Group<Hangs>): readonly Next[] {
-  const named = /used by pod\(s\) (\S+(?:, \S+)*)/.exec(sign.said)?.[1]?.split(", ") ?? [];
+function holderSteps(snapshot: Snapshot, { sign, workload }: Group<Hang>): readonly Next[] {
+  const named = /used by pod\(s\) (\S+(?:, \S+)*)/.exec(sign.reported)?.[1]?.split(", ") ?? [];
   const namespace = textAt(workload, "metadata", "namespace");
-  const pods = named.map((name) => world.get({ kind: "Pod", namespace, name })).filter((pod) => pod !== undefined);
-  if (pods.some((pod) => isReady(pod) && world.workload(pod) === workload))
+  const pods = named.map((name) => snapshot.get({ kind: "Pod", namespace, name })).filter((pod) => pod !== undefined);
+  if (pods.some((pod) => isReady(pod) && snapshot.workload(pod) === workload))
     return [
-      { kind: "edit", says: "Set strategy.type to Recreate: the old pod keeps the volume that the new one needs." },
+      { kind: "edit", message: "Set strategy.type to Recreate: the old pod keeps the volume that the new one needs." },
     ];
   const idle = pods.filter((pod) => isWanted(pod) && !isReady(pod)).map(nameOf);
   return [
     ...idle.slice(0, 2).map((on): Next => ({ kind: "run", label: `Delete ${on.name}`, verb: "delete", on })),
     {
       kind: "edit",
-      says: "End the pod that has the volume. If its node is gone for good, delete the node's VolumeAttachment.",
+      message: "End the pod that has the volume. If its node is gone for good, delete the node's VolumeAttachment.",
     },
   ];
 }
 
 export const notCreated: readonly Cause[] = [
-  hanging(
+  defineCause(
     "elsewhere",
     {
       slug: "volume-attached-elsewhere",
       means: "A pod's volume can be on one node only, and another node still has it.",
       fix: "See whether the old pod still runs, or its node is gone. Workloads with such a volume need the strategy Recreate.",
-      says: (found) => `another node still has ${volumeText(found)}, which is needed on ${found.node}`,
+      describe: (found) => `another node still has ${volumeText(found)}, which is needed on ${found.node}`,
     },
-    holders,
+    holderSteps,
   ),
-  hanging(
+  defineCause(
     "attach",
     {
       slug: "volume-not-attached",
       means: "The storage system can't attach a pod's volume to its node.",
       fix: "Read the storage system's words in the event.",
-      says: (found) => `${volumeText(found)} can't be attached to node ${found.node}`,
+      describe: (found) => `${volumeText(found)} can't be attached to node ${found.node}`,
     },
-    events,
+    eventsStep,
   ),
-  hanging(
+  defineCause(
     "mount",
     {
       slug: "volume-not-mounted",
       means: "The kubelet can't mount a pod's volume.",
       fix: "Read the kubelet's words in the event: a wrong path or type, a server that does not answer, or a driver that does not run.",
-      says: (found) => `${volumeText(found)} can't be mounted on node ${found.node}`,
+      describe: (found) => `${volumeText(found)} can't be mounted on node ${found.node}`,
     },
-    events,
+    eventsStep,
   ),
-  hanging(
+  defineCause(
     "sandbox",
     {
       slug: "pod-network-fails",
       means: "A node can't set up the network or the sandbox of new pods.",
       fix: "See whether the network plugin's pod on that node runs, and whether addresses are left.",
-      says: ({ said, node }) =>
-        /no (?:available )?(?:IP|addresses)|failed to (?:allocate|assign an IP)|exhausted/i.test(said)
+      describe: ({ reported, node }) =>
+        /no (?:available )?(?:IP|addresses)|failed to (?:allocate|assign an IP)|exhausted/i.test(reported)
           ? `the network plugin has no address left on node ${node}`
-          : isKilledAtStart(said)
+          : isKilledAtStart(reported)
             ? "the memory limit is too low even for the sandbox, as with the unit m instead of Mi"
-            : /network|cni/i.test(said)
+            : /network|cni/i.test(reported)
               ? `the network plugin fails on node ${node}`
-              : `the container runtime of node ${node} can't create the sandbox: ${brief(said.replace(/^.*desc = /s, ""), 160)}`,
+              : `the container runtime of node ${node} can't create the sandbox: ${brief(reported.replace(/^.*desc = /s, ""), 160)}`,
     },
-    events,
+    eventsStep,
   ),
 ];

@@ -1,13 +1,13 @@
 // Finds pods that no scheduler considers, because of a scheduling gate or a missing scheduler.
 import { listAt, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
-import { conditionOf } from "../../../kubernetes/health/conditions.ts";
+import { findCondition } from "../../../kubernetes/health/conditions.ts";
 import { isWanted } from "../../../kubernetes/health/containers.ts";
 import { momentAt } from "../../../kubernetes/health/times.ts";
 import type { Cause } from "../cause.ts";
 import { formatPodCount, groupPodsBySymptom, onWorkload } from "../pod-groups.ts";
+import type { Snapshot } from "../snapshot.ts";
 import { settlingMs } from "../unscheduled.ts";
-import type { World } from "../world.ts";
 
 const gated: Cause = {
   slug: "scheduling-gated",
@@ -15,10 +15,10 @@ const gated: Cause = {
   means: "Pods wait because a scheduling gate holds them back. Whoever set the gate has to remove it.",
   shownBy: "The reason SchedulingGated in the pod's status, and the names in spec.schedulingGates.",
   fix: "See why the controller that set the gate, such as a job queue, does not let the pods go.",
-  find: (world) =>
-    groupPodsBySymptom(world, (pod) => {
-      const since = waitsSince(world, pod);
-      const condition = conditionOf(pod, "PodScheduled");
+  find: (snapshot) =>
+    groupPodsBySymptom(snapshot, (pod) => {
+      const since = waitsSince(snapshot, pod);
+      const condition = findCondition(pod, "PodScheduled");
       if (since === null || textAt(condition, "reason") !== "SchedulingGated") return null;
       const gates = listAt(pod, "spec", "schedulingGates").map((gate) => textAt(gate, "name"));
       return { key: gates.join(" "), since, gates, said: textAt(condition, "message") };
@@ -26,9 +26,9 @@ const gated: Cause = {
       const gates = group.sign.gates.join(", ");
       return {
         ...onWorkload(group),
-        says: `${formatPodCount(world, group)} can't get a node: the scheduling gate ${gates} is closed`,
-        evidence: [{ says: `${group.sign.said || "SchedulingGated"}.`, weight: 85 }],
-        next: [{ kind: "edit", says: `See why the controller that set ${gates} does not remove it.` }],
+        message: `${formatPodCount(snapshot, group)} can't get a node: the scheduling gate ${gates} is closed`,
+        evidence: [{ message: `${group.sign.said || "SchedulingGated"}.`, weight: 85 }],
+        next: [{ kind: "edit", message: `See why the controller that set ${gates} does not remove it.` }],
       };
     }),
 };
@@ -39,22 +39,22 @@ const noScheduler: Cause = {
   means: "Pods wait because no scheduler looks at them: the one that they name does not run.",
   shownBy: "Pods without a node and without a word of a scheduler in their status.",
   fix: "See whether the scheduler runs, and whether spec.schedulerName is right.",
-  find: (world) =>
-    groupPodsBySymptom(world, (pod) => {
-      const since = waitsSince(world, pod);
-      if (since === null || conditionOf(pod, "PodScheduled") !== undefined) return null;
+  find: (snapshot) =>
+    groupPodsBySymptom(snapshot, (pod) => {
+      const since = waitsSince(snapshot, pod);
+      if (since === null || findCondition(pod, "PodScheduled") !== undefined) return null;
       const name = textAt(pod, "spec", "schedulerName") || "default-scheduler";
       return { key: name, since, name };
     }).map((group) => {
       const { name } = group.sign;
       return {
         ...onWorkload(group),
-        says: `${formatPodCount(world, group)} can't get a node: the scheduler ${name} does not answer`,
-        evidence: [{ says: "The status has no word of a scheduler.", weight: 80 }],
+        message: `${formatPodCount(snapshot, group)} can't get a node: the scheduler ${name} does not answer`,
+        evidence: [{ message: "The status has no word of a scheduler.", weight: 80 }],
         next: [
           {
             kind: "edit",
-            says:
+            message:
               name === "default-scheduler"
                 ? "See whether kube-scheduler runs."
                 : `See whether ${name} runs, or correct schedulerName in the pod template.`,
@@ -65,10 +65,10 @@ const noScheduler: Cause = {
 };
 
 /** null for pods that have a node, or are too young. */
-function waitsSince(world: World, pod: KubeObject): number | null {
+function waitsSince(snapshot: Snapshot, pod: KubeObject): number | null {
   const since = momentAt(pod, "metadata", "creationTimestamp");
   const waits = isWanted(pod) && textAt(pod, "status", "phase") === "Pending" && textAt(pod, "spec", "nodeName") === "";
-  return waits && since !== null && world.at - since > settlingMs ? since : null;
+  return waits && since !== null && snapshot.at - since > settlingMs ? since : null;
 }
 
 export const notScheduled: readonly Cause[] = [gated, noScheduler];

@@ -4,18 +4,24 @@ import type { KubeObject } from "../../../core/kube/kube.ts";
 import { minuteMs } from "../../../core/time/duration.ts";
 import { formatMinutesToDays } from "../../../core/time/format-age.ts";
 import { changedAt, isTrue } from "../../../kubernetes/health/conditions.ts";
-import { containerWith, eventsOfContainer, troubleOf } from "../../../kubernetes/health/container-trouble.ts";
+import { containerWith, eventsOfContainer, findTrouble } from "../../../kubernetes/health/container-trouble.ts";
 import { containersOf, containerText, isWanted } from "../../../kubernetes/health/containers.ts";
-import { isStarting, pullUnderWay, slowStartMs, startingMs, startOf } from "../../../kubernetes/health/starting.ts";
+import {
+  isStarting,
+  podStartTime,
+  pullUnderWay,
+  slowStartMs,
+  startingMs,
+} from "../../../kubernetes/health/starting.ts";
 import { isAwaited } from "../awaited.ts";
 import { brief } from "../brief.ts";
 import type { Cause } from "../cause.ts";
-import { lastLineOf, logPreface } from "../log-reason.ts";
+import { lastLogLine, logPreface } from "../log-reason.ts";
 import { nameOf } from "../named.ts";
 import { formatPodCount, groupPodsBySymptom, lacksReadyPods, onWorkload } from "../pod-groups.ts";
 import { releaseBehind, rollbackSteps } from "../release.ts";
 import { oneNodeEvidence } from "../restarts.ts";
-import type { World } from "../world.ts";
+import type { Snapshot } from "../snapshot.ts";
 import { logStep } from "./crashes.ts";
 import { hasOwnCause } from "./not-created.ts";
 
@@ -29,31 +35,31 @@ const initHangs: Cause = {
   shownBy:
     "An init container that has run for five minutes, or two if the workload lacks pods, and the last line of its log.",
   fix: "Read its log, and see whether what it waits for is there.",
-  find: (world) =>
-    groupPodsBySymptom(world, (pod) => {
-      const container = containerWith(world, pod, "init-runs");
-      const since = container?.runsSince ?? startOf(pod);
+  find: (snapshot) =>
+    groupPodsBySymptom(snapshot, (pod) => {
+      const container = containerWith(snapshot, pod, "init-runs");
+      const since = container?.runsSince ?? podStartTime(pod);
       if (container === undefined) return null;
       // If the workload already lacks the pod, the init container is a better answer than "too few pods".
-      const workload = world.workload(pod);
+      const workload = snapshot.workload(pod);
       const isMissed = /^(Deployment|\w+Set)$/.test(String(workload.kind)) && lacksReadyPods(workload);
-      if (world.at - (since ?? 0) <= (isMissed ? startingMs : initMs)) return null;
+      if (snapshot.at - (since ?? 0) <= (isMissed ? startingMs : initMs)) return null;
       // The failed Job that it waits for is the cause.
-      if (world.all("Job").some((job) => isTrue(job, "Failed") && isAwaited(job, pod))) return null;
+      if (snapshot.all("Job").some((job) => isTrue(job, "Failed") && isAwaited(job, pod))) return null;
       return { key: container.name, since, container, pod };
     }).map((group) => {
       const { container, pod, since } = group.sign;
-      const release = releaseBehind(world, group);
-      const last = lastLineOf(world.log(pod, container.name));
+      const release = releaseBehind(snapshot, group);
+      const last = lastLogLine(snapshot.log(pod, container.name));
       return {
         ...onWorkload(group),
-        says: `${formatPodCount(world, group)} can't start: ${containerText(container)} does not end`,
+        message: `${formatPodCount(snapshot, group)} can't start: ${containerText(container)} does not end`,
         evidence: [
           {
-            says: `It has run for ${formatMinutesToDays(world.at - (since ?? 0))}.`,
-            weight: world.at - (since ?? 0) > initMs ? 70 : 55,
+            message: `It has run for ${formatMinutesToDays(snapshot.at - (since ?? 0))}.`,
+            weight: snapshot.at - (since ?? 0) > initMs ? 70 : 55,
           },
-          ...(last === "" ? [] : [{ says: `${logPreface}${last}`, weight: 0 }]),
+          ...(last === "" ? [] : [{ message: `${logPreface}${last}`, weight: 0 }]),
           ...(release?.evidence ?? []),
         ],
         next: [...rollbackSteps(release, group.workload), logStep(pod, container, false)],
@@ -67,21 +73,21 @@ const startupFails: Cause = {
   means: "A container runs, but its startup probe has not passed in the time that it allows.",
   shownBy: "A running container that has not started, and Kubernetes' events Unhealthy.",
   fix: "Read its log, and compare the probe's port and path with the program's.",
-  find: (world) =>
-    groupPodsBySymptom(world, (pod) => {
-      const container = containerWith(world, pod, "startup-probe");
-      if (container === undefined || isStarting(world, pod)) return null;
-      const said = eventsOfContainer(world, pod, container, "Unhealthy")
+  find: (snapshot) =>
+    groupPodsBySymptom(snapshot, (pod) => {
+      const container = containerWith(snapshot, pod, "startup-probe");
+      if (container === undefined || isStarting(snapshot, pod)) return null;
+      const reported = eventsOfContainer(snapshot, pod, container, "Unhealthy")
         .map((event) => textAt(event, "message"))
         .find((text) => text.startsWith("Startup probe"));
-      return { key: container.name, since: container.runsSince, container, said, pod };
+      return { key: container.name, since: container.runsSince, container, said: reported, pod };
     }).map((group) => {
       const { container, said, pod } = group.sign;
-      const release = releaseBehind(world, group);
+      const release = releaseBehind(snapshot, group);
       return {
         ...onWorkload(group),
-        says: `the startup probe of ${formatPodCount(world, group)} fails in ${containerText(container)}`,
-        evidence: [{ says: said ?? "It runs, and has not started.", weight: 75 }, ...(release?.evidence ?? [])],
+        message: `the startup probe of ${formatPodCount(snapshot, group)} fails in ${containerText(container)}`,
+        evidence: [{ message: said ?? "It runs, and has not started.", weight: 75 }, ...(release?.evidence ?? [])],
         next: [...rollbackSteps(release, group.workload), logStep(pod, container, false)],
       };
     }),
@@ -90,23 +96,23 @@ const startupFails: Cause = {
 /** Warnings of the scheduler are over once the pod has a node. The kubelet starts a pod in spite of the others. */
 const harmless = /^(FailedScheduling|FailedScaleUp|FailedToRetrieveImagePullSecret|DNSConfigForming|PolicyViolation)$/;
 
-function notCreatedOf(world: World, pod: KubeObject) {
+function findNotCreated(snapshot: Snapshot, pod: KubeObject) {
   const node = textAt(pod, "spec", "nodeName");
-  if (!isWanted(pod) || node === "" || isTrue(pod, "Ready") || isStarting(world, pod)) return null;
+  if (!isWanted(pod) || node === "" || isTrue(pod, "Ready") || isStarting(snapshot, pod)) return null;
   // The containers after an init container wait for that one.
-  const open = containersOf(pod).filter((one) => troubleOf(world, pod, one) !== "none");
+  const open = containersOf(pod).filter((one) => findTrouble(snapshot, pod, one) !== "none");
   const [container] = open;
-  if (container === undefined || open.some((one) => troubleOf(world, pod, one) !== "creating")) return null;
-  if (hasOwnCause(world, pod)) return null;
-  const since = changedAt(pod, "Ready") ?? startOf(pod);
-  const warning = world
+  if (container === undefined || open.some((one) => findTrouble(snapshot, pod, one) !== "creating")) return null;
+  if (hasOwnCause(snapshot, pod)) return null;
+  const since = changedAt(pod, "Ready") ?? podStartTime(pod);
+  const warning = snapshot
     .events(nameOf(pod))
     .find((event) => event.type === "Warning" && !harmless.test(textAt(event, "reason")));
-  const pull = pullUnderWay(world, pod);
+  const pull = pullUnderWay(snapshot, pod);
   const found = (key: string, what: string) => ({ key, since, what, pod, node });
   if (warning !== undefined && pull === undefined && container.lastEnd === null)
     return found(textAt(warning, "reason"), `${textAt(warning, "reason")}: ${brief(textAt(warning, "message"), 200)}`);
-  if (world.at - (since ?? 0) <= slowStartMs) return null;
+  if (snapshot.at - (since ?? 0) <= slowStartMs) return null;
   if (pull !== undefined) return found("pull", `the pull does not end: ${brief(textAt(pull, "message"), 200)}`);
   if (container.state === "unreported") return found("silent", `the kubelet of ${node} reports no container`);
   return found("waits", `${containerText(container)} stays in ${container.waits || container.state}`);
@@ -118,15 +124,15 @@ const notCreated: Cause = {
   means: "A pod has a node, and its containers are not created, for a reason that no other cause names.",
   shownBy: "A warning about the pod, which is quoted, or ten minutes without progress, as in a pull that does not end.",
   fix: "Read the pod's events, then the log of the kubelet on its node.",
-  find: (world) =>
-    groupPodsBySymptom(world, (pod) => notCreatedOf(world, pod)).map((group) => {
+  find: (snapshot) =>
+    groupPodsBySymptom(snapshot, (pod) => findNotCreated(snapshot, pod)).map((group) => {
       const { what, pod, node, key } = group.sign;
       return {
         ...onWorkload(group),
-        says: `${formatPodCount(world, group)} can't start: ${what}`,
+        message: `${formatPodCount(snapshot, group)} can't start: ${what}`,
         evidence: [
-          { says: `${nameOf(pod).name} waits on node ${node}.`, weight: key === "waits" ? 60 : 70 },
-          ...oneNodeEvidence(world, group),
+          { message: `${nameOf(pod).name} waits on node ${node}.`, weight: key === "waits" ? 60 : 70 },
+          ...oneNodeEvidence(snapshot, group),
         ],
         next: [{ kind: "run", label: "Events", verb: "events", on: nameOf(pod) }],
       };

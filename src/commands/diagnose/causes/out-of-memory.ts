@@ -3,16 +3,16 @@ import { type Json, listAt, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import { containerWith } from "../../../kubernetes/health/container-trouble.ts";
 import { containersOf, containerText } from "../../../kubernetes/health/containers.ts";
-import { bytesOf } from "../../../kubernetes/quantity.ts";
+import { parseBytes } from "../../../kubernetes/quantity.ts";
 import type { Cause } from "../cause.ts";
-import { symptomsOf } from "../health.ts";
+import { workloadSymptoms } from "../health.ts";
 import { nameOf } from "../named.ts";
 import { formatPodCount, groupPodsBySymptom, onWorkload } from "../pod-groups.ts";
 import { releaseBehind, rollbackSteps } from "../release.ts";
 import { endingSince, readyNowEvidence } from "../restarts.ts";
-import type { World } from "../world.ts";
-import { upper } from "./crashes.ts";
-import { resizeOf } from "./pod-risks.ts";
+import type { Snapshot } from "../snapshot.ts";
+import { capitalize } from "./crashes.ts";
+import { pendingResize } from "./pod-risks.ts";
 
 export const outOfMemory: Cause = {
   slug: "out-of-memory",
@@ -20,10 +20,10 @@ export const outOfMemory: Cause = {
   means: "A container used more memory than its limit allows, and the kernel ended it.",
   shownBy: "OOMKilled in the pod's status, also of a container that is ready between two kills.",
   fix: "Raise the memory limit, or find what grows. If it began with a release, roll back.",
-  find: (world) =>
-    groupPodsBySymptom(world, (pod) => symptomOf(world, pod)).map((group) => {
+  find: (snapshot) =>
+    groupPodsBySymptom(snapshot, (pod) => findSymptom(snapshot, pod)).map((group) => {
       const { container, pod } = group.sign;
-      const release = releaseBehind(world, group);
+      const release = releaseBehind(snapshot, group);
       const limit = textAt(container.resources, "limits", "memory");
       const asked = textAt(container.spec, "resources", "limits", "memory");
       const ofPod = textAt(pod, "spec", "resources", "limits", "memory");
@@ -36,18 +36,20 @@ export const outOfMemory: Cause = {
                 `node ${textAt(pod, "spec", "nodeName")} has free, and has no limit`,
                 `Set resources.requests.memory of ${containerText(container)} to what it uses.`,
               ];
-      const resize = `The resize of its limit to ${asked} is not applied yet${resizeOf(pod)?.why ?? ""}.`;
-      const heap = heapOf(container.spec);
+      const resize = `The resize of its limit to ${asked} is not applied yet${pendingResize(pod)?.why ?? ""}.`;
+      const heap = findHeapSize(container.spec);
       const allowed = limit || ofPod;
-      const flag = heap !== null && allowed !== "" && heap.bytes >= bytesOf(allowed) ? heap.flag : null;
+      const flag = heap !== null && allowed !== "" && heap.bytes >= parseBytes(allowed) ? heap.flag : null;
       return {
         ...onWorkload(group),
-        says: `${upper(containerText(container))} runs out of memory: it needs more than ${within}`,
+        message: `${capitalize(containerText(container))} runs out of memory: it needs more than ${within}`,
         evidence: [
-          { says: `OOMKilled in the status of ${formatPodCount(world, group)}.`, weight: 90 },
-          ...(flag === null ? [] : [{ says: `${flag} lets the heap alone fill the limit of ${allowed}.`, weight: 0 }]),
-          ...(asked === limit || asked === "" ? [] : [{ says: resize, weight: 0 }]),
-          ...readyNowEvidence(world, container),
+          { message: `OOMKilled in the status of ${formatPodCount(snapshot, group)}.`, weight: 90 },
+          ...(flag === null
+            ? []
+            : [{ message: `${flag} lets the heap alone fill the limit of ${allowed}.`, weight: 0 }]),
+          ...(asked === limit || asked === "" ? [] : [{ message: resize, weight: 0 }]),
+          ...readyNowEvidence(snapshot, container),
           ...(release?.evidence ?? []),
         ],
         next: [
@@ -58,25 +60,32 @@ export const outOfMemory: Cause = {
             : [
                 {
                   kind: "edit" as const,
-                  says: `Lower ${flag} to about three quarters of the limit, or raise the limit.`,
+                  message: `Lower ${flag} to about three quarters of the limit, or raise the limit.`,
                 },
               ]),
           {
             kind: "edit",
-            says: asked === limit || asked === "" ? fix : `Replace the pod by one with a limit of ${asked}.`,
+            message: asked === limit || asked === "" ? fix : `Replace the pod by one with a limit of ${asked}.`,
           },
         ],
       };
     }),
 };
 
-function symptomOf(world: World, pod: KubeObject) {
+function findSymptom(snapshot: Snapshot, pod: KubeObject) {
   // One kill is not a problem of its container, but counts if other pods were killed too.
-  const killed = symptomsOf(world, pod).find(({ kind, level }) => kind === "out-of-memory" && level !== "noted");
+  const killed = workloadSymptoms(snapshot, pod).find(
+    ({ kind, level }) => kind === "out-of-memory" && level !== "noted",
+  );
   const container =
-    containerWith(world, pod, "out-of-memory") ?? containersOf(pod).find(({ name }) => name === killed?.container);
+    containerWith(snapshot, pod, "out-of-memory") ?? containersOf(pod).find(({ name }) => name === killed?.container);
   if (container === undefined) return null;
-  return { key: container.name, since: endingSince(world, pod, container, ["BackOff", "OOMKilling"]), container, pod };
+  return {
+    key: container.name,
+    since: endingSince(snapshot, pod, container, ["BackOff", "OOMKilling"]),
+    container,
+    pod,
+  };
 }
 
 interface Heap {
@@ -91,7 +100,7 @@ const flags = /(?<![\w-])(?:(?:-Xmx|-XX:MaxHeapSize=)(\d+)([kmgtKMGT]?)|--max[-_
  * Reads the largest heap that a container's variables and arguments allow a JVM or Node.js. Null if none is set, or if
  * several differ: which of those counts depends on the image's start script.
  */
-function heapOf(container: Json): Heap | null {
+function findHeapSize(container: Json): Heap | null {
   const texts = [
     ...listAt(container, "env").map((one) => textAt(one, "value")),
     ...listAt(container, "command"),

@@ -3,7 +3,7 @@ import { textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import { hourMs } from "../../../core/time/duration.ts";
 import { conditionIn } from "../../../kubernetes/health/conditions.ts";
-import { troubleOf } from "../../../kubernetes/health/container-trouble.ts";
+import { findTrouble } from "../../../kubernetes/health/container-trouble.ts";
 import {
   type Container,
   containersOf,
@@ -15,14 +15,14 @@ import { startingMs } from "../../../kubernetes/health/starting.ts";
 import type { Cause } from "../cause.ts";
 import { formatPodCount, groupPodsBySymptom, onWorkload } from "../pod-groups.ts";
 import { readyNowEvidence } from "../restarts.ts";
-import type { World } from "../world.ts";
+import type { Snapshot } from "../snapshot.ts";
 import { logStep } from "./crashes.ts";
 
 /** One crash is common, such as while a database starts. An out-of-memory kill tends to repeat. */
-function hasRestarted(world: World, pod: KubeObject, container: Container): boolean {
+function hasRestarted(snapshot: Snapshot, pod: KubeObject, container: Container): boolean {
   const { end, restarts, state } = container;
-  if (state !== "running" || end === null || isLost(end) || world.at - (end.finishedAt ?? 0) > hourMs) return false;
-  return (end.reason === "OOMKilled" || restarts >= 3) && troubleOf(world, pod, container) === "none";
+  if (state !== "running" || end === null || isLost(end) || snapshot.at - (end.finishedAt ?? 0) > hourMs) return false;
+  return (end.reason === "OOMKilled" || restarts >= 3) && findTrouble(snapshot, pod, container) === "none";
 }
 
 const restarted: Cause = {
@@ -32,9 +32,9 @@ const restarted: Cause = {
   means: "A container is ready, but within the last hour it was killed for memory, or crashed after earlier restarts.",
   shownBy: "The last termination and the number of restarts in the pod's status.",
   fix: "Read the log of the run that ended.",
-  find: (world) =>
-    groupPodsBySymptom(world, (pod) => {
-      const container = isWanted(pod) ? containersOf(pod).find((one) => hasRestarted(world, pod, one)) : undefined;
+  find: (snapshot) =>
+    groupPodsBySymptom(snapshot, (pod) => {
+      const container = isWanted(pod) ? containersOf(pod).find((one) => hasRestarted(snapshot, pod, one)) : undefined;
       if (container === undefined) return null;
       const { reason, exitCode, finishedAt = null } = container.end ?? {};
       const how = reason === "OOMKilled" ? "was killed for memory" : `ended with exit code ${exitCode}`;
@@ -43,15 +43,15 @@ const restarted: Cause = {
       const { container, how, pod } = group.sign;
       return {
         ...onWorkload(group),
-        says: `${containerText(container)} of ${formatPodCount(world, group)} ${how} within the last hour`,
-        evidence: readyNowEvidence(world, container).map((one) => ({ ...one, weight: 55 })),
+        message: `${containerText(container)} of ${formatPodCount(snapshot, group)} ${how} within the last hour`,
+        evidence: readyNowEvidence(snapshot, container).map((one) => ({ ...one, weight: 55 })),
         next: [logStep(pod, container)],
       };
     }),
 };
 
 /** Returns an unfinished in-place resize, with the kubelet's message to append to a sentence. */
-export function resizeOf(pod: KubeObject): { readonly since: number | null; readonly why: string } | null {
+export function pendingResize(pod: KubeObject): { readonly since: number | null; readonly why: string } | null {
   const open = ["PodResizePending", "PodResizeInProgress"]
     .map((type) => conditionIn(pod, type))
     .find((one) => one?.isTrue === true);
@@ -69,16 +69,16 @@ const resizeWaits: Cause = {
   means: "A pod's resources were changed in place, and it still runs with the old ones.",
   shownBy: "The pod's condition PodResizePending or PodResizeInProgress.",
   fix: "Make room on its node, or replace the pod by one with the new resources.",
-  find: (world) =>
-    groupPodsBySymptom(world, (pod) => {
-      const resize = isWanted(pod) ? resizeOf(pod) : null;
-      if (resize === null || world.at - (resize.since ?? 0) <= startingMs) return null;
+  find: (snapshot) =>
+    groupPodsBySymptom(snapshot, (pod) => {
+      const resize = isWanted(pod) ? pendingResize(pod) : null;
+      if (resize === null || snapshot.at - (resize.since ?? 0) <= startingMs) return null;
       return { ...resize, key: "", node: textAt(pod, "spec", "nodeName") };
     }).map((group) => ({
       ...onWorkload(group),
-      says: `node ${group.sign.node} does not apply the resize of ${formatPodCount(world, group)}${group.sign.why}`,
-      evidence: [{ says: "The pod still runs with its old resources.", weight: 60 }],
-      next: [{ kind: "edit", says: "Make room on the node, or replace the pod by one with the new resources." }],
+      message: `node ${group.sign.node} does not apply the resize of ${formatPodCount(snapshot, group)}${group.sign.why}`,
+      evidence: [{ message: "The pod still runs with its old resources.", weight: 60 }],
+      next: [{ kind: "edit", message: "Make room on the node, or replace the pod by one with the new resources." }],
     })),
 };
 

@@ -18,50 +18,50 @@ export const preempted: Cause = {
   means: "Pods were ended to make room for pods of a higher priority, and their successors find no node.",
   shownBy: "Kubernetes' events Preempted, while pods of the workload wait for a node.",
   fix: "Add a node, or give the workload a higher priorityClassName.",
-  find: (world) => {
-    const told = world
+  find: (snapshot) => {
+    const events = snapshot
       .all("Event")
-      .filter((event) => textAt(event, "reason") === "Preempted" && world.at - lastSeen(event) < recentMs);
-    if (told.length === 0) return [];
+      .filter((event) => textAt(event, "reason") === "Preempted" && snapshot.at - lastSeen(event) < recentMs);
+    if (events.length === 0) return [];
     return ["Deployment", "StatefulSet"].flatMap((kind) =>
-      world.all(kind).flatMap((workload) => {
+      snapshot.all(kind).flatMap((workload) => {
         const { namespace, name } = nameOf(workload);
         // Preempted pods are gone, so their owners are derived from their names.
         const parents = [
           name,
-          ...world
+          ...snapshot
             .all("ReplicaSet")
-            .filter((set) => world.controller(set) === workload)
+            .filter((set) => snapshot.controller(set) === workload)
             .map((set) => textAt(set, "metadata", "name")),
         ];
-        const of = told.filter((event) => {
+        const preemptions = events.filter((event) => {
           const pod = textAt(event, "involvedObject", "name");
           const isOne = parents.includes(pod.slice(0, pod.lastIndexOf("-")));
           return isOne && textAt(event, "involvedObject", "namespace") === namespace;
         });
-        const waits = world
+        const waits = snapshot
           .pods(workload)
           .filter(
             (pod) =>
               !isReady(pod) &&
               !isPlaceholder(pod) &&
-              !isNodeComing(world, pod) &&
+              !isNodeComing(snapshot, pod) &&
               textAt(pod, "spec", "nodeName") === "",
           );
         const { ready, desired } = workloadState(workload);
-        const [event] = of;
+        const [event] = preemptions;
         if (event === undefined || waits.length === 0 || ready >= desired) return [];
         return [
           {
             object: nameOf(workload),
-            since: earliest(of.map(firstSeen)),
+            since: earliest(preemptions.map(firstSeen)),
             harmed: waits.map(nameOf),
-            says: `${of.length === 1 ? "a pod" : `${of.length} pods`} had to make room for a higher priority`,
+            message: `${preemptions.length === 1 ? "a pod" : `${preemptions.length} pods`} had to make room for a higher priority`,
             evidence: [
-              { says: `${textAt(event, "message")}.`, weight: 75 },
-              { says: "The successor finds no node.", weight: 10 },
+              { message: `${textAt(event, "message")}.`, weight: 75 },
+              { message: "The successor finds no node.", weight: 10 },
             ],
-            next: [{ kind: "edit" as const, says: "Add a node, or give the workload a higher priorityClassName." }],
+            next: [{ kind: "edit" as const, message: "Add a node, or give the workload a higher priorityClassName." }],
           },
         ];
       }),

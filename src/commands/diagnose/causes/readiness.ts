@@ -2,19 +2,19 @@
 import { at, type Json, listAt, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import { minuteMs } from "../../../core/time/duration.ts";
-import { changedAt, conditionOf, isTrue } from "../../../kubernetes/health/conditions.ts";
+import { changedAt, findCondition, isTrue } from "../../../kubernetes/health/conditions.ts";
 import { containerWith, eventsOfContainer } from "../../../kubernetes/health/container-trouble.ts";
 import { containersOf, containerText, isWanted } from "../../../kubernetes/health/containers.ts";
 import { lastSeen } from "../../../kubernetes/health/events.ts";
 import { isStarting } from "../../../kubernetes/health/starting.ts";
 import { momentAt } from "../../../kubernetes/health/times.ts";
 import type { Cause } from "../cause.ts";
-import { symptomsOf } from "../health.ts";
+import { workloadSymptoms } from "../health.ts";
 import { nameOf } from "../named.ts";
 import { formatPodCount, groupPodsBySymptom, onWorkload, problemSince } from "../pod-groups.ts";
 import { releaseBehind, rollbackSteps } from "../release.ts";
 import { oneNodeEvidence } from "../restarts.ts";
-import type { World } from "../world.ts";
+import type { Snapshot } from "../snapshot.ts";
 import { logStep } from "./crashes.ts";
 
 /** Programs need time to start. A pod that was ready before gets no such grace period. */
@@ -22,22 +22,22 @@ const startingMs = 2 * minuteMs;
 const recentMs = 10 * minuteMs;
 
 /** Returns since when a running pod has been unready, or null if it is ready or still starting. */
-function unreadySince(world: World, pod: KubeObject): number | null {
+function unreadySince(snapshot: Snapshot, pod: KubeObject): number | null {
   const since = changedAt(pod, "Ready");
   if (!isWanted(pod) || textAt(pod, "status", "phase") !== "Running" || isTrue(pod, "Ready") || since === null)
     return null;
   const began = momentAt(pod, "status", "startTime") ?? since;
-  return since - began > startingMs || !isStarting(world, pod) ? since : null;
+  return since - began > startingMs || !isStarting(snapshot, pod) ? since : null;
 }
 
 /** It has lost its readiness several times lately. `readiness-flaps` reports that. */
-const isFlapping = (world: World, pod: KubeObject): boolean =>
-  symptomsOf(world, pod).some(({ kind, level }) => kind === "flapping" && level === "failing");
+const isFlapping = (snapshot: Snapshot, pod: KubeObject): boolean =>
+  workloadSymptoms(snapshot, pod).some(({ kind, level }) => kind === "flapping" && level === "failing");
 
-const probeFailures = (world: World, pod: KubeObject): readonly string[] =>
-  world
+const probeFailures = (snapshot: Snapshot, pod: KubeObject): readonly string[] =>
+  snapshot
     .events(nameOf(pod))
-    .filter((event) => textAt(event, "reason") === "Unhealthy" && world.at - lastSeen(event) < recentMs)
+    .filter((event) => textAt(event, "reason") === "Unhealthy" && snapshot.at - lastSeen(event) < recentMs)
     .map((event) => textAt(event, "message"));
 
 const probeFails: Cause = {
@@ -46,29 +46,29 @@ const probeFails: Cause = {
   means: "A container runs, but its readiness probe fails, so it gets no requests.",
   shownBy: "Kubernetes' events Unhealthy about a pod that runs and is not ready.",
   fix: "See why the probe's address does not answer: often something that the program itself needs. If it began with a release, roll back.",
-  find: (world) =>
-    groupPodsBySymptom(world, (pod) => {
-      const since = unreadySince(world, pod);
-      const container = containerWith(world, pod, "unready");
-      if (since === null || container === undefined || isFlapping(world, pod)) return null;
-      const said = eventsOfContainer(world, pod, container, "Unhealthy")
+  find: (snapshot) =>
+    groupPodsBySymptom(snapshot, (pod) => {
+      const since = unreadySince(snapshot, pod);
+      const container = containerWith(snapshot, pod, "unready");
+      if (since === null || container === undefined || isFlapping(snapshot, pod)) return null;
+      const reported = eventsOfContainer(snapshot, pod, container, "Unhealthy")
         .map((event) => textAt(event, "message"))
         .find((text) => text.startsWith("Readiness probe"));
-      const isProbed = said !== undefined || at(container.spec, "readinessProbe") !== undefined;
-      return isProbed ? { key: container.name, since, said, container, pod } : null;
+      const isProbed = reported !== undefined || at(container.spec, "readinessProbe") !== undefined;
+      return isProbed ? { key: container.name, since, said: reported, container, pod } : null;
     }).map((group) => {
       const { said, container, pod } = group.sign;
-      const release = releaseBehind(world, group);
+      const release = releaseBehind(snapshot, group);
       const which = containersOf(pod).length > 1 ? ` in ${containerText(container)}` : "";
       return {
         ...onWorkload(group),
-        says: `the readiness probe of ${formatPodCount(world, group)} fails${which}${reasonOf(said ?? "")}`,
+        message: `the readiness probe of ${formatPodCount(snapshot, group)} fails${which}${probeFailureReason(said ?? "")}`,
         evidence: [
           said === undefined
-            ? { says: `No event says why ${containerText(container)} is not ready.`, weight: 60 }
-            : { says: said, weight: 80 },
+            ? { message: `No event says why ${containerText(container)} is not ready.`, weight: 60 }
+            : { message: said, weight: 80 },
           ...(release?.evidence ?? []),
-          ...oneNodeEvidence(world, group),
+          ...oneNodeEvidence(snapshot, group),
         ],
         next: [...rollbackSteps(release, group.workload), logStep(pod, container, false)],
       };
@@ -76,11 +76,11 @@ const probeFails: Cause = {
 };
 
 /** Summarizes the probe's error message. */
-function reasonOf(said: string): string {
-  const status = /statuscode: (\d+)/.exec(said)?.[1];
+function probeFailureReason(text: string): string {
+  const status = /statuscode: (\d+)/.exec(text)?.[1];
   if (status !== undefined) return ` with status ${status}`;
-  if (/connection refused/.test(said)) return ": nothing listens on its port";
-  return /deadline exceeded|timeout/i.test(said) ? ": no answer in time" : "";
+  if (/connection refused/.test(text)) return ": nothing listens on its port";
+  return /deadline exceeded|timeout/i.test(text) ? ": no answer in time" : "";
 }
 
 const wrongPort: Cause = {
@@ -89,40 +89,40 @@ const wrongPort: Cause = {
   means: "A probe asks a port that the container does not have.",
   shownBy: "The connection is refused, and the probe's port is none of the container's ports.",
   fix: "Correct the probe's port, or the port that the program listens on.",
-  find: (world) =>
-    groupPodsBySymptom(world, (pod) => {
+  find: (snapshot) =>
+    groupPodsBySymptom(snapshot, (pod) => {
       if (!isWanted(pod) || isTrue(pod, "Ready")) return null;
-      const said = probeFailures(world, pod).find((text) =>
+      const said = probeFailures(snapshot, pod).find((text) =>
         /connection refused|port \S+ not found|strconv\.Atoi/.test(text),
       );
       if (said === undefined) return null;
       const kind = said.split(" ", 1)[0]?.toLowerCase() ?? "";
       // A program that is starting refuses connections on every port.
       const wrong = containersOf(pod)
-        .filter(({ isReady, restarts }) => !isReady && (restarts > 0 || !isStarting(world, pod)))
-        .flatMap((one) => wrongPortOf(one.spec, kind).map((port) => ({ ...port, container: containerText(one) })));
+        .filter(({ isReady, restarts }) => !isReady && (restarts > 0 || !isStarting(snapshot, pod)))
+        .flatMap((one) => findWrongPort(one.spec, kind).map((port) => ({ ...port, container: containerText(one) })));
       const [port] = wrong;
-      const since = problemSince(world, pod, ["Unhealthy"]);
+      const since = problemSince(snapshot, pod, ["Unhealthy"]);
       return port === undefined ? null : { key: `${kind} ${port.asks}`, since, said, kind, ...port };
     }).map((group) => {
       const { kind, asks, has, said, container } = group.sign;
-      const release = releaseBehind(world, group);
+      const release = releaseBehind(snapshot, group);
       return {
         ...onWorkload(group),
-        says: `the ${kind} probe of ${formatPodCount(world, group)} asks port ${asks}, but the container has ${has}`,
-        evidence: [{ says: said, weight: 85 }, ...(release?.evidence ?? [])],
+        message: `the ${kind} probe of ${formatPodCount(snapshot, group)} asks port ${asks}, but the container has ${has}`,
+        evidence: [{ message: said, weight: 85 }, ...(release?.evidence ?? [])],
         next: [
           ...rollbackSteps(release, group.workload),
           {
             kind: "edit",
-            says: `Set the port of ${kind}Probe of ${container} to ${has}, or open ${asks} in the program.`,
+            message: `Set the port of ${kind}Probe of ${container} to ${has}, or open ${asks} in the program.`,
           },
         ],
       };
     }),
 };
 
-function wrongPortOf(container: Json, kind: string): readonly { readonly asks: string; readonly has: string }[] {
+function findWrongPort(container: Json, kind: string): readonly { readonly asks: string; readonly has: string }[] {
   const probe = at(container, `${kind}Probe`);
   const asked = ["httpGet", "tcpSocket", "grpc"]
     .map((how) => at(probe, how, "port"))
@@ -140,23 +140,23 @@ const gates: Cause = {
     "All containers are ready, but a readiness gate holds the pod back from its Services until another system, such as a load balancer, agrees.",
   shownBy: "The conditions that spec.readinessGates names are not True.",
   fix: "See why the controller that sets the condition does not.",
-  find: (world) =>
-    groupPodsBySymptom(world, (pod) => {
-      const since = unreadySince(world, pod);
+  find: (snapshot) =>
+    groupPodsBySymptom(snapshot, (pod) => {
+      const since = unreadySince(snapshot, pod);
       if (since === null || !isTrue(pod, "ContainersReady")) return null;
       const unmet = listAt(pod, "spec", "readinessGates")
         .map((gate) => textAt(gate, "conditionType"))
         .filter((type) => !isTrue(pod, type));
       const [gate] = unmet;
       if (gate === undefined) return null;
-      return { key: unmet.join(" "), since, gate, said: textAt(conditionOf(pod, gate), "message") };
+      return { key: unmet.join(" "), since, gate, said: textAt(findCondition(pod, gate), "message") };
     }).map((group) => {
       const { gate, said } = group.sign;
       return {
         ...onWorkload(group),
-        says: `the readiness gate ${gate} holds ${formatPodCount(world, group)} back`,
-        evidence: [{ says: said || `All containers are ready, and the condition ${gate} is not True.`, weight: 90 }],
-        next: [{ kind: "edit", says: `See why the controller that sets ${gate} does not.` }],
+        message: `the readiness gate ${gate} holds ${formatPodCount(snapshot, group)} back`,
+        evidence: [{ message: said || `All containers are ready, and the condition ${gate} is not True.`, weight: 90 }],
+        next: [{ kind: "edit", message: `See why the controller that sets ${gate} does not.` }],
       };
     }),
 };

@@ -1,18 +1,21 @@
 // Builds the quota patches and security settings to paste when the API server refuses pods.
 import { textAt } from "../../../core/json/json.ts";
-import { bytesOf, cpuMillicores, quantity } from "../../../kubernetes/quantity.ts";
-import type { Uncreated } from "../creation.ts";
+import { cpuMillicores, parseBytes, parseQuantity } from "../../../kubernetes/quantity.ts";
+import type { UncreatedPods } from "../creation.ts";
 
 /** `limits.cpu 10 of 10 used`. */
 export function quotaText(used: string, limited: string): string {
-  const limits = amountsIn(limited);
-  return [...amountsIn(used)].map(([name, amount]) => `${name} ${amount} of ${limits.get(name)}`).join(", ");
+  const limits = parseAmounts(limited);
+  return [...parseAmounts(used)].map(([name, amount]) => `${name} ${amount} of ${limits.get(name)}`).join(", ");
 }
 
 /** Returns the quota patch that would admit the missing pods. */
-export function quotaPatchCommand([, name = "", requested = "", used = ""]: RegExpExecArray, one: Uncreated): string {
-  const inUse = amountsIn(used);
-  const hard = [...amountsIn(requested)].map(([what, more]) => [
+export function quotaPatchCommand(
+  [, name = "", requested = "", used = ""]: RegExpExecArray,
+  one: UncreatedPods,
+): string {
+  const inUse = parseAmounts(used);
+  const hard = [...parseAmounts(requested)].map(([what, more]) => [
     what,
     sum(what, inUse.get(what) ?? "0", more, one.missing),
   ]);
@@ -30,15 +33,15 @@ const settings: readonly (readonly [RegExp, string])[] = [
 ];
 
 /** Lists only the settings that the API server asks for; "" if no container setting fixes the refusal. */
-export function securityContext(said: string): string {
-  const wanted = settings.filter(([word]) => word.test(said)).map(([, line]) => `  ${line}`);
+export function securityContext(text: string): string {
+  const wanted = settings.filter(([word]) => word.test(text)).map(([, line]) => `  ${line}`);
   return wanted.length === 0 ? "" : ["securityContext:", ...wanted].join("\n");
 }
 
 type Amounts = ReadonlyMap<string, string>;
 
 /** Parses the format of quota messages: `limits.cpu=1,requests.memory=2Gi`. */
-const amountsIn = (text: string): Amounts =>
+const parseAmounts = (text: string): Amounts =>
   new Map(
     text.split(",").flatMap((part) => {
       const [name = "", amount = ""] = part.trim().split("=");
@@ -53,8 +56,8 @@ function sum(name: string, used: string, more: string, times: number): string {
     return milli % 1_000 === 0 ? String(milli / 1_000) : `${milli}m`;
   }
   if (/memory|storage/.test(name)) {
-    const mebibytes = Math.ceil((bytesOf(used) + bytesOf(more) * times) / 2 ** 20);
+    const mebibytes = Math.ceil((parseBytes(used) + parseBytes(more) * times) / 2 ** 20);
     return mebibytes % 1_024 === 0 ? `${mebibytes / 1_024}Gi` : `${mebibytes}Mi`;
   }
-  return String((quantity(used) ?? 0) + (quantity(more) ?? 0) * times);
+  return String((parseQuantity(used) ?? 0) + (parseQuantity(more) ?? 0) * times);
 }

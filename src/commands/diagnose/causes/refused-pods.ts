@@ -1,94 +1,99 @@
 // Finds pods that the API server refuses to create, and classifies the refusal by its message.
 import { brief } from "../brief.ts";
 import type { Cause } from "../cause.ts";
-import { type Uncreated, uncreated } from "../creation.ts";
+import { findUncreated, type UncreatedPods } from "../creation.ts";
 import type { Next } from "../finding.ts";
-import { type Named, nameOf } from "../named.ts";
-import { type DependsOn, fieldsOf, rollbackSteps } from "../release.ts";
+import { nameOf, type ObjectName } from "../named.ts";
+import { type DependsOn, pickTemplateFields, rollbackSteps } from "../release.ts";
 import { quotaPatchCommand, quotaText, securityContext } from "./refused-pods-fixes.ts";
 
 /** Sources: k8s.io/apiserver pkg/admission, k8s.io/kubernetes plugin/pkg/admission, k8s.io/pod-security-admission. */
 interface RefusalCause extends Pick<Cause, "slug" | "layer" | "means" | "fix"> {
-  readonly said: RegExp;
+  readonly pattern: RegExp;
   readonly dependsOn?: DependsOn;
-  readonly says: (match: RegExpExecArray) => string;
+  readonly describe: (match: RegExpExecArray) => string;
   /** The object to fix, if it is not the workload. */
-  readonly object?: (match: RegExpExecArray) => Pick<Named, "kind" | "name">;
-  readonly next: (match: RegExpExecArray, one: Uncreated) => readonly Next[];
+  readonly object?: (match: RegExpExecArray) => Pick<ObjectName, "kind" | "name">;
+  readonly next: (match: RegExpExecArray, one: UncreatedPods) => readonly Next[];
 }
 
-const resources = fieldsOf(["resources", "priorityClassName"], ["resources"]);
+const resources = pickTemplateFields(["resources", "priorityClassName"], ["resources"]);
 
 const known: readonly RefusalCause[] = [
   // This comes first, because a policy's message may quote any of the others.
   {
     slug: "policy-refuses-pods",
     layer: "configuration",
-    said: /(?:admission webhook|ValidatingAdmissionPolicy) ["']([^"']+)["'](?: with binding '[^']+')? denied (?:the )?request:?\s*(.*)/s,
+    pattern:
+      /(?:admission webhook|ValidatingAdmissionPolicy) ["']([^"']+)["'](?: with binding '[^']+')? denied (?:the )?request:?\s*(.*)/s,
     means: "An admission policy of the cluster, such as Kyverno's or Gatekeeper's, does not allow the pods.",
     fix: "Change what the policy names, or ask its owner for an exception.",
-    says: ([, name = "", why = ""]) => `${name} does not allow them${why.trim() === "" ? "" : `: ${firstLine(why)}`}`,
+    describe: ([, name = "", why = ""]) =>
+      `${name} does not allow them${why.trim() === "" ? "" : `: ${firstLine(why)}`}`,
     next: () => [],
   },
   {
     slug: "quota-exceeded",
     dependsOn: resources,
     layer: "quota",
-    said: /exceeded quota: (\S+), requested: (\S+), used: (\S+), limited: (\S+)/,
+    pattern: /exceeded quota: (\S+), requested: (\S+), used: (\S+), limited: (\S+)/,
     means: "A ResourceQuota of the namespace has no room for more pods.",
     fix: "Raise the quota, or scale something else in the namespace down.",
-    says: ([, name = "", requested = "", used = "", limited = ""]) =>
+    describe: ([, name = "", requested = "", used = "", limited = ""]) =>
       `the quota ${name} has no room for ${requested}: ${quotaText(used, limited)} used`,
     object: ([, name = ""]) => ({ kind: "ResourceQuota", name }),
-    next: (match, one) => [{ kind: "edit", says: "To make room for them:", paste: quotaPatchCommand(match, one) }],
+    next: (match, one) => [{ kind: "edit", message: "To make room for them:", paste: quotaPatchCommand(match, one) }],
   },
   {
     slug: "quota-needs-requests",
     dependsOn: resources,
     layer: "quota",
-    said: /failed quota: (\S+): must specify (.+)/,
+    pattern: /failed quota: (\S+): must specify (.+)/,
     means: "A ResourceQuota counts an amount that the pods don't declare, so none may be created.",
     fix: "Declare it for each container, or give the namespace a LimitRange with defaults.",
-    says: ([, name = "", what = ""]) => `the quota ${name} wants them to declare ${what}`,
-    next: () => [{ kind: "edit", says: "Add the missing resources to the containers, or defaults as a LimitRange." }],
+    describe: ([, name = "", what = ""]) => `the quota ${name} wants them to declare ${what}`,
+    next: () => [
+      { kind: "edit", message: "Add the missing resources to the containers, or defaults as a LimitRange." },
+    ],
   },
   {
     slug: "limit-range-refuses",
     dependsOn: resources,
     layer: "quota",
-    said: /((?:minimum|maximum) \S+ usage per \w+ is [^,.\]]+(?:, but \w+ is [^,\]]+)?|\S+ max limit to request ratio[^\]]+)/,
+    pattern:
+      /((?:minimum|maximum) \S+ usage per \w+ is [^,.\]]+(?:, but \w+ is [^,\]]+)?|\S+ max limit to request ratio[^\]]+)/,
     means: "A LimitRange of the namespace does not allow what the containers declare.",
     fix: "Change the containers' resources, or the LimitRange.",
-    says: ([, what = ""]) => `the namespace's LimitRange does not allow their resources: ${what}`,
-    next: () => [{ kind: "edit", says: "Change resources of the containers to stay within the LimitRange." }],
+    describe: ([, what = ""]) => `the namespace's LimitRange does not allow their resources: ${what}`,
+    next: () => [{ kind: "edit", message: "Change resources of the containers to stay within the LimitRange." }],
   },
   {
     slug: "pod-security-refuses",
-    dependsOn: fieldsOf(
+    dependsOn: pickTemplateFields(
       ["securityContext", "volumes", "hostNetwork", "hostPID", "hostIPC"],
       ["securityContext", "ports"],
     ),
     layer: "configuration",
-    said: /violates PodSecurity "([^":]+)[^"]*": (.+)/,
+    pattern: /violates PodSecurity "([^":]+)[^"]*": (.+)/,
     means: "Pod security admission of the namespace does not allow pods with these settings.",
     fix: "Give the pods the settings that it names, or the namespace another level.",
-    says: ([, level = ""]) => `the namespace's pod security level “${level}” forbids them`,
+    describe: ([, level = ""]) => `the namespace's pod security level “${level}” forbids them`,
     next: ([, , what = ""]) => {
       const paste = securityContext(what);
-      return paste === "" ? [] : [{ kind: "edit", says: "Give each container:", paste }];
+      return paste === "" ? [] : [{ kind: "edit", message: "Give each container:", paste }];
     },
   },
   {
     slug: "missing-service-account",
-    dependsOn: fieldsOf(["serviceAccountName"]),
+    dependsOn: pickTemplateFields(["serviceAccountName"]),
     layer: "configuration",
-    said: /error looking up service account ([^/\s]+)\/([^:\s]+)/,
+    pattern: /error looking up service account ([^/\s]+)\/([^:\s]+)/,
     means: "Pods are to run as a service account that does not exist.",
     fix: "Create it, or correct serviceAccountName.",
-    says: ([, , name = ""]) => `the service account ${name} does not exist`,
+    describe: ([, , name = ""]) => `the service account ${name} does not exist`,
     object: ([, , name = ""]) => ({ kind: "ServiceAccount", name }),
     next: ([, namespace = "", name = ""]) => [
-      { kind: "edit", says: "Create it:", paste: `kubectl create serviceaccount ${name} --namespace ${namespace}` },
+      { kind: "edit", message: "Create it:", paste: `kubectl create serviceaccount ${name} --namespace ${namespace}` },
     ],
   },
 ];
@@ -96,13 +101,13 @@ const known: readonly RefusalCause[] = [
 /** Other causes report these: an unreachable webhook, and a namespace that is being deleted. */
 const others = /failed calling webhook|because it is being terminated/;
 
-const refused = ({ said, says, object, next, dependsOn, ...words }: RefusalCause): Cause => ({
+const defineCause = ({ pattern, describe, object, next, dependsOn, ...words }: RefusalCause): Cause => ({
   ...words,
   shownBy: "The API server's own words in the workload's status or events.",
-  find: (world) =>
-    uncreated(world).flatMap((one) => {
-      const match = said.exec(one.said);
-      if (match === null || known.find((other) => other.said.test(one.said))?.said !== said) return [];
+  find: (snapshot) =>
+    findUncreated(snapshot).flatMap((one) => {
+      const match = pattern.exec(one.reported);
+      if (match === null || known.find((other) => other.pattern.test(one.reported))?.pattern !== pattern) return [];
       const on = nameOf(one.workload);
       const [named, release] = [object?.(match), one.release(dependsOn)];
       return [
@@ -110,16 +115,16 @@ const refused = ({ said, says, object, next, dependsOn, ...words }: RefusalCause
           object: named === undefined ? on : { ...on, ...named },
           since: one.since,
           harmed: [on],
-          says: `New pods can't be created: ${says(match)}`,
-          evidence: [{ says: one.said, weight: 90 }, ...(release?.evidence ?? [])],
+          message: `New pods can't be created: ${describe(match)}`,
+          evidence: [{ message: one.reported, weight: 90 }, ...(release?.evidence ?? [])],
           next: [...rollbackSteps(release, one.workload), ...next(match, one)],
         },
       ];
     }),
 });
 
-const classesIn = (said: string): DependsOn | undefined =>
-  /PriorityClass|RuntimeClass/.test(said) ? fieldsOf(["priorityClassName", "runtimeClassName"]) : undefined;
+const classesIn = (text: string): DependsOn | undefined =>
+  /PriorityClass|RuntimeClass/.test(text) ? pickTemplateFields(["priorityClassName", "runtimeClassName"]) : undefined;
 
 const unknown: Cause = {
   slug: "pods-not-created",
@@ -127,16 +132,16 @@ const unknown: Cause = {
   means: "The API server refuses a workload's pods for a reason that no other cause names.",
   shownBy: "The API server's own words in the workload's status or events.",
   fix: "Change what it names.",
-  find: (world) =>
-    uncreated(world)
-      .filter(({ said }) => !others.test(said) && !known.some((one) => one.said.test(said)))
-      .map((one) => ({ one, release: one.release(classesIn(one.said)) }))
+  find: (snapshot) =>
+    findUncreated(snapshot)
+      .filter(({ reported }) => !others.test(reported) && !known.some((one) => one.pattern.test(reported)))
+      .map((one) => ({ one, release: one.release(classesIn(one.reported)) }))
       .map(({ one, release }) => ({
         object: nameOf(one.workload),
         since: one.since,
         harmed: [nameOf(one.workload)],
-        says: `New pods can't be created: ${firstLine(one.said.replace(/^pods "[^"]*" is forbidden: /, ""))}`,
-        evidence: [{ says: one.said, weight: 80, isSaid: true }, ...(release?.evidence ?? [])],
+        message: `New pods can't be created: ${firstLine(one.reported.replace(/^pods "[^"]*" is forbidden: /, ""))}`,
+        evidence: [{ message: one.reported, weight: 80, isInSummary: true }, ...(release?.evidence ?? [])],
         next: [
           ...rollbackSteps(release, one.workload),
           { kind: "run", label: "Events", verb: "events", on: nameOf(one.workload) },
@@ -144,6 +149,6 @@ const unknown: Cause = {
       })),
 };
 
-export const refusedPods: readonly Cause[] = [...known.map(refused), unknown];
+export const refusedPods: readonly Cause[] = [...known.map(defineCause), unknown];
 
 const firstLine = (text: string): string => brief(text.trim().split("\n")[0] ?? "", 160);

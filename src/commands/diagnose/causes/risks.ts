@@ -2,14 +2,14 @@
 import { at, listAt, numberAt, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import { shortImage } from "../../../kubernetes/images.ts";
-import { podsBehind, workloadsIn } from "../backends.ts";
+import { namespaceWorkloads, podsBehind } from "../backends.ts";
 import type { Cause } from "../cause.ts";
 import { steeredBy } from "../custom/references.ts";
 import type { Next } from "../finding.ts";
-import { keyOf, nameOf } from "../named.ts";
+import { nameOf, objectKey } from "../named.ts";
 import { isCordoned } from "../node-rules.ts";
-import { fullest } from "../unaffected.ts";
-import { backendsOf, selects, templateLabels, type World } from "../world.ts";
+import { ingressServiceNames, type Snapshot, selects, templateLabels } from "../snapshot.ts";
+import { fullestResource } from "../unaffected.ts";
 
 const nearlyFull: Cause = {
   slug: "quota-nearly-full",
@@ -18,9 +18,9 @@ const nearlyFull: Cause = {
   means: "A ResourceQuota of the namespace is used up, or nearly: the next release may find no room.",
   shownBy: "The quota's status.",
   fix: "Raise it, or scale something down.",
-  find: (world) =>
-    world.all("ResourceQuota").flatMap((quota) => {
-      const { name, share } = fullest(quota);
+  find: (snapshot) =>
+    snapshot.all("ResourceQuota").flatMap((quota) => {
+      const { name, share } = fullestResource(quota);
       // Quotas on object counts are often set to exactly what exists.
       if (share < 0.9 || !/^pods$|cpu|memory|storage/.test(name)) return [];
       const [used, hard] = [textAt(quota, "status", "used", name), textAt(quota, "status", "hard", name)];
@@ -28,10 +28,10 @@ const nearlyFull: Cause = {
         {
           object: nameOf(quota),
           since: null,
-          harmed: workloadsIn(world, quota).map(nameOf),
+          harmed: namespaceWorkloads(snapshot, quota).map(nameOf),
           next: [],
-          says: `The quota ${nameOf(quota).name} is ${share >= 1 ? "used up" : "nearly used up"}: ${name} ${used} of ${hard}`,
-          evidence: [{ says: `${Math.floor(share * 100)} % of ${name} are in use.`, weight: share >= 1 ? 55 : 40 }],
+          message: `The quota ${nameOf(quota).name} is ${share >= 1 ? "used up" : "nearly used up"}: ${name} ${used} of ${hard}`,
+          evidence: [{ message: `${Math.floor(share * 100)} % of ${name} are in use.`, weight: share >= 1 ? 55 : 40 }],
         },
       ];
     }),
@@ -44,12 +44,12 @@ const onlyOne: Cause = {
   means: "People reach a workload that has one pod only: each restart, drain and release interrupts it.",
   shownBy: "An ingress that leads to a Deployment with one replica.",
   fix: "Run at least two.",
-  find: (world) => {
-    const reached = world.all("Ingress").flatMap((ingress) =>
-      backendsOf(ingress)
-        .map((name) => world.get({ ...nameOf(ingress), kind: "Service", name }))
+  find: (snapshot) => {
+    const reached = snapshot.all("Ingress").flatMap((ingress) =>
+      ingressServiceNames(ingress)
+        .map((name) => snapshot.get({ ...nameOf(ingress), kind: "Service", name }))
         .filter((service) => service !== undefined)
-        .flatMap((service) => podsBehind(world, service).map(world.workload)),
+        .flatMap((service) => podsBehind(snapshot, service).map(snapshot.workload)),
     );
     return [...new Set(reached)]
       .filter((one) => one.kind === "Deployment" && numberAt(one, 1, "spec", "replicas") === 1)
@@ -57,8 +57,8 @@ const onlyOne: Cause = {
         object: nameOf(one),
         since: null,
         harmed: [nameOf(one)],
-        says: `${nameOf(one).name} has one pod only, so each restart interrupts it`,
-        evidence: [{ says: "An ingress leads to it.", weight: 25 }],
+        message: `${nameOf(one).name} has one pod only, so each restart interrupts it`,
+        evidence: [{ message: "An ingress leads to it.", weight: 25 }],
         next: [{ kind: "run" as const, label: "Scale to 2", verb: "scale", on: nameOf(one), flags: "2" }],
       }));
   },
@@ -72,8 +72,8 @@ const movingTag: Cause = {
     "A container's image has the tag latest, or none: a restart may bring another version, and no rollback brings this one back.",
   shownBy: "The workload's images.",
   fix: "Name a version.",
-  find: (world) =>
-    ["Deployment", "StatefulSet", "DaemonSet"].flatMap(world.all).flatMap((workload) => {
+  find: (snapshot) =>
+    ["Deployment", "StatefulSet", "DaemonSet"].flatMap(snapshot.all).flatMap((workload) => {
       const images = listAt(workload, "spec", "template", "spec", "containers").map((one) => textAt(one, "image"));
       const moving = images.find((image) => image !== "" && !image.includes("@") && isMoving(image));
       if (moving === undefined || at(workload, "spec", "replicas") === 0) return [];
@@ -83,8 +83,8 @@ const movingTag: Cause = {
           since: null,
           harmed: [nameOf(workload)],
           next: [],
-          says: `The image ${shortImage(moving)} of ${nameOf(workload).name} names no version: a restart may bring another`,
-          evidence: [{ says: "Its image names no version.", weight: 20 }],
+          message: `The image ${shortImage(moving)} of ${nameOf(workload).name} names no version: a restart may bring another`,
+          evidence: [{ message: "Its image names no version.", weight: 20 }],
         },
       ];
     }),
@@ -101,16 +101,18 @@ const cordoned: Cause = {
   means: "The node that was asked about is cordoned: pods run on there, and no new ones start.",
   shownBy: "The node's spec.unschedulable.",
   fix: "Uncordon it when the work on it is over.",
-  find: (world) =>
-    world
+  find: (snapshot) =>
+    snapshot
       .all("Node")
-      .filter((node) => world.target?.kind === "Node" && world.target.name === nameOf(node).name && isCordoned(node))
+      .filter(
+        (node) => snapshot.target?.kind === "Node" && snapshot.target.name === nameOf(node).name && isCordoned(node),
+      )
       .map((node) => ({
         object: nameOf(node),
         since: null,
         harmed: [nameOf(node)],
-        says: `${nameOf(node).name} is cordoned: no new pods start on it`,
-        evidence: [{ says: "It is marked as unschedulable.", weight: 50 }],
+        message: `${nameOf(node).name} is cordoned: no new pods start on it`,
+        evidence: [{ message: "It is marked as unschedulable.", weight: 50 }],
         next: [{ kind: "run" as const, label: "Uncordon", verb: "uncordon", on: nameOf(node) }],
       })),
 };
@@ -123,45 +125,46 @@ const atZero: Cause = {
   means: "The workload that was asked about, or that the service is for, is scaled to 0: no pods run.",
   shownBy: "The workload's replicas.",
   fix: "Scale it up if it should run.",
-  find: (world) =>
+  find: (snapshot) =>
     ["Deployment", "StatefulSet"]
-      .flatMap(world.all)
-      .filter((workload) => at(workload, "spec", "replicas") === 0 && isMeant(world, workload))
+      .flatMap(snapshot.all)
+      .filter((workload) => at(workload, "spec", "replicas") === 0 && isMeant(snapshot, workload))
       .map((workload) => ({
         object: nameOf(workload),
         since: null,
         harmed: [nameOf(workload)],
-        says: `${nameOf(workload).name} is scaled to 0${byWhom(steererOf(world, workload))}: no pods run`,
-        evidence: [{ says: "It asks for no replicas.", weight: 50 }],
-        next: scaleUpSteps(world, workload),
+        message: `${nameOf(workload).name} is scaled to 0${byWhom(findReplicaController(snapshot, workload))}: no pods run`,
+        evidence: [{ message: "It asks for no replicas.", weight: 50 }],
+        next: scaleUpSteps(snapshot, workload),
       })),
 };
 
-const steererOf = (world: World, workload: KubeObject): KubeObject | undefined =>
-  world.custom.find(
+const findReplicaController = (snapshot: Snapshot, workload: KubeObject): KubeObject | undefined =>
+  snapshot.custom.find(
     (one) =>
-      world.controller(workload) === one ||
+      snapshot.controller(workload) === one ||
       // A VerticalPodAutoscaler sets no replicas.
       (one.kind !== "VerticalPodAutoscaler" &&
-        steeredBy(one).some((named) => keyOf(named) === keyOf(nameOf(workload)))),
+        steeredBy(one).some((named) => objectKey(named) === objectKey(nameOf(workload)))),
   );
 
 const byWhom = (steerer: KubeObject | undefined): string =>
   steerer === undefined ? "" : ` under ${nameOf(steerer).kind} ${nameOf(steerer).name}`;
 
 /** Whatever controls the replicas would revert a manual change. */
-export function scaleUpSteps(world: World, workload: KubeObject): readonly Next[] {
-  const steerer = steererOf(world, workload);
+export function scaleUpSteps(snapshot: Snapshot, workload: KubeObject): readonly Next[] {
+  const steerer = findReplicaController(snapshot, workload);
   return steerer === undefined
     ? [{ kind: "run", label: "Scale to 1", verb: "scale", on: nameOf(workload), flags: "1" }]
     : [{ kind: "run", label: `Describe ${nameOf(steerer).name}`, verb: "describe", on: nameOf(steerer) }];
 }
 
-function isMeant({ target, get }: World, workload: KubeObject): boolean {
+function isMeant({ target, get }: Snapshot, workload: KubeObject): boolean {
   if (target === null || target.namespace !== nameOf(workload).namespace) return false;
   const service = target.kind === "Service" ? get(target) : undefined;
   return (
-    keyOf(target) === keyOf(nameOf(workload)) || (service !== undefined && selects(service, templateLabels(workload)))
+    objectKey(target) === objectKey(nameOf(workload)) ||
+    (service !== undefined && selects(service, templateLabels(workload)))
   );
 }
 

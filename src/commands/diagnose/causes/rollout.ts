@@ -6,12 +6,12 @@ import { conditionIn } from "../../../kubernetes/health/conditions.ts";
 import { workloadState } from "../../../kubernetes/health/workload-status.ts";
 import type { Cause } from "../cause.ts";
 import { nameOf } from "../named.ts";
-import { releaseOf, revisionOf, rollbackSteps } from "../release.ts";
+import { replicaSetRelease, revisionNumber, rollbackSteps } from "../release.ts";
 import { nodeRequirementsText } from "../scheduling-details.ts";
-import type { World } from "../world.ts";
+import type { Snapshot } from "../snapshot.ts";
 
 /** A paused or late rollout reports that in its Progressing condition (k8s.io/kubernetes pkg/controller/deployment). */
-const progress = (workload: KubeObject) => conditionIn(workload, "Progressing");
+const progressCondition = (workload: KubeObject) => conditionIn(workload, "Progressing");
 
 const late: Cause = {
   slug: "rollout-late",
@@ -19,19 +19,19 @@ const late: Cause = {
   means: "A release is not up within its progressDeadlineSeconds. Pods of the release before it go on.",
   shownBy: "The Deployment's condition Progressing.",
   fix: "Roll back, then look at the pods of the new release.",
-  find: (world) =>
-    world.all("Deployment").flatMap((workload) => {
-      const progressing = progress(workload);
+  find: (snapshot) =>
+    snapshot.all("Deployment").flatMap((workload) => {
+      const progressing = progressCondition(workload);
       if (progressing?.isFalse !== true || progressing.reason !== "ProgressDeadlineExceeded") return [];
-      const newest = newestSet(world, workload);
-      const release = newest === undefined ? null : releaseOf(world, newest, "its begin");
+      const newest = newestSet(snapshot, workload);
+      const release = newest === undefined ? null : replicaSetRelease(snapshot, newest, "its begin");
       return [
         {
           object: nameOf(workload),
           since: progressing.since,
           harmed: [nameOf(workload)],
-          says: `${release === null ? "The last release" : `Release ${release.revision}`} does not come up: its pods are not ready in time`,
-          evidence: [{ says: progressing.message, weight: 70 }, ...(release?.evidence ?? [])],
+          message: `${release === null ? "The last release" : `Release ${release.revision}`} does not come up: its pods are not ready in time`,
+          evidence: [{ message: progressing.message, weight: 70 }, ...(release?.evidence ?? [])],
           next: [
             ...rollbackSteps(release, workload),
             { kind: "run", label: "Events", verb: "events", on: nameOf(workload) },
@@ -41,11 +41,11 @@ const late: Cause = {
     }),
 };
 
-const newestSet = (world: World, workload: KubeObject): KubeObject | undefined =>
-  world
+const newestSet = (snapshot: Snapshot, workload: KubeObject): KubeObject | undefined =>
+  snapshot
     .all("ReplicaSet")
-    .filter((set) => world.controller(set) === workload)
-    .toSorted((a, b) => revisionOf(b) - revisionOf(a))[0];
+    .filter((set) => snapshot.controller(set) === workload)
+    .toSorted((a, b) => revisionNumber(b) - revisionNumber(a))[0];
 
 const paused: Cause = {
   slug: "rollout-paused",
@@ -54,8 +54,8 @@ const paused: Cause = {
   means: "A rollout is paused, so the last change does not run yet, or only in some pods.",
   shownBy: "The Deployment's spec.paused, and fewer updated pods than pods.",
   fix: "Resume it, or roll back.",
-  find: (world) =>
-    world.all("Deployment").flatMap((workload) => {
+  find: (snapshot) =>
+    snapshot.all("Deployment").flatMap((workload) => {
       const [replicas, updated] = [
         numberAt(workload, 0, "status", "replicas"),
         numberAt(workload, 0, "status", "updatedReplicas"),
@@ -64,10 +64,10 @@ const paused: Cause = {
       return [
         {
           object: nameOf(workload),
-          since: progress(workload)?.since ?? null,
+          since: progressCondition(workload)?.since ?? null,
           harmed: [nameOf(workload)],
-          says: `The rollout of ${nameOf(workload).name} is paused: ${updated} of ${replicas} pods run the last change`,
-          evidence: [{ says: "Its spec says paused.", weight: 60 }],
+          message: `The rollout of ${nameOf(workload).name} is paused: ${updated} of ${replicas} pods run the last change`,
+          evidence: [{ message: "Its spec says paused.", weight: 60 }],
           next: [{ kind: "run", label: "Resume", verb: "resume", on: nameOf(workload) }],
         },
       ];
@@ -81,8 +81,8 @@ const misplaced: Cause = {
   means: "Pods of a DaemonSet run on nodes that it is not for. It happens when labels or taints of nodes change.",
   shownBy: "The DaemonSet's status, in numberMisscheduled.",
   fix: "Compare its nodeSelector and tolerations with the nodes.",
-  find: (world) =>
-    world.all("DaemonSet").flatMap((workload) => {
+  find: (snapshot) =>
+    snapshot.all("DaemonSet").flatMap((workload) => {
       const count = numberAt(workload, 0, "status", "numberMisscheduled");
       if (count === 0) return [];
       return [
@@ -90,8 +90,8 @@ const misplaced: Cause = {
           object: nameOf(workload),
           since: null,
           harmed: [nameOf(workload)],
-          says: `${counted(count, "pod")} of ${nameOf(workload).name} on nodes that it is not for`,
-          evidence: [{ says: `numberMisscheduled is ${count}.`, weight: 30 }],
+          message: `${counted(count, "pod")} of ${nameOf(workload).name} on nodes that it is not for`,
+          evidence: [{ message: `numberMisscheduled is ${count}.`, weight: 30 }],
           next: [],
         },
       ];
@@ -120,9 +120,9 @@ const held: Cause = {
         object,
         since: null,
         harmed: [object],
-        says: `${updated} of ${desired} pods of ${object.name} run the last change: ${isOnDelete ? "its update strategy is OnDelete" : `its partition is ${partition}`}`,
-        evidence: [{ says: "Kubernetes does not update the others.", weight: 50 }],
-        next: [{ kind: "edit", says: isOnDelete ? "Delete the old pods one by one." : "Lower the partition to 0." }],
+        message: `${updated} of ${desired} pods of ${object.name} run the last change: ${isOnDelete ? "its update strategy is OnDelete" : `its partition is ${partition}`}`,
+        evidence: [{ message: "Kubernetes does not update the others.", weight: 50 }],
+        next: [{ kind: "edit", message: isOnDelete ? "Delete the old pods one by one." : "Lower the partition to 0." }],
       },
     ];
   },
@@ -146,9 +146,9 @@ const nowhere: Cause = {
         object,
         since: null,
         harmed: [object],
-        says: `${object.name} runs on no node: ${asked === "" ? "it tolerates the taints of none" : `none that it tolerates has ${asked}`}`,
-        evidence: [{ says: "It wants no pods.", weight: 55 }],
-        next: [{ kind: "edit", says: "Compare its nodeSelector and tolerations with the nodes." }],
+        message: `${object.name} runs on no node: ${asked === "" ? "it tolerates the taints of none" : `none that it tolerates has ${asked}`}`,
+        evidence: [{ message: "It wants no pods.", weight: 55 }],
+        next: [{ kind: "edit", message: "Compare its nodeSelector and tolerations with the nodes." }],
       },
     ];
   },

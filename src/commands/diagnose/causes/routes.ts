@@ -5,35 +5,37 @@ import { selectorMatches } from "../../../kubernetes/selector.ts";
 import { podsBehind } from "../backends.ts";
 import type { Cause } from "../cause.ts";
 import { servedWith } from "../custom/harm.ts";
-import { backendRefsOf, isRoute, reliedOnBy, serviceOfHost } from "../custom/references.ts";
+import { dependenciesOf, isRoute, routeBackendRefs, serviceOfHost } from "../custom/references.ts";
 import { failuresOf } from "../custom/status.ts";
-import { keyOf, type Named, nameOf } from "../named.ts";
-import type { World } from "../world.ts";
+import { nameOf, type ObjectName, objectKey } from "../named.ts";
+import type { Snapshot } from "../snapshot.ts";
 
 /** A DestinationRule may also be in the mesh's root namespace, so only one in the service's namespace is conclusive. */
-function checkSubset(world: World, service: Named, name: string): string | null {
-  const rules = world
+function checkSubset(snapshot: Snapshot, service: ObjectName, name: string): string | null {
+  const rules = snapshot
     .all("DestinationRule")
-    .filter((rule) => serviceOfHost(rule, textAt(rule, "spec", "host")).some((one) => keyOf(one) === keyOf(service)));
+    .filter((rule) =>
+      serviceOfHost(rule, textAt(rule, "spec", "host")).some((one) => objectKey(one) === objectKey(service)),
+    );
   if (rules.length === 0) return null;
   const subset = rules.flatMap((rule) => listAt(rule, "spec", "subsets")).find((one) => textAt(one, "name") === name);
   if (subset === undefined) return "no DestinationRule defines";
-  const found = world.get(service);
-  const pods = found === undefined || !world.isListed("Pod", service.namespace) ? [] : podsBehind(world, found);
+  const found = snapshot.get(service);
+  const pods = found === undefined || !snapshot.isListed("Pod", service.namespace) ? [] : podsBehind(snapshot, found);
   const isEmpty =
     pods.length > 0 && !pods.some((pod) => selectorMatches({ matchLabels: mapAt(subset, "labels") }, labelsOf(pod)));
   return isEmpty ? "has no pods" : null;
 }
 
-function missingIn(world: World, route: KubeObject): string | undefined {
-  const gateways = reliedOnBy(route).filter(({ kind }) => kind === "Gateway");
-  const [gateway] = gateways.every(world.isAbsent) ? gateways : [];
+function missingIn(snapshot: Snapshot, route: KubeObject): string | undefined {
+  const gateways = dependenciesOf(route).filter(({ kind }) => kind === "Gateway");
+  const [gateway] = gateways.every(snapshot.isAbsent) ? gateways : [];
   if (gateway !== undefined) return `belongs to the Gateway ${gateway.namespace}/${gateway.name}, which does not exist`;
-  return backendRefsOf(route).flatMap(({ port, subset, ...service }) => {
-    if (world.isAbsent(service)) return `leads to the service ${service.name}, which does not exist`;
-    const unfit = subset === "" ? null : checkSubset(world, service, subset);
+  return routeBackendRefs(route).flatMap(({ port, subset, ...service }) => {
+    if (snapshot.isAbsent(service)) return `leads to the service ${service.name}, which does not exist`;
+    const unfit = subset === "" ? null : checkSubset(snapshot, service, subset);
     if (unfit !== null) return `leads to the subset ${subset} of ${service.name}, which ${unfit}`;
-    const ports = listAt(world.get(service), "spec", "ports").map((one) => at(one, "port"));
+    const ports = listAt(snapshot.get(service), "spec", "ports").map((one) => at(one, "port"));
     const isThere = port === undefined || ports.length === 0 || ports.includes(port);
     return isThere ? [] : `leads to port ${port} of ${service.name}, which has only ${ports.join(", ")}`;
   })[0];
@@ -47,18 +49,18 @@ export const routeTargetMissing: Cause = {
     "A route of the Gateway API or Istio names a Gateway, a service, a port or a subset that does not exist, and no controller reports it.",
   shownBy: "What the route names, which was looked for.",
   fix: "Correct the route, or create what it names.",
-  find: (world) =>
-    world.custom.filter(isRoute).flatMap((route) => {
-      const missing = failuresOf(route).length > 0 ? undefined : missingIn(world, route);
+  find: (snapshot) =>
+    snapshot.custom.filter(isRoute).flatMap((route) => {
+      const missing = failuresOf(route).length > 0 ? undefined : missingIn(snapshot, route);
       if (missing === undefined) return [];
       const on = nameOf(route);
       return [
         {
           object: on,
           since: null,
-          harmed: [on, ...servedWith(world, route)],
-          says: `${on.kind} ${on.name} ${missing}`,
-          evidence: [{ says: "What the route names was looked for.", weight: 90, isSaid: true }],
+          harmed: [on, ...servedWith(snapshot, route)],
+          message: `${on.kind} ${on.name} ${missing}`,
+          evidence: [{ message: "What the route names was looked for.", weight: 90, isInSummary: true }],
           next: [{ kind: "run", label: "Describe", verb: "describe", on }],
         },
       ];

@@ -1,12 +1,12 @@
 // Finds services whose selector matches no pod. One without a selector, or for a workload scaled to 0, is healthy.
 import { mapAt, numberAt } from "../../../core/json/json.ts";
-import { endpointsChangedAt, endpointsOf, workloadsIn } from "../backends.ts";
+import { endpointsChangedAt, namespaceWorkloads, serviceEndpoints } from "../backends.ts";
 import type { Cause } from "../cause.ts";
 import { recentChangeEvidence } from "../changed.ts";
 import type { Next } from "../finding.ts";
 import { nameOf } from "../named.ts";
-import { meantBy } from "../network/unserved.ts";
-import { selects, templateLabels } from "../world.ts";
+import { guessIntendedWorkload } from "../network/unserved.ts";
+import { selects, templateLabels } from "../snapshot.ts";
 
 export const serviceSelectsNothing: Cause = {
   slug: "service-selects-nothing",
@@ -15,16 +15,16 @@ export const serviceSelectsNothing: Cause = {
   means: "A service's selector matches the labels of no pod, so nobody is behind its address.",
   shownBy: "The service's selector, its empty EndpointSlices, and the labels of the workload that it is for.",
   fix: "Give the selector the pods' labels. If a release changed them, roll back.",
-  find: (world) =>
-    world.all("Service").flatMap((service) => {
+  find: (snapshot) =>
+    snapshot.all("Service").flatMap((service) => {
       const selector = mapAt(service, "spec", "selector");
-      const isEmpty = Object.keys(selector).length > 0 && endpointsOf(world, service)?.length === 0;
-      const workloads = isEmpty ? workloadsIn(world, service) : [];
+      const isEmpty = Object.keys(selector).length > 0 && serviceEndpoints(snapshot, service)?.length === 0;
+      const workloads = isEmpty ? namespaceWorkloads(snapshot, service) : [];
       if (!isEmpty || workloads.some((one) => selects(service, templateLabels(one)))) return [];
-      const meant = meantBy(world, service, workloads);
+      const meant = guessIntendedWorkload(snapshot, service, workloads);
       if (meant === undefined || numberAt(meant.workload, 1, "spec", "replicas") === 0) return [];
       const { workload, before } = meant;
-      const since = meant.since ?? endpointsChangedAt(world, service);
+      const since = meant.since ?? endpointsChangedAt(snapshot, service);
       const labels = templateLabels(workload);
       const differing = Object.entries(selector).filter(([key, value]) => labels[key] !== value);
       const wants = differing.map(([key, value]) => `${key}=${value}`).join(", ");
@@ -50,18 +50,18 @@ export const serviceSelectsNothing: Cause = {
           object: nameOf(service),
           since,
           harmed: [nameOf(workload), nameOf(service)],
-          says: `The service ${name} finds no pod: it looks for ${wants}, and the pods have ${have.join(", ")}`,
+          message: `The service ${name} finds no pod: it looks for ${wants}, and the pods have ${have.join(", ")}`,
           evidence: [
-            { says: `No pod in ${namespace} has the labels that the service ${name} looks for.`, weight: 75 },
+            { message: `No pod in ${namespace} has the labels that the service ${name} looks for.`, weight: 75 },
             ...(before === null
               ? recentChangeEvidence(service, since)
-              : [{ says: `Release ${before} still had them.`, weight: 20 }]),
+              : [{ message: `Release ${before} still had them.`, weight: 20 }]),
           ],
           next: [
             ...back,
             {
               kind: "edit",
-              says: `${before === null ? "Let" : "Or let"} the service look for the pods' labels:`,
+              message: `${before === null ? "Let" : "Or let"} the service look for the pods' labels:`,
               paste: `kubectl patch service ${name} --namespace ${namespace} --type merge --patch '${patch}'`,
             },
           ],

@@ -3,10 +3,10 @@ import { listAt, mapAt, textAt } from "../../../core/json/json.ts";
 import { minuteMs } from "../../../core/time/duration.ts";
 import { firstSeen } from "../../../kubernetes/health/events.ts";
 import { momentAt } from "../../../kubernetes/health/times.ts";
-import { entrancesOf, hasReadyEndpoint, podsBehind } from "../backends.ts";
+import { findEntrances, hasReadyEndpoint, podsBehind } from "../backends.ts";
 import type { Cause } from "../cause.ts";
-import { keyOf, nameOf } from "../named.ts";
-import { aliasOf, isUnserved } from "../network/unserved.ts";
+import { nameOf, objectKey } from "../named.ts";
+import { aliasedService, isUnserved } from "../network/unserved.ts";
 import { isReady } from "../release.ts";
 
 /** Every pod needs a while to start. */
@@ -18,20 +18,22 @@ const noneReady: Cause = {
   means: "None of the pods behind a service is ready, so it refuses connections. This is what other causes lead to.",
   shownBy: "The pods that the service's selector matches.",
   fix: "Look at the pods.",
-  find: (world) =>
-    world.all("Service").flatMap((service) => {
-      const pods = podsBehind(world, service);
-      const isLate = pods.some((pod) => (momentAt(pod, "status", "startTime") ?? world.at) < world.at - startingMs);
-      if (pods.length === 0 || pods.some(isReady) || hasReadyEndpoint(world, service) || !isLate) return [];
+  find: (snapshot) =>
+    snapshot.all("Service").flatMap((service) => {
+      const pods = podsBehind(snapshot, service);
+      const isLate = pods.some(
+        (pod) => (momentAt(pod, "status", "startTime") ?? snapshot.at) < snapshot.at - startingMs,
+      );
+      if (pods.length === 0 || pods.some(isReady) || hasReadyEndpoint(snapshot, service) || !isLate) return [];
       return [
         {
           object: nameOf(service),
           since: null,
           harmed: [nameOf(service)],
-          says: `The service ${nameOf(service).name} refuses connections: none of its pods is ready`,
+          message: `The service ${nameOf(service).name} refuses connections: none of its pods is ready`,
           evidence: [
             {
-              says: `${pods.length === 1 ? "The only pod" : `Each of the ${pods.length} pods`} behind it is not ready.`,
+              message: `${pods.length === 1 ? "The only pod" : `Each of the ${pods.length} pods`} behind it is not ready.`,
               weight: 40,
             },
           ],
@@ -48,16 +50,16 @@ const noBalancer: Cause = {
   means: "The cloud gives a service no load balancer, so it has no address from outside.",
   shownBy: "The event SyncLoadBalancerFailed, in the cloud's own words.",
   fix: "Mend what the event names: subnets, quotas, rights or annotations.",
-  find: (world) =>
-    world.all("Service").flatMap((service) => {
+  find: (snapshot) =>
+    snapshot.all("Service").flatMap((service) => {
       const isPending = listAt(service, "status", "loadBalancer", "ingress").length === 0;
       if (textAt(service, "spec", "type") !== "LoadBalancer" || !isPending) return [];
-      const [told, ...before] = world
+      const [told, ...before] = snapshot
         .events(nameOf(service))
         .filter(({ reason }) => reason === "SyncLoadBalancerFailed");
       if (told === undefined) return [];
-      const [pod] = podsBehind(world, service);
-      const said = textAt(told, "message").replace(
+      const [pod] = podsBehind(snapshot, service);
+      const reported = textAt(told, "message").replace(
         /^Error syncing load balancer: (?:failed to ensure load balancer: )?/,
         "",
       );
@@ -66,9 +68,9 @@ const noBalancer: Cause = {
         {
           object: nameOf(service),
           since: firstSeen(first),
-          harmed: [nameOf(service), ...(pod === undefined ? [] : [nameOf(world.workload(pod))])],
-          says: `The service ${nameOf(service).name} gets no load balancer, so nobody outside reaches it`,
-          evidence: [{ says: said, weight: 85 }],
+          harmed: [nameOf(service), ...(pod === undefined ? [] : [nameOf(snapshot.workload(pod))])],
+          message: `The service ${nameOf(service).name} gets no load balancer, so nobody outside reaches it`,
+          evidence: [{ message: reported, weight: 85 }],
           next: [{ kind: "run", label: "Events", verb: "events", on: nameOf(service) }],
         },
       ];
@@ -78,18 +80,18 @@ const noBalancer: Cause = {
 /** `isNeeded`: an ingress or a route leads to it, or it was asked about. Any other may be left over, or wait for a release. */
 const unserved =
   (isNeeded: boolean): Cause["find"] =>
-  (world) =>
-    world.all("Service").flatMap((service) => {
-      if (!isUnserved(world, service)) return [];
+  (snapshot) =>
+    snapshot.all("Service").flatMap((service) => {
+      if (!isUnserved(snapshot, service)) return [];
       const on = nameOf(service);
-      const [entrance] = entrancesOf(world, service);
+      const [entrance] = findEntrances(snapshot, service);
       const selector = Object.entries(mapAt(service, "spec", "selector")).map(([key, value]) => `${key}=${value}`);
-      const isAsked = world.target !== null && keyOf(world.target) === keyOf(on);
+      const isAsked = snapshot.target !== null && objectKey(snapshot.target) === objectKey(on);
       if ((entrance !== undefined || isAsked) !== isNeeded) return [];
-      const [alias] = aliasOf(service);
+      const [alias] = aliasedService(service);
       const why =
         alias !== undefined
-          ? `It stands for ${keyOf(alias)}, which does not exist.`
+          ? `It stands for ${objectKey(alias)}, which does not exist.`
           : selector.length === 0
             ? "It has no selector, and nobody has given it endpoints."
             : `No pod or workload has the labels ${selector.join(", ")}.`;
@@ -98,8 +100,8 @@ const unserved =
           object: on,
           since: null,
           harmed: [on],
-          says: `Nothing is behind the service ${on.name}${entrance === undefined ? "" : `, to which ${entrance.kind} ${entrance.name} leads`}`,
-          evidence: [{ says: why, weight: isNeeded ? 75 : 50 }],
+          message: `Nothing is behind the service ${on.name}${entrance === undefined ? "" : `, to which ${entrance.kind} ${entrance.name} leads`}`,
+          evidence: [{ message: why, weight: isNeeded ? 75 : 50 }],
           next: [{ kind: "run" as const, label: "Describe", verb: "describe", on }],
         },
       ];

@@ -1,15 +1,15 @@
 // Finds programs that exit because they can't parse a file from a ConfigMap or Secret.
 import { listAt, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
-import { troubleOf } from "../../../kubernetes/health/container-trouble.ts";
+import { findTrouble } from "../../../kubernetes/health/container-trouble.ts";
 import { type Container, containersOf, isWanted } from "../../../kubernetes/health/containers.ts";
 import type { Cause } from "../cause.ts";
 import { recentChangeEvidence } from "../changed.ts";
-import { logPreface, reasonIn } from "../log-reason.ts";
-import type { Named } from "../named.ts";
+import { findExitReason, logPreface } from "../log-reason.ts";
+import type { ObjectName } from "../named.ts";
 import { formatPodCount, groupPodsBySymptom, namedIn, onWorkload, problemSince } from "../pod-groups.ts";
 import { releaseBehind } from "../release.ts";
-import type { World } from "../world.ts";
+import type { Snapshot } from "../snapshot.ts";
 
 /** Parser errors. A file that is only named next to a connection error is not the cause. */
 const unreadable =
@@ -22,42 +22,46 @@ export const settingsInvalid: Cause = {
   means: "A container's program can't read a file that comes from a ConfigMap or Secret, and ends.",
   shownBy: "The last lines of its log name a file of that volume, and what is wrong in it. No release came with it.",
   fix: "Correct the file in the ConfigMap or Secret, then restart the workload.",
-  find: (world) =>
-    groupPodsBySymptom(world, (pod) => symptomOf(world, pod))
-      .filter((group) => releaseBehind(world, group) === null)
+  find: (snapshot) =>
+    groupPodsBySymptom(snapshot, (pod) => findSymptom(snapshot, pod))
+      .filter((group) => releaseBehind(snapshot, group) === null)
       .map((group) => {
         const { object, file, why } = group.sign;
-        const settings = world.get(object);
+        const settings = snapshot.get(object);
         const what = `${object.kind} ${object.name}`;
         return {
           ...onWorkload(group),
           object,
           // The file is named already.
-          says: `${formatPodCount(world, group)} can't read ${file} of the ${what}: ${why.replace(/^\/\S+:\s+/, "")}`,
+          message: `${formatPodCount(snapshot, group)} can't read ${file} of the ${what}: ${why.replace(/^\/\S+:\s+/, "")}`,
           evidence: [
-            { says: `${logPreface}${why}`, weight: 75, isSaid: true },
+            { message: `${logPreface}${why}`, weight: 75, isInSummary: true },
             ...(settings === undefined ? [] : recentChangeEvidence(settings, group.since)),
           ],
-          next: [{ kind: "edit", says: `Correct ${file} in the ${what}, then restart the workload.` }],
+          next: [{ kind: "edit", message: `Correct ${file} in the ${what}, then restart the workload.` }],
         };
       }),
 };
 
-function symptomOf(world: World, pod: KubeObject) {
+function findSymptom(snapshot: Snapshot, pod: KubeObject) {
   if (!isWanted(pod)) return null;
   for (const container of containersOf(pod)) {
-    if (troubleOf(world, pod, container) !== "crash") continue;
-    const why = reasonIn(world.log(pod, container.name));
-    const found = unreadable.test(why) && !elsewhere.test(why) ? fileIn(pod, container, why) : null;
+    if (findTrouble(snapshot, pod, container) !== "crash") continue;
+    const why = findExitReason(snapshot.log(pod, container.name));
+    const found = unreadable.test(why) && !elsewhere.test(why) ? findNamedFile(pod, container, why) : null;
     if (found === null) continue;
-    const since = problemSince(world, pod, ["BackOff"]) ?? container.end?.startedAt ?? null;
+    const since = problemSince(snapshot, pod, ["BackOff"]) ?? container.end?.startedAt ?? null;
     return { key: `${found.object.kind} ${found.object.name}`, since, why, ...found };
   }
   return null;
 }
 
 /** Returns the mounted file that a text names, and its ConfigMap or Secret. */
-function fileIn(pod: KubeObject, { spec }: Container, text: string): { object: Named; file: string } | null {
+function findNamedFile(
+  pod: KubeObject,
+  { spec }: Container,
+  text: string,
+): { object: ObjectName; file: string } | null {
   for (const mount of listAt(spec, "volumeMounts")) {
     const [path, name] = [textAt(mount, "mountPath").replace(/\/$/, ""), textAt(mount, "name")];
     const volume = listAt(pod, "spec", "volumes").find((one) => textAt(one, "name") === name);

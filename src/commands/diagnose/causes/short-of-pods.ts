@@ -2,7 +2,7 @@
 import { textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import { containersOf, containerText, isWanted } from "../../../kubernetes/health/containers.ts";
-import { isPlaceholder, isStarting, startOf } from "../../../kubernetes/health/starting.ts";
+import { isPlaceholder, isStarting, podStartTime } from "../../../kubernetes/health/starting.ts";
 import { earliest } from "../../../kubernetes/health/times.ts";
 import { workloadState } from "../../../kubernetes/health/workload-status.ts";
 import type { Cause } from "../cause.ts";
@@ -26,25 +26,28 @@ export const shortOfPods: Cause = {
   means: "Fewer pods are ready than wanted. This is what other causes lead to; alone, it says that none was found.",
   shownBy: "The workload's status.",
   fix: "Look at the pods that are not ready.",
-  find: (world) =>
+  find: (snapshot) =>
     ["Deployment", "StatefulSet", "DaemonSet"].flatMap((kind) =>
-      world.all(kind).flatMap((workload) => {
+      snapshot.all(kind).flatMap((workload) => {
         const state = workloadState(workload);
-        const unready = world.pods(workload).filter((pod) => isWanted(pod) && !isReady(pod));
+        const unready = snapshot.pods(workload).filter((pod) => isWanted(pod) && !isReady(pod));
         if (state.desired === 0 || state.ready >= state.desired) return [];
-        const late = unready.find((pod) => !isStarting(world, pod) && !isPlaceholder(pod));
+        const late = unready.find((pod) => !isStarting(snapshot, pod) && !isPlaceholder(pod));
         // A new or replacement pod is starting while the others serve.
         const isServed = state.ready > 0 || unready.some(isPlaceholder);
         const isReplaced = isServed && state.ready + unready.length >= state.desired;
         if (!late && (isReplaced || !["stuck", "degraded"].includes(state.health))) return [];
-        const since = earliest(unready.map((pod) => problemSince(world, pod, []) ?? startOf(pod)));
+        const since = earliest(unready.map((pod) => problemSince(snapshot, pod, []) ?? podStartTime(pod)));
         return [
           {
             object: nameOf(workload),
             since,
             harmed: [nameOf(workload)],
-            says: `${state.ready} of ${state.desired} pods are ready`,
-            evidence: [{ says: `${state.says}.`, weight: 40 }, ...(late ? [{ says: stateText(late), weight: 0 }] : [])],
+            message: `${state.ready} of ${state.desired} pods are ready`,
+            evidence: [
+              { message: `${state.statusText}.`, weight: 40 },
+              ...(late ? [{ message: stateText(late), weight: 0 }] : []),
+            ],
             next: [{ kind: "run" as const, label: "Events", verb: "events", on: nameOf(workload) }],
           },
         ];

@@ -1,32 +1,32 @@
 // Turns alerts and request metrics from outside systems into findings. They show a problem, not its cause.
 import type { Cause } from "../cause.ts";
 import type { Next } from "../finding.ts";
-import { keyOf, type Named } from "../named.ts";
-import type { World } from "../world.ts";
+import { type ObjectName, objectKey } from "../named.ts";
+import type { Snapshot } from "../snapshot.ts";
 
 const weights = { alert: 35, symptom: 45 } as const;
 
 const signalCause = (kind: keyof typeof weights, words: Pick<Cause, "slug" | "means" | "shownBy" | "fix">): Cause => ({
   ...words,
   layer: "signal",
-  find: (world) =>
-    world.signals
+  find: (snapshot) =>
+    snapshot.signals
       .filter((signal) => signal.kind === kind)
       .map((signal) => {
-        const object = signal.on ?? placeOf(world);
-        const harmed = signal.isSilenced === true ? [object] : [object, ...behind(world, object)];
+        const object = signal.on ?? targetPlace(snapshot);
+        const harmed = signal.isSilenced === true ? [object] : [object, ...backingWorkloads(snapshot, object)];
         return {
           object,
           harmed,
           since: signal.since,
-          says: signal.says,
-          evidence: [{ says: `${signal.says} (${signal.source}).`, weight: weights[kind], isSaid: true }],
-          next: signal.matchers === undefined ? [] : [silence(object, signal.matchers)],
+          message: signal.message,
+          evidence: [{ message: `${signal.message} (${signal.source}).`, weight: weights[kind], isInSummary: true }],
+          next: signal.matchers === undefined ? [] : [silenceStep(object, signal.matchers)],
         };
       }),
 });
 
-const silence = (on: Named, matchers: string): Next => ({
+const silenceStep = (on: ObjectName, matchers: string): Next => ({
   kind: "run",
   label: "Silence for 1h",
   verb: "silence",
@@ -35,13 +35,13 @@ const silence = (on: Named, matchers: string): Next => ({
 });
 
 /** Alerts name a service more often than the workload behind it, which is what people ask about. */
-function behind({ target, dependents }: World, object: Named): readonly Named[] {
+function backingWorkloads({ target, dependents }: Snapshot, object: ObjectName): readonly ObjectName[] {
   if (target === null || object.kind !== "Service") return [];
-  return dependents(target).some((one) => keyOf(one) === keyOf(object)) ? [target] : [];
+  return dependents(target).some((one) => objectKey(one) === objectKey(object)) ? [target] : [];
 }
 
 /** A signal that names no object is attributed to the target. */
-const placeOf = ({ target }: World) => target ?? { kind: "Cluster", namespace: "", name: "" };
+const targetPlace = ({ target }: Snapshot) => target ?? { kind: "Cluster", namespace: "", name: "" };
 
 export const signalCauses: readonly Cause[] = [
   signalCause("symptom", {

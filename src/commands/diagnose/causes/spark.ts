@@ -4,18 +4,18 @@ import { memoizeWeak } from "../../../core/async/memoize.ts";
 import { textAt } from "../../../core/json/json.ts";
 import { momentAt } from "../../../kubernetes/health/times.ts";
 import { isSuspended } from "../../../kubernetes/spark/application.ts";
-import { scheduleOf } from "../../../kubernetes/spark/state.ts";
+import { scheduleName } from "../../../kubernetes/spark/state.ts";
 import { brief } from "../brief.ts";
 import type { Cause } from "../cause.ts";
 import { nameOf } from "../named.ts";
 import { namedIn } from "../pod-groups.ts";
+import type { Snapshot } from "../snapshot.ts";
 import { findSparkProblem } from "../spark/find-problem.ts";
 import { isRelevantRun } from "../spark/runs.ts";
-import type { World } from "../world.ts";
 
-const problems = memoizeWeak((world: World) =>
-  world.all("SparkApplication").flatMap((app) => {
-    const problem = isRelevantRun(world, app) ? findSparkProblem(world, app) : null;
+const problems = memoizeWeak((snapshot: Snapshot) =>
+  snapshot.all("SparkApplication").flatMap((app) => {
+    const problem = isRelevantRun(snapshot, app) ? findSparkProblem(snapshot, app) : null;
     return problem === null ? [] : [{ app, ...problem }];
   }),
 );
@@ -23,18 +23,18 @@ const problems = memoizeWeak((world: World) =>
 /** Each layer comes before that of the general cause for the same pods, because these causes know the fix for Spark. */
 const sparkCause = (words: Omit<Cause, "find">): Cause => ({
   ...words,
-  find: (world) =>
-    problems(world)
+  find: (snapshot) =>
+    problems(snapshot)
       .filter(({ slug }) => slug === words.slug)
-      .map(({ app, pods, says, evidence, next }) => {
-        const schedule = scheduleOf(app) === "" ? [] : [namedIn(app, "ScheduledSparkApplication", scheduleOf(app))];
+      .map(({ app, pods, message, evidence, next }) => {
+        const schedule = scheduleName(app) === "" ? [] : [namedIn(app, "ScheduledSparkApplication", scheduleName(app))];
         const since =
           momentAt(app, "status", "terminationTime") ?? momentAt(app, "status", "lastSubmissionAttemptTime");
         return {
           object: nameOf(app),
           harmed: [nameOf(app), ...pods.map(nameOf), ...schedule],
           since,
-          says,
+          message,
           evidence,
           next,
         };
@@ -68,20 +68,20 @@ const invalidSchedule: Cause = {
   means: "The Spark Operator can't read a schedule or its time zone, and starts no runs.",
   shownBy: "FailedValidation in the status of the ScheduledSparkApplication.",
   fix: "Correct it, then delete and apply it: the operator never leaves this state.",
-  find: (world) =>
-    world
+  find: (snapshot) =>
+    snapshot
       .all("ScheduledSparkApplication")
       .filter((one) => textAt(one, "status", "scheduleState") === "FailedValidation" && !isSuspended(one))
       .map((one) => ({
         object: nameOf(one),
         harmed: [nameOf(one)],
         since: null,
-        says: "The Spark Operator refuses the schedule",
-        evidence: [{ says: brief(textAt(one, "status", "reason"), 300), weight: 90 }],
+        message: "The Spark Operator refuses the schedule",
+        evidence: [{ message: brief(textAt(one, "status", "reason"), 300), weight: 90 }],
         next: [
           {
             kind: "edit",
-            says: "Correct spec.schedule or spec.timeZone, then delete the schedule and apply it again.",
+            message: "Correct spec.schedule or spec.timeZone, then delete the schedule and apply it again.",
           },
         ],
       })),

@@ -8,30 +8,35 @@ import { isStarting } from "../../../kubernetes/health/starting.ts";
 import { momentAt } from "../../../kubernetes/health/times.ts";
 import { brief } from "../brief.ts";
 import type { Cause } from "../cause.ts";
-import { failedLookupsOf } from "../logged.ts";
+import { failedLookupLines } from "../logged.ts";
 import { nameOf } from "../named.ts";
-import { fieldsOf, isReady } from "../release.ts";
-import type { World } from "../world.ts";
+import { isReady, pickTemplateFields } from "../release.ts";
+import type { Snapshot } from "../snapshot.ts";
 
 const isOrdered = (set: KubeObject): boolean => textAt(set, "spec", "podManagementPolicy") !== "Parallel";
-const ordinalOf = (pod: KubeObject): number => Number(/-(\d+)$/.exec(nameOf(pod).name)?.[1] ?? 0);
+const podOrdinal = (pod: KubeObject): number => Number(/-(\d+)$/.exec(nameOf(pod).name)?.[1] ?? 0);
 
 /** The pod that all others wait for; undefined where none does. */
-function blocking(world: World, set: KubeObject): KubeObject | undefined {
+function findBlockingPod(snapshot: Snapshot, set: KubeObject): KubeObject | undefined {
   if (!isOrdered(set)) return undefined;
-  const broken = world.pods(set).filter((pod) => isWanted(pod) && !isReady(pod));
-  return broken.filter((pod) => !isStarting(world, pod)).toSorted((a, b) => ordinalOf(a) - ordinalOf(b))[0];
+  const broken = snapshot.pods(set).filter((pod) => isWanted(pod) && !isReady(pod));
+  return broken.filter((pod) => !isStarting(snapshot, pod)).toSorted((a, b) => podOrdinal(a) - podOrdinal(b))[0];
 }
 
 const brokenSince = (pod: KubeObject): number | null => {
   const conditions = at(pod, "status", "conditions");
-  const ready = Array.isArray(conditions) ? conditions.find((one) => textAt(one, "type") === "Ready") : undefined;
+  const ready = Array.isArray(conditions)
+    ? conditions.find((condition) => textAt(condition, "type") === "Ready")
+    : undefined;
   return momentAt(ready, "lastTransitionTime") ?? momentAt(pod, "status", "startTime");
 };
 
-const revisionOf = (pod: KubeObject): string => String(labelsOf(pod)["controller-revision-hash"] ?? "");
+const podRevision = (pod: KubeObject): string => String(labelsOf(pod)["controller-revision-hash"] ?? "");
 
-const running = fieldsOf(["nodeSelector", "affinity"], ["image", "command", "args", "env", "envFrom", "resources"]);
+const running = pickTemplateFields(
+  ["nodeSelector", "affinity"],
+  ["image", "command", "args", "env", "envFrom", "resources"],
+);
 const restartedAt = (template: Json | undefined): string =>
   textAt(template, "metadata", "annotations", "kubectl.kubernetes.io/restartedAt");
 
@@ -49,21 +54,21 @@ const blocksUpdate: Cause = {
     "A StatefulSet was changed, and its broken pod still runs the old release: Kubernetes replaces it only once it is ready, which it never is.",
   shownBy: "A pod that is not ready and has another revision than the StatefulSet wants.",
   fix: "Delete the broken pod; it comes back with the new release.",
-  find: (world) =>
-    world.all("StatefulSet").flatMap((set) => {
-      const pod = blocking(world, set);
+  find: (snapshot) =>
+    snapshot.all("StatefulSet").flatMap((set) => {
+      const pod = findBlockingPod(snapshot, set);
       const wanted = textAt(set, "status", "updateRevision");
-      if (pod === undefined || wanted === "" || [wanted, ""].includes(revisionOf(pod))) return [];
+      if (pod === undefined || wanted === "" || [wanted, ""].includes(podRevision(pod))) return [];
       if (isOnlyRestarted(set, pod)) return [];
-      if (ordinalOf(pod) < numberAt(set, 0, "spec", "updateStrategy", "rollingUpdate", "partition")) return [];
+      if (podOrdinal(pod) < numberAt(set, 0, "spec", "updateStrategy", "rollingUpdate", "partition")) return [];
       const { name } = nameOf(pod);
       return [
         {
           object: nameOf(pod),
           since: brokenSince(pod),
           harmed: [nameOf(pod)],
-          says: `${name} is broken and keeps the old release: Kubernetes waits until it is ready before it updates it`,
-          evidence: [{ says: `${name} is of ${revisionOf(pod)}, and ${wanted} is wanted.`, weight: 85 }],
+          message: `${name} is broken and keeps the old release: Kubernetes waits until it is ready before it updates it`,
+          evidence: [{ message: `${name} is of ${podRevision(pod)}, and ${wanted} is wanted.`, weight: 85 }],
           next: [{ kind: "run", label: `Replace ${name}`, verb: "delete", on: nameOf(pod) }],
         },
       ];
@@ -76,19 +81,19 @@ const firstBlocks: Cause = {
   means: "A StatefulSet starts its pods in order, and one that is not ready keeps all after it from starting.",
   shownBy: "A pod that is not ready, and missing pods after it.",
   fix: "Mend that pod; the others follow by themselves.",
-  find: (world) =>
-    world.all("StatefulSet").flatMap((set) => {
-      const pod = blocking(world, set);
+  find: (snapshot) =>
+    snapshot.all("StatefulSet").flatMap((set) => {
+      const pod = findBlockingPod(snapshot, set);
       const wanted = numberAt(set, 1, "spec", "replicas");
-      const missing = wanted - world.pods(set).filter(isWanted).length;
+      const missing = wanted - snapshot.pods(set).filter(isWanted).length;
       if (pod === undefined || missing <= 0) return [];
       return [
         {
           object: nameOf(pod),
           since: brokenSince(pod),
           harmed: [nameOf(pod), nameOf(set)],
-          says: `${nameOf(pod).name} is not ready, and ${counted(missing, "more pod waits", "more pods wait")} for it`,
-          evidence: [{ says: "Its pods start in order, each when the one before is ready.", weight: 60 }],
+          message: `${nameOf(pod).name} is not ready, and ${counted(missing, "more pod waits", "more pods wait")} for it`,
+          evidence: [{ message: "Its pods start in order, each when the one before is ready.", weight: 60 }],
           next: [{ kind: "run", label: "Log", verb: "logs", on: nameOf(pod) }],
         },
       ];
@@ -101,31 +106,33 @@ const missingService: Cause = {
   means: "A StatefulSet names a service that does not exist, so its pods can't find each other by name.",
   shownBy: "The StatefulSet's serviceName, for which there is no service, and logs of names that can't be resolved.",
   fix: "Create the service, with clusterIP None.",
-  find: (world) =>
-    world.all("StatefulSet").flatMap((set) => {
+  find: (snapshot) =>
+    snapshot.all("StatefulSet").flatMap((set) => {
       const name = textAt(set, "spec", "serviceName");
       const service = { ...nameOf(set), kind: "Service", name };
-      const broken = world.pods(set).filter((pod) => isWanted(pod) && !isReady(pod));
+      const broken = snapshot.pods(set).filter((pod) => isWanted(pod) && !isReady(pod));
       // Many StatefulSets run well without the service: it matters only if pods look each other up.
-      if (name === "" || !world.isAbsent(service) || broken.length === 0) return [];
-      const told = broken.flatMap((pod) => failedLookupsOf(world, pod)).find((line) => line.includes(name));
+      if (name === "" || !snapshot.isAbsent(service) || broken.length === 0) return [];
+      const failedLookup = broken
+        .flatMap((pod) => failedLookupLines(snapshot, pod))
+        .find((line) => line.includes(name));
       return [
         {
           object: service,
           since: null,
           harmed: broken.map(nameOf),
-          says: `Its pods can't find each other: the service ${name} does not exist`,
+          message: `Its pods can't find each other: the service ${name} does not exist`,
           evidence: [
-            { says: `The StatefulSet names the service ${name}, and there is none.`, weight: 45 },
-            ...(told === undefined ? [] : [{ says: brief(told.trim(), 300), weight: 45 }]),
+            { message: `The StatefulSet names the service ${name}, and there is none.`, weight: 45 },
+            ...(failedLookup === undefined ? [] : [{ message: brief(failedLookup.trim(), 300), weight: 45 }]),
           ],
-          next: [{ kind: "edit", says: "Create it:", paste: headless(set, name) }],
+          next: [{ kind: "edit", message: "Create it:", paste: headlessServiceName(set, name) }],
         },
       ];
     }),
 };
 
-function headless(set: KubeObject, name: string): string {
+function headlessServiceName(set: KubeObject, name: string): string {
   const labels = at(set, "spec", "selector", "matchLabels") ?? {};
   const { namespace } = nameOf(set);
   return [

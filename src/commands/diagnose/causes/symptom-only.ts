@@ -1,7 +1,7 @@
 // Reports a failing workload for which no other cause was found, so that it never appears healthy.
 import type { SymptomKind } from "../../../kubernetes/health/symptom.ts";
 import type { Cause } from "../cause.ts";
-import { healthOf, podOf, servingWorkloads } from "../health.ts";
+import { servingWorkloads, workloadHealth, workloadPod } from "../health.ts";
 import { nameOf } from "../named.ts";
 
 const sentences: Readonly<Record<SymptomKind, string>> = {
@@ -24,18 +24,18 @@ export const symptomOnly: Cause = {
   means: "A workload has a symptom that has lasted or that repeats, and no other cause was found.",
   shownBy: "The status of the workload and of its pods.",
   fix: "Read the events and the log of the pod.",
-  find: (world) =>
-    servingWorkloads(world).flatMap((workload) => {
-      const symptom = healthOf(world, workload).symptoms.find(({ level }) => level === "failing");
+  find: (snapshot) =>
+    servingWorkloads(snapshot).flatMap((workload) => {
+      const symptom = workloadHealth(snapshot, workload).symptoms.find(({ level }) => level === "failing");
       if (symptom === undefined) return [];
       const { kind, pod, reason, since } = symptom;
-      const on = pod === "" ? nameOf(workload) : podOf(workload, symptom);
+      const on = pod === "" ? nameOf(workload) : workloadPod(workload, symptom);
       return {
         object: nameOf(workload),
         since,
         harmed: [on, nameOf(workload)],
-        says: sentences[kind],
-        evidence: [{ says: `The status of ${on.name} shows it${reason === "" ? "" : `: ${reason}`}.`, weight: 35 }],
+        message: sentences[kind],
+        evidence: [{ message: `The status of ${on.name} shows it${reason === "" ? "" : `: ${reason}`}.`, weight: 35 }],
         next: [{ kind: "run" as const, label: "Events", verb: "events", on }],
       };
     }),

@@ -5,14 +5,14 @@ import { momentAt } from "../../../kubernetes/health/times.ts";
 import type { Cause } from "../cause.ts";
 import { nameOf } from "../named.ts";
 import { groupPodsBySymptom, onWorkload } from "../pod-groups.ts";
-import type { World } from "../world.ts";
+import type { Snapshot } from "../snapshot.ts";
 
 /** The deletion timestamp is when the grace period ends; the kubelet then needs moments. */
 const slackMs = 60_000;
 
-function symptomOf(world: World, pod: KubeObject) {
+function findSymptom(snapshot: Snapshot, pod: KubeObject) {
   const since = momentAt(pod, "metadata", "deletionTimestamp");
-  if (since === null || world.at - since <= slackMs) return null;
+  if (since === null || snapshot.at - since <= slackMs) return null;
   const finalizers = listAt(pod, "metadata", "finalizers").map(String);
   return { key: finalizers.join(" "), since, finalizers };
 }
@@ -24,36 +24,37 @@ export const terminating: Cause = {
   means: "Pods outlive their grace period: a finalizer holds them, or their node does not answer.",
   shownBy: "A deletion timestamp that has passed, and metadata.finalizers.",
   fix: "See why the controller of the finalizer, or the node, does not answer. End the pod by force only if its program can't run any more.",
-  find: (world) =>
-    groupPodsBySymptom(world, (pod) => symptomOf(world, pod)).map((group) => {
+  find: (snapshot) =>
+    groupPodsBySymptom(snapshot, (pod) => findSymptom(snapshot, pod)).map((group) => {
       const { finalizers } = group.sign;
       const [pod = group.workload] = group.pods;
       const { namespace, name } = nameOf(pod);
       const node = textAt(pod, "spec", "nodeName");
       const held = finalizers.length > 0;
-      const failed = world.events(nameOf(pod)).find(({ reason }) => reason === "FailedKillPod");
+      const failed = snapshot.events(nameOf(pod)).find(({ reason }) => reason === "FailedKillPod");
       const silent =
         failed === undefined ? `no word from ${node || "the kubelet"}` : `the kubelet of ${node} fails to stop it`;
       // A Deployment starts the successor at once, a StatefulSet only when the pod is gone.
       const blocks = textAt(group.workload, "kind") === "StatefulSet";
       return {
         ...onWorkload(group),
-        says: `${group.pods.length === 1 ? name : `${group.pods.length} pods`} can't end: ${held ? `held by the finalizer ${finalizers.join(", ")}` : silent}`,
+        message: `${group.pods.length === 1 ? name : `${group.pods.length} pods`} can't end: ${held ? `held by the finalizer ${finalizers.join(", ")}` : silent}`,
         evidence: [
-          { says: "The grace period is over, and the pod is still there.", weight: held ? 70 : 55 },
-          ...(failed === undefined ? [] : [{ says: textAt(failed, "message"), weight: 25 }]),
-          ...(blocks ? [{ says: "A StatefulSet starts no successor before it is gone.", weight: 25 }] : []),
+          { message: "The grace period is over, and the pod is still there.", weight: held ? 70 : 55 },
+          ...(failed === undefined ? [] : [{ message: textAt(failed, "message"), weight: 25 }]),
+          ...(blocks ? [{ message: "A StatefulSet starts no successor before it is gone.", weight: 25 }] : []),
         ],
         next: [
           held
             ? {
                 kind: "edit",
-                says: "See why the finalizer's controller does not answer. If it is gone for good, remove the finalizer:",
+                message:
+                  "See why the finalizer's controller does not answer. If it is gone for good, remove the finalizer:",
                 paste: `kubectl -n ${namespace} patch pod ${name} --type=merge -p '{"metadata":{"finalizers":null}}'`,
               }
             : {
                 kind: "edit",
-                says: `Only if its program can't run any more, as when the machine is off, end it by force. ${
+                message: `Only if its program can't run any more, as when the machine is off, end it by force. ${
                   blocks
                     ? `Otherwise two copies of ${name} may run at once and corrupt their data`
                     : "This does not stop the program"

@@ -4,14 +4,14 @@ import { type KubeObject, labelsOf } from "../../../core/kube/kube.ts";
 import { minuteMs } from "../../../core/time/duration.ts";
 import { changedAt, isTrue } from "../../../kubernetes/health/conditions.ts";
 import { isWanted } from "../../../kubernetes/health/containers.ts";
-import { isPlaceholder, isStarting, startOf } from "../../../kubernetes/health/starting.ts";
+import { isPlaceholder, isStarting, podStartTime } from "../../../kubernetes/health/starting.ts";
 import { momentAt } from "../../../kubernetes/health/times.ts";
 import { appLabel } from "../../../kubernetes/spark/application.ts";
 import type { Cause } from "../cause.ts";
 import { isDeletionHeld } from "../custom/status.ts";
-import { keyOf, nameOf } from "../named.ts";
+import { nameOf, objectKey } from "../named.ts";
 import { formatPodCount, groupPodsBySymptom, onWorkload } from "../pod-groups.ts";
-import type { World } from "../world.ts";
+import type { Snapshot } from "../snapshot.ts";
 
 /** These have causes of their own for too few pods, or pods that are not meant to become ready. */
 const speakForPods = [
@@ -27,13 +27,13 @@ const speakForPods = [
 /** It is unknown what the pod waits for, so it gets more time than a pod with a known cause. */
 const patienceMs = 10 * minuteMs;
 
-function isUnspokenFor(world: World, pod: KubeObject): boolean {
+function isUnspokenFor(snapshot: Snapshot, pod: KubeObject): boolean {
   // The checks of Spark know how long a run may wait.
   if (labelsOf(pod)[appLabel] !== undefined) return false;
-  if (world.target !== null && keyOf(world.target) === keyOf(nameOf(pod))) return true;
+  if (snapshot.target !== null && objectKey(snapshot.target) === objectKey(nameOf(pod))) return true;
   const owner = textAt(pod, "metadata", "ownerReferences", 0, "kind");
   const isRun = textAt(pod, "spec", "restartPolicy") === "Never" && textAt(pod, "status", "phase") === "Running";
-  return !isRun && !speakForPods.includes(owner) && !speakForPods.includes(nameOf(world.workload(pod)).kind);
+  return !isRun && !speakForPods.includes(owner) && !speakForPods.includes(nameOf(snapshot.workload(pod)).kind);
 }
 
 const podNotReady: Cause = {
@@ -43,18 +43,18 @@ const podNotReady: Cause = {
   means: "A pod has not become ready, and no workload counts it as missing. Alone, it says that no cause was found.",
   shownBy: "The pod's condition Ready, not true for 10 minutes.",
   fix: "Read the pod's events and its log.",
-  find: (world) =>
-    groupPodsBySymptom(world, (pod) => {
+  find: (snapshot) =>
+    groupPodsBySymptom(snapshot, (pod) => {
       const isUnready = isWanted(pod) && textAt(pod, "status", "phase") !== "Failed" && !isTrue(pod, "Ready");
-      const isLasting = world.at - (changedAt(pod, "Ready") ?? startOf(pod) ?? 0) > patienceMs;
-      return isUnready && isLasting && !isStarting(world, pod) && !isPlaceholder(pod) && isUnspokenFor(world, pod)
+      const isLasting = snapshot.at - (changedAt(pod, "Ready") ?? podStartTime(pod) ?? 0) > patienceMs;
+      return isUnready && isLasting && !isStarting(snapshot, pod) && !isPlaceholder(pod) && isUnspokenFor(snapshot, pod)
         ? { key: "", since: null }
         : null;
     }).map((group) => ({
       ...onWorkload(group),
-      says: `${formatPodCount(world, group)} did not become or stay ready`,
+      message: `${formatPodCount(snapshot, group)} did not become or stay ready`,
       evidence: [
-        { says: `Its phase is ${textAt(group.pods[0], "status", "phase")}, and it is not ready.`, weight: 35 },
+        { message: `Its phase is ${textAt(group.pods[0], "status", "phase")}, and it is not ready.`, weight: 35 },
       ],
       next: [{ kind: "run", label: "Events", verb: "events", on: nameOf(group.pods[0] ?? group.workload) }],
     })),
@@ -67,19 +67,19 @@ const deletionHangs: Cause = {
   means: "A service, an ingress or a custom resource was deleted over 10 minutes ago, and a finalizer still holds it.",
   shownBy: "The object's deletionTimestamp and finalizers.",
   fix: "Start the controller that owns the finalizer, so that it can clean up.",
-  find: (world) =>
-    [...world.all("Service"), ...world.all("Ingress"), ...world.custom]
-      .filter((object) => isDeletionHeld(object, world.at))
+  find: (snapshot) =>
+    [...snapshot.all("Service"), ...snapshot.all("Ingress"), ...snapshot.custom]
+      .filter((object) => isDeletionHeld(object, snapshot.at))
       .map((object) => {
         const on = nameOf(object);
         return {
           object: on,
           since: momentAt(object, "metadata", "deletionTimestamp"),
           harmed: [on],
-          says: `${on.kind} ${on.name} is being deleted and can't end`,
+          message: `${on.kind} ${on.name} is being deleted and can't end`,
           evidence: [
             {
-              says: `Its finalizers are still there: ${listAt(object, "metadata", "finalizers").join(", ")}.`,
+              message: `Its finalizers are still there: ${listAt(object, "metadata", "finalizers").join(", ")}.`,
               weight: 70,
             },
           ],

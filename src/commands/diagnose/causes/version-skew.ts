@@ -7,8 +7,8 @@ import { nameOf } from "../named.ts";
 /** https://kubernetes.io/releases/version-skew-policy/: a kubelet may be three minor versions older than the API server. */
 const maxMinorSkew = 3;
 
-const versionOf = (node: KubeObject): string => textAt(node, "status", "nodeInfo", "kubeletVersion");
-const minorOf = (node: KubeObject): number => Number(/^v1\.(\d+)\./.exec(versionOf(node))?.[1] ?? 0);
+const kubeletVersion = (node: KubeObject): string => textAt(node, "status", "nodeInfo", "kubeletVersion");
+const minorVersion = (node: KubeObject): number => Number(/^v1\.(\d+)\./.exec(kubeletVersion(node))?.[1] ?? 0);
 
 export const versionSkew: Cause = {
   slug: "node-version-skew",
@@ -18,10 +18,10 @@ export const versionSkew: Cause = {
     "A node's kubelet is more than three minor versions older than the newest one. The API server does not support that.",
   shownBy: "The kubelet versions in the nodes' status.",
   fix: "Upgrade the node, or replace it.",
-  find: (world) => {
-    const all = world
+  find: (snapshot) => {
+    const all = snapshot
       .all("Node")
-      .map((node) => ({ node, minor: minorOf(node) }))
+      .map((node) => ({ node, minor: minorVersion(node) }))
       .filter(({ minor }) => minor > 0);
     const max = Math.max(...all.map(({ minor }) => minor));
     const newest = all.find(({ minor }) => minor === max)?.node;
@@ -32,9 +32,9 @@ export const versionSkew: Cause = {
         object: nameOf(node),
         since: null,
         harmed: [nameOf(node)],
-        says: `the kubelet of ${nameOf(node).name} has ${versionOf(node)}, too old for a cluster with ${versionOf(newest)}`,
-        evidence: [{ says: `${nameOf(newest).name} has ${versionOf(newest)}.`, weight: 90 }],
-        next: [{ kind: "edit", says: `Upgrade ${nameOf(node).name}, or replace it.` }],
+        message: `the kubelet of ${nameOf(node).name} has ${kubeletVersion(node)}, too old for a cluster with ${kubeletVersion(newest)}`,
+        evidence: [{ message: `${nameOf(newest).name} has ${kubeletVersion(newest)}.`, weight: 90 }],
+        next: [{ kind: "edit", message: `Upgrade ${nameOf(node).name}, or replace it.` }],
       }));
   },
 };

@@ -2,14 +2,14 @@
 import { at, type Json, listAt, mapAt, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import { minuteMs } from "../../../core/time/duration.ts";
-import { conditionOf, isTrue } from "../../../kubernetes/health/conditions.ts";
+import { findCondition, isTrue } from "../../../kubernetes/health/conditions.ts";
 import { containersOf, isFailing, isWanted } from "../../../kubernetes/health/containers.ts";
 import { momentAt } from "../../../kubernetes/health/times.ts";
 import { brief } from "../brief.ts";
 import type { Cause } from "../cause.ts";
 import { nameOf } from "../named.ts";
 import { groupPodsBySymptom, namedIn, onWorkload, problemSince } from "../pod-groups.ts";
-import type { World } from "../world.ts";
+import type { Snapshot } from "../snapshot.ts";
 
 const isFull = /no space left on device|\bENOSPC\b|disk quota exceeded/i;
 
@@ -24,16 +24,16 @@ function claimBehind(pod: KubeObject, container: Json, line: string): string {
   return (named ?? (found.length === 1 && !/\/(tmp|var|dev)\//.test(line) ? found[0] : undefined))?.claim ?? "";
 }
 
-function symptomOf(world: World, pod: KubeObject) {
+function findSymptom(snapshot: Snapshot, pod: KubeObject) {
   if (!isWanted(pod)) return null;
-  for (const container of containersOf(pod).filter((one) => isFailing(one, world.at))) {
-    const line = world
+  for (const container of containersOf(pod).filter((one) => isFailing(one, snapshot.at))) {
+    const line = snapshot
       .log(pod, container.name)
       .split("\n")
       .findLast((one) => isFull.test(one));
     const claim = line === undefined ? "" : claimBehind(pod, container.spec, line);
     if (line !== undefined && claim !== "")
-      return { key: claim, since: problemSince(world, pod, ["BackOff"]), claim, said: brief(line.trim(), 300) };
+      return { key: claim, since: problemSince(snapshot, pod, ["BackOff"]), claim, said: brief(line.trim(), 300) };
   }
   return null;
 }
@@ -44,19 +44,19 @@ const full: Cause = {
   means: "A volume is full, and the program that writes to it ends.",
   shownBy: "The program's log says that no space is left, and it has a PersistentVolumeClaim.",
   fix: "Enlarge the claim if its StorageClass allows it, or remove what is no longer needed.",
-  find: (world) =>
-    groupPodsBySymptom(world, (pod) => symptomOf(world, pod)).map((group) => {
+  find: (snapshot) =>
+    groupPodsBySymptom(snapshot, (pod) => findSymptom(snapshot, pod)).map((group) => {
       const object = namedIn(group.workload, "PersistentVolumeClaim", group.sign.claim);
-      const size = textAt(world.get(object), "spec", "resources", "requests", "storage");
+      const size = textAt(snapshot.get(object), "spec", "resources", "requests", "storage");
       return {
         ...onWorkload(group),
         object,
-        says: `the volume ${object.name}${size === "" ? "" : ` (${size})`} is full`,
-        evidence: [{ says: `The log says: ${group.sign.said}`, weight: 90 }],
+        message: `the volume ${object.name}${size === "" ? "" : ` (${size})`} is full`,
+        evidence: [{ message: `The log says: ${group.sign.said}`, weight: 90 }],
         next: [
           {
             kind: "edit",
-            says: `Raise spec.resources.requests.storage of the PersistentVolumeClaim ${object.name}, or free space on it.`,
+            message: `Raise spec.resources.requests.storage of the PersistentVolumeClaim ${object.name}, or free space on it.`,
           },
         ],
       };
@@ -73,33 +73,33 @@ const resize: Cause = {
   means: "A larger volume was asked for, and the pods still have the old size.",
   shownBy: "The claim's conditions, or its allocatedResourceStatuses.",
   fix: "Restart the pods that use it if the file system waits for that; otherwise read the storage system's words.",
-  find: (world) =>
-    world.all("PersistentVolumeClaim").flatMap((claim) => {
+  find: (snapshot) =>
+    snapshot.all("PersistentVolumeClaim").flatMap((claim) => {
       const failed = ["ControllerResizeError", "NodeResizeError"].find((type) => isTrue(claim, type));
       // A restart does not help where the resize has failed.
       const waits = failed === undefined && isTrue(claim, "FileSystemResizePending");
-      const condition = conditionOf(claim, failed ?? (waits ? "FileSystemResizePending" : "Resizing"));
+      const condition = findCondition(claim, failed ?? (waits ? "FileSystemResizePending" : "Resizing"));
       const since = momentAt(condition, "lastTransitionTime");
       const refused = Object.values(mapAt(claim, "status", "allocatedResourceStatuses")).find((one) =>
         String(one).endsWith("Infeasible"),
       );
       if (
         refused === undefined &&
-        (since === null || textAt(condition, "status") !== "True" || world.at - since < growingMs)
+        (since === null || textAt(condition, "status") !== "True" || snapshot.at - since < growingMs)
       )
         return [];
       const { name } = nameOf(claim);
       const sizes = `${textAt(claim, "status", "capacity", "storage")} → ${textAt(claim, "spec", "resources", "requests", "storage")}`;
-      const user = world.all("Pod").find((pod) => isUsedBy(pod, claim));
-      const workload = user === undefined ? undefined : world.workload(user);
-      const said = textAt(condition, "message") || String(refused ?? "");
+      const user = snapshot.all("Pod").find((pod) => isUsedBy(pod, claim));
+      const workload = user === undefined ? undefined : snapshot.workload(user);
+      const reported = textAt(condition, "message") || String(refused ?? "");
       return [
         {
           object: nameOf(claim),
           since,
           harmed: [...(user === undefined ? [] : [nameOf(user)]), nameOf(claim)],
-          says: `the volume ${name} does not grow (${sizes})${waits ? " before its pods restart" : ""}`,
-          evidence: [{ says: said || "The claim is still being resized.", weight: 85 }],
+          message: `the volume ${name} does not grow (${sizes})${waits ? " before its pods restart" : ""}`,
+          evidence: [{ message: reported || "The claim is still being resized.", weight: 85 }],
           next:
             waits && workload !== undefined && workload !== user
               ? [{ kind: "run" as const, label: "Restart", verb: "restart", on: nameOf(workload) }]

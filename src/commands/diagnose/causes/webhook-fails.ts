@@ -3,14 +3,14 @@ import { listAt, mapAt, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import { labelsOf } from "../../../core/kube/kube.ts";
 import { earliest } from "../../../kubernetes/health/times.ts";
-import { endpointsOf, hasReadyEndpoint, podsBehind } from "../backends.ts";
+import { hasReadyEndpoint, podsBehind, serviceEndpoints } from "../backends.ts";
 import type { Cause } from "../cause.ts";
-import { uncreated } from "../creation.ts";
+import { findUncreated } from "../creation.ts";
 import { isName } from "../custom/references.ts";
 import type { Evidence, Next } from "../finding.ts";
-import { keyOf, type Named, nameOf } from "../named.ts";
+import { nameOf, type ObjectName, objectKey } from "../named.ts";
 import { isReady } from "../release.ts";
-import { selects, type World } from "../world.ts";
+import { type Snapshot, selects } from "../snapshot.ts";
 
 /** Sources: k8s.io/apiserver pkg/admission/plugin/webhook/errors, pkg/util/proxy. */
 export const failedWebhook = /failed calling webhook "([^"]+)":?\s*(.*)/s;
@@ -30,28 +30,31 @@ const webhookFails: Cause = {
     "Kubernetes must ask an admission webhook before it creates or changes something, and the webhook does not answer.",
   shownBy: "Events that say “failed calling webhook”, and the pods behind its service.",
   fix: "Mend the webhook's pods or certificate. Until then its failurePolicy can be set to Ignore.",
-  find: (world) => {
-    const told = uncreated(world).flatMap((one) => {
-      const match = failedWebhook.exec(one.said);
+  find: (snapshot) => {
+    const failures = findUncreated(snapshot).flatMap((one) => {
+      const match = failedWebhook.exec(one.reported);
       return match === null ? [] : [{ ...one, name: match[1] ?? "", why: match[2] ?? "" }];
     });
-    return [...Map.groupBy(told, ({ name }) => name)].flatMap(([name, all]) => {
+    return [...Map.groupBy(failures, ({ name }) => name)].flatMap(([name, all]) => {
       const [first] = all;
       if (first === undefined) return [];
-      const service = serviceIn(first.why);
+      const service = parseService(first.why);
       const reason = failureReasons.find(([word]) => word.test(first.why))?.[1] ?? "it does not answer";
       return [
         {
           object: service ?? nameOf(first.workload),
           since: earliest(all.map(({ since }) => since)),
           harmed: all.map(({ workload }) => nameOf(workload)),
-          says: `New pods can't be created: the webhook ${name} must allow them, and ${reason}`,
-          evidence: [{ says: first.said, weight: 90 }, ...(service === null ? [] : behind(world, service))],
+          message: `New pods can't be created: the webhook ${name} must allow them, and ${reason}`,
+          evidence: [
+            { message: first.reported, weight: 90 },
+            ...(service === null ? [] : backendEvidence(snapshot, service)),
+          ],
           next: [
             ...(service === null
               ? []
               : [{ kind: "run", label: "Diagnose it", verb: "diagnose", on: service } as const]),
-            ...ignored(world, name),
+            ...ignoreFailureSteps(snapshot, name),
           ],
         },
       ];
@@ -62,7 +65,7 @@ const webhookFails: Cause = {
 export const webhookKinds = ["MutatingWebhookConfiguration", "ValidatingWebhookConfiguration"] as const;
 
 /** The webhooks that a service in the cluster answers, and without whose answer a change is refused. */
-export const requiredWebhooks = (configuration: KubeObject): readonly { name: string; service: Named }[] =>
+export const requiredWebhooks = (configuration: KubeObject): readonly { name: string; service: ObjectName }[] =>
   listAt(configuration, "webhooks").flatMap((webhook) => {
     const [namespace = "", name = ""] = ["namespace", "name"].map((one) =>
       textAt(webhook, "clientConfig", "service", one),
@@ -79,55 +82,58 @@ const unserved: Cause = {
   means: "A required admission webhook has no service, or no ready pod. Every change that it checks is refused.",
   shownBy: "The webhook's failurePolicy, its service and the pods behind that.",
   fix: "Start its server, or delete the configuration if it is left over.",
-  find: (world) => {
-    const told = new Set(uncreated(world).map(({ said }) => failedWebhook.exec(said)?.[1]));
-    return webhookKinds.flatMap(world.all).flatMap((configuration) =>
+  find: (snapshot) => {
+    const told = new Set(findUncreated(snapshot).map(({ reported }) => failedWebhook.exec(reported)?.[1]));
+    return webhookKinds.flatMap(snapshot.all).flatMap((configuration) =>
       requiredWebhooks(configuration)
-        .filter(({ name, service }) => !told.has(name) && isDown(world, service))
+        .filter(({ name, service }) => !told.has(name) && isDown(snapshot, service))
         .slice(0, 1)
         .map(({ name, service }) => ({
           object: nameOf(configuration),
           since: null,
           harmed: [nameOf(configuration), service],
-          says: `Changes that the webhook ${name} checks are refused: ${world.isAbsent(service) ? "its service does not exist" : "no pod of it is ready"}`,
-          evidence: [{ says: `It must be asked, at ${keyOf(service)}.`, weight: 80 }],
-          next: ignored(world, name),
+          message: `Changes that the webhook ${name} checks are refused: ${snapshot.isAbsent(service) ? "its service does not exist" : "no pod of it is ready"}`,
+          evidence: [{ message: `It must be asked, at ${objectKey(service)}.`, weight: 80 }],
+          next: ignoreFailureSteps(snapshot, name),
         })),
     );
   },
 };
 
-function isDown(world: World, named: Named): boolean {
-  const service = world.get(named);
-  if (service === undefined) return world.isAbsent(named);
+function isDown(snapshot: Snapshot, named: ObjectName): boolean {
+  const service = snapshot.get(named);
+  if (service === undefined) return snapshot.isAbsent(named);
   const hasSelector = Object.keys(mapAt(service, "spec", "selector")).length > 0;
-  const isRead = endpointsOf(world, service) !== null || podsBehind(world, service).length > 0;
-  return hasSelector && isRead && !hasReadyEndpoint(world, service) && !podsBehind(world, service).some(isReady);
+  const isRead = serviceEndpoints(snapshot, service) !== null || podsBehind(snapshot, service).length > 0;
+  return hasSelector && isRead && !hasReadyEndpoint(snapshot, service) && !podsBehind(snapshot, service).some(isReady);
 }
 
 export const webhookCauses: readonly Cause[] = [webhookFails, unserved];
 
-export function serviceIn(said: string): Named | null {
-  const [, name, namespace] = address.exec(said) ?? [];
+export function parseService(text: string): ObjectName | null {
+  const [, name, namespace] = address.exec(text) ?? [];
   return name === undefined || namespace === undefined ? null : { kind: "Service", namespace, name };
 }
 
-function behind(world: World, named: Named): readonly Evidence[] {
-  const service = world.get(named);
+function backendEvidence(snapshot: Snapshot, named: ObjectName): readonly Evidence[] {
+  const service = snapshot.get(named);
   if (service === undefined)
-    return world.isAbsent(named) ? [{ says: `${keyOf(named)} does not exist.`, weight: 10 }] : [];
-  const pods = world
+    return snapshot.isAbsent(named) ? [{ message: `${objectKey(named)} does not exist.`, weight: 10 }] : [];
+  const pods = snapshot
     .all("Pod")
     .filter((pod) => nameOf(pod).namespace === named.namespace && selects(service, labelsOf(pod)));
   if (pods.length > 0 && pods.some(isReady)) return [];
   return [
-    { says: `${pods.length === 0 ? "No pod stands" : "No ready pod stands"} behind ${keyOf(named)}.`, weight: 10 },
+    {
+      message: `${pods.length === 0 ? "No pod stands" : "No ready pod stands"} behind ${objectKey(named)}.`,
+      weight: 10,
+    },
   ];
 }
 
 /** Suggests `failurePolicy: Ignore`, as a last resort until the webhook works again. */
-function ignored(world: World, name: string): readonly Next[] {
-  return webhookKinds.flatMap(world.all).flatMap((configuration: KubeObject) =>
+function ignoreFailureSteps(snapshot: Snapshot, name: string): readonly Next[] {
+  return webhookKinds.flatMap(snapshot.all).flatMap((configuration: KubeObject) =>
     listAt(configuration, "webhooks").flatMap((webhook, index): readonly Next[] => {
       if (textAt(webhook, "name") !== name) return [];
       const { kind, name: its } = nameOf(configuration);
@@ -137,8 +143,8 @@ function ignored(world: World, name: string): readonly Next[] {
         kind === "MutatingWebhookConfiguration"
           ? "Objects are then admitted without what it adds or changes, such as a sidecar, and stay so until they are replaced"
           : "What it would refuse is then admitted unchecked, and stays";
-      const says = `As a last resort, do without it. ${skipped}. Set it back to Fail once it answers:`;
-      return [{ kind: "edit", says, paste }];
+      const message = `As a last resort, do without it. ${skipped}. Set it back to Fail once it answers:`;
+      return [{ kind: "edit", message, paste }];
     }),
   );
 }

@@ -6,30 +6,30 @@ import { dayMs, minuteMs } from "../../../core/time/duration.ts";
 import { momentAt } from "../../../kubernetes/health/times.ts";
 import { workloadsBehind } from "../backends.ts";
 import { isArgoRollout } from "../custom.ts";
-import { keyOf, type Named, nameOf } from "../named.ts";
-import { needsOf } from "../needs.ts";
-import { backendsOf, type World } from "../world.ts";
-import { appsOf, isRoute, reliedOnBy, servedBy } from "./references.ts";
+import { nameOf, type ObjectName, objectKey } from "../named.ts";
+import { podDependencies } from "../needs.ts";
+import { ingressServiceNames, type Snapshot } from "../snapshot.ts";
+import { dependenciesOf, deployingApps, isRoute, servedBy } from "./references.ts";
 import { type Failure, failuresOf } from "./status.ts";
 
 /** Operators need some minutes to create or change what they manage, and try again after an error. */
 const usualMs = { working: 10 * minuteMs, error: 2 * minuteMs };
 
-export interface Failing {
+export interface FailingResource {
   readonly object: KubeObject;
   readonly failures: readonly Failure[];
   readonly isLasting: boolean;
   readonly isAsked: boolean;
 }
 
-export const failingResources = memoizeWeak((world: World): readonly Failing[] =>
-  world.custom.flatMap((object) => {
+export const failingResources = memoizeWeak((snapshot: Snapshot): readonly FailingResource[] =>
+  snapshot.custom.flatMap((object) => {
     const all = isArgoRollout(object) ? [] : failuresOf(object);
-    const isAsked = world.target !== null && keyOf(world.target) === keyOf(nameOf(object));
-    if (all.length === 0 || (!isAsked && isHistory(world, object, all))) return [];
+    const isAsked = snapshot.target !== null && objectKey(snapshot.target) === objectKey(nameOf(object));
+    if (all.length === 0 || (!isAsked && isHistory(snapshot, object, all))) return [];
     const lasting = all.filter(
       ({ since, isError, isOutdated }) =>
-        !isOutdated && world.at - (since ?? createdAt(object)) >= usualMs[isError ? "error" : "working"],
+        !isOutdated && snapshot.at - (since ?? createdAt(object)) >= usualMs[isError ? "error" : "working"],
     );
     return [{ object, isAsked, isLasting: lasting.length > 0, failures: lasting.length > 0 ? lasting : all }];
   }),
@@ -42,29 +42,31 @@ const attempts =
   /(?:Run|Backup|Restore|Workflow|Request|Order|Challenge|Job|Experiment|Revision|Snapshot|Report|Migration)(?:\.|$)/;
 
 /** A failed attempt is history after a day, or once a later one of the same series exists. */
-function isHistory(world: World, object: KubeObject, [first]: readonly Failure[]): boolean {
+function isHistory(snapshot: Snapshot, object: KubeObject, [first]: readonly Failure[]): boolean {
   if (!attempts.test(nameOf(object).kind)) return false;
-  if (world.at - (first?.since ?? createdAt(object)) > dayMs) return true;
-  return world
+  if (snapshot.at - (first?.since ?? createdAt(object)) > dayMs) return true;
+  return snapshot
     .all(nameOf(object).kind)
-    .some((one) => seriesOf(one) === seriesOf(object) && createdAt(one) > createdAt(object));
+    .some((one) => seriesKey(one) === seriesKey(object) && createdAt(one) > createdAt(object));
 }
 
-const seriesOf = (object: KubeObject): string =>
+const seriesKey = (object: KubeObject): string =>
   `${nameOf(object).namespace} ${textAt(object, "metadata", "ownerReferences", 0, "name") || nameOf(object).name.replace(/-[^-]+$/, "")}`;
 
 const workloadKinds = ["Deployment", "StatefulSet", "DaemonSet", "CronJob", "Rollout"];
 
 /** The workloads that it owns or deploys, and the pods that it owns directly. */
-export function ownedBy(world: World, object: KubeObject): readonly Named[] {
+export function ownedBy(snapshot: Snapshot, object: KubeObject): readonly ObjectName[] {
   const on = nameOf(object);
-  const isIt = (app: Named): boolean =>
+  const isIt = (app: ObjectName): boolean =>
     app.kind === on.kind && app.name === on.name && ["", on.namespace].includes(app.namespace);
   const isOwned = (one: KubeObject | undefined, depth = 0): boolean =>
-    one !== undefined && depth < 4 && (world.controller(one) === object || isOwned(world.controller(one), depth + 1));
+    one !== undefined &&
+    depth < 4 &&
+    (snapshot.controller(one) === object || isOwned(snapshot.controller(one), depth + 1));
   return [
-    ...workloadKinds.flatMap(world.all).filter((one) => isOwned(one) || appsOf(one).some(isIt)),
-    ...world.all("Pod").filter((pod) => world.controller(pod) === object),
+    ...workloadKinds.flatMap(snapshot.all).filter((one) => isOwned(one) || deployingApps(one).some(isIt)),
+    ...snapshot.all("Pod").filter((pod) => snapshot.controller(pod) === object),
   ].map(nameOf);
 }
 
@@ -72,17 +74,17 @@ export function ownedBy(world: World, object: KubeObject): readonly Named[] {
  * Returns what it serves, up to the workloads, so that their diagnoses show it. Pods are left out, because they have
  * other causes.
  */
-export function servedWith(world: World, object: KubeObject): readonly Named[] {
-  const routes = world.custom.filter(
-    (one) => isRoute(one) && reliedOnBy(one).some((to) => keyOf(to) === keyOf(nameOf(object))),
+export function servedWith(snapshot: Snapshot, object: KubeObject): readonly ObjectName[] {
+  const routes = snapshot.custom.filter(
+    (one) => isRoute(one) && dependenciesOf(one).some((to) => objectKey(to) === objectKey(nameOf(object))),
   );
   const served = [...routes.map(nameOf), ...[object, ...routes].flatMap(servedBy)];
-  const behind = (named: Named): readonly KubeObject[] => {
-    const service = named.kind === "Service" ? world.get(named) : undefined;
-    if (service !== undefined) return workloadsBehind(world, service);
+  const behind = (named: ObjectName): readonly KubeObject[] => {
+    const service = named.kind === "Service" ? snapshot.get(named) : undefined;
+    if (service !== undefined) return workloadsBehind(snapshot, service);
     if (named.kind !== "Secret") return [];
-    const isIt = (one: Named): boolean => keyOf(one) === keyOf(named);
-    const ingresses = world
+    const isIt = (name: ObjectName): boolean => objectKey(name) === objectKey(named);
+    const ingresses = snapshot
       .all("Ingress")
       .filter((one) =>
         listAt(one, "spec", "tls").some((tls) =>
@@ -90,16 +92,16 @@ export function servedWith(world: World, object: KubeObject): readonly Named[] {
         ),
       );
     return [
-      ...world
+      ...snapshot
         .all("Pod")
-        .filter((pod) => needsOf(pod).some(isIt))
-        .map(world.workload),
+        .filter((pod) => podDependencies(pod).some(isIt))
+        .map(snapshot.workload),
       ...ingresses,
-      ...ingresses.flatMap((one) =>
-        backendsOf(one).flatMap((name) => behind({ ...nameOf(one), kind: "Service", name })),
+      ...ingresses.flatMap((ingress) =>
+        ingressServiceNames(ingress).flatMap((name) => behind({ ...nameOf(ingress), kind: "Service", name })),
       ),
     ];
   };
   const all = [...served.filter(({ kind }) => kind !== "Secret"), ...served.flatMap(behind).map(nameOf)];
-  return [...new Map(all.map((one) => [keyOf(one), one])).values()];
+  return [...new Map(all.map((one) => [objectKey(one), one])).values()];
 }

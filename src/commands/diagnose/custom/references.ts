@@ -1,7 +1,7 @@
 // Reads from a custom resource what it serves (a workload that it scales, a route's services, a Secret) and what it relies on.
 import { at, isJsonObject, type Json, listAt, mapAt, numberAt, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
-import { type Named, nameOf } from "../named.ts";
+import { nameOf, type ObjectName } from "../named.ts";
 
 export const gatewayGroup = "gateway.networking.k8s.io";
 
@@ -15,7 +15,7 @@ export const isRoute = (object: KubeObject): boolean =>
 /** An object's author chooses the names in it, and a name becomes part of a request's path. */
 export const isName = (name: string): boolean => /^[a-z0-9](?:[a-z0-9.-]{0,251}[a-z0-9])?$/.test(name);
 
-function named(from: KubeObject, reference: Json | undefined, defaultKind: string): readonly Named[] {
+function named(from: KubeObject, reference: Json | undefined, defaultKind: string): readonly ObjectName[] {
   const kind = textAt(reference, "kind") || defaultKind;
   const namespace =
     kind.startsWith("Cluster") && kind !== "Cluster" ? "" : textAt(reference, "namespace") || nameOf(from).namespace;
@@ -24,26 +24,26 @@ function named(from: KubeObject, reference: Json | undefined, defaultKind: strin
 }
 
 /** The workloads that it scales, resizes or releases. */
-export const steeredBy = (object: KubeObject): readonly Named[] => [
+export const steeredBy = (object: KubeObject): readonly ObjectName[] => [
   ...named(object, at(object, "spec", "scaleTargetRef"), "Deployment"),
   ...["targetRef", "workloadRef"].flatMap((field) => named(object, at(object, "spec", field), "")),
   ...listAt(object, "spec", "targetRefs").flatMap((one) => named(object, one, "")),
 ];
 
-export interface BackendRef extends Named {
+export interface BackendRef extends ObjectName {
   readonly port: Json | undefined;
   /** Istio's subset, or "" for none. */
   readonly subset: string;
 }
 
 /** The Service that a host of Istio means. Any other host with a dot is outside the cluster. */
-export function serviceOfHost(from: KubeObject, host: string): readonly Named[] {
+export function serviceOfHost(from: KubeObject, host: string): readonly ObjectName[] {
   const [, name = "", namespace = ""] = /^([^.]+)(?:\.([^.]+)\.svc\.cluster\.local)?$/.exec(host) ?? [];
   return named(from, { name, namespace }, "Service");
 }
 
 /** A backend with weight 0 gets no requests. */
-export function backendRefsOf(route: KubeObject): readonly BackendRef[] {
+export function routeBackendRefs(route: KubeObject): readonly BackendRef[] {
   const rules = ["rules", "http", "tcp", "tls"].flatMap((list) => listAt(route, "spec", list));
   const ofGateway = rules
     .flatMap((rule) => listAt(rule, "backendRefs"))
@@ -66,8 +66,8 @@ export function backendRefsOf(route: KubeObject): readonly BackendRef[] {
 }
 
 /** Returns the objects that its failure affects, other than those that it owns. */
-export function servedBy(object: KubeObject): readonly Named[] {
-  if (isRoute(object)) return backendRefsOf(object).map(({ kind, namespace, name }) => ({ kind, namespace, name }));
+export function servedBy(object: KubeObject): readonly ObjectName[] {
+  if (isRoute(object)) return routeBackendRefs(object).map(({ kind, namespace, name }) => ({ kind, namespace, name }));
   const secret = (name: string) => named(object, { name }, "Secret");
   if (object.kind === "Certificate") return secret(textAt(object, "spec", "secretName"));
   if (object.kind === "ExternalSecret") return secret(textAt(object, "spec", "target", "name") || nameOf(object).name);
@@ -91,8 +91,8 @@ const maxDepth = 4;
  * Returns the objects that its spec refers to by `…Ref`, `…Refs` or `dependsOn`, such as a Gateway, an issuer, a store
  * or a source.
  */
-export function reliedOnBy(object: KubeObject): readonly Named[] {
-  const walk = (value: Json, depth: number): readonly Named[] => {
+export function dependenciesOf(object: KubeObject): readonly ObjectName[] {
+  const walk = (value: Json, depth: number): readonly ObjectName[] => {
     if (Array.isArray(value)) return value.flatMap((one) => walk(one, depth));
     if (!isJsonObject(value) || depth > maxDepth) return [];
     return Object.entries(value).flatMap(([key, inner]) => {
@@ -106,9 +106,9 @@ export function reliedOnBy(object: KubeObject): readonly Named[] {
 }
 
 /** Returns the Flux objects and the Argo CD app that claim to deploy it. An app's namespace is "" if unknown. */
-export function appsOf(object: KubeObject): readonly Named[] {
+export function deployingApps(object: KubeObject): readonly ObjectName[] {
   const label = (key: string): string => textAt(object, "metadata", "labels", key);
-  const flux = (kind: string, group: string): Named => ({
+  const flux = (kind: string, group: string): ObjectName => ({
     kind,
     namespace: label(`${group}.toolkit.fluxcd.io/namespace`),
     name: label(`${group}.toolkit.fluxcd.io/name`),

@@ -9,7 +9,7 @@ export interface Failure {
   /** `Programmed is False`, `its phase is Failed`. */
   readonly what: string;
   /** The operator's reason and message. */
-  readonly said: string;
+  readonly reported: string;
   readonly since: number | null;
   /** The operator reports an error, not work in progress. */
   readonly isError: boolean;
@@ -38,7 +38,7 @@ const goodPhase = /^(?:Ready|Running|Healthy|Available|Active|Succeeded|Complete
 const phasePaths = [["phase"], ["state"], ["health"], ["health", "status"], ["operationState", "phase"]] as const;
 
 /** Gateway API keeps conditions for each parent of a route, each listener of a Gateway and each ancestor of a policy. */
-function conditionsIn(object: KubeObject): readonly { readonly condition: Json; readonly where: string }[] {
+function listConditions(object: KubeObject): readonly { readonly condition: Json; readonly where: string }[] {
   const nested = ["parents", "listeners", "ancestors", "ingress"].flatMap((list) =>
     listAt(object, "status", list).flatMap((part) => {
       const reference = at(part, "parentRef") ?? at(part, "ancestorRef");
@@ -69,7 +69,7 @@ const saysSo = (condition: Json): boolean =>
   vital.test(textAt(condition, "type")) && textAt(condition, "status") === "True";
 
 export const isWorking = (object: KubeObject): boolean =>
-  conditionsIn(object).some(({ condition }) => saysSo(condition)) ||
+  listConditions(object).some(({ condition }) => saysSo(condition)) ||
   phasePaths.some((path) => goodPhase.test(textAt(object, "status", ...path)));
 
 function isFailing(condition: Json, works: boolean): boolean {
@@ -87,13 +87,13 @@ function isFailing(condition: Json, works: boolean): boolean {
 export const failuresOf = memoizeWeak((object: KubeObject): readonly Failure[] => {
   if (isInactive(object)) return [];
   const [generation, works] = [numberAt(object, 0, "metadata", "generation"), isWorking(object)];
-  const ofConditions = conditionsIn(object)
+  const ofConditions = listConditions(object)
     .filter(({ condition }) => isFailing(condition, works))
     .map(({ condition, where }): Failure => {
       const [type, reason] = [textAt(condition, "type"), textAt(condition, "reason")];
       return {
         what: `${type} is ${textAt(condition, "status") || "set"}${where}`,
-        said: [reason, textAt(condition, "message").trim()].filter((text) => text !== "").join(": "),
+        reported: [reason, textAt(condition, "message").trim()].filter((text) => text !== "").join(": "),
         since: momentAt(condition, "lastTransitionTime") || null,
         isError:
           errorWords.test(reason) ||
@@ -113,7 +113,8 @@ export const failuresOf = memoizeWeak((object: KubeObject): readonly Failure[] =
     return [
       {
         what: `its ${path[0] === "operationState" ? "last sync" : path[0]} is ${phase}`,
-        said: ["message", "reason", "failureReason", "error"].map((field) => textAt(part, field)).find(Boolean) ?? "",
+        reported:
+          ["message", "reason", "failureReason", "error"].map((field) => textAt(part, field)).find(Boolean) ?? "",
         since:
           momentAt(part, "finishedAt") ?? momentAt(part, "completionTimestamp") ?? momentAt(part, "lastTransitionTime"),
         isError: true,

@@ -3,19 +3,21 @@
 import { listAt, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import { minuteMs } from "../../../core/time/duration.ts";
-import { conditionOf, isTrue } from "../../../kubernetes/health/conditions.ts";
+import { findCondition, isTrue } from "../../../kubernetes/health/conditions.ts";
 import { momentAt } from "../../../kubernetes/health/times.ts";
 import { isAwaited, waitingInit } from "../awaited.ts";
 import { nameOf } from "../named.ts";
 import type { Gathering } from "./gathering.ts";
-import { gatherPodFacts } from "./of-pods.ts";
+import { gatherPodFacts } from "./pod-details.ts";
 
 const maxItems = 10;
 /** A kubelet writes its node's status every 5 minutes at least. */
 const silentMs = 6 * minuteMs;
 
 export async function gatherBlockers(gathering: Gathering, now: number): Promise<void> {
-  const waiting = gathering.all("Pod").filter((pod) => textAt(conditionOf(pod, "PodScheduled"), "status") === "False");
+  const waiting = gathering
+    .all("Pod")
+    .filter((pod) => textAt(findCondition(pod, "PodScheduled"), "status") === "False");
   const namespaces = new Set(waiting.map((pod) => textAt(pod, "metadata", "namespace")));
   const claims = gathering.all("PersistentVolumeClaim").filter((one) => textAt(one, "status", "phase") === "Pending");
   const crons = gathering.all("CronJob").filter((one) => listAt(one, "status", "active").length > 0);
@@ -25,15 +27,15 @@ export async function gatherBlockers(gathering: Gathering, now: number): Promise
     ...gathering
       .atMost(maxItems, "namespaces with pending pods", [...namespaces])
       .map((namespace) => gathering.list({ kind: "Event", namespace, fieldSelector: "reason=Preempted" })),
-    ...claims.map((claim) => storageClassOf(gathering, claim)),
+    ...claims.map((claim) => gatherStorageClass(gathering, claim)),
     // Normal events report what is waiting or was skipped on purpose.
     ...[
       ...gathering.atMost(maxItems, "pending volume claims", claims),
       ...gathering.atMost(maxItems, "running CronJobs", crons),
-    ].map((one) => eventsAbout(gathering, one)),
+    ].map((one) => gatherEvents(gathering, one)),
   ]);
   const silent = gathering.all("Node").filter((node) => {
-    const beat = momentAt(conditionOf(node, "Ready"), "lastHeartbeatTime");
+    const beat = momentAt(findCondition(node, "Ready"), "lastHeartbeatTime");
     return isTrue(node, "Ready") && beat !== null && now - beat > silentMs;
   });
   const leases = gathering
@@ -59,12 +61,12 @@ async function gatherAwaitedJobs(gathering: Gathering, now: number): Promise<voi
   );
 }
 
-async function storageClassOf(gathering: Gathering, claim: KubeObject): Promise<void> {
+async function gatherStorageClass(gathering: Gathering, claim: KubeObject): Promise<void> {
   const named = { kind: "StorageClass", namespace: "", name: textAt(claim, "spec", "storageClassName") } as const;
   if (named.name !== "" && !gathering.has(named)) await gathering.read(named);
 }
 
-async function eventsAbout(gathering: Gathering, object: KubeObject): Promise<void> {
+async function gatherEvents(gathering: Gathering, object: KubeObject): Promise<void> {
   const { kind, namespace, name } = nameOf(object);
   const fieldSelector = `involvedObject.kind=${kind},involvedObject.name=${name}`;
   await gathering.list({ kind: "Event", namespace, fieldSelector });

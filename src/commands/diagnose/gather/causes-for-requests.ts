@@ -3,9 +3,9 @@
 import type { DiagnosedCause } from "../../../core/records/diagnosed-cause.ts";
 import type { Diagnosis } from "../diagnose.ts";
 import { logPreface } from "../log-reason.ts";
-import { keyOf } from "../named.ts";
-import type { Ranked } from "../rank.ts";
-import { commandOf } from "./command.ts";
+import { objectKey } from "../named.ts";
+import type { RankedFinding } from "../rank.ts";
+import { formatCommand } from "./command.ts";
 
 /** The causes that quote alerts or metrics. */
 export const ofSignals: readonly string[] = ["requests-fail", "alert-fires", "cpu-throttled", "cpu-limit-tight"];
@@ -14,21 +14,23 @@ const maxCauses = 20;
 
 export function causesForRequests({ causes, risks }: Diagnosis, cluster: string): readonly DiagnosedCause[] {
   return [...causes, ...risks].slice(0, maxCauses).map((cause) => ({
-    says: cause.says,
+    says: cause.message,
     withoutLog: withoutLog(cause),
     usesSignals: ofSignals.includes(cause.cause),
     isRisk: cause.isRisk,
-    about: [cause.object, ...(keyOf(cause.on) === keyOf(cause.object) ? [] : [cause.on])].map((named) => ({
+    about: [cause.object, ...(objectKey(cause.on) === objectKey(cause.object) ? [] : [cause.on])].map((named) => ({
       ...named,
       cluster,
     })),
     offers: cause.next.flatMap((next) =>
-      next.kind === "run" ? [{ verb: next.verb, command: commandOf(next, cluster), on: { ...next.on, cluster } }] : [],
+      next.kind === "run"
+        ? [{ verb: next.verb, command: formatCommand(next, cluster), on: { ...next.on, cluster } }]
+        : [],
     ),
   }));
 }
 
-function withoutLog({ says, evidence }: Ranked): string | null {
-  const logged = evidence.find((one) => one.says.startsWith(logPreface))?.says.slice(logPreface.length);
-  return logged === undefined || !says.includes(`: ${logged}`) ? null : says.replace(`: ${logged}`, "");
+function withoutLog({ message, evidence }: RankedFinding): string | null {
+  const logged = evidence.find((one) => one.message.startsWith(logPreface))?.message.slice(logPreface.length);
+  return logged === undefined || !message.includes(`: ${logged}`) ? null : message.replace(`: ${logged}`, "");
 }

@@ -9,17 +9,17 @@ import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import type { Target } from "../../../core/verbs/params.ts";
 import { rolloutState } from "../../../kubernetes/argo-rollout.ts";
 import { workloadState } from "../../../kubernetes/health/workload-status.ts";
-import { gone, type Live } from "../../../kubernetes/live/live.ts";
+import { type Live, refuseGone } from "../../../kubernetes/live/live.ts";
 import { hasOwnPods, isDeployment, listReferringRollouts, refersTo } from "../../../kubernetes/live/workload-ref.ts";
 import { isJudgeable } from "../custom.ts";
 import type { Facts } from "../facts.ts";
 import type { FactSource, Outline } from "./fact-source.ts";
 import { gatherFurtherFacts } from "./further-facts.ts";
-import { factKindOf, Gathering, isFactKind } from "./gathering.ts";
-import { gatherOwners, gatherSurroundings } from "./of-namespace.ts";
-import { gatherPodFacts } from "./of-pods.ts";
-import { gatherScope } from "./of-scope.ts";
-import { podsOf } from "./pods-of.ts";
+import { Gathering, isFactKind, toFactKind } from "./gathering.ts";
+import { gatherScope } from "./namespace-or-cluster.ts";
+import { gatherPodFacts } from "./pod-details.ts";
+import { gatherOwners, gatherSurroundings } from "./surroundings.ts";
+import { gatherPodsFor } from "./target-pods.ts";
 
 /** A person is waiting. The answer names every read that did not finish in time. */
 const objectMs = 3_000;
@@ -31,39 +31,39 @@ export type ClusterFacts = Omit<Facts, "signals" | "changes">;
 export function collect(cluster: FactSource, clock: Clock, target: Target): Promise<ClusterFacts | Refusal> {
   switch (target.kind) {
     case "object":
-      return ofObject(cluster, clock, target.object);
+      return collectForObject(cluster, clock, target.object);
     case "namespace":
-      return ofScope(cluster, clock, { kind: "namespace", namespace: target.namespace });
+      return collectForScope(cluster, clock, { kind: "namespace", namespace: target.namespace });
     case "cluster":
     case "everything":
-      return ofScope(cluster, clock, { kind: "cluster" });
+      return collectForScope(cluster, clock, { kind: "cluster" });
   }
 }
 
-async function ofObject(cluster: FactSource, clock: Clock, named: ObjectRef): Promise<ClusterFacts | Refusal> {
+async function collectForObject(cluster: FactSource, clock: Clock, named: ObjectRef): Promise<ClusterFacts | Refusal> {
   const now = clock.now();
-  if (!isFactKind(named.kind.kind) && isBuiltInGroup(named.kind.group)) return notChecked(named);
+  if (!isFactKind(named.kind.kind) && isBuiltInGroup(named.kind.group)) return refuseUnsupportedKind(named);
   const gathering = new Gathering(cluster, clock, objectMs);
-  const found = await gathering.first(subjectOf(cluster, gathering, named, now), () => noAnswer(named));
+  const found = await gathering.first(findSubject(cluster, gathering, named, now), () => refuseNoAnswer(named));
   if (isRefusal(found)) return found;
   const { ref: object } = found;
-  const target = { kind: factKindOf(object.kind), namespace: object.namespace ?? "", name: object.name };
+  const target = { kind: toFactKind(object.kind), namespace: object.namespace ?? "", name: object.name };
   const live = { ...found.object, kind: target.kind };
   gathering.add([live]);
-  const pods = await podsOf(gathering, live);
+  const pods = await gatherPodsFor(gathering, live);
   const namespace = object.namespace ?? textAt(pods[0], "metadata", "namespace");
   await Promise.all([
     gatherPodFacts(gathering, pods, now),
     gatherOwners(gathering, [live, ...pods]),
     namespace === "" ? [] : gatherSurroundings(gathering, namespace),
-    object.namespace === null ? eventsOf(gathering, object) : gathering.neighbours(object.namespace),
+    object.namespace === null ? gatherEvents(gathering, object) : gathering.neighbours(object.namespace),
   ]);
   await gatherFurtherFacts(gathering, target, now);
   return gathering.facts({ at: now, target });
 }
 
 /** For a Deployment: the Rollout that runs its pods, the worst of several, unless the Deployment's own pods are in trouble. */
-async function subjectOf(
+async function findSubject(
   cluster: FactSource,
   gathering: Gathering,
   ref: ObjectRef,
@@ -77,7 +77,7 @@ async function subjectOf(
   // Ask again, so that the answer names what was not read.
   if (isRefusal(all) && !hasOwnPods(object)) await gathering.list({ kind: "Rollout", namespace: ref.namespace });
   const rollouts = isRefusal(all) ? [] : all.filter((one) => refersTo(one, ref));
-  const worst = rollouts.find((one) => rolloutState(one.object).phase !== "Healthy") ?? rollouts[0];
+  const worst = rollouts.find((rollout) => rolloutState(rollout.object).phase !== "Healthy") ?? rollouts[0];
   return worst !== undefined && ["healthy", "scaled-to-zero"].includes(workloadState(object).health)
     ? worst
     : { ref, object };
@@ -85,8 +85,8 @@ async function subjectOf(
 
 async function judgeable(cluster: FactSource, object: ObjectRef, now: number): Promise<KubeObject | Refusal> {
   const live = await cluster.shared.read(object);
-  if (live === null || isRefusal(live)) return live ?? gone(object);
-  if (isFactKind(factKindOf(object.kind)) || isJudgeable(live, now)) return live;
+  if (live === null || isRefusal(live)) return live ?? refuseGone(object);
+  if (isFactKind(toFactKind(object.kind)) || isJudgeable(live, now)) return live;
   return refuse(
     "wrong-kind",
     `diagnose can't judge ${fullName(object)}. Its status tells neither that it works nor that it fails, or it is stopped on purpose.`,
@@ -94,7 +94,7 @@ async function judgeable(cluster: FactSource, object: ObjectRef, now: number): P
   );
 }
 
-const noAnswer = (object: ObjectRef): Refusal =>
+const refuseNoAnswer = (object: ObjectRef): Refusal =>
   refuse(
     "cluster-unreachable",
     `${object.cluster} did not answer about ${fullName(object)} within ${objectMs / 1_000} seconds.`,
@@ -102,17 +102,21 @@ const noAnswer = (object: ObjectRef): Refusal =>
   );
 
 /** No causes are known for other kinds, so “looks well” would be a guess. */
-const notChecked = (object: ObjectRef): Refusal =>
+const refuseUnsupportedKind = (object: ObjectRef): Refusal =>
   refuse(
     "wrong-kind",
     `diagnose does not check ${object.kind.kind} objects such as ${fullName(object)}.`,
     `See its state: \`/ops describe ${fullName(object)}\``,
   );
 
-async function ofScope(cluster: FactSource, clock: Clock, scope: OverviewScope): Promise<ClusterFacts | Refusal> {
+async function collectForScope(
+  cluster: FactSource,
+  clock: Clock,
+  scope: OverviewScope,
+): Promise<ClusterFacts | Refusal> {
   const now = clock.now();
   const gathering = new Gathering(cluster, clock, scopeMs);
-  const seen = await gathering.first(overview(cluster, clock, scope), () => notYet(cluster));
+  const seen = await gathering.first(overview(cluster, clock, scope), () => refuseNotReady(cluster));
   if (isRefusal(seen)) return seen;
   await gatherScope(gathering, scope.kind === "namespace" ? scope.namespace : null, seen, now);
   const target = scope.kind === "namespace" ? { kind: "Namespace", namespace: "", name: scope.namespace } : null;
@@ -123,20 +127,20 @@ async function ofScope(cluster: FactSource, clock: Clock, scope: OverviewScope):
 /** The caches are warm some seconds after a start. */
 async function overview(cluster: FactSource, clock: Clock, scope: OverviewScope): Promise<Outline | Refusal> {
   for (const until = clock.now() + scopeMs; ; await clock.wait(100)) {
-    const seen = await cluster.lookOver(scope);
+    const seen = await cluster.loadOverview(scope);
     if (seen !== null) return seen;
-    if (clock.now() >= until) return notYet(cluster);
+    if (clock.now() >= until) return refuseNotReady(cluster);
   }
 }
 
-const notYet = ({ info }: FactSource): Refusal =>
+const refuseNotReady = ({ info }: FactSource): Refusal =>
   refuse(
     "cluster-unreachable",
     `${info.name} has not answered yet.`,
     "Try again in a few seconds, or name a workload.",
   );
 
-async function eventsOf(gathering: Gathering, { kind, name }: ObjectRef): Promise<void> {
+async function gatherEvents(gathering: Gathering, { kind, name }: ObjectRef): Promise<void> {
   const fieldSelector = `involvedObject.kind=${kind.kind},involvedObject.name=${name}`;
   await gathering.list({ kind: "Event", namespace: null, fieldSelector });
 }

@@ -1,14 +1,14 @@
 // Formats the commands that a diagnosis offers, with fully qualified targets.
 import type { Next } from "../finding.ts";
-import type { Named } from "../named.ts";
+import type { ObjectName } from "../named.ts";
 
-export function formatTarget({ kind, namespace, name }: Named, cluster: string): string {
+export function formatTarget({ kind, namespace, name }: ObjectName, cluster: string): string {
   if (kind === "Cluster" && name === "") return `${cluster}:`;
   if (kind === "Namespace") return `${cluster}:${name}`;
   return `${cluster}:${namespace === "" ? "" : `${namespace}/`}${kind.toLowerCase()}/${name}`;
 }
 
-export function commandOf({ verb, on, words, flags }: Extract<Next, { kind: "run" }>, cluster: string): string {
+export function formatCommand({ verb, on, words, flags }: Extract<Next, { kind: "run" }>, cluster: string): string {
   const what = words === undefined ? formatTarget(on, cluster) : `${words} --cluster ${cluster}`;
   return `${verb} ${what}${flags === undefined ? "" : ` ${flags}`}`;
 }

@@ -5,7 +5,7 @@ import type { Refusal } from "../../../core/refusal.ts";
 type Reads = "kinds" | "kindOfManifest" | "namespaces" | "changes" | "certificateIn" | "shared";
 
 export interface FactSource extends Pick<Cluster, "info" | "hide" | Reads> {
-  lookOver(scope: OverviewScope): Promise<Outline | Refusal | null>;
+  loadOverview(scope: OverviewScope): Promise<Outline | Refusal | null>;
 }
 
 /** An overview without its times, which differ between calls. */
@@ -14,7 +14,7 @@ export interface Outline extends Pick<Overview, "live" | "isPartial" | "workload
   readonly troubled: readonly Pick<UnhealthyPod, "namespace" | "workload" | "name">[];
 }
 
-export const outlineOf = ({ live, isPartial, workloads, pods, troubled, pasts = [] }: Outline): Outline => ({
+export const withoutTimes = ({ live, isPartial, workloads, pods, troubled, pasts = [] }: Outline): Outline => ({
   live,
   isPartial,
   workloads,

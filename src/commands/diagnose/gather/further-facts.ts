@@ -4,24 +4,24 @@ import type { KubeObject } from "../../../core/kube/kube.ts";
 import { conditionIn, isTrue } from "../../../kubernetes/health/conditions.ts";
 import { containersOf } from "../../../kubernetes/health/containers.ts";
 import { selectorText } from "../../../kubernetes/selector.ts";
-import { holds } from "../causes/disruption-budget.ts";
-import { failedWebhook, requiredWebhooks, serviceIn, webhookKinds } from "../causes/webhook-fails.ts";
+import { blockingBudgets } from "../causes/disruption-budget.ts";
+import { failedWebhook, parseService, requiredWebhooks, webhookKinds } from "../causes/webhook-fails.ts";
 import { unresolved } from "../logged.ts";
-import { type Named, nameOf } from "../named.ts";
+import { nameOf, type ObjectName } from "../named.ts";
 import { isCordoned } from "../node-rules.ts";
 import { gatherBlockers } from "./blockers.ts";
+import { gatherCallees } from "./callees.ts";
+import { gatherCustomResources } from "./custom-resources.ts";
 import type { FactKind, Gathering } from "./gathering.ts";
-import { gatherCallees } from "./of-callees.ts";
-import { gatherCustomResources } from "./of-custom.ts";
-import { gatherHelmReleases } from "./of-helm.ts";
-import { gatherIngressFacts } from "./of-ingresses.ts";
-import { gatherOwners } from "./of-namespace.ts";
-import { gatherSparkFacts } from "./of-spark.ts";
+import { gatherHelmReleases } from "./helm-releases.ts";
+import { gatherIngressFacts } from "./ingresses.ts";
+import { gatherSparkFacts } from "./spark.ts";
+import { gatherOwners } from "./surroundings.ts";
 
 const maxWebhooks = 20;
 const maxItems = 5;
 
-export async function gatherFurtherFacts(gathering: Gathering, target: Named | null, now: number): Promise<void> {
+export async function gatherFurtherFacts(gathering: Gathering, target: ObjectName | null, now: number): Promise<void> {
   await Promise.all([
     gatherSparkFacts(gathering, target, now),
     gatherCustomResources(gathering, target),
@@ -36,23 +36,27 @@ export async function gatherFurtherFacts(gathering: Gathering, target: Named | n
   await Promise.all([
     gatherBlockers(gathering, now).then(() => gatherVolumes(gathering)),
     gatherIngressFacts(gathering, target, now),
-    webhooks(gathering, messages, target),
-    aggregatedApis(gathering, target),
-    dns(gathering),
-    headless(gathering),
+    gatherWebhooks(gathering, messages, target),
+    gatherAggregatedApis(gathering, target),
+    gatherDns(gathering),
+    gatherHeadless(gathering),
     gatherHelmReleases(gathering, target),
-    drains(gathering, target),
-    intendedWorkloads(gathering, target),
-    terminatingNamespaces(gathering, messages, target),
+    gatherDrains(gathering, target),
+    gatherIntendedWorkloads(gathering, target),
+    gatherTerminatingNamespaces(gathering, messages, target),
   ]);
 }
 
-async function webhooks(gathering: Gathering, messages: readonly string[], target: Named | null): Promise<void> {
+async function gatherWebhooks(
+  gathering: Gathering,
+  messages: readonly string[],
+  target: ObjectName | null,
+): Promise<void> {
   const failed = messages.filter((text) => failedWebhook.test(text));
   if (failed.length === 0 && target !== null && !webhookKinds.some((kind) => kind === target.kind)) return;
   const all = await Promise.all(webhookKinds.map((kind) => gathering.list({ kind, namespace: null })));
   const named = [
-    ...failed.flatMap((text) => serviceIn(text) ?? []),
+    ...failed.flatMap((text) => parseService(text) ?? []),
     ...(failed.length > 0 && target !== null ? [] : all.flat().flatMap(requiredWebhooks)).map(({ service }) => service),
   ];
   const services = new Map(named.map((one) => [`${one.namespace} ${one.name}`, one]));
@@ -70,7 +74,7 @@ async function webhooks(gathering: Gathering, messages: readonly string[], targe
 }
 
 /** An autoscaler without metrics depends on an aggregated API, and a service without endpoints may be the server of one. */
-async function aggregatedApis(gathering: Gathering, target: Named | null): Promise<void> {
+async function gatherAggregatedApis(gathering: Gathering, target: ObjectName | null): Promise<void> {
   const isBlind = gathering
     .all("HorizontalPodAutoscaler")
     .some((one) => /unable to fetch metrics from/.test(conditionIn(one, "ScalingActive")?.message ?? ""));
@@ -85,7 +89,7 @@ async function aggregatedApis(gathering: Gathering, target: Named | null): Promi
 
 const isEmpty = (slice: KubeObject): boolean => listAt(slice, "endpoints").length === 0;
 
-async function dns(gathering: Gathering): Promise<void> {
+async function gatherDns(gathering: Gathering): Promise<void> {
   const terminationMessages = gathering
     .all("Pod")
     .flatMap((pod) => containersOf(pod).map(({ end }) => end?.message ?? ""));
@@ -96,17 +100,21 @@ async function dns(gathering: Gathering): Promise<void> {
   if (pods.length === 0) await gathering.list({ kind: "Deployment", ...query });
 }
 
-async function headless(gathering: Gathering): Promise<void> {
-  const services = gathering.all("StatefulSet").map((set): Named & { readonly kind: "Service" } => ({
+async function gatherHeadless(gathering: Gathering): Promise<void> {
+  const services = gathering.all("StatefulSet").map((set): ObjectName & { readonly kind: "Service" } => ({
     kind: "Service",
     namespace: nameOf(set).namespace,
     name: textAt(set, "spec", "serviceName"),
   }));
-  await Promise.all(services.filter((one) => one.name !== "" && !gathering.has(one)).map((one) => gathering.read(one)));
+  await Promise.all(
+    services
+      .filter((service) => service.name !== "" && !gathering.has(service))
+      .map((service) => gathering.read(service)),
+  );
 }
 
 /** All pods of a cordoned node are needed to see whether a drain waits for disruption budgets, which may be in any namespace. */
-async function drains(gathering: Gathering, target: Named | null): Promise<void> {
+async function gatherDrains(gathering: Gathering, target: ObjectName | null): Promise<void> {
   const cordoned = gathering.all("Node").filter(isCordoned);
   if (cordoned.length === 0) return;
   if (target === null || target.kind === "Node") await gathering.list({ kind: "PodDisruptionBudget", namespace: null });
@@ -116,7 +124,7 @@ async function drains(gathering: Gathering, target: Named | null): Promise<void>
     .filter(
       (name) =>
         (target === null && !gathering.isListed("Pod", null) && budgets.length > 0) ||
-        pods.some((pod) => textAt(pod, "spec", "nodeName") === name && holds(budgets, pod).length > 0),
+        pods.some((pod) => textAt(pod, "spec", "nodeName") === name && blockingBudgets(budgets, pod).length > 0),
     );
   await Promise.all(
     gathering.atMost(maxItems, "cordoned nodes", held).map(async (name) => {
@@ -128,14 +136,14 @@ async function drains(gathering: Gathering, target: Named | null): Promise<void>
       const all = gathering.all("PodDisruptionBudget");
       await gatherOwners(
         gathering,
-        left.filter((pod) => holds(all, pod).length > 0),
+        left.filter((pod) => blockingBudgets(all, pod).length > 0),
       );
     }),
   );
 }
 
 /** Reads the workloads that a service without pods may be meant for. A workload that is the target is known already. */
-async function intendedWorkloads(gathering: Gathering, target: Named | null): Promise<void> {
+async function gatherIntendedWorkloads(gathering: Gathering, target: ObjectName | null): Promise<void> {
   if (target !== null && ["Deployment", "StatefulSet", "DaemonSet", "Pod", "Node"].includes(target.kind)) return;
   const kinds: readonly FactKind[] = ["Deployment", "StatefulSet", "DaemonSet", "ReplicaSet"];
   const empty = gathering.all("EndpointSlice").filter(isEmpty);
@@ -149,13 +157,13 @@ async function intendedWorkloads(gathering: Gathering, target: Named | null): Pr
   );
 }
 
-async function terminatingNamespaces(
+async function gatherTerminatingNamespaces(
   gathering: Gathering,
   messages: readonly string[],
-  target: Named | null,
+  target: ObjectName | null,
 ): Promise<void> {
-  const said = messages.map((text) => /in namespace (\S+) because it is being terminated/.exec(text)?.[1] ?? "");
-  const names = new Set([...said, target?.kind === "Namespace" ? target.name : ""].filter((name) => name !== ""));
+  const namespaces = messages.map((text) => /in namespace (\S+) because it is being terminated/.exec(text)?.[1] ?? "");
+  const names = new Set([...namespaces, target?.kind === "Namespace" ? target.name : ""].filter((name) => name !== ""));
   const read = await Promise.all(
     gathering
       .atMost(maxItems, "namespaces that are being deleted", [...names])

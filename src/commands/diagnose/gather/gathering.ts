@@ -5,7 +5,7 @@ import type { Clock } from "../../../core/ports/clock.ts";
 import type { KubeTable } from "../../../core/ports/clusters.ts";
 import { isRefusal, type Refusal } from "../../../core/refusal.ts";
 import { type Certificate, type Facts, type HelmRelease, type LogEnd, listKey, type Neighbour } from "../facts.ts";
-import { identityOf, keyOf, type Named, nameOf } from "../named.ts";
+import { nameOf, type ObjectName, objectIdentity, objectKey } from "../named.ts";
 import type { FactSource } from "./fact-source.ts";
 import { beginsInTrace, traceLines, withWholeTrace } from "./long-trace.ts";
 
@@ -66,7 +66,7 @@ export class Gathering {
   readonly #cluster: FactSource;
   readonly #objects = new Map<string, KubeObject>();
   readonly #asked = new Set<string>();
-  readonly #absent = new Map<string, Named>();
+  readonly #absent = new Map<string, ObjectName>();
   readonly #logs: LogEnd[] = [];
   readonly #certificates = new Map<string, Certificate>();
   readonly helmReleases: HelmRelease[] = [];
@@ -93,19 +93,19 @@ export class Gathering {
 
   add(objects: readonly KubeObject[]): void {
     for (const object of objects) {
-      this.#asked.add(keyOf(nameOf(object)));
-      this.#objects.set(identityOf(object), object);
-      this.#byKey.set(keyOf(nameOf(object)), object);
+      this.#asked.add(objectKey(nameOf(object)));
+      this.#objects.set(objectIdentity(object), object);
+      this.#byKey.set(objectKey(nameOf(object)), object);
     }
   }
 
   /** Whether it was read, or is being read now. */
-  has(named: Named): boolean {
-    return this.#asked.has(keyOf(named));
+  has(named: ObjectName): boolean {
+    return this.#asked.has(objectKey(named));
   }
 
-  get(named: Named): KubeObject | undefined {
-    return this.#byKey.get(keyOf(named));
+  get(named: ObjectName): KubeObject | undefined {
+    return this.#byKey.get(objectKey(named));
   }
 
   /** Returns the objects read so far, of one kind or of all. */
@@ -140,7 +140,7 @@ export class Gathering {
   }
 
   /** Objects that were referenced and looked up, but do not exist. */
-  get absent(): readonly Named[] {
+  get absent(): readonly ObjectName[] {
     return [...this.#absent.values()];
   }
 
@@ -166,7 +166,7 @@ export class Gathering {
   /** Lists a kind from discovery. With `isGuess`, nothing points to the kind, so a missing right is reported more briefly. */
   listCustom(kind: Kind, query: Omit<GatherQuery, "kind">, isGuess = false): Promise<readonly KubeObject[]> {
     if (isGuess) this.#guessed.add(kind.resource);
-    return this.#list(factKindOf(kind), kind.resource, async () => kind, query, kind.group);
+    return this.#list(toFactKind(kind), kind.resource, async () => kind, query, kind.group);
   }
 
   #list(
@@ -188,7 +188,7 @@ export class Gathering {
           return isRefusal(kind) ? kind : await this.#cluster.shared.list({ ...query, kind, limit: maxPerKind });
         });
         if (found === null) return [];
-        const items = found.items.map((one) => (one.kind === word ? one : { ...one, kind: word }));
+        const items = found.items.map((item) => (item.kind === word ? item : { ...item, kind: word }));
         this.add(items);
         if (found.remaining > 0)
           this.stop(`Only the first ${items.length} ${what}${namespace === null ? "" : ` in ${namespace}`} were read.`);
@@ -199,27 +199,27 @@ export class Gathering {
   }
 
   /** Makes no request for what was read or listed before. */
-  async read(named: Named & { readonly kind: FactKind }): Promise<KubeObject | null> {
+  async read(named: ObjectName & { readonly kind: FactKind }): Promise<KubeObject | null> {
     const known = this.get(named);
     if (known !== undefined) return known;
     if (!this.isListed(named.kind, named.namespace))
-      return await once(this.#reads, keyOf(named), () =>
+      return await once(this.#reads, objectKey(named), () =>
         this.#read(named, plural(named.kind), () => this.#served(named.kind)),
       );
-    this.#absent.set(keyOf(named), named);
+    this.#absent.set(objectKey(named), named);
     return null;
   }
 
   async readCustom(kind: Kind, namespace: string, name: string): Promise<KubeObject | null> {
-    const named = { kind: factKindOf(kind), namespace: kind.namespaced ? namespace : "", name };
+    const named = { kind: toFactKind(kind), namespace: kind.namespaced ? namespace : "", name };
     return (
       this.get(named) ??
-      (await once(this.#reads, keyOf(named), () => this.#read(named, kind.resource, async () => kind)))
+      (await once(this.#reads, objectKey(named), () => this.#read(named, kind.resource, async () => kind)))
     );
   }
 
-  async #read(named: Named, what: string, served: () => Promise<Kind | Refusal>): Promise<KubeObject | null> {
-    this.#asked.add(keyOf(named));
+  async #read(named: ObjectName, what: string, served: () => Promise<Kind | Refusal>): Promise<KubeObject | null> {
+    this.#asked.add(objectKey(named));
     const found = await this.#inTime(what, async () => {
       const kind = await served();
       if (isRefusal(kind)) return kind;
@@ -230,7 +230,7 @@ export class Gathering {
     if (found === null && ["ConfigMap", "Secret"].includes(named.kind))
       this.#unreadSettings.add(`${named.kind} ${named.name}`);
     if (found === null) return null;
-    if (found.object === null) this.#absent.set(keyOf(named), named);
+    if (found.object === null) this.#absent.set(objectKey(named), named);
     else this.add([found.object.kind === named.kind ? found.object : { ...found.object, kind: named.kind }]);
     return this.get(named) ?? null;
   }
@@ -243,21 +243,21 @@ export class Gathering {
   }
 
   /** Reads the public fields of the certificate in a Secret. */
-  async certificate(secret: Named): Promise<void> {
+  async certificate(secret: ObjectName): Promise<void> {
     const found = await this.#inTime("certificates", async () => {
       const kind = await this.#served("Secret");
       if (isRefusal(kind)) return kind;
       const certificate = await this.#cluster.certificateIn({ ...secret, cluster: this.#cluster.info.name, kind });
       return isRefusal(certificate) ? certificate : { certificate };
     });
-    if (found?.certificate) this.#certificates.set(keyOf(secret), { secret, ...found.certificate });
+    if (found?.certificate) this.#certificates.set(objectKey(secret), { secret, ...found.certificate });
     else if (found !== null) await this.read({ ...secret, kind: "Secret" });
   }
 
   /** Reads the health of a namespace's workloads from the watch caches. */
   async neighbours(namespace: string): Promise<void> {
     const seen = await this.#inTime("", async () => {
-      const overview = await this.#cluster.lookOver({ kind: "namespace", namespace });
+      const overview = await this.#cluster.loadOverview({ kind: "namespace", namespace });
       return overview ?? { workloads: [], pasts: [] };
     });
     this.watched = seen?.pasts ?? [];
@@ -277,7 +277,7 @@ export class Gathering {
   }
 
   /** Reads the end of a container's log; with `previous`, the log from before its last restart. */
-  async log(pod: Named, container: string, previous: boolean, lines = 60): Promise<void> {
+  async log(pod: ObjectName, container: string, previous: boolean, lines = 60): Promise<void> {
     const { namespace, name } = pod;
     const read = (earlier: boolean, tailLines: number) =>
       this.#cluster.shared.logs({
@@ -349,7 +349,7 @@ export class Gathering {
 }
 
 /** A custom kind with the name of another, such as Knative's Service, gets its group so that no check takes it for that. */
-export function factKindOf({ kind, group }: Pick<Kind, "kind" | "group">): string {
+export function toFactKind({ kind, group }: Pick<Kind, "kind" | "group">): string {
   const isOther = isFactKind(kind) && (apiVersions[kind].split("/").at(-2) ?? "") !== group;
   return isOther ? `${kind}.${group}` : kind;
 }

@@ -4,7 +4,7 @@ import { cause, noise } from "../../../core/text/log-patterns.ts";
 /** How many lines are read to find the start of a trace. */
 export const traceLines = 500;
 
-const linesOf = (log: string): readonly string[] => log.trimEnd().split(/\r?\n/);
+const splitLines = (log: string): readonly string[] => log.trimEnd().split(/\r?\n/);
 
 function isOfTrace(line: string): boolean {
   const start = line.slice(0, 1_000);
@@ -13,7 +13,7 @@ function isOfTrace(line: string): boolean {
 
 /** `log` is the answer to a request for its last `count` lines. */
 export function beginsInTrace(log: string, count: number): boolean {
-  const lines = linesOf(log);
+  const lines = splitLines(log);
   return count < traceLines && log.split("\n").length >= count && lines.slice(0, 2).some(isOfTrace);
 }
 
@@ -22,7 +22,7 @@ const headLines = 3;
 
 /** The last `count` lines, and the rest of the trace that they begin in. Older lines would bring older errors. */
 export function withWholeTrace(log: string, count: number): string {
-  const lines = linesOf(log);
+  const lines = splitLines(log);
   const above = lines.slice(0, Math.max(0, lines.length - count));
   const head = above.findLastIndex((line) => !isOfTrace(line));
   return lines.slice(Math.max(0, head + 1 - headLines)).join("\n");

@@ -1,11 +1,11 @@
 // Describes the causes of a diagnosis for watches, which post one message for each.
 
 import type { DiagnosedProblem } from "../../../core/messages/message.ts";
-import { wordingOf } from "../../../core/text/wording.ts";
+import { normalizeErrorText } from "../../../core/text/wording.ts";
 import { minuteMs } from "../../../core/time/duration.ts";
 import type { SymptomKind } from "../../../kubernetes/health/symptom.ts";
 import type { Diagnosis, RootCause } from "../diagnose.ts";
-import type { Named } from "../named.ts";
+import type { ObjectName } from "../named.ts";
 import { hintBelow } from "../rank.ts";
 import { ofSignals } from "./causes-for-requests.ts";
 import { nextStepParts } from "./render.ts";
@@ -14,14 +14,14 @@ const maxEvidence = 3;
 
 /** Alerts and metrics are left out, because no change in the cluster would tell a watch that they are over. */
 export function problemsForWatches({ causes }: Diagnosis, cluster: string): readonly DiagnosedProblem[] {
-  const placed = ({ kind, namespace, name }: Named) => ({ cluster, kind, namespace, name });
+  const placed = ({ kind, namespace, name }: ObjectName) => ({ cluster, kind, namespace, name });
   return causes
     .filter((cause) => cause.workloads.length > 0 && (!ofSignals.includes(cause.cause) || cause.explains.length > 0))
     .map((cause) => ({
-      root: cause.origin ?? keyOf(cause.subject),
+      root: cause.origin ?? objectKey(cause.subject),
       object: placed(cause.subject),
       slug: cause.cause,
-      symptoms: symptomsIn(cause),
+      symptoms: listSymptoms(cause),
       harms: cause.harms.map(({ workload, symptoms, health: { desired, ready, inService } }) => ({
         workload,
         pods: symptoms.map(({ pod }) => pod),
@@ -29,15 +29,15 @@ export function problemsForWatches({ causes }: Diagnosis, cluster: string): read
         ready,
         inService,
       })),
-      says: cause.says,
+      says: cause.message,
       since: cause.since,
-      waitMs: waitOf(cause),
+      waitMs: minDurationMs(cause),
       workloads: cause.workloads.map(placed),
       entrances: cause.entrances.map(placed),
       evidence: cause.evidence
-        .filter((one) => one.isSaid !== true)
+        .filter((one) => one.isInSummary !== true)
         .slice(0, maxEvidence)
-        .map((one) => one.says),
+        .map((one) => one.message),
       steps: nextStepParts(cause, cluster),
       ...releaseIn(cause),
     }));
@@ -46,10 +46,10 @@ export function problemsForWatches({ causes }: Diagnosis, cluster: string): read
 /** One fault can alternate between the two symptoms of a pair. */
 const sameAs: Readonly<Partial<Record<SymptomKind, SymptomKind>>> = { restarts: "crash-loop", flapping: "not-ready" };
 
-function symptomsIn(cause: RootCause): DiagnosedProblem["symptoms"] {
+function listSymptoms(cause: RootCause): DiagnosedProblem["symptoms"] {
   const crash = [cause, ...cause.explains].find((one) => one.cause === "container-crashes");
-  const [, exitCode, why = ""] = /ends with exit code (\d+)(?:: (.*))?$/s.exec(crash?.says ?? "") ?? [];
-  const ofCrash = exitCode === undefined ? [] : [exitCode, wordingOf(why)].filter((one) => one !== "");
+  const [, exitCode, why = ""] = /ends with exit code (\d+)(?:: (.*))?$/s.exec(crash?.message ?? "") ?? [];
+  const ofCrash = exitCode === undefined ? [] : [exitCode, normalizeErrorText(why)].filter((one) => one !== "");
   const paths = cause.harms
     .flatMap(({ symptoms }) => symptoms)
     .filter(({ level }) => level !== "recovering")
@@ -61,12 +61,12 @@ function symptomsIn(cause: RootCause): DiagnosedProblem["symptoms"] {
   return [...new Map(paths.map((path) => [path.join(), path])).values()];
 }
 
-const keyOf = ({ namespace, kind, name }: Named): string => `${namespace}/${kind}/${name}`;
+const objectKey = ({ namespace, kind, name }: ObjectName): string => `${namespace}/${kind}/${name}`;
 
 function releaseIn({ evidence }: RootCause): Pick<DiagnosedProblem, "release"> {
   const release = evidence.find((one) => one.release !== undefined)?.release;
-  return release === undefined ? {} : { release: { ...release, workload: keyOf(release.workload) } };
+  return release === undefined ? {} : { release: { ...release, workload: objectKey(release.workload) } };
 }
 
-const waitOf = ({ mayBeRoutine, weight }: RootCause): number =>
+const minDurationMs = ({ mayBeRoutine, weight }: RootCause): number =>
   mayBeRoutine === true ? 10 * minuteMs : weight < hintBelow ? 5 * minuteMs : 0;

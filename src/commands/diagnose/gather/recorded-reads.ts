@@ -1,7 +1,7 @@
 // Records what a diagnosis asks of a cluster, and checks whether another person gets the same answers.
 import { isDeepStrictEqual } from "node:util";
 import { isRefusal } from "../../../core/refusal.ts";
-import { type FactSource, outlineOf } from "./fact-source.ts";
+import { type FactSource, withoutTimes } from "./fact-source.ts";
 
 /** Repeats a recorded read as another person, and returns whether the answer is the same. */
 type Repeat = (other: FactSource) => Promise<boolean>;
@@ -16,7 +16,10 @@ export function recordReads(cluster: FactSource): RecordedReads {
   /** A read depends only on answers of earlier rounds. */
   const rounds: Repeat[][] = [];
   let answeredRounds = 0;
-  const record = async <T>(ask: (of: FactSource) => Promise<T>, used = (answer: T): unknown => answer): Promise<T> => {
+  const record = async <T>(
+    ask: (source: FactSource) => Promise<T>,
+    used = (answer: T): unknown => answer,
+  ): Promise<T> => {
     const round = answeredRounds;
     let known: { readonly answer: unknown } | null = null;
     // A denial's text names the person. A diagnosis uses only the fact that it was denied.
@@ -36,10 +39,10 @@ export function recordReads(cluster: FactSource): RecordedReads {
       kinds: () => record((of) => of.kinds()),
       kindOfManifest: (apiVersion, kind) => record((of) => of.kindOfManifest(apiVersion, kind)),
       namespaces: () => record((of) => of.namespaces()),
-      lookOver: (scope) =>
+      loadOverview: (scope) =>
         record(
-          (of) => of.lookOver(scope),
-          (seen) => (seen === null || isRefusal(seen) ? seen : outlineOf(seen)),
+          (of) => of.loadOverview(scope),
+          (seen) => (seen === null || isRefusal(seen) ? seen : withoutTimes(seen)),
         ),
       certificateIn: (secret) => record((of) => of.certificateIn(secret)),
       changes: (query) =>

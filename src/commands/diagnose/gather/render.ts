@@ -1,17 +1,17 @@
 // Renders a diagnosis for a phone: what fails and since when, the causes with their fixes, then what is healthy.
 
-import { folded } from "../../../core/messages/folded.ts";
+import { foldParts } from "../../../core/messages/folded.ts";
 import type { Button, Message, Part, Text } from "../../../core/messages/message.ts";
 import { bold, code, message, time } from "../../../core/messages/message.ts";
 import { counted } from "../../../core/text/plural.ts";
 import { formatDuration, minuteMs } from "../../../core/time/duration.ts";
 import { type Diagnosis, risksToShow } from "../diagnose.ts";
 import type { Next } from "../finding.ts";
-import { keyOf, type Named } from "../named.ts";
-import type { Ranked } from "../rank.ts";
-import { commandOf, formatTarget } from "./command.ts";
+import { type ObjectName, objectKey } from "../named.ts";
+import type { RankedFinding } from "../rank.ts";
+import { formatCommand, formatTarget } from "./command.ts";
+import { checksTitle, followUpChecks } from "./follow-up-checks.ts";
 import { isFactKind } from "./gathering.ts";
-import { checksOf, checksTitle } from "./tell-apart.ts";
 
 interface RenderOptions {
   readonly cluster: string;
@@ -25,11 +25,11 @@ interface RenderOptions {
 const maxCausesShown = 3;
 const maxCausesWithWhy = 10;
 
-export function render(diagnosis: Diagnosis, told: RenderOptions): Message {
+export function render(diagnosis: Diagnosis, options: RenderOptions): Message {
   const { causes, since, state, at, isRecovering } = diagnosis;
-  const what = titleOf(diagnosis, told.cluster);
-  if (causes.length === 0) return well(diagnosis, told, what);
-  const failing = failingOf(diagnosis) ?? what;
+  const what = formatTitle(diagnosis, options.cluster);
+  if (causes.length === 0) return renderHealthy(diagnosis, options, what);
+  const failing = failingPart(diagnosis) ?? what;
   const isSure = state === "failing" && !isRecovering;
   const headline = `${failing} ${isRecovering ? "has recovered for now" : isSure ? "is failing" : "may be failing"}`;
   const began = isRecovering ? ". The problem began " : " since ";
@@ -39,32 +39,32 @@ export function render(diagnosis: Diagnosis, told: RenderOptions): Message {
       icon: isSure ? "stop" : "warn",
       text: [
         bold(headline),
-        ...(since === null ? [] : [began, time(since), ` (${ago(at - since)}${isRecovering ? " ago" : ""})`]),
+        ...(since === null ? [] : [began, time(since), ` (${formatAgo(at - since)}${isRecovering ? " ago" : ""})`]),
       ],
     },
     ...(state === "unsure" && causes.length > 1 ? [{ kind: "text" as const, text: ["Possible causes:"] }] : []),
     ...causes
-      .slice(0, told.isWhole ? maxCausesWithWhy : maxCausesShown)
-      .flatMap((cause, index) => causeParts(cause, index, { ...told, isTold: isNamed(diagnosis, cause) })),
-    ...toTellApart(diagnosis, told),
-    ...(told.isWhole ? [] : [{ kind: "buttons" as const, buttons: [howIKnow(diagnosis, told)] }]),
+      .slice(0, options.isWhole ? maxCausesWithWhy : maxCausesShown)
+      .flatMap((cause, index) => causeParts(cause, index, { ...options, isTold: isNamed(diagnosis, cause) })),
+    ...toTellApart(diagnosis, options),
+    ...(options.isWhole ? [] : [{ kind: "buttons" as const, buttons: [evidenceButton(diagnosis, options)] }]),
   ];
-  if (causes.length > maxCausesWithWhy && told.isWhole)
+  if (causes.length > maxCausesWithWhy && options.isWhole)
     parts.push({
       kind: "small",
       text: [`${causes.length - maxCausesWithWhy} more. To see them, name a namespace or a workload.`],
     });
-  if (causes.length > maxCausesShown && !told.isWhole)
+  if (causes.length > maxCausesShown && !options.isWhole)
     parts.push({
       kind: "small",
-      text: [`${causes.length - maxCausesShown} more. All: `, code(`/ops ${policyWhyCommand(diagnosis, told)}`)],
+      text: [`${causes.length - maxCausesShown} more. All: `, code(`/ops ${policyWhyCommand(diagnosis, options)}`)],
     });
-  parts.push(...others(diagnosis, told));
-  return message(`${headline}${isRecovering ? ". The diagnosis was" : ""}: ${causes[0]?.says}`, parts);
+  parts.push(...renderOtherCauses(diagnosis, options));
+  return message(`${headline}${isRecovering ? ". The diagnosis was" : ""}: ${causes[0]?.message}`, parts);
 }
 
 function toTellApart(diagnosis: Diagnosis, { cluster }: RenderOptions): readonly Part[] {
-  const checks = checksOf(diagnosis, cluster);
+  const checks = followUpChecks(diagnosis, cluster);
   if (checks.length === 0) return [];
   return [
     { kind: "text", text: [bold(checksTitle(diagnosis))] },
@@ -86,51 +86,51 @@ function toTellApart(diagnosis: Diagnosis, { cluster }: RenderOptions): readonly
 }
 
 /** The headline and the cause's own sentence say already what it is about, and in which namespace. */
-function isNamed(diagnosis: Diagnosis, { on, says }: Ranked): boolean {
+function isNamed(diagnosis: Diagnosis, { on, message }: RankedFinding): boolean {
   const { target } = diagnosis;
-  if (failingOf(diagnosis) !== null || (target !== null && keyOf(target) === keyOf(on))) return true;
+  if (failingPart(diagnosis) !== null || (target !== null && objectKey(target) === objectKey(on))) return true;
   const namespace = target?.kind === "Namespace" ? target.name : target?.namespace;
-  return says.includes(on.namespace === namespace ? on.name : shortName(on));
+  return message.includes(on.namespace === namespace ? on.name : shortName(on));
 }
 
-function well(diagnosis: Diagnosis, told: RenderOptions, what: string): Message {
+function renderHealthy(diagnosis: Diagnosis, options: RenderOptions, what: string): Message {
   const { rollout, risks, target, state } = diagnosis;
   // A person who asks why it is down must not be told that it looks well.
   const isOff = risks.some(
-    ({ cause, object }) => cause === "scaled-to-zero" && target !== null && keyOf(object) === keyOf(target),
+    ({ cause, object }) => cause === "scaled-to-zero" && target !== null && objectKey(object) === objectKey(target),
   );
   const isWhole = state === "well";
   const settled = isWhole ? "looks well" : "shows nothing wrong, but not all was read";
   const usual =
     rollout === null ? settled : `is rolling out, and nothing is wrong ${isWhole ? "so far" : "in what was read"}`;
-  const says = isOff ? "is scaled to 0" : usual;
+  const text = isOff ? "is scaled to 0" : usual;
   const parts: Part[] = [
-    { kind: "heading", icon: isOff || !isWhole ? "warn" : rollout === null ? "ok" : "wait", text: `${what} ${says}` },
-    ...(rollout === null ? [] : [{ kind: "text" as const, text: [`${upper(rollout)}.`] }]),
-    { kind: "small", text: [`Looked at ${lookedAt(diagnosis)}.`] },
-    ...others(diagnosis, told),
+    { kind: "heading", icon: isOff || !isWhole ? "warn" : rollout === null ? "ok" : "wait", text: `${what} ${text}` },
+    ...(rollout === null ? [] : [{ kind: "text" as const, text: [`${capitalize(rollout)}.`] }]),
+    { kind: "small", text: [`Looked at ${formatChecked(diagnosis)}.`] },
+    ...renderOtherCauses(diagnosis, options),
   ];
-  return message(`${what} ${says}.`, parts);
+  return message(`${what} ${text}.`, parts);
 }
 
 function causeParts(
-  cause: Ranked,
+  cause: RankedFinding,
   index: number,
   { isTold, ...told }: RenderOptions & { readonly isTold: boolean },
 ): readonly Part[] {
   const on = isTold ? [] : [bold(shortName(cause.on)), ": "];
-  const says: Text = [`${index + 1}. `, ...on, on.length === 0 ? upper(cause.says) : cause.says];
+  const message: Text = [`${index + 1}. `, ...on, on.length === 0 ? capitalize(cause.message) : cause.message];
   const evidence = told.isWhole
     ? cause.evidence
         .toSorted((a, b) => b.weight - a.weight)
-        .map((one) => (told.withWeights ? `${one.says} (${one.weight})` : one.says))
+        .map((one) => (told.withWeights ? `${one.message} (${one.weight})` : one.message))
     : cause.evidence
-        .filter((one) => one.isSaid !== true)
-        .map((one) => one.says)
+        .filter((one) => one.isInSummary !== true)
+        .map((one) => one.message)
         .slice(0, 3);
-  const harmed = cause.explains.map((one) => one.says);
+  const harmed = cause.explains.map((one) => one.message);
   return [
-    { kind: "text", text: says },
+    { kind: "text", text: message },
     ...evidence.map((one): Part => ({ kind: "small", text: [one] })),
     ...(told.isWhole && harmed.length > 0
       ? [{ kind: "small" as const, text: [`Explains: ${harmed.join("; ")}.`] }]
@@ -139,14 +139,14 @@ function causeParts(
   ];
 }
 
-export function nextStepParts({ next }: Ranked, cluster: string): readonly Part[] {
-  const buttons = next.flatMap((one) => buttonOf(one, cluster));
+export function nextStepParts({ next }: RankedFinding, cluster: string): readonly Part[] {
+  const buttons = next.flatMap((one) => renderButton(one, cluster));
   return [
     ...next.flatMap((one): readonly Part[] =>
       one.kind === "run"
         ? []
         : [
-            { kind: "text", text: [one.says] },
+            { kind: "text", text: [one.message] },
             ...(one.paste === undefined ? [] : [{ kind: "code" as const, text: one.paste }]),
           ],
     ),
@@ -154,22 +154,22 @@ export function nextStepParts({ next }: Ranked, cluster: string): readonly Part[
   ];
 }
 
-function buttonOf(next: Next, cluster: string): readonly Button[] {
+function renderButton(next: Next, cluster: string): readonly Button[] {
   if (next.kind !== "run") return [];
-  return [{ action: "run-command", label: next.label, value: commandOf(next, cluster) }];
+  return [{ action: "run-command", label: next.label, value: formatCommand(next, cluster) }];
 }
 
-function others(diagnosis: Diagnosis, { isWhole, cluster }: RenderOptions): readonly Part[] {
+function renderOtherCauses(diagnosis: Diagnosis, { isWhole, cluster }: RenderOptions): readonly Part[] {
   const { unaffected, unread } = diagnosis;
   const told = risksToShow(diagnosis, isWhole);
   return [
     ...(unaffected.length === 0 ? [] : [{ kind: "small" as const, text: [`Not affected: ${unaffected.join(", ")}.`] }]),
     ...told.flatMap((risk): readonly Part[] => [
-      { kind: "small", text: [`Worth a look: ${risk.says}.`] },
+      { kind: "small", text: [`Worth a look: ${risk.message}.`] },
       ...nextStepParts(risk, cluster),
     ]),
     // If no cause was found, it may be in what was not read.
-    ...folded(
+    ...foldParts(
       "What was not read",
       unread.map((one) => ({ kind: "small", text: [one] })),
       unread.length > 1 && diagnosis.state === "failing",
@@ -188,7 +188,7 @@ const countedKinds: readonly (readonly [string, readonly string[]])[] = [
   ["node", ["Node"]],
 ];
 
-function lookedAt({ lookedAt: counts, target }: Diagnosis): string {
+function formatChecked({ lookedAt: counts, target }: Diagnosis): string {
   const words = countedKinds.flatMap(([word, kinds]) => {
     const count = kinds.reduce((sum, kind) => sum + (counts[kind] ?? 0), 0);
     return count === 0 ? [] : [counted(count, word)];
@@ -198,22 +198,22 @@ function lookedAt({ lookedAt: counts, target }: Diagnosis): string {
 }
 
 /** For a namespace or cluster, names the part that fails. Null if that is the target itself, or several parts. */
-function failingOf({ target, causes }: Diagnosis): string | null {
+function failingPart({ target, causes }: Diagnosis): string | null {
   if (target !== null && target.kind !== "Namespace" && target.kind !== "Node") return null;
-  const isTarget = (named: Named) => target !== null && keyOf(named) === keyOf(target);
+  const isTarget = (named: ObjectName) => target !== null && objectKey(named) === objectKey(target);
   const names = [...new Set(causes.map(({ object, on }) => shortName(isTarget(object) ? object : on)))];
   return names.length === 1 ? (names[0] ?? null) : null;
 }
 
-const shortName = ({ namespace, name }: Named): string => (namespace === "" ? name : `${namespace}/${name}`);
+const shortName = ({ namespace, name }: ObjectName): string => (namespace === "" ? name : `${namespace}/${name}`);
 
-const howIKnow = (diagnosis: Diagnosis, told: RenderOptions): Button => ({
+const evidenceButton = (diagnosis: Diagnosis, options: RenderOptions): Button => ({
   action: "run-command",
   label: "How I know",
-  value: policyWhyCommand(diagnosis, told),
+  value: policyWhyCommand(diagnosis, options),
 });
 
-const titleOf = ({ target }: Diagnosis, cluster: string): string =>
+const formatTitle = ({ target }: Diagnosis, cluster: string): string =>
   target === null
     ? cluster
     : target.namespace === ""
@@ -225,7 +225,7 @@ function policyWhyCommand({ target }: Diagnosis, { cluster }: RenderOptions): st
 }
 
 /** Whole minutes: nobody compares seconds at night. */
-const ago = (ms: number): string =>
+const formatAgo = (ms: number): string =>
   ms < 60_000 ? "less than a minute" : formatDuration(Math.floor(ms / minuteMs) * minuteMs);
 
-const upper = (text: string): string => `${text.charAt(0).toUpperCase()}${text.slice(1)}`;
+const capitalize = (text: string): string => `${text.charAt(0).toUpperCase()}${text.slice(1)}`;

@@ -2,7 +2,7 @@
 // It can't be shared by groups or RBAC rules, because a rule of the policy can name one person or one pod.
 import { isDeepStrictEqual } from "node:util";
 import { memoizeWeak } from "../../../core/async/memoize.ts";
-import { within } from "../../../core/async/within.ts";
+import { withTimeout } from "../../../core/async/within.ts";
 import type { Clock } from "../../../core/ports/clock.ts";
 import type { ClusterInfo } from "../../../core/ports/clusters.ts";
 import { isRefusal, type Refusal } from "../../../core/refusal.ts";
@@ -10,9 +10,9 @@ import type { Target } from "../../../core/verbs/params.ts";
 import type { CollectedSignals } from "../../../kubernetes/live/signals.ts";
 import { type Diagnosis, diagnose } from "../diagnose.ts";
 import type { Facts } from "../facts.ts";
+import { usedChanges } from "./changes.ts";
 import { collect } from "./collect.ts";
 import type { FactSource } from "./fact-source.ts";
-import { usedChanges } from "./of-changes.ts";
 import { type RecordedReads, recordReads } from "./recorded-reads.ts";
 
 type Gathered = Omit<Facts, "signals">;
@@ -38,7 +38,7 @@ export async function gatherShared(cluster: FactSource, clock: Clock, target: Ta
   const [started, key, now] = [startedIn(cluster.info), JSON.stringify(target), clock.now()];
   const earlier = started.get(key);
   if (earlier !== undefined && isRecent(earlier, now)) {
-    const same = within(clock, earlier.at + maxAgeMs - now, factsIfSame(earlier, cluster, clock), () => null);
+    const same = withTimeout(clock, earlier.at + maxAgeMs - now, factsIfSame(earlier, cluster, clock), () => null);
     return (await same) ?? (await gatherAlone(cluster, clock, target));
   }
   const reads = recordReads(cluster);
@@ -63,11 +63,11 @@ const judgedFrom = memoizeWeak((_: Gathered): { told: CollectedSignals; diagnosi
 /** Diagnoses once for the same facts and signals. Each person still queries the outside systems. */
 export function judge(facts: Gathered, { signals, unread }: CollectedSignals): Diagnosis {
   // Plots differ by the moment of the question, and are no evidence.
-  const told = { signals: signals.map(({ picture: _, ...signal }) => signal), unread };
+  const inputs = { signals: signals.map(({ picture: _, ...signal }) => signal), unread };
   const judged = judgedFrom(facts);
-  const same = judged.find((one) => isDeepStrictEqual(one.told, told));
+  const same = judged.find((one) => isDeepStrictEqual(one.told, inputs));
   if (same !== undefined) return same.diagnosis;
-  const diagnosis = diagnose({ ...facts, signals: told.signals, unread: [...facts.unread, ...unread] });
-  judged.push({ told, diagnosis });
+  const diagnosis = diagnose({ ...facts, signals: inputs.signals, unread: [...facts.unread, ...unread] });
+  judged.push({ told: inputs, diagnosis });
   return diagnosis;
 }

@@ -4,12 +4,12 @@ import { listContainers } from "../../../core/kube/containers.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import { isSecretName } from "../../../core/secrets/secret-names.ts";
 import { maskText } from "../../../core/secrets/secrets.ts";
-import { type Named, nameOf } from "../named.ts";
-import { needsOf } from "../needs.ts";
+import { nameOf, type ObjectName } from "../named.ts";
+import { podDependencies } from "../needs.ts";
 
 export interface Address {
   /** It need not exist: `host.example` may as well be outside the cluster. */
-  readonly service: Named & { readonly kind: "Service" };
+  readonly service: ObjectName & { readonly kind: "Service" };
   readonly host: string;
   readonly port: number | null;
   /** It ends in `.svc`, so it can only mean a Service. */
@@ -21,7 +21,7 @@ export interface Address {
 }
 
 export interface Sources {
-  get(named: Named): KubeObject | undefined;
+  get(named: ObjectName): KubeObject | undefined;
   log(pod: KubeObject, container: string): string;
 }
 
@@ -36,27 +36,27 @@ const hostSetting = /(?:host|hostname|addr|address|server|service|endpoint|url|u
 const otherSetting = /no_?proxy|listen|bind|advertise|allow|origin|cors|public|external|^otel_service|^dd_service/i;
 const maxTextLength = 20_000;
 
-type Found = Omit<Address, "source" | "container">;
+type FoundAddress = Omit<Address, "source" | "container">;
 
 /** A password may hold `@` and `/`. Digits before a path are a port. */
 const userInfo = /:\/\/(?:[^\s/@:]{0,200}:(?!\d{2,5}[/?,])[^\s"']{0,200}|[^\s/@]{0,200})@/g;
 
 /** A part of a password can look like a host, and must not be repeated as one. */
-function addressesIn(text: string, namespace: string, setting = ""): readonly Found[] {
+function findAddresses(text: string, namespace: string, setting = ""): readonly FoundAddress[] {
   if (otherSetting.test(setting)) return [];
   const clean = text.slice(-maxTextLength).replaceAll(userInfo, "://");
   if (isSecretName(setting)) {
     const [address = ""] = /:\/\/[^\s/?]*|@[\w.-]{1,253}:\d{2,5}(?=\/)/.exec(clean) ?? [];
-    return hostsIn(address, namespace, setting);
+    return findHosts(address, namespace, setting);
   }
   // Most texts name no host, and masking is slow.
-  if (hostsIn(clean, namespace, setting).length === 0) return [];
+  if (findHosts(clean, namespace, setting).length === 0) return [];
   const masked = maskText(clean, "config", () => "***");
-  return hostsIn(masked, namespace, setting);
+  return findHosts(masked, namespace, setting);
 }
 
-function hostsIn(clean: string, namespace: string, setting: string): readonly Found[] {
-  return [...clean.matchAll(hostPattern)].flatMap(([whole, before, host = "", port]): readonly Found[] => {
+function findHosts(clean: string, namespace: string, setting: string): readonly FoundAddress[] {
+  return [...clean.matchAll(hostPattern)].flatMap(([whole, before, host = "", port]): readonly FoundAddress[] => {
     const labels = host.split(".");
     const svc = labels.indexOf("svc");
     const isQualified = svc >= 2;
@@ -75,35 +75,35 @@ function hostsIn(clean: string, namespace: string, setting: string): readonly Fo
   });
 }
 
-function ofContainer(container: Json, namespace: string): readonly Address[] {
+function containerAddresses(container: Json, namespace: string): readonly Address[] {
   const name = textAt(container, "name");
-  const from = (source: string) => (found: Found) => ({ ...found, source, container: name });
+  const from = (source: string) => (found: FoundAddress) => ({ ...found, source, container: name });
   const command = [...listAt(container, "command"), ...listAt(container, "args")].join(" ");
   return [
     ...listAt(container, "env").flatMap((one) =>
-      addressesIn(textAt(one, "value"), namespace, textAt(one, "name")).map(
+      findAddresses(textAt(one, "value"), namespace, textAt(one, "name")).map(
         from(`The variable ${textAt(one, "name")}`),
       ),
     ),
-    ...addressesIn(command, namespace).map(from(`The command of container ${name}`)),
+    ...findAddresses(command, namespace).map(from(`The command of container ${name}`)),
   ];
 }
 
 /** Addresses from the pod's spec come first. */
-export function addressesOf(sources: Sources, pod: KubeObject): readonly Address[] {
+export function podAddresses(sources: Sources, pod: KubeObject): readonly Address[] {
   const { namespace } = nameOf(pod);
   const containers = listContainers(pod.spec, "init-first");
-  const from = (source: string) => (found: Found) => ({ ...found, source, container: "" });
+  const from = (source: string) => (found: FoundAddress) => ({ ...found, source, container: "" });
   return [
-    ...containers.flatMap((one) => ofContainer(one, namespace)),
-    ...needsOf(pod)
+    ...containers.flatMap((container) => containerAddresses(container, namespace)),
+    ...podDependencies(pod)
       .filter(({ kind }) => kind === "ConfigMap")
       .flatMap((map) =>
         Object.entries(mapAt(sources.get(map), "data"))
-          .flatMap(([key, value]) => addressesIn(String(value), namespace, key))
+          .flatMap(([key, value]) => findAddresses(String(value), namespace, key))
           .map(from(`The ConfigMap ${map.name}`)),
       ),
-    ...addressesIn(failedCallsOf(sources, pod).join("\n"), namespace).map(from(logSource)),
+    ...findAddresses(failedCallLines(sources, pod).join("\n"), namespace).map(from(logSource)),
   ];
 }
 
@@ -113,7 +113,7 @@ const failedCall =
   /refused|timed? ?out|deadline exceeded|unreachable|no route to host|no such host|reset by peer|ECONN|ENOTFOUND|EAI_AGAIN|NXDOMAIN|UnknownHost|not known|resol(?:ve|ution)|(?:not|n't|unable to|failed to) (?:connect|reach|translate)|unavailable|waiting for|bad address|no response|\b50[234]\b/i;
 
 /** Returns the last log lines about failed calls. */
-export const failedCallsOf = (sources: Sources, pod: KubeObject): readonly string[] =>
+export const failedCallLines = (sources: Sources, pod: KubeObject): readonly string[] =>
   listContainers(pod.spec, "init-first").flatMap((one) =>
     sources
       .log(pod, textAt(one, "name"))

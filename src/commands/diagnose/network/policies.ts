@@ -7,13 +7,17 @@ import { momentAt } from "../../../kubernetes/health/times.ts";
 import { selectorMatches } from "../../../kubernetes/selector.ts";
 import { inSameNamespace, type Port } from "../backends.ts";
 import { nameOf } from "../named.ts";
-import type { World } from "../world.ts";
+import type { Snapshot } from "../snapshot.ts";
 
 export type Direction = "Ingress" | "Egress";
 
-export function policiesOn(world: Pick<World, "all">, pod: KubeObject, direction: Direction): readonly KubeObject[] {
+export function policiesOn(
+  snapshot: Pick<Snapshot, "all">,
+  pod: KubeObject,
+  direction: Direction,
+): readonly KubeObject[] {
   if (at(pod, "spec", "hostNetwork") === true) return [];
-  return world.all("NetworkPolicy").filter((policy) => {
+  return snapshot.all("NetworkPolicy").filter((policy) => {
     const types = listAt(policy, "spec", "policyTypes");
     const isOfType = types.length === 0 ? direction === "Ingress" : types.includes(direction);
     return (
@@ -43,12 +47,12 @@ function isPort(rule: Json, { number, name, protocol }: Port): boolean {
   return typeof wanted === "number" && number >= wanted && number <= numberAt(rule, wanted, "endPort");
 }
 
-export const anybody: PeerTest = () => true;
+export const allowsAnyPeer: PeerTest = () => true;
 
 const nameLabel = "kubernetes.io/metadata.name";
 
-function selectsNamespace(world: World, selector: Json | undefined, name: string): boolean {
-  const namespace = world.get({ kind: "Namespace", namespace: "", name });
+function selectsNamespace(snapshot: Snapshot, selector: Json | undefined, name: string): boolean {
+  const namespace = snapshot.get({ kind: "Namespace", namespace: "", name });
   const keys = [
     ...Object.keys(mapAt(selector, "matchLabels")),
     ...listAt(selector, "matchExpressions").map((one) => textAt(one, "key")),
@@ -58,30 +62,30 @@ function selectsNamespace(world: World, selector: Json | undefined, name: string
 }
 
 export const thisPod =
-  (world: World, pod: KubeObject): PeerTest =>
+  (snapshot: Snapshot, pod: KubeObject): PeerTest =>
   (peer, policy) => {
     if (at(peer, "ipBlock") !== undefined) return isInBlock(at(peer, "ipBlock"), textAt(pod, "status", "podIP"));
     const [namespaces, pods] = [at(peer, "namespaceSelector"), at(peer, "podSelector")];
     const isThere =
       namespaces === undefined
         ? inSameNamespace(policy, pod)
-        : selectsNamespace(world, namespaces, nameOf(pod).namespace);
+        : selectsNamespace(snapshot, namespaces, nameOf(pod).namespace);
     return isThere && (pods === undefined || selectorMatches(pods, labelsOf(pod)));
   };
 
 /** For a peer whose place is not known, such as the cluster's DNS or an ingress controller. */
 export const anybodyOutside =
-  (world: World): PeerTest =>
+  (snapshot: Snapshot): PeerTest =>
   (peer, policy) => {
     const selector = at(peer, "namespaceSelector");
     if (selector === undefined) return at(peer, "ipBlock") !== undefined || nameOf(policy).namespace === "kube-system";
-    const others = world
+    const others = snapshot
       .all("Namespace")
       .map((one) => nameOf(one).name)
       .filter((name) => name !== nameOf(policy).namespace);
     // It is surely wrong only if it spells the name of a namespace that lacks the label, as `name: kube-system` does.
     const isMeant = Object.values(mapAt(selector, "matchLabels")).some((value) => others.includes(String(value)));
-    return !isMeant || others.some((name) => selectsNamespace(world, selector, name));
+    return !isMeant || others.some((name) => selectsNamespace(snapshot, selector, name));
   };
 
 function isInBlock(block: Json | undefined, address: string): boolean {
@@ -105,7 +109,7 @@ export const changedIn = (policy: KubeObject): number =>
 export const isNew = (policy: KubeObject, now: number): boolean => now - changedIn(policy) <= dayMs;
 
 /** Returns the policy to fix. It prefers one with rules to a default deny, and then the newest. */
-export function likeliest(policies: readonly KubeObject[], direction: Direction): KubeObject | undefined {
+export function likeliestPolicy(policies: readonly KubeObject[], direction: Direction): KubeObject | undefined {
   const hasRules = (policy: KubeObject) => Number(listAt(policy, "spec", direction.toLowerCase()).length > 0);
   return policies.toSorted((a, b) => hasRules(b) - hasRules(a) || changedIn(b) - changedIn(a))[0];
 }

@@ -3,7 +3,7 @@ import { textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import { containersOf } from "../../../kubernetes/health/containers.ts";
 import type { Exit } from "../../../kubernetes/spark/state.ts";
-import { exitIn } from "../../../kubernetes/spark/state.ts";
+import { parseExit } from "../../../kubernetes/spark/state.ts";
 
 /** Spark's own container. A pod template may name it otherwise, and then it is the first. */
 export function sparkContainer(pod: KubeObject) {
@@ -15,6 +15,6 @@ export const podExit = (pod: KubeObject | undefined): Exit | null => (pod && spa
 
 /** Spark deletes a failed executor's pod. The operator's event about it stays for an hour. */
 export function executorExit(name: string, pod: KubeObject | undefined, events: readonly KubeObject[]): Exit | null {
-  const told = events.find((event) => textAt(event, "message").startsWith(`Executor ${name} failed`));
-  return podExit(pod) ?? exitIn(textAt(told, "message"));
+  const exitEvent = events.find((event) => textAt(event, "message").startsWith(`Executor ${name} failed`));
+  return podExit(pod) ?? parseExit(textAt(exitEvent, "message"));
 }

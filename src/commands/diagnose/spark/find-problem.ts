@@ -8,43 +8,51 @@ import { containersOf } from "../../../kubernetes/health/containers.ts";
 import { momentAt } from "../../../kubernetes/health/times.ts";
 import { shortImage } from "../../../kubernetes/images.ts";
 import { runSpecOf } from "../../../kubernetes/spark/application.ts";
-import { sizeOf } from "../../../kubernetes/spark/size.ts";
+import { runSize } from "../../../kubernetes/spark/size.ts";
 import type { Exit } from "../../../kubernetes/spark/state.ts";
-import { errorOf, executorsOf, formatExit, hasFailed, stateOf } from "../../../kubernetes/spark/state.ts";
+import { appError, appState, formatExit, hasFailed, listExecutors } from "../../../kubernetes/spark/state.ts";
 import { brief } from "../brief.ts";
 import type { Next } from "../finding.ts";
 import { correctFirst, isLasting } from "../lasting-errors.ts";
-import { logPreface, reasonIn } from "../log-reason.ts";
+import { findExitReason, logPreface } from "../log-reason.ts";
 import { nameOf } from "../named.ts";
-import { resourceIn, unscheduledOf } from "../unscheduled.ts";
-import type { World } from "../world.ts";
+import type { Snapshot } from "../snapshot.ts";
+import { findUnscheduled, shortResource } from "../unscheduled.ts";
 import { memoryProblem } from "./memory.ts";
 import { type SparkProblem, sparkStep } from "./problem.ts";
-import { isUnsettled, type Run, runOf } from "./runs.ts";
+import { collectRun, isUnsettled, type Run } from "./runs.ts";
 import { loneFailure, spreadKeys } from "./skew.ts";
 
 /** spark-submit takes seconds, and a busy operator has a queue. */
 const submitsWithinMs = 5 * minuteMs;
 
-export function findSparkProblem(world: World, app: KubeObject): SparkProblem | null {
+export function findSparkProblem(snapshot: Snapshot, app: KubeObject): SparkProblem | null {
   if (!isUnsettled(app)) return null;
-  const run = runOf(world, app);
-  return image(run) ?? memoryProblem(run) ?? quota(run) ?? pending(world, run) ?? failed(run) ?? unseen(world, run);
+  const run = collectRun(snapshot, app);
+  return (
+    imageProblem(run) ??
+    memoryProblem(run) ??
+    quotaProblem(run) ??
+    pendingProblem(snapshot, run) ??
+    failedProblem(run) ??
+    unseenProblem(snapshot, run)
+  );
 }
 
-const runningOf = (app: KubeObject): number => executorsOf(app).filter(({ state }) => state === "RUNNING").length;
-const whoOf = ({ driver }: Run, pods: readonly KubeObject[]): string =>
+const runningExecutorCount = (app: KubeObject): number =>
+  listExecutors(app).filter(({ state }) => state === "RUNNING").length;
+const formatWho = ({ driver }: Run, pods: readonly KubeObject[]): string =>
   pods.some((pod) => pod === driver) ? "driver" : "executors";
 
 /** Suggests a re-run with as many executors as are running, or suspending the run if none is. */
 function rerunWithinCapacity(app: KubeObject): Next {
-  const count = runningOf(app);
+  const count = runningExecutorCount(app);
   return count === 0
     ? sparkStep(app, "Suspend", "suspend")
     : sparkStep(app, `Re-run with ${counted(count, "executor")}`, "rerun", `--executors ${count}`);
 }
 
-function image(run: Run): SparkProblem | null {
+function imageProblem(run: Run): SparkProblem | null {
   const stuck = (pod: KubeObject) =>
     containersOf(pod).find(({ name, waits }) => /Image/.test(waits) && name.startsWith("spark-kubernetes-"));
   const pods = run.pods.filter(stuck);
@@ -54,10 +62,10 @@ function image(run: Run): SparkProblem | null {
   return {
     slug: "spark-image-not-pulled",
     pods,
-    says: `The image ${shortImage(textAt(container.spec, "image"))} of the Spark ${whoOf(run, pods)} can't be pulled`,
-    evidence: [{ says: brief(container.waitsBecause || container.waits, 300), weight: 90 }],
+    message: `The image ${shortImage(textAt(container.spec, "image"))} of the Spark ${formatWho(run, pods)} can't be pulled`,
+    evidence: [{ message: brief(container.waitsBecause || container.waits, 300), weight: 90 }],
     next: [
-      { kind: "edit", says: `If the name is wrong: \`/ops spark rerun ${namespace}/${name} --image IMAGE\`` },
+      { kind: "edit", message: `If the name is wrong: \`/ops spark rerun ${namespace}/${name} --image IMAGE\`` },
       sparkStep(run.app, "Re-run", "rerun"),
       sparkStep(run.app, "Suspend", "suspend"),
     ],
@@ -66,37 +74,38 @@ function image(run: Run): SparkProblem | null {
 
 const quotaError = /exceeded quota: ([\w.-]+), requested: \S+ used: \S+ limited: [\w.,=/-]*\w/;
 
-function quota({ app, log, pods }: Run): SparkProblem | null {
-  const { min, max } = sizeOf(runSpecOf(app)).executors;
-  const ofDriver = hasFailed(app) ? quotaError.exec(errorOf(app)) : null;
+function quotaProblem({ app, log, pods }: Run): SparkProblem | null {
+  const { min, max } = runSize(runSpecOf(app)).executors;
+  const ofDriver = hasFailed(app) ? quotaError.exec(appError(app)) : null;
   // The driver continues with the executors that it has, and only its log shows the refusal.
-  const isShort = stateOf(app) === "RUNNING" && runningOf(app) < (max ?? Math.max(min, runningOf(app) + 1));
-  const [said, name] = ofDriver ?? (isShort ? quotaError.exec(log) : null) ?? [];
-  if (said === undefined) return null;
+  const isShort =
+    appState(app) === "RUNNING" && runningExecutorCount(app) < (max ?? Math.max(min, runningExecutorCount(app) + 1));
+  const [reported, name] = ofDriver ?? (isShort ? quotaError.exec(log) : null) ?? [];
+  if (reported === undefined) return null;
   return {
     slug: "spark-quota-exceeded",
     pods,
-    says: `The quota ${name} has no room for ${ofDriver === null ? "more Spark executors" : "the Spark driver"}`,
-    evidence: [{ says: brief(said, 300), weight: 90 }],
+    message: `The quota ${name} has no room for ${ofDriver === null ? "more Spark executors" : "the Spark driver"}`,
+    evidence: [{ message: brief(reported, 300), weight: 90 }],
     next: [
-      { kind: "edit", says: `Raise the quota ${name}, or wait until other runs end.` },
+      { kind: "edit", message: `Raise the quota ${name}, or wait until other runs end.` },
       ofDriver === null ? rerunWithinCapacity(app) : sparkStep(app, "Re-run", "rerun"),
     ],
   };
 }
 
 /** Taints, selectors and volumes are the same for Spark as for any pod, and have their own causes. */
-function pending(world: World, run: Run): SparkProblem | null {
-  const pods = run.pods.filter((pod) => unscheduledOf(world, pod)?.obstacle === "room");
-  const why = pods[0] && unscheduledOf(world, pods[0]);
+function pendingProblem(snapshot: Snapshot, run: Run): SparkProblem | null {
+  const pods = run.pods.filter((pod) => findUnscheduled(snapshot, pod)?.obstacle === "room");
+  const why = pods[0] && findUnscheduled(snapshot, pods[0]);
   if (!why) return null;
   return {
     slug: "spark-pending",
     pods,
-    says: `No node has enough ${resourceIn(why.exclusion)} for the Spark ${whoOf(run, pods)}`,
-    evidence: [{ says: why.said, weight: 90 }],
+    message: `No node has enough ${shortResource(why.exclusion)} for the Spark ${formatWho(run, pods)}`,
+    evidence: [{ message: why.reported, weight: 90 }],
     next: [
-      { kind: "edit", says: "Add nodes, or ask for smaller pods." },
+      { kind: "edit", message: "Add nodes, or ask for smaller pods." },
       rerunWithinCapacity(run.app),
       sparkStep(run.app, "Sizing", "size"),
     ],
@@ -118,23 +127,26 @@ const exitMeanings: ReadonlyMap<number, string> = new Map([
   [143, "it was told to stop"],
 ]);
 
-function failed({ app, exit, log, driver }: Run): SparkProblem | null {
+function failedProblem({ app, exit, log, driver }: Run): SparkProblem | null {
   if (!hasFailed(app)) return null;
   const pods = driver === undefined ? [] : [driver];
   if (exit === null) {
-    const { misread } = sizeOf(runSpecOf(app));
-    const said = reasonIn(errorOf(app)) || brief(errorOf(app), 300) || `Its state is ${stateOf(app)}.`;
+    const { misread } = runSize(runSpecOf(app));
+    const reason = findExitReason(appError(app)) || brief(appError(app), 300) || `Its state is ${appState(app)}.`;
     return {
       slug: "spark-run-failed",
       pods,
-      next: [isLasting(said) ? correctFirst : sparkStep(app, "Re-run", "rerun")],
-      says: errorOf(app).includes("driver pod not found")
+      next: [isLasting(reason) ? correctFirst : sparkStep(app, "Re-run", "rerun")],
+      message: appError(app).includes("driver pod not found")
         ? "The Spark driver's pod was deleted while it ran"
         : "The Spark Operator could not run the application",
-      evidence: [...misread.map((says) => ({ says: brief(says, 300), weight: 10 })), { says: said, weight: 80 }],
+      evidence: [
+        ...misread.map((message) => ({ message: brief(message, 300), weight: 10 })),
+        { message: reason, weight: 80 },
+      ],
     };
   }
-  const [meaning, reason] = [exitMeanings.get(exit.exitCode), reasonIn(log)];
+  const [meaning, reason] = [exitMeanings.get(exit.exitCode), findExitReason(log)];
   const why = isStopped(exit) ? meaning : reason || meaning;
   const again =
     exit.exitCode === noMainClass || (why === reason && isLasting(reason))
@@ -145,32 +157,32 @@ function failed({ app, exit, log, driver }: Run): SparkProblem | null {
     slug: "spark-driver-failed",
     pods,
     next: [...(lone === null ? [] : [spreadKeys]), sparkStep(app, "Driver log", "logs"), again],
-    says: `The Spark driver ended with ${formatExit(exit)}${why === undefined ? "" : `: ${why}`}`,
+    message: `The Spark driver ended with ${formatExit(exit)}${why === undefined ? "" : `: ${why}`}`,
     evidence: [
-      { says: `Its state is ${stateOf(app)}.`, weight: 75 },
-      ...(lone === null ? [] : [{ says: `${lone} The data may be skewed.`, weight: 0 }]),
+      { message: `Its state is ${appState(app)}.`, weight: 75 },
+      ...(lone === null ? [] : [{ message: `${lone} The data may be skewed.`, weight: 0 }]),
       ...(reason === ""
         ? []
-        : [{ says: `${logPreface}${reason}`, weight: 15, ...(why === reason && { isSaid: true as const }) }]),
+        : [{ message: `${logPreface}${reason}`, weight: 15, ...(why === reason && { isInSummary: true as const }) }]),
     ],
   };
 }
 
-function unseen(world: World, { app }: Run): SparkProblem | null {
+function unseenProblem(snapshot: Snapshot, { app }: Run): SparkProblem | null {
   if (
-    stateOf(app) !== "NEW" ||
-    world.at - (momentAt(app, "metadata", "creationTimestamp") ?? world.at) < submitsWithinMs
+    appState(app) !== "NEW" ||
+    snapshot.at - (momentAt(app, "metadata", "creationTimestamp") ?? snapshot.at) < submitsWithinMs
   )
     return null;
   return {
     slug: "spark-not-submitted",
     pods: [],
-    says: "The Spark Operator has not picked up the application",
-    evidence: [{ says: "It has no state after more than five minutes.", weight: 80 }],
+    message: "The Spark Operator has not picked up the application",
+    evidence: [{ message: "It has no state after more than five minutes.", weight: 80 }],
     next: [
       {
         kind: "edit",
-        says: `Check that the operator runs, and that it watches the namespace ${nameOf(app).namespace}.`,
+        message: `Check that the operator runs, and that it watches the namespace ${nameOf(app).namespace}.`,
       },
     ],
   };

@@ -3,7 +3,7 @@
 import { adviceFor, type MemoryShortage, memoryFormula } from "../../../kubernetes/spark/advice.ts";
 import { type Role, runSpecOf } from "../../../kubernetes/spark/application.ts";
 import { sparkAmount } from "../../../kubernetes/spark/memory.ts";
-import { sizeOf } from "../../../kubernetes/spark/size.ts";
+import { runSize } from "../../../kubernetes/spark/size.ts";
 import { hasFailed } from "../../../kubernetes/spark/state.ts";
 import type { Evidence } from "../finding.ts";
 import { type SparkProblem, sparkStep } from "./problem.ts";
@@ -22,10 +22,13 @@ const gaveUp = /ExecutorLostFailure|Max number of executor failures|FetchFailed/
 export function memoryProblem(run: Run): SparkProblem | null {
   const { app, exit, log } = run;
   if (exit?.reason === "OOMKilled")
-    return short(run, "driver", "overhead", { says: "The kernel killed the driver (OOMKilled).", weight: 90 });
+    return memoryShortage(run, "driver", "overhead", {
+      message: "The kernel killed the driver (OOMKilled).",
+      weight: 90,
+    });
   if (exit?.exitCode === jvmOutOfMemory && !otherFull.test(log))
-    return short(run, "driver", "heap", {
-      says: "The driver ended with exit code 52: Java's OutOfMemoryError.",
+    return memoryShortage(run, "driver", "heap", {
+      message: "The driver ended with exit code 52: Java's OutOfMemoryError.",
       weight: 90,
     });
   const lines = log.split("\n").filter((line) => heapFull.test(line));
@@ -33,8 +36,8 @@ export function memoryProblem(run: Run): SparkProblem | null {
   const ofExecutors = own && hasFailed(app) ? null : executorProblem(run, lines);
   const isOfDriver = own || (lines.length > 0 && !lines.some((line) => ofTask.test(line)));
   if (ofExecutors !== null || !hasFailed(app) || !isOfDriver) return ofExecutors;
-  return short(run, "driver", "heap", {
-    says: "The driver's log has Java's OutOfMemoryError for its heap.",
+  return memoryShortage(run, "driver", "heap", {
+    message: "The driver's log has Java's OutOfMemoryError for its heap.",
     weight: 85,
   });
 }
@@ -57,15 +60,15 @@ function executorProblem(run: Run, heapLines: readonly string[]): SparkProblem |
   if (count === 0 || !isBlamed) return null;
   const those = count === 1 ? "An executor" : `${count} executors`;
   return killed >= full
-    ? short(run, "executor", "overhead", {
-        says: `${those} ${count === 1 ? "was" : "were"} killed by the kernel (OOMKilled).`,
+    ? memoryShortage(run, "executor", "overhead", {
+        message: `${those} ${count === 1 ? "was" : "were"} killed by the kernel (OOMKilled).`,
         weight: 90,
       })
-    : short(run, "executor", "heap", { says: `${those} ended with Java's OutOfMemoryError.`, weight: 90 });
+    : memoryShortage(run, "executor", "heap", { message: `${those} ended with Java's OutOfMemoryError.`, weight: 90 });
 }
 
-function short({ app, pods, log }: Run, role: Role, part: MemoryShortage, evidence: Evidence): SparkProblem {
-  const size = sizeOf(runSpecOf(app))[role];
+function memoryShortage({ app, pods, log }: Run, role: Role, part: MemoryShortage, evidence: Evidence): SparkProblem {
+  const size = runSize(runSpecOf(app))[role];
   const advice = adviceFor(role, part, size);
   const who = role === "driver" ? "The Spark driver needs" : "Spark executors need";
   const what =
@@ -75,11 +78,11 @@ function short({ app, pods, log }: Run, role: Role, part: MemoryShortage, eviden
     slug: `spark-${role}-${part}`,
     pods,
     short: { role, part },
-    says: lone === null ? `${who} ${what}` : `One Spark task needs ${what}, possibly because the data is skewed`,
+    message: lone === null ? `${who} ${what}` : `One Spark task needs ${what}, possibly because the data is skewed`,
     evidence: [
       evidence,
-      ...(lone === null ? [] : [{ says: lone, weight: 0 }]),
-      { says: `${role === "driver" ? "It" : "Each"} has ${memoryFormula(size)}. ${advice.formula}`, weight: 0 },
+      ...(lone === null ? [] : [{ message: lone, weight: 0 }]),
+      { message: `${role === "driver" ? "It" : "Each"} has ${memoryFormula(size)}. ${advice.formula}`, weight: 0 },
     ],
     next: [
       ...(lone === null ? [] : [spreadKeys]),

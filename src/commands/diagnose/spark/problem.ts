@@ -5,7 +5,7 @@ import type { Role } from "../../../kubernetes/spark/application.ts";
 import type { Finding, Next } from "../finding.ts";
 import { nameOf } from "../named.ts";
 
-export interface SparkProblem extends Pick<Finding, "says" | "evidence" | "next"> {
+export interface SparkProblem extends Pick<Finding, "message" | "evidence" | "next"> {
   readonly slug: string;
   /** The pods that show the problem. */
   readonly pods: readonly KubeObject[];

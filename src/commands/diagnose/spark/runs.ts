@@ -5,19 +5,19 @@ import { momentAt } from "../../../kubernetes/health/times.ts";
 import { appLabel, isSchedule, isSuspended } from "../../../kubernetes/spark/application.ts";
 import type { Exit } from "../../../kubernetes/spark/state.ts";
 import {
-  driverOf,
-  errorOf,
-  executorsOf,
-  exitIn,
+  appError,
+  appState,
+  driverPodName,
   hasEnded,
+  listExecutors,
   newestFirst,
-  scheduleOf,
-  stateOf,
+  parseExit,
+  scheduleName,
 } from "../../../kubernetes/spark/state.ts";
-import { keyOf, nameOf } from "../named.ts";
+import { nameOf, objectKey } from "../named.ts";
 import { isLongOver } from "../past-failures.ts";
 import { namedIn } from "../pod-groups.ts";
-import type { World } from "../world.ts";
+import type { Snapshot } from "../snapshot.ts";
 import { executorExit, podExit, sparkContainer } from "./exits.ts";
 
 export interface Run {
@@ -32,41 +32,42 @@ export interface Run {
 }
 
 /** Returns a schedule's runs, newest first. For an application, returns the application. */
-export function runsOf(world: Pick<World, "all">, object: KubeObject): readonly KubeObject[] {
+export function relevantRuns(snapshot: Pick<Snapshot, "all">, object: KubeObject): readonly KubeObject[] {
   if (!isSchedule(object)) return [object];
   const { namespace, name } = nameOf(object);
-  return world
+  return snapshot
     .all("SparkApplication")
-    .filter((app) => scheduleOf(app) === name && nameOf(app).namespace === namespace)
+    .filter((app) => scheduleName(app) === name && nameOf(app).namespace === namespace)
     .toSorted(newestFirst);
 }
 
 export const isUnsettled = (app: KubeObject): boolean =>
-  !["COMPLETED", "SUCCEEDING"].includes(stateOf(app)) && (hasEnded(app) || !isSuspended(app));
+  !["COMPLETED", "SUCCEEDING"].includes(appState(app)) && (hasEnded(app) || !isSuspended(app));
 
 /**
  * False for a run that completed, is suspended, failed days ago or has a later run of its schedule. A failed run that
  * is the target always counts.
  */
-export function isRelevantRun(world: World, app: KubeObject): boolean {
+export function isRelevantRun(snapshot: Snapshot, app: KubeObject): boolean {
   if (!isUnsettled(app)) return false;
-  if (!hasEnded(app) || (world.target !== null && keyOf(world.target) === keyOf(nameOf(app)))) return true;
-  const schedule = world.get(namedIn(app, "ScheduledSparkApplication", scheduleOf(app)));
-  if (schedule !== undefined) return runsOf(world, schedule)[0] === app;
-  return !isLongOver(world, app, momentAt(app, "status", "terminationTime") ?? world.at);
+  if (!hasEnded(app) || (snapshot.target !== null && objectKey(snapshot.target) === objectKey(nameOf(app))))
+    return true;
+  const schedule = snapshot.get(namedIn(app, "ScheduledSparkApplication", scheduleName(app)));
+  if (schedule !== undefined) return relevantRuns(snapshot, schedule)[0] === app;
+  return !isLongOver(snapshot, app, momentAt(app, "status", "terminationTime") ?? snapshot.at);
 }
 
-export function runOf(world: World, app: KubeObject): Run {
+export function collectRun(snapshot: Snapshot, app: KubeObject): Run {
   const { namespace, name } = nameOf(app);
-  const pod = (one: string) => world.get(namedIn(app, "Pod", one));
-  const driver = pod(driverOf(app));
-  const failed = executorsOf(app).filter(({ state }) => state === "FAILED");
+  const pod = (one: string) => snapshot.get(namedIn(app, "Pod", one));
+  const driver = pod(driverPodName(app));
+  const failed = listExecutors(app).filter(({ state }) => state === "FAILED");
   return {
     app,
     driver,
-    pods: world.all("Pod").filter((one) => nameOf(one).namespace === namespace && labelsOf(one)[appLabel] === name),
-    log: driver === undefined ? "" : world.log(driver, sparkContainer(driver)?.name ?? ""),
-    exit: podExit(driver) ?? exitIn(errorOf(app)),
-    exits: failed.flatMap((one) => executorExit(one.pod, pod(one.pod), world.events(nameOf(app))) ?? []),
+    pods: snapshot.all("Pod").filter((one) => nameOf(one).namespace === namespace && labelsOf(one)[appLabel] === name),
+    log: driver === undefined ? "" : snapshot.log(driver, sparkContainer(driver)?.name ?? ""),
+    exit: podExit(driver) ?? parseExit(appError(app)),
+    exits: failed.flatMap((one) => executorExit(one.pod, pod(one.pod), snapshot.events(nameOf(app))) ?? []),
   };
 }

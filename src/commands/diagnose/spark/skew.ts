@@ -27,5 +27,6 @@ export function loneFailure(log: string): string | null {
 
 export const spreadKeys: Next = {
   kind: "edit",
-  says: "Check whether one key holds most of the rows. If so, filter or salt that key; for a join, see spark.sql.adaptive.skewJoin. More memory helps only until that partition grows.",
+  message:
+    "Check whether one key holds most of the rows. If so, filter or salt that key; for a join, see spark.sql.adaptive.skewJoin. More memory helps only until that partition grows.",
 };

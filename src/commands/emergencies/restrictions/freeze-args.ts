@@ -2,7 +2,7 @@
 
 import { isRefusal, type Refusal, refuse, withFixes } from "../../../core/refusal.ts";
 import { dayMs, hourMs } from "../../../core/time/duration.ts";
-import { momentOf, zonedAt } from "../../../core/time/zone.ts";
+import { localToTimestamp, toZonedTime } from "../../../core/time/zone.ts";
 import type { SettleContext } from "../../../core/verbs/action.ts";
 import type { TypedArgs } from "../../../core/verbs/context.ts";
 import { readDuration } from "../../../core/verbs/read-args.ts";
@@ -28,9 +28,9 @@ export function settleFreeze(typed: TypedArgs, said: SettleContext): TypedArgs |
       [{ until: null }, { scope: words.slice(0, at).join(" ") }],
       refuse("bad-argument", "“for” and --until both set the end of the freeze.", "Leave one of them out."),
     );
-  const scope = scopeOf(at === -1 ? words : words.slice(0, at));
+  const scope = scopeArg(at === -1 ? words : words.slice(0, at));
   if (typed.calendar !== undefined) return onCalendar({ ...typed, ...scope }, duration);
-  const until = typed.until === undefined ? lasting(duration, said) : untilMoment(typed.until, said);
+  const until = typed.until === undefined ? endAfter(duration, said) : untilMoment(typed.until, said);
   if (isRefusal(until)) return until;
   const wrong = checkFreezeEnd(until, said.now);
   if (wrong !== null) return wrong;
@@ -52,8 +52,10 @@ function normalizeEverything(word: string): string {
   return word.replace(/^(everything|all|\*)(?=$|[/:])/i, "everything");
 }
 
-function scopeOf(places: readonly string[]): { readonly scope?: string } {
-  const [wide, others] = [true, false].map((isWide) => places.filter((one) => one.startsWith("everything") === isWide));
+function scopeArg(places: readonly string[]): { readonly scope?: string } {
+  const [wide, others] = [true, false].map((isWide) =>
+    places.filter((place) => place.startsWith("everything") === isWide),
+  );
   const scope = [...(wide ?? []), ...(others ?? [])].join(" ");
   return scope === "" ? {} : { scope };
 }
@@ -79,7 +81,7 @@ export function checkFreezeWindow({ from, until }: { from: number; until: number
   );
 }
 
-function lasting(duration: string | null, { now }: SettleContext): number | Refusal {
+function endAfter(duration: string | null, { now }: SettleContext): number | Refusal {
   if (duration === null) return now + defaultDurationMs;
   const ms = readDuration(duration);
   return isRefusal(ms) ? ms : now + ms;
@@ -104,26 +106,26 @@ const exactMoment = /^\d{4}-\d{2}-\d{2}T\d{2}:\d{2}(?::\d{2}(?:\.\d{1,3})?)?(?:Z
 function untilMoment(text: string, { now, zone }: SettleContext): number | Refusal {
   if (exactMoment.test(text)) {
     const moment = Date.parse(text);
-    return Number.isNaN(moment) ? noMoment(text) : moment;
+    return Number.isNaN(moment) ? refuseMoment(text) : moment;
   }
   const clock = clockTime.exec(text);
-  if (clock !== null) return nextAt(Number(clock[1]) * 60 + Number(clock[2]), now, zone) ?? noMoment(text);
+  if (clock !== null) return nextAt(Number(clock[1]) * 60 + Number(clock[2]), now, zone) ?? refuseMoment(text);
   const local = localMoment.exec(text);
-  if (local === null) return noMoment(text);
+  if (local === null) return refuseMoment(text);
   const [year, month, day, hour, minute] = local.slice(1).map((part) => Number(part ?? 0));
   const date = { year: year ?? 0, month: month ?? 0, day: day ?? 0 };
-  return momentOf(date, (hour ?? 0) * 60 + (minute ?? 0), zone) ?? noMoment(text);
+  return localToTimestamp(date, (hour ?? 0) * 60 + (minute ?? 0), zone) ?? refuseMoment(text);
 }
 
 function nextAt(minute: number, now: number, zone: string): number | null {
   for (const ahead of [0, 1, 2]) {
-    const moment = momentOf(zonedAt(now + ahead * dayMs, zone), minute, zone);
+    const moment = localToTimestamp(toZonedTime(now + ahead * dayMs, zone), minute, zone);
     if (moment !== null && moment > now) return moment;
   }
   return null;
 }
 
-function noMoment(text: string): Refusal {
+function refuseMoment(text: string): Refusal {
   return refuse(
     "bad-argument",
     `“${text}” is not a valid time.`,

@@ -34,7 +34,7 @@ export async function readScope(
   if (isRefusal(verbs)) return verbs;
   const kinds = await readKinds(clusters, words.kinds);
   if (isRefusal(kinds)) return kinds;
-  const where = joined(places);
+  const where = joinPlaces(places);
   return isRefusal(where) ? where : { ...where, kinds, verbs };
 }
 
@@ -50,14 +50,14 @@ async function readPlace(clusters: Clusters, word: string): Promise<Place | Refu
       `Did you mean ${wide}/${namespace}?`,
     );
   const all = clusters.all();
-  const of = { namespace: namespace === "" ? null : namespace };
-  if (everything.includes(wide.toLowerCase())) return { environment: null, cluster: null, ...of };
+  const scope = { namespace: namespace === "" ? null : namespace };
+  if (everything.includes(wide.toLowerCase())) return { environment: null, cluster: null, ...scope };
   const isEnvironment = all.some((info) => info.environment === wide);
   const isCluster = all.some((info) => info.name === wide);
   if (!isEnvironment && !isCluster) return await noSuchPlace(clusters, wide);
   const found = isEnvironment
-    ? { environment: wide, cluster: null, ...of }
-    : { environment: null, cluster: wide, ...of };
+    ? { environment: wide, cluster: null, ...scope }
+    : { environment: null, cluster: wide, ...scope };
   return (await checkNamespaceExists(clusters, found)) ?? found;
 }
 
@@ -109,7 +109,7 @@ async function checkNamespaceExists(clusters: Clusters, place: Place): Promise<R
  * A freeze applies all its namespaces to all its environments or clusters. Refuses if that would freeze more than was
  * typed.
  */
-function joined(places: readonly Place[]): Pick<FreezeScope, "environments" | "clusters" | "namespaces"> | Refusal {
+function joinPlaces(places: readonly Place[]): Pick<FreezeScope, "environments" | "clusters" | "namespaces"> | Refusal {
   const unique = (words: readonly (string | null)[]) => [...new Set(words.filter((word) => word !== null))];
   const environments = unique(places.map((place) => place.environment));
   const clusters = unique(places.map((place) => place.cluster));
@@ -153,14 +153,14 @@ function readVerbs(catalogue: Catalogue, typed: readonly string[]): readonly str
 async function readKinds(clusters: Clusters, typed: readonly string[]): Promise<readonly string[] | Refusal> {
   const kinds: string[] = [];
   for (const word of typed) {
-    const kind = await kindOf(clusters, word);
+    const kind = await resolveKind(clusters, word);
     if (isRefusal(kind)) return kind;
     kinds.push(kind);
   }
   return [...new Set(kinds)].sort();
 }
 
-async function kindOf(clusters: Clusters, word: string): Promise<string | Refusal> {
+async function resolveKind(clusters: Clusters, word: string): Promise<string | Refusal> {
   let refusal = refuse(
     "no-such-kind",
     `No cluster has a kind “${word}”.`,

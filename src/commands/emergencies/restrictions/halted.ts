@@ -3,7 +3,7 @@
 import type { Ports } from "../../../core/ports/index.ts";
 import type { Halt } from "../../../core/records/halt.ts";
 import { refuse } from "../../../core/refusal.ts";
-import { optionalWordOf, type Param } from "../../../core/verbs/params.ts";
+import { optionalParsedWord, type Param } from "../../../core/verbs/params.ts";
 
 /**
  * Matches only as the single word before `because`: a person who types `halt agents are looping` may mean everything.
@@ -11,7 +11,7 @@ import { optionalWordOf, type Param } from "../../../core/verbs/params.ts";
 export function onlyAgents(summary: string): Param<"agents" | undefined> {
   const read = (text: string) =>
     /^agents?$/i.test(text) ? "agents" : refuse("bad-argument", `“${text}” is not “agents”.`, "Leave it out.");
-  return { ...optionalWordOf<"agents">({ usage: "agents", summary }, read), isAlone: true };
+  return { ...optionalParsedWord<"agents">({ usage: "agents", summary }, read), isAlone: true };
 }
 
 export interface Halts {

@@ -1,6 +1,6 @@
 // Shared code of the verbs that change a GitOps app: the parameter, RBAC rules, patch and suspension.
 
-import { mergePatch, patchOf } from "../../../changes/drafts/change.ts";
+import { mergePatch, patchChange } from "../../../changes/drafts/change.ts";
 import { type Json, type JsonObject, mapAt } from "../../../core/json/json.ts";
 import { appKinds, appResources } from "../../../core/kube/gitops-app.ts";
 import type { ObjectRef } from "../../../core/kube/kube.ts";
@@ -23,7 +23,7 @@ import {
   formatChildren,
 } from "../../../kubernetes/gitops/deployed.ts";
 import { readChildren } from "../../../kubernetes/live/child-apps.ts";
-import { clusterOf, type Live, readLive } from "../../../kubernetes/live/live.ts";
+import { type Live, readLive, requireCluster } from "../../../kubernetes/live/live.ts";
 import { readSourceText } from "../../../kubernetes/live/owners.ts";
 
 export const appParam = target({
@@ -66,7 +66,7 @@ export interface App extends Live {
 export async function readApp(clusters: Clusters, ref: ObjectRef): Promise<App | Refusal> {
   const live = await readLive(clusters, ref);
   if (isRefusal(live)) return live;
-  const cluster = clusterOf(clusters, ref.cluster);
+  const cluster = requireCluster(clusters, ref.cluster);
   if (isRefusal(cluster)) return cluster;
   const [children, source] = await Promise.all([
     readChildren(cluster, live),
@@ -76,7 +76,7 @@ export async function readApp(clusters: Clusters, ref: ObjectRef): Promise<App |
 }
 
 export function appPatch(app: App, body: JsonObject, deploys = deployedBy(app.object)): ObjectChange {
-  const change = patchOf(app, body);
+  const change = patchChange(app, body);
   const call = { ...change.call, contentType: mergePatch };
   return { ...change, call, deploys: [...deploys, ...deployedThrough(app.children)] };
 }

@@ -7,7 +7,7 @@ import type { PastChange } from "../../../core/ports/past-changes.ts";
 import type { Draft } from "../../../core/records/plan.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import type { CommandContext } from "../../../core/verbs/context.ts";
-import { appTitle, revisionOf, shortRevision, syncsByItself } from "../../../kubernetes/gitops/app.ts";
+import { appTitle, formatRevision, shortRevision, syncsByItself } from "../../../kubernetes/gitops/app.ts";
 import { comparedRevision, isMeant, syncedRevisions } from "../../../kubernetes/gitops/argo-history.ts";
 import type { App } from "./app-change.ts";
 
@@ -20,13 +20,13 @@ export function checkSyncedSince(
   const last = listAt(object, "status", "history").at(-1);
   // Argo CD keeps whole seconds.
   const isNewer = Date.parse(textAt(last, "deployedAt")) + 1_000 > commandContext.requestedAt;
-  const [revision, isSettled] = [revisionOf(last), object.operation === undefined];
+  const [revision, isSettled] = [formatRevision(last), object.operation === undefined];
   if (commandContext.approved === undefined || to === undefined || !isNewer || !isSettled || !isMeant(revision, to))
     return null;
   // An app with automatic sync would leave that revision again, unless this request suspends it.
   if (syncsByItself(object)) return null;
-  const says = `${appTitle(object)} was synced to ${shortRevision(revision)} after this was requested.`;
-  return refuse("already-done", says, `Its state: \`/ops apps ${fullName(ref)}\``);
+  const message = `${appTitle(object)} was synced to ${shortRevision(revision)} after this was requested.`;
+  return refuse("already-done", message, `Its state: \`/ops apps ${fullName(ref)}\``);
 }
 
 export function withBadRevision(
@@ -56,5 +56,5 @@ function rolledBack(app: JsonObject, wanted: string, past: readonly PastChange[]
 
 function hasFailed(app: JsonObject, to: string): boolean {
   const last = mapAt(app, "status", "operationState");
-  return ["Failed", "Error"].includes(textAt(last, "phase")) && isMeant(revisionOf(last.syncResult), to);
+  return ["Failed", "Error"].includes(textAt(last, "phase")) && isMeant(formatRevision(last.syncResult), to);
 }

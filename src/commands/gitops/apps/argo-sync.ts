@@ -10,14 +10,14 @@ import { formatDuration, hourMs } from "../../../core/time/duration.ts";
 import type { CommandContext } from "../../../core/verbs/context.ts";
 import { appTitle, isSyncing, safeLine, shortRevision, syncsByItself } from "../../../kubernetes/gitops/app.ts";
 import {
+  argoSources,
   comparedRevision,
   hasSeveralSources,
   isMeant,
-  sourcesOf,
   syncedRevisions,
 } from "../../../kubernetes/gitops/argo-history.ts";
 import { deployedBy, formatAppDestination } from "../../../kubernetes/gitops/deployed.ts";
-import { operationOf } from "../../../kubernetes/gitops/sync-operation.ts";
+import { buildOperation } from "../../../kubernetes/gitops/sync-operation.ts";
 import { argoSync } from "../../../kubernetes/judges/gitops.ts";
 import { formatWindows, type Windows } from "../../../kubernetes/live/sync-windows.ts";
 import {
@@ -32,14 +32,14 @@ import {
 } from "./app-change.ts";
 import { type Suspendable, suspendFor, suspensionLines } from "./suspension.ts";
 
-interface Wanted {
+interface SyncRequest {
   readonly to: string | undefined;
   readonly for: number | undefined;
 }
 
 export function argoDraft(
   app: App & { readonly windows: Windows; readonly suspendable: Suspendable | null },
-  wanted: Wanted,
+  wanted: SyncRequest,
   commandContext: CommandContext,
 ): Draft | Refusal {
   const { object, ref, suspendable } = app;
@@ -64,7 +64,7 @@ export function argoDraft(
   if (mustSuspend && wanted.for === undefined) return wouldSyncForward(app, revision);
   const token = commandContext.requestId ?? new Date(commandContext.requestedAt).toISOString();
   const body = {
-    operation: operationOf(object, revisions, { token, userId: commandContext.person.account.userId }),
+    operation: buildOperation(object, revisions, { token, userId: commandContext.person.account.userId }),
     ...(end && fieldPatch(end.field, end.during)),
   };
   const isUnseen = isOther && !syncedRevisions(object).includes(revision);
@@ -72,7 +72,7 @@ export function argoDraft(
     ...(isOther ? asRollbacks(app) : []),
     ...(end === null ? [] : [{ verb: "suspend", args: { target: exactName(app.ref) } }]),
   ];
-  const says = "Its source still names another revision, and the next sync deploys that again.";
+  const message = "Its source still names another revision, and the next sync deploys that again.";
   return draft({
     title: `Sync ${formatApp(app)} to ${shortRevision(revisions.join(", "))}${end === null ? "" : ` and suspend it for ${formatDuration(end.afterMs)}`}`,
     changes: [boundToSource(appPatch(app, body, deployedBy(object, isUnseen ? "anything" : "listed")), app, "sync")],
@@ -84,7 +84,7 @@ export function argoDraft(
         expected: { token, deploysTo: formatAppDestination(object) },
       },
     ],
-    undo: undoOf(app, revision),
+    undo: buildUndo(app, revision),
     notes: [deploysNote(app), "If this request ends before the sync does, the bot terminates the sync."],
     highlights: [
       ...stateLines(app, isOther),
@@ -93,7 +93,7 @@ export function argoDraft(
       ...(app.windows.allows === "all" ? [] : [`Sync windows: ${formatWindows(app.windows)}`]),
     ],
     alsoDecidedAs: [asApply(app), ...alsoAs],
-    risks: isOther ? [{ kind: "gitops-owns", level: "high", says, object: name }] : [],
+    risks: isOther ? [{ kind: "gitops-owns", level: "high", says: message, object: name }] : [],
     ...(end && { end }),
   });
 }
@@ -103,10 +103,10 @@ function alreadySyncing({ object, ref }: App): Refusal {
   const follow = `Follow it: \`/ops apps ${name}\``;
   if (state.phase === "Terminating") return refuse("already-so", `${appTitle(object)} is still ending a sync.`, follow);
   const command = `sync ${name} --terminate`;
-  const said = state.phase === "Running" ? safeLine(textAt(state, "message")) : "";
+  const detail = state.phase === "Running" ? safeLine(textAt(state, "message")) : "";
   return refuse(
     "already-so",
-    `${appTitle(object)} is already syncing${said && `: ${said.replace(/\.$/, "")}`}.`,
+    `${appTitle(object)} is already syncing${detail && `: ${detail.replace(/\.$/, "")}`}.`,
     `If that sync is stuck, type \`/ops ${command}\` and then repeat your command. ${follow}`,
     [{ label: "Terminate that sync", command }],
   );
@@ -147,7 +147,7 @@ function comparedRevisions({ object, ref }: App): readonly string[] | Refusal {
 
 /** Accepts only a commit or an exact chart version, because a branch or a tag could move after the approval. */
 function chosenRevision({ object, ref }: App, typed: string): readonly string[] | Refusal {
-  const [sources, parts] = [sourcesOf(object.spec), typed.split(",")];
+  const [sources, parts] = [argoSources(object.spec), typed.split(",")];
   const hint = `See its revisions: \`/ops apps ${fullName(ref)}\``;
   if (parts.length !== sources.length) {
     const needs =
@@ -178,7 +178,7 @@ function wouldSyncForward({ object, ref }: App, revision: string): Refusal {
   );
 }
 
-function undoOf({ object, ref }: App, revision: string): Undo {
+function buildUndo({ object, ref }: App, revision: string): Undo {
   const to = syncedRevisions(object).at(-1);
   if (to === undefined || to === revision)
     return { kind: "none", because: "manual changes that the sync overwrites are lost." };

@@ -1,14 +1,14 @@
 // Plans the end of the sync that an Argo CD application is running, as `argocd app terminate-op` does.
 
 import { draft } from "../../../changes/drafts/change.ts";
-import { placeOf } from "../../../changes/object-places.ts";
+import { objectPlace } from "../../../changes/object-places.ts";
 import { type Json, type JsonObject, listAt, mapAt, textAt } from "../../../core/json/json.ts";
 import { exactName, fullName } from "../../../core/kube/kube.ts";
 import type { SameAs } from "../../../core/records/helm.ts";
 import type { Draft } from "../../../core/records/plan.ts";
 import { type Refusal, refuse } from "../../../core/refusal.ts";
 import type { CommandContext } from "../../../core/verbs/context.ts";
-import { appTitle, isArgo, revisionOf, safeLine, shortRevision } from "../../../kubernetes/gitops/app.ts";
+import { appTitle, formatRevision, isArgo, safeLine, shortRevision } from "../../../kubernetes/gitops/app.ts";
 import { isRemote } from "../../../kubernetes/gitops/inventory.ts";
 import { terminating } from "../../../kubernetes/gitops/operation.ts";
 import { isRunning, nextStopStep } from "../../../kubernetes/gitops/stop-operation.ts";
@@ -24,8 +24,8 @@ export function checkTerminable({ object, ref }: App, more: { to: unknown; for: 
       `Its state: \`/ops apps ${name}\``,
     );
   if (more.to === undefined && more.for === undefined) return null;
-  const says = "--terminate only ends the running sync, so it takes no revision or duration.";
-  return refuse("bad-argument", says, `First type \`/ops sync ${name} --terminate\``);
+  const message = "--terminate only ends the running sync, so it takes no revision or duration.";
+  return refuse("bad-argument", message, `First type \`/ops sync ${name} --terminate\``);
 }
 
 export function terminationDraft(
@@ -44,7 +44,7 @@ export function terminationDraft(
   const state = isRunning(object) ? mapAt(object, "status", "operationState") : {};
   const startedAt = textAt(state, "startedAt");
   const operation = mapAt(object.operation ?? state.operation);
-  const revision = safeLine(shortRevision(revisionOf(operation.sync)));
+  const revision = safeLine(shortRevision(formatRevision(operation.sync)));
   const hooks = listAt(state, "syncResult", "resources").filter(isRunningHook);
   const named = safeLine(hooks.map((hook) => `${textAt(hook, "kind")} ${textAt(hook, "name")}`).join(", "));
   return draft({
@@ -79,7 +79,7 @@ function asDelete(hook: Json, { object, ref }: App, environment: string): SameAs
   return {
     verb: "delete",
     args: { target: exactName(deleted) },
-    places: [{ ...placeOf(deleted), ...where, operation: "delete", labels: {}, labelsKnown: false }],
+    places: [{ ...objectPlace(deleted), ...where, operation: "delete", labels: {}, labelsKnown: false }],
   };
 }
 

@@ -10,9 +10,15 @@ import { asSuspend, firstToSuspend } from "../../../kubernetes/live/suspension.t
 import type { AppDetails } from "./render.ts";
 import { withSuspensionShown } from "./suspension.ts";
 
-export type Reading = Pick<Ports, "clusters" | "pastChanges"> & { readonly cluster: Cluster; readonly person: Person };
+export type ReadContext = Pick<Ports, "clusters" | "pastChanges"> & {
+  readonly cluster: Cluster;
+  readonly person: Person;
+};
 
-export async function readDetails({ clusters, pastChanges, cluster, person }: Reading, app: Live): Promise<AppDetails> {
+export async function readDetails(
+  { clusters, pastChanges, cluster, person }: ReadContext,
+  app: Live,
+): Promise<AppDetails> {
   const [source, held, toSuspend] = await Promise.all([
     readSourceText(cluster, app),
     pastChanges.held(),

@@ -1,6 +1,6 @@
 // Plans the fetch of a Flux app's source, as `flux reconcile --with-source` does it, or says why there is none.
 
-import { boundTo, mergePatch, patchOf } from "../../../changes/drafts/change.ts";
+import { boundTo, mergePatch, patchChange } from "../../../changes/drafts/change.ts";
 import { placesOfChange } from "../../../changes/object-places.ts";
 import { at, type JsonObject, textAt } from "../../../core/json/json.ts";
 import { appKinds, type Deployed, maxApps } from "../../../core/kube/gitops-app.ts";
@@ -14,18 +14,18 @@ import type { AccessRule } from "../../../core/verbs/action.ts";
 import { isName } from "../../../kubernetes/gitops/claimed-owners.ts";
 import { type Children, deployedThrough } from "../../../kubernetes/gitops/deployed.ts";
 import type { FluxName } from "../../../kubernetes/gitops/flux-names.ts";
-import { fluxNameOf, formatFluxName, requestedAtAnnotation } from "../../../kubernetes/gitops/flux-names.ts";
+import { formatFluxName, requestedAtAnnotation, toFluxName } from "../../../kubernetes/gitops/flux-names.ts";
 import {
   appsFedBy,
   fetchedKinds,
-  generatedChartOf,
+  generatedChartName,
   isStatic,
   sourceGroup,
-  sourceOf,
+  sourceName,
   withChildren,
 } from "../../../kubernetes/gitops/flux-source.ts";
 import { fluxFetch } from "../../../kubernetes/judges/flux.ts";
-import { listerOf } from "../../../kubernetes/live/list.ts";
+import { createLister } from "../../../kubernetes/live/list.ts";
 import type { Live } from "../../../kubernetes/live/live.ts";
 
 export const sourceAccessRules: readonly AccessRule[] = Object.values(fetchedKinds).map((resource) => ({
@@ -49,7 +49,7 @@ const maxNamedApps = 100;
 export async function planFetch(cluster: Cluster, app: Live, token: string): Promise<Fetch | Refusal> {
   const sources = await readSources(cluster, app.object);
   if (isRefusal(sources)) return sources;
-  const changes = sources.map((source) => fetchOf(source, token));
+  const changes = sources.map((source) => fetchChange(source, token));
   for (const { call } of changes) {
     const tried = (await cluster.mayWrite(call)) ?? (await cluster.preview(call));
     if (isRefusal(tried)) return tried;
@@ -66,7 +66,7 @@ export async function planFetch(cluster: Cluster, app: Live, token: string): Pro
 }
 
 function asSync(other: JsonObject, { ref }: Live, environment: string): SameAs {
-  const { kind, namespace, name } = fluxNameOf(other);
+  const { kind, namespace, name } = toFluxName(other);
   const known = kind === "HelmRelease" ? appKinds.helmRelease : appKinds.kustomization;
   const object = { ...ref, kind: { ...ref.kind, ...known, kind, singular: kind.toLowerCase() }, namespace, name };
   const deploys = deployedThrough({ apps: [other], unread: [] });
@@ -74,8 +74,8 @@ function asSync(other: JsonObject, { ref }: Live, environment: string): SameAs {
   return { verb: "sync", args: { target: exactName(object) }, places };
 }
 
-function fetchOf(source: Live, token: string): ObjectChange {
-  const change = patchOf(source, { metadata: { annotations: { [requestedAtAnnotation]: token } } });
+function fetchChange(source: Live, token: string): ObjectChange {
+  const change = patchChange(source, { metadata: { annotations: { [requestedAtAnnotation]: token } } });
   return {
     ...boundTo(change, "spec"),
     call: { ...change.call, contentType: mergePatch },
@@ -92,19 +92,19 @@ async function readSources(cluster: Cluster, app: JsonObject): Promise<readonly 
   let holder = app;
   // A HelmChart has a source of its own.
   while (sources.length === 0 || (sources.length === 1 && holder.kind === "HelmChart")) {
-    const named = sourceOf(holder);
-    if (named === null) return cannotFetch(`${formatFluxName(fluxNameOf(holder))} names no source.`);
+    const named = sourceName(holder);
+    if (named === null) return cannotFetch(`${formatFluxName(toFluxName(holder))} names no source.`);
     const source = (await readSource(cluster, named)) ?? cannotFetch(`${formatFluxName(named)} does not exist.`);
     if (isRefusal(source)) return source;
     sources.unshift(source);
     holder = source.object;
   }
-  const generated = generatedChartOf(app);
+  const generated = generatedChartName(app);
   const chart = generated === null ? null : await readSource(cluster, generated);
   if (isRefusal(chart)) return chart;
   const all = [...sources, ...(chart === null ? [] : [chart])].filter(({ object }) => !isStatic(object));
   const suspended = all.find(({ object }) => at(object, "spec", "suspend") === true);
-  if (suspended !== undefined) return cannotFetch(`${formatFluxName(fluxNameOf(suspended.object))} is suspended.`);
+  if (suspended !== undefined) return cannotFetch(`${formatFluxName(toFluxName(suspended.object))} is suspended.`);
   return all.length > 0 ? all : cannotFetch("Flux has not made its HelmChart yet.");
 }
 
@@ -123,7 +123,7 @@ async function readSource(cluster: Cluster, named: FluxName): Promise<Live | nul
 
 /** An app in any namespace may use the source. Apps that the person can't list count as deploying anywhere. */
 async function readOthers(cluster: Cluster, app: Live, sources: readonly Live[]): Promise<Children | Refusal> {
-  const list = await listerOf(cluster, null, { maxPages: maxApps / 500, keep: (object) => object });
+  const list = await createLister(cluster, null, { maxPages: maxApps / 500, keep: (object) => object });
   if (isRefusal(list)) return list;
   const objects = sources.map(({ object }) => object);
   const isGit = objects.some(({ kind }) => kind === "GitRepository");
@@ -141,7 +141,7 @@ async function readOthers(cluster: Cluster, app: Live, sources: readonly Live[])
 
 /** A rule about another app itself also holds for a fetch that makes it sync. */
 function placesOfApps(apps: readonly JsonObject[]): readonly Deployed[] {
-  const named = apps.map(fluxNameOf).map(({ kind, namespace, name }) => ({
+  const named = apps.map(toFluxName).map(({ kind, namespace, name }) => ({
     namespace,
     kind: `${kind.toLowerCase()}.${(kind === "HelmRelease" ? appKinds.helmRelease : appKinds.kustomization).group}`,
     name,

@@ -18,7 +18,7 @@ import { type Fetch, planFetch } from "./flux-fetch.ts";
 /** The fetch, or the reason why there is none. */
 export type FluxFetch = Fetch | { readonly skipped: string };
 
-const tokenOf = ({ requestedAt }: CommandContext): string => new Date(requestedAt).toISOString();
+const syncToken = ({ requestedAt }: CommandContext): string => new Date(requestedAt).toISOString();
 
 export async function readFetch(
   cluster: Cluster,
@@ -33,7 +33,7 @@ export async function readFetch(
   if (noFetch) return { skipped: "The command has --no-fetch." };
   if (withoutFetch !== undefined) return { skipped: withoutFetch };
   if (approved?.length === 1) return { skipped: "The sync was requested without it." };
-  const fetch = await planFetch(cluster, app, tokenOf(commandContext));
+  const fetch = await planFetch(cluster, app, syncToken(commandContext));
   if (!isRefusal(fetch) || fetch.code === "cluster-unreachable") return fetch;
   return { skipped: `${fetch.message} ${fetch.hint}`.trim() };
 }
@@ -56,7 +56,7 @@ export function fluxDraft(
       `${appTitle(object)} is suspended, so it would not sync.`,
       `Type \`/ops unsuspend ${fullName(ref)}\``,
     );
-  const token = tokenOf(commandContext);
+  const token = syncToken(commandContext);
   const resets = resetsFailures(object, commandContext);
   const annotations = { [requestedAtAnnotation]: token, ...(resets ? { [resetAtAnnotation]: token } : {}) };
   const change = boundToSource(appPatch(app, { metadata: { annotations } }), app, "sync");

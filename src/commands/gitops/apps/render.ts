@@ -96,7 +96,7 @@ export function appParts(details: AppDetails): readonly Part[] {
     "Last syncs, newest first": shortRevision(syncedRevisions(object).slice(-10).reverse().join(", ")),
     "Last compared": Number.isNaN(comparedAt) ? "" : time(comparedAt),
   };
-  const buttons = buttonsOf(details);
+  const buttons = renderButtons(details);
   return [
     rowPart(appTitle(object), appRow(object)),
     {
@@ -108,7 +108,7 @@ export function appParts(details: AppDetails): readonly Part[] {
 }
 
 /** Only commands that would be accepted now. */
-function buttonsOf({ app: { object, ref }, toSuspend, windows }: AppDetails): readonly Button[] {
+function renderButtons({ app: { object, ref }, toSuspend, windows }: AppDetails): readonly Button[] {
   const button = (label: string, value: string): Button => ({ action: "run-command", label, value });
   const name = fullName(ref);
   const isBusy = isArgo(object) && isSyncing(object);

@@ -20,9 +20,9 @@ import type { Live } from "../../../kubernetes/live/live.ts";
 import {
   firstToSuspend,
   readSpecOwner,
+  readSuspension,
   type SpecOwner,
   suspendCommand,
-  suspensionOf,
 } from "../../../kubernetes/live/suspension.ts";
 
 export interface Suspendable {
@@ -34,14 +34,14 @@ export interface Suspendable {
 }
 
 export async function readSuspendable(cluster: Cluster, app: Live, held: readonly HeldField[]): Promise<Suspendable> {
-  const how = await suspensionOf(cluster, app);
+  const how = await readSuspension(cluster, app);
   const owner = await readSpecOwner(cluster, app, how);
   const first = owner?.kind === "read" && owner.undoes ? await firstToSuspend(cluster, owner.live) : null;
   return { how, owner, first, held };
 }
 
 /** The bot's own suspension of the object, while the object still shows it. */
-export const heldOn = ({ object, ref }: Live, held: readonly HeldField[]): HeldField | undefined =>
+export const findSuspension = ({ object, ref }: Live, held: readonly HeldField[]): HeldField | undefined =>
   held.find(
     (one) =>
       fullName(one.object) === fullName(ref) &&
@@ -53,7 +53,7 @@ export const removesAutomated = ({ field }: Suspension): boolean => field.join()
 
 /** An app without `automated` looks like one that never had it. This gives it the mark of newer versions, for display. */
 export function withSuspensionShown(app: Live, held: readonly HeldField[]): Live {
-  const own = heldOn(app, held);
+  const own = findSuspension(app, held);
   if (own === undefined || !removesAutomated(own)) return app;
   const spec = mapAt(app.object, "spec");
   const syncPolicy = { ...mapAt(spec, "syncPolicy"), automated: { ...mapAt(own.before), enabled: false } };
@@ -108,7 +108,7 @@ function ownerLines({ owner, held }: Suspendable): readonly string[] {
   if (owner === null) return [];
   if (owner.kind === "unread") return [`${owner.title} can't be read, and may end the suspension at once.`];
   const { object } = owner.live;
-  if (heldOn(owner.live, held) !== undefined)
+  if (findSuspension(owner.live, held) !== undefined)
     return [`It may end sooner, together with the suspension of ${appTitle(object)}.`];
   if (!isApplicationSet(object)) return [`The next sync of ${appTitle(object)} may end the suspension.`];
   return setNeverUpdates(object) && !setIgnores(object, null, withoutAutomated.field)

@@ -12,20 +12,20 @@ interface Release {
 const maxSteps = 3;
 
 /** Returns a phrase that follows "Revision N" in a sentence, or null for a good revision. */
-export async function problemOf(found: Release, head: RevisionHead, past: PastChanges): Promise<string | null> {
+export async function findProblem(found: Release, head: RevisionHead, past: PastChanges): Promise<string | null> {
   if (head.status === "failed") return "failed";
   const next = found.history.find(({ revision }) => revision === head.revision + 1);
   if (next === undefined) return null;
-  const wentTo = await originOf(found, next);
-  const isRolledBack = wentTo < head.revision && wentTo < (await originOf(found, head));
-  return isRolledBack ? `was rolled back${await past.creditOf(next.request)}` : null;
+  const wentTo = await originalRevision(found, next);
+  const isRolledBack = wentTo < head.revision && wentTo < (await originalRevision(found, head));
+  return isRolledBack ? `was rolled back${await past.creditFor(next.request)}` : null;
 }
 
 /** The revision that first had this content. Source: helm pkg/action/rollback.go. */
-async function originOf(found: Release, head: RevisionHead, steps = maxSteps): Promise<number> {
+async function originalRevision(found: Release, head: RevisionHead, steps = maxSteps): Promise<number> {
   const summary = await found.helm.summary(head);
   const copied = Number(isRefusal(summary) ? 0 : (/^Rollback to (\d+)$/.exec(summary.description)?.[1] ?? 0));
   if (copied === 0) return head.revision;
   const earlier = found.history.find(({ revision }) => revision === copied);
-  return earlier === undefined || steps === 1 ? copied : originOf(found, earlier, steps - 1);
+  return earlier === undefined || steps === 1 ? copied : originalRevision(found, earlier, steps - 1);
 }

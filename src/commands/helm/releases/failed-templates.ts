@@ -5,8 +5,8 @@ import type { Helm, RevisionHead } from "../../../core/ports/helm.ts";
 import { isRefusal } from "../../../core/refusal.ts";
 import type { HelmPorts } from "../../../features/helm/model/release.ts";
 import { fieldDifferences } from "../../../kubernetes/diff.ts";
-import { helmReleaseOf } from "../../../kubernetes/gitops/claimed-owners.ts";
-import { imagesOf, type Revision } from "../../../kubernetes/history.ts";
+import { claimedHelmRelease } from "../../../kubernetes/gitops/claimed-owners.ts";
+import { type Revision, templateImages } from "../../../kubernetes/history.ts";
 import type { Live } from "../../../kubernetes/live/live.ts";
 
 /** This is how many revisions Helm keeps by default. */
@@ -23,23 +23,30 @@ export async function markFailedInHelm(
   live: Live,
   revisions: readonly Revision[],
 ): Promise<readonly Revision[]> {
-  const release = helmReleaseOf(live.object);
+  const release = claimedHelmRelease(live.object);
   const helm = release === null ? undefined : await clusters.get(live.ref.cluster)?.helm(manifests);
   if (release === null || helm === undefined) return revisions;
   const history = await helm.history(release);
   const heads = isRefusal(history) ? [] : history.slice(0, maxRevisions);
   if (!heads.some(isFailed)) return revisions;
-  const declared = await templatesIn(helm, heads, live);
-  return revisions.map((one) => {
-    const origin = originOf(one, declared);
-    if (origin === undefined || !isFailed(origin)) return one;
-    return { ...one, problem: `came from revision ${origin.revision} of Helm release ${origin.name}, which failed` };
+  const declared = await declaredTemplates(helm, heads, live);
+  return revisions.map((revision) => {
+    const origin = originalRevision(revision, declared);
+    if (origin === undefined || !isFailed(origin)) return revision;
+    return {
+      ...revision,
+      problem: `came from revision ${origin.revision} of Helm release ${origin.name}, which failed`,
+    };
   });
 }
 
 const isFailed = ({ status }: RevisionHead): boolean => status === "failed";
 
-async function templatesIn(helm: Helm, heads: readonly RevisionHead[], { ref }: Live): Promise<readonly Declared[]> {
+async function declaredTemplates(
+  helm: Helm,
+  heads: readonly RevisionHead[],
+  { ref }: Live,
+): Promise<readonly Declared[]> {
   const declared: Declared[] = [];
   for (const head of heads) {
     const content = await helm.content(head);
@@ -52,9 +59,9 @@ async function templatesIn(helm: Helm, heads: readonly RevisionHead[], { ref }: 
 }
 
 /** The closest one, because the server adds defaults to all of them. A template that also worked is not to blame. */
-function originOf({ template }: Revision, declared: readonly Declared[]): RevisionHead | undefined {
+function originalRevision({ template }: Revision, declared: readonly Declared[]): RevisionHead | undefined {
   return declared
-    .filter((one) => imagesOf(one.template).join() === imagesOf(template).join())
+    .filter((one) => templateImages(one.template).join() === templateImages(template).join())
     .map((one) => ({
       head: one.head,
       distance: fieldDifferences(template, one.template).length,

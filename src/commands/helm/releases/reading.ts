@@ -12,7 +12,7 @@ import {
   findRelease,
   type HelmPorts,
   type ReleaseArgs,
-  secretOf,
+  releaseSecretRef,
 } from "../../../features/helm/model/release.ts";
 import { clusterFor, scopeIn } from "../../../kubernetes/live/cluster-scope.ts";
 
@@ -30,7 +30,7 @@ function deniedBy(why: string | null): Refusal | null {
 }
 
 /** Without -n: `default` if it has the release, as with Helm; else the only namespace in which `helm list` shows it. */
-async function namespaceOf(ports: ReadPorts, args: ReleaseArgs): Promise<string | undefined | Refusal> {
+async function chooseNamespace(ports: ReadPorts, args: ReleaseArgs): Promise<string | undefined | Refusal> {
   const cluster = clusterFor(ports.clusters, args.cluster);
   if (args.namespace !== undefined || isRefusal(cluster) || checkSecretAccess(ports, cluster, null) !== null)
     return args.namespace;
@@ -51,26 +51,26 @@ async function namespaceOf(ports: ReadPorts, args: ReleaseArgs): Promise<string 
 export async function looksAtRelease(ports: ReadPorts, args: ReleaseArgs): Promise<readonly Target[] | Refusal> {
   const cluster = clusterFor(ports.clusters, args.cluster);
   if (isRefusal(cluster)) return cluster;
-  const namespace = (await namespaceOf(ports, args)) ?? "default";
+  const namespace = (await chooseNamespace(ports, args)) ?? "default";
   if (isRefusal(namespace)) return namespace;
-  const object = await secretOf(cluster, { namespace, name: args.release, revision: 1 });
+  const object = await releaseSecretRef(cluster, { namespace, name: args.release, revision: 1 });
   return isRefusal(object) ? object : [{ kind: "object", object }];
 }
 
 /** Only for people whom the policy lets list and describe the release's Secrets. */
 export async function findReadable(ports: ReadPorts, args: ReleaseArgs): Promise<FoundRelease | Refusal> {
-  const namespace = await namespaceOf(ports, args);
+  const namespace = await chooseNamespace(ports, args);
   if (isRefusal(namespace)) return namespace;
   const found = await findRelease(ports, { ...args, namespace });
   if (isRefusal(found)) return found;
-  const object = await secretOf(found.cluster, found.newest);
+  const object = await releaseSecretRef(found.cluster, found.newest);
   if (isRefusal(object)) return object;
   const denied = deniedBy(ports.checks.denies("describe", [{ kind: "object", object }]));
   return denied ?? checkSecretAccess(ports, found.cluster, object.namespace) ?? found;
 }
 
 /** Two at a time, since each may unpack to 16 MB. One damaged revision does not hide the others. */
-export function summariesOf(helm: Helm, heads: readonly RevisionHead[]) {
+export function readSummaries(helm: Helm, heads: readonly RevisionHead[]) {
   return mapConcurrently(heads, 2, async (head) => {
     const summary = await helm.summary(head);
     return isRefusal(summary) ? { chart: "(unreadable)", appVersion: "", description: "" } : summary;

@@ -1,6 +1,6 @@
 // Matches a workload to its query engine, and reads the engine's load if the person may see it.
 
-import { waitingFor } from "../../../core/async/waiting.ts";
+import { trackWait } from "../../../core/async/waiting.ts";
 import { type Locator, resourceName } from "../../../core/kube/kube.ts";
 import type { Person } from "../../../core/person.ts";
 import type { Load } from "../../../core/ports/query-engine.ts";
@@ -27,7 +27,7 @@ export async function loadFor(policy: PolicyView, server: EngineServer, person: 
   const decision = isRefusal(question) ? question : await policy.decide(question);
   if (isRefusal(decision) || decision.kind !== "allow")
     return `Load and queue are not shown: no rule lets ${person.name} read the system query-engine.`;
-  const load = await waitingFor(engine.product, engine.load());
+  const load = await trackWait(engine.product, engine.load());
   return isRefusal(load) ? `Load and queue are unknown. ${load.message}` : load;
 }
 

@@ -11,7 +11,7 @@ import { isRefusal, type Refusal } from "../../../core/refusal.ts";
 import { counted } from "../../../core/text/plural.ts";
 import { formatDuration } from "../../../core/time/duration.ts";
 import type { Live } from "../../../kubernetes/live/live.ts";
-import { costOf, requestedByPod } from "./cost.ts";
+import { requestedByPod, workloadCost } from "./cost.ts";
 import type { LoadOrReason } from "./engine.ts";
 
 export interface QueryCluster {
@@ -30,12 +30,12 @@ interface VerdictText {
 }
 
 export function render(clusters: readonly QueryCluster[]): Message {
-  const told = clusters.map(rowOf).toSorted((a, b) => Number(a.icon === "ok") - Number(b.icon === "ok"));
+  const rows = clusters.map(renderRow).toSorted((a, b) => Number(a.icon === "ok") - Number(b.icon === "ok"));
   const toSee = "For one of them: `/ops query clusters NAME`";
-  return message(told.map(({ line }) => line).join("; "), [{ kind: "list", rows: told.map(({ row }) => row), toSee }]);
+  return message(rows.map(({ line }) => line).join("; "), [{ kind: "list", rows: rows.map(({ row }) => row), toSee }]);
 }
 
-function rowOf({ server, live, load, prices }: QueryCluster) {
+function renderRow({ server, live, load, prices }: QueryCluster) {
   const { engine, cluster } = server;
   const name = `${engine.workers.namespace}/${engine.workers.name}`;
   const headed = ({ icon, is }: VerdictText, pieces: readonly Piece[]) => {
@@ -51,13 +51,13 @@ function rowOf({ server, live, load, prices }: QueryCluster) {
   const told: VerdictText =
     typeof load === "string"
       ? { icon: "info", is: `has ${counted(size.wanted, "worker")}` }
-      : describeVerdict(verdictOn(size, load, engine.acceptableWaitMs), typedName(live.ref), size);
+      : describeVerdict(judgeLoad(size, load, engine.acceptableWaitMs), typedName(live.ref), size);
   const lines = [
     `Workers: ${size.ready} of ${size.wanted} ready`,
     ...(typeof load === "string" ? [load] : loadLines(load, size.ready * requestedByPod(live.object).memoryBytes)),
     ...(told.advice === undefined ? [] : [told.advice]),
   ];
-  const cost = costOf(live.object, [size.wanted], prices);
+  const cost = workloadCost(live.object, [size.wanted], prices);
   const queries = typeof load === "string" ? [] : [button("Queries", `queries --instance ${server.name}`)];
   const buttons = [...(told.button === undefined ? [] : [told.button]), ...queries];
   return headed(told, [
@@ -122,7 +122,7 @@ type Verdict =
 const maxGrowthFactor = 4;
 
 /** Decides whether a query cluster is too small, and which size would empty its queue. */
-export function verdictOn({ wanted, ready }: Size, load: Load, acceptableWaitMs: number): Verdict {
+export function judgeLoad({ wanted, ready }: Size, load: Load, acceptableWaitMs: number): Verdict {
   const { running, queued } = load;
   if (wanted === 0) return queued === 0 ? { kind: "stopped" } : { kind: "too-small", to: 1, why: "it has none" };
   const working = Math.min(ready, load.activeWorkers ?? ready);

@@ -6,14 +6,14 @@ import type { Draft } from "../../../core/records/plan.ts";
 import type { Refusal } from "../../../core/refusal.ts";
 import type { CommandContext } from "../../../core/verbs/context.ts";
 import { rolloutState } from "../../../kubernetes/argo-rollout.ts";
-import { goalOf } from "../../../kubernetes/judges/argo-rollout.ts";
+import { rolloutGoal } from "../../../kubernetes/judges/argo-rollout.ts";
 import type { Live } from "../../../kubernetes/live/live.ts";
 
 /** The patch has no status guard, because pausing is right at any step of any revision. */
 export function pauseRollout(live: Live, usual: Draft): Draft {
   const changes = [mergePatchWhile(live, { spec: { paused: true } }, [])];
   const notes = ["The weight stays as it is. You can still abort."];
-  return { ...usual, changes, notes, goals: [goalOf(live, { after: "pause", hash: "" })] };
+  return { ...usual, changes, notes, goals: [rolloutGoal(live, { after: "pause", hash: "" })] };
 }
 
 export function resumeRollout(live: Live, usual: Draft, commandContext: CommandContext): Draft | Refusal {
@@ -22,7 +22,7 @@ export function resumeRollout(live: Live, usual: Draft, commandContext: CommandC
     checkAsApproved(live, commandContext) ?? {
       ...usual,
       changes: [mergePatchWhile(live, { spec: { paused: false } }, ["currentPodHash"])],
-      goals: [goalOf(live, { after: isAborted ? "abort" : "resume", hash })],
+      goals: [rolloutGoal(live, { after: isAborted ? "abort" : "resume", hash })],
       notes: [isAborted ? "It stays aborted." : "It skips no step: a pause step still waits.", ...usual.notes],
     }
   );

@@ -50,7 +50,7 @@ export function render({ items, gaps }: Found): Message {
       ...parts,
       { kind: "text", text: ["This lists Argo Rollouts. For Deployments: `/ops status`"] },
     ]);
-  const rows = all.slice(0, maxRows).map(({ live, state }) => rowOf(live, state));
+  const rows = all.slice(0, maxRows).map(({ live, state }) => renderRow(live, state));
   parts.push({ kind: "list", rows, others: all.length - rows.length, toSee: "To see one: `/ops rollouts NAME`" });
   const { steps, step } = first.state;
   if (all.length === 1 && step < steps.length)
@@ -67,14 +67,14 @@ function stateLabel({ isSeen, isAborted, phase }: RolloutState): keyof typeof ic
   return (["degraded", "paused", "healthy"] as const).find((word) => word === phase.toLowerCase()) ?? "progressing";
 }
 
-function rowOf({ ref, object }: Live, state: RolloutState): readonly Piece[] {
+function renderRow({ ref, object }: Live, state: RolloutState): readonly Piece[] {
   const word = stateLabel(state);
   const lines = [
     `: ${state.isBlueGreen ? "blue-green" : "canary"}, ${word}`,
     ...(state.message === "" || state.pauses.includes(state.message) ? [] : [state.message]),
     ...analysisLines(object),
   ];
-  const buttons = buttonsOf(typedName(ref), state);
+  const buttons = renderButtons(typedName(ref), state);
   return [
     {
       kind: "text",
@@ -86,7 +86,7 @@ function rowOf({ ref, object }: Live, state: RolloutState): readonly Piece[] {
   ];
 }
 
-function buttonsOf(name: string, state: RolloutState): readonly Button[] {
+function renderButtons(name: string, state: RolloutState): readonly Button[] {
   const button = (label: string, flags = ""): Button => ({
     action: "run-command",
     label,

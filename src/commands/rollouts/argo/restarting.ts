@@ -5,20 +5,20 @@ import { mergePatchWhile } from "../../../changes/drafts/change.ts";
 import { numberAt, textAt } from "../../../core/json/json.ts";
 import { fullName } from "../../../core/kube/kube.ts";
 import type { Draft } from "../../../core/records/plan.ts";
-import { goalOf } from "../../../kubernetes/judges/argo-rollout.ts";
+import { rolloutGoal } from "../../../kubernetes/judges/argo-rollout.ts";
 import type { Live } from "../../../kubernetes/live/live.ts";
 
-export const restartAtOf = ({ object }: Live): string => textAt(object, "spec", "restartAt");
+export const restartAtValue = ({ object }: Live): string => textAt(object, "spec", "restartAt");
 
 export function restartRollout(live: Live, usual: Draft, restartAt: string): Draft {
-  const says = `Every pod of Rollout ${live.ref.name} is replaced.`;
+  const message = `Every pod of Rollout ${live.ref.name} is replaced.`;
   const isAlone = numberAt(live.object, 1, "spec", "replicas") === 1;
   return {
     ...usual,
     changes: [mergePatchWhile(live, { spec: { restartAt } }, [])],
-    goals: [goalOf(live, { after: "restart", hash: "", restartAt })],
+    goals: [rolloutGoal(live, { after: "restart", hash: "", restartAt })],
     risks: [
-      { kind: "all-pods-restart", level: isAlone ? "medium" : "low", says, object: fullName(live.ref) },
+      { kind: "all-pods-restart", level: isAlone ? "medium" : "low", says: message, object: fullName(live.ref) },
       ...usual.risks,
     ],
     notes: [

@@ -21,13 +21,13 @@ export function withRunByNote(verb: AnyAction): AnyAction {
         verb.observe?.(ports, args, commandContext),
         noteOn(ports, args.target),
       ]);
-      const said = isRefusal(facts) ? facts : verb.answer?.(facts, args, commandContext);
-      if (said === undefined || note === null) return said;
-      if (isRefusal(said)) return { ...said, message: `${said.message} ${note}` };
+      const answer = isRefusal(facts) ? facts : verb.answer?.(facts, args, commandContext);
+      if (answer === undefined || note === null) return answer;
+      if (isRefusal(answer)) return { ...answer, message: `${answer.message} ${note}` };
       const part: Part = { kind: "text", icon: "warn", text: [note] };
-      return { ...said, parts: [part, ...said.parts] };
+      return { ...answer, parts: [part, ...answer.parts] };
     },
-    answer: (said: Message) => said,
+    answer: (message: Message) => message,
   };
 }
 

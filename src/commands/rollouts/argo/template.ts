@@ -9,7 +9,7 @@ import { isDeployment } from "../../../kubernetes/live/workload-ref.ts";
 import { templateFacts } from "../../cluster/workloads/template-facts.ts";
 
 /** The workload itself, or the Deployment in a Rollout's `workloadRef`. */
-export function holderOf(live: WorkloadWithRollouts): Live | Refusal {
+export function findTemplateHolder(live: WorkloadWithRollouts): Live | Refusal {
   const { referred = live } = live;
   if (referred === live || isRefusal(referred) || isDeployment(referred.ref)) return referred;
   return refuse(

@@ -8,7 +8,7 @@ import { isRollout } from "../../../kubernetes/live/rollouts.ts";
 import type { WorkloadWithRollouts } from "../../../kubernetes/live/with-rollouts.ts";
 
 export const formatRunBy = ({ ref, rollouts }: WorkloadWithRollouts): string =>
-  `The pods of ${typedName(ref)} are run by ${rollouts.map((one) => `Rollout ${one.ref.name}`).join(" and ")} (workloadRef).`;
+  `The pods of ${typedName(ref)} are run by ${rollouts.map((rollout) => `Rollout ${rollout.ref.name}`).join(" and ")} (workloadRef).`;
 
 /** null where no Rollout refers to it. `rest` follows the target in the command. */
 export function redirectToRollout(live: WorkloadWithRollouts, verb: string, rest = ""): Refusal | null {

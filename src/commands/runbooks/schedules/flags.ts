@@ -3,7 +3,7 @@
 import type { Repeat } from "../../../core/records/planned-runbook.ts";
 import type { Refusal } from "../../../core/refusal.ts";
 import { refuse } from "../../../core/refusal.ts";
-import { flag, flagOf } from "../../../core/verbs/params.ts";
+import { flag, parsedFlag } from "../../../core/verbs/params.ts";
 
 export const maxDays = 90;
 
@@ -14,7 +14,7 @@ export const repeatFlags = {
     usage: "END",
     summary: `its last day, or a duration: at most ${maxDays}d, by default ${defaultDays}d`,
   }),
-  missed: flagOf({ usage: "skip|catch-up", summary: "what it does after an outage; by default skip" }, readMissed),
+  missed: parsedFlag({ usage: "skip|catch-up", summary: "what it does after an outage; by default skip" }, readMissed),
   except: flag({ usage: "CALENDAR", summary: "a calendar of the policy, on whose days it does not act" }),
 };
 

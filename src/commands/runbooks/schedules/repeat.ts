@@ -2,7 +2,7 @@
 
 import { draft } from "../../../changes/drafts/change.ts";
 import { readTiming, withNearestZones } from "../../../core/cron/read-timing.ts";
-import { isDayOf, nextTime } from "../../../core/cron/times.ts";
+import { isCalendarDay, nextTime } from "../../../core/cron/times.ts";
 import type { RequestId } from "../../../core/ids.ts";
 import type { Calendar } from "../../../core/policy/policy.ts";
 import type { Draft } from "../../../core/records/plan.ts";
@@ -10,7 +10,7 @@ import type { Repeat } from "../../../core/records/planned-runbook.ts";
 import type { Refusal } from "../../../core/refusal.ts";
 import { isRefusal, refuse } from "../../../core/refusal.ts";
 import { dayMs } from "../../../core/time/duration.ts";
-import { momentText, reachedAt, zonedAt } from "../../../core/time/zone.ts";
+import { firstMomentAt, momentText, toZonedTime } from "../../../core/time/zone.ts";
 import type { CommandContext } from "../../../core/verbs/context.ts";
 import { readDuration } from "../../../core/verbs/read-args.ts";
 import type { RunbookDryRun, RunbookService } from "../../../features/runbooks/model/port.ts";
@@ -66,7 +66,7 @@ export async function dryRunSchedule(
 function readEnd(text: string, zone: string, now: number): number | Refusal {
   const day = /^\d{4}-\d\d-\d\d$/.test(text) ? Date.parse(text) : Number.NaN;
   const isDay = !Number.isNaN(day) && new Date(day).toISOString().startsWith(text);
-  const ms = isDay ? reachedAt(day + dayMs, zone) - now : readDuration(text.toLowerCase());
+  const ms = isDay ? firstMomentAt(day + dayMs, zone) - now : readDuration(text.toLowerCase());
   if (isRefusal(ms))
     return refuse(
       "bad-argument",
@@ -89,15 +89,15 @@ export function nextFiveTimes(
   const calendar = calendars.find(({ name }) => name === except);
   const times: number[] = [];
   for (let at = nextTime(timing, now); at !== null && at < endsAt && times.length < 5; at = nextTime(timing, at)) {
-    if (calendar === undefined || !isDayOf(calendar, at)) times.push(at);
+    if (calendar === undefined || !isCalendarDay(calendar, at)) times.push(at);
     else at = endOfDay(at, calendar.zone) - 1;
   }
   return times;
 }
 
 function endOfDay(ms: number, zone: string): number {
-  const { year, month, day } = zonedAt(ms, zone);
-  return Math.max(ms + 1, reachedAt(Date.UTC(year, month - 1, day + 1), zone));
+  const { year, month, day } = toZonedTime(ms, zone);
+  return Math.max(ms + 1, firstMomentAt(Date.UTC(year, month - 1, day + 1), zone));
 }
 
 export function scheduleDraft(

@@ -15,7 +15,7 @@ import {
   warnFrom,
 } from "../../../kubernetes/cert-manager.ts";
 import { type ListingContext, listReadable } from "../../../kubernetes/live/in-clusters.ts";
-import { describeFix, shortName, titleOf } from "../../checks/findings/fixes.ts";
+import { describeFix, formatTitle, shortName } from "../../checks/findings/fixes.ts";
 import type { Survey } from "./survey.ts";
 
 export interface ClusterCertificate {
@@ -53,10 +53,10 @@ export async function readCertificates(here: ListingContext): Promise<Survey<Clu
 }
 
 /** Uses the Secret's certificate, because clients get that one whatever the Certificate says. */
-export const endOf = ({ content, managed }: ClusterCertificate): number | null =>
+export const expiryTime = ({ content, managed }: ClusterCertificate): number | null =>
   numberAt(content, 0, "chainEndsAt") || numberAt(content, 0, "notAfter") || statusTime(managed, "notAfter");
 
-export const hostsOf = ({ content, managed }: ClusterCertificate): readonly string[] =>
+export const certificateHosts = ({ content, managed }: ClusterCertificate): readonly string[] =>
   (content ? listAt(content, "names") : listAt(managed, "spec", "dnsNames")).map(String);
 
 export function certificateFix({ ref, managed }: ClusterCertificate): SuggestedFix {
@@ -83,15 +83,15 @@ function formatRenewalTrouble(managed: KubeObject | null, now: number): string {
     : `. Its renewal failed: ${formatCondition(managed, "Issuing")}`;
 }
 
-export function problemOf(held: ClusterCertificate, now: number): Problem | null {
+export function findProblem(held: ClusterCertificate, now: number): Problem | null {
   const { ref, managed, content } = held;
-  const found = (how: string, says: string): Problem => {
+  const found = (how: string, message: string): Problem => {
     const isFailing = how !== "ends-soon" && how !== "not-renewed";
-    return { how, says: `${titleOf(ref)} ${says}`, isFailing, fix: certificateFix(held) };
+    return { how, message: `${formatTitle(ref)} ${message}`, isFailing, fix: certificateFix(held) };
   };
   if (content === null) return found("unreadable", "has no readable certificate in tls.crt");
   if (at(content, "isChainBroken") === true) return found("unreadable", "has an unreadable certificate in its chain");
-  const endsAt = endOf(held);
+  const endsAt = expiryTime(held);
   const isOfChain = at(content, "chainEndsAt") !== undefined;
   const ends = `${isOfChain ? "has an issuer in its chain that " : ""}${formatExpiry(endsAt ?? now, now)}`;
   const failure = formatRenewalTrouble(managed, now);

@@ -7,9 +7,9 @@ export function secretOverwriteParts(
   target: string,
   source: ObjectRef,
 ): Pick<Draft, "risks" | "notes" | "undo" | "alsoDecidedAs"> {
-  const says = `The ${target} is overwritten.`;
+  const message = `The ${target} is overwritten.`;
   return {
-    risks: [{ kind: "secret-change", level: "medium", says, object: fullName(source) }],
+    risks: [{ kind: "secret-change", level: "medium", says: message, object: fullName(source) }],
     alsoDecidedAs: { verb: "apply", args: { cluster: source.cluster, namespace: source.namespace ?? "" } },
     notes: ["No pod is restarted. Pods that read it only at their start keep the old value."],
     undo: { kind: "none", because: "not possible. The bot keeps no old values." },

@@ -8,10 +8,10 @@ import { type Refusal, refuse } from "../../../core/refusal.ts";
 import { counted } from "../../../core/text/plural.ts";
 import { isSynced } from "../../../kubernetes/external-secrets.ts";
 import { listReadable } from "../../../kubernetes/live/in-clusters.ts";
-import { titleOf } from "../../checks/findings/fixes.ts";
+import { formatTitle } from "../../checks/findings/fixes.ts";
 import { formatSyncState, isFailing, type SecretInfo } from "./stored.ts";
 import { type Survey, survey } from "./survey.ts";
-import { type SecretUse, useBy } from "./users.ts";
+import { type SecretUse, secretUse } from "./users.ts";
 
 export interface SecretUser {
   readonly pod: ObjectRef;
@@ -27,7 +27,10 @@ export function readUsers(
 ): Promise<Survey<SecretUser>> {
   return survey(ports, { kind: "object", object: ref }, async (here) => {
     const { items, gaps } = await listReadable(here, "pods", {
-      keep: (pod) => ({ use: useBy(pod, name, written), owner: textAt(pod, "metadata", "ownerReferences", 0, "kind") }),
+      keep: (pod) => ({
+        use: secretUse(pod, name, written),
+        owner: textAt(pod, "metadata", "ownerReferences", 0, "kind"),
+      }),
     });
     const users = items.flatMap(({ ref: pod, object }) => {
       const use = (["new", "old", "stopping"] as const).find((one) => one === object.use);
@@ -55,13 +58,13 @@ export function checkRotated({ ref, external }: SecretInfo, users: Survey<Secret
   if (external !== null && !isSynced(external.object))
     return refuse(
       "not-confirmed",
-      `${titleOf(ref)} is not synced from its store, so it may hold an old value.`,
+      `${formatTitle(ref)} is not synced from its store, so it may hold an old value.`,
       `To see why: \`/ops secrets ${typedName(ref)}\``,
     );
   if (users.gaps.length === 0 && users.items.every(({ use }) => use !== "old")) return null;
   return refuse(
     "not-confirmed",
-    `${titleOf(ref)}: ${formatUsers(users)}.`,
+    `${formatTitle(ref)}: ${formatUsers(users)}.`,
     `To see which: \`/ops secrets ${typedName(ref)}\``,
   );
 }
@@ -72,7 +75,7 @@ export function renderSecret(
   { gaps, now }: { readonly gaps: readonly string[]; readonly now: number },
 ): Message {
   const { ref, written, external } = stored;
-  const title = `${titleOf(ref)}: ${isFailing(stored) ? "not synced from its store" : formatUsers(users)}`;
+  const title = `${formatTitle(ref)}: ${isFailing(stored) ? "not synced from its store" : formatUsers(users)}`;
   const old = ["old", "stopping"].flatMap((wanted) => users.items.filter(({ use }) => use === wanted));
   const rows = old.slice(0, maxRows).map(({ pod, use, owner }): readonly Piece[] => {
     const state =

@@ -7,7 +7,7 @@ import { fullName, type ObjectRef, typedName } from "../../../core/kube/kube.ts"
 import { type Refusal, refuse } from "../../../core/refusal.ts";
 import type { TypedStep } from "../../../features/runbooks/model/port.ts";
 import { certificateKind } from "../../../kubernetes/cert-manager.ts";
-import { externalSecretKind, fillsSecret, secretNameOf } from "../../../kubernetes/external-secrets.ts";
+import { externalSecretKind, fillsSecret, targetSecretName } from "../../../kubernetes/external-secrets.ts";
 import type { Live } from "../../../kubernetes/live/live.ts";
 import { isRollout } from "../../../kubernetes/live/rollouts.ts";
 import { workloads } from "../../cluster/workloads/workloads.ts";
@@ -22,20 +22,22 @@ interface Rotation {
   readonly notes: readonly string[];
 }
 
-export function rotationOf(secret: ObjectRef, around: readonly Live[]): Rotation | Refusal {
+export function planRotation(secret: ObjectRef, around: readonly Live[]): Rotation | Refusal {
   const { name, cluster } = secret;
   const externals = around.filter(
-    ({ ref, object }) => ref.kind.kind === "ExternalSecret" && fillsSecret(object) && secretNameOf(object) === name,
+    ({ ref, object }) => ref.kind.kind === "ExternalSecret" && fillsSecret(object) && targetSecretName(object) === name,
   );
   const certificates = around.filter(({ object }) => textAt(object, "spec", "secretName") === name);
-  const holders = new Map(around.filter(({ ref }) => isRollout(ref)).map((one) => [one, holderOf(one, around)]));
+  const holders = new Map(
+    around.filter(({ ref }) => isRollout(ref)).map((one) => [one, findTemplateHolder(one, around)]),
+  );
   const uses = (one: Live) => usesSecret(at((holders.get(one) ?? one).object, "spec", "template", "spec"), name);
   // A restart of the Deployment that holds a Rollout's template would start a release.
   const lent = new Set(holders.values());
   const users = around.filter((one) => uses(one) && !lent.has(one));
   const held = users.filter(({ object }) => at(object, "spec", "paused") === true || rolloutBlocker(object) !== null);
   const sources = [...externals.map(stepOn("refresh")), ...certificates.map(stepOn("renew"))];
-  const restarted = users.filter((one) => !held.includes(one));
+  const restarted = users.filter((user) => !held.includes(user));
   const restarts = restarted.map(stepOn("restart"));
   const show = `secrets ${typedName(secret)}`;
   if (sources.length + restarts.length === 0)
@@ -73,7 +75,7 @@ export function rotationOf(secret: ObjectRef, around: readonly Live[]): Rotation
 }
 
 /** Returns the workload that its `workloadRef` names. */
-function holderOf({ object }: Live, around: readonly Live[]): Live | undefined {
+function findTemplateHolder({ object }: Live, around: readonly Live[]): Live | undefined {
   const named = at(object, "spec", "workloadRef");
   return around.find(({ ref }) => ref.kind.kind === textAt(named, "kind") && ref.name === textAt(named, "name"));
 }

@@ -8,8 +8,8 @@ import {
   fillsSecret,
   formatTarget,
   isSynced,
-  secretNameOf,
   syncProblem,
+  targetSecretName,
 } from "../../../kubernetes/external-secrets.ts";
 import { type ListingContext, listReadable } from "../../../kubernetes/live/in-clusters.ts";
 import type { Live } from "../../../kubernetes/live/live.ts";
@@ -45,7 +45,7 @@ export async function readSecretInfos(here: ListingContext, only: string | null)
     all.set(shortName(ref), { ref, name: ref.name, ...times, external: null });
   }
   for (const external of externals.items) {
-    const name = secretNameOf(external.object);
+    const name = targetSecretName(external.object);
     // A ConfigMap may have the name of a Secret, and is not that Secret.
     const key = shortName({
       ...external.ref,

@@ -1,10 +1,10 @@
 // Runs a read of Secrets or certificates in each cluster of a target, and reports what could not be read.
 import type { Ports } from "../../../core/ports/index.ts";
 import { isRefusal } from "../../../core/refusal.ts";
-import { clusterIn, type Target } from "../../../core/verbs/params.ts";
+import { type Target, targetCluster } from "../../../core/verbs/params.ts";
 import { scopeIn } from "../../../kubernetes/live/cluster-scope.ts";
 import type { ListingContext } from "../../../kubernetes/live/in-clusters.ts";
-import { clusterOf } from "../../../kubernetes/live/live.ts";
+import { requireCluster } from "../../../kubernetes/live/live.ts";
 
 export interface Survey<T> {
   readonly items: readonly T[];
@@ -17,13 +17,13 @@ export async function survey<T>(
   target: Target,
   read: (here: ListingContext) => Promise<Survey<T>>,
 ): Promise<Survey<T>> {
-  const only = clusterIn(target);
+  const only = targetCluster(target);
   const names = only === null ? ports.clusters.all().map(({ name }) => name) : [only];
   const namespace =
     target.kind === "object" ? target.object.namespace : target.kind === "namespace" ? target.namespace : null;
   const all = await Promise.all(
     names.map(async (name): Promise<Survey<T>> => {
-      const cluster = clusterOf(ports.clusters, name);
+      const cluster = requireCluster(ports.clusters, name);
       if (isRefusal(cluster)) return { items: [], gaps: [cluster.message] };
       return read({ ports, cluster, namespace, scope: scopeIn(cluster, namespace) });
     }),

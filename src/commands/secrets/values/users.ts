@@ -8,8 +8,10 @@ import { createdAt } from "../../../kubernetes/revisions/last-write.ts";
 export function usesSecret(podSpec: Json | undefined, name: string): boolean {
   const containers = listContainers(podSpec, "all");
   return [
-    ...containers.flatMap((one) => listAt(one, "envFrom")).map((one) => at(one, "secretRef", "name")),
-    ...containers.flatMap((one) => listAt(one, "env")).map((one) => at(one, "valueFrom", "secretKeyRef", "name")),
+    ...containers.flatMap((container) => listAt(container, "envFrom")).map((one) => at(one, "secretRef", "name")),
+    ...containers
+      .flatMap((container) => listAt(container, "env"))
+      .map((one) => at(one, "valueFrom", "secretKeyRef", "name")),
     ...listAt(podSpec, "volumes").flatMap((volume) => [
       at(volume, "secret", "secretName"),
       at(volume, "csi", "nodePublishSecretRef", "name"),
@@ -29,7 +31,7 @@ export function writtenAt(secret: KubeObject): number | null {
 export type SecretUse = "new" | "old" | "stopping";
 
 /** Returns null if the pod does not use the Secret, or has ended. Without a write time, no pod is known to have the new value. */
-export function useBy(pod: KubeObject, name: string, written: number | null): SecretUse | null {
+export function secretUse(pod: KubeObject, name: string, written: number | null): SecretUse | null {
   if (!usesSecret(pod.spec, name) || ["Succeeded", "Failed"].includes(textAt(pod, "status", "phase"))) return null;
   // Both times are the API server's, so a node's clock does not matter.
   if (written !== null && createdAt(pod) * 1_000 >= written) return "new";

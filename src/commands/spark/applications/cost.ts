@@ -1,8 +1,14 @@
 // Estimates the cost of a Spark run from its pods' resource requests, and formats the formula.
-import { costFormula, costPerHour, formatMoney, type Prices, type Requested } from "../../../core/config/prices.ts";
+import {
+  costFormula,
+  costPerHour,
+  formatMoney,
+  type Prices,
+  type RequestedResources,
+} from "../../../core/config/prices.ts";
 import type { RunSize } from "../../../kubernetes/spark/size.ts";
 
-function requested({ driver, executor }: RunSize, count: number): Requested {
+function requestedResources({ driver, executor }: RunSize, count: number): RequestedResources {
   return {
     cores: driver.requestedCores + count * executor.requestedCores,
     memoryBytes: (driver.request + count * executor.request) * 2 ** 20,
@@ -11,9 +17,9 @@ function requested({ driver, executor }: RunSize, count: number): Requested {
 }
 
 /** `0.30 EUR`. With dynamic allocation it is a range, because nothing records how long each executor lived. */
-export function costOf(size: RunSize, prices: Prices, hours = 1): string {
+export function formatRunCost(size: RunSize, prices: Prices, hours = 1): string {
   const { min, max } = size.executors;
-  const at = (count: number) => formatMoney(costPerHour(requested(size, count), prices) * hours, prices);
+  const at = (count: number) => formatMoney(costPerHour(requestedResources(size, count), prices) * hours, prices);
   if (max === null) return `at least ${at(min)}`;
   return at(min) === at(max) ? at(min) : `${at(min)} to ${at(max)}`;
 }
@@ -23,6 +29,6 @@ export function hourlyCost(size: RunSize, prices: Prices | null): string {
   if (prices === null) return "No cost is shown: the configuration has no section prices.";
   const { min, max, isDynamic } = size.executors;
   const count = max ?? min;
-  const formula = costFormula(requested(size, count), prices);
-  return `An hour costs ${costOf(size, prices)}${isDynamic ? `. With ${count} executors` : ""}: ${formula}.`;
+  const formula = costFormula(requestedResources(size, count), prices);
+  return `An hour costs ${formatRunCost(size, prices)}${isDynamic ? `. With ${count} executors` : ""}: ${formula}.`;
 }

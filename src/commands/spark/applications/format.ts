@@ -4,19 +4,19 @@ import { type ObjectRef, typedName } from "../../../core/kube/kube.ts";
 import type { Button, Icon, Part } from "../../../core/messages/message.ts";
 import { momentAt } from "../../../kubernetes/health/times.ts";
 import { isSchedule, isSuspended } from "../../../kubernetes/spark/application.ts";
-import { executorsOf, hasEnded, hasFailed, stateOf } from "../../../kubernetes/spark/state.ts";
+import { appState, hasEnded, hasFailed, listExecutors } from "../../../kubernetes/spark/state.ts";
 
 /** The state as kubectl shows it, plus a suspension that is requested but not yet in effect. */
 export function shownState(object: JsonObject): string {
   if (isSchedule(object)) return isSuspended(object) ? "Suspended" : textAt(object, "status", "scheduleState") || "New";
-  const state = stateOf(object);
+  const state = appState(object);
   return isSuspended(object) && !hasEnded(object) && !state.startsWith("SUSPEND") ? `${state}, to be suspended` : state;
 }
 
 export const isFailing = (object: JsonObject): boolean =>
   hasFailed(object) || shownState(object) === "FailedValidation";
 
-export function iconOf(object: JsonObject): Icon {
+export function stateIcon(object: JsonObject): Icon {
   if (isFailing(object)) return "stop";
   const state = shownState(object);
   return state === "RUNNING" ? "run" : ["COMPLETED", "Scheduled"].includes(state) ? "ok" : "wait";
@@ -25,14 +25,14 @@ export function iconOf(object: JsonObject): Icon {
 /** The time from the last submission to its end, or until now; null if it is unknown. */
 export function ranMs(app: JsonObject, now: number): number | null {
   const start = momentAt(app, "status", "lastSubmissionAttemptTime");
-  const isOn = ["SUBMITTED", "RUNNING", "UNKNOWN"].includes(stateOf(app));
+  const isOn = ["SUBMITTED", "RUNNING", "UNKNOWN"].includes(appState(app));
   const end = isOn ? now : momentAt(app, "status", "terminationTime");
   return start === null || end === null || end < start ? null : end - start;
 }
 
 /** `2 running, 3 failed`; "" without any. */
 export function executorStates(app: JsonObject): string {
-  const alike = Map.groupBy(executorsOf(app), ({ state }) => state.toLowerCase());
+  const alike = Map.groupBy(listExecutors(app), ({ state }) => state.toLowerCase());
   return [...alike].map(([state, all]) => `${all.length} ${state}`).join(", ");
 }
 

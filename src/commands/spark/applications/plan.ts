@@ -11,8 +11,8 @@ import type { Live } from "../../../kubernetes/live/live.ts";
 import { noNeighbours } from "../../../kubernetes/live/neighbours.ts";
 import { ownershipFacts } from "../../../kubernetes/ownership.ts";
 import { isSchedule, isSuspended, runSpecOf, sparkGroup } from "../../../kubernetes/spark/application.ts";
-import { sizeOf } from "../../../kubernetes/spark/size.ts";
-import { hasEnded, stateOf, submissionOf } from "../../../kubernetes/spark/state.ts";
+import { runSize } from "../../../kubernetes/spark/size.ts";
+import { appState, hasEnded, submissionId } from "../../../kubernetes/spark/state.ts";
 
 export const onApplications = (...verbs: readonly string[]): AccessRule => ({
   group: sparkGroup,
@@ -27,7 +27,7 @@ export const patchBoth: readonly AccessRule[] = [
 
 type Unnamed<T> = T extends unknown ? Omit<T, "name"> : never;
 
-export function goalOf(object: ObjectRef, expected: Unnamed<SparkExpected>): Goal {
+export function runGoal(object: ObjectRef, expected: Unnamed<SparkExpected>): Goal {
   return { kind: "status", object, judge: sparkJudge.name, expected: { ...expected, name: typedName(object) } };
 }
 
@@ -38,7 +38,7 @@ export const asApply = ({ cluster, namespace }: ObjectRef): Invocation => ({
 
 export const asDelete = (ref: ObjectRef): Invocation => ({ verb: "delete", args: { target: exactName(ref) } });
 
-export const ownersOf = ({ object, ref }: Live): readonly RiskFact[] =>
+export const ownerRisks = ({ object, ref }: Live): readonly RiskFact[] =>
   ownershipFacts(object, fullName(ref), noNeighbours);
 
 export const seeState = (ref: ObjectRef): string => `Its state: \`/ops spark status ${typedName(ref)}\``;
@@ -58,19 +58,19 @@ export function appliedGoal(
   live: KubeObject | null,
   after: KubeObject,
 ): Pick<Draft, "goals" | "notes"> {
-  const { misread } = sizeOf(runSpecOf(after));
+  const { misread } = runSize(runSpecOf(after));
   const ends = (goal: Goal, ...notes: readonly string[]) => ({ goals: [goal], notes: [...misread, ...notes] });
   const stored: Goal = { kind: "present", object: ref };
   if (isSchedule(after))
     return live === null && !isSuspended(after)
-      ? ends(goalOf(ref, { until: "scheduled" }))
+      ? ends(runGoal(ref, { until: "scheduled" }))
       : ends(stored, notAcknowledged);
   const isRestarted = live === null || restartingPart(live) !== restartingPart(after);
   if (!isRestarted && (hasEnded(live) || isSuspended(live) === isSuspended(after))) return ends(stored);
   const lost = live === null || hasEnded(live) || isSuspended(live) ? [] : [workIsLost];
-  if (isSuspended(after)) return ends(goalOf(ref, { until: "suspended", isRestarted }), ...lost);
+  if (isSuspended(after)) return ends(runGoal(ref, { until: "suspended", isRestarted }), ...lost);
   // The operator never saw the suspension, so it has nothing to start.
-  if (!isRestarted && !stateOf(live).startsWith("SUSPEND")) return ends(stored);
-  const from = live === null ? "" : submissionOf(live);
-  return ends(goalOf(ref, { until: "running", from }), `${ref.name} starts a new run.`, ...lost);
+  if (!isRestarted && !appState(live).startsWith("SUSPEND")) return ends(stored);
+  const from = live === null ? "" : submissionId(live);
+  return ends(runGoal(ref, { until: "running", from }), `${ref.name} starts a new run.`, ...lost);
 }

@@ -4,8 +4,8 @@ import { type ObjectRef, typedName } from "../../../core/kube/kube.ts";
 import type { Clusters } from "../../../core/ports/clusters.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import { target } from "../../../core/verbs/params.ts";
-import { listerOf } from "../../../kubernetes/live/list.ts";
-import { clusterOf, type Live, readLive } from "../../../kubernetes/live/live.ts";
+import { createLister } from "../../../kubernetes/live/list.ts";
+import { type Live, readLive, requireCluster } from "../../../kubernetes/live/live.ts";
 import { applications, isSchedule, schedules } from "../../../kubernetes/spark/application.ts";
 import { newestFirst } from "../../../kubernetes/spark/state.ts";
 
@@ -24,8 +24,8 @@ export async function readRuns(clusters: Clusters, ref: ObjectRef): Promise<With
   const live = await readLive(clusters, ref);
   if (isRefusal(live)) return live;
   if (!isSchedule(live.object)) return { ...live, runs: [live] };
-  const cluster = clusterOf(clusters, ref.cluster);
-  const list = isRefusal(cluster) ? cluster : await listerOf(cluster, ref.namespace);
+  const cluster = requireCluster(clusters, ref.cluster);
+  const list = isRefusal(cluster) ? cluster : await createLister(cluster, ref.namespace);
   if (isRefusal(list)) return list;
   const { items, gaps } = await list(applications);
   if (gaps.length > 0)

@@ -1,10 +1,10 @@
 // Defines the sizing flags of `spark rerun`, and turns them into a patch of the run's spec.
 import { at, isJsonObject, type JsonObject } from "../../../core/json/json.ts";
 import { type Refusal, refuse } from "../../../core/refusal.ts";
-import { type ArgsOf, flagOf, wholeNumber, withExample } from "../../../core/verbs/params.ts";
+import { type ArgsOf, parsedFlag, wholeNumber, withExample } from "../../../core/verbs/params.ts";
 import { type Role, roles } from "../../../kubernetes/spark/application.ts";
 import { sparkAmount, sparkMiB } from "../../../kubernetes/spark/memory.ts";
-import { sizeOf } from "../../../kubernetes/spark/size.ts";
+import { runSize } from "../../../kubernetes/spark/size.ts";
 
 /** Spark refuses a heap under 450m. The upper bound catches bytes typed as MiB. */
 const limitsMiB = { heap: 450, overhead: 1, max: 4096 * 1024 };
@@ -21,7 +21,10 @@ function memoryFlag(role: Role, part: "heap" | "overhead") {
     );
   };
   const example = `spark rerun orders-rollup --${role}-${part === "heap" ? "memory" : part} 4g`;
-  return flagOf({ usage: "MEMORY", summary: `the ${role} ${part}, such as 4g or 512m` }, withExample(example, read));
+  return parsedFlag(
+    { usage: "MEMORY", summary: `the ${role} ${part}, such as 4g or 512m` },
+    withExample(example, read),
+  );
 }
 
 function readImage(text: string): string | Refusal {
@@ -41,42 +44,42 @@ export const resizeParams = {
   driverOverhead: memoryFlag("driver", "overhead"),
   executorMemory: memoryFlag("executor", "heap"),
   executorOverhead: memoryFlag("executor", "overhead"),
-  executors: flagOf(count, wholeNumber(count)),
-  image: flagOf(
+  executors: parsedFlag(count, wholeNumber(count)),
+  image: parsedFlag(
     { usage: "IMAGE", summary: "another image for driver and executors" },
     withExample("spark rerun orders-rollup --image registry.example/spark:4.0.1", readImage),
   ),
 };
 export type Resize = ArgsOf<typeof resizeParams>;
 
-export function merged(base: JsonObject, patch: JsonObject): JsonObject {
+export function mergePatch(base: JsonObject, patch: JsonObject): JsonObject {
   const changed = Object.entries(patch).map(([key, value]) => {
     const old = at(base, key);
-    return [key, isJsonObject(old) && isJsonObject(value) ? merged(old, value) : value];
+    return [key, isJsonObject(old) && isJsonObject(value) ? mergePatch(old, value) : value];
   });
   return { ...base, ...Object.fromEntries(changed) };
 }
 
 /** A merge patch of the spec. It sets fields, since the operator lets them win over sparkConf. */
 export function resizePatch(spec: JsonObject, args: Resize): JsonObject {
-  const patch = [...roles.map((role) => ofRole(role, args)), ofCount(spec, args)].reduce(merged);
-  const size = sizeOf(merged(spec, patch));
+  const patch = [...roles.map((role) => rolePatch(role, args)), countPatch(spec, args)].reduce(mergePatch);
+  const size = runSize(mergePatch(spec, patch));
   // Kubernetes refuses a pod whose limit is under its request.
   const limits = roles.filter((role) => size[role].limit < size[role].request);
   return limits
     .map((role): JsonObject => ({ [role]: { memoryLimit: sparkAmount(size[role].request) } }))
-    .reduce(merged, patch);
+    .reduce(mergePatch, patch);
 }
 
-function ofRole(role: Role, args: Resize): JsonObject {
+function rolePatch(role: Role, args: Resize): JsonObject {
   const fields = { memory: args[`${role}Memory`], memoryOverhead: args[`${role}Overhead`], image: args.image };
   const set = Object.entries(fields).flatMap(([key, value]) => (value === undefined ? [] : [[key, value]]));
   return set.length === 0 ? {} : { [role]: Object.fromEntries(set) };
 }
 
-function ofCount(spec: JsonObject, { executors }: Resize): JsonObject {
+function countPatch(spec: JsonObject, { executors }: Resize): JsonObject {
   if (executors === undefined) return {};
-  const { isDynamic, min } = sizeOf(spec).executors;
+  const { isDynamic, min } = runSize(spec).executors;
   if (!isDynamic) return { executor: { instances: executors } };
   // Spark refuses to start if any of these settings asks for more executors than the maximum.
   const first = Math.min(Math.max(min, 1), executors);

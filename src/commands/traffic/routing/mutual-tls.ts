@@ -8,15 +8,15 @@ import { selectorText } from "../../../kubernetes/selector.ts";
 /** Istio's default. A policy in this namespace applies to the whole mesh. */
 export const rootNamespace = "istio-system";
 
-const modeOf = (mtls: Json | undefined): string => textAt(mtls, "mode").replace("UNSET", "");
+const tlsMode = (mtls: Json | undefined): string => textAt(mtls, "mode").replace("UNSET", "");
 const selects = ({ object }: Live): string => selectorText(at(object, "spec", "selector"));
 const created = ({ object }: Live): string => textAt(object, "metadata", "creationTimestamp");
 
 export function mutualTls(namespace: string, policies: Listed, destinations: Listed): string {
   const here = ({ ref }: Live) => ref.namespace === namespace;
   const exceptions = [
-    ...policies.items.filter(here).flatMap(ofWorkload),
-    ...destinations.items.filter(here).flatMap(ofClients),
+    ...policies.items.filter(here).flatMap(workloadLines),
+    ...destinations.items.filter(here).flatMap(clientLines),
   ];
   return [`Mutual TLS in ${namespace}: ${namespaceMode(namespace, policies)}.`, ...exceptions].join(" ");
 }
@@ -25,23 +25,23 @@ function namespaceMode(namespace: string, { items, whole }: Listed): string {
   for (const place of [namespace, rootNamespace]) {
     if (!whole.includes(null) && !whole.includes(place)) return `unknown, since the policies in ${place} can't be read`;
     const [policy] = items
-      .filter((one) => one.ref.namespace === place && selects(one) === "")
+      .filter((item) => item.ref.namespace === place && selects(item) === "")
       .toSorted((a, b) => created(a).localeCompare(created(b)));
-    const mode = modeOf(at(policy?.object, "spec", "mtls"));
+    const mode = tlsMode(at(policy?.object, "spec", "mtls"));
     if (mode !== "") return `${mode}, set by ${place}/${policy?.ref.name}`;
   }
   return "PERMISSIVE by default, so plain text is accepted";
 }
 
-function ofWorkload(policy: Live): readonly string[] {
+function workloadLines(policy: Live): readonly string[] {
   const ports = Object.entries(mapAt(policy.object, "spec", "portLevelMtls")).map(
-    ([port, mtls]) => modeOf(mtls) && `${modeOf(mtls)} on port ${port}`,
+    ([port, mtls]) => tlsMode(mtls) && `${tlsMode(mtls)} on port ${port}`,
   );
-  const modes = [modeOf(at(policy.object, "spec", "mtls")), ...ports].filter(Boolean);
+  const modes = [tlsMode(at(policy.object, "spec", "mtls")), ...ports].filter(Boolean);
   return selects(policy) === "" || modes.length === 0 ? [] : [`Pods with ${selects(policy)}: ${modes.join(", ")}.`];
 }
 
-function ofClients({ object, ref }: Live): readonly string[] {
+function clientLines({ object, ref }: Live): readonly string[] {
   const isOff = [at(object, "spec"), ...listAt(object, "spec", "subsets")]
     .flatMap((one) => [at(one, "trafficPolicy"), ...listAt(one, "trafficPolicy", "portLevelSettings")])
     .some((policy) => textAt(policy, "tls", "mode") === "DISABLE");

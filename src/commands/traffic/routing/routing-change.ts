@@ -1,6 +1,6 @@
 // Builds the patch that `switch` and `canary` share, which the policy also decides as `apply`.
 
-import { mergePatch, patchOf } from "../../../changes/drafts/change.ts";
+import { mergePatch, patchChange } from "../../../changes/drafts/change.ts";
 import { at, type Json, listAt, mapAt, textAt } from "../../../core/json/json.ts";
 import { fullName, typedName } from "../../../core/kube/kube.ts";
 import type { Draft } from "../../../core/records/plan.ts";
@@ -10,7 +10,7 @@ import { ownershipFacts } from "../../../kubernetes/ownership.ts";
 
 export function routingChange(live: Live, body: Json): Pick<Draft, "changes" | "risks" | "alsoDecidedAs"> {
   const { object, ref } = live;
-  const change = patchOf(live, mapAt(body));
+  const change = patchChange(live, mapAt(body));
   return {
     changes: [{ ...change, call: { ...change.call, contentType: mergePatch } }],
     risks: ownershipFacts(object, fullName(ref), { autoscalers: [], disruptionBudgets: [] }),

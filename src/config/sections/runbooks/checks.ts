@@ -3,7 +3,7 @@
 import type { Config } from "../../../core/config/config.ts";
 import { listAt, textAt } from "../../../core/json/json.ts";
 import { isRefusal, type Refusal } from "../../../core/refusal.ts";
-import { placeholdersIn } from "../../../core/runbooks/fill.ts";
+import { findPlaceholders } from "../../../core/runbooks/fill.ts";
 import type { Runbook, RunbookStep, Task } from "../../../core/runbooks/runbook.ts";
 import type { AnyAction } from "../../../core/verbs/action.ts";
 import { prefixProblemPaths } from "../../checks.ts";
@@ -35,7 +35,7 @@ export function runbookProblems(config: Config, stepCommand?: StepCommand): read
 
 function clusterProblems(path: Path, cluster: string | null, { clusters }: Config): readonly Problem[] {
   const names = clusters.map(({ name }) => name);
-  return cluster === null || placeholdersIn(cluster).length > 0 ? [] : unlessKnown(path, "cluster", cluster, names);
+  return cluster === null || findPlaceholders(cluster).length > 0 ? [] : unlessKnown(path, "cluster", cluster, names);
 }
 
 function stepProblems(runbook: Runbook, known: RunbookCheckContext): readonly Problem[] {
@@ -111,6 +111,6 @@ function callProblems(
   ];
 }
 
-function problemAt(key: string, says: string | null): readonly Problem[] {
-  return says === null ? [] : [{ path: [key], says }];
+function problemAt(key: string, message: string | null): readonly Problem[] {
+  return message === null ? [] : [{ path: [key], message }];
 }

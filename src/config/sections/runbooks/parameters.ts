@@ -39,7 +39,7 @@ export const parameters = s.map("By name. Texts of the steps use them as `{{name
 });
 
 /** Sorted by name, because an accepted policy does not keep the order of a map's keys. */
-export function parametersOf(read: s.ValueOf<typeof parameters>): readonly Parameter[] {
+export function toParameters(read: s.ValueOf<typeof parameters>): readonly Parameter[] {
   return Object.entries(read)
     .map(([name, one]) => ({ name, ...one }))
     .sort((a, b) => (a.name < b.name ? -1 : 1));
@@ -49,22 +49,22 @@ export function parametersOf(read: s.ValueOf<typeof parameters>): readonly Param
 const reserved: readonly string[] = ["run", "kind", ...templateKeywords];
 
 function nameProblems(name: string): readonly s.Problem[] {
-  if (reserved.includes(name)) return [{ path: [], says: `The name “${name}” is reserved; rename the parameter.` }];
+  if (reserved.includes(name)) return [{ path: [], message: `The name “${name}” is reserved; rename the parameter.` }];
   if (/^[A-Za-z][\w-]{0,39}$/.test(name)) return [];
-  return [{ path: [], says: `“${name}” is not a name. Write a letter, then at most 39 letters, digits, _ or -.` }];
+  return [{ path: [], message: `“${name}” is not a name. Write a letter, then at most 39 letters, digits, _ or -.` }];
 }
 
 function schemaProblems(one: Parameter): readonly s.Problem[] {
   const why = one.pattern === undefined ? null : checkPatternSyntax(one.pattern);
-  if (why !== null) return [{ path: ["pattern"], says: `This is not a pattern in RE2 syntax: ${why}.` }];
+  if (why !== null) return [{ path: ["pattern"], message: `This is not a pattern in RE2 syntax: ${why}.` }];
   const foreign = [
     ...(one.type === "string" ? [] : ["pattern", "minLength", "maxLength"]),
     ...(one.type === "integer" || one.type === "number" ? [] : ["minimum", "maximum"]),
   ].filter((key) => Object.hasOwn(one, key));
   const isEmpty = (one.minimum ?? one.minLength ?? -Infinity) > (one.maximum ?? one.maxLength ?? Infinity);
   return [
-    ...foreign.map((key) => ({ path: [key], says: `“${key}” does not apply to the type ${one.type}; remove it.` })),
-    ...(isEmpty ? [{ path: [], says: "Its lower bound is above its upper bound, so no value is right." }] : []),
+    ...foreign.map((key) => ({ path: [key], message: `“${key}” does not apply to the type ${one.type}; remove it.` })),
+    ...(isEmpty ? [{ path: [], message: "Its lower bound is above its upper bound, so no value is right." }] : []),
     ...(one.enum ?? []).flatMap((choice, index) => prefixProblemPaths(["enum", index], valueProblems(one, choice))),
     ...(one.default === undefined ? [] : prefixProblemPaths(["default"], valueProblems(one, one.default))),
   ];
@@ -76,6 +76,6 @@ function valueProblems(one: Parameter, written: ParameterValue): readonly s.Prob
   const why = isOfType
     ? checkParameterValue(one, String(written))
     : `must be of the type ${one.type}; only strings take quotes`;
-  const came = formatConfigValue(written);
-  return why === null ? [] : [{ path: [], says: `${one.name} can't be ${came}. It ${why}.`, came }];
+  const actual = formatConfigValue(written);
+  return why === null ? [] : [{ path: [], message: `${one.name} can't be ${actual}. It ${why}.`, actual }];
 }

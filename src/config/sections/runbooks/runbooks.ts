@@ -3,12 +3,12 @@
 import * as s from "../../../core/config/settings.ts";
 import { digestOf } from "../../../core/json/digest.ts";
 import type { Json } from "../../../core/json/json.ts";
-import { normalised } from "../../../core/runbooks/fill.ts";
+import { normalisePlaceholders } from "../../../core/runbooks/fill.ts";
 import type { Runbook } from "../../../core/runbooks/runbook.ts";
 import { uniqueNames, unlessText } from "../../checks.ts";
 import { name } from "../../kinds.ts";
-import { parameters, parametersOf } from "./parameters.ts";
-import { step, stepOf } from "./step.ts";
+import { parameters, toParameters } from "./parameters.ts";
+import { step, toStep } from "./step.ts";
 import { placeholderProblems } from "./value-checks.ts";
 
 const runKeywords: readonly string[] = ["runbook", "cronjob", "cronjobs", "cj"];
@@ -54,12 +54,12 @@ export const schedules = s.object("Without this section only runbooks can be sch
   account: name("The account that scheduled commands run as, from `accounts`.", { examples: ["schedules"] }),
 });
 
-export function runbookOf(read: s.ValueOf<typeof runbook>): Runbook {
+export function toRunbook(read: s.ValueOf<typeof runbook>): Runbook {
   const { cluster = null, namespace = null } = read;
   const meant: Omit<Runbook, "digest"> = {
     ...read,
-    parameters: parametersOf(read.parameters),
-    ...normalised({ cluster, namespace, steps: read.steps.map(stepOf), finally: read.finally.map(stepOf) }),
+    parameters: toParameters(read.parameters),
+    ...normalisePlaceholders({ cluster, namespace, steps: read.steps.map(toStep), finally: read.finally.map(toStep) }),
   };
   return { ...meant, digest: digestOf(JSON.parse(JSON.stringify(meant)) as Json) };
 }

@@ -7,7 +7,7 @@ import { datasetPattern } from "../../../core/records/quality.ts";
 import type { RunbookStep, Task } from "../../../core/runbooks/runbook.ts";
 import { hourMs } from "../../../core/time/duration.ts";
 import { readDuration } from "../../../core/verbs/read-args.ts";
-import { exactlyOne, keysIn, prefixProblemPaths, unlessText } from "../../checks.ts";
+import { exactlyOne, listKeys, prefixProblemPaths, unlessText } from "../../checks.ts";
 import { groups, name } from "../../kinds.ts";
 import { unlessKnown } from "../../suggestion.ts";
 import { number } from "./parameters.ts";
@@ -53,7 +53,7 @@ const undo = s.kind(
     properties: changes,
     check: (written) => (isJsonObject(written) ? oneTask("An undo", changeKeys)(written) : []),
   },
-  (written) => (isJsonObject(written) ? changeOf(s.readSetting(change, written)) : ("auto" as const)),
+  (written) => (isJsonObject(written) ? toTask(s.readSetting(change, written)) : ("auto" as const)),
 );
 
 const metric = s.object(
@@ -109,14 +109,14 @@ function stepProblems(written: Json): readonly s.Problem[] {
   const others = ["wait", "metric", "confirm", "approval", "undoOf"];
   const oneOfAll = oneTask("Step", [...changeKeys, ...others]);
   if (at(written, "gate") === undefined) return oneOfAll(written);
-  const [other] = keysIn(written, others);
+  const [other] = listKeys(written, others);
   if (other !== undefined)
-    return [{ path: ["gate"], says: `A gate can't stand beside “${other}”; give it a step of its own.` }];
-  return keysIn(written, [...changeKeys, "manifest"]).length === 0 ? [] : oneOfAll(written);
+    return [{ path: ["gate"], message: `A gate can't stand beside “${other}”; give it a step of its own.` }];
+  return listKeys(written, [...changeKeys, "manifest"]).length === 0 ? [] : oneOfAll(written);
 }
 
-export function stepOf(read: s.ValueOf<typeof step>): RunbookStep {
-  const task = changeOf(read) ?? otherTask(read);
+export function toStep(read: s.ValueOf<typeof step>): RunbookStep {
+  const task = toTask(read) ?? otherTask(read);
   const waitsForPeople = task.kind === "confirm" || task.kind === "approval";
   return {
     name: read.name,
@@ -129,7 +129,7 @@ export function stepOf(read: s.ValueOf<typeof step>): RunbookStep {
   };
 }
 
-function changeOf({ command, manifest, job, create, http }: s.ValueOf<typeof change>): Task | null {
+function toTask({ command, manifest, job, create, http }: s.ValueOf<typeof change>): Task | null {
   if (command !== undefined) return { kind: "command", command, manifest: manifest ?? null };
   if (job !== undefined) return { kind: "create", object: { apiVersion: "batch/v1", kind: "Job", ...job } };
   if (create !== undefined) return { kind: "create", object: create };
@@ -147,25 +147,26 @@ function otherTask(read: s.ValueOf<typeof step>): Task {
 function oneTask(what: string, keys: readonly string[]): s.Check {
   return (written) =>
     at(written, "manifest") !== undefined && at(written, "command") === undefined
-      ? [{ path: ["manifest"], says: "A manifest belongs to a command; write “command: apply” beside it." }]
+      ? [{ path: ["manifest"], message: "A manifest belongs to a command; write “command: apply” beside it." }]
       : exactlyOne(what, keys)(written);
 }
 
 function boundProblems(written: Json): readonly s.Problem[] {
-  if (keysIn(written, ["min", "max"]).length === 0) return [{ path: [], says: "Write “min”, “max” or both." }];
+  if (listKeys(written, ["min", "max"]).length === 0) return [{ path: [], message: "Write “min”, “max” or both." }];
   const isEmpty = numberAt(written, -Infinity, "min") > numberAt(written, Infinity, "max");
-  return isEmpty ? [{ path: ["min"], says: "“min” is above “max”, so no value passes." }] : [];
+  return isEmpty ? [{ path: ["min"], message: "“min” is above “max”, so no value passes." }] : [];
 }
 
 /** Finds the problems that don't depend on the cluster. */
 function objectProblems(object: Json): readonly s.Problem[] {
   const missing = ["apiVersion", "kind"].filter((key) => textAt(object, key) === "");
-  if (missing.length > 0) return missing.map((key) => ({ path: [], says: `“${key}” is missing.` }));
+  if (missing.length > 0) return missing.map((key) => ({ path: [], message: `“${key}” is missing.` }));
   const kind = textAt(object, "kind");
-  if (kind.includes("{{")) return [{ path: ["kind"], says: "The kind can't hold a placeholder; write it out." }];
+  if (kind.includes("{{")) return [{ path: ["kind"], message: "The kind can't hold a placeholder; write it out." }];
   if (/^secrets?(list)?$/i.test(kind)) {
-    const says = "A runbook can't hold a Secret: approvers and the audit log would see it. Let a Job write the Secret.";
-    return [{ path: ["kind"], says }];
+    const message =
+      "A runbook can't hold a Secret: approvers and the audit log would see it. Let a Job write the Secret.";
+    return [{ path: ["kind"], message }];
   }
   if (kind === "Job" && textAt(object, "apiVersion") === "batch/v1") return jobProblems(object);
   return listAt(object, "items").flatMap((item, index) => prefixProblemPaths(["items", index], objectProblems(item)));
@@ -176,8 +177,8 @@ function jobProblems(job: Json): readonly s.Problem[] {
   const pod = at(job, ...path);
   const problems: s.Problem[] = [];
   if (listAt(pod, "containers").length === 0)
-    problems.push({ path: [...path, "containers"], says: "A Job needs at least one container." });
+    problems.push({ path: [...path, "containers"], message: "A Job needs at least one container." });
   if (!["Never", "OnFailure"].includes(textAt(pod, "restartPolicy")))
-    problems.push({ path: [...path, "restartPolicy"], says: "A Job needs the restartPolicy Never or OnFailure." });
+    problems.push({ path: [...path, "restartPolicy"], message: "A Job needs the restartPolicy Never or OnFailure." });
   return problems;
 }

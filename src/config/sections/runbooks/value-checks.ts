@@ -1,16 +1,16 @@
 // Finds unknown placeholders and YAML pitfalls anywhere in a runbook, including its embedded objects.
 import { at, isJsonObject, type Json, mapAt } from "../../../core/json/json.ts";
-import { builtInRunValues, placeholdersIn } from "../../../core/runbooks/fill.ts";
+import { builtInRunValues, findPlaceholders } from "../../../core/runbooks/fill.ts";
 import type { Path, Problem } from "../../problem.ts";
 import { unlessKnown } from "../../suggestion.ts";
 
 export function placeholderProblems(runbook: Json): readonly Problem[] {
   const known = [...Object.keys(mapAt(runbook, "parameters")), ...Object.keys(builtInRunValues("", 0))];
   const inside = (value: Json | undefined, path: Path): readonly Problem[] => {
-    if (placeholdersIn(String(path.at(-1))).length > 0)
-      return [{ path, says: "Placeholders are filled in values only; write this key out." }];
-    if (typeof value !== "string") return partsOf(value).flatMap(([key, part]) => inside(part, [...path, key]));
-    return placeholdersIn(value).flatMap((name) => unlessKnown(path, "parameter", name, known));
+    if (findPlaceholders(String(path.at(-1))).length > 0)
+      return [{ path, message: "Placeholders are filled in values only; write this key out." }];
+    if (typeof value !== "string") return childEntries(value).flatMap(([key, part]) => inside(part, [...path, key]));
+    return findPlaceholders(value).flatMap((name) => unlessKnown(path, "parameter", name, known));
   };
   return ["cluster", "namespace", "steps", "finally"].flatMap((key) => inside(at(runbook, key), [key]));
 }
@@ -24,11 +24,11 @@ export function yamlPitfallProblems(
   path: Path,
   above: readonly unknown[] = [],
 ): readonly Problem[] {
-  const says = above.includes(value)
+  const message = above.includes(value)
     ? "This alias stands inside its own anchor; write the value out."
     : checkYamlValue(value);
-  if (says !== null) return [{ path, says }];
-  return partsOf(value).flatMap(([key, part]) => yamlPitfallProblems(part, [...path, key], [...above, value]));
+  if (message !== null) return [{ path, message }];
+  return childEntries(value).flatMap(([key, part]) => yamlPitfallProblems(part, [...path, key], [...above, value]));
 }
 
 function checkYamlValue(value: Json | undefined): string | null {
@@ -45,6 +45,6 @@ function checkYamlValue(value: Json | undefined): string | null {
   return `YAML reads ${meant} without quotes as a map. Write "${meant}".`;
 }
 
-function partsOf(value: Json | undefined): readonly (readonly [string | number, Json])[] {
+function childEntries(value: Json | undefined): readonly (readonly [string | number, Json])[] {
   return Array.isArray(value) ? [...value.entries()] : Object.entries(mapAt(value));
 }

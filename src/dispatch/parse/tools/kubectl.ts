@@ -64,7 +64,7 @@ export const kubectl: Tool = {
   },
   translations: [
     ...["argo rollouts", "rollouts"].flatMap((start) =>
-      rollouts.map((one) => ({ ...one, typed: `${start} ${one.typed}` })),
+      rollouts.map((rollout) => ({ ...rollout, typed: `${start} ${rollout.typed}` })),
     ),
     {
       typed: "get",

@@ -43,8 +43,8 @@ export function translate(all: readonly string[], verbs: Verbs): Translated | nu
   const tool = named ?? kubectl;
   const line = readLine(said.slice(named === undefined ? 0 : 1), tool);
   for (const translation of tool.translations) {
-    const command = commandOf(translation, line);
-    const action = command === null ? undefined : actionOf(command, verbs);
+    const command = formatCommand(translation, line);
+    const action = command === null ? undefined : findAction(command, verbs);
     if (command === null || action === undefined) continue;
     // Without `kubectl` before them, `run` and `create` are not kubectl's.
     if (translation.instead !== undefined && named === undefined && !ofKubectl.test(text)) return null;
@@ -66,7 +66,7 @@ export function translate(all: readonly string[], verbs: Verbs): Translated | nu
 
 const isOfKubectl = (flag: string): boolean => /^(?:-f|--follow|--field-selector|\|.*)$/.test(flag);
 
-function commandOf({ typed, command }: Translation, line: Line): string | null {
+function formatCommand({ typed, command }: Translation, line: Line): string | null {
   const start = typed.split(" ");
   if (!start.every((choices, at) => choices.split("|").includes(line.words[at]?.toLowerCase() ?? ""))) return null;
   const words = line.words.slice(start.length).map(quoted);
@@ -91,7 +91,7 @@ function commandOf({ typed, command }: Translation, line: Line): string | null {
 
 const quoted = (word: string): string => (word.includes(" ") ? `"${word}"` : word);
 
-function actionOf(command: string, verbs: Verbs): AnyAction | undefined {
+function findAction(command: string, verbs: Verbs): AnyAction | undefined {
   const words = command.split(" ");
   return verbs.get(words.slice(0, 2).join(" ")) ?? verbs.get(words[0] ?? "");
 }

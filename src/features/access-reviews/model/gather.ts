@@ -2,7 +2,7 @@
 
 import { digestOf } from "../../../core/json/digest.ts";
 import { type Json, listAt, mapAt, textAt } from "../../../core/json/json.ts";
-import { grantIdIn } from "../../../core/kube/installation.ts";
+import { readGrantId } from "../../../core/kube/installation.ts";
 import { fullName, type KubeObject } from "../../../core/kube/kube.ts";
 import type { Grant } from "../../../core/records/access.ts";
 import type { AccessReviewItem, AccessReviewTerms } from "../../../core/records/access-review.ts";
@@ -10,14 +10,14 @@ import { isRefusal } from "../../../core/refusal.ts";
 import { type ClusterReader, readAcross, targetsAcross } from "../../../kubernetes/live/across-clusters.ts";
 import type { Live } from "../../../kubernetes/live/live.ts";
 
-type Found = Pick<AccessReviewItem, "what" | "access">;
+type ReviewCandidate = Pick<AccessReviewItem, "what" | "access">;
 
 const maxGrants = 10_000;
 
 export async function gatherAccess(
   reader: ClusterReader,
   place: Pick<AccessReviewTerms, "cluster" | "namespace">,
-): Promise<{ readonly found: readonly Found[]; readonly gaps: readonly string[] }> {
+): Promise<{ readonly found: readonly ReviewCandidate[]; readonly gaps: readonly string[] }> {
   const { clusters, grants, checks } = reader.ports;
   const targets = targetsAcross(clusters, place);
   if (isRefusal(targets)) return { found: [], gaps: [targets.message] };
@@ -26,7 +26,7 @@ export async function gatherAccess(
   const bindings = await readAcross(reader, targets, async (here) => {
     const kinds = here.namespace === null ? ["clusterrolebindings", "rolebindings"] : ["rolebindings"];
     const { items } = await here.list(...kinds.map((kind) => `${kind}.rbac.authorization.k8s.io`));
-    return items.filter((one) => !isDefaultBinding(one.object) && !isOfGrant(one, live)).map(ofBinding);
+    return items.filter((item) => !isDefaultBinding(item.object) && !isOfGrant(item, live)).map(bindingItem);
   });
   const there = live.filter(
     ({ state, objects }) =>
@@ -37,13 +37,16 @@ export async function gatherAccess(
   );
   if (denied !== null) return { found: bindings.found, gaps: [denied, ...bindings.gaps] };
   return {
-    found: [...(await Promise.all(there.map((grant) => ofGrant(reader, grant)))), ...bindings.found],
+    found: [...(await Promise.all(there.map((grant) => grantItem(reader, grant)))), ...bindings.found],
     gaps: bindings.gaps,
   };
 }
 
 /** Hides the details of an incident's grant: the incident may be private, or become so during the review. */
-async function ofGrant({ ports }: ClusterReader, { id, role, where, beneficiary, requester }: Grant): Promise<Found> {
+async function grantItem(
+  { ports }: ClusterReader,
+  { id, role, where, beneficiary, requester }: Grant,
+): Promise<ReviewCandidate> {
   const incident = (await ports.requests.get(id))?.incident;
   return {
     what:
@@ -56,7 +59,7 @@ async function ofGrant({ ports }: ClusterReader, { id, role, where, beneficiary,
 
 /** Anybody can set a label, so the label alone hides no binding. */
 function isOfGrant({ ref, object }: Live, grants: readonly Grant[]): boolean {
-  const label = grantIdIn(mapAt(object, "metadata", "labels"));
+  const label = readGrantId(mapAt(object, "metadata", "labels"));
   return grants.some(({ id, objects }) => id === label && objects.some((one) => fullName(one) === fullName(ref)));
 }
 
@@ -67,14 +70,14 @@ const forEverybody =
 /** Whether this is one of Kubernetes' default bindings, with no subject added to it. */
 export function isDefaultBinding(binding: KubeObject): boolean {
   const role = textAt(binding, "roleRef", "name");
-  const isSystem = (one: Json): boolean => {
-    const name = textAt(one, "name");
+  const isSystem = (value: Json): boolean => {
+    const name = textAt(value, "name");
     if (role === "cluster-admin") return name === "system:masters";
     if (/^system:((un)?authenticated|serviceaccount|anonymous)/.test(name)) return forEverybody.test(role);
     return (
       /^(system:|extension-apiserver-authentication-reader$)/.test(role) &&
       (name.startsWith("system:") ||
-        (textAt(one, "kind") === "ServiceAccount" && textAt(one, "namespace") === "kube-system"))
+        (textAt(value, "kind") === "ServiceAccount" && textAt(value, "namespace") === "kube-system"))
     );
   };
   return (
@@ -86,12 +89,13 @@ export function isDefaultBinding(binding: KubeObject): boolean {
 export const bindingDigest = (binding: KubeObject): string =>
   digestOf([textAt(binding, "metadata", "uid"), mapAt(binding, "roleRef"), listAt(binding, "subjects")]);
 
-function ofBinding({ ref, object }: Live): Found {
+function bindingItem({ ref, object }: Live): ReviewCandidate {
   const subjects = listAt(object, "subjects");
   const named = (kind: string) =>
-    subjects.filter((one) => textAt(one, "kind") === kind).map((one) => textAt(one, "name"));
+    subjects.filter((subject) => textAt(subject, "kind") === kind).map((subject) => textAt(subject, "name"));
   const who = subjects.map(
-    (one) => `${textAt(one, "kind")} ${[textAt(one, "namespace"), textAt(one, "name")].filter(Boolean).join("/")}`,
+    (subject) =>
+      `${textAt(subject, "kind")} ${[textAt(subject, "namespace"), textAt(subject, "name")].filter(Boolean).join("/")}`,
   );
   return {
     what: `${fullName(ref)} gives ${textAt(object, "roleRef", "name")} to ${who.join(", ") || "nobody"}`,

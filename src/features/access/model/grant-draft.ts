@@ -3,14 +3,14 @@
 
 import type { DraftParts } from "../../../changes/drafts/change.ts";
 import { accountNames, type GrantKinds, grantChanges } from "../../../changes/grants/grant-objects.ts";
-import { utc } from "../../../changes/grants/grant-time.ts";
+import { formatUtc } from "../../../changes/grants/grant-time.ts";
 import { asClusterName, type RequestId } from "../../../core/ids.ts";
 import type { ClusterNames } from "../../../core/kube/access.ts";
 import type { Installation } from "../../../core/kube/installation.ts";
 import type { RightsRule } from "../../../core/kube/rights.ts";
 import type { Person, PersonRef } from "../../../core/person.ts";
 import type { Credential, PlannedAccess, RoleConfig } from "../../../core/records/access.ts";
-import { reasonOf } from "../../../core/records/agent-names.ts";
+import { formatReason } from "../../../core/records/agent-names.ts";
 import type { Goal } from "../../../core/records/plan.ts";
 import { formatDuration } from "../../../core/time/duration.ts";
 import type { CommandContext } from "../../../core/verbs/context.ts";
@@ -55,7 +55,7 @@ export function grantDraft(facts: GrantFacts, { lengthMs, commandContext, benefi
     accountNamespace: facts.accountNamespace,
     installation: facts.installation,
     subject: names,
-    reason: reasonOf(commandContext.person, commandContext.reason),
+    reason: formatReason(commandContext.person, commandContext.reason),
   });
   const where = whereText(cluster, namespace);
   const probe = gained.accesses[0] === undefined ? null : { cluster, subject, access: gained.accesses[0] };
@@ -74,9 +74,9 @@ export function grantDraft(facts: GrantFacts, { lengthMs, commandContext, benefi
   return {
     title: `Grant ${beneficiary.name} ${role.name} in ${where} for ${formatDuration(lengthMs)}${startText(notBefore)}`,
     changes,
-    goals: goalsOf(changes, probe),
+    goals: grantGoals(changes, probe),
     undo: { kind: "none", because: `it ends by itself. To end it earlier: \`/ops revoke ${id}\`` },
-    notes: notesOf(facts),
+    notes: grantNotes(facts),
     verifyWithinMs: readBackWithinMs,
     access,
     ...(notBefore === null ? {} : { notBefore }),
@@ -92,10 +92,11 @@ export function requestIdOfGrant(commandContext: CommandContext): RequestId {
   return commandContext.requestId;
 }
 
-export const startText = (notBefore: number | null): string => (notBefore === null ? "" : ` from ${utc(notBefore)}`);
+export const startText = (notBefore: number | null): string =>
+  notBefore === null ? "" : ` from ${formatUtc(notBefore)}`;
 
 /** Goals: every object exists as approved, and the cluster allows one action that it denied before. */
-function goalsOf(changes: ReturnType<typeof grantChanges>, probe: PlannedAccess["probe"]): readonly Goal[] {
+function grantGoals(changes: ReturnType<typeof grantChanges>, probe: PlannedAccess["probe"]): readonly Goal[] {
   const present = changes.map((change): Goal => ({ kind: "present", object: change.object }));
   const binding = changes.at(-1)?.object;
   if (probe === null || binding === undefined) return present;
@@ -103,7 +104,7 @@ function goalsOf(changes: ReturnType<typeof grantChanges>, probe: PlannedAccess[
   return [...present, { kind: "access", object: binding, subject, access: access }];
 }
 
-function notesOf({ role, credential, grantee, gained, names }: GrantFacts): readonly string[] {
+function grantNotes({ role, credential, grantee, gained, names }: GrantFacts): readonly string[] {
   return [
     `${role.title}. The time counts from when the access starts.`,
     credential === "token"

@@ -33,7 +33,7 @@ export function endRetryDelayMs(ending: Grant["ending"], now: number): number {
 }
 
 export function warnJob(grant: Grant): GrantJob {
-  const dueAt = Math.min(...warningsOf(grant).map((before) => (grant.endsAt ?? 0) - before), nextPollAt(grant));
+  const dueAt = Math.min(...warningLeadTimes(grant).map((before) => (grant.endsAt ?? 0) - before), nextPollAt(grant));
   return { job: "grant-warn", id: `grant-warn:${grant.id}:${grant.endsAt ?? 0}`, dueAt };
 }
 
@@ -45,7 +45,7 @@ function nextPollAt(grant: Grant): number {
  * Returns how long before the end the holder is warned: ten minutes, plus one hour for long grants. A short grant gets
  * its warning at half time.
  */
-export function warningsOf(grant: Pick<Grant, "lengthMs">): readonly number[] {
+export function warningLeadTimes(grant: Pick<Grant, "lengthMs">): readonly number[] {
   if (grant.lengthMs >= 3 * hourMs) return [hourMs, 10 * minuteMs];
   return grant.lengthMs > 15 * minuteMs ? [10 * minuteMs] : [Math.floor(grant.lengthMs / 2)];
 }
@@ -54,14 +54,14 @@ export function warningsOf(grant: Pick<Grant, "lengthMs">): readonly number[] {
 export function warningDue(grant: Grant, now: number): number | null {
   const { endsAt } = grant;
   if (endsAt === null || now >= endsAt) return null;
-  const due = warningsOf(grant).filter((before) => now >= endsAt - before);
+  const due = warningLeadTimes(grant).filter((before) => now >= endsAt - before);
   return due.length === 0 ? null : Math.min(...due);
 }
 
 /** Returns the time of the next warning or poll, or null if the grant ends first. */
 export function nextWarning(grant: Grant, now: number): number | null {
   const endsAt = grant.endsAt ?? 0;
-  const times = [...warningsOf(grant).map((before) => endsAt - before), now + grantPollIntervalMs].filter(
+  const times = [...warningLeadTimes(grant).map((before) => endsAt - before), now + grantPollIntervalMs].filter(
     (at) => at > now,
   );
   const next = Math.min(...times);

@@ -5,7 +5,7 @@ import { alreadyHandedOver, grantOverRefusal, seeGrants } from "../../../changes
 import type { RequestId } from "../../../core/ids.ts";
 import type { JsonObject } from "../../../core/json/json.ts";
 import type { ObjectRef } from "../../../core/kube/kube.ts";
-import { type Person, refOf } from "../../../core/person.ts";
+import { type Person, toPersonRef } from "../../../core/person.ts";
 import type { Grant, GrantEndCause } from "../../../core/records/access.ts";
 import type { AuditCode } from "../../../core/records/audit.ts";
 import { type Refusal, refuse } from "../../../core/refusal.ts";
@@ -25,9 +25,9 @@ export type GrantEvent =
   | { readonly kind: "extended"; readonly lengthMs: number; readonly token: GrantToken | null }
   | { readonly kind: "end"; readonly how: GrantEndCause; readonly by: Person | null; readonly reason: string | null }
   /** A read-back confirmed that the access is gone. */
-  | { readonly kind: "gone"; readonly says: string }
+  | { readonly kind: "gone"; readonly message: string }
   /** Its request ended before anything was written. */
-  | { readonly kind: "never-began"; readonly says: string }
+  | { readonly kind: "never-began"; readonly message: string }
   /** Recorded in the transaction that removes the encrypted token, so that it can't be handed over twice. */
   | { readonly kind: "handed-over"; readonly to: Person };
 
@@ -69,19 +69,19 @@ type Open = ({ readonly kind: "stepped" } & GrantTransition) | Refusal;
 function stepOpen(grant: Grant, event: GrantEvent, now: number): Open {
   switch (event.kind) {
     case "activated":
-      return activated(grant, event);
+      return activate(grant, event);
     case "extended":
-      return extended(grant, event);
+      return extend(grant, event);
     case "end":
       return end(grant, event, now);
     case "gone":
-      return gone(grant, event, now);
+      return confirmGone(grant, event, now);
     case "never-began":
       return grant.state === "planned"
-        ? endedWith(grant, { how: "not-begun", says: event.says, now })
+        ? endGrantWith(grant, { how: "not-begun", message: event.message, now })
         : alreadyInStateRefusal(grant);
     case "handed-over":
-      return handedOver(grant, event, now);
+      return handOver(grant, event, now);
     default:
       return event satisfies never;
   }
@@ -89,26 +89,26 @@ function stepOpen(grant: Grant, event: GrantEvent, now: number): Open {
 
 type Of<K extends GrantEvent["kind"]> = Extract<GrantEvent, { kind: K }>;
 
-function activated(grant: Grant, { objects, activeAt, token }: Of<"activated">): Open {
+function activate(grant: Grant, { objects, activeAt, token }: Of<"activated">): Open {
   if (grant.state !== "planned") return alreadyInStateRefusal(grant);
-  const endsAt = endOf(activeAt + grant.lengthMs, token);
+  const endsAt = beginEnding(activeAt + grant.lengthMs, token);
   const tokenOf = token?.of ?? null;
   const next: Grant = { ...grant, state: "active", objects, activeAt, endsAt, tokenOf, says: "active" };
-  return running(next, "grant.activated", "active");
+  return runningStep(next, "grant.activated", "active");
 }
 
-function extended(grant: Grant, { lengthMs, token }: Of<"extended">): Open {
+function extend(grant: Grant, { lengthMs, token }: Of<"extended">): Open {
   if (grant.state !== "active" || grant.activeAt === null || lengthMs <= grant.lengthMs)
     return alreadyInStateRefusal(grant);
-  const endsAt = endOf(grant.activeAt + lengthMs, token);
+  const endsAt = beginEnding(grant.activeAt + lengthMs, token);
   // A token that was handed over keeps its own expiry. The extension gets a new token.
   const next: Grant = { ...grant, lengthMs, endsAt, handedOverAt: null, tokenOf: token?.of ?? null };
-  const stepped = running(next, "grant.extended", "extended");
+  const stepped = runningStep(next, "grant.extended", "extended");
   return { ...stepped, effects: [...stepped.effects, ...eraseToken(grant)] };
 }
 
 /** The API server may shorten a token's lifetime. The grant then ends with the token. */
-function endOf(asked: number, token: GrantToken | null): number {
+function beginEnding(asked: number, token: GrantToken | null): number {
   return token === null ? asked : Math.min(asked, token.expiresAt);
 }
 
@@ -116,8 +116,8 @@ function eraseToken({ tokenOf }: Grant): readonly GrantEffect[] {
   return tokenOf === null ? [] : [{ kind: "erase-token", of: tokenOf }];
 }
 
-function running(next: Grant, code: AuditCode, what: "active" | "extended"): Extract<Open, { kind: "stepped" }> {
-  const details = { ...auditDetailsOf(next), until: next.endsAt ?? 0, credential: next.credential };
+function runningStep(next: Grant, code: AuditCode, what: "active" | "extended"): Extract<Open, { kind: "stepped" }> {
+  const details = { ...grantAuditDetails(next), until: next.endsAt ?? 0, credential: next.credential };
   return {
     kind: "stepped",
     grant: next,
@@ -132,9 +132,9 @@ function running(next: Grant, code: AuditCode, what: "active" | "extended"): Ext
 /** Starts the removal. The reason is durable in the audit log before the first call to the cluster. */
 function end(grant: Grant, { how, by, reason }: Of<"end">, now: number): Open {
   if (grant.state === "ending") return alreadyInStateRefusal(grant);
-  const ending = { how, by: by === null ? null : refOf(by), reason, at: now };
+  const ending = { how, by: by === null ? null : toPersonRef(by), reason, at: now };
   const next: Grant = { ...grant, state: "ending", ending, says: endingMessages[how] };
-  const details = { ...auditDetailsOf(grant), how, why: reason, objects: grant.objects.length };
+  const details = { ...grantAuditDetails(grant), how, why: reason, objects: grant.objects.length };
   return {
     kind: "stepped",
     grant: next,
@@ -146,25 +146,25 @@ function end(grant: Grant, { how, by, reason }: Of<"end">, now: number): Open {
   };
 }
 
-function gone(grant: Grant, { says }: Of<"gone">, now: number): Open {
+function confirmGone(grant: Grant, { message }: Of<"gone">, now: number): Open {
   if (grant.state !== "ending") return alreadyInStateRefusal(grant);
-  return endedWith(grant, { how: grant.ending?.how ?? "expired", says, now });
+  return endGrantWith(grant, { how: grant.ending?.how ?? "expired", message, now });
 }
 
-function endedWith(grant: Grant, of: { how: GrantEndCause; says: string; now: number }): Open {
-  const { how, says, now } = of;
+function endGrantWith(grant: Grant, input: { how: GrantEndCause; message: string; now: number }): Open {
+  const { how, message, now } = input;
   const ending = grant.ending ?? { how, by: null, reason: null, at: now };
-  const next: Grant = { ...grant, state: "ended", ending, endedAt: now, says };
-  const details = { ...auditDetailsOf(grant), how, says };
+  const next: Grant = { ...grant, state: "ended", ending, endedAt: now, says: message };
+  const details = { ...grantAuditDetails(grant), how, says: message };
   const effects: GrantEffect[] = [{ kind: "audit", code: "grant.ended", by: null, outcome: "ok", details }];
   // If the grant never began, the request's own card reports that.
   if (how !== "not-begun") effects.push({ kind: "tell", what: "ended" });
   return { kind: "stepped", grant: next, effects };
 }
 
-function handedOver(grant: Grant, { to }: Of<"handed-over">, now: number): Open {
+function handOver(grant: Grant, { to }: Of<"handed-over">, now: number): Open {
   if (grant.handedOverAt !== null) return alreadyHandedOver(grant, grant.handedOverAt);
-  const details = { ...auditDetailsOf(grant), until: grant.endsAt ?? 0 };
+  const details = { ...grantAuditDetails(grant), until: grant.endsAt ?? 0 };
   return {
     kind: "stepped",
     grant: { ...grant, handedOverAt: now },
@@ -172,7 +172,7 @@ function handedOver(grant: Grant, { to }: Of<"handed-over">, now: number): Open 
   };
 }
 
-function auditDetailsOf(grant: Grant): { readonly role: string; readonly where: string; readonly holder: string } {
+function grantAuditDetails(grant: Grant): { readonly role: string; readonly where: string; readonly holder: string } {
   return { role: grant.role, where: grant.where, holder: grant.beneficiary.userId };
 }
 

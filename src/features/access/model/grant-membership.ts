@@ -63,12 +63,12 @@ export async function observeMembership(
 
 export function membershipDraft(facts: MembershipFacts, wanted: GrantTerms): DraftParts | Refusal {
   const { role, target, of, member, now, running, lasting, grantee, notBefore } = facts;
-  const says = `${grantee.name} is a member of ${of} on ${target.name} already`;
+  const message = `${grantee.name} is a member of ${of} on ${target.name} already`;
   const [longer] = lasting;
-  if (now.isMember && longer !== undefined) return refuseAlreadyHeld(says, longer);
+  if (now.isMember && longer !== undefined) return refuseAlreadyHeld(message, longer);
   // A membership that comes only from another grant, which ends earlier, is taken over by this grant.
   if (now.isMember && (running.length === 0 || now.otherwise !== ""))
-    return refuse("already-so", `${says}.`, "No access is needed.");
+    return refuse("already-so", `${message}.`, "No access is needed.");
   const { lengthMs, commandContext, beneficiary } = wanted;
   const id = requestIdOfGrant(commandContext);
   const where = target.title;

@@ -1,7 +1,7 @@
 // Finds a person's existing grants that overlap with a new one.
 // Existing access counts as held only if it lasts as long as the new grant.
 
-import { utc } from "../../../changes/grants/grant-time.ts";
+import { formatUtc } from "../../../changes/grants/grant-time.ts";
 import { parseRequestId, type RequestId } from "../../../core/ids.ts";
 import type { Person } from "../../../core/person.ts";
 import { type Grant, type HeldMembership, minGrantMs } from "../../../core/records/access.ts";
@@ -37,12 +37,12 @@ export async function findOverlappingGrants(
 }
 
 /** Returns the grant whose binding the cluster names as its reason to allow an action, or null if it names none. */
-export function grantNamedIn(reason: string): RequestId | null {
+export function findNamedGrant(reason: string): RequestId | null {
   return parseRequestId(/\bcountersign-grant-(r-[0-9a-z]{7})\b/.exec(reason)?.[1] ?? "");
 }
 
 /** Whether the grant gives this role in this scope to the holder's own credentials. */
-export function isBindingGrantOf(grant: Grant, of: Pick<Grant, "role" | "where">): boolean {
+export function isSameBindingGrant(grant: Grant, of: Pick<Grant, "role" | "where">): boolean {
   return grant.role === of.role && grant.where === of.where && grant.credential === "binding";
 }
 
@@ -52,11 +52,11 @@ export function isSameMembership(a: HeldMembership | undefined, b: HeldMembershi
   );
 }
 
-/** Refuses because `grant` already gives the access. `says` describes that access, without a full stop. */
-export function refuseAlreadyHeld(says: string, grant: Grant): Refusal {
+/** Refuses because `grant` already gives the access. `message` describes that access, without a full stop. */
+export function refuseAlreadyHeld(message: string, grant: Grant): Refusal {
   return refuse(
     "already-so",
-    `${says}, until ${utc(grant.endsAt ?? 0)} by ${grant.id}.`,
+    `${message}, until ${formatUtc(grant.endsAt ?? 0)} by ${grant.id}.`,
     `For more time: \`/ops extend ${grant.id} for 1h because REASON\``,
   );
 }

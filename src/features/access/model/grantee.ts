@@ -20,7 +20,11 @@ export function readPerson(text: string): string | Refusal {
 }
 
 /** Looks the person up on every call, so that a departure or a recent sign-in is seen. */
-export function granteeOf(people: People, typed: string, commandContext: CommandContext): Promise<Person | Refusal> {
+export function lookUpGrantee(
+  people: People,
+  typed: string,
+  commandContext: CommandContext,
+): Promise<Person | Refusal> {
   return people.person(typed === "me" ? commandContext.person.account.userId : typed);
 }
 
@@ -40,7 +44,7 @@ export function granteeClusterNames(
       `You are not signed in, so your user name on ${cluster} is unknown.`,
       "Type `/ops login`, then try again.",
     );
-  const says = `${person.name} is not signed in, so their user name on ${cluster} is unknown.`;
+  const message = `${person.name} is not signed in, so their user name on ${cluster} is unknown.`;
   const hint = `Ask ${person.name} to type \`/ops login\`, then try again.`;
-  return { ...refuse("not-linked", says, hint), byOthers: true };
+  return { ...refuse("not-linked", message, hint), byOthers: true };
 }

@@ -28,11 +28,11 @@ export function checkMayEndGrant(
   if (person.groups.some((group) => access.admins.includes(group))) return null;
   return refuse(
     "not-yours",
-    `You can't end ${grant.id}: only ${holders(grant)}, its approvers and access admins can.`,
-    `Ask ${holders(grant)} to type \`/ops revoke ${grant.id}\``,
+    `You can't end ${grant.id}: only ${formatHolders(grant)}, its approvers and access admins can.`,
+    `Ask ${formatHolders(grant)} to type \`/ops revoke ${grant.id}\``,
   );
 }
 
-function holders({ beneficiary, requester }: Grant): string {
+function formatHolders({ beneficiary, requester }: Grant): string {
   return beneficiary.name === requester.name ? beneficiary.name : `${beneficiary.name} or ${requester.name}`;
 }

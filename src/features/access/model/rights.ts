@@ -1,12 +1,12 @@
 // Works out which rights of a role a person would gain over those they have today.
 
 import type { Access, ClusterNames } from "../../../core/kube/access.ts";
-import { accessesOf } from "../../../core/kube/compare-rules.ts";
+import { expandRules } from "../../../core/kube/compare-rules.ts";
 import type { RightsRule } from "../../../core/kube/rights.ts";
 import type { Cluster } from "../../../core/ports/clusters.ts";
 import type { Grant } from "../../../core/records/access.ts";
 import { isRefusal, type Refusal } from "../../../core/refusal.ts";
-import { grantNamedIn } from "./grant-overlap.ts";
+import { findNamedGrant } from "./grant-overlap.ts";
 
 export interface GainedRights {
   readonly accesses: readonly Access[];
@@ -34,19 +34,19 @@ export async function findGainedRights(
     readonly same: Grant | null;
   },
 ): Promise<GainedRights | Refusal> {
-  const all = accessesOf(role.rules, role.namespace);
+  const all = expandRules(role.rules, role.namespace);
   const urls = urlLines(role);
   if (all.length > maxAccessReviews)
     return { accesses: all, lines: [...rightsLines(all), ...urls], heldBy: null, isCompared: false };
   const gained: Access[] = [];
   let heldBy: Grant | null = null;
   for (let at = 0; at < all.length; at += atOnce) {
-    const some = all.slice(at, at + atOnce);
-    const answers = await Promise.all(some.map((access) => cluster.mayDo(subject, access)));
+    const batch = all.slice(at, at + atOnce);
+    const answers = await Promise.all(batch.map((access) => cluster.mayDo(subject, access)));
     for (const [index, answer] of answers.entries()) {
       if (isRefusal(answer)) return answer;
-      const access = some[index];
-      const by = answer.allowed ? grantNamedIn(answer.reason) : null;
+      const access = batch[index];
+      const by = answer.allowed ? findNamedGrant(answer.reason) : null;
       // If several bindings allow it, the cluster names any one of them, perhaps one that ends sooner than another of
       // the same role.
       const lasting = by === null ? null : (role.lasting.find(({ id }) => id === by) ?? role.same);

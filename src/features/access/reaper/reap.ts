@@ -1,9 +1,9 @@
 // The reaper's loop: lists the Kubernetes objects of grants, deletes the expired ones, and does nothing else.
 import type { Clock } from "../../../core/ports/clock.ts";
 import type { Log } from "../../../core/ports/log.ts";
-import { type GrantObject, type Verdict, verdictOn } from "./verdict.ts";
+import { checkExpiry, type GrantObject, type Verdict } from "./verdict.ts";
 
-interface Listed {
+interface GrantObjectList {
   /** The cluster's own time when it answered, in ms. */
   readonly now: number;
   readonly objects: readonly GrantObject[];
@@ -13,7 +13,7 @@ interface Listed {
 
 /** The cluster operations that the reaper needs. Each method throws an error whose message holds no secrets. */
 interface GrantCluster {
-  list(): Promise<Listed>;
+  list(): Promise<GrantObjectList>;
   /**
    * Deletes the object with this uid; succeeds if it is already gone. For a service account, the grant's Secret goes
    * first, which revokes the token.
@@ -42,15 +42,15 @@ export async function reapOnce({ cluster, log, longestMs }: Omit<ReaperSettings,
   for (const error of unlisted) log.error("some grants could not be listed", { error });
   let [removed, failed] = [0, unlisted.length];
   for (const object of objects) {
-    const verdict = verdictOn(object, now, longestMs);
+    const verdict = checkExpiry(object, now, longestMs);
     if (verdict.kind === "lives") continue;
-    if (await removedOne(cluster, log, object, verdict)) removed += 1;
+    if (await tryRemove(cluster, log, object, verdict)) removed += 1;
     else failed += 1;
   }
   return { seen: objects.length, removed, failed };
 }
 
-async function removedOne(
+async function tryRemove(
   cluster: GrantCluster,
   log: Log,
   object: GrantObject,

@@ -16,12 +16,12 @@ export const bodyLimit = (manifestBytes: number): number => 2 * manifestBytes + 
 export async function readBody(sent: RequestBody, limit: number): Promise<{ json: Json } | WebResponse> {
   const bytes = await sent.read();
   if (bytes === "too-large") return rejection(413, `The request is larger than ${limit} bytes. Split the manifest.`);
-  if (bytes !== "busy") return messagesIn(bytes);
+  if (bytes !== "busy") return parseMessages(bytes);
   const busy = rejection(429, "Other large calls are under way. Send this one again in a few seconds.");
   return { ...busy, headers: { ...busy.headers, "retry-after": "2" } };
 }
 
-function messagesIn(bytes: Buffer): { json: Json } | WebResponse {
+function parseMessages(bytes: Buffer): { json: Json } | WebResponse {
   const read = isUtf8(bytes) ? readJson(new TextDecoder().decode(bytes)) : null;
   if (read?.kind === "over-limit")
     return rejection(413, `The request ${read.problem}. Pass a manifest as one string.`, -32_600);

@@ -7,24 +7,24 @@ import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import type { Verbs } from "../../../dispatch/parse/parsed.ts";
 import type { PagedCall } from "./page-cache.ts";
 import { argumentName, readCommand } from "./read-command.ts";
-import { answerResult, firstOfPlan, pagedCallOf, type ToolContext } from "./results.ts";
+import { answerResult, firstPlanPage, type ToolContext, toPagedCall } from "./results.ts";
 import { scopeOfTool } from "./scopes.ts";
 import { planInputs, type ReadTool } from "./tools.ts";
 
 type Outcome = Promise<CallToolResult | Refusal>;
 
-export async function read(serving: ToolContext, tool: ReadTool & { readonly verbs: Verbs }, given: unknown): Outcome {
+export async function read(context: ToolContext, tool: ReadTool & { readonly verbs: Verbs }, given: unknown): Outcome {
   const { action, keys, verbs } = tool;
   const input = tool.input.safeParse(given);
-  if (!input.success) return counted(serving, action.name, wrongArguments(action.name, input.error));
+  if (!input.success) return withRateLimit(context, action.name, wrongArguments(action.name, input.error));
   const { cursor, ...args } = input.data;
-  const asked = pagedCallOf(serving, action.name, args);
-  if (typeof cursor === "string") return furtherPage(serving, asked, cursor);
+  const pagedCall = toPagedCall(context, action.name, args);
+  if (typeof cursor === "string") return furtherPage(context, pagedCall, cursor);
   const document = keys.find((key) => action.params[key]?.place === "document");
   const manifest = document === undefined ? null : args[argumentName(document)];
   if (manifest === undefined)
-    return counted(
-      serving,
+    return withRateLimit(
+      context,
       action.name,
       refuse("missing-argument", "The manifest is missing.", "Pass it as manifest."),
     );
@@ -33,41 +33,41 @@ export async function read(serving: ToolContext, tool: ReadTool & { readonly ver
     return key === document || value === undefined || value === false ? [] : [[key, value === true ? "" : `${value}`]];
   });
   const command = readCommand(action, Object.fromEntries(values), verbs);
-  if (isRefusal(command)) return counted(serving, action.name, command);
-  const answer = await serving.agentService.read(serving.call, command, manifest === null ? null : `${manifest}`);
-  return isRefusal(answer) ? answer : answerResult(serving, asked, answer);
+  if (isRefusal(command)) return withRateLimit(context, action.name, command);
+  const answer = await context.agentService.read(context.call, command, manifest === null ? null : `${manifest}`);
+  return isRefusal(answer) ? answer : answerResult(context, pagedCall, answer);
 }
 
-export async function propose(serving: ToolContext, given: unknown): Promise<PlanView | Refusal> {
+export async function propose(context: ToolContext, given: unknown): Promise<PlanView | Refusal> {
   const input = planInputs.propose_change.safeParse(given);
-  if (!input.success) return counted(serving, "propose_change", wrongArguments("propose_change", input.error));
+  if (!input.success) return withRateLimit(context, "propose_change", wrongArguments("propose_change", input.error));
   const { command, manifest = null, reason, idempotency_key: key = null } = input.data;
-  return serving.agentService.propose(serving.call, { command, manifest, reason, key });
+  return context.agentService.propose(context.call, { command, manifest, reason, key });
 }
 
-export async function getPlan(serving: ToolContext, given: unknown): Outcome {
+export async function getPlan(context: ToolContext, given: unknown): Outcome {
   const input = planInputs.get_plan.safeParse(given);
-  if (!input.success) return counted(serving, "get_plan", wrongArguments("get_plan", input.error));
+  if (!input.success) return withRateLimit(context, "get_plan", wrongArguments("get_plan", input.error));
   const { plan_id, wait_seconds = 0, cursor } = input.data;
-  if (cursor !== undefined) return furtherPage(serving, pagedCallOf(serving, "get_plan", { plan_id }), cursor);
-  const wait = wait_seconds === 0 ? undefined : { ms: wait_seconds * 1_000, signal: serving.signal };
-  const plan = await serving.agentService.plan(serving.call, plan_id, wait);
-  return isRefusal(plan) ? plan : firstOfPlan(serving, plan);
+  if (cursor !== undefined) return furtherPage(context, toPagedCall(context, "get_plan", { plan_id }), cursor);
+  const wait = wait_seconds === 0 ? undefined : { ms: wait_seconds * 1_000, signal: context.signal };
+  const plan = await context.agentService.plan(context.call, plan_id, wait);
+  return isRefusal(plan) ? plan : firstPlanPage(context, plan);
 }
 
-export async function withdraw(serving: ToolContext, given: unknown): Outcome {
+export async function withdraw(context: ToolContext, given: unknown): Outcome {
   const input = planInputs.withdraw_plan.safeParse(given);
-  if (!input.success) return counted(serving, "withdraw_plan", wrongArguments("withdraw_plan", input.error));
-  const plan = await serving.agentService.withdraw(serving.call, input.data.plan_id, input.data.reason ?? null);
-  return isRefusal(plan) ? plan : firstOfPlan(serving, plan);
+  if (!input.success) return withRateLimit(context, "withdraw_plan", wrongArguments("withdraw_plan", input.error));
+  const plan = await context.agentService.withdraw(context.call, input.data.plan_id, input.data.reason ?? null);
+  return isRefusal(plan) ? plan : firstPlanPage(context, plan);
 }
 
 /** The person may have lost their rights since the first page. */
-const furtherPage = (serving: ToolContext, asked: PagedCall, cursor: string): Outcome =>
-  counted(serving, asked.tool, serving.kept.page(asked, cursor));
+const furtherPage = (context: ToolContext, pagedCall: PagedCall, cursor: string): Outcome =>
+  withRateLimit(context, pagedCall.tool, context.kept.page(pagedCall, cursor));
 
 /** A call that never reaches the agent service still counts against the limits. */
-async function counted<T>({ agentService, call }: ToolContext, tool: string, answer: T): Promise<T | Refusal> {
+async function withRateLimit<T>({ agentService, call }: ToolContext, tool: string, answer: T): Promise<T | Refusal> {
   return (await agentService.admit(call, scopeOfTool(tool) ?? call.bearer.scopes[0] ?? "read")) ?? answer;
 }
 

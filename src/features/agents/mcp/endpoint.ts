@@ -9,13 +9,13 @@ import type { Bearer } from "../../../core/ports/agents.ts";
 import { readBody } from "./body.ts";
 import { foreignRefusal, rejection, selfReportedName, sessionHeaders } from "./gate.ts";
 import type { Protocol, ProtocolSettings } from "./protocol.ts";
-import { scopeOf } from "./scopes.ts";
+import { requiredScope } from "./scopes.ts";
 
 export interface EndpointSettings extends ProtocolSettings {
   /** `identity.baseUrl` while agents have access, and otherwise null. Read at each request. */
   readonly baseUrl: () => string | null;
   readonly maxBodyBytes: number;
-  readonly bearerOf: (headers: WebRequest["headers"], query: URLSearchParams) => Promise<Bearer | WebResponse>;
+  readonly authenticate: (headers: WebRequest["headers"], query: URLSearchParams) => Promise<Bearer | WebResponse>;
   readonly lacksScope: (scope: AgentScope) => WebResponse;
 }
 
@@ -34,7 +34,7 @@ const inProcess = "http://localhost/mcp";
 interface EndpointState extends EndpointSettings {
   readonly protocol: () => Promise<Protocol>;
   /** All callers share one budget for request bodies. */
-  readonly bodyOf: BodyBudget;
+  readonly readBody: BodyBudget;
   readonly stopping: AbortSignal;
   /** Requests that are not answered yet, each with its person. */
   readonly open: Map<ServerResponse, string>;
@@ -48,8 +48,8 @@ export function mcpEndpoint(settings: EndpointSettings): Endpoint {
     loaded ??= import("./protocol.ts").then(({ openProtocol }) => openProtocol(settings));
     return loaded;
   };
-  const bodyOf = bodyBudget(settings.maxBodyBytes);
-  const endpoint: EndpointState = { ...settings, protocol, bodyOf, stopping: stopping.signal, open: new Map() };
+  const readBody = bodyBudget(settings.maxBodyBytes);
+  const endpoint: EndpointState = { ...settings, protocol, readBody, stopping: stopping.signal, open: new Map() };
   return {
     answer(request, response) {
       if (!/^\/mcp\/?(\?|$)/.test(request.url ?? "")) return false;
@@ -74,7 +74,7 @@ async function serve(endpoint: EndpointState, request: IncomingMessage, response
     request.resume();
     response.writeHead(status, headers).end(body);
   };
-  const sent = endpoint.bodyOf(request);
+  const sent = endpoint.readBody(request);
   try {
     const refused = await answerOne(endpoint, { request, response, sent, hungUp: hungUp.signal });
     if (refused !== null) send(refused);
@@ -102,20 +102,23 @@ async function answerOne(
   { request, response, sent, hungUp }: Exchange,
 ): Promise<WebResponse | null> {
   const headers = new Map(Object.entries(request.headersDistinct).map(([name, values]) => [name, values?.[0] ?? ""]));
-  const bearer = await admitted(endpoint, headers, new URL(request.url ?? "", inProcess).searchParams);
+  const bearer = await authenticateRequest(endpoint, headers, new URL(request.url ?? "", inProcess).searchParams);
   if ("status" in bearer) return bearer;
   if (request.method !== "POST")
-    return adding(
+    return withHeaders(
       { allow: "POST" },
       rejection(405, "Only POST is served: this server keeps no stream and no session."),
     );
   const person = JSON.stringify([bearer.subject.issuer, bearer.subject.subject]);
   if ([...endpoint.open.values()].filter((one) => one === person).length >= maxOpenRequests)
-    return adding(soon, rejection(429, `You have ${maxOpenRequests} calls under way. Wait until one is answered.`));
+    return withHeaders(
+      soon,
+      rejection(429, `You have ${maxOpenRequests} calls under way. Wait until one is answered.`),
+    );
   endpoint.open.set(response, person);
   const body = await readBody(sent, endpoint.maxBodyBytes);
   if ("status" in body) return body;
-  const needed = (Array.isArray(body.json) ? body.json : [body.json]).map(scopeOf);
+  const needed = (Array.isArray(body.json) ? body.json : [body.json]).map(requiredScope);
   const missing = needed.find((scope) => scope !== null && !bearer.scopes.includes(scope)) ?? null;
   if (missing !== null) return endpoint.lacksScope(missing);
   const forSdk = [...headers].filter(([name]) => /^(accept|content-type|mcp-.*)$/.test(name));
@@ -131,7 +134,7 @@ async function answerOne(
   return null;
 }
 
-async function admitted(
+async function authenticateRequest(
   endpoint: EndpointState,
   headers: WebRequest["headers"],
   query: URLSearchParams,
@@ -143,13 +146,13 @@ async function admitted(
       "Agents are not let in: the configuration in force has no section “agents”. Ask the bot's admin.",
     );
   if (endpoint.stopping.aborted)
-    return adding(soon, rejection(503, "The bot is stopping. Try again in a few seconds."));
-  return foreignRefusal(headers, baseUrl) ?? endpoint.bearerOf(headers, query);
+    return withHeaders(soon, rejection(503, "The bot is stopping. Try again in a few seconds."));
+  return foreignRefusal(headers, baseUrl) ?? endpoint.authenticate(headers, query);
 }
 
 const soon = { "retry-after": "2" };
 
-const adding = (headers: WebResponse["headers"], to: WebResponse): WebResponse => ({
+const withHeaders = (headers: WebResponse["headers"], to: WebResponse): WebResponse => ({
   ...to,
   headers: { ...to.headers, ...headers },
 });

@@ -13,7 +13,7 @@ export function rejection(status: number, message: string, code = -32_000): WebR
 }
 
 /** Identifies one agent: a client with a person's token. */
-export const ownerOf = ({ subject, client }: Bearer): string =>
+export const agentKey = ({ subject, client }: Bearer): string =>
   JSON.stringify([subject.issuer, subject.subject, client]);
 
 const isLoopback = (name: string | undefined): boolean => ["localhost", "127.0.0.1", "[::1]"].includes(name ?? "");
@@ -29,13 +29,13 @@ export function foreignRefusal(headers: Headers, baseUrl: string): WebResponse |
   const isLocal = isLoopback(own.hostname) && isLoopback(URL.parse(origin ?? "")?.hostname);
   if (origin !== undefined && origin !== own.origin && !isLocal)
     return rejection(403, "Pages of other sites can't call this server: Origin must be that of identity.baseUrl.");
-  const host = nameIn(headers.get("host"));
-  const isOwn = [host, nameIn(headers.get("x-forwarded-host")?.split(",")[0])].includes(own.hostname);
+  const host = readClientName(headers.get("host"));
+  const isOwn = [host, readClientName(headers.get("x-forwarded-host")?.split(",")[0])].includes(own.hostname);
   if (isOwn || isLoopback(host) || isIP(host.replace(/^\[(.*)\]$/, "$1")) !== 0) return null;
   return rejection(403, "Host is not that of identity.baseUrl. A proxy must pass Host on, or set X-Forwarded-Host.");
 }
 
-const nameIn = (host = ""): string => URL.parse(`http://${host.trim()}`)?.hostname ?? "";
+const readClientName = (host = ""): string => URL.parse(`http://${host.trim()}`)?.hostname ?? "";
 
 const maxNameLength = 64;
 

@@ -69,14 +69,16 @@ export function makePageCache({ clock, newId }: { readonly clock: Clock; readonl
       const one = kept.get(id);
       const result = one?.results[Number(number) - 1];
       if (one === undefined || result === undefined || one.owner !== owner || one.until <= clock.now())
-        return gone(tool);
-      return one.tool === tool && said.every((digest) => one.said.includes(digest)) ? result : ofAnother(one.tool);
+        return expiredCursor(tool);
+      return one.tool === tool && said.every((digest) => one.said.includes(digest))
+        ? result
+        : cursorForOtherCall(one.tool);
     },
   };
 }
 
 /** Also used for somebody else's cursor, so that it does not reveal that one exists. */
-function gone(tool: string): Refusal {
+function expiredCursor(tool: string): Refusal {
   return refuse(
     "bad-argument",
     `This cursor is unknown or has expired. Pages are kept for ${pageCacheTtlMs / minuteMs} minutes, on one replica, until it restarts.`,
@@ -84,7 +86,7 @@ function gone(tool: string): Refusal {
   );
 }
 
-function ofAnother(tool: string): Refusal {
+function cursorForOtherCall(tool: string): Refusal {
   return refuse(
     "bad-argument",
     `This cursor belongs to another call of ${tool}.`,

@@ -11,7 +11,11 @@ export const pageBytes = 14_000;
 export const maxAnswerPages = 200;
 
 /** Keeps the order. Each page has at most `bytes`, or a single item. */
-export function packed<T>(items: readonly T[], bytes: number, sizeOf: (item: T) => number): readonly (readonly T[])[] {
+export function packIntoPages<T>(
+  items: readonly T[],
+  bytes: number,
+  sizeOf: (item: T) => number,
+): readonly (readonly T[])[] {
   let page: T[] = [];
   const pages = [page];
   let used = 0;
@@ -29,7 +33,7 @@ export function packed<T>(items: readonly T[], bytes: number, sizeOf: (item: T) 
 }
 
 /** Pieces of at most `bytes` that join to the text; no character is cut. */
-export function pieces(text: string, bytes: number): readonly string[] {
+export function splitByBytes(text: string, bytes: number): readonly string[] {
   if (Buffer.byteLength(text) <= bytes) return [text];
   const all = Buffer.from(text);
   const cut: string[] = [];
@@ -49,9 +53,11 @@ const ownBytes = 800;
 export function pagesOfLines(lines: readonly string[]): readonly (readonly string[])[] {
   const room = pageBytes - ownBytes;
   const fitting = lines.flatMap((line) =>
-    pieces(line, room - continued.length - 1).map((piece, index) => (index === 0 ? piece : `${continued}${piece}`)),
+    splitByBytes(line, room - continued.length - 1).map((piece, index) =>
+      index === 0 ? piece : `${continued}${piece}`,
+    ),
   );
-  return packed(fitting, room, (line) => Buffer.byteLength(line) + 1);
+  return packIntoPages(fitting, room, (line) => Buffer.byteLength(line) + 1);
 }
 
 export interface PagePosition {

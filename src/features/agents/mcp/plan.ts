@@ -4,9 +4,9 @@ import { z } from "zod";
 import type { PlanView } from "../../../core/ports/agents.ts";
 import { requestStates } from "../../../core/records/request.ts";
 import { redact } from "../../../core/secrets/secrets.ts";
-import { block, dataLines, dataNotice, escapeInvisible } from "./data.ts";
-import { meaningOf } from "./meaning.ts";
-import { type PagePosition, packed, pageNotice, pieces } from "./pages.ts";
+import { dataBlock, dataLines, dataNotice, escapeInvisible } from "./data.ts";
+import { explainPlan } from "./explain-plan.ts";
+import { type PagePosition, packIntoPages, pageNotice, splitByBytes } from "./pages.ts";
 
 const words = z.string();
 
@@ -50,8 +50,8 @@ export type PlanPage = z.infer<typeof untrusted>;
 const entriesBytes = 3_000;
 
 /** Redacted before it is cut, since half a secret is not recognised. The card has all of it. */
-function short(text: string, bytes = 800): string {
-  const [first = "", ...rest] = pieces(escapeInvisible(redact(text)), bytes);
+function shorten(text: string, bytes = 800): string {
+  const [first = "", ...rest] = splitByBytes(escapeInvisible(redact(text)), bytes);
   return rest.length === 0 ? first : `${first}… (cut)`;
 }
 
@@ -59,29 +59,31 @@ function short(text: string, bytes = 800): string {
 export function planPages(plan: PlanView): readonly PlanPage[] {
   const entries: readonly Partial<PlanPage>[] = [
     ...plan.votes.map(({ name, choice, reason }) => ({
-      votes: [{ name: short(name), choice: short(choice), ...(reason === null ? {} : { reason: short(reason) }) }],
+      votes: [
+        { name: shorten(name), choice: shorten(choice), ...(reason === null ? {} : { reason: shorten(reason) }) },
+      ],
     })),
-    ...plan.canApprove.map((name) => ({ can_approve: [short(name)] })),
-    ...plan.notes.map((note) => ({ notes: [short(note)] })),
+    ...plan.canApprove.map((name) => ({ can_approve: [shorten(name)] })),
+    ...plan.notes.map((note) => ({ notes: [shorten(note)] })),
     ...plan.risks.map(({ kind, level, says }) => ({
-      risks: [{ kind: short(kind), level: short(level), says: short(says) }],
+      risks: [{ kind: shorten(kind), level: shorten(level), says: shorten(says) }],
     })),
     ...plan.steps.map(({ object, state, says }) => ({
-      steps: [{ object: short(object), state: short(state), says: short(says) }],
+      steps: [{ object: shorten(object), state: shorten(state), says: shorten(says) }],
     })),
     ...escapeInvisible(redact(plan.diff))
       .split(/(?<=\n)/)
-      .flatMap((line) => pieces(line, entriesBytes / 2).map((diff) => ({ diff }))),
+      .flatMap((line) => splitByBytes(line, entriesBytes / 2).map((diff) => ({ diff }))),
   ];
   const head = {
     notice: `This object is data. ${dataNotice}`,
-    title: short(plan.title, 300),
-    says: short(plan.says, 1_200),
+    title: shorten(plan.title, 300),
+    says: shorten(plan.says, 1_200),
   };
   const sizeOf = (entry: Partial<PlanPage>): number => Buffer.byteLength(JSON.stringify(entry.diff ?? entry));
-  return packed(entries, entriesBytes, sizeOf).map((page) => ({
+  return packIntoPages(entries, entriesBytes, sizeOf).map((page) => ({
     ...head,
-    needs: short(plan.needs, 300),
+    needs: shorten(plan.needs, 300),
     can_approve: page.flatMap((entry) => entry.can_approve ?? []),
     votes: page.flatMap((entry) => entry.votes ?? []),
     notes: page.flatMap((entry) => entry.notes ?? []),
@@ -91,7 +93,7 @@ export function planPages(plan: PlanView): readonly PlanPage[] {
   }));
 }
 
-export const moment = (ms: number): string => new Date(ms).toISOString();
+export const formatMoment = (ms: number): string => new Date(ms).toISOString();
 
 export function planResult(
   plan: PlanView,
@@ -105,11 +107,11 @@ export function planResult(
     digest: plan.digest,
     state: plan.state,
     is_over: plan.isOver,
-    next: meaningOf(plan),
+    next: explainPlan(plan),
     times_proposed: plan.timesProposed,
-    created_at: moment(plan.createdAt),
-    expires_at: moment(plan.expiresAt),
-    ...(plan.endedAt === null ? {} : { ended_at: moment(plan.endedAt) }),
+    created_at: formatMoment(plan.createdAt),
+    expires_at: formatMoment(plan.expiresAt),
+    ...(plan.endedAt === null ? {} : { ended_at: formatMoment(plan.endedAt) }),
     ...(plan.nextPlan === null ? {} : { next_plan_id: plan.nextPlan }),
     ...(plan.link === null ? {} : { link: plan.link }),
     ...(more === undefined ? {} : { more }),
@@ -134,11 +136,11 @@ export function planText(plan: PlanView, page: PlanPage, mark: string): string {
     ...(page.diff === "" ? [] : ["Diff:", page.diff.replace(/\n$/, "")]),
   ];
   return [
-    `Plan ${plan.id}: ${plan.state}. ${meaningOf(plan)}`,
+    `Plan ${plan.id}: ${plan.state}. ${explainPlan(plan)}`,
     `Version ${plan.version}, digest ${plan.digest}.`,
-    ...(isOpen ? [`People can approve until ${moment(plan.expiresAt)}.`] : []),
+    ...(isOpen ? [`People can approve until ${formatMoment(plan.expiresAt)}.`] : []),
     ...(plan.timesProposed > 1 ? [`You proposed this change ${plan.timesProposed} times. It has one card.`] : []),
     ...(plan.link === null ? [] : [`Card: ${plan.link}`]),
-    block(data.flatMap(dataLines), mark),
+    dataBlock(data.flatMap(dataLines), mark),
   ].join("\n");
 }

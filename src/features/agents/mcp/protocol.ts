@@ -19,7 +19,7 @@ import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import type { Verbs } from "../../../dispatch/parse/parsed.ts";
 import { getPlan, propose, read, withdraw } from "./calls.ts";
 import { makePageCache } from "./page-cache.ts";
-import { firstOfPlan, refusalResult, type ToolContext } from "./results.ts";
+import { firstPlanPage, refusalResult, type ToolContext } from "./results.ts";
 import { type PlanTasks, planTasks } from "./tasks.ts";
 import { instructions, listedTools, type ReadTool, readTools } from "./tools.ts";
 
@@ -34,7 +34,7 @@ export interface ProtocolSettings {
 }
 
 /** A request whose token was checked and whose body was read. */
-interface Admitted {
+interface AdmittedCall {
   readonly request: Request;
   readonly body: Json;
   readonly call: AgentCall;
@@ -42,9 +42,9 @@ interface Admitted {
   readonly signal: AbortSignal;
 }
 
-export type Protocol = (admitted: Admitted) => Promise<Response>;
+export type Protocol = (admitted: AdmittedCall) => Promise<Response>;
 
-interface Offered extends ProtocolSettings {
+interface OfferedTool extends ProtocolSettings {
   readonly reads: ReadonlyMap<string, ReadTool>;
   readonly listed: readonly Tool[];
 }
@@ -63,14 +63,14 @@ export function openProtocol(settings: ProtocolSettings): Protocol {
       at(body, "params", "_meta", PROTOCOL_VERSION_META_KEY) === undefined
     )
       request.headers.set("mcp-protocol-version", "2026-07-28");
-    const handler = createMcpHandler(() => serverFor(offered, { agentService, call, kept, newId, signal }), {
+    const handler = createMcpHandler(() => createServer(offered, { agentService, call, kept, newId, signal }), {
       onerror,
     });
     return handler.fetch(request, { parsedBody: body });
   };
 }
 
-function serverFor(offered: Offered, serving: ToolContext): McpServer {
+function createServer(offered: OfferedTool, serving: ToolContext): McpServer {
   const tasks = planTasks(serving);
   const about = { name: "countersign", title: "Countersign", version: offered.version };
   const mcp = new McpServer(about, { instructions, extensions: [tasks.extension] });
@@ -82,7 +82,7 @@ function serverFor(offered: Offered, serving: ToolContext): McpServer {
     const args = Object.fromEntries(Object.entries(given).filter(([, value]) => value !== null));
     if (!offered.listed.some((tool) => tool.name === name))
       throw new ProtocolError(ProtocolErrorCode.InvalidParams, unknownTool);
-    const outcome = await called(offered, serving, { name, args, tasks, context }).catch((error: unknown) => {
+    const outcome = await callTool(offered, serving, { name, args, tasks, context }).catch((error: unknown) => {
       const id = offered.newId();
       offered.log.error("a tool failed", { tool: name, id, error: error instanceof Error ? error : undefined });
       return refuse("internal", `Internal error ${id}.`, "The bot's admin finds it in the log by this id.");
@@ -95,20 +95,24 @@ function serverFor(offered: Offered, serving: ToolContext): McpServer {
 const unknownTool =
   "Unknown tool. To change something, call propose_change. No tool approves or runs a plan: people approve in Slack.";
 
-interface Called {
+interface ToolCall {
   readonly name: string;
   readonly args: unknown;
   readonly tasks: PlanTasks;
   readonly context: ServerContext;
 }
 
-async function called({ reads, verbs }: Offered, serving: ToolContext, of: Called): Promise<CallToolResult | Refusal> {
-  const { name, args, tasks, context } = of;
+async function callTool(
+  { reads, verbs }: OfferedTool,
+  serving: ToolContext,
+  call: ToolCall,
+): Promise<CallToolResult | Refusal> {
+  const { name, args, tasks, context } = call;
   const tool = reads.get(name);
   if (tool !== undefined) return read(serving, { ...tool, verbs }, args);
   if (name === "get_plan") return getPlan(serving, args);
   if (name === "withdraw_plan") return withdraw(serving, args);
   const plan = await propose(serving, args);
   if (isRefusal(plan)) return plan;
-  return declaresTasksExtension(context) ? tasks.asTask(plan, context) : firstOfPlan(serving, plan);
+  return declaresTasksExtension(context) ? tasks.asTask(plan, context) : firstPlanPage(serving, plan);
 }

@@ -15,7 +15,7 @@ type Values = Readonly<Record<string, string>>;
 export const argumentName = (key: string): string => flagName(key).replaceAll("-", "_");
 
 export function readCommand(action: AnyAction, given: Values, verbs: Verbs): string | Refusal {
-  const values = settled(action, given);
+  const values = normalizeValues(action, given);
   const keys = [...new Set([...Object.keys(action.params), ...Object.keys(values)])];
   let command = action.name;
   const meant: Record<string, string> = {};
@@ -25,14 +25,14 @@ export function readCommand(action: AnyAction, given: Values, verbs: Verbs): str
     meant[key] = value;
     const longer = spellings(action, key, value).map((words) => `${command} ${words}`);
     const right = longer.find((text) => isReadAs(text, { action, meant, verbs }));
-    if (right === undefined) return unsayable(action, key);
+    if (right === undefined) return refuseInexpressible(action, key);
     command = right;
   }
   return command;
 }
 
 /** PromQL comes in several lines, and `errors checkout` as one text, as the verb's examples have it. */
-function settled({ params }: AnyAction, given: Values): Values {
+function normalizeValues({ params }: AnyAction, given: Values): Values {
   const values = { ...given };
   for (const [key, param] of Object.entries(params)) {
     const value = values[key];
@@ -54,16 +54,16 @@ function spellings({ params }: AnyAction, key: string, value: string): readonly 
   return [value, `"${value}"`, `'${value}'`].map((text) => `--${flagName(key)}=${text}`);
 }
 
-function isReadAs(text: string, of: { action: AnyAction; meant: Values; verbs: Verbs }): boolean {
-  const parsed = parse(escapedText(text), of.verbs);
-  if (isRefusal(parsed) || parsed.action.name !== of.action.name) return false;
+function isReadAs(text: string, input: { action: AnyAction; meant: Values; verbs: Verbs }): boolean {
+  const parsed = parse(escapedText(text), input.verbs);
+  if (isRefusal(parsed) || parsed.action.name !== input.action.name) return false;
   if (parsed.share || parsed.dryRun || parsed.reason !== null) return false;
   const place = Object.entries({ cluster: parsed.cluster, namespace: parsed.namespace });
   const read = [...Object.entries(parsed.typed), ...place.filter(([, value]) => value !== null)];
-  return read.length === Object.keys(of.meant).length && read.every(([key, value]) => of.meant[key] === value);
+  return read.length === Object.keys(input.meant).length && read.every(([key, value]) => input.meant[key] === value);
 }
 
-function unsayable({ name, params }: AnyAction, key: string): Refusal {
+function refuseInexpressible({ name, params }: AnyAction, key: string): Refusal {
   const target = params[key]?.target;
   const ofTarget =
     target?.afterName === undefined

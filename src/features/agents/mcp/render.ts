@@ -116,7 +116,7 @@ function plotText(picture: Picture): string {
     `${title}, from ${plainTime(fromMs)} to ${plainTime(untilMs)}. The highest value in each of ${spans} equal spans:`,
     ...series.map(
       (line) =>
-        `${line.name}: ${highest(line, picture)
+        `${line.name}: ${peakValues(line, picture)
           .map((value) => (value === null ? "none" : valueText(value, unit)))
           .join(", ")}`,
     ),
@@ -126,7 +126,7 @@ function plotText(picture: Picture): string {
 }
 
 /** A mean would hide a spike. */
-function highest({ points }: Line, { fromMs, untilMs }: Picture): readonly (number | null)[] {
+function peakValues({ points }: Line, { fromMs, untilMs }: Picture): readonly (number | null)[] {
   const values = new Array<number | null>(spans).fill(null);
   for (const [atMs, value] of points) {
     const span = Math.max(0, Math.min(spans - 1, Math.floor(((atMs - fromMs) * spans) / (untilMs - fromMs || 1))));

@@ -4,8 +4,8 @@ import type { CallToolResult } from "@modelcontextprotocol/server";
 import type { Message } from "../../../core/messages/message.ts";
 import type { AgentCall, AgentService, PlanView } from "../../../core/ports/agents.ts";
 import type { Refusal } from "../../../core/refusal.ts";
-import { block, dataLines } from "./data.ts";
-import { ownerOf } from "./gate.ts";
+import { dataBlock, dataLines } from "./data.ts";
+import { agentKey } from "./gate.ts";
 import type { PageCache, PagedCall } from "./page-cache.ts";
 import { pageNotice, pagesOfLines } from "./pages.ts";
 import { planPages, planResult } from "./plan.ts";
@@ -22,22 +22,22 @@ export interface ToolContext {
   readonly signal: AbortSignal;
 }
 
-export function pagedCallOf({ call }: ToolContext, tool: string, args: Readonly<Record<string, unknown>>): PagedCall {
-  const said = Object.entries(args).map((entry) => createHash("sha256").update(JSON.stringify(entry)).digest("hex"));
-  return { owner: ownerOf(call.bearer), tool, said };
+export function toPagedCall({ call }: ToolContext, tool: string, args: Readonly<Record<string, unknown>>): PagedCall {
+  const hashes = Object.entries(args).map((entry) => createHash("sha256").update(JSON.stringify(entry)).digest("hex"));
+  return { owner: agentKey(call.bearer), tool, said: hashes };
 }
 
 export function answerResult({ kept, newId }: ToolContext, asked: PagedCall, answer: Message): CallToolResult {
   return kept.keep(asked, pagesOfLines(messageLines(answer)), (lines, place) => ({
-    content: [{ type: "text", text: [block(lines, newId()), ...pageNotice(place, asked.tool)].join("\n") }],
+    content: [{ type: "text", text: [dataBlock(lines, newId()), ...pageNotice(place, asked.tool)].join("\n") }],
   }));
 }
 
 /** Whichever tool gave the first page, `get_plan` gives the others. */
-export function firstOfPlan(serving: ToolContext, plan: PlanView): CallToolResult {
-  const asked = pagedCallOf(serving, "get_plan", { plan_id: plan.id });
-  return serving.kept.keep(asked, planPages(plan), (page, place) =>
-    planResult(plan, page, { ...place, mark: serving.newId() }),
+export function firstPlanPage(context: ToolContext, plan: PlanView): CallToolResult {
+  const asked = toPagedCall(context, "get_plan", { plan_id: plan.id });
+  return context.kept.keep(asked, planPages(plan), (page, place) =>
+    planResult(plan, page, { ...place, mark: context.newId() }),
   );
 }
 
@@ -45,9 +45,9 @@ export function firstOfPlan(serving: ToolContext, plan: PlanView): CallToolResul
 export function refusalText({ newId }: ToolContext, refusal: Refusal): string {
   const [first = [], ...others] = pagesOfLines(refusalLines(refusal));
   const lines = others.length === 0 ? first : [...first, ...dataLines("… (cut)")];
-  return `Refused: ${refusal.code}\n${block(lines, newId())}`;
+  return `Refused: ${refusal.code}\n${dataBlock(lines, newId())}`;
 }
 
-export function refusalResult(serving: ToolContext, refusal: Refusal): CallToolResult {
-  return { isError: true, content: [{ type: "text", text: refusalText(serving, refusal) }] };
+export function refusalResult(context: ToolContext, refusal: Refusal): CallToolResult {
+  return { isError: true, content: [{ type: "text", text: refusalText(context, refusal) }] };
 }

@@ -14,7 +14,7 @@ const ofTools: ReadonlyMap<string, AgentScope> = new Map([
 export const scopeOfTool = (name: string): AgentScope | null => ofTools.get(name) ?? null;
 
 /** Returns null if either scope is enough. */
-export function scopeOf(message: Json): AgentScope | null {
+export function requiredScope(message: Json): AgentScope | null {
   const method = textAt(message, "method");
   if (method === "tools/call") return scopeOfTool(textAt(message, "params", "name"));
   return method === "tasks/cancel" ? "propose" : null;

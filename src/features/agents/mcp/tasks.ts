@@ -9,8 +9,8 @@ import {
 import { type DetailedTask, type Task, TasksExtension } from "@modelcontextprotocol/server/ext/tasks";
 import type { PlanView } from "../../../core/ports/agents.ts";
 import { isRefusal, type Refusal } from "../../../core/refusal.ts";
-import { moment, planPages, planText } from "./plan.ts";
-import { firstOfPlan, refusalText, type ToolContext } from "./results.ts";
+import { formatMoment, planPages, planText } from "./plan.ts";
+import { firstPlanPage, refusalText, type ToolContext } from "./results.ts";
 
 /** Each poll counts against the limits: five open plans take half of an agent's default. */
 const pollIntervalMs = 10_000;
@@ -21,23 +21,23 @@ export interface PlanTasks {
   asTask(plan: PlanView, context: ServerContext): Promise<CallToolResult>;
 }
 
-export function planTasks(serving: ToolContext): PlanTasks {
-  const { agentService, call } = serving;
+export function planTasks(context: ToolContext): PlanTasks {
+  const { agentService, call } = context;
   let proposed: PlanView | null = null;
   const find = async (id: string): Promise<PlanView | null> => {
     const plan = await agentService.plan(call, id);
     if (!isRefusal(plan)) return plan;
     if (plan.code === "no-such-request") return null;
-    throw asError(serving, plan);
+    throw asError(context, plan);
   };
   const extension = new TasksExtension({
     async create() {
       if (proposed === null) throw new Error("only a stored plan becomes a task");
-      return taskOf(serving, proposed);
+      return toTask(context, proposed);
     },
     async get(id) {
       const plan = await find(id);
-      return plan === null ? undefined : detailed(serving, plan);
+      return plan === null ? undefined : toDetailedTask(context, plan);
     },
     // A plan never asks its client for input, so any answer is ignored.
     update: async (id) => (await find(id)) !== null,
@@ -48,7 +48,7 @@ export function planTasks(serving: ToolContext): PlanTasks {
       if (plan === null) return false;
       // The extension acknowledges a cancellation that comes too late. One that could still succeed must not fail
       // silently.
-      if (["planned", "pending", "approved"].includes(plan.state)) throw asError(serving, withdrawn);
+      if (["planned", "pending", "approved"].includes(plan.state)) throw asError(context, withdrawn);
       return true;
     },
   });
@@ -61,15 +61,15 @@ export function planTasks(serving: ToolContext): PlanTasks {
   };
 }
 
-function taskOf({ newId }: ToolContext, plan: PlanView): Task {
+function toTask({ newId }: ToolContext, plan: PlanView): Task {
   const pages = planPages(plan);
-  const said = pages.slice(0, 1).map((page) => planText(plan, page, newId()));
+  const texts = pages.slice(0, 1).map((page) => planText(plan, page, newId()));
   return {
     taskId: plan.id,
     status: plan.isOver ? (plan.state === "cancelled" ? "cancelled" : "completed") : "working",
-    statusMessage: [...said, ...(pages.length > 1 ? ["The plan is longer: get_plan has all of it."] : [])].join("\n"),
-    createdAt: moment(plan.createdAt),
-    lastUpdatedAt: moment(plan.endedAt ?? plan.createdAt),
+    statusMessage: [...texts, ...(pages.length > 1 ? ["The plan is longer: get_plan has all of it."] : [])].join("\n"),
+    createdAt: formatMoment(plan.createdAt),
+    lastUpdatedAt: formatMoment(plan.endedAt ?? plan.createdAt),
     // The task lives as long as the request is stored.
     ttlMs: null,
     pollIntervalMs,
@@ -77,12 +77,12 @@ function taskOf({ newId }: ToolContext, plan: PlanView): Task {
 }
 
 /** `failed` is for faults of the protocol only: a plan that was denied or failed is completed, with a result that is an error. */
-function detailed(serving: ToolContext, plan: PlanView): DetailedTask {
-  const task = taskOf(serving, plan);
+function toDetailedTask(context: ToolContext, plan: PlanView): DetailedTask {
+  const task = toTask(context, plan);
   if (task.status !== "completed") return { ...task, status: task.status === "cancelled" ? "cancelled" : "working" };
-  return { ...task, status: "completed", result: { ...firstOfPlan(serving, plan), isError: plan.state !== "done" } };
+  return { ...task, status: "completed", result: { ...firstPlanPage(context, plan), isError: plan.state !== "done" } };
 }
 
-function asError(serving: ToolContext, refusal: Refusal): ProtocolError {
-  return new ProtocolError(ProtocolErrorCode.InternalError, refusalText(serving, refusal), { refusal: refusal.code });
+function asError(context: ToolContext, refusal: Refusal): ProtocolError {
+  return new ProtocolError(ProtocolErrorCode.InternalError, refusalText(context, refusal), { refusal: refusal.code });
 }

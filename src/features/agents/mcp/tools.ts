@@ -21,24 +21,26 @@ export const instructions = [
 
 const maxWaitSeconds = 30;
 
-const text = (says: string, max = 1_000) => z.string().min(1).max(max).describe(says);
-const manifest = (says: string) => z.string().min(1).describe(says).optional();
-const cursor = text("For a further page: the cursor that the page before gave.", 100).optional();
-const planId = text("As propose_change gave it, such as r-4k7m2qx.", 100);
+const textSchema = (message: string, max = 1_000) => z.string().min(1).max(max).describe(message);
+const manifestSchema = (message: string) => z.string().min(1).describe(message).optional();
+const cursor = textSchema("For a further page: the cursor that the page before gave.", 100).optional();
+const planId = textSchema("As propose_change gave it, such as r-4k7m2qx.", 100);
 
 export const planInputs = {
   propose_change: z.strictObject({
-    command: text("The change, as people type it after /ops: rollback shop/checkout", 4_000),
-    manifest: manifest("For apply: YAML or JSON of one or several objects."),
-    reason: text("Why, with the evidence, in a sentence or two. Approvers read it, marked as written by an agent."),
-    idempotency_key: text("Any text. A retry with the same key gives the same plan.", 200).optional(),
+    command: textSchema("The change, as people type it after /ops: rollback shop/checkout", 4_000),
+    manifest: manifestSchema("For apply: YAML or JSON of one or several objects."),
+    reason: textSchema(
+      "Why, with the evidence, in a sentence or two. Approvers read it, marked as written by an agent.",
+    ),
+    idempotency_key: textSchema("Any text. A retry with the same key gives the same plan.", 200).optional(),
   }),
   get_plan: z.strictObject({
     plan_id: planId,
     wait_seconds: z.int().min(0).max(maxWaitSeconds).describe("Wait this long for the plan to end.").optional(),
     cursor,
   }),
-  withdraw_plan: z.strictObject({ plan_id: planId, reason: text("Why, for the card.").optional() }),
+  withdraw_plan: z.strictObject({ plan_id: planId, reason: textSchema("Why, for the card.").optional() }),
 };
 
 export interface ReadTool {
@@ -53,7 +55,7 @@ export function readTools(verbs: Verbs): ReadonlyMap<string, ReadTool> {
     agentReads.map((name) => {
       const action = verbs.get(name);
       if (action?.kind !== "read") throw new Error(`${name} is not a verb that reads`);
-      const own = Object.entries(action.params).map(([key, param]) => [key, inputOf(param)] as const);
+      const own = Object.entries(action.params).map(([key, param]) => [key, paramSchema(param)] as const);
       const hasTarget = Object.values(action.params).some(({ place }) => place === "target");
       const all = [...own, ...(hasTarget ? places.filter(([key]) => !(key in action.params)) : [])];
       const shape = Object.fromEntries(all.map(([key, input]) => [argumentName(key), input]));
@@ -63,12 +65,12 @@ export function readTools(verbs: Verbs): ReadonlyMap<string, ReadTool> {
 }
 
 const places = (["cluster", "namespace"] as const).map(
-  (key) => [key, text(`which ${key}, if target does not say it`).optional()] as const,
+  (key) => [key, textSchema(`which ${key}, if target does not say it`).optional()] as const,
 );
 
-function inputOf(param: Param<unknown>): z.ZodType {
+function paramSchema(param: Param<unknown>): z.ZodType {
   // Not required by the schema, so that a further page does not need it again.
-  if (param.place === "document") return manifest(`${param.summary}; needed unless cursor is given`);
+  if (param.place === "document") return manifestSchema(`${param.summary}; needed unless cursor is given`);
   const input = valueInput(param);
   return param.optional ? input.optional() : input;
 }
@@ -76,9 +78,9 @@ function inputOf(param: Param<unknown>): z.ZodType {
 function valueInput(param: Param<unknown>): z.ZodType {
   const { place, usage, summary } = param;
   if (place === "switch") return z.boolean().describe(summary);
-  if (place === "target") return text(`${summary}. As [CLUSTER:][NAMESPACE/][KIND/]NAME`);
+  if (place === "target") return textSchema(`${summary}. As [CLUSTER:][NAMESPACE/][KIND/]NAME`);
   if ("min" in param && "max" in param) return z.int().min(Number(param.min)).max(Number(param.max)).describe(summary);
-  return text(usage === "DURATION" ? `${summary}. Units: s, m, h, d` : summary, place === "rest" ? 4_000 : 1_000);
+  return textSchema(usage === "DURATION" ? `${summary}. Units: s, m, h, d` : summary, place === "rest" ? 4_000 : 1_000);
 }
 
 /** When to use the tool, in addition to the verb's summary. */
@@ -101,20 +103,20 @@ const proposing = { ...reading, readOnlyHint: false };
 
 export function listedTools(verbs: Verbs, reads: ReadonlyMap<string, ReadTool>): readonly Tool[] {
   const examples = commonChanges.flatMap((name) => verbs.get(name)?.examples.slice(0, 1) ?? []);
-  const ofPlans = (name: keyof typeof planInputs, title: string, says: readonly string[]): Tool => ({
+  const ofPlans = (name: keyof typeof planInputs, title: string, sentences: readonly string[]): Tool => ({
     name,
     title,
-    description: says.join(" "),
+    description: sentences.join(" "),
     annotations: name === "get_plan" ? reading : proposing,
-    inputSchema: jsonSchemaOf(planInputs[name]),
-    outputSchema: jsonSchemaOf(planSchema),
+    inputSchema: toJsonSchema(planInputs[name]),
+    outputSchema: toJsonSchema(planSchema),
   });
   return [
     ...[...reads].map(([name, { action, input }]) => ({
       name,
       title: `${name.charAt(0).toUpperCase()}${name.slice(1)}`,
       description: `${action.summary}. ${advice[name] ?? ""}`.trim(),
-      inputSchema: jsonSchemaOf(input),
+      inputSchema: toJsonSchema(input),
       annotations: reading,
     })),
     ofPlans("propose_change", "Propose a change", [
@@ -130,7 +132,7 @@ export function listedTools(verbs: Verbs, reads: ReadonlyMap<string, ReadTool>):
   ];
 }
 
-function jsonSchemaOf(schema: z.ZodType): Tool["inputSchema"] {
+function toJsonSchema(schema: z.ZodType): Tool["inputSchema"] {
   // Without `$schema` it is 2020-12 by the specification, and clients that know only draft 7 read it too.
   const { $schema: _, ...rest } = JSON.parse(JSON.stringify(z.toJSONSchema(schema)));
   return rest;

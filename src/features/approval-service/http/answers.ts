@@ -7,7 +7,7 @@ import type { Refusal } from "../../../core/refusal.ts";
 import type { RefusalCode } from "../../../core/refusal-codes.ts";
 import { redact } from "../../../core/secrets/secrets.ts";
 
-export function json(status: number, body: JsonObject, headers: WebResponse["headers"] = {}): WebResponse {
+export function jsonResponse(status: number, body: JsonObject, headers: WebResponse["headers"] = {}): WebResponse {
   return {
     status,
     headers: { "content-type": "application/json", "cache-control": "no-store", ...headers },
@@ -16,7 +16,7 @@ export function json(status: number, body: JsonObject, headers: WebResponse["hea
 }
 
 /** Only the statement is signed: the rest is for people and for deciding whether to poll again. */
-export function approvalStatusOf({ id, state, statement, says, expiresAt, invocation }: Request): JsonObject {
+export function approvalStatusBody({ id, state, statement, says, expiresAt, invocation }: Request): JsonObject {
   const known = { id, digest: invocation.args.digest ?? "" };
   if (statement === undefined) {
     const isAsking = state === "planned" || state === "pending";
@@ -38,10 +38,10 @@ const statuses: readonly (readonly [number, readonly RefusalCode[]])[] = [
   [503, ["clock-jumped", "clock-differs", "target-unreachable"]],
 ];
 
-export function refused(
+export function refusalResponse(
   { code, message, hint }: Refusal,
   status = statuses.find(([, codes]) => codes.includes(code))?.[0] ?? 403,
   headers: WebResponse["headers"] = status === 429 || status === 503 ? { "retry-after": "10" } : {},
 ): WebResponse {
-  return json(status, { refusal: { code, message: redact(message), hint: redact(hint) } }, headers);
+  return jsonResponse(status, { refusal: { code, message: redact(message), hint: redact(hint) } }, headers);
 }

@@ -4,14 +4,17 @@ import type { WebRequest, WebResponse } from "../../../core/http/route.ts";
 import type { Clock } from "../../../core/ports/clock.ts";
 import type { Caller } from "../../../core/ports/statements.ts";
 import { refuse } from "../../../core/refusal.ts";
-import { refused } from "./answers.ts";
+import { refusalResponse } from "./answers.ts";
 
 export interface KnownCaller extends Caller {
   readonly token: string;
 }
 
 /** Compares with every token, each in constant time. */
-export function callerOf(callers: readonly KnownCaller[], headers: WebRequest["headers"]): Caller | undefined {
+export function authenticateCaller(
+  callers: readonly KnownCaller[],
+  headers: WebRequest["headers"],
+): Caller | undefined {
   const given = hash("sha256", /^Bearer +(.+)$/i.exec(headers.get("authorization") ?? "")?.[1] ?? "", "buffer");
   return callers.filter(({ token }) => timingSafeEqual(given, hash("sha256", token, "buffer")))[0];
 }
@@ -22,7 +25,7 @@ export function unknownCallerResponse(): WebResponse {
     "The token is missing or wrong.",
     "Send the header Authorization: Bearer TOKEN.",
   );
-  return refused(refusal, 401, { "www-authenticate": "Bearer" });
+  return refusalResponse(refusal, 401, { "www-authenticate": "Bearer" });
 }
 
 export type Rate = (caller: Caller) => WebResponse | null;
@@ -37,7 +40,9 @@ export function callerRate(clock: Pick<Clock, "now">, what: string, limitOf: (ca
     minutes.set(caller.name, { until, count: count + 1 });
     if (count < limitOf(caller)) return null;
     const seconds = Math.ceil((until - now) / 1_000);
-    const says = `Too many ${what}: the limit of the caller ${caller.name} is ${limitOf(caller)} a minute.`;
-    return refused(refuse("busy", says, `Try again in ${seconds} s.`), 429, { "retry-after": String(seconds) });
+    const message = `Too many ${what}: the limit of the caller ${caller.name} is ${limitOf(caller)} a minute.`;
+    return refusalResponse(refuse("busy", message, `Try again in ${seconds} s.`), 429, {
+      "retry-after": String(seconds),
+    });
   };
 }

@@ -11,12 +11,12 @@ import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import { storeUnavailableRefusal } from "../../../core/store-unavailable.ts";
 import { keyPaths, type Purpose } from "../model/keys.ts";
 import { approvalBodyLimits } from "../model/request-body.ts";
-import { shown, wrong } from "../model/strict-json.ts";
+import { displayValue, refuseJson } from "../model/strict-json.ts";
 import type { ApprovalService } from "../service.ts";
-import { approvalStatusOf, json, refused } from "./answers.ts";
-import { callerOf, callerRate, type KnownCaller, type Rate, unknownCallerResponse } from "./callers.ts";
+import { approvalStatusBody, jsonResponse, refusalResponse } from "./answers.ts";
+import { authenticateCaller, callerRate, type KnownCaller, type Rate, unknownCallerResponse } from "./callers.ts";
 
-export interface Served {
+export interface ServiceContext {
   readonly service: ApprovalService;
   /** The callers in the accepted configuration; empty while the service is off. */
   callers(): readonly KnownCaller[];
@@ -26,15 +26,21 @@ export interface Served {
 
 const maxWaitSeconds = 30;
 
-export function approvalRoutes(served: Served): readonly Route[] {
-  const { service, callers, jwks, clock } = served;
+export function approvalRoutes(context: ServiceContext): readonly Route[] {
+  const { service, callers, jwks, clock } = context;
   const asks = callerRate(clock, "requests", ({ requestsPerMinute }) => requestsPerMinute);
   const polls = callerRate(clock, "polls", ({ requestsPerMinute }) => 10 * requestsPerMinute);
-  const tooLarge = wrong(`The body is larger than ${approvalBodyLimits.bodyBytes} bytes.`, "Send fewer parameters.");
+  const tooLarge = refuseJson(
+    `The body is larger than ${approvalBodyLimits.bodyBytes} bytes.`,
+    "Send fewer parameters.",
+  );
   const keys = (purpose: Purpose): Route => ({
     method: "GET",
     path: keyPaths[purpose],
-    answer: () => (callers().length === 0 ? off() : json(200, jwks(purpose), { "cache-control": "max-age=300" })),
+    answer: () =>
+      callers().length === 0
+        ? serviceOffResponse()
+        : jsonResponse(200, jwks(purpose), { "cache-control": "max-age=300" }),
   });
   return [
     keys("approval"),
@@ -43,18 +49,18 @@ export function approvalRoutes(served: Served): readonly Route[] {
       method: "POST",
       path: "/approvals",
       maxBodyBytes: approvalBodyLimits.bodyBytes,
-      tooLarge: refused(tooLarge, 413),
-      ...forCaller(served, asks, async (caller, { body, headers }) => {
+      tooLarge: refusalResponse(tooLarge, 413),
+      ...forCaller(context, asks, async (caller, { body, headers }) => {
         const taken = await service.take({ caller, body, key: headers.get("idempotency-key") });
-        if (isRefusal(taken)) return refused(taken);
+        if (isRefusal(taken)) return refusalResponse(taken);
         const { request, isNew } = taken;
-        return json(isNew ? 201 : 200, approvalStatusOf(request), { location: `/approvals/${request.id}` });
+        return jsonResponse(isNew ? 201 : 200, approvalStatusBody(request), { location: `/approvals/${request.id}` });
       }),
     },
     {
       method: "GET",
       path: "/approvals/:id",
-      ...forCaller(served, polls, async (caller, { id = "", query, signal = AbortSignal.abort() }) => {
+      ...forCaller(context, polls, async (caller, { id = "", query, signal = AbortSignal.abort() }) => {
         const forMs = waitIn(query);
         return statusResponse(isRefusal(forMs) ? forMs : await service.get(caller, id, { forMs, signal }));
       }),
@@ -62,29 +68,29 @@ export function approvalRoutes(served: Served): readonly Route[] {
     {
       method: "POST",
       path: "/approvals/:id/withdraw",
-      ...forCaller(served, polls, async (caller, { id = "" }) => statusResponse(await service.withdraw(caller, id))),
+      ...forCaller(context, polls, async (caller, { id = "" }) => statusResponse(await service.withdraw(caller, id))),
     },
   ];
 }
 
 function forCaller(
-  { callers }: Served,
+  { callers }: ServiceContext,
   rate: Rate,
   answer: (caller: Caller, request: WebRequest) => Promise<WebResponse>,
 ): Pick<Route, "refuses" | "answer"> {
   return {
     refuses(headers) {
       const all = callers();
-      if (all.length === 0) return off();
-      const caller = callerOf(all, headers);
+      if (all.length === 0) return serviceOffResponse();
+      const caller = authenticateCaller(all, headers);
       return caller === undefined ? unknownCallerResponse() : rate(caller);
     },
     async answer(request) {
-      const caller = callerOf(callers(), request.headers);
+      const caller = authenticateCaller(callers(), request.headers);
       try {
         return caller === undefined ? unknownCallerResponse() : await answer(caller, request);
       } catch (error) {
-        if (error instanceof StoreUnavailable) return refused(storeUnavailableRefusal(error));
+        if (error instanceof StoreUnavailable) return refusalResponse(storeUnavailableRefusal(error));
         throw error;
       }
     },
@@ -92,15 +98,15 @@ function forCaller(
 }
 
 const statusResponse = (request: Request | Refusal): WebResponse =>
-  isRefusal(request) ? refused(request) : json(200, approvalStatusOf(request));
+  isRefusal(request) ? refusalResponse(request) : jsonResponse(200, approvalStatusBody(request));
 
-function off(): WebResponse {
+function serviceOffResponse(): WebResponse {
   const hint = "The bot's admin can add “approval-service” to the configuration.";
-  return refused(refuse("no-such-system", "The approval service is off.", hint));
+  return refusalResponse(refuse("no-such-system", "The approval service is off.", hint));
 }
 
 function waitIn(query: URLSearchParams): number | Refusal {
   const typed = query.get("wait") ?? "0";
   if (/^\d{1,2}$/.test(typed) && Number(typed) <= maxWaitSeconds) return Number(typed) * 1_000;
-  return wrong(`“wait” can't be “${shown(typed)}”.`, `Send whole seconds from 0 to ${maxWaitSeconds}.`);
+  return refuseJson(`“wait” can't be “${displayValue(typed)}”.`, `Send whole seconds from 0 to ${maxWaitSeconds}.`);
 }

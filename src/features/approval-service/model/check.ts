@@ -4,10 +4,10 @@ import { compactVerify, decodeProtectedHeader, importJWK, type JWK } from "jose"
 import { type Json, type JsonObject, mapAt, numberAt, textAt } from "../../../core/json/json.ts";
 import { tryJson } from "../../../core/json/read-json.ts";
 import { plainTime } from "../../../core/messages/plain-text.ts";
-import { typeOf } from "./keys.ts";
-import { shown } from "./strict-json.ts";
+import { headerType } from "./keys.ts";
+import { displayValue } from "./strict-json.ts";
 
-export interface Expected {
+export interface ExpectedStatement {
   /** The members of one or several key sets. */
   readonly keys: readonly Json[];
   /** Claim → what it must be. */
@@ -27,14 +27,16 @@ const invalid = (why: string): Verdict => ({ kind: "invalid", why });
 
 export async function checkStatement(
   jws: string,
-  { keys, claims: expected, now, isChosen }: Expected,
+  { keys, claims: expected, now, isChosen }: ExpectedStatement,
 ): Promise<Verdict> {
-  const signed = await signedBy(jws, keys);
+  const signed = await verifySignature(jws, keys);
   if (signed.kind === "invalid") return signed;
   for (const [name, wanted] of Object.entries(expected)) {
     const given = textAt(signed.claims, name);
     if (wanted !== undefined && given !== wanted)
-      return invalid(`It is for something else: its ${name} is “${shown(given)}”, not “${shown(wanted)}”.`);
+      return invalid(
+        `It is for something else: its ${name} is “${displayValue(given)}”, not “${displayValue(wanted)}”.`,
+      );
   }
   const signedAt = numberAt(signed.claims, 0, "iat") * 1_000;
   if (signed.kind === "approved" && isChosen === true && now < signedAt)
@@ -45,15 +47,17 @@ export async function checkStatement(
   return signed;
 }
 
-async function signedBy(jws: string, keys: readonly Json[]): Promise<Verdict> {
-  const { kid = "", typ } = headerOf(jws);
-  const purpose = (["approval", "refusal"] as const).find((one) => typ === typeOf(one) && kid.startsWith(`${one}-`));
+async function verifySignature(jws: string, keys: readonly Json[]): Promise<Verdict> {
+  const { kid = "", typ } = parseHeader(jws);
+  const purpose = (["approval", "refusal"] as const).find(
+    (one) => typ === headerType(one) && kid.startsWith(`${one}-`),
+  );
   if (purpose === undefined)
     return invalid("It is not a statement of Countersign. Give the value of “statement” alone.");
   const key = keys.find((one) => textAt(one, "kid") === kid);
   if (key === undefined && purpose === "refusal")
     return invalid("It is not an approval. To check what it says, add the keys of refusal-jwks.json.");
-  if (key === undefined) return invalid(`Its key “${shown(kid)}” is not among the given keys.`);
+  if (key === undefined) return invalid(`Its key “${displayValue(kid)}” is not among the given keys.`);
   let claims: JsonObject;
   try {
     const { payload } = await compactVerify(jws, await importJWK(key as JWK, "EdDSA"), { algorithms: ["EdDSA"] });
@@ -65,7 +69,7 @@ async function signedBy(jws: string, keys: readonly Json[]): Promise<Verdict> {
   return { kind: purpose === "approval" ? "approved" : "not-approved", claims };
 }
 
-function headerOf(jws: string): { readonly kid?: string; readonly typ?: string } {
+function parseHeader(jws: string): { readonly kid?: string; readonly typ?: string } {
   try {
     const header = decodeProtectedHeader(jws) as Json;
     return { kid: textAt(header, "kid"), typ: textAt(header, "typ") };

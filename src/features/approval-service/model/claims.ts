@@ -6,7 +6,7 @@ import type { EffectChange } from "../../../core/records/plan.ts";
 import type { Request, RequestState, Vote } from "../../../core/records/request.ts";
 import type { Outcome } from "../../../core/records/statement.ts";
 
-export interface Decided {
+export interface DecidedRequest {
   readonly decision: Outcome;
   /** For an approval, the approvals that currently count. For a denial, the denials. */
   readonly votes: readonly Vote[];
@@ -16,20 +16,24 @@ export interface Decided {
   readonly validForMs: number;
 }
 
-const seconds = (ms: number): number => Math.floor(ms / 1_000);
-const personOf = ({ human, userId, name }: PersonRef) => ({ id: human, slack: userId, name });
+const toSeconds = (ms: number): number => Math.floor(ms / 1_000);
+const personClaim = ({ human, userId, name }: PersonRef) => ({ id: human, slack: userId, name });
 
-export function claimsOf(request: Request, { input, identity = "" }: EffectChange, decided: Decided) {
+export function buildClaims(request: Request, { input, identity = "" }: EffectChange, decided: DecidedRequest) {
   const { decision, votes, policy, now, validForMs } = decided;
-  const voters = votes.map(({ voter, at, assurance = "none" }) => ({ ...personOf(voter), assurance, at: seconds(at) }));
+  const voters = votes.map(({ voter, at, assurance = "none" }) => ({
+    ...personClaim(voter),
+    assurance,
+    at: toSeconds(at),
+  }));
   const people: JsonObject = decision === "approved" ? { voters } : { denied_by: voters };
   return {
     iss: identity,
     aud: textAt(input, "caller"),
     jti: request.id,
     sub: request.requester.human,
-    iat: seconds(now),
-    exp: seconds(now + validForMs),
+    iat: toSeconds(now),
+    exp: toSeconds(now + validForMs),
     decision,
     action: textAt(input, "action"),
     title: textAt(input, "title"),
@@ -39,13 +43,13 @@ export function claimsOf(request: Request, { input, identity = "" }: EffectChang
     parameters_digest: digestOf(mapAt(input, "parameters")),
     plan_digest: request.plan.digest,
     policy_digest: policy,
-    requester: personOf(request.requester),
+    requester: personClaim(request.requester),
     ...people,
   };
 }
 
 /** The outcome of a request that ended without a signed approval. */
-export function outcomeOf(state: RequestState): Exclude<Outcome, "approved"> {
+export function unapprovedOutcome(state: RequestState): Exclude<Outcome, "approved"> {
   if (state === "denied" || state === "expired") return state;
   return state === "cancelled" ? "withdrawn" : "failed";
 }

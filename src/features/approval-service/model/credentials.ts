@@ -11,19 +11,22 @@ const secretKey =
   /(?:password|passwd|passphrase|apikey|privatekey|secretkey|secretaccesskey|clientsecret|(?:access|auth|api|refresh|session|bearer)token)$/;
 
 /** Returns the kinds and places of credentials, never their values. */
-export function credentialsIn(value: Json, path = ""): readonly string[] {
-  if (typeof value === "string") return kindsIn(value).map((kind) => `${kind} in ${path}`);
-  if (Array.isArray(value)) return value.flatMap((one: Json, index) => credentialsIn(one, `${path}[${index}]`));
+export function findCredentials(value: Json, path = ""): readonly string[] {
+  if (typeof value === "string") return findCredentialKinds(value).map((kind) => `${kind} in ${path}`);
+  if (Array.isArray(value)) return value.flatMap((one: Json, index) => findCredentials(one, `${path}[${index}]`));
   if (!isJsonObject(value)) return [];
   return Object.entries(value).flatMap(([key, one]) => {
-    const inKey = credentialsIn(key, `a key of ${path || "the body"}`);
+    const inKey = findCredentials(key, `a key of ${path || "the body"}`);
     if (inKey.length > 0) return inKey;
     const here = `${path}${path === "" ? "" : "."}${/^[\w-]{1,40}$/.test(key) ? key : "…"}`;
     // As in a container's `env`: { name: DB_PASSWORD, value: … }.
     const name = key === "value" ? textAt(value, "name") : key;
     if (holdsValue(one) && secretKey.test(name.toLowerCase().replace(/[^a-z]/g, ""))) return [`the value of ${here}`];
     // Some shapes need the key before them, as the card's line has it.
-    return credentialsIn(typeof one === "string" && kindsIn(one).length === 0 ? `${key}: ${one}` : one, here);
+    return findCredentials(
+      typeof one === "string" && findCredentialKinds(one).length === 0 ? `${key}: ${one}` : one,
+      here,
+    );
   });
 }
 
@@ -34,7 +37,7 @@ function holdsValue(value: Json): boolean {
 }
 
 /** Also checks the text as the card shows it, with quotes and line ends escaped. */
-function kindsIn(text: string): readonly string[] {
+function findCredentialKinds(text: string): readonly string[] {
   const known = credentialKinds(text);
   if (known.length > 0) return known;
   const hidden = [text, JSON.stringify(text)].find((one) => redact(one) !== one);

@@ -9,7 +9,7 @@ import type { Statements } from "../../../core/ports/statements.ts";
 export type Purpose = "approval" | "refusal";
 
 /** `typ` in the header (RFC 8725, section 3.11). */
-export const typeOf = (purpose: Purpose): string => `countersign-${purpose}+jwt`;
+export const headerType = (purpose: Purpose): string => `countersign-${purpose}+jwt`;
 
 export const keyPaths = { approval: "/approvals/jwks.json", refusal: "/approvals/refusal-jwks.json" } as const;
 
@@ -20,14 +20,14 @@ export interface StatementKeys extends Pick<Statements, "sign"> {
 
 /** The same secret gives the same keys. */
 export function statementKeys(secret: Uint8Array): StatementKeys {
-  const keys = { approval: derived(secret, "approval"), refusal: derived(secret, "refusal") };
+  const keys = { approval: deriveKey(secret, "approval"), refusal: deriveKey(secret, "refusal") };
   return {
     jwks: (purpose) => ({ keys: [keys[purpose].jwk] }),
     sign(claims) {
       const purpose = claims.decision === "approved" ? "approval" : "refusal";
       const { privateKey, jwk } = keys[purpose];
       return new CompactSign(Buffer.from(canonicalJson(claims)))
-        .setProtectedHeader({ alg: "EdDSA", typ: typeOf(purpose), kid: jwk.kid })
+        .setProtectedHeader({ alg: "EdDSA", typ: headerType(purpose), kid: jwk.kid })
         .sign(privateKey);
     },
   };
@@ -36,7 +36,7 @@ export function statementKeys(secret: Uint8Array): StatementKeys {
 /** PKCS #8 of an Ed25519 key, up to its 32 bytes (RFC 8410, section 7). */
 const pkcs8 = Buffer.from("302e020100300506032b657004220420", "hex");
 
-function derived(secret: Uint8Array, purpose: Purpose) {
+function deriveKey(secret: Uint8Array, purpose: Purpose) {
   const seed = Buffer.from(hkdfSync("sha256", secret, "", `countersign statement key: ${purpose}`, 32));
   const privateKey: KeyObject = createPrivateKey({ key: Buffer.concat([pkcs8, seed]), format: "der", type: "pkcs8" });
   const key = { kty: "OKP", crv: "Ed25519", x: createPublicKey(privateKey).export({ format: "jwk" }).x ?? "" };

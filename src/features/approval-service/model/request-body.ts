@@ -5,7 +5,7 @@ import { callerRisks } from "../../../core/records/statement.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import { nearest } from "../../../core/text/nearest.ts";
 import { visible } from "../../../core/text/visible.ts";
-import { readStrictJson, shown, wrong } from "./strict-json.ts";
+import { displayValue, readStrictJson, refuseJson } from "./strict-json.ts";
 
 export const approvalBodyLimits = {
   bodyBytes: 65_536,
@@ -36,7 +36,7 @@ interface Field {
   readonly fits: (value: Json) => boolean;
 }
 
-const text = (is: string, fits: (text: string) => boolean): Field => ({
+const textField = (is: string, fits: (text: string) => boolean): Field => ({
   is,
   fits: (value) => typeof value === "string" && fits(value),
 });
@@ -44,28 +44,29 @@ const isPerson = (value: Json) => typeof value === "string" && value !== "" && v
 
 const needed = ["action", "title", "who", "risk"];
 const fields: Readonly<Record<string, Field>> = {
-  action: text("a name of up to 128 letters, digits and . _ : / -", (one) => /^\w[\w.:/-]{0,127}$/.test(one)),
+  action: textField("a name of up to 128 letters, digits and . _ : / -", (one) => /^\w[\w.:/-]{0,127}$/.test(one)),
   // With the caller's name before it, it must fit Slack's heading of 150 characters.
-  title: text(
+  title: textField(
     "one line of up to 90 visible characters",
     (one) => one.trim() !== "" && one.length <= 90 && visible(one) === one,
   ),
   who: { is: "a Slack member id, ISSUER#SUB or github:LOGIN", fits: isPerson },
-  risk: text(callerRisks.join(" or "), (one) => callerRisks.some((risk) => risk === one)),
+  risk: textField(callerRisks.join(" or "), (one) => callerRisks.some((risk) => risk === one)),
   parameters: { is: "a JSON object", fits: isJsonObject },
-  digest: text("sha256: and 64 hex digits in lower case", (one) => /^sha256:[0-9a-f]{64}$/.test(one)),
-  reason: text("a string of up to 500 characters", (one) => one.length <= 500),
+  digest: textField("sha256: and 64 hex digits in lower case", (one) => /^sha256:[0-9a-f]{64}$/.test(one)),
+  reason: textField("a string of up to 500 characters", (one) => one.length <= 500),
   authors: {
     is: `a list of up to ${approvalBodyLimits.authors} people, written like “who”`,
     fits: (value) => Array.isArray(value) && value.length <= approvalBodyLimits.authors && value.every(isPerson),
   },
-  callback: text("one of the caller's configured addresses", (one) => one !== "" && one.length <= 400),
+  callback: textField("one of the caller's configured addresses", (one) => one !== "" && one.length <= 400),
 };
 
 export function readApprovalBody(written: string): ApprovalBody | Refusal {
   const read = readStrictJson(written, "The body", approvalBodyLimits.depth + 1);
   if (isRefusal(read)) return read;
-  if (!isJsonObject(read.value)) return wrong("The body is not a JSON object.", `Send one with ${needed.join(", ")}.`);
+  if (!isJsonObject(read.value))
+    return refuseJson("The body is not a JSON object.", `Send one with ${needed.join(", ")}.`);
   // Typed clients write null for what is left out.
   const body = Object.fromEntries(Object.entries(read.value).filter(([, value]) => value !== null));
   const parameters = isJsonObject(body.parameters) ? body.parameters : {};
@@ -93,9 +94,10 @@ function wrongField(body: JsonObject): Refusal | null {
     if (field === undefined) {
       const [near] = nearest(name.slice(0, 40).toLowerCase(), names);
       const hint = near === undefined ? `The fields are ${names.join(", ")}.` : `Did you mean “${near}”?`;
-      return wrong(`The body has the unknown field “${shown(name)}”.`, hint);
+      return refuseJson(`The body has the unknown field “${displayValue(name)}”.`, hint);
     }
-    if (!field.fits(value)) return wrong(`“${name}” can't be ${shown(JSON.stringify(value))}.`, `Send ${field.is}.`);
+    if (!field.fits(value))
+      return refuseJson(`“${name}” can't be ${displayValue(JSON.stringify(value))}.`, `Send ${field.is}.`);
   }
   const missing = needed.find((name) => body[name] === undefined);
   if (missing === undefined) return null;
@@ -104,7 +106,7 @@ function wrongField(body: JsonObject): Refusal | null {
 
 /** Each value is shown with its whole path, so many values under long keys would make a huge text. */
 function tooLarge(parameters: JsonObject): Refusal | null {
-  const { values, keyLength } = measured(parameters);
+  const { values, keyLength } = measureJson(parameters);
   const sizes = [
     [Buffer.byteLength(canonicalJson(parameters)), approvalBodyLimits.parameterBytes, "bytes"],
     [values, approvalBodyLimits.values, "values"],
@@ -112,16 +114,16 @@ function tooLarge(parameters: JsonObject): Refusal | null {
   ] as const;
   const over = sizes.find(([size, limit]) => size > limit);
   if (over === undefined) return null;
-  return wrong(
+  return refuseJson(
     `The parameters have ${over[0]} ${over[2]}, and the limit is ${over[1]}.`,
     "Send what approvers must read, and the SHA-256 of the whole as “digest”.",
   );
 }
 
-function measured(value: Json): { readonly values: number; readonly keyLength: number } {
+function measureJson(value: Json): { readonly values: number; readonly keyLength: number } {
   let [values, keyLength] = [0, 0];
   for (const [key, one] of typeof value === "object" && value !== null ? Object.entries(value) : []) {
-    const inner = measured(one);
+    const inner = measureJson(one);
     values += inner.values;
     keyLength = Math.max(keyLength, key.length, inner.keyLength);
   }
@@ -130,5 +132,8 @@ function measured(value: Json): { readonly values: number; readonly keyLength: n
 
 export function checkIdempotencyKey(key: string): Refusal | null {
   if (/^[\x21-\x7e]{1,200}$/.test(key)) return null;
-  return wrong(`The Idempotency-Key can't be “${shown(key)}”.`, "Send 1 to 200 ASCII characters without spaces.");
+  return refuseJson(
+    `The Idempotency-Key can't be “${displayValue(key)}”.`,
+    "Send 1 to 200 ASCII characters without spaces.",
+  );
 }

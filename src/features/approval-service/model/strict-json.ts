@@ -17,31 +17,38 @@ const tokens = /("[^"\\]*(?:\\.[^"\\]*)*")(\s*:)?|(-?\d[\d.eE+-]*)|[{}[\]]/g;
 export function readStrictJson(written: string, what: string, maxDepth: number): Read | Refusal {
   const text = written.replace(/^\uFEFF/, "");
   if (text.includes("\uFFFD") || text.includes("\0"))
-    return wrong(`${what} is not UTF-8.`, "Send it as UTF-8. Write a real U+FFFD as \\ufffd.");
+    return refuseJson(`${what} is not UTF-8.`, "Send it as UTF-8. Write a real U+FFFD as \\ufffd.");
   const read = readJson(text, { ...jsonLimits.usual, maxDepth });
-  if (read.kind === "json") return disputed(text, what) ?? { value: read.value };
+  if (read.kind === "json") return checkAmbiguous(text, what) ?? { value: read.value };
   if (read.kind === "over-limit")
-    return wrong(`${what} ${read.problem}.`, read.limit === "depth" ? "Send a flatter form." : "Send fewer values.");
-  return wrong(
+    return refuseJson(
+      `${what} ${read.problem}.`,
+      read.limit === "depth" ? "Send a flatter form." : "Send fewer values.",
+    );
+  return refuseJson(
     `${what} is not JSON${read.position === undefined ? "" : `: see ${read.position}`}.`,
     "Send one JSON object.",
   );
 }
 
-function disputed(text: string, what: string): Refusal | null {
+function checkAmbiguous(text: string, what: string): Refusal | null {
   const open: Set<string>[] = [];
   for (const [token, quoted, colon, number] of text.matchAll(tokens)) {
     if (token === "{" || token === "[") open.push(new Set());
     if (token === "}" || token === "]") open.pop();
     if (number !== undefined && !isExact(number))
-      return wrong(`${what} has the number ${shown(number)}, which JSON readers round.`, "Send it as a string.");
+      return refuseJson(
+        `${what} has the number ${displayValue(number)}, which JSON readers round.`,
+        "Send it as a string.",
+      );
     if (quoted === undefined) continue;
-    const said = JSON.parse(quoted) as string;
-    if (!said.isWellFormed())
-      return wrong(`${what} has half of a surrogate pair in a string.`, "Send whole characters.");
+    const parsed = JSON.parse(quoted) as string;
+    if (!parsed.isWellFormed())
+      return refuseJson(`${what} has half of a surrogate pair in a string.`, "Send whole characters.");
     if (colon === undefined) continue;
-    if (open.at(-1)?.has(said)) return wrong(`${what} has the key “${shown(said)}” twice.`, "Send each key once.");
-    open.at(-1)?.add(said);
+    if (open.at(-1)?.has(parsed))
+      return refuseJson(`${what} has the key “${displayValue(parsed)}” twice.`, "Send each key once.");
+    open.at(-1)?.add(parsed);
   }
   return null;
 }
@@ -54,8 +61,8 @@ function isExact(written: string): boolean {
 }
 
 /** Formats a value for a refusal. A long one may be a credential, and a part of it would escape redaction. */
-export function shown(text: string): string {
+export function displayValue(text: string): string {
   return text.length > 100 ? `(${text.length} characters)` : visible(text);
 }
 
-export const wrong = (message: string, hint: string): Refusal => refuse("bad-argument", message, hint);
+export const refuseJson = (message: string, hint: string): Refusal => refuse("bad-argument", message, hint);

@@ -11,10 +11,10 @@ import { hourMs } from "../../../core/time/duration.ts";
 import { sentence } from "../../../core/verbs/command-text.ts";
 import { appendAudit } from "../../../dispatch/append-audit.ts";
 import { plainEvent } from "../../../dispatch/audit-events.ts";
+import { isFirst } from "../../../dispatch/dedupe.ts";
 import type { Deps } from "../../../dispatch/deps.ts";
 import { replyAs } from "../../../dispatch/handle.ts";
 import type { CommandDeps } from "../../../dispatch/handling.ts";
-import { isFirst } from "../../../dispatch/once.ts";
 import { parse } from "../../../dispatch/parse/parse.ts";
 import { rememberIn } from "../remember.ts";
 import { reportJob, timesAround } from "./times.ts";
@@ -29,11 +29,11 @@ const monthlyLateMs = 24 * lateMs;
  * command runs again.
  */
 export async function runReport(
-  handling: CommandDeps,
+  commandDeps: CommandDeps,
   job: Job,
   signal: AbortSignal,
 ): Promise<undefined | { readonly againAt: number }> {
-  const { deps } = handling;
+  const { deps } = commandDeps;
   const { accounts, reports } = deps.inForce();
   const now = deps.clock.now();
   const report = reports.find((one) => reportJob(one, now).id === job.id);
@@ -43,7 +43,7 @@ export async function runReport(
   if (now - due > (report.dayOfMonth === undefined ? lateMs : monthlyLateMs)) return { againAt: next };
   await clustersRead(deps, signal);
   if (signal.aborted) return { againAt: now };
-  await post(handling, { report, account, due });
+  await post(commandDeps, { report, account, due });
   return { againAt: next };
 }
 
@@ -60,13 +60,13 @@ interface Due {
   readonly due: number;
 }
 
-async function post(handling: CommandDeps, { report, account, due }: Due): Promise<void> {
-  const { deps } = handling;
+async function post(commandDeps: CommandDeps, { report, account, due }: Due): Promise<void> {
+  const { deps } = commandDeps;
   const { name, command } = report;
   const person = accountPerson(account, report.timeZone);
   const key = `report:${name}:${due}`;
   const channelId = await deps.channelId(report.channel);
-  const reply = isRefusal(channelId) ? null : await typed(handling, { person, command, channelId, key });
+  const reply = isRefusal(channelId) ? null : await runReportCommand(commandDeps, { person, command, channelId, key });
   const refused = isRefusal(channelId) ? channelId : reply?.kind === "refusal" ? reply.refusal : null;
   const event = plainEvent("report.posted", {
     actor: person,
@@ -79,40 +79,47 @@ async function post(handling: CommandDeps, { report, account, due }: Due): Promi
     await appendAudit(tx, event, deps.channels.audit);
     if (isRefusal(channelId) || reply === null) return;
     const to = { channelId, thread: null };
-    const said = headed(await rememberIn(tx, answerOf(reply)), { report, person });
-    await tx.outbox.put({ key, living: false, to, message: said, request: null, lane: "answer" });
+    const reportMessage = withHeading(await rememberIn(tx, replyMessage(reply)), { report, person });
+    await tx.outbox.put({ key, living: false, to, message: reportMessage, request: null, lane: "answer" });
   });
   deps.nudge();
 }
 
-interface Typed {
+interface ReportCommand {
   readonly person: Person;
   readonly command: string;
   readonly channelId: string;
   readonly key: string;
 }
 
-async function typed(handling: CommandDeps, { person, command, channelId, key }: Typed): Promise<Reply> {
-  const parsed = parse(command, handling.deps.verbs);
+async function runReportCommand(
+  commandDeps: CommandDeps,
+  { person, command, channelId, key }: ReportCommand,
+): Promise<Reply> {
+  const parsed = parse(command, commandDeps.deps.verbs);
   if (isRefusal(parsed)) return { kind: "refusal", refusal: parsed };
   const origin = { account: person.account, channelId, threadTs: null, surface: "slash", deliveryKey: key } as const;
-  return replyAs(handling, { origin, text: command, document: null }, { parsed, person });
+  return replyAs(commandDeps, { origin, text: command, document: null }, { parsed, person });
 }
 
-function answerOf(reply: Reply): Message {
+function replyMessage(reply: Reply): Message {
   if (reply.kind === "message") return reply.message;
   if (reply.kind === "refusal") return refusalMessage(reply.refusal);
   throw new Error(`a command that only reads was answered with ${reply.kind}`);
 }
 
-function refusalMessage({ message: says, hint }: Refusal): Message {
-  return message(says, [{ kind: "text", icon: "warn", text: [...sentence(says), " ", ...sentence(hint)] }]);
+function refusalMessage({ message: text, hint }: Refusal): Message {
+  return message(text, [{ kind: "text", icon: "warn", text: [...sentence(text), " ", ...sentence(hint)] }]);
 }
 
-function headed(
-  said: Message,
+function withHeading(
+  message: Message,
   { report, person }: { readonly report: ReportConfig; readonly person: Person },
 ): Message {
   const text = [`${person.name}: `, code(`/ops ${report.command}`)];
-  return { ...said, summary: `${person.name}: ${said.summary}`, parts: [{ kind: "small", text }, ...said.parts] };
+  return {
+    ...message,
+    summary: `${person.name}: ${message.summary}`,
+    parts: [{ kind: "small", text }, ...message.parts],
+  };
 }

@@ -3,7 +3,7 @@ import type { ReportConfig } from "../../../core/config/config.ts";
 import { noRequest } from "../../../core/ids.ts";
 import type { Job } from "../../../core/ports/store.ts";
 import { dayMs, minuteMs } from "../../../core/time/duration.ts";
-import { reachedAt, zonedAt } from "../../../core/time/zone.ts";
+import { firstMomentAt, toZonedTime } from "../../../core/time/zone.ts";
 
 type Times = Pick<ReportConfig, "days" | "dayOfMonth" | "atMinute" | "timeZone">;
 
@@ -15,7 +15,7 @@ export function timesAround(
   { days, dayOfMonth, atMinute, timeZone }: Times,
   now: number,
 ): { last: number; next: number } {
-  const { year, month, day } = zonedAt(now, timeZone);
+  const { year, month, day } = toZonedTime(now, timeZone);
   const today = Date.UTC(year, month - 1, day);
   // Day 0 is the last day of the month before.
   const inMonth = (index: number) => Math.min(Date.UTC(year, index, dayOfMonth), Date.UTC(year, index + 1, 0));
@@ -25,7 +25,7 @@ export function timesAround(
       : Array.from({ length: 19 }, (_, index) => today + (index - 9) * dayMs).filter((midnight) =>
           days.includes(new Date(midnight).getUTCDay() || 7),
         );
-  const times = midnights.map((midnight) => reachedAt(midnight + atMinute * minuteMs, timeZone));
+  const times = midnights.map((midnight) => firstMomentAt(midnight + atMinute * minuteMs, timeZone));
   return {
     last: Math.max(...times.filter((time) => time <= now)),
     next: Math.min(...times.filter((time) => time > now)),

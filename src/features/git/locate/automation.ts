@@ -18,9 +18,11 @@ export function automationOfApp({ object }: AppInCluster, goal: Goal): string | 
   return goal.kind === "image" && names.some((one) => endsImage(name, one) || endsImage(one, name)) ? updater : null;
 }
 
-export function automationAt({ input, document, path, assignments }: Candidate, goal: Goal): string | null {
+export function findAutomation({ input, document, path, assignments }: Candidate, goal: Goal): string | null {
   if (goal.kind === "image" && basename(input.path).startsWith(".argocd-source-")) return updater;
-  const nodes = [path, ...assignments.map((one) => one.path)].flatMap((one) => nodeAt(document, ...one) ?? []);
+  const nodes = [path, ...assignments.map((assignment) => assignment.path)].flatMap(
+    (one) => nodeAt(document, ...one) ?? [],
+  );
   const isMarked = nodes.some(
     ({ kind, end }) => kind === "scalar" && input.text.slice(end, lineEnd(input.text, end)).includes("$imagepolicy"),
   );

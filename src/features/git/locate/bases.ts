@@ -2,7 +2,7 @@
 import { basename, dirname, join } from "node:path/posix";
 import { mapConcurrently } from "../../../core/async/map-concurrently.ts";
 import type { RenderedApp, RenderInput } from "../../../core/ports/rendering.ts";
-import { filesIn, foldersOf, isWithin, pathsNamedBy } from "./readers.ts";
+import { appFolders, isWithin, listFiles, pathsNamedBy } from "./readers.ts";
 import { readInTree } from "./sources.ts";
 
 const baseName = /(^|\/)_?(bases?|common|shared|defaults?)(\/|$)/i;
@@ -14,7 +14,7 @@ export async function baseTest(
   app: RenderedApp,
   listed: readonly RenderInput[],
 ): Promise<(input: RenderInput) => boolean> {
-  const folders = foldersOf(app);
+  const folders = appFolders(app);
   const folderOf = (path: string) => folders.find((folder) => isWithin(path, folder));
   const isNamedBase = (path: string) => baseName.test(dirname(path).slice(folderOf(path)?.replace(/^\.$/, "").length));
   const ours = listed.filter(({ role }) => role === "kustomization").map(({ path }) => path);
@@ -41,7 +41,7 @@ async function includedByOthers(directory: string, ours: readonly string[]): Pro
     const words = text.replaceAll(/#.*/g, "").match(/[\w./@+-]+/g) ?? [];
     return words.map((word) => join(dirname(path), word).replace(/\/$/, "")).filter((one) => one !== dirname(path));
   };
-  const others = (await filesIn(directory, ".")).filter((path) => isKustomization(path) && !ours.includes(path));
+  const others = (await listFiles(directory, ".")).filter((path) => isKustomization(path) && !ours.includes(path));
   const included = new Set((await mapConcurrently(others, 8, entriesOf)).flat());
   const byFolder = new Map(ours.map((path) => [dirname(path), path]));
   for (const folder of included) {

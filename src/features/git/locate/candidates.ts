@@ -5,25 +5,25 @@ import { isScalar } from "../../../kubernetes/edits.ts";
 import { byNarrowness } from "../../../kubernetes/locate/choose.ts";
 import type { Goal } from "../../../kubernetes/locate/goal.ts";
 import { parseImage } from "../../../kubernetes/locate/image.ts";
-import { leavesOf } from "../../../kubernetes/locate/leaves.ts";
+import { listLeaves } from "../../../kubernetes/locate/leaves.ts";
 import { likeOld } from "../../../kubernetes/locate/matches.ts";
 import type { Candidate, Input } from "./candidate.ts";
 import { helmCandidates, withParentsBases } from "./helm-layers.ts";
-import { inPlaceCandidates, isFromVariable, namesakes, objectsIn, type Written } from "./in-place.ts";
+import { findObjects, inPlaceCandidates, isFromVariable, namesakes, type Written } from "./in-place.ts";
 import { generatorLiterals, imageEntries, kustomizeOverrides } from "./kustomize.ts";
-import { dottedPath, jsonOf, nodeAt, textIn } from "./nodes.ts";
+import { dottedPath, nodeAt, nodeText, toJson } from "./nodes.ts";
 import { patchCandidates } from "./patches.ts";
 import type { Search } from "./wanted.ts";
 
-export function candidatesFor(inputs: readonly Input[], goal: Goal, search: Search): readonly Candidate[] {
+export function findCandidates(inputs: readonly Input[], goal: Goal, search: Search): readonly Candidate[] {
   const { object } = search.app;
-  const parents = inputs.filter(({ isParents }) => isParents).flatMap(objectsIn);
+  const parents = inputs.filter(({ isParents }) => isParents).flatMap(findObjects);
   const similar = namesakes(parents, textAt(object, "kind"), textAt(object, "metadata", "name"));
-  const exact = similar.filter(({ node }) => textIn(node, "metadata", "name") === textAt(object, "metadata", "name"));
+  const exact = similar.filter(({ node }) => nodeText(node, "metadata", "name") === textAt(object, "metadata", "name"));
   const definitions = exact.length > 0 ? exact : similar;
   const kustomizations = inputs
     .filter(({ role, isParents }) => role === "kustomization" && !isParents)
-    .flatMap(objectsIn);
+    .flatMap(findObjects);
   const specs = definitions.flatMap((one): readonly Written[] => {
     const node = nodeAt(one.node, "spec");
     return node === undefined ? [] : [{ ...one, node, prefix: [...one.prefix, "spec"] }];
@@ -59,7 +59,7 @@ export function candidatesAtPlace(
     .filter(({ path }) => path === place.file)
     .flatMap((input) =>
       input.documents.flatMap((document) =>
-        leavesOf(jsonOf(document)).map((leaf) => ({ input, document, path: leaf.path, leaf })),
+        listLeaves(toJson(document)).map((leaf) => ({ input, document, path: leaf.path, leaf })),
       ),
     )
     .filter(isThere)

@@ -2,7 +2,7 @@
 import { join, relative } from "node:path/posix";
 import { mapConcurrently } from "../../../core/async/map-concurrently.ts";
 import type { RenderedApp, RenderInput } from "../../../core/ports/rendering.ts";
-import { filesIn, isWithin } from "./readers.ts";
+import { isWithin, listFiles } from "./readers.ts";
 import { readInTree } from "./sources.ts";
 
 const ownFile = /^(templates\/|charts\/|crds\/|Chart\.|requirements\.|values\.(yaml|schema\.json)$|\.helmignore$)/;
@@ -20,7 +20,7 @@ export function unusedTest(directory: string): UnusedTest {
   const isPlainFile = async (path: string) =>
     !path.endsWith(".tgz") && (await readInTree(directory, path))?.includes(".Files") === false;
   const isPlainChart = async (folder: string) => {
-    const files = (await filesIn(directory, folder)).filter((path) => ownFile.test(relative(folder, path)));
+    const files = (await listFiles(directory, folder)).filter((path) => ownFile.test(relative(folder, path)));
     return files.includes(join(folder, "Chart.yaml")) && (await mapConcurrently(files, 8, isPlainFile)).every(Boolean);
   };
   return async (app, inputs, file) => {

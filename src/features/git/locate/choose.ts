@@ -3,11 +3,11 @@ import { isRefusal, type Refusal } from "../../../core/refusal.ts";
 import { type Attempt, choose } from "../../../kubernetes/locate/choose.ts";
 import type { Goal } from "../../../kubernetes/locate/goal.ts";
 import { type Failed, misses } from "../../../kubernetes/locate/prove.ts";
-import { automationAt } from "./automation.ts";
+import { findAutomation } from "./automation.ts";
 import type { Candidate } from "./candidate.ts";
 import { splicesFor } from "./edit.ts";
 import { type Proved, prove, type Trial } from "./prove.ts";
-import { automated, noPlace, severalPlaces } from "./refusals.ts";
+import { noPlace, refuseAutomated, severalPlaces } from "./refusals.ts";
 import type { Renders } from "./renders.ts";
 import { type Edits, withEdit } from "./sources.ts";
 import type { Search } from "./wanted.ts";
@@ -57,8 +57,8 @@ function checkAutomation(search: Search, candidate: Candidate, { goal, candidate
   const isOverride = candidate.tier === "override" || candidate.tier === "guess";
   const overridden = isOverride ? candidates.filter(({ tier }) => tier === "base") : [];
   for (const one of [candidate, ...overridden]) {
-    const by = automationAt(one, goal);
-    if (by !== null) return automated(search, goal, by, one);
+    const by = findAutomation(one, goal);
+    if (by !== null) return refuseAutomated(search, goal, by, one);
   }
   return null;
 }

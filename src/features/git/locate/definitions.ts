@@ -3,16 +3,16 @@ import { memoizeWeak } from "../../../core/async/memoize.ts";
 import { at, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import { isRefusal } from "../../../core/refusal.ts";
-import { differences, identityOf, isNamed } from "../../../kubernetes/locate/compare.ts";
+import { differences, isNamed, objectIdentity } from "../../../kubernetes/locate/compare.ts";
 import type { Goal } from "../../../kubernetes/locate/goal.ts";
 import { soughtText } from "./candidate.ts";
 import type { Rendered, Renders } from "./renders.ts";
 import type { AppInCluster } from "./wanted.ts";
 
-const partsOf = ({ object, related }: AppInCluster): readonly KubeObject[] => [object, ...related];
+const findAppParts = ({ object, related }: AppInCluster): readonly KubeObject[] => [object, ...related];
 
 export const isPartOf = (app: AppInCluster, object: KubeObject): boolean =>
-  partsOf(app).some((part) => isNamed(object, identityOf(part)));
+  findAppParts(app).some((part) => isNamed(object, objectIdentity(part)));
 
 /** The objects that such an app would deploy after a change are not rendered. */
 export const definesApp = (object: KubeObject, known: readonly AppInCluster[]): boolean =>
@@ -31,7 +31,7 @@ export function definedBy(parent: Rendered, app: AppInCluster): AppInCluster | n
   if (isRefusal(parent)) return null;
   // The status says which version of a chart is in use, and which tool renders a source.
   const inGit = (live: KubeObject): KubeObject | undefined => {
-    const found = parent.find((object) => isNamed(object, identityOf(live)));
+    const found = parent.find((object) => isNamed(object, objectIdentity(live)));
     return found === undefined || live.status === undefined ? found : { ...found, status: live.status };
   };
   const object = inGit(app.object);
@@ -44,7 +44,7 @@ const settings: readonly unknown[] = "metadata helm kustomize values images patc
 
 /** A chart's version often equals the image's tag, but another version of the chart is not what was asked for. */
 export const changesOnlySettings = (old: AppInCluster, now: AppInCluster): boolean =>
-  differences(partsOf(old), partsOf(now)).every((path) => path.some((step) => settings.includes(step)));
+  differences(findAppParts(old), findAppParts(now)).every((path) => path.some((step) => settings.includes(step)));
 
 /** Whether the definition, or a ConfigMap of it, seems to hold the value. */
 export function isInDefinition({ object, related }: AppInCluster, goal: Goal): boolean {

@@ -20,7 +20,7 @@ import {
   valueLines,
   withoutBlocks,
 } from "./new-text.ts";
-import { childOf, jsonOf, nodeAt } from "./nodes.ts";
+import { childOf, nodeAt, toJson } from "./nodes.ts";
 import {
   beginsLine,
   type Member,
@@ -63,7 +63,7 @@ function differingParts(node: YamlNode | undefined, value: Json | undefined): re
     isJsonObject(value) !== (node.kind === "map")
   )
     return [{ path: [], value }];
-  const old = membersIn(jsonOf(node));
+  const old = membersIn(toJson(node));
   const next = wanted.map(([, item]) => item);
   const surplus = old.filter(([, item]) => !(isDeepStrictEqual(item, next[0]) && next.shift() !== undefined));
   if (node.kind === "list" && next.length === 0) return surplus.map(([step]) => ({ path: [step], value: undefined }));
@@ -96,7 +96,7 @@ function edit(node: Collection, all: readonly Assignment[], given: Layout): Spli
   if (parts.includes(null)) return null;
   if (node.isFlow && gone.size === members.length && gone.size > 0 && missing.length > 0)
     return [{ offset: node.start, length: node.end - node.start, text: flowText(missing) }];
-  const removed = members.filter((one) => gone.has(one));
+  const removed = members.filter((member) => gone.has(member));
   return [
     ...parts.flatMap((part) => part ?? []),
     ...(node.isFlow ? removeFromFlow : removeFromBlock)(layout.text, members, removed),

@@ -8,7 +8,7 @@ import { maskSpans, type Span } from "../../../core/secrets/secret-spans.ts";
 import { maskText, redactedMask } from "../../../core/secrets/secrets.ts";
 import { visible } from "../../../core/text/visible.ts";
 import { lineEnd, lineStart } from "./new-text.ts";
-import { jsonOf, scalarsIn, textIn } from "./nodes.ts";
+import { nodeText, scalarsIn, toJson } from "./nodes.ts";
 import type { EditedFile } from "./sources.ts";
 
 const maxLineLength = 240;
@@ -19,9 +19,9 @@ const leadLength = 40;
 export function fileChange(file: EditedFile, after: readonly YamlNode[], hidden: readonly string[]): FileChange {
   const { before, splices, text } = file;
   const secrets = { before: secretSpans(before.documents, hidden), after: secretSpans(after, hidden) };
-  const diff = hunksOf(before.text, splices).flatMap((hunk) => {
-    const removed = linesIn(before.text, hunk.before);
-    const added = linesIn(text, hunk.after);
+  const diff = buildHunks(before.text, splices).flatMap((hunk) => {
+    const removed = lineSpans(before.text, hunk.before);
+    const added = lineSpans(text, hunk.after);
     // Lines are added and removed at the end of a line that stays.
     const stays =
       removed.length > 0 &&
@@ -31,10 +31,10 @@ export function fileChange(file: EditedFile, after: readonly YamlNode[], hidden:
     if (endsAtStart && hunk.before.end === lineStart(before.text, hunk.before.end) && hunk.before.start <= 1)
       return removed
         .filter(({ start }) => start < hunk.before.end)
-        .map((line) => `-${shown(before.text, line, hunk.before, secrets.before)}`);
+        .map((line) => `-${displayText(before.text, line, hunk.before, secrets.before)}`);
     return [
-      ...removed.slice(stays ? 1 : 0).map((line) => `-${shown(before.text, line, hunk.before, secrets.before)}`),
-      ...added.slice(stays ? 1 : 0).map((line) => `+${shown(text, line, hunk.after, secrets.after)}`),
+      ...removed.slice(stays ? 1 : 0).map((line) => `-${displayText(before.text, line, hunk.before, secrets.before)}`),
+      ...added.slice(stays ? 1 : 0).map((line) => `+${displayText(text, line, hunk.after, secrets.after)}`),
     ];
   });
   return { path: before.path, before: hash("sha256", before.text), after: hash("sha256", text), splices, diff };
@@ -46,7 +46,7 @@ interface Hunk {
 }
 
 /** Splices that are close on one line make one hunk. */
-function hunksOf(text: string, splices: readonly Splice[]): readonly Hunk[] {
+function buildHunks(text: string, splices: readonly Splice[]): readonly Hunk[] {
   const hunks: Hunk[] = [];
   let shift = 0;
   for (const { offset, length, text: written } of splices) {
@@ -63,7 +63,7 @@ function hunksOf(text: string, splices: readonly Splice[]): readonly Hunk[] {
   return hunks;
 }
 
-function linesIn(text: string, span: Span): readonly Span[] {
+function lineSpans(text: string, span: Span): readonly Span[] {
   const lines: Span[] = [];
   for (let start = lineStart(text, span.start); start <= span.end; start = text.indexOf("\n", start) + 1 || Infinity)
     lines.push({ start, end: lineEnd(text, start) });
@@ -72,7 +72,7 @@ function linesIn(text: string, span: Span): readonly Span[] {
 }
 
 /** Redacts before it cuts, because a part of a secret is not recognised. */
-function shown(text: string, line: Span, change: Span, secrets: readonly Span[]): string {
+function displayText(text: string, line: Span, change: Span, secrets: readonly Span[]): string {
   const redactedUpTo = (end: number) => {
     const spans = secrets
       .filter((span) => span.end > line.start && span.start < end)
@@ -90,11 +90,11 @@ function shown(text: string, line: Span, change: Span, secrets: readonly Span[])
 /** A line alone doesn't show that its `value` belongs to a secret name, so the whole document is redacted. */
 function secretSpans(documents: readonly YamlNode[], hidden: readonly string[]): readonly Span[] {
   return documents.flatMap((document) => {
-    const masked = maskFields(jsonOf(document), redactedMask);
+    const masked = maskFields(toJson(document), redactedMask);
     return scalarsIn(document)
       .filter(({ path, node }) => {
         const data = path.findIndex((step) => step === "data" || step === "stringData");
-        const isInSecret = data >= 0 && textIn(document, ...path.slice(0, data), "kind") === "Secret";
+        const isInSecret = data >= 0 && nodeText(document, ...path.slice(0, data), "kind") === "Secret";
         return (
           isInSecret ||
           at(masked, ...path) !== node.value ||

@@ -5,11 +5,11 @@ import { isScalar } from "../../../kubernetes/edits.ts";
 import { type Assignment, assigned, below, type Path } from "../../../kubernetes/locate/assignments.ts";
 import type { Goal } from "../../../kubernetes/locate/goal.ts";
 import type { Layer } from "../../../kubernetes/locate/layers.ts";
-import { leavesOf } from "../../../kubernetes/locate/leaves.ts";
+import { listLeaves } from "../../../kubernetes/locate/leaves.ts";
 import { valuesCandidates } from "../../../kubernetes/locate/values.ts";
 import { type Candidate, type Input, isValues } from "./candidate.ts";
 import type { Written } from "./in-place.ts";
-import { isAliasAt, itemsIn, jsonAt, jsonOf, nodeAt, textIn } from "./nodes.ts";
+import { isAliasAt, jsonAt, nodeAt, nodeItems, nodeText, toJson } from "./nodes.ts";
 import { isWithin } from "./readers.ts";
 
 /** One set of values: a file, or the values or parameters in the app's definition. */
@@ -27,7 +27,7 @@ export function helmCandidates(
   goal: Goal,
 ): readonly Candidate[] {
   const read = inputs.flatMap(({ valuesRead = [] }) => valuesRead);
-  return valuesCandidates(layersOf(inputs, definitions), read, goal).map(
+  return valuesCandidates(buildLayers(inputs, definitions), read, goal).map(
     ({ layer, assignments, tier, fit, ...one }) => {
       const { input, document, place } = layer;
       const path = place([{ path: one.path, value: "" }]).at(-1)?.path ?? [];
@@ -37,7 +37,7 @@ export function helmCandidates(
   );
 }
 
-function layersOf(inputs: readonly Input[], definitions: readonly Written[]): readonly WrittenLayer[] {
+function buildLayers(inputs: readonly Input[], definitions: readonly Written[]): readonly WrittenLayer[] {
   const files = inputs.filter((input) => !input.isParents && isValues(input));
   const inline = definitions.flatMap((one) => inlineLayers(one, files));
   const own = ownFiles(files, inline);
@@ -47,7 +47,7 @@ function layersOf(inputs: readonly Input[], definitions: readonly Written[]): re
     return {
       input,
       document,
-      values: document && assigned({}, [{ path: prefix, value: jsonOf(document) }]),
+      values: document && assigned({}, [{ path: prefix, value: toJson(document) }]),
       isParents: false,
       isLocked: input.locked !== null,
       place: (all) => all.map(({ path, value }) => ({ path: path.slice(prefix.length), value })),
@@ -71,7 +71,7 @@ function ownFiles(files: readonly Input[], inline: readonly WrittenLayer[]): rea
   const given = files.filter(({ role }) => role === "values");
   // Without values of its own, the chart's defaults are all that an app has.
   if (given.length === 0)
-    return inline.some(({ values }) => leavesOf(values).length > 0)
+    return inline.some(({ values }) => listLeaves(values).length > 0)
       ? []
       : files.filter(({ subchart }) => subchart === undefined);
   const usable = given.filter(({ locked, isBase, path }) => locked === null && !isBase && !commonName.test(path));
@@ -90,30 +90,30 @@ function inlineLayers({ input, document, prefix, node }: Written, files: readonl
     values: jsonAt(node, ...path),
     place: (all) => below([...prefix, ...path], all),
   });
-  if (textIn(node, "kind") === "HelmRelease") return [values("spec", "values")];
+  if (nodeText(node, "kind") === "HelmRelease") return [values("spec", "values")];
   const sources: readonly Path[] = [
     ["spec", "source"],
-    ...itemsIn(node, "spec", "sources").map((_, index) => ["spec", "sources", index]),
+    ...nodeItems(node, "spec", "sources").map((_, index) => ["spec", "sources", index]),
   ];
   return sources.flatMap((source) => {
     const helm = [...source, "helm"];
     const has = (key: string) => nodeAt(node, ...helm, key) !== undefined;
     const isChart =
-      textIn(node, ...source, "chart") !== "" || (files.length > 0 && textIn(node, ...source, "path") !== "");
+      nodeText(node, ...source, "chart") !== "" || (files.length > 0 && nodeText(node, ...source, "path") !== "");
     if (nodeAt(node, ...helm) === undefined && !isChart) return [];
     // Argo CD ignores `values` where there is a `valuesObject`.
     const inline = values(...helm, has("values") && !has("valuesObject") ? "values" : "valuesObject");
     if (!has("parameters")) return [inline];
     const parameters = {
       ...inline,
-      ...parameterLayer(itemsIn(node, ...helm, "parameters"), [...prefix, ...helm, "parameters"]),
+      ...parameterLayer(nodeItems(node, ...helm, "parameters"), [...prefix, ...helm, "parameters"]),
     };
     return has("values") || has("valuesObject") ? [parameters, inline] : [parameters];
   });
 }
 
 function parameterLayer(items: readonly YamlNode[], prefix: Path): Pick<WrittenLayer, "values" | "place"> {
-  const names = items.map((item) => textIn(item, "name"));
+  const names = items.map((item) => nodeText(item, "name"));
   const place = ({ path, value }: Assignment, count: number): readonly Assignment[] => {
     const index = names.indexOf(path.join("."));
     if (value === undefined) return index === -1 ? [] : [{ path: [...prefix, index], value }];
@@ -130,7 +130,7 @@ function parameterLayer(items: readonly YamlNode[], prefix: Path): Pick<WrittenL
   return {
     values: assigned(
       {},
-      items.map((item) => ({ path: textIn(item, "name").split("."), value: jsonAt(item, "value") })),
+      items.map((item) => ({ path: nodeText(item, "name").split("."), value: jsonAt(item, "value") })),
     ),
     place: (all) => all.flatMap(place),
   };

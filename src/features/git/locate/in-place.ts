@@ -4,10 +4,10 @@ import type { YamlNode } from "../../../core/ports/yaml-outline.ts";
 import { below, type Path } from "../../../kubernetes/locate/assignments.ts";
 import { pathToWrite } from "../../../kubernetes/locate/fields.ts";
 import { changesScalar, type Goal } from "../../../kubernetes/locate/goal.ts";
-import { leavesOf } from "../../../kubernetes/locate/leaves.ts";
+import { listLeaves } from "../../../kubernetes/locate/leaves.ts";
 import { matchesIn } from "../../../kubernetes/locate/matches.ts";
 import { type Candidate, type Input, isValues } from "./candidate.ts";
-import { isAliasAt, itemsIn, jsonOf, nodeAt, textIn } from "./nodes.ts";
+import { isAliasAt, nodeAt, nodeItems, nodeText, toJson } from "./nodes.ts";
 import type { Search } from "./wanted.ts";
 
 export interface Written {
@@ -18,26 +18,26 @@ export interface Written {
   readonly node: YamlNode;
 }
 
-export function objectsIn(input: Input): readonly Written[] {
+export function findObjects(input: Input): readonly Written[] {
   return input.documents.flatMap((document) =>
-    textIn(document, "kind").endsWith("List")
-      ? itemsIn(document, "items").map((node, index) => ({ input, document, prefix: ["items", index], node }))
+    nodeText(document, "kind").endsWith("List")
+      ? nodeItems(document, "items").map((node, index) => ({ input, document, prefix: ["items", index], node }))
       : [{ input, document, prefix: [], node: document }],
   );
 }
 
 /** The objects that may become the one of this kind and name. An overlay can add a prefix or a suffix to a name. */
 export function namesakes(all: readonly Written[], kind: string, name: string): readonly Written[] {
-  const nameOf = ({ node }: Written) => textIn(node, "metadata", "name");
+  const nameOf = ({ node }: Written) => nodeText(node, "metadata", "name");
   return all.filter(
     (one) =>
-      textIn(one.node, "kind") === kind &&
+      nodeText(one.node, "kind") === kind &&
       (name.includes(nameOf(one)) || one.input.role === "patch" || nameOf(one).includes("${")),
   );
 }
 
 export function inPlaceCandidates(inputs: readonly Input[], goal: Goal, search: Search): readonly Candidate[] {
-  const all = inputs.flatMap(objectsIn);
+  const all = inputs.flatMap(findObjects);
   const own = all.filter(({ input }) => !input.isParents);
   const parents = all.filter(({ input }) => input.isParents);
   const workloads = namesakes(own, search.workload.kind, search.workload.name);
@@ -45,17 +45,17 @@ export function inPlaceCandidates(inputs: readonly Input[], goal: Goal, search: 
     namesakes(parents, textAt(object, "kind"), textAt(object, "metadata", "name")),
   );
   const isObject = ({ input, node }: Written) =>
-    input.role !== "kustomization" && textIn(node, "metadata", "name") !== "";
+    input.role !== "kustomization" && nodeText(node, "metadata", "name") !== "";
   const isOwnValues = ({ input }: Written) => !input.isParents && isValues(input);
   const settings = all.filter((one) => !isObject(one) && !isOwnValues(one));
   return [
-    ...workloads.flatMap((one) => inWorkload(one, goal)),
+    ...workloads.flatMap((workload) => inWorkload(workload, goal)),
     ...[...definitions, ...settings].flatMap((one) => byValue(one, goal)),
   ];
 }
 
 function inWorkload({ input, document, prefix, node }: Written, goal: Goal): readonly Candidate[] {
-  const path = pathToWrite(jsonOf(node), goal.path);
+  const path = pathToWrite(toJson(node), goal.path);
   if (path === null) return [];
   const found = nodeAt(node, ...path);
   const isMissing = found === undefined && goal.value !== undefined && input.role === "manifest" && !input.isBase;
@@ -69,14 +69,14 @@ function inWorkload({ input, document, prefix, node }: Written, goal: Goal): rea
   const isNew = goal.kind === "other" && goal.current === undefined;
   const tier = isMissing && !isNew ? "guess" : input.isBase ? "base" : ownTier;
   const assignments = below(prefix, [{ path, value: goal.value }]);
-  const fit = textIn(node, "metadata", "name") === goal.names[0] ? 20 : 18;
+  const fit = nodeText(node, "metadata", "name") === goal.names[0] ? 20 : 18;
   const here: Candidate = { input, document, path: [...prefix, ...path], assignments, tier, fit };
   if (ownTier !== "alias") return [here];
   return [...byValue({ input, document, prefix, node }, goal).filter((one) => one.tier !== "alias"), here];
 }
 
 function byValue({ input, document, prefix, node }: Written, goal: Goal): readonly Candidate[] {
-  return matchesIn(leavesOf(jsonOf(node)), goal)
+  return matchesIn(listLeaves(toJson(node)), goal)
     .filter(
       ({ isUnset, leaf }) =>
         !isUnset &&
@@ -93,7 +93,7 @@ function byValue({ input, document, prefix, node }: Written, goal: Goal): readon
 
 /** Flux fills in the field from a variable. An override would render, and cut the field off from its variable. */
 export function isFromVariable(inputs: readonly Input[], goal: Goal, { workload }: Search): boolean {
-  return namesakes(inputs.flatMap(objectsIn), workload.kind, workload.name).some(({ node }) =>
-    textIn(node, ...goal.path).includes("${"),
+  return namesakes(inputs.flatMap(findObjects), workload.kind, workload.name).some(({ node }) =>
+    nodeText(node, ...goal.path).includes("${"),
   );
 }

@@ -10,8 +10,8 @@ import type { Goal } from "../../../kubernetes/locate/goal.ts";
 import { valuesReadBy } from "../../../kubernetes/locate/passed-through.ts";
 import { baseTest } from "./bases.ts";
 import { type Input, isValues, placesFor, soughtText } from "./candidate.ts";
-import { itemsIn, textIn } from "./nodes.ts";
-import { filesIn, reads } from "./readers.ts";
+import { nodeItems, nodeText } from "./nodes.ts";
+import { listFiles, reads } from "./readers.ts";
 import type { Renders } from "./renders.ts";
 import { type Edits, readInTree, readSource } from "./sources.ts";
 import type { AppInCluster, Search } from "./wanted.ts";
@@ -57,11 +57,11 @@ export async function readInputs(
     const locked = source.locked ?? checkChartIsRead(app);
     return [{ ...file, ...source, locked, isParents, isBase: isBase(file), valuesRead }];
   });
-  return inputs.find(isRefusal) ?? inputs.flatMap((one) => (isRefusal(one) ? [] : one));
+  return inputs.find(isRefusal) ?? inputs.flatMap((input) => (isRefusal(input) ? [] : input));
 }
 
 async function readByTemplates({ trees: [{ directory }] }: Search, { path, subchart }: Listed) {
-  const files = await filesIn(directory, join(dirname(path), "templates"));
+  const files = await listFiles(directory, join(dirname(path), "templates"));
   const texts = await mapConcurrently(files, 8, async (file) => (await readInTree(directory, file))?.toString() ?? "");
   return valuesReadBy(texts, subchart === undefined ? [] : [subchart]);
 }
@@ -91,13 +91,13 @@ async function subchartDefaults(search: Search, listed: readonly RenderInput[]):
   const folder = listed.find(({ role }) => role === "folder")?.path;
   const chart = folder === undefined ? null : await readSource(search, join(folder, "Chart.yaml"), new Map(), [""]);
   if (folder === undefined || chart === null || isRefusal(chart)) return isRefusal(chart) ? chart : [];
-  const dependencies = itemsIn(chart.documents[0], "dependencies");
+  const dependencies = nodeItems(chart.documents[0], "dependencies");
   const vendored = await readdir(join(search.trees[0].directory, folder, "charts")).catch(() => []);
-  const undeclared = vendored.toSorted().filter((name) => !dependencies.some((one) => textIn(one, "name") === name));
+  const undeclared = vendored.toSorted().filter((name) => !dependencies.some((one) => nodeText(one, "name") === name));
   const declared = dependencies.map((one) => {
-    const [name, url] = [textIn(one, "name"), textIn(one, "repository")];
+    const [name, url] = [nodeText(one, "name"), nodeText(one, "repository")];
     const isOutside = url.startsWith("file://") && !vendored.some((found) => found === name);
-    return [isOutside ? url.slice("file://".length) : `charts/${name}`, textIn(one, "alias") || name] as const;
+    return [isOutside ? url.slice("file://".length) : `charts/${name}`, nodeText(one, "alias") || name] as const;
   });
   const all = [...declared, ...undeclared.map((name) => [`charts/${name}`, name] as const)];
   return all.map(([path, subchart]) => ({ path: join(folder, path, "values.yaml"), role: "defaults", subchart }));

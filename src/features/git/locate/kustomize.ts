@@ -3,18 +3,18 @@ import { dirname } from "node:path/posix";
 import { textAt } from "../../../core/json/json.ts";
 import type { YamlNode } from "../../../core/ports/yaml-outline.ts";
 import { type Assignment, below } from "../../../kubernetes/locate/assignments.ts";
-import { fitOf, type Goal } from "../../../kubernetes/locate/goal.ts";
+import { type Goal, matchScore } from "../../../kubernetes/locate/goal.ts";
 import { parseImage } from "../../../kubernetes/locate/image.ts";
 import type { Candidate } from "./candidate.ts";
 import type { Written } from "./in-place.ts";
-import { itemsIn, textIn } from "./nodes.ts";
+import { nodeItems, nodeText } from "./nodes.ts";
 
 /** The entries that name the image. */
 export function imageEntries({ input, document, prefix, node }: Written, goal: Goal): readonly Candidate[] {
   if (goal.kind !== "image") return [];
   const from = parseImage(String(goal.current));
-  return itemsIn(node, "images").flatMap((entry, index): readonly Candidate[] => {
-    if ((textIn(entry, "newName") || textIn(entry, "name")) !== from.name) return [];
+  return nodeItems(node, "images").flatMap((entry, index): readonly Candidate[] => {
+    if ((nodeText(entry, "newName") || nodeText(entry, "name")) !== from.name) return [];
     const assignments = below([...prefix, "images", index], entryChange(entry, goal));
     const path = assignments.findLast(({ value }) => value)?.path ?? [];
     return [{ input, document, path, assignments, tier: input.isBase ? "base" : "written", fit: 30 }];
@@ -27,8 +27,8 @@ function entryChange(entry: YamlNode | undefined, goal: Goal): readonly Assignme
   // A key is removed only where it has a line to itself.
   const hasOwnLine = (key: string) => entry?.kind === "map" && !entry.isFlow && entry.entries[0]?.key !== key;
   const set = (key: string, value: string) =>
-    textIn(entry, key) === value ? [] : [{ path: [key], value: value === "" && hasOwnLine(key) ? undefined : value }];
-  const hasDigestInTag = textIn(entry, "newTag").includes("@") && to.tag !== "";
+    nodeText(entry, key) === value ? [] : [{ path: [key], value: value === "" && hasOwnLine(key) ? undefined : value }];
+  const hasDigestInTag = nodeText(entry, "newTag").includes("@") && to.tag !== "";
   const version = hasDigestInTag ? set("newTag", to.version) : [...set("newTag", to.tag), ...set("digest", to.digest)];
   return [...(from.name === to.name ? [] : set("newName", to.name)), ...(from.version === to.version ? [] : version)];
 }
@@ -39,12 +39,12 @@ export const ownKustomizations = (all: readonly Written[], goal: Goal): readonly
 
 function folderFit({ input }: Written, goal: Goal): number {
   const folders = dirname(input.path).split("/");
-  return Math.max(0, ...folders.map((folder) => fitOf([folder], goal)));
+  return Math.max(0, ...folders.map((folder) => matchScore([folder], goal)));
 }
 
 /** The workload's name before this kustomization adds its prefix and suffix. */
 export function nameWithin({ node }: Written, { names: [name = ""] }: Goal): string {
-  const [prefix, suffix] = [textIn(node, "namePrefix"), textIn(node, "nameSuffix")];
+  const [prefix, suffix] = [nodeText(node, "namePrefix"), nodeText(node, "nameSuffix")];
   return name.startsWith(prefix) && name.endsWith(suffix)
     ? name.slice(prefix.length, name.length - suffix.length)
     : name;
@@ -57,9 +57,9 @@ export function kustomizeOverrides(kustomizations: readonly Written[], goal: Goa
     const { input, document, node } = one;
     if (imageEntries(one, goal).length > 0) return [];
     const list = goal.kind === "image" ? "images" : "replicas";
-    const entries = itemsIn(node, list);
+    const entries = nodeItems(node, list);
     const name = goal.kind === "image" ? parseImage(String(goal.current)).name : nameWithin(one, goal);
-    if (goal.kind === "replicas" && entries.some((entry) => textIn(entry, "name") === name)) return [];
+    if (goal.kind === "replicas" && entries.some((entry) => nodeText(entry, "name") === name)) return [];
     const keys = goal.kind === "image" ? entryChange(undefined, goal) : [{ path: ["count"], value: goal.value }];
     const assignments = below([list, entries.length], [{ path: ["name"], value: name }, ...keys]);
     return [{ input, document, path: [list], assignments, tier: "override", fit: folderFit(one, goal) }];
@@ -70,10 +70,10 @@ export function kustomizeOverrides(kustomizations: readonly Written[], goal: Goa
 export function generatorLiterals({ input, document, node }: Written, goal: Goal): readonly Candidate[] {
   const [map, key] = goal.path;
   if (textAt(goal.object, "kind") !== "ConfigMap" || map !== "data" || typeof key !== "string") return [];
-  return itemsIn(node, "configMapGenerator").flatMap((generator, index): readonly Candidate[] => {
-    const literals = itemsIn(generator, "literals");
-    const found = literals.findIndex((one) => textIn(one).startsWith(`${key}=`));
-    const name = textIn(generator, "name");
+  return nodeItems(node, "configMapGenerator").flatMap((generator, index): readonly Candidate[] => {
+    const literals = nodeItems(generator, "literals");
+    const found = literals.findIndex((one) => nodeText(one).startsWith(`${key}=`));
+    const name = nodeText(generator, "name");
     if (!goal.names[0]?.includes(name)) return [];
     const path = ["configMapGenerator", index, "literals", found === -1 ? literals.length : found];
     const value = goal.value === undefined ? undefined : `${key}=${goal.value}`;

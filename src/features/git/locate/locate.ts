@@ -8,17 +8,17 @@ import { redactedMask } from "../../../core/secrets/secrets.ts";
 import { isNamed } from "../../../kubernetes/locate/compare.ts";
 import { fieldsFor } from "../../../kubernetes/locate/field-changes.ts";
 import { hasValue, valueIn, type WantedField } from "../../../kubernetes/locate/fields.ts";
-import { type Goal, goalOf } from "../../../kubernetes/locate/goal.ts";
-import { leavesOf } from "../../../kubernetes/locate/leaves.ts";
+import { type Goal, toGoal } from "../../../kubernetes/locate/goal.ts";
+import { listLeaves } from "../../../kubernetes/locate/leaves.ts";
 import { automationOfApp } from "./automation.ts";
 import { placesFor } from "./candidate.ts";
-import { candidatesAtPlace, candidatesFor } from "./candidates.ts";
+import { candidatesAtPlace, findCandidates } from "./candidates.ts";
 import { type Chosen, chooseEdit } from "./choose.ts";
 import { appInGit, isInDefinition } from "./definitions.ts";
 import { fileChange } from "./file-change.ts";
 import { readInputs } from "./inputs.ts";
 import type { Trial } from "./prove.ts";
-import { alreadySo, automated, autoscaled, notRendered, renderFailed } from "./refusals.ts";
+import { alreadySo, notRendered, refuseAutomated, refuseAutoscaled, renderFailed } from "./refusals.ts";
 import { openRenders, type Renders } from "./renders.ts";
 import type { AppInCluster, Located, Search } from "./wanted.ts";
 
@@ -50,7 +50,7 @@ async function changeFields(renders: Renders, original: KubeObject): Promise<Loc
   for (const [index, field] of search.fields.entries()) {
     const workload: KubeObject = last?.workload ?? original;
     if (hasValue(workload, field)) continue;
-    const goal = goalOf(field, workload);
+    const goal = toGoal(field, workload);
     isConfigured ||= placesFor(search, goal).length > 0;
     const fields = search.fields.filter((one, other) => other <= index || hasValue(workload, one));
     const chosen = await changeField(renders, goal, { edits: last?.edits ?? new Map(), fields, isConfigured });
@@ -81,7 +81,7 @@ async function workloadInGit(renders: Renders, fields: readonly WantedField[]): 
   if (isRefusal(workload)) return workload;
   // The parent's files may be ahead of the app's definition in the cluster, also by a value that they add.
   const mayBeAhead = (field: WantedField) => {
-    const goal = goalOf(field, workload);
+    const goal = toGoal(field, workload);
     const isMissing = goal.kind === "other" && goal.current === undefined;
     return isMissing || hasValue(workload, field) || isInDefinition(search.app, goal);
   };
@@ -94,14 +94,14 @@ async function changeField(renders: Renders, goal: Goal, trial: Trial): Promise<
   const { search } = renders;
   const { app, parent } = search;
   const automation = automationOfApp(app, goal);
-  if (automation !== null) return automated(search, goal, automation, null);
+  if (automation !== null) return refuseAutomated(search, goal, automation, null);
   if (goal.kind === "replicas" && goal.current === undefined && (await hasAutoscaler(renders)))
-    return autoscaled(search);
+    return refuseAutoscaled(search);
   const read = await Promise.all([parent ?? [], app].flat().map((one) => readInputs(renders, one, goal, trial.edits)));
   const unread = read.find(isRefusal);
   if (unread !== undefined) return unread;
   const inputs = read.flatMap((one) => (isRefusal(one) ? [] : one));
-  const found = candidatesFor(inputs, goal, search);
+  const found = findCandidates(inputs, goal, search);
   const places = placesFor(search, goal);
   const isAtPlace = places.length > 0;
   const candidates = isAtPlace ? places.flatMap((place) => candidatesAtPlace(place, found, inputs, goal)) : found;
@@ -126,7 +126,7 @@ async function hasAutoscaler({ search, before }: Renders): Promise<boolean> {
 function secretFields(workload: KubeObject, { fields }: Search): readonly string[] {
   const masked = maskFields(workload, redactedMask);
   return fields.flatMap((field) =>
-    leavesOf(valueIn(workload, field))
+    listLeaves(valueIn(workload, field))
       .filter(({ path, value }) => at(valueIn(masked, field), ...path) !== value)
       .map(({ value }) => String(value)),
   );

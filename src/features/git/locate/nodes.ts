@@ -7,19 +7,19 @@ import type { Path } from "../../../kubernetes/locate/assignments.ts";
 export function childOf(node: YamlNode | undefined, step: FieldStep): YamlNode | undefined {
   if (node?.kind === "map") return node.entries.findLast(({ key }) => key === step)?.value;
   if (node?.kind !== "list" || typeof step === "string") return undefined;
-  return typeof step === "number" ? node.items[step] : node.items.find((item) => textIn(item, "name") === step.name);
+  return typeof step === "number" ? node.items[step] : node.items.find((item) => nodeText(item, "name") === step.name);
 }
 
 export const nodeAt = (node: YamlNode | undefined, ...path: readonly FieldStep[]): YamlNode | undefined =>
   path.reduce(childOf, node);
 
 /** "" where there is no scalar. */
-export function textIn(node: YamlNode | undefined, ...path: readonly FieldStep[]): string {
+export function nodeText(node: YamlNode | undefined, ...path: readonly FieldStep[]): string {
   const found = nodeAt(node, ...path);
   return found?.kind === "scalar" ? String(found.value ?? "") : "";
 }
 
-export function itemsIn(node: YamlNode | undefined, ...path: readonly FieldStep[]): readonly YamlNode[] {
+export function nodeItems(node: YamlNode | undefined, ...path: readonly FieldStep[]): readonly YamlNode[] {
   const found = nodeAt(node, ...path);
   return found?.kind === "list" ? found.items : [];
 }
@@ -37,17 +37,17 @@ export function isAliasAt(node: YamlNode | undefined, path: Path): boolean {
 
 /** As the configuration writes it: `images.nginx.newTag`. An item without a name has its index. */
 export function dottedPath(root: YamlNode | undefined, path: Path): string {
-  const nameAt = (index: number) => textIn(root, ...path.slice(0, index + 1), "name");
+  const nameAt = (index: number) => nodeText(root, ...path.slice(0, index + 1), "name");
   return path.map((step, index) => (typeof step === "number" && nameAt(index)) || step).join(".");
 }
 
-export function jsonOf(node: YamlNode): Json {
+export function toJson(node: YamlNode): Json {
   if (node.kind === "scalar") return node.value;
-  if (node.kind === "list") return node.items.map(jsonOf);
-  return Object.fromEntries(node.entries.map(({ key, value }) => [key, jsonOf(value)]));
+  if (node.kind === "list") return node.items.map(toJson);
+  return Object.fromEntries(node.entries.map(({ key, value }) => [key, toJson(value)]));
 }
 
 export function jsonAt(node: YamlNode | undefined, ...path: readonly FieldStep[]): Json | undefined {
   const found = nodeAt(node, ...path);
-  return found && jsonOf(found);
+  return found && toJson(found);
 }

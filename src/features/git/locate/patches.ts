@@ -4,12 +4,12 @@ import type { FieldStep } from "../../../core/records/edit.ts";
 import { type Assignment, below, type Path } from "../../../kubernetes/locate/assignments.ts";
 import { pathIn, stepName, valueIn } from "../../../kubernetes/locate/fields.ts";
 import { changesScalar, type Goal } from "../../../kubernetes/locate/goal.ts";
-import { leavesOf } from "../../../kubernetes/locate/leaves.ts";
+import { listLeaves } from "../../../kubernetes/locate/leaves.ts";
 import type { Candidate, Input } from "./candidate.ts";
-import { objectsIn, type Written } from "./in-place.ts";
+import { findObjects, type Written } from "./in-place.ts";
 import { nameWithin, ownKustomizations } from "./kustomize.ts";
 import { blockLines, detectLayout, withoutBlocks } from "./new-text.ts";
-import { itemsIn, jsonOf, nodeAt } from "./nodes.ts";
+import { nodeAt, nodeItems, toJson } from "./nodes.ts";
 
 /** Any patch that is proved will do, so no two of these are equally narrow. */
 export function patchCandidates(
@@ -21,7 +21,7 @@ export function patchCandidates(
   const files = inputs.filter(({ role, isBase, isParents }) => role === "patch" && !isBase && !isParents);
   const inline = kustomizations.filter(({ input }) => !input.isBase).flatMap(inlinePatches);
   const attempts = [
-    ...[...inline.toReversed(), ...files.flatMap(objectsIn)].flatMap((one) =>
+    ...[...inline.toReversed(), ...files.flatMap(findObjects)].flatMap((one) =>
       changesOfPatch(one, goal).map((assignment) => ({ ...one, assignment })),
     ),
     ...ownKustomizations(kustomizations, goal).flatMap((one) =>
@@ -36,13 +36,13 @@ export function patchCandidates(
 }
 
 const inlinePatches = (kustomization: Written): readonly Written[] =>
-  itemsIn(kustomization.node, "patches").flatMap((entry, index) => {
+  nodeItems(kustomization.node, "patches").flatMap((entry, index) => {
     const node = nodeAt(entry, "patch");
     return node === undefined ? [] : [{ ...kustomization, node, prefix: ["patches", index, "patch"] }];
   });
 
 function changesOfPatch({ node, prefix }: Written, goal: Goal): readonly Assignment[] {
-  const patch = jsonOf(node);
+  const patch = toJson(node);
   // An inline patch that has nothing left to do goes with its target.
   const remove = (path: Path, isLast: boolean): Assignment => ({
     path: isLast && prefix[0] === "patches" ? prefix.slice(0, -1) : [...prefix, ...path],
@@ -100,7 +100,7 @@ function addition(object: Json, steps: readonly FieldStep[], wanted: Json): Assi
 function operationsOn(patch: readonly Json[], goal: Goal): readonly { index: number; isLast: boolean }[] {
   const name = stepName(goal.path.at(-1) ?? "");
   const names = (one: Json | undefined) =>
-    leavesOf(one).some(
+    listLeaves(one).some(
       ({ value, labels }) => labels.includes(name) || String(value).split("/").at(-1) === escaped(name),
     );
   const changing = [...patch.keys()].filter((index) => textAt(patch[index], "op") !== "test");
@@ -120,7 +120,7 @@ function newPatches(kustomization: Written, goal: Goal): readonly Assignment[] {
   const merging = mergeInto({}, goal).map((one) => [...header.map(([key, value]) => ({ path: [key], value })), one]);
   const layout = withoutBlocks(detectLayout(kustomization.input.text));
   return [...merging, [{ path: [], value: operationsFor(goal) }]].map((patch) => ({
-    path: ["patches", itemsIn(kustomization.node, "patches").length],
+    path: ["patches", nodeItems(kustomization.node, "patches").length],
     value: { target: { kind, name }, patch: blockLines(patch, layout).join("\n") },
   }));
 }

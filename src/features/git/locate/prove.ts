@@ -26,12 +26,12 @@ export interface Proved {
   readonly workload: KubeObject;
 }
 
-const titleOf = ({ title }: AppInCluster): string => title ?? "an app that you can't read";
+const formatTitle = ({ title }: AppInCluster): string => title ?? "an app that you can't read";
 const maxOtherApps = 30;
 
 export async function prove(renders: Renders, trial: Trial): Promise<Proved | Failed> {
   const { app, parent, others } = renders.search;
-  const readsEdit = (one: AppInCluster) => renders.mayRead(one, trial.edits);
+  const readsEdit = (cluster: AppInCluster) => renders.mayRead(cluster, trial.edits);
   const parents = parent !== null && (await readsEdit(parent)) ? [parent] : [];
   // The other apps' inputs are listed while the program runs.
   const [own, isReader] = await Promise.all([
@@ -43,12 +43,13 @@ export async function prove(renders: Renders, trial: Trial): Promise<Proved | Fa
   if (readers.length > maxOtherApps) return doesMore(`is in a file that more than ${maxOtherApps} other apps read`);
   const changed: AppRender[] = [];
   for (const other of [...parents, ...readers]) {
-    const result = await compared(renders, other, await renders.after(other, trial.edits), []);
-    if (result === null) return doesMore(`may change ${titleOf(other)}, which can't be rendered or gets other objects`);
+    const result = await compareRenders(renders, other, await renders.after(other, trial.edits), []);
+    if (result === null)
+      return doesMore(`may change ${formatTitle(other)}, which can't be rendered or gets other objects`);
     const foreign = result.changed.filter((pair) => other !== parent || !isPartOf(app, pair.after));
-    if (foreign.length > 0 && !trial.isConfigured) return doesMore(`also changes ${titleOf(other)}`);
+    if (foreign.length > 0 && !trial.isConfigured) return doesMore(`also changes ${formatTitle(other)}`);
     if (foreign.some((pair) => definesApp(pair.after, others)))
-      return doesMore(`changes another app's definition in ${titleOf(other)}`);
+      return doesMore(`changes another app's definition in ${formatTitle(other)}`);
     if (result.changed.length > 0) changed.push({ app: other, ...result });
   }
   const ofParent = changed.filter((one) => one.app === parent);
@@ -62,12 +63,12 @@ async function proveOwn(renders: Renders, trial: Trial, parent: AppInCluster | u
   const old = parent === undefined ? app : await appInGit(renders);
   const now = parent === undefined ? app : definedBy(await renders.after(parent, trial.edits), app);
   if (old === null || now === null)
-    return misses(`can't be checked, because ${titleOf(parent ?? app)} does not render the app with it`);
+    return misses(`can't be checked, because ${formatTitle(parent ?? app)} does not render the app with it`);
   if (!changesOnlySettings(old, now)) return misses("changes the app's source");
   const after = await renders.after(now, trial.edits);
   if (isRefusal(after))
     return misses(app.title === null ? "makes the render fail" : `fails with “${oneLine(after.message, 160)}”`);
-  const own = await checkRender(after, () => compared(renders, old, after, search.fields), search, trial.fields);
+  const own = await checkRender(after, () => compareRenders(renders, old, after, search.fields), search, trial.fields);
   if (own.kind === "failed") return own;
   const { extras, comparison, workload } = own;
   if (extras[0] !== undefined && !trial.isConfigured)
@@ -77,7 +78,7 @@ async function proveOwn(renders: Renders, trial: Trial, parent: AppInCluster | u
 }
 
 /** Renders once more only if there are differences besides the expected ones, since those may be random. */
-async function compared(
+async function compareRenders(
   renders: Renders,
   app: AppInCluster,
   after: Rendered,

@@ -10,23 +10,23 @@ export const isWithin = (path: string, folder: string): boolean =>
   folder === "." || path === folder || path.startsWith(`${folder}/`);
 
 export const reads = (inputs: readonly RenderInput[], file: string): boolean =>
-  inputs.some(({ path, role }) => (role === "folder" ? isWithin(file, cleaned(path)) : path === file));
+  inputs.some(({ path, role }) => (role === "folder" ? isWithin(file, cleanPath(path)) : path === file));
 
-const cleaned = (path: string): string => normalize(`./${path}`).replace(/\/$/, "");
+const cleanPath = (path: string): string => normalize(`./${path}`).replace(/\/$/, "");
 
-const sourcesOf = ({ object }: RenderedApp): readonly Json[] =>
+const appSources = ({ object }: RenderedApp): readonly Json[] =>
   [at(object, "spec", "source") ?? [], listAt(object, "spec", "sources")].flat();
 
 /** The folders that the app's definition names. */
-export function foldersOf(app: RenderedApp): readonly string[] {
+export function appFolders(app: RenderedApp): readonly string[] {
   const { object } = app;
-  if (textAt(object, "kind") === "Kustomization") return [cleaned(textAt(object, "spec", "path"))];
-  if (textAt(object, "kind") === "HelmRelease") return [cleaned(textAt(object, "spec", "chart", "spec", "chart"))];
+  if (textAt(object, "kind") === "Kustomization") return [cleanPath(textAt(object, "spec", "path"))];
+  if (textAt(object, "kind") === "HelmRelease") return [cleanPath(textAt(object, "spec", "chart", "spec", "chart"))];
   const hasFiles = (source: Json) =>
     textAt(source, "path") !== "" || textAt(source, "ref") + textAt(source, "chart") === "";
-  return sourcesOf(app)
+  return appSources(app)
     .filter(hasFiles)
-    .map((source) => cleaned(textAt(source, "path")));
+    .map((source) => cleanPath(textAt(source, "path")));
 }
 
 /** Every word of the definition that looks like a path, from the root and from the app's folders. It ends before a variable. */
@@ -35,13 +35,13 @@ export function pathsNamedBy(app: RenderedApp): readonly string[] {
   const paths = words.filter((word) => /\w.*\/|\/.*\w|\.(ya?ml|json)$/.test(word) && !word.startsWith("//"));
   const fixed = paths.map((word) => word.replace(/^\$[\w-]+\//, "/").replace(/[^/]*[${].*/, ""));
   return fixed.flatMap((word) =>
-    [...(word === "" ? [] : ["."]), ...foldersOf(app)].map((folder) => cleaned(join(folder, word))),
+    [...(word === "" ? [] : ["."]), ...appFolders(app)].map((folder) => cleanPath(join(folder, word))),
   );
 }
 
 /** All that the app can reach: its folders, the paths in its definition, and every `../` and link in those, to any depth. */
 export async function possibleInputs(directory: string, app: RenderedApp): Promise<readonly RenderInput[]> {
-  const reached = await reachedFrom(directory, [...foldersOf(app), ...pathsNamedBy(app)]);
+  const reached = await reachedFrom(directory, [...appFolders(app), ...pathsNamedBy(app)]);
   return reached.map((path) => ({ path, role: "folder" }));
 }
 
@@ -52,27 +52,27 @@ async function reachedFrom(directory: string, start: readonly string[]): Promise
   const reached = new Set(start.filter((path) => !path.startsWith("..")));
   const seen = new Set<string>();
   for (const path of reached) {
-    const files = [path, ...(await filesIn(directory, path))].filter((file) => !seen.has(file));
+    const files = [path, ...(await listFiles(directory, path))].filter((file) => !seen.has(file));
     for (const file of files) seen.add(file);
     if (seen.size > maxFiles) return ["."];
-    const found = await mapConcurrently(files, 8, (file) => referencesIn(directory, file));
+    const found = await mapConcurrently(files, 8, (file) => findReferences(directory, file));
     for (const next of found.flat()) if (!next.startsWith("..")) reached.add(next);
   }
   return [...reached];
 }
 
-async function referencesIn(directory: string, path: string): Promise<readonly string[]> {
+async function findReferences(directory: string, path: string): Promise<readonly string[]> {
   const real = await realPathIn(directory, path);
   if (real !== path) return real === null ? [] : [real];
   const text = /\.md$/i.test(path) ? "" : ((await readInTree(directory, path))?.toString("utf8") ?? "");
   // A variable may complete the path, so only its whole folders count.
   const whole = ({ 0: found, index }: RegExpExecArray) =>
     /[{$*]/.test(text[index + found.length] ?? "") ? found.replace(/[^/]*$/, "") : found;
-  return [...text.matchAll(upwards)].map((found) => cleaned(join(dirname(path), whole(found))));
+  return [...text.matchAll(upwards)].map((found) => cleanPath(join(dirname(path), whole(found))));
 }
 
 /** Returns nothing for a link, or for a path that is not a folder. */
-export async function filesIn(directory: string, folder: string): Promise<readonly string[]> {
+export async function listFiles(directory: string, folder: string): Promise<readonly string[]> {
   if ((await realPathIn(directory, folder)) !== folder) return [];
   const entries = await readdir(join(directory, folder), { recursive: true, withFileTypes: true }).catch(() => []);
   return entries

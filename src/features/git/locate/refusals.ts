@@ -20,7 +20,7 @@ function hintFor(goal: Goal): string {
 export const alreadySo = (search: Search): Refusal =>
   refuse("already-so", `Git already has this for ${workloadName(search)}.`, "If the cluster differs, sync the app.");
 
-export const autoscaled = (search: Search): Refusal =>
+export const refuseAutoscaled = (search: Search): Refusal =>
   refuse(
     "no-place-in-git",
     `Git leaves the replicas of ${workloadName(search)} to an autoscaler.`,
@@ -28,8 +28,8 @@ export const autoscaled = (search: Search): Refusal =>
   );
 
 export function notRendered(search: Search, count: number): Refusal {
-  const says = count === 0 ? "does not render" : "renders more than one";
-  const message = `The app ${says} ${workloadName(search)} from the head of its branch.`;
+  const text = count === 0 ? "does not render" : "renders more than one";
+  const message = `The app ${text} ${workloadName(search)} from the head of its branch.`;
   return refuse("no-place-in-git", message, "Make this change in the repository yourself.");
 }
 
@@ -54,7 +54,7 @@ export function severalPlaces(search: Search, goal: Goal, both: readonly Candida
   return refuse("no-place-in-git", `Two places in Git can set ${fieldName(goal, search)}: ${places}.`, hintFor(goal));
 }
 
-export function automated(search: Search, goal: Goal, by: string, candidate: Candidate | null): Refusal {
+export function refuseAutomated(search: Search, goal: Goal, by: string, candidate: Candidate | null): Refusal {
   const where = candidate === null ? "" : ` in ${placeName(candidate, search)}`;
   const message = `${by} sets ${fieldName(goal, search)}${where}. A commit would work against it.`;
   return refuse(

@@ -67,9 +67,9 @@ export function removeFromFlow(text: string, all: readonly Member[], gone: reado
 export function withoutLeadingBlank(text: string, splices: readonly Splice[]): readonly Splice[] {
   const start = lineStart(text, 1);
   let end = start;
-  const leading = splices.filter((one) => {
-    if (one.offset !== end || one.text !== "") return false;
-    end += one.length;
+  const leading = splices.filter((splice) => {
+    if (splice.offset !== end || splice.text !== "") return false;
+    end += splice.length;
     return true;
   });
   const [next, ...rest] = splices.slice(leading.length);

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import type { YamlNode } from "../../../core/ports/yaml-outline.ts";
 import { applySplices, type Splice } from "../../../core/records/git.ts";
 import { isRefusal, type Refusal } from "../../../core/refusal.ts";
-import { nodeAt, textIn } from "./nodes.ts";
+import { nodeAt, nodeText } from "./nodes.ts";
 import type { Search } from "./wanted.ts";
 
 export interface Source {
@@ -58,18 +58,18 @@ export async function readSource(
 
 /** The checksum of SOPS also covers the values that it leaves readable. */
 const isEncrypted = (document: YamlNode): boolean =>
-  nodeAt(document, "sops")?.kind === "map" || textIn(document, "kind") === "SealedSecret";
+  nodeAt(document, "sops")?.kind === "map" || nodeText(document, "kind") === "SealedSecret";
 
 /** `splices` refer to `source`, which has the earlier edits. */
 export function withEdit(edits: Edits, source: Source, splices: readonly Splice[]): Edits {
   const earlier = edits.get(source.path);
   const before = earlier?.before ?? source;
-  const all = splices.reduceRight(composed, earlier?.splices ?? []);
+  const all = splices.reduceRight(composeSplices, earlier?.splices ?? []);
   return new Map(edits).set(source.path, { before, splices: all, text: applySplices(before.text, all) });
 }
 
 /** Adds a splice of the edited text to the splices of the original. Those that it touches become one with it. */
-function composed(earlier: readonly Splice[], next: Splice): readonly Splice[] {
+function composeSplices(earlier: readonly Splice[], next: Splice): readonly Splice[] {
   let shift = 0;
   const placed = earlier.map((splice) => {
     const start = splice.offset + shift;

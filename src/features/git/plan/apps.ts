@@ -6,9 +6,9 @@ import type { Kind, KubeObject, ObjectRef } from "../../../core/kube/kube.ts";
 import type { Cluster, Clusters } from "../../../core/ports/clusters.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import { appTitle, isArgo } from "../../../kubernetes/gitops/app.ts";
-import { claimsOf, isName } from "../../../kubernetes/gitops/claimed-owners.ts";
-import { fluxNameOf, formatFluxName } from "../../../kubernetes/gitops/flux-names.ts";
-import { sourceGroup, sourceOf } from "../../../kubernetes/gitops/flux-source.ts";
+import { isName, ownerClaims } from "../../../kubernetes/gitops/claimed-owners.ts";
+import { formatFluxName, toFluxName } from "../../../kubernetes/gitops/flux-names.ts";
+import { sourceGroup, sourceName } from "../../../kubernetes/gitops/flux-source.ts";
 import type { Live } from "../../../kubernetes/live/live.ts";
 import { provenOwner, readIfPossible } from "../../../kubernetes/live/owners.ts";
 import type { AppInCluster } from "../locate/wanted.ts";
@@ -22,7 +22,7 @@ export interface App extends AppInCluster {
 
 /** null: no app that the person may read lists the object. */
 export async function readOwner(cluster: Cluster, { object, ref }: Live): Promise<App | null | Refusal> {
-  for (const claim of claimsOf(object, ref)) {
+  for (const claim of ownerClaims(object, ref)) {
     const owner = await provenOwner(cluster, claim, ref);
     if (isRefusal(owner) && owner.code !== "cluster-forbids") return owner;
     if (owner !== null && !isRefusal(owner) && owner.ref.uid !== ref.uid) return readApp(cluster, owner);
@@ -31,14 +31,14 @@ export async function readOwner(cluster: Cluster, { object, ref }: Live): Promis
 }
 
 export async function readApp(cluster: Cluster, { object, ref }: Live): Promise<App | Refusal> {
-  const [facts, related] = await Promise.all([factsOf(cluster), readRelated(cluster, object)]);
+  const [facts, related] = await Promise.all([readClusterFacts(cluster), readRelated(cluster, object)]);
   return isRefusal(facts) ? facts : { object, ref, ...related, cluster: facts, title: appTitle(object) };
 }
 
-async function factsOf(cluster: Cluster): Promise<App["cluster"] | Refusal> {
-  const [kinds, { reachable, version, says }] = await Promise.all([cluster.kinds(), cluster.health()]);
+async function readClusterFacts(cluster: Cluster): Promise<App["cluster"] | Refusal> {
+  const [kinds, { reachable, version, message }] = await Promise.all([cluster.kinds(), cluster.health()]);
   if (isRefusal(kinds)) return kinds;
-  if (!reachable) return refuse("cluster-unreachable", says, "Try again in a moment.");
+  if (!reachable) return refuse("cluster-unreachable", message, "Try again in a moment.");
   const served = kinds.flatMap(({ group, version: of, kind }) => {
     const api = group === "" ? of : `${group}/${of}`;
     return [api, `${api}/${kind}`];
@@ -50,7 +50,7 @@ type Related = Pick<App, "related" | "absent">;
 
 /** Objects that can't be read are left out. The renderer then refuses the app, and names what it lacks. */
 async function readRelated(cluster: Cluster, app: JsonObject): Promise<Related> {
-  const named = isArgo(app) ? null : sourceOf(app);
+  const named = isArgo(app) ? null : sourceName(app);
   const source = named === null ? null : await readIfPossible(cluster, { ...named, group: sourceGroup });
   return withConfigMaps(cluster, app, source === null ? [] : [source.object]);
 }
@@ -79,7 +79,7 @@ export async function readFollowers(clusters: Clusters, branch: Branch): Promise
       .filter(({ name }) => reaches(branch.repository, name))
       .map(({ name }) => {
         const [bot, person] = [asBot.get(name), clusters.get(name)];
-        return bot === null || person === null ? [] : followersIn({ bot, person }, branch);
+        return bot === null || person === null ? [] : findFollowers({ bot, person }, branch);
       }),
   );
   const refusal = found.find(isRefusal);
@@ -89,29 +89,29 @@ export async function readFollowers(clusters: Clusters, branch: Branch): Promise
   return { ...refusal, message, ...(refusal.code === "cluster-forbids" && { hint: rights }) };
 }
 
-async function followersIn(
+async function findFollowers(
   { bot, person }: Readonly<Record<"bot" | "person", Cluster>>,
   branch: Branch,
 ): Promise<readonly App[] | Refusal> {
   const kinds = await bot.kinds();
   if (isRefusal(kinds)) return kinds;
-  const list = (of: { group: string; resource: string }) =>
+  const list = (input: { group: string; resource: string }) =>
     listAll(
       bot,
-      kinds.find(({ group, resource }) => group === of.group && resource === of.resource),
+      kinds.find(({ group, resource }) => group === input.group && resource === input.resource),
     );
   const lists = await Promise.all([gitRepositories, ...Object.values(appKinds)].map(list));
   const refusal = lists.find(isRefusal);
   if (refusal !== undefined) return refusal;
   const [sources = [], ...apps] = lists.map((one) => (isRefusal(one) ? [] : one));
-  const byName = new Map(sources.map(({ object }) => [formatFluxName(fluxNameOf(object)), object]));
+  const byName = new Map(sources.map(({ object }) => [formatFluxName(toFluxName(object)), object]));
   const following = apps.flat().flatMap((app) => {
-    const named = isArgo(app.object) ? null : sourceOf(app.object);
+    const named = isArgo(app.object) ? null : sourceName(app.object);
     const source = named === null ? undefined : byName.get(formatFluxName(named));
     const one = { ...app, related: source === undefined ? [] : [source] };
     return followedBy(one, [branch.repository]).some(({ revision }) => isOnBranch(branch, revision)) ? [one] : [];
   });
-  const cluster = following.length === 0 ? null : await factsOf(bot);
+  const cluster = following.length === 0 ? null : await readClusterFacts(bot);
   if (cluster === null || isRefusal(cluster)) return cluster ?? [];
   const groups = Map.groupBy(following, ({ ref }) => `${ref.kind.resource} ${ref.namespace}`);
   const all: App[] = [];
@@ -136,9 +136,14 @@ async function listAll(cluster: Cluster, kind: Kind | undefined): Promise<readon
     const page = await cluster.list({ kind, namespace: null, limit: pageSize, ...(from && { from }) });
     if (isRefusal(page)) return page;
     for (const object of page.items) {
-      const said = (key: string) => textAt(object, "metadata", key);
-      const ref = { cluster: cluster.info.name, kind, namespace: said("namespace"), name: said("name") };
-      all.push({ object: { ...object, kind: kind.kind }, ref: { ...ref, uid: said("uid") } });
+      const metadataText = (key: string) => textAt(object, "metadata", key);
+      const ref = {
+        cluster: cluster.info.name,
+        kind,
+        namespace: metadataText("namespace"),
+        name: metadataText("name"),
+      };
+      all.push({ object: { ...object, kind: kind.kind }, ref: { ...ref, uid: metadataText("uid") } });
     }
     from = page.next;
     if (from === undefined) break;

@@ -1,16 +1,16 @@
 // Plans `rollback --now`: suspend the app, change the workload, commit, and resume the app once it has the commit.
 
-import { mergePatch, patchOf } from "../../../changes/drafts/change.ts";
+import { mergePatch, patchChange } from "../../../changes/drafts/change.ts";
 import { at, type Json, mapAt } from "../../../core/json/json.ts";
 import { exactName } from "../../../core/kube/kube.ts";
-import { roleOf } from "../../../core/kube/role.ts";
+import { roleForVerb } from "../../../core/kube/role.ts";
 import type { Cluster } from "../../../core/ports/clusters.ts";
 import type { DryRunDraft, OwnerInput } from "../../../core/ports/owner.ts";
 import type { PreviewedChange } from "../../../core/records/object-change.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import { formatDuration, hourMs } from "../../../core/time/duration.ts";
 import { appTitle } from "../../../kubernetes/gitops/app.ts";
-import { asSuspend, firstToSuspend, suspendCommand, suspensionOf } from "../../../kubernetes/live/suspension.ts";
+import { asSuspend, firstToSuspend, readSuspension, suspendCommand } from "../../../kubernetes/live/suspension.ts";
 import { normalizeObject } from "../../../kubernetes/normalise.ts";
 import type { App } from "./apps.ts";
 import type { PlannedCommit } from "./commit.ts";
@@ -34,15 +34,15 @@ export async function atOnce(input: OwnerInput & DryRunDraft, planned: Planned):
       `${appTitle(first.object)} would end the suspension of ${app.ref.name} within seconds.`,
       `Type \`/ops ${suspendCommand(first, hourMs)}\` and then repeat your command.`,
     );
-  const how = await suspensionOf(cluster, app);
-  const patch = patchOf(app, mapAt(how.field.reduceRight<Json>((inner, key) => ({ [key]: inner }), how.during)));
+  const how = await readSuspension(cluster, app);
+  const patch = patchChange(app, mapAt(how.field.reduceRight<Json>((inner, key) => ({ [key]: inner }), how.during)));
   const call = { ...patch.call, contentType: mergePatch };
   const after = (await cluster.mayWrite(call)) ?? (await cluster.preview(call));
   if (isRefusal(after)) return after;
   const suspension: PreviewedChange = {
     ...patch,
     call,
-    role: roleOf("suspend"),
+    role: roleForVerb("suspend"),
     deploys: await readDeployed(cluster, app),
     after: after && normalizeObject(after),
   };

@@ -18,7 +18,7 @@ import type { App } from "./apps.ts";
 import { fingerprintOf } from "./fingerprint.ts";
 import type { Branch } from "./follows.ts";
 import { changeFromGit, isSecret, liveChange, type RenderedChange } from "./objects.ts";
-import { waitingFor } from "./waiting.ts";
+import { findWaitingChanges } from "./waiting.ts";
 
 export interface Wanted extends Pick<OwnerInput, "clusters" | "commandContext" | "digestKey"> {
   /** The change that the verb would send directly. */
@@ -40,7 +40,7 @@ export interface Found extends Pick<Located, "files"> {
 export const isSyncedByBot = ({ object, isSuspended }: App): boolean =>
   isArgo(object) && !syncsByItself(object) && !isSuspended;
 
-export async function changeOf(
+export async function buildCommitChange(
   deps: Deps,
   wanted: Wanted,
   found: Found,
@@ -57,13 +57,13 @@ export async function changeOf(
     const obstacle = checkShowable(app);
     if (obstacle !== null) return obstacle;
     // The app's own object only carries the values from its parent, and the file's diff shows those.
-    const changed = render.changed.filter(({ after }) => app !== parent || !isObjectOf(wanted.app, after));
-    const own = await changesIn(clusters, render, changed, wanted.startsFromGit ? changeFromGit : liveChange);
+    const changed = render.changed.filter(({ after }) => app !== parent || !isAppObject(wanted.app, after));
+    const own = await previewChanges(clusters, render, changed, wanted.startsFromGit ? changeFromGit : liveChange);
     if (isRefusal(own)) return own;
     objects.push(...own);
-    const more = isSyncedByBot(app) ? await waitingFor(app, { renderer: deps.renderer, trees, branch }) : null;
+    const more = isSyncedByBot(app) ? await findWaitingChanges(app, { renderer: deps.renderer, trees, branch }) : null;
     if (isRefusal(more)) return more;
-    const theirs = await changesIn(clusters, render, more?.changes ?? [], liveChange);
+    const theirs = await previewChanges(clusters, render, more?.changes ?? [], liveChange);
     if (isRefusal(theirs))
       return { ...theirs, message: `The sync would also deploy what waits in Git. ${theirs.message}` };
     waiting.push(...theirs);
@@ -88,13 +88,13 @@ export async function changeOf(
       fingerprint: fingerprintOf(all, digestKey),
     })),
     // The verb's call says which right the same change takes in the cluster.
-    objects: [{ ...typed, call: { ...direct.call, body: null } }, ...objects.filter((one) => one !== typed)],
+    objects: [{ ...typed, call: { ...direct.call, body: null } }, ...objects.filter((object) => object !== typed)],
     waiting: { commits: [...new Map(commits.flat().map((one) => [one.id, one])).values()], objects: waiting },
     rendered: hashRenderedParts(renders, digestKey),
   };
 }
 
-const isObjectOf = ({ ref }: App, { kind, metadata }: KubeObject): boolean =>
+const isAppObject = ({ ref }: App, { kind, metadata }: KubeObject): boolean =>
   kind === ref.kind.kind && (metadata as KubeObject | undefined)?.name === ref.name;
 
 function checkShowable({ title, object }: App): Refusal | null {
@@ -106,7 +106,7 @@ function checkShowable({ title, object }: App): Refusal | null {
 }
 
 /** Hides the values of the app's Secrets wherever these objects repeat them. */
-async function changesIn(
+async function previewChanges(
   clusters: Clusters,
   { app, all }: AppRender & { readonly app: App },
   changed: readonly RenderedChange[],

@@ -2,12 +2,12 @@
 
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import type { RenderJob } from "../../../core/ports/rendering.ts";
-import { commitIn } from "../../../core/records/git.ts";
+import { findCommit } from "../../../core/records/git.ts";
 import type { Request } from "../../../core/records/request.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import type { Deps } from "../../../dispatch/deps.ts";
 import type { ExecutionContext } from "../../../dispatch/handling.ts";
-import { clusterOf, readLive } from "../../../kubernetes/live/live.ts";
+import { readLive, requireCluster } from "../../../kubernetes/live/live.ts";
 import { compare } from "../../../kubernetes/locate/compare.ts";
 import { definedBy } from "../locate/definitions.ts";
 import { readApp } from "./apps.ts";
@@ -21,7 +21,7 @@ export async function checkRendered(
   commit: string,
   edited: ReadonlyMap<string, string> = new Map(),
 ): Promise<Refusal | null> {
-  const change = commitIn(plan.changes);
+  const change = findCommit(plan.changes);
   const repositories = deps.systems.repositories();
   const repository = repositories.find(
     ({ identity, settings }) => identity === change?.identity && settings.name === change.repository,
@@ -34,7 +34,7 @@ export async function checkRendered(
   const branch = { repository, branch: change.branch, commit, isDefault: main?.branch === change.branch };
   let earlier: readonly KubeObject[] = [];
   for (const { app: ref, fingerprint } of change.apps) {
-    const [cluster, live] = [clusterOf(clusters, ref.cluster), await readLive(clusters, ref)];
+    const [cluster, live] = [requireCluster(clusters, ref.cluster), await readLive(clusters, ref)];
     const read = isRefusal(cluster) ? cluster : isRefusal(live) ? live : await readApp(cluster, live);
     if (isRefusal(read)) return read;
     // A parent comes first, and its commit may not have reached the child's object yet.

@@ -14,7 +14,7 @@ import type { WantedField } from "../../../kubernetes/locate/fields.ts";
 import { type OpenSearch, openSearch } from "../locate/locate.ts";
 import { type App, readFollowers } from "./apps.ts";
 import type { Deployed } from "./find-app.ts";
-import { type Branch, branchOf, followedBy, isOnBranch } from "./follows.ts";
+import { type Branch, followedBy, isOnBranch, resolveBranch } from "./follows.ts";
 import { withTrees } from "./trees.ts";
 
 export interface Checkout {
@@ -37,7 +37,7 @@ export async function withCheckout<T>(
   use: (checkout: Checkout) => Promise<T>,
 ): Promise<T | Refusal> {
   const { app, source } = input;
-  const branch = await branchOf(source, source.app.object);
+  const branch = await resolveBranch(source, source.app.object);
   if (isRefusal(branch)) return branch;
   const followers = await readFollowers(input.clusters, branch);
   if (isRefusal(followers)) return followers;
@@ -47,7 +47,9 @@ export async function withCheckout<T>(
   const own = parent === null ? [app] : [app, parent];
   const others = followers.filter(({ ref }) => !own.some((one) => fullName(one.ref) === fullName(ref)));
   const { cluster, namespace, name, kind } = input.edits.object;
-  const places = branch.repository.settings.places.filter((one) => one.workload === `${cluster}:${namespace}/${name}`);
+  const places = branch.repository.settings.places.filter(
+    (place) => place.workload === `${cluster}:${namespace}/${name}`,
+  );
   const workload = { group: kind.group, kind: kind.kind, namespace: namespace ?? "", name };
   return withTrees({ branch, app, repositories: deps.systems.repositories() }, async (trees) => {
     const { renderer, manifests } = deps;

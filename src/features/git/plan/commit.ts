@@ -6,21 +6,21 @@ import { fullName } from "../../../core/kube/kube.ts";
 import type { RiskFact } from "../../../core/policy/risk.ts";
 import type { DryRunDraft, OwnerInput } from "../../../core/ports/owner.ts";
 import { type Edit, replicasPath, startsWith } from "../../../core/records/edit.ts";
-import { type CommitChange, commitIn } from "../../../core/records/git.ts";
+import { type CommitChange, findCommit } from "../../../core/records/git.ts";
 import type { PreviewedChange } from "../../../core/records/object-change.ts";
 import { objectChanges } from "../../../core/records/plan.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import type { Deps } from "../../../dispatch/deps.ts";
 import { clustersAs } from "../../../dispatch/execute/context.ts";
-import { asNewlyKnown } from "../../../dispatch/plan/of-rollouts.ts";
+import { asNewlyKnown } from "../../../dispatch/plan/rollout-goals.ts";
 import { isApplied, valueAt } from "../../../kubernetes/edits.ts";
-import { clusterOf, type Live } from "../../../kubernetes/live/live.ts";
-import { changeOf, type Found, isSyncedByBot } from "./change.ts";
+import { type Live, requireCluster } from "../../../kubernetes/live/live.ts";
+import { buildCommitChange, type Found, isSyncedByBot } from "./change.ts";
 import type { Checkout } from "./checkout.ts";
 import type { Deployed } from "./find-app.ts";
 import { ownSync } from "./own-sync.ts";
 import { startsFromGit } from "./present-values.ts";
-import { sameAsOf } from "./same-as.ts";
+import { equivalentCommands } from "./same-as.ts";
 
 export interface PlannedCommit {
   readonly change: CommitChange;
@@ -43,7 +43,7 @@ export async function planCommit(deps: Deps, input: Input, git: Checkout): Promi
       "Revert the commit in Git.",
     );
   const asked = digestOf(edits.map(({ path, after }) => [path, after ?? null]));
-  const approved = commitIn(commandContext.approved ?? []);
+  const approved = findCommit(commandContext.approved ?? []);
   // By now "the previous revision" may be the one that was to be left.
   if (decided.draft.restores !== undefined && asked !== (approved?.asked ?? asked))
     return refuse("plan-drifted", `${fullName(direct.object)} has changed since the request.`, "Request it again.");
@@ -54,12 +54,12 @@ export async function planCommit(deps: Deps, input: Input, git: Checkout): Promi
   );
   const { branch, trees, parent, isAtPlace } = git;
   const wanted = { ...input, direct, parent, startsFromGit: fromGit };
-  const change = await changeOf(deps, wanted, { files: located.files, renders, branch, trees });
+  const change = await buildCommitChange(deps, wanted, { files: located.files, renders, branch, trees });
   if (isRefusal(change)) return change;
   const syncs = await ownSyncs(deps, input, renders);
   if (isRefusal(syncs)) return syncs;
   const replicasInGit = findThirdCount(edits, live);
-  const sameAs = sameAsOf(change, { syncs, isAtPlace, replicasInGit }, input.clusters);
+  const sameAs = equivalentCommands(change, { syncs, isAtPlace, replicasInGit }, input.clusters);
   const counted = replicasInGit === undefined ? [] : riskFactsOf(decided.changes).map(asNewlyKnown);
   return {
     change: { ...change, asked, sameAs, ...(fromGit && { startsFromGit: true }) },
@@ -83,7 +83,7 @@ async function ownSyncs(
   const clusters = clustersAs(deps.clusters, commandContext.person, "sync");
   const syncs: PreviewedChange[] = [];
   for (const { app } of renders.filter((one) => isSyncedByBot(one.app))) {
-    const cluster = clusterOf(clusters, app.ref.cluster);
+    const cluster = requireCluster(clusters, app.ref.cluster);
     const sync = isRefusal(cluster) ? cluster : await ownSync(cluster, app, deps.clock.now());
     if (isRefusal(sync)) return sync;
     syncs.push(sync);

@@ -1,6 +1,6 @@
 // Rewrites a verb's draft for the commit that takes the place of its call.
 
-import { rolloutOf } from "../../../changes/drafts/rollout.ts";
+import { rolloutGoalsAndNotes } from "../../../changes/drafts/rollout.ts";
 import { fullName } from "../../../core/kube/kube.ts";
 import type { DryRunDraft } from "../../../core/ports/owner.ts";
 import { type Delivery, ownerRisks } from "../../../core/records/git.ts";
@@ -30,8 +30,8 @@ export function commitDraft({ draft }: DryRunDraft, { change, risks }: PlannedCo
     draft: {
       ...committed,
       changes: [change],
-      goals: [{ kind: "commit", afterwards: [...draft.goals, ...more.flatMap(goalsOf)] }],
-      ...(others.length + change.waiting.objects.length > 0 && ofTypedOnly(draft, change)),
+      goals: [{ kind: "commit", afterwards: [...draft.goals, ...more.flatMap(commitGoals)] }],
+      ...(others.length + change.waiting.objects.length > 0 && typedOnlyFields(draft, change)),
       risks: [...committed.risks, ...risks],
       highlights: [...(draft.highlights ?? []), ...lines, ...waitingLine(change)],
       verifyWithinMs: draft.verifyWithinMs + syncWithinMs,
@@ -51,7 +51,7 @@ export function asCommitted(draft: Draft, typed: PreviewedChange | undefined, de
 }
 
 /** The verb wrote its notes and its undo for one object, and the commit changes more. */
-function ofTypedOnly(
+function typedOnlyFields(
   { notes, undo }: Draft,
   { objects, waiting }: PlannedCommit["change"],
 ): Pick<Draft, "notes" | "undo"> {
@@ -70,8 +70,8 @@ function waitingLine({ waiting: { objects } }: PlannedCommit["change"]): readonl
     : [`Commits that wait in the branch change ${counted(objects.length, "more object")}.`];
 }
 
-function goalsOf({ object, after }: PreviewedChange): readonly Goal[] {
+function commitGoals({ object, after }: PreviewedChange): readonly Goal[] {
   const rollsOut =
     object.kind.group === "apps" && ["Deployment", "StatefulSet", "DaemonSet"].includes(object.kind.kind);
-  return rollsOut && after !== null && object.uid !== "" ? rolloutOf(after, object).goals : [];
+  return rollsOut && after !== null && object.uid !== "" ? rolloutGoalsAndNotes(after, object).goals : [];
 }

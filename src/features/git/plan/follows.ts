@@ -5,7 +5,7 @@ import type { BranchHead, GitRepository } from "../../../core/ports/git.ts";
 import type { RenderedApp } from "../../../core/ports/rendering.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import { appTitle, isArgo, safeLine } from "../../../kubernetes/gitops/app.ts";
-import { sourcesOf } from "../../../kubernetes/gitops/argo-history.ts";
+import { argoSources } from "../../../kubernetes/gitops/argo-history.ts";
 
 export interface Followed {
   readonly repository: GitRepository;
@@ -16,7 +16,7 @@ export interface Followed {
 
 /** The app's sources in configured repositories. One with values comes first, as it is narrower than a chart. */
 export function followedBy(app: RenderedApp, repositories: readonly GitRepository[]): readonly Followed[] {
-  return sourcesIn(app)
+  return listSources(app)
     .map((source, index) => ({ ...source, index }))
     .toSorted((a, b) => Number(b.hasValues) - Number(a.hasValues))
     .flatMap(({ url, revision, index }) => {
@@ -25,9 +25,12 @@ export function followedBy(app: RenderedApp, repositories: readonly GitRepositor
     });
 }
 
-function sourcesIn({ object, related }: RenderedApp): readonly { url: string; revision: string; hasValues: boolean }[] {
+function listSources({
+  object,
+  related,
+}: RenderedApp): readonly { url: string; revision: string; hasValues: boolean }[] {
   if (isArgo(object))
-    return sourcesOf(object.spec).map((one) => ({
+    return argoSources(object.spec).map((one) => ({
       url: textAt(one, "repoURL"),
       revision: textAt(one, "targetRevision"),
       hasValues: textAt(one, "ref") !== "",
@@ -60,7 +63,7 @@ export const isOnBranch = ({ branch, isDefault }: Branch, revision: string): boo
   branchNamed(revision) === branch || (isDefault && branchNamed(revision) === "");
 
 /** The branch that would get the commit. */
-export async function branchOf({ repository, revision }: Followed, app: JsonObject): Promise<Branch | Refusal> {
+export async function resolveBranch({ repository, revision }: Followed, app: JsonObject): Promise<Branch | Refusal> {
   const { name, branches } = repository.settings;
   const main = await repository.head("");
   if (isRefusal(main)) return main;

@@ -7,11 +7,11 @@ import type { Cluster } from "../../../core/ports/clusters.ts";
 import type { PreviewedChange } from "../../../core/records/object-change.ts";
 import { isRefusal, type Refusal } from "../../../core/refusal.ts";
 import { applyEdits, editsBetween, isSameValue, valueAt } from "../../../kubernetes/edits.ts";
-import { mergePatchOf } from "../../../kubernetes/merge-patch.ts";
+import { buildMergePatch } from "../../../kubernetes/merge-patch.ts";
 import { normalizeObject } from "../../../kubernetes/normalise.ts";
-import { merged } from "../../../kubernetes/three-way-merge.ts";
+import { mergeValue } from "../../../kubernetes/three-way-merge.ts";
 
-export { merged };
+export { mergeValue };
 
 export interface RenderedChange {
   /** null: the app did not render it before. */
@@ -21,7 +21,7 @@ export interface RenderedChange {
 
 export const isSecret = ({ apiVersion, kind }: KubeObject): boolean => apiVersion === "v1" && kind === "Secret";
 
-async function refOf(cluster: Cluster, object: KubeObject): Promise<ObjectRef | Refusal> {
+async function toObjectRef(cluster: Cluster, object: KubeObject): Promise<ObjectRef | Refusal> {
   const kind = await cluster.kindOfManifest(textAt(object, "apiVersion"), textAt(object, "kind"));
   if (isRefusal(kind)) return kind;
   const namespace = kind.namespaced ? textAt(object, "metadata", "namespace") || "default" : null;
@@ -30,16 +30,16 @@ async function refOf(cluster: Cluster, object: KubeObject): Promise<ObjectRef | 
 
 /** The person must be able to read the object, because the card shows it. For a Secret it shows only the keys. */
 export async function liveChange(cluster: Cluster, rendered: RenderedChange): Promise<PreviewedChange | Refusal> {
-  const ref = await refOf(cluster, rendered.after);
+  const ref = await toObjectRef(cluster, rendered.after);
   if (isRefusal(ref)) return ref;
-  if (isSecret(rendered.after)) return changeOf(ref, withoutValues(rendered));
+  if (isSecret(rendered.after)) return previewChange(ref, withoutValues(rendered));
   const live = await cluster.read(ref);
   if (isRefusal(live)) return live;
-  if (live === null) return changeOf(ref, { before: null, after: rendered.after });
+  if (live === null) return previewChange(ref, { before: null, after: rendered.after });
   const before = normalizeObject(live);
-  const expected = mapAt(merged(before, rendered.before ?? undefined, rendered.after));
-  const change = changeOf({ ...ref, uid: textAt(live, "metadata", "uid") }, { before, after: expected });
-  const tried = await cluster.preview({ ...change.call, body: mergePatchOf(before, expected) });
+  const expected = mapAt(mergeValue(before, rendered.before ?? undefined, rendered.after));
+  const change = previewChange({ ...ref, uid: textAt(live, "metadata", "uid") }, { before, after: expected });
+  const tried = await cluster.preview({ ...change.call, body: buildMergePatch(before, expected) });
   // The verb's role may patch only its own target, or only its scale. The app has the rights for the rest.
   if (isRefusal(tried)) return tried.code === "cluster-forbids" ? change : tried;
   return tried === null ? change : { ...change, after: normalizeObject(tried) };
@@ -61,7 +61,7 @@ export async function changeFromGit(cluster: Cluster, rendered: RenderedChange):
 }
 
 /** The app makes the call, so it has no body. */
-function changeOf(object: ObjectRef, { before, after }: RenderedChange): PreviewedChange {
+function previewChange(object: ObjectRef, { before, after }: RenderedChange): PreviewedChange {
   const call: Call = {
     method: "PATCH",
     path: pathOf(object),

@@ -1,15 +1,15 @@
 // Keeps the bot's token from lending a right: a commit that nobody approved needs the person's own right in the cluster.
 
-import { commitIn, committedObjects } from "../../../core/records/git.ts";
+import { committedObjects, findCommit } from "../../../core/records/git.ts";
 import { activeBreakGlassUse, type Request } from "../../../core/records/request.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
-import { requesterOf } from "../../../dispatch/decide/requester.ts";
+import { lookUpRequester } from "../../../dispatch/decide/requester.ts";
 import type { Deps } from "../../../dispatch/deps.ts";
 
 export async function checkOwnRight(deps: Deps, request: Request): Promise<Refusal | null> {
-  const commit = commitIn(request.plan.changes);
+  const commit = findCommit(request.plan.changes);
   if (commit === undefined || isApprovedByVotes(request)) return null;
-  const person = await requesterOf(deps, request);
+  const person = await lookUpRequester(deps, request);
   if (isRefusal(person)) return person;
   const clusters = deps.clusters.as({ kind: "person", person, role: null });
   for (const { object, call } of committedObjects(commit)) {

@@ -1,6 +1,6 @@
 // Describes the bot's sync of an app as the verb `sync` would, so that the same rules, risks and windows apply to it.
 
-import { patchOf } from "../../../changes/drafts/change.ts";
+import { patchChange } from "../../../changes/drafts/change.ts";
 import type { Deployed } from "../../../core/kube/gitops-app.ts";
 import { fullName } from "../../../core/kube/kube.ts";
 import type { Cluster } from "../../../core/ports/clusters.ts";
@@ -27,7 +27,7 @@ export async function ownSync(cluster: Cluster, app: Live, now: number): Promise
       `Try again when the window allows it. See: \`/ops apps ${fullName(app.ref)}\``,
     );
   const operation = { sync: {} };
-  const patch = patchOf(app, { operation });
+  const patch = patchChange(app, { operation });
   const { operation: _, ...before } = patch.before ?? {};
   return { ...patch, before, after: { ...before, operation }, deploys: await readDeployed(cluster, app) };
 }

@@ -11,7 +11,7 @@ import {
   podSpecPath,
   startsWith,
 } from "../../../core/records/edit.ts";
-import { commitIn } from "../../../core/records/git.ts";
+import { findCommit } from "../../../core/records/git.ts";
 import { isRefusal, type Refusal } from "../../../core/refusal.ts";
 import { visible } from "../../../core/text/visible.ts";
 import { editsByManifest, isApplied, isSameValue, valueAt } from "../../../kubernetes/edits.ts";
@@ -20,7 +20,7 @@ import type { Live } from "../../../kubernetes/live/live.ts";
 
 /** A commit that an earlier version planned from the cluster's values is planned again in that way, and keeps its digest. */
 export function startsFromGit({ direct, commandContext }: Pick<OwnerInput, "direct" | "commandContext">): boolean {
-  const approved = commitIn(commandContext.approved ?? []);
+  const approved = findCommit(commandContext.approved ?? []);
   return approved === undefined || approved.startsFromGit === true || isRefusal(direct);
 }
 

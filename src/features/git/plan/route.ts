@@ -2,7 +2,7 @@
 
 import { fullName } from "../../../core/kube/kube.ts";
 import type { DryRunDraft, OwnerInput } from "../../../core/ports/owner.ts";
-import { commitIn } from "../../../core/records/git.ts";
+import { findCommit } from "../../../core/records/git.ts";
 import { objectChanges } from "../../../core/records/plan.ts";
 import { isRefusal, type Refusal } from "../../../core/refusal.ts";
 import { hourMs } from "../../../core/time/duration.ts";
@@ -44,7 +44,7 @@ export async function routeViaGit(deps: Deps, asked: OwnerInput): Promise<Routed
 /** A request keeps the way that was approved. Ahead of a run, an earlier step may suspend the app or change the value. */
 function mayCommit({ direct, commandContext: { approved, isAhead, suspendedAhead } }: OwnerInput): boolean {
   if (isAhead === true && (suspendedAhead === undefined || isRefusal(direct))) return false;
-  return approved === undefined || commitIn(approved) !== undefined;
+  return approved === undefined || findCommit(approved) !== undefined;
 }
 
 /**

@@ -19,17 +19,19 @@ interface Reach {
   readonly replicasInGit?: number | undefined;
 }
 
-export function sameAsOf(
+export function equivalentCommands(
   { objects, waiting }: Pick<CommitChange, "objects" | "waiting">,
   { syncs, isAtPlace, replicasInGit }: Reach,
   clusters: Clusters,
 ): readonly SameAs[] {
   const placesOf = (change: PreviewedChange) =>
     placesOfChange(change, clusters.get(change.object.cluster)?.info.environment ?? "");
-  const applied = [...objects.filter((one) => isAtPlace && !isOnlyRelease(one)), ...waiting.objects].map((one) => {
-    const { cluster, namespace } = one.object;
-    return { verb: "apply", args: { cluster, ...(namespace !== null && { namespace }) }, places: placesOf(one) };
-  });
+  const applied = [...objects.filter((object) => isAtPlace && !isOnlyRelease(object)), ...waiting.objects].map(
+    (one) => {
+      const { cluster, namespace } = one.object;
+      return { verb: "apply", args: { cluster, ...(namespace !== null && { namespace }) }, places: placesOf(one) };
+    },
+  );
   const synced = syncs.flatMap((one) => [
     { verb: "sync", args: { target: exactName(one.object) }, places: placesOf(one) },
     { verb: "apply", args: { cluster: one.object.cluster }, places: placesOf(one) },

@@ -24,7 +24,7 @@ export async function withTrees<T>(
       !isOnBranch(branch, one.revision),
   );
   return repository.withTree(branch.commit, (directory) => {
-    const first = treeOf(repository, directory, (revision) => isOnBranch(branch, revision));
+    const first = openTree(repository, directory, (revision) => isOnBranch(branch, revision));
     return withFurther(further, (trees) => use([first, ...trees]));
   });
 }
@@ -39,11 +39,11 @@ async function withFurther<T>(
   if (isRefusal(head)) return head;
   if (head === null) return withFurther(rest, use);
   return repository.withTree(head.commit, (directory) =>
-    withFurther(rest, (trees) => use([treeOf(repository, directory, (one) => one === revision), ...trees])),
+    withFurther(rest, (trees) => use([openTree(repository, directory, (one) => one === revision), ...trees])),
   );
 }
 
-const treeOf = (repository: GitRepository, directory: string, isMeant: (revision: string) => boolean): Tree => ({
+const openTree = (repository: GitRepository, directory: string, isMeant: (revision: string) => boolean): Tree => ({
   directory,
   matches: (url, revision) => repository.matches(url) && isMeant(revision),
   allowedRemotes: repository.settings.allowedRemotes,

@@ -20,7 +20,7 @@ export interface Waiting {
   readonly changes: readonly RenderedChange[];
 }
 
-interface Asking {
+interface WaitingQuery {
   readonly renderer: Renderer;
   readonly trees: RenderJob["trees"];
   readonly branch: Branch;
@@ -28,7 +28,10 @@ interface Asking {
 
 const nothing: Waiting = { commits: [], changes: [] };
 
-export async function waitingFor(app: App, { renderer, trees, branch }: Asking): Promise<Waiting | Refusal> {
+export async function findWaitingChanges(
+  app: App,
+  { renderer, trees, branch }: WaitingQuery,
+): Promise<Waiting | Refusal> {
   const { repository } = branch;
   const source = followedBy(app, [repository]).find(({ revision }) => isOnBranch(branch, revision));
   const synced = syncedRevisions(app.object).at(-1)?.split(",")[source?.index ?? -1];
@@ -45,9 +48,9 @@ export async function waitingFor(app: App, { renderer, trees, branch }: Asking):
   // A chart may generate a new password in each render. That is not a waiting change.
   const again = await render(first.directory);
   if (isRefusal(again)) return again;
-  const unstable = new Map(changesBetween(again, now).map((one) => [keyOf(one.after), pathsOf(one)]));
+  const unstable = new Map(changesBetween(again, now).map((one) => [objectKey(one.after), changedPaths(one)]));
   const changes = suspects.filter((one) =>
-    pathsOf(one).some((path) => !unstable.get(keyOf(one.after))?.includes(path)),
+    changedPaths(one).some((path) => !unstable.get(objectKey(one.after))?.includes(path)),
   );
   if (changes.length === 0) return nothing;
   const listed = await repository.commitsBetween(synced, branch.commit);
@@ -59,7 +62,7 @@ export async function waitingFor(app: App, { renderer, trees, branch }: Asking):
   return { commits, changes };
 }
 
-const keyOf = (object: KubeObject): string =>
+const objectKey = (object: KubeObject): string =>
   [
     textAt(object, "apiVersion").replace(/\/?[^/]*$/, ""),
     textAt(object, "kind"),
@@ -67,14 +70,14 @@ const keyOf = (object: KubeObject): string =>
     textAt(object, "metadata", "name"),
   ].join();
 
-const pathsOf = ({ before, after }: RenderedChange): readonly string[] =>
+const changedPaths = ({ before, after }: RenderedChange): readonly string[] =>
   fieldDifferences(before, after).map(({ path }) => path);
 
 /** Without the removed objects: the bot's sync prunes nothing. */
 function changesBetween(old: readonly KubeObject[], now: readonly KubeObject[]): readonly RenderedChange[] {
-  const known = new Map(old.map((one) => [keyOf(one), one]));
+  const known = new Map(old.map((one) => [objectKey(one), one]));
   return now
-    .map((after) => ({ before: known.get(keyOf(after)) ?? null, after }))
+    .map((after) => ({ before: known.get(objectKey(after)) ?? null, after }))
     .filter(({ before, after }) => canonicalJson(before) !== canonicalJson(after));
 }
 

@@ -2,9 +2,9 @@
 
 import { isDeepStrictEqual } from "node:util";
 import { at, type Json, type JsonObject, listAt, mapAt, textAt } from "../../../core/json/json.ts";
-import { conditionOf } from "../../../kubernetes/cert-manager.ts";
-import { appRow, isSyncing, revisionOf, safeLine } from "../../../kubernetes/gitops/app.ts";
-import { sourcesOf } from "../../../kubernetes/gitops/argo-history.ts";
+import { findCondition } from "../../../kubernetes/cert-manager.ts";
+import { appRow, formatRevision, isSyncing, safeLine } from "../../../kubernetes/gitops/app.ts";
+import { argoSources } from "../../../kubernetes/gitops/argo-history.ts";
 import { carriesToken } from "../../../kubernetes/gitops/stop-operation.ts";
 import { isRetrying, isWaiting } from "../../../kubernetes/judges/flux-sync.ts";
 
@@ -27,8 +27,8 @@ interface ArgoFacts {
 
 export async function argoState(app: JsonObject, { follows, contains, token }: ArgoFacts): Promise<AppState> {
   const hasCommit = async (holder: Json | undefined): Promise<boolean> => {
-    if (!follows.includes(true)) return isDeepStrictEqual(sourcesOf(holder), sourcesOf(app.spec));
-    const revisions = revisionOf(holder).split(",");
+    if (!follows.includes(true)) return isDeepStrictEqual(argoSources(holder), argoSources(app.spec));
+    const revisions = formatRevision(holder).split(",");
     for (const [index, isOwn] of follows.entries())
       if (isOwn && !(await contains(revisions[index] ?? ""))) return false;
     return true;
@@ -46,7 +46,7 @@ export async function argoState(app: JsonObject, { follows, contains, token }: A
     (isOwn && last.phase === "Succeeded") ||
     (await hasCommit(listAt(app, "status", "history").at(-1))) ||
     (compared.status === "Synced" && (!follows.includes(true) || (await hasCommit(compared))));
-  return isSynced ? { kind: "synced", why: "" } : { kind: "behind", why: hindranceOf(app) };
+  return isSynced ? { kind: "synced", why: "" } : { kind: "behind", why: findSyncBlocker(app) };
 }
 
 interface FluxFacts {
@@ -58,28 +58,28 @@ interface FluxFacts {
 }
 
 export async function fluxState(app: JsonObject, { source, isChanged, contains }: FluxFacts): Promise<AppState> {
-  const [status, ready] = [mapAt(app, "status"), conditionOf(app, "Ready")];
-  const attempted = commitOf(textAt(status, "lastAttemptedRevision"));
+  const [status, ready] = [mapAt(app, "status"), findCondition(app, "Ready")];
+  const attempted = parseCommit(textAt(status, "lastAttemptedRevision"));
   const isCurrent =
     (at(ready, "observedGeneration") ?? status.observedGeneration) === at(app, "metadata", "generation");
   const hasTried = isChanged ? isCurrent : source !== null && (await contains(attempted));
   const { state, why } = appRow(app);
   if (hasTried && state === "failing" && !isWaiting(ready) && !isRetrying(app)) return { kind: "failed", why };
   // A chart's version names its commit only with `reconcileStrategy: Revision`.
-  const fetched = attempted || commitOf(textAt(source, "status", "artifact", "revision"));
+  const fetched = attempted || parseCommit(textAt(source, "status", "artifact", "revision"));
   const isSynced =
     app.kind === "Kustomization" && source !== null
-      ? await contains(commitOf(textAt(status, "lastAppliedRevision")))
+      ? await contains(parseCommit(textAt(status, "lastAppliedRevision")))
       : state === "in sync" && (source === null || isChanged || (await contains(fetched)));
   if (isSynced) return { kind: "synced", why: "" };
-  return { kind: state === "syncing" ? "syncing" : "behind", why: hindranceOf(app) };
+  return { kind: state === "syncing" ? "syncing" : "behind", why: findSyncBlocker(app) };
 }
 
 /** From `main@sha1:COMMIT`, the older `main/COMMIT`, or a chart's `1.2.3+COMMIT.2` with twelve digits. */
-export const commitOf = (revision: string): string =>
+export const parseCommit = (revision: string): string =>
   /[:/]([0-9a-f]{40,64})$/.exec(revision)?.[1] ?? /\+([0-9a-f]{12})(?:\.\d+)?$/.exec(revision)?.[1] ?? "";
 
-function hindranceOf(app: JsonObject): string {
+function findSyncBlocker(app: JsonObject): string {
   const { state, why } = appRow(app);
   return state === "suspended" ? "It is suspended." : state === "failing" ? why : "";
 }

@@ -2,7 +2,7 @@
 
 import { createHash } from "node:crypto";
 import type { NewCommit } from "../../../core/ports/git.ts";
-import { applySplices, commitIn } from "../../../core/records/git.ts";
+import { applySplices, findCommit } from "../../../core/records/git.ts";
 import type { Plan } from "../../../core/records/plan.ts";
 import type { Request } from "../../../core/records/request.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
@@ -21,28 +21,32 @@ interface ApprovedHead {
 
 /** Plans again, and gives the head of the branch for which the plan has the approved digest. */
 export async function approvedHead(
-  acting: ExecutionContext,
+  execution: ExecutionContext,
   run: Run,
   request: Request,
 ): Promise<ApprovedHead | Refusal> {
-  if (run.index > 0) return headAfterChanges(acting, run, request);
-  const plan = await planAgain(acting, request);
+  if (run.index > 0) return headAfterChanges(execution, run, request);
+  const plan = await planAgain(execution, request);
   if (isRefusal(plan)) return plan;
-  const head = commitIn(plan.changes)?.base;
+  const head = findCommit(plan.changes)?.base;
   if (plan.digest === request.plan.digest && head !== undefined) return { head, plan };
-  const says = "The files, or what they would deploy, changed after the approval.";
-  return refuse("plan-drifted", says, formatRequestAgainHint(acting.deps.verbs, request));
+  const message = "The files, or what they would deploy, changed after the approval.";
+  return refuse("plan-drifted", message, formatRequestAgainHint(execution.deps.verbs, request));
 }
 
 /** The plan's earlier changes are made, so the verb finds nothing left to plan. The files and the render are compared instead. */
-async function headAfterChanges(acting: ExecutionContext, run: Run, request: Request): Promise<ApprovedHead | Refusal> {
+async function headAfterChanges(
+  execution: ExecutionContext,
+  run: Run,
+  request: Request,
+): Promise<ApprovedHead | Refusal> {
   const head = await run.repository.head(run.change.branch);
   if (isRefusal(head)) return head;
   if (head === null) return refuse("plan-drifted", `The branch ${run.change.branch} is gone.`, "Change it in Git.");
   const files = await approvedFiles(run, head.commit);
   if (isRefusal(files)) return files;
   const edited = new Map(files.map(({ path, after }) => [path, after]));
-  return (await checkRendered(acting, request, head.commit, edited)) ?? { head: head.commit, plan: request.plan };
+  return (await checkRendered(execution, request, head.commit, edited)) ?? { head: head.commit, plan: request.plan };
 }
 
 export async function approvedFiles({ change, repository }: Run, head: string): Promise<NewCommit["files"] | Refusal> {

@@ -19,13 +19,13 @@ import { checkUndoMaySync } from "../undo/checks.ts";
 import { formatDifference } from "./live-values.ts";
 import { appReader, type ReadApp, type SeenApp } from "./read-app.ts";
 import { record, showWait } from "./record.ts";
-import { mayPass, progressOf, type Run, shortId, storedRequest } from "./run.ts";
+import { commitProgress, mayPass, type Run, shortId, storedRequest } from "./run.ts";
 import { checkNotStopped } from "./send.ts";
 import { askToRefresh, isSyncDue, syncToCommit } from "./sync.ts";
 
 const [minPollMs, maxPollMs] = [250, 5_000];
 
-interface Following {
+interface SyncContext {
   readonly acting: ExecutionContext;
   readonly run: Run;
   readonly commit: LinkedCommit;
@@ -37,107 +37,111 @@ interface Following {
 }
 
 /** `aborted` says what it waits for. */
-type Look = GoalOutcome | null;
+type PollResult = GoalOutcome | null;
 
 /** Returns null once all is synced. */
-export async function awaitSync(acting: ExecutionContext, run: Run, signal: AbortSignal): Promise<GoalOutcome | null> {
+export async function awaitSync(
+  execution: ExecutionContext,
+  run: Run,
+  signal: AbortSignal,
+): Promise<GoalOutcome | null> {
   const { clock } = run.deps;
-  const { landed, isSynced } = progressOf(await storedRequest(run));
-  if (landed === undefined) return { kind: "aborted", says: "The commit is not in its branch." };
-  const readApp = appReader(run, acting.clusters, landed.id);
+  const { landed, isSynced } = commitProgress(await storedRequest(run));
+  if (landed === undefined) return { kind: "aborted", message: "The commit is not in its branch." };
+  const readApp = appReader(run, execution.clusters, landed.id);
   const [rendered, suspended] = [new Set(landed.isExact ? [landed.id] : []), new Set<CommittedApp>()];
-  const following = { acting, run, commit: landed, readApp, rendered, suspended };
+  const following = { acting: execution, run, commit: landed, readApp, rendered, suspended };
   for (const startedAt = clock.now(); isSynced !== true; ) {
     const request = await storedRequest(run);
     suspended.clear();
-    const look = await lookAtAll(following, request);
+    const polled = await pollApps(following, request);
     const progress: CommitProgress = { isSynced: true, ...(suspended.size > 0 && { isSuspended: true }) };
-    if (look === null && !isRefusal(await record(run, { progress, says: "" }))) break;
-    if (look?.kind === "failed") return look;
-    if (look !== null) await showWait(run, request, look.says);
+    if (polled === null && !isRefusal(await record(run, { progress, says: "" }))) break;
+    if (polled?.kind === "failed") return polled;
+    if (polled !== null) await showWait(run, request, polled.message);
     await clock.wait(Math.min(maxPollMs, Math.max(minPollMs, (clock.now() - startedAt) / 10)), signal);
-    if (signal.aborted) return look ?? waits("The watch ended.");
+    if (signal.aborted) return polled ?? waitingOutcome("The watch ended.");
   }
   return null;
 }
 
-const waits = (says: string): GoalOutcome => ({ kind: "aborted", says: says.trim() });
+const waitingOutcome = (message: string): GoalOutcome => ({ kind: "aborted", message: message.trim() });
 
-async function lookAtAll(following: Following, request: Request): Promise<Look> {
-  const { acting, run, commit } = following;
+async function pollApps(context: SyncContext, request: Request): Promise<PollResult> {
+  const { acting, run, commit } = context;
   const [first] = run.change.apps;
   // The check before the bot's sync covers the commit too.
-  const differs = first?.isSyncedByBot === true ? null : await checkOnce(following, request, commit.id);
-  if (differs !== null) return stoppedBy(following, differs);
+  const differs = first?.isSyncedByBot === true ? null : await checkOnce(context, request, commit.id);
+  if (differs !== null) return stoppedBy(context, differs);
   for (const app of run.change.apps) {
-    const look = await lookAtApp(following, request, app);
-    if (look !== null) return look;
+    const result = await pollApp(context, request, app);
+    if (result !== null) return result;
   }
-  const late = await checkOnce(following, request, commit.id);
-  if (late !== null) return stoppedBy(following, late);
+  const late = await checkOnce(context, request, commit.id);
+  if (late !== null) return stoppedBy(context, late);
   const difference = await formatDifference(acting, request);
-  return difference === null ? null : waits(difference);
+  return difference === null ? null : waitingOutcome(difference);
 }
 
-async function lookAtApp(following: Following, request: Request, planned: CommittedApp): Promise<Look> {
-  const { acting, run, commit, readApp } = following;
+async function pollApp(context: SyncContext, request: Request, planned: CommittedApp): Promise<PollResult> {
+  const { acting, run, commit, readApp } = context;
   const app = await readApp(planned.app);
-  if (isRefusal(app)) return app.code === "no-such-target" ? stoppedBy(following, app) : waits(app.message);
+  if (isRefusal(app)) return app.code === "no-such-target" ? stoppedBy(context, app) : waitingOutcome(app.message);
   const { state, object } = app;
   const title = appTitle(object);
   if (textAt(object, "metadata", "uid") !== planned.app.uid)
-    return { kind: "failed", says: `Somebody deleted ${title} and created it again.` };
-  if (request.plan.end !== undefined && !syncsByItself(object)) return resume(following, app);
+    return { kind: "failed", message: `Somebody deleted ${title} and created it again.` };
+  if (request.plan.end !== undefined && !syncsByItself(object)) return resume(context, app);
   // A suspended app syncs nothing, though Argo CD calls it synced once Git has the hot fix that the cluster has.
   if (!planned.isSyncedByBot && !syncsByItself(object) && (await formatDifference(acting, request)) === null) {
-    following.suspended.add(planned);
+    context.suspended.add(planned);
     return null;
   }
   if (state.kind === "synced") return null;
-  if (state.kind === "failed") return { kind: "failed", says: `The sync of ${title} failed. ${state.why}`.trim() };
-  if (state.kind === "syncing") return waits(`Waiting for a sync of ${title} to end. ${state.why}`);
+  if (state.kind === "failed") return { kind: "failed", message: `The sync of ${title} failed. ${state.why}`.trim() };
+  if (state.kind === "syncing") return waitingOutcome(`Waiting for a sync of ${title} to end. ${state.why}`);
   if (!planned.isSyncedByBot || !isArgo(object)) await askToRefresh(acting, run, app);
   else if (isSyncDue(request, app)) {
-    const refusal = await syncIfAllowed(following, request, app);
-    if (refusal !== null) return stoppedBy(following, refusal);
+    const refusal = await syncIfAllowed(context, request, app);
+    if (refusal !== null) return stoppedBy(context, refusal);
   }
-  return waits(`Waiting for ${title} to sync ${shortId(commit.id)}. ${state.why}`);
+  return waitingOutcome(`Waiting for ${title} to sync ${shortId(commit.id)}. ${state.why}`);
 }
 
 /** Ends the request's own suspension. An app that has not read the commit yet would deploy the bad release again. */
-async function resume({ acting, run }: Following, app: SeenApp): Promise<Look> {
+async function resume({ acting, run }: SyncContext, app: SeenApp): Promise<PollResult> {
   const { deps, id } = run;
   if (!(await app.hasFetched())) {
     await askToRefresh(acting, run, app);
-    return waits(`Waiting for ${appTitle(app.object)} to read the commit.`);
+    return waitingOutcome(`Waiting for ${appTitle(app.object)} to read the commit.`);
   }
   await deps.store.transact(async (tx) => {
     const suspension = await tx.temporaryChanges.get(id);
     if (suspension?.ending === null) await endEarly(deps, tx, suspension, "Git has the rollback.");
   });
   deps.nudge();
-  return waits(`Waiting for the suspension of ${appTitle(app.object)} to end.`);
+  return waitingOutcome(`Waiting for the suspension of ${appTitle(app.object)} to end.`);
 }
 
-async function syncIfAllowed(following: Following, request: Request, app: SeenApp): Promise<Refusal | null> {
-  const { run, rendered } = following;
+async function syncIfAllowed(context: SyncContext, request: Request, app: SeenApp): Promise<Refusal | null> {
+  const { run, rendered } = context;
   const { deps } = run;
-  if (deps.clock.now() > (progressOf(request).landed?.at ?? 0) + request.plan.verifyWithinMs)
+  if (deps.clock.now() > (commitProgress(request).landed?.at ?? 0) + request.plan.verifyWithinMs)
     return refuse("expired", "The time for the sync is over.", `Sync it: \`/ops sync ${fullName(app.ref)}\``);
   const stopped = await checkNotStopped(run, request);
   if (stopped !== null) return stopped;
   const spec = `${fullName(app.ref)} ${canonicalJson(app.object.spec ?? null)}`;
   // After a render, the next look reads the app again.
-  if (!rendered.has(spec)) return checkOnce(following, request, spec);
+  if (!rendered.has(spec)) return checkOnce(context, request, spec);
   refreshIdentities(deps, request);
-  const acting = await actAs(following.acting, request);
-  if (isRefusal(acting)) return acting;
-  const refusal = (await checkStillAllowed(deps, request)) ?? (await checkUndoMaySync(acting.clusters, request));
-  return refusal ?? syncToCommit(acting, run, app);
+  const execution = await actAs(context.acting, request);
+  if (isRefusal(execution)) return execution;
+  const refusal = (await checkStillAllowed(deps, request)) ?? (await checkUndoMaySync(execution.clusters, request));
+  return refusal ?? syncToCommit(execution, run, app);
 }
 
 async function checkOnce(
-  { acting, commit, rendered }: Following,
+  { acting, commit, rendered }: SyncContext,
   request: Request,
   key: string,
 ): Promise<Refusal | null> {
@@ -146,8 +150,8 @@ async function checkOnce(
   return refusal;
 }
 
-function stoppedBy({ run, commit }: Following, refusal: Refusal): GoalOutcome {
-  if (mayPass(refusal)) return waits(`The sync waits: ${refusal.message}`);
+function stoppedBy({ run, commit }: SyncContext, refusal: Refusal): GoalOutcome {
+  if (mayPass(refusal)) return waitingOutcome(`The sync waits: ${refusal.message}`);
   const stands = `Commit ${shortId(commit.id)} is in ${run.change.branch}, but the bot stops here.`;
-  return { kind: "failed", says: `${stands} ${refusal.message} ${refusal.hint}` };
+  return { kind: "failed", message: `${stands} ${refusal.message} ${refusal.hint}` };
 }

@@ -4,7 +4,7 @@ import type { Request } from "../../../core/records/request.ts";
 import { isRefusal, type Refusal } from "../../../core/refusal.ts";
 import type { CommitStep } from "../../../dispatch/handling.ts";
 import { isLost } from "./record.ts";
-import { progressOf, type Run, storedRequest } from "./run.ts";
+import { commitProgress, type Run, storedRequest } from "./run.ts";
 import { type HostCall, isUnsettled, sendToHost } from "./send.ts";
 
 const maxAttempts = 4;
@@ -16,35 +16,35 @@ export interface Once<T> {
   readonly prepare: (request: Request) => Promise<HostCall<T> | Refusal>;
 }
 
-export type Called<T> =
+export type CallResult<T> =
   | { readonly kind: "done"; readonly value: T; readonly isFound: boolean }
-  | { readonly kind: "not-done" | "unknown" | "lost"; readonly says: string }
+  | { readonly kind: "not-done" | "unknown" | "lost"; readonly message: string }
   | { readonly kind: "left" };
 
-export async function callOnce<T>(run: Run, step: CommitStep, once: Once<T>): Promise<Called<T>> {
+export async function callOnce<T>(run: Run, step: CommitStep, once: Once<T>): Promise<CallResult<T>> {
   let last = "";
   for (let attempt = 1; ; attempt += 1) {
     const request = await storedRequest(run);
-    const mayExist = attempt > 1 || typeof progressOf(request).sentAt === "number";
+    const mayExist = attempt > 1 || typeof commitProgress(request).sentAt === "number";
     const found = mayExist ? await lookUp(run, step, { request, find: once.find }) : null;
     if (found !== null) return found;
     if (attempt > maxAttempts)
-      return { kind: "not-done", says: `${maxAttempts} attempts failed. The last one: ${last}` };
+      return { kind: "not-done", message: `${maxAttempts} attempts failed. The last one: ${last}` };
     if (step.mustLeave()) return { kind: "left" };
     const call = await once.prepare(request);
-    if (isRefusal(call)) return refused(call);
+    if (isRefusal(call)) return refusedResult(call);
     const refusal = await step.maySend(request);
-    if (refusal !== null) return refused(refusal);
+    if (refusal !== null) return refusedResult(refusal);
     const answer = await sendToHost(run, call);
     if (answer.kind === "done") return { ...answer, isFound: false };
-    if (answer.kind === "refused") return refused(answer.refusal);
-    last = answer.says;
+    if (answer.kind === "refused") return refusedResult(answer.refusal);
+    last = answer.message;
   }
 }
 
-const refused = (refusal: Refusal): Called<never> => ({
+const refusedResult = (refusal: Refusal): CallResult<never> => ({
   kind: isLost(refusal) ? "lost" : "not-done",
-  says: `${refusal.message} ${refusal.hint}`,
+  message: `${refusal.message} ${refusal.hint}`,
 });
 
 /** null: nothing has landed, and nothing can land any more. */
@@ -52,13 +52,13 @@ async function lookUp<T>(
   run: Run,
   { mustLeave }: CommitStep,
   { request, find }: Pick<Once<T>, "find"> & { readonly request: Request },
-): Promise<Called<T> | null> {
-  const progress = progressOf(request);
+): Promise<CallResult<T> | null> {
+  const progress = commitProgress(request);
   for (; !mustLeave(); await run.deps.clock.wait(pollMs)) {
     const isLast = !isUnsettled(run, progress);
     const found = await find(request);
     if (isRefusal(found)) {
-      if (isLast) return { kind: progress.sentAt ? "unknown" : "not-done", says: found.message };
+      if (isLast) return { kind: progress.sentAt ? "unknown" : "not-done", message: found.message };
     } else if (found !== null) return { kind: "done", value: found, isFound: true };
     else if (isLast) return null;
   }

@@ -8,7 +8,7 @@ import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import { findCommit } from "./find-commit.ts";
 import { isMerged, type MergedPullRequest } from "./merged.ts";
 import { type Entry, record } from "./record.ts";
-import { branchOf, progressOf, type Run } from "./run.ts";
+import { branchName, commitProgress, type Run } from "./run.ts";
 import { isUnsettled } from "./send.ts";
 
 type Result = "done" | "again" | Refusal;
@@ -19,7 +19,7 @@ export async function cleanUp(
   onLateMerge: (pull: MergedPullRequest) => Promise<void>,
 ): Promise<Result> {
   const { repository } = run;
-  const [progress, branch] = [progressOf(request), branchOf(run)];
+  const [progress, branch] = [commitProgress(request), branchName(run)];
   const mayStillLand = isUnsettled(run, progress);
   const pull = await readPullRequest(run, progress);
   if (isRefusal(pull)) return pull;
@@ -29,14 +29,14 @@ export async function cleanUp(
   const begun = progress.cleanUp === undefined ? await begin(run, progress, pull) : request;
   if (isRefusal(begun)) return begun;
   // Only the next read shows whether a merge came first.
-  if (pull?.state === "open") return resultOf(await repository.closePullRequest(pull.number)) ?? "again";
+  if (pull?.state === "open") return toResult(await repository.closePullRequest(pull.number)) ?? "again";
   if (pull?.state === "merged" && progress.landed === undefined) {
     if (!isMerged(pull)) return "again";
     await onLateMerge(pull);
   }
   const closed = pull?.state === "closed" ? `Pull request #${pull.number} is closed without a merge. ` : "";
   const event = { code: "pull-request.closed", says: `${closed}Branch ${branch} is deleted.` } as const;
-  return resultOf(await repository.deleteBranch(branch)) ?? finish(run, { event });
+  return toResult(await repository.deleteBranch(branch)) ?? finish(run, { event });
 }
 
 /** The request may have ended after the call that opened it, and before the answer. */
@@ -45,27 +45,29 @@ async function readPullRequest(
   { commit, pullRequest }: CommitProgress,
 ): Promise<PullRequest | null | Refusal> {
   if (pullRequest !== undefined) return run.repository.pullRequest(pullRequest.number);
-  return commit === undefined ? null : run.repository.findPullRequest(branchOf(run));
+  return commit === undefined ? null : run.repository.findPullRequest(branchName(run));
 }
 
 /** Somebody else may have taken the name. Gitea creates the branch before the commit, so it can still be at the parent. */
 async function isOwnBranch(run: Run, { commit, cleanUp, parent = "" }: CommitProgress): Promise<boolean | Refusal> {
   if (commit !== undefined || cleanUp !== undefined) return true;
-  const head = await run.repository.head(branchOf(run));
+  const head = await run.repository.head(branchName(run));
   const own = head === null || isRefusal(head) || head.commit === parent ? head : await findCommit(run, parent);
   return isRefusal(own) ? own : own !== null;
 }
 
 async function begin(run: Run, { pullRequest }: CommitProgress, pull: PullRequest | null): Promise<Request | Refusal> {
   const closes = pull?.state === "open" ? `closes pull request #${pull.number} and ` : "";
-  const says = `The request has ended, so the bot ${closes}deletes branch ${branchOf(run)}.`;
+  const message = `The request has ended, so the bot ${closes}deletes branch ${branchName(run)}.`;
   const mayBeOwnMerge = pull?.state === "merged" && pullRequest !== undefined;
   const progress: CommitProgress = {
     cleanUp: "begun",
     ...(pull && { pullRequest: pullRequest ?? { number: pull.number, url: pull.url, mergeBy: run.deps.clock.now() } }),
     ...(!mayBeOwnMerge && { sentAt: null }),
   };
-  return run.deps.checkAuditWritable() ?? record(run, { event: { code: "pull-request.closing", says }, progress });
+  return (
+    run.deps.checkAuditWritable() ?? record(run, { event: { code: "pull-request.closing", says: message }, progress })
+  );
 }
 
 async function finish(run: Run, entry: Entry): Promise<Result> {
@@ -78,10 +80,10 @@ async function finish(run: Run, entry: Entry): Promise<Result> {
 }
 
 /** null: the host has done it. */
-function resultOf(answer: HostAnswer<null>): Result | null {
+function toResult(answer: HostAnswer<null>): Result | null {
   if (answer.kind === "done") return null;
   if (answer.kind === "refused") return answer.refusal;
   return answer.kind === "moved"
     ? "again"
-    : refuse("target-unreachable", sentence(answer.says), "The bot tries again.");
+    : refuse("target-unreachable", sentence(answer.message), "The bot tries again.");
 }

@@ -1,19 +1,19 @@
 // Stores the job that closes a request's pull request. Every bot loads this file, so it imports nothing that does the work.
 
 import type { Tx } from "../../../core/ports/store.ts";
-import { commitIn } from "../../../core/records/git.ts";
+import { findCommit } from "../../../core/records/git.ts";
 import { isOver, type Request } from "../../../core/records/request.ts";
 import type { Deps } from "../../../dispatch/deps.ts";
 import { lockKeys } from "../../../dispatch/plan/lock-keys.ts";
-import { progressOf } from "./run.ts";
+import { commitProgress } from "./run.ts";
 
 /**
  * Runs in the transaction that ends a request, after its locks were freed. A merge that may still land keeps the branch
  * locked.
  */
 export async function closeLater({ clock }: Deps, tx: Tx, request: Request): Promise<void> {
-  const change = commitIn(request.plan.changes);
-  const { parent, pullRequest, sentAt, ...progress } = progressOf(request);
+  const change = findCommit(request.plan.changes);
+  const { parent, pullRequest, sentAt, ...progress } = commitProgress(request);
   if (!isOver(request) || change?.delivery !== "pullRequest" || parent === undefined || progress.cleanUp) return;
   const { id } = request;
   if (pullRequest !== undefined && typeof sentAt === "number") await tx.locks.take(lockKeys(request.plan), id);

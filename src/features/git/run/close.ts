@@ -9,9 +9,9 @@ import type { CommandDeps } from "../../../dispatch/handling.ts";
 import { cardKey } from "../../../dispatch/request/card-key.ts";
 import { cleanUp } from "./clean-up.ts";
 import { freeBranch } from "./merge.ts";
-import { type MergedPullRequest, mergedOf } from "./merged.ts";
+import { type MergedPullRequest, readMerged } from "./merged.ts";
 import { record } from "./record.ts";
-import { branchOf, progressOf, type Run, runOf, storedRequest, subjectOf } from "./run.ts";
+import { branchName, commitProgress, createRun, type Run, storedRequest, toSubject } from "./run.ts";
 
 const pollMs = 1_000;
 /** After this long, the requester is told that the pull request is still open. */
@@ -23,18 +23,18 @@ export async function closePullRequest(
   job: Job,
 ): Promise<undefined | { readonly againAt: number }> {
   const request = await deps.store.requests.get(job.request);
-  if (request === null || progressOf(request).cleanUp === "done") return undefined;
-  const subject = subjectOf(deps, request);
-  const run = runOf(subject);
+  if (request === null || commitProgress(request).cleanUp === "done") return undefined;
+  const subject = toSubject(deps, request);
+  const run = createRun(subject);
   const result = isRefusal(run) ? run : await cleanUp(run, request, (pull) => recordLateMerge(run, pull));
   if (result === "done") return undefined;
   const isFree = await freeBranch(subject);
   const now = deps.clock.now();
   if (result === "again" || !isFree) return { againAt: now + pollMs };
   const ageMs = now - (request.endedAt ?? 0);
-  if (ageMs >= expectedWithinMs && progressOf(request).landed === undefined) {
-    const says = `The pull request from ${branchOf(request)} may still be open. Close it, and do not merge it. ${result.message}`;
-    await deps.store.transact((tx) => notify(tx, request, "delayed", says));
+  if (ageMs >= expectedWithinMs && commitProgress(request).landed === undefined) {
+    const message = `The pull request from ${branchName(request)} may still be open. Close it, and do not merge it. ${result.message}`;
+    await deps.store.transact((tx) => notify(tx, request, "delayed", message));
     deps.nudge();
   }
   return { againAt: now + Math.min(hourMs, Math.max(pollMs, ageMs / 2)) };
@@ -42,25 +42,25 @@ export async function closePullRequest(
 
 async function recordLateMerge(run: Run, pull: MergedPullRequest): Promise<void> {
   const request = await storedRequest(run);
-  const merged = mergedOf(run, request, pull);
-  if (request.says.includes(merged.says)) return;
-  const news = `${merged.says} It was too late to close it, and the bot does not follow the change.`;
+  const merged = readMerged(run, request, pull);
+  if (request.says.includes(merged.message)) return;
+  const text = `${merged.message} It was too late to close it, and the bot does not follow the change.`;
   await record(run, {
     ...merged.entry,
-    says: `${request.says.replace(/\.?$/, ".")} ${news}`,
-    also: (tx, next) => notify(tx, next, "merged", news),
+    says: `${request.says.replace(/\.?$/, ".")} ${text}`,
+    also: (tx, next) => notify(tx, next, "merged", text),
   });
 }
 
 /** Once for each key, in the card's thread. A step of a runbook has no card. */
-async function notify(tx: Tx, request: Request, key: string, says: string): Promise<null> {
+async function notify(tx: Tx, request: Request, key: string, text: string): Promise<null> {
   await tx.outbox.put({
     key: `pull-request:${request.id}:${key}`,
     living: false,
     to: isApprovedWithRun(request)
       ? { channelId: request.askedIn.channelId, thread: null }
       : { channelId: request.card.channelId, thread: { key: cardKey(request) } },
-    message: message(says, [{ kind: "text", icon: "warn", text: [person(request.requester.userId), " ", says] }]),
+    message: message(text, [{ kind: "text", icon: "warn", text: [person(request.requester.userId), " ", text] }]),
     request: request.id,
     lane: "story",
   });

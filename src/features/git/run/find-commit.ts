@@ -5,39 +5,39 @@ import { join, relative } from "node:path";
 import type { CommitInfo } from "../../../core/ports/git.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import { hashOf } from "./approved.ts";
-import { trailerOf } from "./message.ts";
-import { branchOf, type Run, shortId } from "./run.ts";
+import { requestTrailer } from "./message.ts";
+import { branchName, type Run, shortId } from "./run.ts";
 
 /** `since`: the head on which it was sent. null: the branch surely does not have it now. */
 export async function findCommit(run: Run, since: string): Promise<CommitInfo | null | Refusal> {
   const { change, repository, id } = run;
-  const head = await repository.head(change.delivery === "commit" ? change.branch : branchOf(run));
+  const head = await repository.head(change.delivery === "commit" ? change.branch : branchName(run));
   if (head === null || isRefusal(head)) return head;
   const listed = await repository.commitsBetween(since, head.commit);
   if (isRefusal(listed)) return listed;
   for (const commit of listed.commits.toReversed()) {
-    const isOwn = commit.message.split("\n").includes(trailerOf(id)) && (await makesOnlyTheChange(run, commit));
+    const isOwn = commit.message.split("\n").includes(requestTrailer(id)) && (await makesOnlyTheChange(run, commit));
     if (isOwn !== false) return isOwn === true ? commit : isOwn;
   }
   if (listed.isComplete) return null;
-  const says = `${head.branch} has more commits since ${shortId(since)} than the host lists.`;
-  return refuse("over-limit", says, `Search its log for ${id}.`);
+  const message = `${head.branch} has more commits since ${shortId(since)} than the host lists.`;
+  return refuse("over-limit", message, `Search its log for ${id}.`);
 }
 
 /** Compares whole trees: the bot would merge whatever else a commit has that it takes for its own. */
 async function makesOnlyTheChange({ change, repository }: Run, commit: CommitInfo): Promise<boolean | Refusal> {
   const [parent, other] = commit.parents;
   if (parent === undefined || other !== undefined) return false;
-  const before = await repository.withTree(parent, hashesIn);
+  const before = await repository.withTree(parent, readHashes);
   if (isRefusal(before)) return before;
-  const after = await repository.withTree(commit.id, hashesIn);
+  const after = await repository.withTree(commit.id, readHashes);
   if (isRefusal(after)) return after;
   if (!change.files.every((file) => before.get(file.path) === file.before)) return false;
   const expected = new Map([...before, ...change.files.map((file) => [file.path, file.after] as const)]);
   return expected.size === after.size && [...expected].every(([path, hash]) => after.get(path) === hash);
 }
 
-async function hashesIn(directory: string): Promise<ReadonlyMap<string, string>> {
+async function readHashes(directory: string): Promise<ReadonlyMap<string, string>> {
   const hashes = new Map<string, string>();
   for (const entry of await readdir(directory, { recursive: true, withFileTypes: true })) {
     const path = join(entry.parentPath, entry.name);

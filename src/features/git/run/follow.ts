@@ -9,39 +9,40 @@ import type { FeatureGoals, GoalWatcher } from "../../../dispatch/feature.ts";
 import { awaitMerge } from "./await-merge.ts";
 import { awaitSync } from "./await-sync.ts";
 import { formatDifference } from "./live-values.ts";
-import { progressOf, runOf, shortId, storedRequest, subjectOf } from "./run.ts";
+import { commitProgress, createRun, shortId, storedRequest, toSubject } from "./run.ts";
 
-export const followCommit: GoalWatcher<FeatureGoals["commit"]> = async (acting, goal, { request, signal }) => {
-  const run = runOf(subjectOf(acting.deps, request));
-  if (isRefusal(run)) return { kind: awaitsMerge(request) ? "failed" : "aborted", says: run.message };
-  const failure = await awaitMerge(acting, run, signal);
-  if (failure !== null) return { kind: "failed", says: failure };
+export const followCommit: GoalWatcher<FeatureGoals["commit"]> = async (execution, goal, { request, signal }) => {
+  const run = createRun(toSubject(execution.deps, request));
+  if (isRefusal(run)) return { kind: awaitsMerge(request) ? "failed" : "aborted", message: run.message };
+  const failure = await awaitMerge(execution, run, signal);
+  if (failure !== null) return { kind: "failed", message: failure };
   const merged = await storedRequest(run);
   const step = merged.execution?.steps.find(({ index }) => index === run.index);
-  if (step?.state === "changed") return { kind: "failed", says: step.says };
-  if (signal.aborted) return { kind: "aborted", says: merged.says };
-  if (merged.undoes !== undefined) await interrupt(acting, merged);
+  if (step?.state === "changed") return { kind: "failed", message: step.says };
+  if (signal.aborted) return { kind: "aborted", message: merged.says };
+  if (merged.undoes !== undefined) await interrupt(execution, merged);
   goal.startTimer();
-  if (awaitsMerge(request) && merged.afterChange !== undefined) acting.checks.start(merged, signal);
-  const unsynced = await awaitSync(acting, run, signal);
+  if (awaitsMerge(request) && merged.afterChange !== undefined) execution.checks.start(merged, signal);
+  const unsynced = await awaitSync(execution, run, signal);
   if (unsynced !== null) return unsynced;
-  const outcome = together(await Promise.all(goal.afterwards.map(goal.watch)));
+  const outcome = combineOutcomes(await Promise.all(goal.afterwards.map(goal.watch)));
   if (outcome.kind !== "reached") return outcome;
   // The rollout that has ended may be that of somebody's later change.
-  const difference = await formatDifference(acting, request);
-  if (difference !== null) return { kind: "aborted", says: difference };
-  const { landed, isSuspended } = progressOf(await storedRequest(run));
+  const difference = await formatDifference(execution, request);
+  if (difference !== null) return { kind: "aborted", message: difference };
+  const { landed, isSuspended } = commitProgress(await storedRequest(run));
   const where = isSuspended
     ? `in ${run.change.branch}. The app is suspended, and the cluster has the values`
     : "synced";
   const synced = `Commit ${shortId(landed?.id ?? "")} is ${where}`;
   const typed = run.change.objects[0]?.after;
   const blocker = typed && goal.afterwards[0]?.kind === "present" ? rolloutBlocker(typed) : null;
-  if (blocker !== null) return { kind: "aborted", says: `${synced}, but the pods don't run it. ${blocker}` };
-  return { kind: "reached", says: `${synced}: ${outcome.says}` };
+  if (blocker !== null) return { kind: "aborted", message: `${synced}, but the pods don't run it. ${blocker}` };
+  return { kind: "reached", message: `${synced}: ${outcome.message}` };
 };
 
-function together(outcomes: readonly GoalOutcome[]): GoalOutcome {
-  const kind = (["failed", "aborted"] as const).find((bad) => outcomes.some((one) => one.kind === bad)) ?? "reached";
-  return { kind, says: outcomes.flatMap((one) => (one.kind === kind ? [one.says] : [])).join(" ") };
+function combineOutcomes(outcomes: readonly GoalOutcome[]): GoalOutcome {
+  const kind =
+    (["failed", "aborted"] as const).find((bad) => outcomes.some((outcome) => outcome.kind === bad)) ?? "reached";
+  return { kind, message: outcomes.flatMap((outcome) => (outcome.kind === kind ? [outcome.message] : [])).join(" ") };
 }

@@ -1,7 +1,7 @@
 // Compares the live workloads of a commit with the values that its plan has for them.
 
 import { fullName, type ObjectRef } from "../../../core/kube/kube.ts";
-import { commitIn } from "../../../core/records/git.ts";
+import { findCommit } from "../../../core/records/git.ts";
 import type { Goal } from "../../../core/records/plan.ts";
 import type { Request } from "../../../core/records/request.ts";
 import { isRefusal } from "../../../core/refusal.ts";
@@ -9,21 +9,21 @@ import { clusterConfig } from "../../../dispatch/cluster-config.ts";
 import { pathsChangedSince } from "../../../dispatch/execute/write-change.ts";
 import type { ExecutionContext } from "../../../dispatch/handling.ts";
 import { fieldDifferences } from "../../../kubernetes/diff.ts";
-import { clusterOf } from "../../../kubernetes/live/live.ts";
+import { requireCluster } from "../../../kubernetes/live/live.ts";
 
-const objectsOf = (goal: Goal): readonly ObjectRef[] =>
-  goal.kind === "commit" ? goal.afterwards.flatMap(objectsOf) : "object" in goal ? [goal.object] : [];
+const goalObjects = (goal: Goal): readonly ObjectRef[] =>
+  goal.kind === "commit" ? goal.afterwards.flatMap(goalObjects) : "object" in goal ? [goal.object] : [];
 
 /** Looks at the typed workload, and at those that the goals name. null: all have the planned values. */
 export async function formatDifference(
   { deps, clusters }: ExecutionContext,
   { plan }: Request,
 ): Promise<string | null> {
-  const watched = plan.goals.flatMap(objectsOf).map(fullName);
-  for (const [index, change] of (commitIn(plan.changes)?.objects ?? []).entries()) {
+  const watched = plan.goals.flatMap(goalObjects).map(fullName);
+  for (const [index, change] of (findCommit(plan.changes)?.objects ?? []).entries()) {
     const name = fullName(change.object);
     if (index > 0 && !watched.includes(name)) continue;
-    const cluster = clusterOf(clusters, change.object.cluster);
+    const cluster = requireCluster(clusters, change.object.cluster);
     const live = isRefusal(cluster)
       ? cluster
       : await cluster.readToWrite(change.object, change.after?.kind === "Scale" ? "scale" : undefined);

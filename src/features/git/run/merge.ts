@@ -10,27 +10,27 @@ import { checkStillAllowed } from "../../../dispatch/execute/recover.ts";
 import type { ExecutionContext } from "../../../dispatch/handling.ts";
 import { lockKeys } from "../../../dispatch/plan/lock-keys.ts";
 import { approvedHead } from "./approved.ts";
-import { mergedOf } from "./merged.ts";
+import { readMerged } from "./merged.ts";
 import { isLost, record } from "./record.ts";
-import { progressOf, type Run, type Subject, shortId, storedRequest } from "./run.ts";
+import { commitProgress, type Run, type Subject, shortId, storedRequest } from "./run.ts";
 import { type HostCall, isUnsettled, sendToHost } from "./send.ts";
 
 export type MergeAnswer =
   | { readonly kind: "done" }
   /** The host did not merge it, or did not say so. */
-  | { readonly kind: "not-merged"; readonly says: string }
+  | { readonly kind: "not-merged"; readonly message: string }
   /** The bot's own checks refused. */
   | { readonly kind: "denied"; readonly refusal: Refusal };
 
 /** The caller frees the lock. */
-export async function merge(acting: ExecutionContext, run: Run, pull: PullRequest): Promise<MergeAnswer> {
-  const call = (await lockBranch(run)) ?? (await prepareMerge(acting, run, pull));
+export async function merge(execution: ExecutionContext, run: Run, pull: PullRequest): Promise<MergeAnswer> {
+  const call = (await lockBranch(run)) ?? (await prepareMerge(execution, run, pull));
   if (isRefusal(call)) return { kind: "denied", refusal: call };
   const answer = await sendToHost(run, call);
-  if (answer.kind === "refused") return { kind: "not-merged", says: answer.refusal.message };
-  if (answer.kind !== "done") return { kind: "not-merged", says: answer.says };
-  const { entry, says } = mergedOf(run, await storedRequest(run), { ...pull, mergedAs: answer.value });
-  return isRefusal(await record(run, { ...entry, says: "" })) ? { kind: "not-merged", says } : { kind: "done" };
+  if (answer.kind === "refused") return { kind: "not-merged", message: answer.refusal.message };
+  if (answer.kind !== "done") return { kind: "not-merged", message: answer.message };
+  const { entry, message } = readMerged(run, await storedRequest(run), { ...pull, mergedAs: answer.value });
+  return isRefusal(await record(run, { ...entry, says: "" })) ? { kind: "not-merged", message } : { kind: "done" };
 }
 
 async function prepareMerge(
@@ -41,17 +41,19 @@ async function prepareMerge(
   const { deps, repository, change } = run;
   const request = await storedRequest(run);
   refreshIdentities(deps, request);
-  const acting = await actAs(before, request);
-  if (isRefusal(acting)) return acting;
-  const approved = await approvedHead(acting, run, request);
+  const execution = await actAs(before, request);
+  if (isRefusal(execution)) return execution;
+  const approved = await approvedHead(execution, run, request);
   if (isRefusal(approved)) return approved;
-  const { requester } = acting;
-  const afterChange = isRefusal(requester) ? null : await acting.checks.noteBefore(request, approved.plan, requester);
+  const { requester } = execution;
+  const afterChange = isRefusal(requester)
+    ? null
+    : await execution.checks.noteBefore(request, approved.plan, requester);
   const { since } = deps.policyFile.inForce();
   const refusal = (await checkStillAllowed(deps, request)) ?? (await checkBranches(run, pull, approved.head));
   if (refusal !== null) return refusal;
   return {
-    says: `Merge pull request #${pull.number} at ${pull.head} into ${change.branch}, on ${shortId(approved.head)}.`,
+    message: `Merge pull request #${pull.number} at ${pull.head} into ${change.branch}, on ${shortId(approved.head)}.`,
     entry: {
       progress: { parent: approved.head },
       // The pods may be others than when the pull request was opened.
@@ -99,7 +101,7 @@ export function freeBranch(run: Subject): Promise<boolean> {
     const request = await tx.requests.get(run.id);
     const isOwn =
       request !== null && (run.holder === null || (!isOver(request) && request.execution?.fence === run.holder.fence));
-    if (!isOwn || isUnsettled(run, progressOf(request))) return false;
+    if (!isOwn || isUnsettled(run, commitProgress(request))) return false;
     await tx.locks.free(run.id);
     return true;
   });

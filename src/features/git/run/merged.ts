@@ -4,32 +4,32 @@ import type { PullRequest } from "../../../core/ports/git.ts";
 import type { Request } from "../../../core/records/request.ts";
 import { visible } from "../../../core/text/visible.ts";
 import type { Entry } from "./record.ts";
-import { progressOf, type Run, shortId } from "./run.ts";
+import { commitProgress, type Run, shortId } from "./run.ts";
 
 export type MergedPullRequest = PullRequest & { readonly mergedAs: string };
 
 interface Merged {
-  readonly says: string;
+  readonly message: string;
   /** The bot's own commit went into the approved branch. */
   readonly isAsApproved: boolean;
   readonly entry: Entry;
 }
 
-export function mergedOf(run: Run, request: Request, pull: MergedPullRequest): Merged {
-  const { commit, sentAt, pullRequest } = progressOf(request);
+export function readMerged(run: Run, request: Request, pull: MergedPullRequest): Merged {
+  const { commit, sentAt, pullRequest } = commitProgress(request);
   const { number, base, head, mergedAs: id } = pull;
   const isInBranch = base === run.change.branch;
   const isAsApproved = isInBranch && head === commit?.id;
   const who = isAsApproved && typeof sentAt === "number" ? "The bot" : "Somebody else";
   const how = head === commit?.id ? "" : ", with commits that nobody approved here";
-  const says = `${who} merged pull request #${number} into ${visible(base)} as ${shortId(id)}${how}.`;
-  const event = { code: "pull-request.merged", says } as const;
-  if (!isInBranch) return { says, isAsApproved, entry: { event, progress: { sentAt: null } } };
+  const message = `${who} merged pull request #${number} into ${visible(base)} as ${shortId(id)}${how}.`;
+  const event = { code: "pull-request.merged", says: message } as const;
+  if (!isInBranch) return { message, isAsApproved, entry: { event, progress: { sentAt: null } } };
   // After downtime, the sync's timeout does not start again.
   const at = Math.min(run.deps.clock.now(), pullRequest?.mergeBy ?? Infinity);
   const landed = { id, url: run.repository.commitUrl(id), at, isExact: false };
   const step = isAsApproved ? "written" : "changed";
-  return { says, isAsApproved, entry: { event, step, progress: { sentAt: null, landed } } };
+  return { message, isAsApproved, entry: { event, step, progress: { sentAt: null, landed } } };
 }
 
 export const isMerged = (pull: PullRequest): pull is MergedPullRequest =>

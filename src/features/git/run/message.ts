@@ -13,30 +13,30 @@ export interface CommitText {
   readonly body: string;
 }
 
-export const trailerOf = (id: RequestId): string => `Countersign-Request: ${id}`;
+export const requestTrailer = (id: RequestId): string => `Countersign-Request: ${id}`;
 
 /** The only text that a request of a private incident reveals. */
-export const privateTextOf = ({ id }: Pick<Request, "id">): CommitText =>
-  textOf(`Countersign request ${id}`, [trailerOf(id)]);
+export const privateCommitText = ({ id }: Pick<Request, "id">): CommitText =>
+  formatCommitText(`Countersign request ${id}`, [requestTrailer(id)]);
 
-export function commitTextOf(request: Request): CommitText {
+export function buildCommitText(request: Request): CommitText {
   const { id, plan, reason, requester } = request;
   const approvers = activeVotes(request).filter(({ choice }) => choice === "approve");
-  const glass = activeBreakGlassUse(request);
+  const breakGlass = activeBreakGlassUse(request);
   const trailers = [
-    `Requested-by: ${inert(formatRequester(requester), 100)}`,
-    ...approvers.map(({ voter }) => `Approved-by: ${inert(voter.name, 100)}`),
-    ...(glass === null ? [] : [`Break-glass-by: ${inert(glass.by.name, 100)}`]),
+    `Requested-by: ${neutralize(formatRequester(requester), 100)}`,
+    ...approvers.map(({ voter }) => `Approved-by: ${neutralize(voter.name, 100)}`),
+    ...(breakGlass === null ? [] : [`Break-glass-by: ${neutralize(breakGlass.by.name, 100)}`]),
     ...(request.undoes === undefined ? [] : [`Automatic-undo-of: ${request.undoes.request}`]),
-    trailerOf(id),
+    requestTrailer(id),
   ];
-  return textOf(inert(plan.title, 200), [
-    ...(reason === null ? [] : [`Reason: ${inert(reason, 500)}`, ""]),
+  return formatCommitText(neutralize(plan.title, 200), [
+    ...(reason === null ? [] : [`Reason: ${neutralize(reason, 500)}`, ""]),
     ...trailers,
   ]);
 }
 
-function textOf(title: string, lines: readonly string[]): CommitText {
+function formatCommitText(title: string, lines: readonly string[]): CommitText {
   return { title, message: [title, "", ...lines, ""].join("\n"), body: ["```", ...lines, "```"].join("\n") };
 }
 
@@ -51,7 +51,7 @@ const closing = /\b(?:clos|fix|resolv|implement|reopen)(?:e|es|ed|s|ing)?\b(?=:?
  * Flattens the text to one line, so that it can't start a quick action or a trailer. Each line of a message begins with
  * the bot's own word.
  */
-function inert(text: string, maxLength: number): string {
+function neutralize(text: string, maxLength: number): string {
   return visible(oneLine(text, maxLength))
     .replace(signs, (sign) => String.fromCharCode(sign.charCodeAt(0) + fullWidthOffset))
     .replace(closing, "“$&”")

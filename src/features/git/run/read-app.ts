@@ -7,12 +7,12 @@ import type { Clusters } from "../../../core/ports/clusters.ts";
 import type { CommitChange } from "../../../core/records/git.ts";
 import { isRefusal, type Refusal } from "../../../core/refusal.ts";
 import { isArgo } from "../../../kubernetes/gitops/app.ts";
-import { comparedRevision, sourcesOf } from "../../../kubernetes/gitops/argo-history.ts";
-import { sourceGroup, sourceOf } from "../../../kubernetes/gitops/flux-source.ts";
+import { argoSources, comparedRevision } from "../../../kubernetes/gitops/argo-history.ts";
+import { sourceGroup, sourceName } from "../../../kubernetes/gitops/flux-source.ts";
 import { type Live, readLive } from "../../../kubernetes/live/live.ts";
 import { readIfPossible } from "../../../kubernetes/live/owners.ts";
 import { followedBy, isOnBranch } from "../plan/follows.ts";
-import { type AppState, argoState, type Contains, commitOf, fluxState } from "./app-state.ts";
+import { type AppState, argoState, type Contains, fluxState, parseCommit } from "./app-state.ts";
 import type { Run } from "./run.ts";
 
 export interface SeenApp extends Live {
@@ -39,13 +39,13 @@ export function appReader(run: Run, clusters: Clusters, commit: string): ReadApp
     const app = await readLive(clusters, ref);
     if (isRefusal(app)) return app;
     const { object } = app;
-    const [cluster, named] = [clusters.get(ref.cluster), isArgo(object) ? null : sourceOf(object)];
+    const [cluster, named] = [clusters.get(ref.cluster), isArgo(object) ? null : sourceName(object)];
     const related = cluster && named && (await readIfPossible(cluster, { ...named, group: sourceGroup }));
     const branch = { repository, commit, branch: change.branch, isDefault: defaultBranch === change.branch };
     const followed = followedBy({ object, related: related ? [related.object] : [] }, [repository])
       .filter(({ revision }) => isOnBranch(branch, revision))
       .map(({ index }) => index);
-    const follows = sourcesOf(object.spec).map((_, index) => followed.includes(index));
+    const follows = argoSources(object.spec).map((_, index) => followed.includes(index));
     const source = followed.length > 0 ? related : null;
     const unanswered: Refusal[] = [];
     const contains: Contains = async (revision) => {
@@ -63,7 +63,7 @@ export function appReader(run: Run, clusters: Clusters, commit: string): ReadApp
       ? comparedRevision(object)
           .split(",")
           .filter((_, index) => follows[index])
-      : [commitOf(textAt(source?.object, "status", "artifact", "revision"))];
+      : [parseCommit(textAt(source?.object, "status", "artifact", "revision"))];
     const hasFetched = async () => (await Promise.all(fetched.map(contains))).every(Boolean);
     return unanswered[0] ?? { ...app, state, follows, source, hasFetched };
   };

@@ -16,8 +16,8 @@ import {
 import { type Refusal, refuse } from "../../../core/refusal.ts";
 import { requestEvent } from "../../../dispatch/audit-events.ts";
 import type { InTransition } from "../../../dispatch/feature.ts";
-import { cardOf } from "../../../dispatch/request/messages.ts";
-import { haltFor, haltKindOf } from "../../../dispatch/request/on-hold.ts";
+import { buildCard } from "../../../dispatch/request/messages.ts";
+import { haltFor, haltSetting } from "../../../dispatch/request/on-hold.ts";
 import { writeEffects } from "../../../dispatch/request/transition.ts";
 import type { Subject } from "./run.ts";
 
@@ -51,7 +51,7 @@ export async function record(subject: Subject, entry: Entry): Promise<Request | 
       return refuse("request-over", `This replica no longer runs ${id}.`, requestDetailsHint({ id }));
     if (entry.event?.code === "write.intended") {
       const halt = await haltFor(tx, request.requester);
-      if (halt !== null) return haltedRefusal(haltKindOf(halt));
+      if (halt !== null) return haltedRefusal(haltSetting(halt));
       if (deps.clock.now() >= execution.leaseUntil)
         return refuse("request-over", `The lease on ${id} expired.`, requestDetailsHint({ id }));
     }
@@ -60,10 +60,10 @@ export async function record(subject: Subject, entry: Entry): Promise<Request | 
     if (refusal !== null) return refusal;
     if (!(await tx.requests.replace(next, request.revision)))
       throw new Error(`request ${id} changed within its own transaction`);
-    const audited = entry.event ? [{ kind: "audit", event: eventOf(subject, next, entry.event) } as const] : [];
+    const audited = entry.event ? [{ kind: "audit", event: buildEvent(subject, next, entry.event) } as const] : [];
     await writeEffects(deps, tx, next, isOver(next) ? audited : [...audited, { kind: "card" }]);
     // The effect would post the result of an ended request again.
-    if (isOver(next) && !isApprovedWithRun(next)) await tx.outbox.put(cardOf(deps, next, { halted: null }));
+    if (isOver(next) && !isApprovedWithRun(next)) await tx.outbox.put(buildCard(deps, next, { halted: null }));
     return next;
   });
   deps.nudge();
@@ -74,8 +74,8 @@ export async function record(subject: Subject, entry: Entry): Promise<Request | 
 export const isLost = ({ code }: Refusal): boolean => code === "request-over";
 
 /** Shows on the card what the request waits for. */
-export async function showWait(subject: Subject, request: Request, says: string): Promise<void> {
-  if (request.says !== says) await record(subject, { says });
+export async function showWait(subject: Subject, request: Request, message: string): Promise<void> {
+  if (request.says !== message) await record(subject, { says: message });
 }
 
 function withEntry({ index, change }: Subject, request: Request & { execution: Execution }, entry: Entry): Request {
@@ -97,7 +97,11 @@ function withEntry({ index, change }: Subject, request: Request & { execution: E
   return { ...request, ...(afterChange && { afterChange }), execution, says, revision: request.revision + 1 };
 }
 
-function eventOf({ index, change, holder }: Subject, request: Request, { code, ...rest }: NonNullable<Entry["event"]>) {
+function buildEvent(
+  { index, change, holder }: Subject,
+  request: Request,
+  { code, ...rest }: NonNullable<Entry["event"]>,
+) {
   const details = { index, object: changeView(change).name, ...(holder && { fence: holder.fence }), ...rest };
   const outcome = rest.known === undefined ? "ok" : rest.known === "unknown" ? "failed" : "refused";
   return requestEvent(code, request, { actor: null, channel: request.card.channelId, outcome, details });

@@ -4,7 +4,7 @@ import type { Holder } from "../../../approvals/lifecycle/events.ts";
 import type { RequestId } from "../../../core/ids.ts";
 import type { GitRepository } from "../../../core/ports/git.ts";
 import type { CommitProgress } from "../../../core/records/commit-progress.ts";
-import { type CommitChange, commitIn } from "../../../core/records/git.ts";
+import { type CommitChange, findCommit } from "../../../core/records/git.ts";
 import type { Request } from "../../../core/records/request.ts";
 import { type Refusal, refuse } from "../../../core/refusal.ts";
 import type { Deps } from "../../../dispatch/deps.ts";
@@ -24,16 +24,16 @@ export interface Run extends Subject {
   readonly repository: GitRepository;
 }
 
-export function subjectOf(deps: Deps, request: Request): Subject {
+export function toSubject(deps: Deps, request: Request): Subject {
   const { id, plan, execution, endedAt } = request;
-  const change = commitIn(plan.changes);
+  const change = findCommit(plan.changes);
   if (change === undefined || execution === null) throw new Error(`${id} runs no commit`);
   const holder = endedAt === null ? { runner: execution.runner, fence: execution.fence } : null;
   return { deps, id, change, index: plan.changes.indexOf(change), holder };
 }
 
 /** An approval holds only for the server that its plan names. */
-export function runOf(subject: Subject): Run | Refusal {
+export function createRun(subject: Subject): Run | Refusal {
   const { deps, change } = subject;
   const repository = deps.systems
     .repositories()
@@ -42,8 +42,8 @@ export function runOf(subject: Subject): Run | Refusal {
         system === change.system && identity === change.identity && settings.name === change.repository,
     );
   if (repository !== undefined) return { ...subject, repository };
-  const says = `The configuration no longer has repository ${change.repository} at ${change.identity}.`;
-  return refuse("no-such-system", says, "Ask the bot's admin about it.");
+  const message = `The configuration no longer has repository ${change.repository} at ${change.identity}.`;
+  return refuse("no-such-system", message, "Ask the bot's admin about it.");
 }
 
 /** Each step starts from the stored request, so it does the same after a crash. */
@@ -53,9 +53,9 @@ export async function storedRequest({ deps, id }: Subject): Promise<Request> {
   return request;
 }
 
-export const progressOf = ({ execution }: Request): CommitProgress => execution?.commit ?? {};
+export const commitProgress = ({ execution }: Request): CommitProgress => execution?.commit ?? {};
 
-export const branchOf = ({ id }: Pick<Subject, "id">): string => `countersign/${id}`;
+export const branchName = ({ id }: Pick<Subject, "id">): string => `countersign/${id}`;
 
 export const shortId = (commit: string): string => commit.slice(0, 7);
 

@@ -25,21 +25,21 @@ export const checkNotStopped = ({ deps }: Subject, request: Request): Promise<Re
 
 export interface HostCall<T> {
   /** Describes what the bot is about to do. */
-  readonly says: string;
+  readonly message: string;
   /** Stored with the intent. */
   readonly entry: Omit<Entry, "event">;
   readonly send: (deadlineMs: number) => Promise<HostAnswer<T>>;
 }
 
 /** Records every answer but `done`, which the caller records with what follows from it. */
-export async function sendToHost<T>(subject: Subject, { says, entry, send }: HostCall<T>): Promise<HostAnswer<T>> {
+export async function sendToHost<T>(subject: Subject, { message, entry, send }: HostCall<T>): Promise<HostAnswer<T>> {
   const { clock } = subject.deps;
   const sentAt = clock.now();
   const progress = { ...entry.progress, sentAt };
-  const intended = await record(subject, { ...entry, progress, event: { code: "write.intended", says } });
+  const intended = await record(subject, { ...entry, progress, event: { code: "write.intended", says: message } });
   if (isRefusal(intended)) return { kind: "refused", refusal: intended };
   const refusal = await checkNotStopped(subject, intended);
-  const late = { kind: "moved", says: "The bot was too slow to send the call." } as const;
+  const late = { kind: "moved", message: "The bot was too slow to send the call." } as const;
   const answer: HostAnswer<T> =
     refusal !== null
       ? { kind: "refused", refusal }
@@ -47,7 +47,7 @@ export async function sendToHost<T>(subject: Subject, { says, entry, send }: Hos
         ? late
         : await send(hostDeadlineMs);
   if (answer.kind === "done") return answer;
-  const why = answer.kind === "refused" ? answer.refusal.message : answer.says;
+  const why = answer.kind === "refused" ? answer.refusal.message : answer.message;
   const isUnknown = answer.kind === "unknown";
   await record(subject, {
     event: { code: "write.failed", says: why, known: isUnknown ? "unknown" : "not-written" },

@@ -1,6 +1,6 @@
 // Writes to the apps of a commit: asks them to fetch it, and syncs those that don't sync by themselves.
 
-import { mergePatch, patchOf } from "../../../changes/drafts/change.ts";
+import { mergePatch, patchChange } from "../../../changes/drafts/change.ts";
 import { digestOf } from "../../../core/json/digest.ts";
 import { at, type JsonObject, listAt, textAt } from "../../../core/json/json.ts";
 import { fullName } from "../../../core/kube/kube.ts";
@@ -10,15 +10,15 @@ import type { Request } from "../../../core/records/request.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import { clustersAs, writeDeadlineMs } from "../../../dispatch/execute/context.ts";
 import type { ExecutionContext } from "../../../dispatch/handling.ts";
-import { appTitle, isArgo, revisionOf } from "../../../kubernetes/gitops/app.ts";
-import { sourcesOf } from "../../../kubernetes/gitops/argo-history.ts";
+import { appTitle, formatRevision, isArgo } from "../../../kubernetes/gitops/app.ts";
+import { argoSources } from "../../../kubernetes/gitops/argo-history.ts";
 import { requestedAtAnnotation } from "../../../kubernetes/gitops/flux-names.ts";
 import { withoutLastOperation } from "../../../kubernetes/gitops/operation.ts";
-import { operationOf } from "../../../kubernetes/gitops/sync-operation.ts";
-import { clusterOf, type Live } from "../../../kubernetes/live/live.ts";
+import { buildOperation } from "../../../kubernetes/gitops/sync-operation.ts";
+import { type Live, requireCluster } from "../../../kubernetes/live/live.ts";
 import type { SeenApp } from "./read-app.ts";
 import { type Entry, record } from "./record.ts";
-import { progressOf, type Run, shortId, storedRequest } from "./run.ts";
+import { commitProgress, type Run, shortId, storedRequest } from "./run.ts";
 import { checkNotStopped } from "./send.ts";
 
 /** Only with the rights of the typed verb, and once. Without it the controller finds the commit at its next poll. */
@@ -33,41 +33,41 @@ export async function askToRefresh({ clusters }: ExecutionContext, run: Run, app
     : { [requestedAtAnnotation]: run.id };
   for (const target of targets) {
     const request = await storedRequest(run);
-    const { refreshed = [] } = progressOf(request);
+    const { refreshed = [] } = commitProgress(request);
     const name = fullName(target.ref);
     if (cluster === null || refreshed.includes(name) || (await checkNotStopped(run, request)) !== null) continue;
-    const patch = { target, body: { metadata: { annotations } }, says: "Ask for a refresh." };
+    const patch = { target, body: { metadata: { annotations } }, message: "Ask for a refresh." };
     const entry = { progress: { refreshed: [...refreshed, name] } };
-    if ((await cluster.mayWrite(callOf(patch))) !== null) await record(run, entry);
+    if ((await cluster.mayWrite(buildPatchCall(patch))) !== null) await record(run, entry);
     else if ((await sendPatch(run, cluster, { ...patch, entry })) === "stale")
       await record(run, { progress: { refreshed } });
   }
 }
 
-const lastOperationOf = (app: JsonObject): string => digestOf(at(app, "status", "operationState") ?? null);
+const lastOperationDigest = (app: JsonObject): string => digestOf(at(app, "status", "operationState") ?? null);
 
 /** A sync that lands replaces the last operation. So it is sent again only while that is the same. */
 export function isSyncDue(request: Request, { ref, object }: SeenApp): boolean {
-  const sent = progressOf(request).syncs?.find(({ app }) => fullName(app) === fullName(ref));
-  return sent === undefined || (!sent.isAnswered && sent.after === lastOperationOf(object));
+  const sent = commitProgress(request).syncs?.find(({ app }) => fullName(app) === fullName(ref));
+  return sent === undefined || (!sent.isAnswered && sent.after === lastOperationDigest(object));
 }
 
 /** The app's version guards the call, so it replaces no operation that has begun since the app was read. */
-export async function syncToCommit(acting: ExecutionContext, run: Run, app: SeenApp): Promise<Refusal | null> {
-  const { requester } = acting;
+export async function syncToCommit(execution: ExecutionContext, run: Run, app: SeenApp): Promise<Refusal | null> {
+  const { requester } = execution;
   if (isRefusal(requester)) return requester;
-  const cluster = clusterOf(clustersAs(run.deps.clusters, requester, "sync"), app.ref.cluster);
+  const cluster = requireCluster(clustersAs(run.deps.clusters, requester, "sync"), app.ref.cluster);
   if (isRefusal(cluster)) return cluster;
-  const { landed, syncs = [] } = progressOf(await storedRequest(run));
-  const revisions = revisionsOf(app, landed?.id ?? "");
+  const { landed, syncs = [] } = commitProgress(await storedRequest(run));
+  const revisions = appRevisions(app, landed?.id ?? "");
   if (isRefusal(revisions)) return revisions;
-  const operation = operationOf(app.object, revisions, { token: run.id, userId: requester.account.userId });
+  const operation = buildOperation(app.object, revisions, { token: run.id, userId: requester.account.userId });
   const others = syncs.filter((one) => fullName(one.app) !== fullName(app.ref));
-  const sync: AppSync = { app: app.ref, operation, after: lastOperationOf(app.object), isAnswered: false };
+  const sync: AppSync = { app: app.ref, operation, after: lastOperationDigest(app.object), isAnswered: false };
   const sent = await sendPatch(run, cluster, {
     target: app,
     body: { operation },
-    says: `Sync to ${revisions.map((one) => (one === landed?.id ? shortId(one) : one)).join(", ")}.`,
+    message: `Sync to ${revisions.map((revision) => (revision === landed?.id ? shortId(revision) : revision)).join(", ")}.`,
     entry: { as: requester, progress: { syncs: [...others, sync] } },
   });
   if (sent !== "unknown")
@@ -76,14 +76,14 @@ export async function syncToCommit(acting: ExecutionContext, run: Run, app: Seen
 }
 
 /** A source in another repository stays at the revision that it has deployed: nobody approved a newer one. */
-function revisionsOf({ object, ref, follows }: SeenApp, commit: string): readonly string[] | Refusal {
+function appRevisions({ object, ref, follows }: SeenApp, commit: string): readonly string[] | Refusal {
   const last = listAt(object, "status", "history").at(-1);
-  const revisions = sourcesOf(object.spec).map((source, index) => {
-    const [wanted, before] = [textAt(source, "targetRevision"), sourcesOf(last)[index]];
+  const revisions = argoSources(object.spec).map((source, index) => {
+    const [wanted, before] = [textAt(source, "targetRevision"), argoSources(last)[index]];
     if (follows[index] === true) return commit;
     if ((source.chart === undefined ? /^[0-9a-f]{40,64}$/ : /^v?\d+\.\d+\.\d+[\w.+-]*$/).test(wanted)) return wanted;
     const isSame = ["repoURL", "chart", "targetRevision"].every((key) => textAt(before, key) === textAt(source, key));
-    return (isSame && revisionOf(last).split(",")[index]) || "";
+    return (isSame && formatRevision(last).split(",")[index]) || "";
   });
   if (!revisions.includes("")) return revisions;
   return refuse(
@@ -96,11 +96,11 @@ function revisionsOf({ object, ref, follows }: SeenApp, commit: string): readonl
 interface Patch {
   readonly target: Live;
   readonly body: JsonObject;
-  readonly says: string;
+  readonly message: string;
 }
 
-function callOf({ target, body }: Patch) {
-  const change = patchOf(target, body);
+function buildPatchCall({ target, body }: Patch) {
+  const change = patchChange(target, body);
   return withoutLastOperation({ ...change, call: { ...change.call, contentType: mergePatch } });
 }
 
@@ -110,18 +110,19 @@ async function sendPatch(
   cluster: Cluster,
   patch: Patch & { readonly entry: Entry },
 ): Promise<"written" | "stale" | "unknown" | Refusal> {
-  const { target, says, entry } = patch;
+  const { target, message, entry } = patch;
   const object = fullName(target.ref);
-  const intended = await record(run, { ...entry, event: { code: "write.intended", object, says } });
+  const intended = await record(run, { ...entry, event: { code: "write.intended", object, says: message } });
   if (isRefusal(intended)) return "stale";
   const checkBeforeSend = async () =>
     (await checkNotStopped(run, intended)) ??
     (run.deps.clock.now() + writeDeadlineMs <= (intended.execution?.leaseUntil ?? 0) ? null : "late");
   const why = await checkBeforeSend();
   const options = { fresh: target.object, requestId: run.id, deadlineMs: writeDeadlineMs, checkBeforeSend };
-  const sent = why === null ? await cluster.write(callOf(patch), options) : ({ kind: "not-sent", why } as const);
+  const sent =
+    why === null ? await cluster.write(buildPatchCall(patch), options) : ({ kind: "not-sent", why } as const);
   if (sent.kind === "written") {
-    await record(run, { event: { code: "write.done", object, says } });
+    await record(run, { event: { code: "write.done", object, says: message } });
     return "written";
   }
   const refusal =

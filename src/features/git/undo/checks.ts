@@ -5,7 +5,7 @@ import { fullName } from "../../../core/kube/kube.ts";
 import type { Clusters } from "../../../core/ports/clusters.ts";
 import type { CommitUndos } from "../../../core/ports/commit-undos.ts";
 import type { GitRepository } from "../../../core/ports/git.ts";
-import { type CommitChange, commitIn } from "../../../core/records/git.ts";
+import { type CommitChange, findCommit } from "../../../core/records/git.ts";
 import type { Request } from "../../../core/records/request.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import { oneLine } from "../../../core/text/one-line.ts";
@@ -48,7 +48,7 @@ export async function checkUndoMaySync(
   clusters: Clusters,
   { undoes, plan, execution }: Request,
 ): Promise<Refusal | null> {
-  const change = commitIn(plan.changes);
+  const change = findCommit(plan.changes);
   if (undoes === undefined || change === undefined) return null;
   // An earlier app of the same commit may have deployed the workload by now.
   const isFirst = change.apps[0]?.isSyncedByBot === true && (execution?.commit?.syncs ?? []).length === 0;

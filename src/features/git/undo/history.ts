@@ -52,7 +52,7 @@ async function commitsSince(
   if (head?.commit === landed) return [];
   const listed = head && (await repository.commitsBetween(landed, head.commit));
   if (isRefusal(listed)) return listed;
-  const byId = new Map<string | undefined, CommitInfo>(listed?.commits.map((one) => [one.id, one]));
+  const byId = new Map<string | undefined, CommitInfo>(listed?.commits.map((commit) => [commit.id, commit]));
   const ids: string[] = [];
   for (let one = byId.get(head?.commit); one && ids.length < maxCommits; one = byId.get(one.parents[0])) {
     ids.unshift(one.id);

@@ -5,7 +5,7 @@ import type { Origin } from "../../../core/ports/surface.ts";
 import { isRefusal } from "../../../core/refusal.ts";
 import type { CommandDeps } from "../../../dispatch/handling.ts";
 import { commandText } from "../../../dispatch/parse/command-text.ts";
-import { defaultScopeOf } from "../../../dispatch/parse/default-scope.ts";
+import { findDefaultScope } from "../../../dispatch/parse/default-scope.ts";
 import { isBuiltInKind } from "../../../dispatch/parse/kind-names.ts";
 import type { Parsed } from "../../../dispatch/parse/parsed.ts";
 import type { DefaultScope } from "../../../dispatch/parse/target-query.ts";
@@ -22,14 +22,18 @@ export interface Asker {
 }
 
 /** Returns null for a non-member, and in a channel in which the bot takes no commands. */
-export async function askerAt(handling: Asker["handling"], origin: Origin): Promise<Asker | null> {
-  const { deps } = handling;
+export async function askerAt(commandDeps: Asker["handling"], origin: Origin): Promise<Asker | null> {
+  const { deps } = commandDeps;
   const person = await deps.people.person(origin.account.userId);
   const channel = isRefusal(person) ? person : await deps.people.channel(origin.channelId);
   if (isRefusal(person) || isRefusal(channel)) return null;
   const { found } = channel.isOurs === true ? await incidentForCommand(deps, origin.channelId, true) : { found: null };
   const service = found?.room.channelId === origin.channelId ? found.service : null;
-  return { handling, person, context: await defaultScopeOf(deps, origin, { channelName: channel.name, service }) };
+  return {
+    handling: commandDeps,
+    person,
+    context: await findDefaultScope(deps, origin, { channelName: channel.name, service }),
+  };
 }
 
 export interface Reading extends Guess {
@@ -47,12 +51,12 @@ export const lookUp = (
   wanted: { readonly kinds: readonly AnyKind[]; readonly prefix: string; readonly kindAliases?: readonly string[] },
 ): ReturnType<typeof lookUpNames> => lookUpNames(handling, person, { ...wanted, waitMs });
 
-export const textOf = (parsed: Parsed): string =>
+export const formatParsed = (parsed: Parsed): string =>
   commandText(parsed.action, parsed.typed, { ...parsed, place: parsed });
 
 /** null where there is no command. */
-export function readingOf(all: readonly Parsed[], more: Partial<Omit<Reading, "commands">> = {}): Reading | null {
-  const [first, ...others] = new Set(all.map(textOf));
+export function toReading(all: readonly Parsed[], more: Partial<Omit<Reading, "commands">> = {}): Reading | null {
+  const [first, ...others] = new Set(all.map(formatParsed));
   if (first === undefined) return null;
   const isSure = others.length === 0;
   return { isSure, ...more, commands: [first, ...others], isExact: isSure && more.isExact === true };

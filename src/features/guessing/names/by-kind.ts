@@ -3,7 +3,7 @@
 
 import type { AnyKind } from "./name.ts";
 
-export interface Way {
+export interface VerbChoice {
   readonly kinds: readonly AnyKind[];
   /** The verb that really runs, and that the policy, the card and the audit log see. */
   readonly verb: string;
@@ -21,7 +21,7 @@ export interface Way {
 
 const workloads = ["workload", "rollout"] as const;
 
-const status: readonly Way[] = [
+const status: readonly VerbChoice[] = [
   { kinds: [...workloads, "namespace", "cluster"], verb: "status" },
   { kinds: ["dataset"], verb: "quality" },
   { kinds: ["job", "cronjob", "node"], verb: "diagnose" },
@@ -35,7 +35,7 @@ const status: readonly Way[] = [
   { kinds: ["schedule"], verb: "schedules" },
 ];
 
-const logs: readonly Way[] = [
+const logs: readonly VerbChoice[] = [
   { kinds: [...workloads, "job"], verb: "logs" },
   { kinds: ["cronjob", "dataset"], verb: "logs", of: "newest Job" },
   { kinds: ["spark"], verb: "spark logs" },
@@ -45,7 +45,7 @@ const logs: readonly Way[] = [
   { kinds: ["resource"], verb: "resource get" },
 ];
 
-const history: readonly Way[] = [
+const history: readonly VerbChoice[] = [
   { kinds: workloads, verb: "history" },
   { kinds: ["dataset"], verb: "quality" },
   { kinds: ["job", "cronjob"], verb: "events" },
@@ -59,7 +59,7 @@ const history: readonly Way[] = [
   { kinds: ["request", "canary"], verb: "request" },
 ];
 
-const run: readonly Way[] = [
+const run: readonly VerbChoice[] = [
   { kinds: ["runbook"], verb: "run runbook", isSame: true },
   { kinds: ["cronjob", "dataset"], verb: "run", isSame: true },
   { kinds: ["job"], verb: "run", of: "CronJob", note: "A Job runs once. Its CronJob starts a new one." },
@@ -67,18 +67,18 @@ const run: readonly Way[] = [
   { kinds: ["resource"], verb: "resource rerun" },
 ];
 
-const rerun = run.map((way): Way => (way.verb.endsWith(" rerun") ? { ...way, isSame: true } : way));
+const rerun = run.map((way): VerbChoice => (way.verb.endsWith(" rerun") ? { ...way, isSame: true } : way));
 
 /** For a verb that is only near to the intent of these ways. */
-const inDoubt = (ways: readonly Way[]): readonly Way[] => ways.map(({ isSame: _, ...way }) => way);
+const inDoubt = (ways: readonly VerbChoice[]): readonly VerbChoice[] => ways.map(({ isSame: _, ...way }) => way);
 
-const rollback: readonly Way[] = [
+const rollback: readonly VerbChoice[] = [
   { kinds: workloads, verb: "rollback", isSame: true },
   { kinds: ["release"], verb: "helm rollback", isSame: true },
   { kinds: ["app"], verb: "sync", needs: "to" },
 ];
 
-const pause: readonly Way[] = [
+const pause: readonly VerbChoice[] = [
   { kinds: workloads, verb: "pause", note: "It pauses the rollout. The pods keep running." },
   {
     kinds: ["cronjob", "dataset"],
@@ -91,7 +91,7 @@ const pause: readonly Way[] = [
   { kinds: ["node"], verb: "cordon", note: "The node takes no new pods. Its pods keep running." },
 ];
 
-const resume: readonly Way[] = [
+const resume: readonly VerbChoice[] = [
   { kinds: workloads, verb: "resume" },
   { kinds: ["cronjob", "dataset"], verb: "resume", isSame: true },
   { kinds: ["spark"], verb: "spark resume", isSame: true },
@@ -100,7 +100,7 @@ const resume: readonly Way[] = [
 ];
 
 /** Never `scale`, `delete` or `spark kill`, and never without a button. */
-const stop: readonly Way[] = [
+const stop: readonly VerbChoice[] = [
   { kinds: ["rollout"], verb: "abort" },
   { kinds: ["app"], verb: "sync", adds: "terminate" },
   ...inDoubt(pause),
@@ -113,7 +113,7 @@ const stop: readonly Way[] = [
 ];
 
 /** The typed verb → the commands that it can mean. If one object has two kinds, the first counts. */
-export const waysByVerb: ReadonlyMap<string, readonly Way[]> = new Map([
+export const waysByVerb: ReadonlyMap<string, readonly VerbChoice[]> = new Map([
   ["status", status],
   ["logs", logs],
   ["history", history],
@@ -125,7 +125,7 @@ export const waysByVerb: ReadonlyMap<string, readonly Way[]> = new Map([
   ["rerun", [...rerun, { kinds: ["rollout"], verb: "retry" }]],
   ["retry", [{ kinds: ["rollout"], verb: "retry" }, ...inDoubt(run)]],
   ["pause", pause],
-  ["suspend", pause.map((way): Way => (way.verb === "spark suspend" ? { ...way, isSame: true } : way))],
+  ["suspend", pause.map((way): VerbChoice => (way.verb === "spark suspend" ? { ...way, isSame: true } : way))],
   ["resume", resume],
   ["unsuspend", resume],
   ["stop", stop],
@@ -136,7 +136,7 @@ const ofOtherThings = status.filter(({ kinds }) =>
   kinds.some((kind) => ["release", "runbook", "resource", "request", "run", "schedule", "cluster"].includes(kind)),
 );
 
-export const waysOf = (verb: string): readonly Way[] | undefined =>
+export const verbChoices = (verb: string): readonly VerbChoice[] | undefined =>
   waysByVerb.get(verb) ?? (["diagnose", "describe", "events", "changes"].includes(verb) ? ofOtherThings : undefined);
 
 export const kindTitles: Readonly<Record<AnyKind, string>> = {

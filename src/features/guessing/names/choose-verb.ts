@@ -5,16 +5,16 @@ import type { AnyAction } from "../../../core/verbs/action.ts";
 import { checkEverAllowed } from "../../../dispatch/decide/ever-allowed.ts";
 import type { Parsed } from "../../../dispatch/parse/parsed.ts";
 import { hasValidArgs } from "../../../dispatch/parse/positional-args.ts";
-import { type Asker, type Reading, readingOf } from "./asking.ts";
-import { kindTitles, type Way, waysByVerb } from "./by-kind.ts";
+import { type Asker, type Reading, toReading } from "./asking.ts";
+import { kindTitles, type VerbChoice, waysByVerb } from "./by-kind.ts";
 import type { Found } from "./find-named.ts";
 import type { Named } from "./name.ts";
 import { relatedTo } from "./related.ts";
-import { slotOf, takes, withName } from "./slots.ts";
+import { findSlot, takes, withName } from "./slots.ts";
 
 /** A way, and the line as its verb reads it; null if it can't. */
 export interface Option {
-  readonly way: Way;
+  readonly way: VerbChoice;
   readonly action: AnyAction;
   readonly parsed: Parsed | null;
   /** It is the verb that was typed, on a kind that it takes itself. */
@@ -35,7 +35,7 @@ export async function chooseVerb(
   const fitting = found.names.flatMap((named) =>
     options.filter((option) => fits(option, named)).map((option) => ({ ...option, named })),
   );
-  const all = (await Promise.all(fitting.map((one) => commandsOf(asker, one)))).flat();
+  const all = (await Promise.all(fitting.map((one) => candidateCommands(asker, one)))).flat();
   const { deps } = asker.handling;
   const preferredOnes = preferred(all);
   const allowed = preferredOnes.filter(({ action }) => checkEverAllowed(deps, action, asker.person) === null);
@@ -44,14 +44,14 @@ export async function chooseVerb(
     const [denied] = preferredOnes;
     if (denied !== undefined) return checkEverAllowed(deps, denied.action, asker.person);
     const isWordsFault = fitting.some(({ parsed, way }) => parsed === null || way.of === undefined);
-    return isWordsFault ? null : noWay(verb, found.names, fitting[0]?.way);
+    return isWordsFault ? null : refuseNoVerb(verb, found.names, fitting[0]?.way);
   }
   const things = new Set(
     found.names.map(({ kind, typed }) => (kind === "dataset" ? `cronjob ${typed}` : `${kind} ${typed}`)),
   );
   const isMenu = new Set(allowed.map(({ named }) => named.typed)).size > 1;
   const note = isMenu ? "" : notesOn(verb, allowed);
-  return readingOf(
+  return toReading(
     allowed.map(({ command }) => command),
     {
       isExact: found.isExact && things.size === 1 && first.way.isSame === true,
@@ -62,14 +62,14 @@ export async function chooseVerb(
 }
 
 function fits({ way, action }: Option, named: Named): boolean {
-  const slot = slotOf(action);
+  const slot = findSlot(action);
   return way.kinds.includes(named.kind) && (way.of !== undefined || slot === null || takes(slot, named));
 }
 
-async function commandsOf(asker: Asker, option: Option & { readonly named: Named }): Promise<readonly Chosen[]> {
+async function candidateCommands(asker: Asker, option: Option & { readonly named: Named }): Promise<readonly Chosen[]> {
   const { way, action, parsed, named, isOwn } = option;
   if (parsed === null || (way.needs !== undefined && parsed.typed[way.needs] === undefined)) return [];
-  const key = nameKeyOf(action);
+  const key = nameParam(action);
   const { [key]: _, ...others } = parsed.typed;
   const added = { ...parsed, typed: { ...parsed.typed, ...(way.adds === undefined ? {} : { [way.adds]: "" }) } };
   const commands =
@@ -84,7 +84,7 @@ async function commandsOf(asker: Asker, option: Option & { readonly named: Named
 }
 
 /** The verbs on requests and runs take the id as their first word. */
-export const nameKeyOf = (action: AnyAction): string => slotOf(action)?.key ?? Object.keys(action.params)[0] ?? "";
+export const nameParam = (action: AnyAction): string => findSlot(action)?.key ?? Object.keys(action.params)[0] ?? "";
 
 /** For each name: what the typed verb takes itself, as for an exact name. For each object: the first of its kinds. */
 function preferred(all: readonly Chosen[]): readonly Chosen[] {
@@ -99,7 +99,7 @@ function preferred(all: readonly Chosen[]): readonly Chosen[] {
 
 function notesOn(verb: string, chosen: readonly Chosen[]): string {
   const notes = chosen.flatMap(({ way, named, action }) =>
-    named.object !== undefined && slotOf(action)?.spec?.scope === "place"
+    named.object !== undefined && findSlot(action)?.spec?.scope === "place"
       ? `${named.name} is a workload. Access is given to all of its namespace, ${named.namespace}.`
       : chosen.length > 1 && way.note !== undefined
         ? `${way.verb}: ${way.note}`
@@ -116,7 +116,7 @@ function stopNote(named: Named | undefined): readonly string[] {
   return named?.kind === "namespace" || named?.kind === "cluster" ? ["To stop changes there, use “freeze”."] : [];
 }
 
-function noWay(verb: string, names: readonly Named[], way: Way | undefined): Refusal | null {
+function refuseNoVerb(verb: string, names: readonly Named[], way: VerbChoice | undefined): Refusal | null {
   const [named] = names;
   const kind = named?.kind === "dataset" ? "cronjob" : named?.kind;
   const isOne = names.every(({ name }) => name === named?.name);

@@ -11,15 +11,15 @@ import { commandLine, parse, parseArguments, withoutProgram } from "../../../dis
 import type { Parsed, Verbs } from "../../../dispatch/parse/parsed.ts";
 import { proseParam } from "../../../dispatch/parse/prose.ts";
 import { tokenize } from "../../../dispatch/parse/tokens.ts";
-import { type Asker, type Reading, readingOf } from "./asking.ts";
-import { waysByVerb, waysOf } from "./by-kind.ts";
-import { chooseVerb, nameKeyOf, type Option } from "./choose-verb.ts";
+import { type Asker, type Reading, toReading } from "./asking.ts";
+import { verbChoices, waysByVerb } from "./by-kind.ts";
+import { chooseVerb, nameParam, type Option } from "./choose-verb.ts";
 import { findNamed } from "./find-named.ts";
 import { nameKinds } from "./name.ts";
-import { metricsOf, silencesOf, tracesOfService } from "./of-workload.ts";
 import { placeIn, withExactPlaces, withPlaceFlags } from "./places.ts";
-import { slotOf, wordIn } from "./slots.ts";
+import { findSlot, slotWord } from "./slots.ts";
 import { withExactDurations, withFlags } from "./small-words.ts";
+import { metricsReading, silencesReading, tracesOfService } from "./workload-readings.ts";
 
 /** A line, taken apart as far as it can be without knowing what its name is. */
 interface Line {
@@ -43,7 +43,7 @@ export async function exactCommands(asker: Asker, text: string, use?: "for-butto
   const needsName = use === "for-button" && asker.context.objects.length + (asker.context.service?.length ?? 0) > 0;
   const line = needsName ? { ...typed, isExact: false } : typed;
   const { verbs } = asker.handling.deps;
-  const actions = [line.action, ...(waysOf(line.verb) ?? []).map(({ verb }) => verbs.get(verb))];
+  const actions = [line.action, ...(verbChoices(line.verb) ?? []).map(({ verb }) => verbs.get(verb))];
   // The first verb that can read the line tells its name and its flags.
   const first = actions.map((action) => action && line.as(action)).find((parsed) => parsed);
   if (!first) return null;
@@ -54,7 +54,7 @@ export async function exactCommands(asker: Asker, text: string, use?: "for-butto
       return readNames(asker, { ...line, as, isExact: line.isExact && parsed === first }, parsed);
     }),
   );
-  const [best, ...others] = readings.filter((one): one is Reading => one !== null && !isRefusal(one));
+  const [best, ...others] = readings.filter((reading): reading is Reading => reading !== null && !isRefusal(reading));
   if (best === undefined || others.length === 0) return best ?? readings[0] ?? null;
   const commands = others.flatMap((one) => one.commands);
   return { commands: [...best.commands, ...commands], isSure: false, isExact: false, isMenu: true };
@@ -67,7 +67,7 @@ async function readLine(asker: Asker, slackText: string): Promise<Line | null> {
   const parsed = parse(escapedText(text), verbs);
   const tokens = tokenize(text);
   const words = isRefusal(tokens) ? [] : withoutProgram(tokens);
-  const { verb, rest } = verbIn(words, verbs);
+  const { verb, rest } = splitVerb(words, verbs);
   // `run NAME` is `run runbook NAME` where there is such a runbook.
   const action = !isRefusal(parsed) && verb === "run" ? parsed.action : verbs.get(verb);
   const isOtherSyntax = action === undefined || asTypedParam(action) !== null || proseParam(action) !== null;
@@ -93,10 +93,13 @@ async function readLine(asker: Asker, slackText: string): Promise<Line | null> {
 /** The verb with which a line begins. It need not be one that exists, as `rerun`. */
 export function typedVerbIn(slackText: string, verbs: Verbs): string {
   const tokens = tokenize(commandLine(slackText, verbs));
-  return verbIn(isRefusal(tokens) ? [] : withoutProgram(tokens), verbs).verb;
+  return splitVerb(isRefusal(tokens) ? [] : withoutProgram(tokens), verbs).verb;
 }
 
-function verbIn(words: readonly string[], verbs: Verbs): { readonly verb: string; readonly rest: readonly string[] } {
+function splitVerb(
+  words: readonly string[],
+  verbs: Verbs,
+): { readonly verb: string; readonly rest: readonly string[] } {
   const start = (length: number): string => words.slice(0, length).join(" ").toLowerCase();
   const length = [3, 2].find((one) => words.length >= one && verbs.has(start(one))) ?? 1;
   return { verb: start(length), rest: words.slice(length) };
@@ -118,16 +121,16 @@ async function readNames(asker: Asker, line: Line, first: Parsed): Promise<Readi
   // Who may never use the verb must not learn from it what exists.
   const isOwn =
     first.action === line.action && checkEverAllowed(asker.handling.deps, first.action, asker.person) === null;
-  const asIs = isOwn ? readingOf([first], { isExact: line.isExact }) : null;
-  if (line.verb === "silence") return isOwn ? ((await silencesOf(asker, first)) ?? asIs) : null;
+  const asIs = isOwn ? toReading([first], { isExact: line.isExact }) : null;
+  if (line.verb === "silence") return isOwn ? ((await silencesReading(asker, first)) ?? asIs) : null;
   if (line.verb === "metrics" && first.typed.target === undefined)
-    return isOwn ? ((await metricsOf(asker, first)) ?? asIs) : null;
+    return isOwn ? ((await metricsReading(asker, first)) ?? asIs) : null;
   const resolved = isOwn ? await resolvedAsIs(asker, first) : null;
-  if (resolved !== null) return line.isExact || first.action.kind === "read" ? asIs : readingOf([resolved]);
-  const slot = slotOf(first.action, first.typed);
-  const typed = slot === null ? first.typed[nameKeyOf(first.action)] : wordIn(first, slot);
+  if (resolved !== null) return line.isExact || first.action.kind === "read" ? asIs : toReading([resolved]);
+  const slot = findSlot(first.action, first.typed);
+  const typed = slot === null ? first.typed[nameParam(first.action)] : slotWord(first, slot);
   for (const word of typed === undefined ? serviceNames(asker, first) : [typed]) {
-    const options = optionsOf(asker, line, { word, first });
+    const options = listOptions(asker, line, { word, first });
     const kinds = [...options.flatMap(({ way }) => way.kinds), ...(waysByVerb.has(line.verb) ? everyKind : [])];
     const found = await findNamed(asker, { word, kinds, kindAliases: slot?.kindAliases ?? [], parsed: first });
     const names = found.names.filter(({ name }) => word === typed || word.endsWith(name));
@@ -139,7 +142,7 @@ async function readNames(asker: Asker, line: Line, first: Parsed): Promise<Readi
     return isRight && !isRefusal(chosen) && chosen.commands[0].startsWith(first.action.name) ? asIs : chosen;
   }
   if (!isOwn) return null;
-  const other = line.verb === "metrics" ? await metricsOf(asker, first) : tracesOfService(asker, first);
+  const other = line.verb === "metrics" ? await metricsReading(asker, first) : tracesOfService(asker, first);
   // No button for a target that is not there.
   return other ?? (line.isExact || first.action.kind === "read" ? asIs : null);
 }
@@ -147,7 +150,7 @@ async function readNames(asker: Asker, line: Line, first: Parsed): Promise<Readi
 /** In an incident's channel, a name that is left out is the incident's service, in its namespace or in another. */
 function serviceNames({ context: { service } }: Asker, parsed: Parsed): readonly string[] {
   const { action } = parsed;
-  const slot = slotOf(action);
+  const slot = findSlot(action);
   const isElsewhere = placeIn(parsed, "cluster") !== null || placeIn(parsed, "namespace") !== null;
   if (service === undefined || slot === null || isElsewhere || action.kind === "own") return [];
   return slot.isPath || action.params[slot.key]?.optional ? [] : [service, service.replace(/:.*\//, ":")];
@@ -167,7 +170,7 @@ function isInPlace(parsed: Parsed, { context }: Asker): boolean {
  */
 async function resolvedAsIs({ handling, person, context }: Asker, parsed: Parsed): Promise<Parsed | null> {
   const { action, typed } = parsed;
-  const slot = slotOf(action, typed);
+  const slot = findSlot(action, typed);
   if (slot === null) return parsed;
   const { runbooks } = handling.deps.inForce();
   if (slot.kinds.includes("runbook")) return runbooks.some(({ name }) => name === typed[slot.key]) ? parsed : null;
@@ -185,30 +188,31 @@ async function resolvedAsIs({ handling, person, context }: Asker, parsed: Parsed
   return { ...parsed, cluster: null, namespace: null, typed: { ...typed, [slot.key]: typedName(found.object) } };
 }
 
-function optionsOf(asker: Asker, line: Line, { word, first }: { word: string; first: Parsed }): readonly Option[] {
+function listOptions(asker: Asker, line: Line, { word, first }: { word: string; first: Parsed }): readonly Option[] {
   const { verbs, systems } = asker.handling.deps;
   const as = (action: AnyAction): Parsed | null => {
     const parsed = line.as(action);
-    const key = nameKeyOf(action);
+    const key = nameParam(action);
     if (action === first.action && parsed?.typed[key] !== undefined) return parsed;
     // Each verb must have taken the same word for the name.
     return parsed && (parsed.typed[key] ?? word) === word
       ? { ...parsed, typed: { ...parsed.typed, [key]: word } }
       : null;
   };
-  const others = (waysOf(line.verb) ?? []).flatMap((way) => {
+  const others = (verbChoices(line.verb) ?? []).flatMap((way) => {
     const action = verbs.get(way.verb);
     const isOffered =
       action !== undefined && (action.system === undefined || systems.instances(action.system).length > 0);
     return isOffered ? { way, action, parsed: as(action), isOwn: false } : [];
   });
   const { action } = line;
-  const kinds = action && slotOf(action, first.typed)?.kinds;
+  const kinds = action && findSlot(action, first.typed)?.kinds;
   if (action === undefined || kinds === undefined) return others;
   const same = others.filter((one) => one.action === action && one.way.of === undefined);
   const rest = kinds.filter((kind) => !same.some(({ way }) => way.kinds.includes(kind)));
   const own = { way: { kinds: rest, verb: action.name }, action, parsed: as(action), isOwn: true };
   // `run` is as much the CronJob's verb as the runbook's.
-  const isOwn = (one: Option): boolean => same.includes(one) || (line.verb === "run" && one.way.isSame === true);
+  const isOwn = (option: Option): boolean =>
+    same.includes(option) || (line.verb === "run" && option.way.isSame === true);
   return [own, ...others.map((one) => ({ ...one, isOwn: isOwn(one) }))];
 }

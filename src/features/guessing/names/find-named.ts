@@ -13,7 +13,7 @@ export interface Found {
   readonly isExact: boolean;
 }
 
-interface Sought {
+interface NameQuery {
   readonly word: string;
   readonly kinds: readonly AnyKind[];
   readonly kindAliases: readonly string[];
@@ -21,7 +21,7 @@ interface Sought {
   readonly parsed: Parsed;
 }
 
-export async function findNamed(asker: Asker, { word, kinds, kindAliases, parsed }: Sought): Promise<Found> {
+export async function findNamed(asker: Asker, { word, kinds, kindAliases, parsed }: NameQuery): Promise<Found> {
   const byId = kinds.includes("request") ? await namedById(asker, word) : null;
   if (byId !== null) return { names: [byId], isExact: true };
   const lower = word.toLowerCase();
@@ -39,11 +39,11 @@ export async function findNamed(asker: Asker, { word, kinds, kindAliases, parsed
     object === undefined ? kind === "namespace" && meansNamespace(middle ?? "") : isKindWord(object.kind, middle ?? ""),
   );
   const hasKind = middle !== undefined && (parts.length === 3 || isBuiltInKind(middle) || ofKind.length > 0);
-  const said = hasKind ? `${cluster}${parts.toSpliced(-2, 1).join("/")}` : lower;
+  const typedName = hasKind ? `${cluster}${parts.toSpliced(-2, 1).join("/")}` : lower;
   // Against all names, since `prod:` and `shop/` must mean the same whatever else matches.
-  const matches = matchNames(inPlace(hasKind ? ofKind : all, parsed, asker, said), said);
+  const matches = matchNames(inPlace(hasKind ? ofKind : all, parsed, asker, typedName), typedName);
   const isWhole = ({ kind, name }: Named): boolean => kind === "cluster" || name.toLowerCase() === prefix;
-  const meant = matches.filter((one) => mayBePrefix(prefix) || isWhole(one));
+  const meant = matches.filter((match) => mayBePrefix(prefix) || isWhole(match));
   const names = nearest(withoutGenerated(meant), asker);
   const isSpelledOut = (one: Named): boolean =>
     one.name === prefix &&
@@ -70,7 +70,7 @@ function inPlace(all: readonly Named[], parsed: Parsed, { context }: Asker, word
 function withoutGenerated(names: readonly Named[]): readonly Named[] {
   const own = names.filter(({ object }) => !["Job", "Pod", "ReplicaSet"].includes(object?.kind.kind ?? ""));
   const isOfOwn = (one: Named): boolean => own.some(({ name }) => one.name.startsWith(`${name}-`));
-  return names.filter((one) => own.includes(one) || !isOfOwn(one));
+  return names.filter((name) => own.includes(name) || !isOfOwn(name));
 }
 
 /** Prefers the names in the channel's namespace, if there are any. */

@@ -6,14 +6,14 @@ import type { Cluster } from "../../../core/ports/clusters.ts";
 import { formatReleaseArgs, releaseSecretName } from "../../../core/records/helm.ts";
 import { qualityLabel } from "../../../core/records/quality.ts";
 import { isRefusal, type Refusal } from "../../../core/refusal.ts";
-import { type Asking, mayRead, mayShow, type ObjectKind, objectKinds } from "../../../dispatch/decide/may-read.ts";
+import { mayRead, mayShow, type ObjectKind, objectKinds, type ReadContext } from "../../../dispatch/decide/may-read.ts";
 import type { Deps } from "../../../dispatch/deps.ts";
-import { listerOf } from "../../../kubernetes/live/list.ts";
+import { createLister } from "../../../kubernetes/live/list.ts";
 import { type AnyKind, isKindWord, type KnownName, type Named, type NameKind, nameKinds } from "./name.ts";
 
 export { type KnownName, matchNames, type NameKind } from "./name.ts";
 
-type Handling = { readonly deps: Asking & Pick<Deps, "manifests" | "inForce" | "systems"> };
+type Handling = { readonly deps: ReadContext & Pick<Deps, "manifests" | "inForce" | "systems"> };
 
 /** Slack gives a picker three seconds. */
 const pickerWaitMs = 2_000;
@@ -22,12 +22,12 @@ const maxNamespaces = 30;
 
 /** All at once. A cluster that is slow, down or forbids the list adds nothing. */
 export async function knownNames(
-  handling: Handling,
+  commandDeps: Handling,
   asker: Person,
   kinds: readonly NameKind[] = nameKinds,
 ): Promise<KnownName[]> {
-  const { names } = await lookUpNames(handling, asker, { kinds, prefix: "", waitMs: pickerWaitMs });
-  return names.filter((one): one is KnownName => kinds.some((kind) => kind === one.kind));
+  const { names } = await lookUpNames(commandDeps, asker, { kinds, prefix: "", waitMs: pickerWaitMs });
+  return names.filter((name): name is KnownName => kinds.some((kind) => kind === name.kind));
 }
 
 interface Wanted {
@@ -51,8 +51,8 @@ export async function lookUpNames(
   const all = clusters.all().flatMap(({ name }) => clusters.get(name) ?? []);
   const looking = { deps, asker, prefix, kindAliases };
   const lists = [...new Set(kinds)].flatMap((kind): readonly Promise<Names>[] => {
-    if (kind === "runbook") return [Promise.resolve(runbooks(looking))];
-    return kind === "resource" ? resources(looking) : all.map((cluster) => namesIn(cluster, kind, looking));
+    if (kind === "runbook") return [Promise.resolve(runbookNames(looking))];
+    return kind === "resource" ? resourceNames(looking) : all.map((cluster) => listNames(cluster, kind, looking));
   });
   const done = new AbortController();
   const late = deps.clock.wait(waitMs, done.signal).then(() => null);
@@ -67,12 +67,12 @@ export async function lookUpNames(
   }
 }
 
-interface Looking extends Required<Pick<Wanted, "prefix" | "kindAliases">> {
+interface LookupContext extends Required<Pick<Wanted, "prefix" | "kindAliases">> {
   readonly deps: Handling["deps"];
   readonly asker: Person;
 }
 
-function runbooks({ deps, asker, prefix }: Looking): Names {
+function runbookNames({ deps, asker, prefix }: LookupContext): Names {
   if (!mayRead(deps, asker, { verb: "runbooks", places: [] })) return [];
   return deps
     .inForce()
@@ -80,7 +80,7 @@ function runbooks({ deps, asker, prefix }: Looking): Names {
     .map(({ name }) => ({ kind: "runbook", name, cluster: null, namespace: null, typed: name }));
 }
 
-function resources({ deps, asker, prefix }: Looking): readonly Promise<Names>[] {
+function resourceNames({ deps, asker, prefix }: LookupContext): readonly Promise<Names>[] {
   const system = deps.verbs.get("resource get")?.system ?? "";
   const servers = deps.systems.instances(system);
   return servers.map(async (server): Promise<Names> => {
@@ -98,13 +98,13 @@ function resources({ deps, asker, prefix }: Looking): readonly Promise<Names>[] 
   });
 }
 
-async function namesIn(on: Cluster, kind: AnyKind, looking: Looking): Promise<Names> {
-  const { deps, asker, prefix } = looking;
+async function listNames(on: Cluster, kind: AnyKind, context: LookupContext): Promise<Names> {
+  const { deps, asker, prefix } = context;
   const { name: cluster, environment } = on.info;
   const here = { kind, cluster, environment, namespace: null };
   // The clusters' names are the bot's configuration: refusals show them to everybody.
   if (kind === "cluster") return [{ ...here, name: cluster, typed: `${cluster}:` }];
-  if (kind === "release") return releases(on, looking);
+  if (kind === "release") return releaseNames(on, context);
   if (kind === "namespace") {
     const all = await on.namespaces();
     if (isRefusal(all)) return all;
@@ -113,7 +113,7 @@ async function namesIn(on: Cluster, kind: AnyKind, looking: Looking): Promise<Na
       .map((name) => ({ ...here, name, typed: `${cluster}:${name}/` }));
   }
   if (kind !== "object" && !isObjectKind(kind)) return [];
-  const found = await objects(on, kind, looking);
+  const found = await objects(on, kind, context);
   if (isRefusal(found)) return found;
   const isShown = (object: ObjectRef): boolean =>
     kind === "dataset"
@@ -129,9 +129,9 @@ const isObjectKind = (kind: AnyKind): kind is ObjectKind => Object.hasOwn(object
 async function objects(
   on: Cluster,
   kind: ObjectKind | "object",
-  { prefix, kindAliases }: Looking,
+  { prefix, kindAliases }: LookupContext,
 ): Promise<readonly ObjectRef[] | Refusal> {
-  const cached = kind === "workload" ? await on.lookOver({ kind: "cluster" }) : null;
+  const cached = kind === "workload" ? await on.loadOverview({ kind: "cluster" }) : null;
   if (cached !== null) return isRefusal(cached) ? cached : cached.workloads.map(({ object }) => object);
   const served = await on.kinds();
   if (isRefusal(served)) return served;
@@ -145,7 +145,7 @@ async function objects(
   // `find` asks for names only, but knows no labels and stops at fifty.
   if (prefix !== "" && kind !== "dataset")
     return on.find({ name: prefix }, [...new Set(kinds.map((one) => resourceName({ kind: one })))]);
-  const list = await listerOf({ ...on, list: on.shared.list }, null);
+  const list = await createLister({ ...on, list: on.shared.list }, null);
   if (isRefusal(list)) return list;
   const only = { keep: () => ({}), ...(kind === "dataset" ? { labelSelector: qualityLabel } : {}) };
   const wanted = new Set(kinds.map(({ resource, group }) => `${resource}.${group}`));
@@ -154,7 +154,7 @@ async function objects(
 }
 
 /** Releases are read from Secrets, so the rules on Secrets apply as they do to `helm list`. */
-async function releases(on: Cluster, { deps, asker, prefix }: Looking): Promise<Names> {
+async function releaseNames(on: Cluster, { deps, asker, prefix }: LookupContext): Promise<Names> {
   const { name: cluster, environment } = on.info;
   const [helm, secrets] = await Promise.all([on.helm(deps.manifests), on.kindOfManifest("v1", "Secret")]);
   if (isRefusal(secrets)) return secrets;

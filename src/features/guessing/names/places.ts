@@ -25,7 +25,7 @@ async function withExactNamespace(asker: Asker, parsed: Parsed): Promise<readonl
   const [word, cluster] = [placeIn(parsed, "namespace"), placeIn(parsed, "cluster") ?? asker.context.cluster];
   if (word === null || (await exists(asker, word))) return [parsed];
   const { names } = await lookUp(asker, { kinds: ["namespace"], prefix: word.toLowerCase() });
-  const there = names.filter((one) => one.cluster === (cluster ?? one.cluster));
+  const there = names.filter((name) => name.cluster === (cluster ?? name.cluster));
   const meant = matchNames(there, word).filter(({ name }) => name === word.toLowerCase() || mayBePrefix(word));
   const all = [...new Set(meant.map(({ name }) => name))];
   return all.length === 0 ? [parsed] : all.map((name) => withPlace(parsed, "namespace", name));
@@ -40,13 +40,13 @@ async function exists({ handling }: Asker, namespace: string): Promise<boolean> 
 
 /** `in shop` and `on prod` as flags, where the word is a place. The same words if there is none. */
 export async function withPlaceFlags(asker: Asker, words: readonly string[]): Promise<readonly string[]> {
-  const said = [...words];
-  for (let at = 0; at < said.length - 1 && said[at]?.toLowerCase() !== "because"; at += 1) {
-    const word = said[at + 1] ?? "";
-    if (!/^(in|on)$/i.test(said[at] ?? "") || !mayBePrefix(word)) continue;
+  const remaining = [...words];
+  for (let at = 0; at < remaining.length - 1 && remaining[at]?.toLowerCase() !== "because"; at += 1) {
+    const word = remaining[at + 1] ?? "";
+    if (!/^(in|on)$/i.test(remaining[at] ?? "") || !mayBePrefix(word)) continue;
     const { names } = await lookUp(asker, { kinds: ["cluster", "namespace"], prefix: word.toLowerCase() });
     const kinds = new Set(matchNames(names, word).map(({ kind }) => kind));
-    if (kinds.size === 1) said[at] = kinds.has("cluster") ? "--cluster" : "--namespace";
+    if (kinds.size === 1) remaining[at] = kinds.has("cluster") ? "--cluster" : "--namespace";
   }
-  return said.every((word, at) => word === words[at]) ? words : said;
+  return remaining.every((word, at) => word === words[at]) ? words : remaining;
 }

@@ -3,13 +3,13 @@
 import { parseRequestId } from "../../../core/ids.ts";
 import { listAt, textAt } from "../../../core/json/json.ts";
 import { type ObjectRef, typedName } from "../../../core/kube/kube.ts";
-import { runbookChangeIn } from "../../../core/records/plan.ts";
+import { findRunbookChange } from "../../../core/records/plan.ts";
 import { activeRunStates } from "../../../core/records/run.ts";
 import { isRefusal } from "../../../core/refusal.ts";
 import { mayRead, mayShow } from "../../../dispatch/decide/may-read.ts";
-import { listerOf } from "../../../kubernetes/live/list.ts";
+import { createLister } from "../../../kubernetes/live/list.ts";
 import { type Asker, lookUp } from "./asking.ts";
-import type { Way } from "./by-kind.ts";
+import type { VerbChoice } from "./by-kind.ts";
 import type { AnyKind, Named } from "./name.ts";
 
 const idNamed = (kind: AnyKind, id: string): Named => ({ kind, name: id, cluster: null, namespace: null, typed: id });
@@ -24,7 +24,7 @@ export async function namedById({ handling: { deps }, person }: Asker, word: str
   if (id === null) return null;
   if (number !== "") return idNamed("run", `${id}${number}`);
   const { store } = deps;
-  const isPrivate = (await store.incidents.ofPrivate([id])).size > 0;
+  const isPrivate = (await store.incidents.privateIncidentsFor([id])).size > 0;
   if (isPrivate || !mayRead(deps, person, { verb: "request", places: [] })) return idNamed("request", id);
   const [schedule, run, temporary] = await Promise.all([
     store.schedules.get(id),
@@ -36,10 +36,10 @@ export async function namedById({ handling: { deps }, person }: Asker, word: str
   return idNamed(temporary?.canary !== undefined && temporary.outcome === null ? "canary" : "request", id);
 }
 
-export async function relatedTo(asker: Asker, named: Named, of: Way["of"]): Promise<readonly Named[]> {
+export async function relatedTo(asker: Asker, named: Named, of: VerbChoice["of"]): Promise<readonly Named[]> {
   if (of === "active runs") return activeRuns(asker, named.name);
   if (named.object === undefined || of === undefined || of === "nothing") return [named];
-  return of === "newest Job" ? newestJob(asker, named.object) : cronJobOf(asker, named.object);
+  return of === "newest Job" ? newestJob(asker, named.object) : findCronJob(asker, named.object);
 }
 
 const maxActiveRuns = 50;
@@ -47,22 +47,22 @@ const maxActiveRuns = 50;
 async function activeRuns({ handling: { deps }, person }: Asker, runbook: string): Promise<readonly Named[]> {
   if (!mayRead(deps, person, { verb: "runs", places: [] })) return [];
   const runs = await deps.store.runs.list({ states: activeRunStates, limit: maxActiveRuns });
-  const hidden = await deps.store.incidents.ofPrivate(runs.map(({ request }) => request));
+  const hidden = await deps.store.incidents.privateIncidentsFor(runs.map(({ request }) => request));
   const found: Named[] = [];
   for (const run of runs.filter(({ request }) => !hidden.has(request))) {
     const request = await deps.store.requests.get(run.request);
-    if (request !== null && runbookChangeIn(request.plan)?.runbook?.name === runbook)
+    if (request !== null && findRunbookChange(request.plan)?.runbook?.name === runbook)
       found.push(idNamed("run", run.id));
   }
   return found;
 }
 
-const clusterOf = ({ handling, person }: Asker, { cluster }: ObjectRef) =>
+const findCluster = ({ handling, person }: Asker, { cluster }: ObjectRef) =>
   handling.deps.clusters.as({ kind: "person", person, role: null }).get(cluster);
 
 async function newestJob(asker: Asker, cronJob: ObjectRef): Promise<readonly Named[]> {
-  const cluster = clusterOf(asker, cronJob);
-  const list = cluster === null ? null : await listerOf(cluster, cronJob.namespace);
+  const cluster = findCluster(asker, cronJob);
+  const list = cluster === null ? null : await createLister(cluster, cronJob.namespace);
   if (list === null || isRefusal(list)) return [];
   const { items } = await list("jobs.batch", { keep: ({ metadata = {} }) => ({ metadata }) });
   const createdAt = ({ object }: (typeof items)[number]): string => textAt(object, "metadata", "creationTimestamp");
@@ -76,8 +76,8 @@ async function newestJob(asker: Asker, cronJob: ObjectRef): Promise<readonly Nam
     .map(({ ref }) => ({ ...ref, kind: "job", typed: typedName(ref), object: ref }));
 }
 
-async function cronJobOf(asker: Asker, job: ObjectRef): Promise<readonly Named[]> {
-  const live = (await clusterOf(asker, job)?.read(job)) ?? null;
+async function findCronJob(asker: Asker, job: ObjectRef): Promise<readonly Named[]> {
+  const live = (await findCluster(asker, job)?.read(job)) ?? null;
   const owners = live === null || isRefusal(live) ? [] : listAt(live, "metadata", "ownerReferences");
   const owner = owners.find((one) => textAt(one, "kind") === "CronJob");
   if (owner === undefined) return [];

@@ -9,12 +9,12 @@ import { mayGuess } from "../../../dispatch/inexact-text.ts";
 import { parse } from "../../../dispatch/parse/parse.ts";
 import type { Parsed } from "../../../dispatch/parse/parsed.ts";
 import { hasValidArgs } from "../../../dispatch/parse/positional-args.ts";
-import { choicesOf, replyToGuess } from "../reply.ts";
-import { askerAt, type Reading, textOf } from "./asking.ts";
+import { replyToGuess, toChoices } from "../reply.ts";
+import { askerAt, formatParsed, type Reading } from "./asking.ts";
 import { exactCommands, typedVerbIn } from "./exact-commands.ts";
-import { mayBeName } from "./of-workload.ts";
 import { placeIn } from "./places.ts";
 import { withExactDurations } from "./small-words.ts";
+import { mayBeName } from "./workload-readings.ts";
 
 /**
  * The refusals that a wrong name or small word can cause. A name in the wrong place is often one that the person may
@@ -44,21 +44,21 @@ interface Failed {
   /** Handles a command without reading it again. */
   readonly run: (input: CommandInput, parsed: Parsed) => Promise<Reply>;
   /** Gives and records a refusal in place of the first one. */
-  readonly refused: (said: Refusal) => Promise<Reply>;
+  readonly refused: (refusal: Refusal) => Promise<Reply>;
 }
 
 /** Returns null if the line has no other meaning, so that its refusal is shown. */
-export async function replyByNames(handling: CommandDeps, failed: Failed): Promise<Reply | null> {
+export async function replyByNames(commandDeps: CommandDeps, failed: Failed): Promise<Reply | null> {
   const { input, parsed, code, run } = failed;
-  const { verbs } = handling.deps;
+  const { verbs } = commandDeps.deps;
   if (!mayGuess(input) || input.document !== null || !codes.has(code)) return null;
-  const asker = await askerAt(handling, input.origin);
+  const asker = await askerAt(commandDeps, input.origin);
   const reading = asker === null ? null : await exactCommands(asker, input.text);
   if (reading === null) return null;
   // The first refusal is more helpful, unless it called a known name unknown.
   if (isRefusal(reading)) return ["no-such-verb", "no-such-target"].includes(code) ? failed.refused(reading) : null;
   const [command, fallback] = reading.commands;
-  if (!isRefusal(parsed) && command === textOf(parsed)) return null;
+  if (!isRefusal(parsed) && command === formatParsed(parsed)) return null;
   const text = escapedText(command);
   const meant = parse(text, verbs);
   if (isRefusal(meant) || (isRefusal(parsed) && !hasValidWords(meant))) return null;
@@ -87,6 +87,6 @@ function menu({ commands }: Reading): Refusal {
     "ambiguous-target",
     `There are ${commands.length} matches.`,
     `Choose one, or type more of the name.${more}`,
-    choicesOf(commands.slice(0, maxChoices)),
+    toChoices(commands.slice(0, maxChoices)),
   );
 }

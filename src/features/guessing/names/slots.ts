@@ -35,7 +35,7 @@ const plainWords: readonly (readonly [verbs: RegExp, key: string, kinds: readonl
 ];
 
 /** null for a verb that takes no name. */
-export function slotOf(action: AnyAction, typed: Parsed["typed"] = {}): Slot | null {
+export function findSlot(action: AnyAction, typed: Parsed["typed"] = {}): Slot | null {
   for (const [key, { target: spec }] of Object.entries(action.params))
     if (spec !== undefined) return spec.endsText === undefined ? targetSlot(action, key, spec) : null;
   const [, key, kinds] = plainWords.find(([verbs, one]) => verbs.test(action.name) && one in action.params) ?? [];
@@ -49,13 +49,13 @@ function targetSlot({ name }: AnyAction, key: string, spec: TargetSpec): Slot {
   if (spec.scope === "place") return { key, spec, kinds: [...places, ...running], kindAliases: [] };
   const resources = [...spec.kinds, ...(spec.otherwise ?? []), ...(takesRollouts(spec) ? [rolloutResource] : [])];
   const isOfDatasets = ["quality", "validate", "quarantine", "unquarantine"].includes(name);
-  const own = isOfDatasets ? ["dataset" as const] : resources.flatMap((one) => kindOfResource(one) ?? []);
-  const kindAliases = resources.filter((one) => kindOfResource(one) === undefined);
+  const own = isOfDatasets ? ["dataset" as const] : resources.flatMap((resource) => kindOfResource(resource) ?? []);
+  const kindAliases = resources.filter((resource) => kindOfResource(resource) === undefined);
   const kinds = [...(spec.kinds.length === 0 ? anyObject : own), ...(spec.scope === "object" ? [] : places)];
   return { key, spec, kindAliases, kinds: [...kinds, "object"] };
 }
 
-export const wordIn = ({ typed }: Parsed, { key, isPath }: Slot): string | undefined =>
+export const slotWord = ({ typed }: Parsed, { key, isPath }: Slot): string | undefined =>
   isPath ? typed[key]?.split(" ")[0] : typed[key];
 
 export const takes = ({ spec }: Slot, { object }: Named): boolean =>
@@ -64,7 +64,7 @@ export const takes = ({ spec }: Slot, { object }: Named): boolean =>
 /** The command with the exact spelling of this name. */
 export function withName(parsed: Parsed, key: string, named: Named): Parsed {
   const { params } = parsed.action;
-  const slot = slotOf(parsed.action);
+  const slot = findSlot(parsed.action);
   const { cluster, namespace, name } = named;
   const isPlace = slot?.spec?.scope === "place" && named.object !== undefined;
   if (slot?.spec !== undefined) {

@@ -27,34 +27,34 @@ export function withFlags({ params }: AnyAction, words: readonly string[]): read
   const isOpen = (key: string): boolean => ["flag", "word"].includes(params[key]?.place ?? "");
   const isOwn = (word: string): boolean => Object.values(params).some(({ after }) => after === word);
   const to = ["to", "revision", "replicas"].find(isOpen);
-  const said: string[] = [];
+  const collected: string[] = [];
   for (let at = 0; at < words.length; at += 1) {
     const word = words[at]?.toLowerCase() ?? "";
     const rest = words.slice(at + 1);
-    if (word === "because") return [...said, ...words.slice(at)];
-    const since = isOpen("since") ? sinceIn(words.slice(at)) : null;
+    if (word === "because") return [...collected, ...words.slice(at)];
+    const since = isOpen("since") ? parseSince(words.slice(at)) : null;
     if (since !== null) {
-      said.push("--since", since.value);
+      collected.push("--since", since.value);
       at += since.length - 1;
     } else if (["to", "--to", "--to-revision"].includes(word) && to !== undefined && rest.length > 0) {
       const skipped = to !== "replicas" && rest.length > 1 && /^rev(ision)?$/i.test(rest[0] ?? "") ? 1 : 0;
       const number = readSpokenNumber(rest.slice(skipped));
       const length = skipped + (number?.length ?? 1);
-      said.push(`--${to}`, String(number?.value ?? rest[skipped]));
+      collected.push(`--${to}`, String(number?.value ?? rest[skipped]));
       at += length + (to === "replicas" && counted.test(rest[length] ?? "") ? 1 : 0);
     } else if (["for", "every", "from", "until"].includes(word) && isOpen(word) && !isOwn(word) && rest.length > 0) {
-      said.push(`--${word}`);
+      collected.push(`--${word}`);
     } else {
       const number = to === "replicas" && at > 0 ? readSpokenNumber(words.slice(at)) : null;
-      said.push(String(number?.value ?? words[at]));
+      collected.push(String(number?.value ?? words[at]));
       if (number !== null) at += number.length - (counted.test(words[at + number.length] ?? "") ? 0 : 1);
     }
   }
-  return said;
+  return collected;
 }
 
 /** `since 1h`, `for the last 30m`, `last hour`. */
-function sinceIn(words: readonly string[]): { readonly value: string; readonly length: number } | null {
+function parseSince(words: readonly string[]): { readonly value: string; readonly length: number } | null {
   const lead = /^(since|((for|in|of|from|over) )?(the )?(last|past)) /i.exec(words.slice(0, 4).join(" "))?.[0];
   if (lead === undefined) return null;
   const length = lead.trim().split(" ").length;

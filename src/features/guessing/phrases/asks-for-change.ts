@@ -1,7 +1,7 @@
 // Decides whether a phrase asks for a change now. Negations, questions, conditions and reports don't.
 
 import type { Mention } from "./mentions.ts";
-import { moodOf } from "./mood.ts";
+import { detectMood } from "./mood.ts";
 import type { Match } from "./samples.ts";
 import type { Word } from "./sentence.ts";
 import { conditions, imperativeStarts, negations, reportMarkers, wordClasses } from "./vocabulary.ts";
@@ -19,11 +19,11 @@ interface Phrase {
 export function askedBy({ cues, isStatement, isInflected }: Match, { words, mentions, isProse }: Phrase): Asked {
   const clause = words.filter((word) => word.clause === cues[0]?.clause);
   if (!cues.every((cue) => clause.includes(cue))) return "nothing";
-  const mood = moodOf(clause);
+  const mood = detectMood(clause);
   const end = Math.max(...cues.map(({ to }) => to));
-  const others = (some: readonly Word[]) =>
-    some.filter((word) => !cues.includes(word) && !(isProse && word.from >= end));
-  const has = (some: readonly Word[], set: ReadonlySet<string>) => others(some).some(({ text }) => set.has(text));
+  const others = (words: readonly Word[]) =>
+    words.filter((word) => !cues.includes(word) && !(isProse && word.from >= end));
+  const has = (words: readonly Word[], set: ReadonlySet<string>) => others(words).some(({ text }) => set.has(text));
   if (mood.kind === "question" || has(clause, negations) || notNow.test(words.map(({ text }) => text).join(" ")))
     return "nothing";
   if (mood.kind === "permission" || mood.kind === "how-to") return isStatement || isInflected ? "nothing" : mood.kind;

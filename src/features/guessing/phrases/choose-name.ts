@@ -39,9 +39,9 @@ export function chooseNames(intent: Intent, mentions: readonly Mention[]): reado
   const [key, param] = nameParam(intent) ?? [];
   const fitting = (mention: Mention): readonly KnownName[] =>
     param === undefined ? [] : mention.names.filter((name) => fits(name, intent, param));
-  const isLiteral = (one: Mention): boolean =>
-    one.names.length === 0 && !isEnvironment(one) && takesLiteral(intent, param);
-  const objects = mentions.filter((one) => isLiteral(one) || fitting(one).some((name) => !isPlace(name)));
+  const isLiteral = (mention: Mention): boolean =>
+    mention.names.length === 0 && !isEnvironment(mention) && takesLiteral(intent, param);
+  const objects = mentions.filter((mention) => isLiteral(mention) || fitting(mention).some((name) => !isPlace(name)));
   const certain = objects.filter(({ isAlsoWord, names }) => !isAlsoWord && names.length > 0);
   const literal = objects.filter(({ names, literal }) => names.length === 0 && literal.includes("/"));
   const likely = [literal, certain, objects].find((some) => some.length > 0) ?? [];
@@ -49,7 +49,7 @@ export function chooseNames(intent: Intent, mentions: readonly Mention[]): reado
   if (key === undefined || chosen.length === 0) return [placeAlone(intent, mentions)];
   return chosen.flatMap((target) => {
     const place = placeIn(
-      mentions.filter((one) => !chosen.includes(one)),
+      mentions.filter((mention) => !chosen.includes(mention)),
       target,
     );
     const names = fitting(target).filter((name) => !isPlace(name));
@@ -89,17 +89,21 @@ function spelling({ kind, name }: KnownName, { parsed: { action } }: Intent): st
 }
 
 function placeIn(mentions: readonly Mention[], target: Mention | null) {
-  const of = (kind: KnownName["kind"], mention?: Mention) => mention?.names.find((name) => name.kind === kind)?.name;
+  const withKind = (kind: KnownName["kind"], mention?: Mention) =>
+    mention?.names.find((name) => name.kind === kind)?.name;
   const inCluster = mentions.find(
-    (one) => of("cluster", one) !== undefined || (isEnvironment(one) && !one.names.length),
+    (mention) => withKind("cluster", mention) !== undefined || (isEnvironment(mention) && !mention.names.length),
   );
-  const namespaces = mentions.filter((one) => one !== inCluster && of("namespace", one) !== undefined);
+  const namespaces = mentions.filter(
+    (mention) => mention !== inCluster && withKind("namespace", mention) !== undefined,
+  );
   // “the orders data” does not refer to a namespace called data.
-  const holdsTarget = (one: Mention) => target?.names.some(({ namespace }) => namespace === of("namespace", one));
-  const inNamespace = namespaces.find((one) => !one.isAlsoWord || (holdsTarget(one) ?? true));
+  const holdsTarget = (mention: Mention) =>
+    target?.names.some(({ namespace }) => namespace === withKind("namespace", mention));
+  const inNamespace = namespaces.find((namespace) => !namespace.isAlsoWord || (holdsTarget(namespace) ?? true));
   return {
-    cluster: of("cluster", inCluster) ?? inCluster?.literal ?? null,
-    namespace: of("namespace", inNamespace) ?? null,
+    cluster: withKind("cluster", inCluster) ?? inCluster?.literal ?? null,
+    namespace: withKind("namespace", inNamespace) ?? null,
     mentions: [inCluster, inNamespace].filter((one) => one !== undefined),
   };
 }
@@ -112,7 +116,9 @@ function placeAlone(intent: Intent, mentions: readonly Mention[]): Named {
   const place = used.at(-1);
   if (key !== undefined && param !== undefined && place !== undefined) {
     const isTaken =
-      place.names.length === 0 ? param.target?.scope !== "object" : place.names.some((one) => fits(one, intent, param));
+      place.names.length === 0
+        ? param.target?.scope !== "object"
+        : place.names.some((name) => fits(name, intent, param));
     const both = cluster === null ? namespace : `${cluster}:${namespace === null ? "" : `${namespace}/`}`;
     const text = param.target === undefined ? (namespace ?? cluster) : both;
     if (isTaken && text !== null) return { ...named, typed: { [key]: text }, target: place };

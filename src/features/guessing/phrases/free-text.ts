@@ -19,7 +19,7 @@ const looksFor = /^(?:any|for|with|about|grep|search|find|(?:mention|contain|mat
 export function freeText(candidate: Candidate, explained: readonly Word[]): FreeText {
   const { match, phrase, named } = candidate;
   const prose = proseKey(match.intent);
-  if (prose !== undefined) return proseOf(candidate, prose, explained);
+  if (prose !== undefined) return findFreeText(candidate, prose, explained);
   const key = match.intent.text;
   if (key === undefined) return none;
   const isName = match.intent.parsed.action.params[key]?.target !== undefined;
@@ -53,7 +53,7 @@ const joiners =
   /^(?:so|in|for|that|about|because|as|on|to|with|saying|please|now|the|an?|this|it|is|and|called|titled|inc|incident)$/;
 
 /** Returns the text after the order, or else the text before it: “checkout is down, open an incident”. */
-function proseOf({ match, phrase }: Candidate, key: string, explained: readonly Word[]): FreeText {
+function findFreeText({ match, phrase }: Candidate, key: string, explained: readonly Word[]): FreeText {
   const { words, text, reason } = phrase;
   const end = Math.max(...match.cues.map(({ to }) => to));
   const start = words.findIndex((word) => word.from >= end && !explained.includes(word) && !joiners.test(word.text));

@@ -32,7 +32,7 @@ export function leftOut(candidate: Candidate, read: Read): readonly string[] {
   const isUsed = (word: Word): boolean =>
     !lost.has(word) &&
     ([candidate.match.cues, read.values, read.text].some((some) => some.includes(word)) ||
-      mentions.some((one) => one.words.includes(word) && isIn(read.command, one)));
+      mentions.some((mention) => mention.words.includes(word) && isIn(read.command, mention)));
   const runs: Word[][] = [];
   for (const [at, word] of words.entries()) {
     const before = words[at - 1];

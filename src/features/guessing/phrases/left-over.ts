@@ -4,7 +4,7 @@ import { stem } from "../../../core/text/stem.ts";
 import { isBuiltInKind } from "../../../dispatch/parse/kind-names.ts";
 import type { Candidate } from "./candidate.ts";
 import { nameParam, proseKey } from "./choose-name.ts";
-import { moodOf } from "./mood.ts";
+import { detectMood } from "./mood.ts";
 import { withClasses } from "./samples.ts";
 import type { Word } from "./sentence.ts";
 import { fillers, imperativeStarts } from "./vocabulary.ts";
@@ -67,7 +67,7 @@ const aboutChanges = new Set(
  */
 export function leavesDoubt(candidate: Candidate, left: readonly Word[]): boolean {
   const { phrase, named, match } = candidate;
-  const clause = moodOf(phrase.words.filter((word) => word.clause === match.cues[0]?.clause)).order;
+  const clause = detectMood(phrase.words.filter((word) => word.clause === match.cues[0]?.clause)).order;
   const near = left.filter((word) => clause.includes(word));
   if (match.intent.parsed.action.name === "delete" && (near.length > 0 || namesOtherKind(candidate, clause)))
     return true;

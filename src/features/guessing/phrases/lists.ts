@@ -16,7 +16,7 @@ export interface Item {
 }
 
 /** `segments` are one with a verb and the items after it. null if it is not clear whose each value is. */
-export function itemsOf(segments: readonly Segment[]): readonly Item[] | null {
+export function listItems(segments: readonly Segment[]): readonly Item[] | null {
   const [first] = segments;
   if (first === undefined) return [];
   const start = first.words.findIndex((word) => word === first.target[0] || word === first.values[0]);

@@ -57,10 +57,11 @@ export const isExcepted = (word: Word, words: readonly Word[]): boolean =>
 
 /** An exception applies to the whole list that follows it. */
 function isExcluded(before: readonly Word[], last: Mention | undefined): boolean {
-  const said = (words: readonly Word[]): string => words.map(({ text }) => text || "#").join(" ");
+  const joinWords = (words: readonly Word[]): string => words.map(({ text }) => text || "#").join(" ");
   const between = before.slice(before.findIndex(({ from }) => from === last?.words.at(-1)?.from) + 1);
   return (
-    excludes.test(said(before)) || (last?.isExcluded === true && /^(?:(?:and|or|nor|the) ?)*$/.test(said(between)))
+    excludes.test(joinWords(before)) ||
+    (last?.isExcluded === true && /^(?:(?:and|or|nor|the) ?)*$/.test(joinWords(between)))
   );
 }
 
@@ -70,11 +71,11 @@ const plain = { isAlsoWord: false, isMisspelled: false };
 /** `nightly load`, `node 2` and `check out`. */
 function severalWords(words: readonly Word[], all: readonly KnownName[]): Mention | null {
   for (const length of [4, 3, 2]) {
-    const some = words.slice(0, length);
-    if (some.length < length || some[0]?.clause !== some.at(-1)?.clause) continue;
-    const literal = some.map(({ text, value }) => value?.text.toLowerCase() ?? text).join("-");
+    const leading = words.slice(0, length);
+    if (leading.length < length || leading[0]?.clause !== leading.at(-1)?.clause) continue;
+    const literal = leading.map(({ text, value }) => value?.text.toLowerCase() ?? text).join("-");
     const names = all.filter(({ name }) => squeezed(name) === squeezed(literal));
-    if (names.length > 0) return { ...plain, words: some, names, literal };
+    if (names.length > 0) return { ...plain, words: leading, names, literal };
   }
   return null;
 }

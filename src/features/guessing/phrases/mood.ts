@@ -36,7 +36,7 @@ const kinds: readonly (readonly [Mood["kind"], RegExp])[] = [
   ["how-to", /^(?:how (?:do|can|would|should) (?:i|we|you)|how to|how does .* work|what does .* (?:do|mean)) /],
 ];
 
-export function moodOf(clause: readonly Word[]): Mood {
+export function detectMood(clause: readonly Word[]): Mood {
   const text = `${clause.map(({ text, value }) => text || value?.kind).join(" ")} `;
   const [start = ""] = politeStart.exec(text) ?? [];
   const words = clause.slice(start.split(" ").length - 1);

@@ -22,9 +22,9 @@ export function auditOfEach(scanned: Scanned, known: Known): readonly Part[] {
   if (listed.length < 2 || listed.length > maxPeople || listed.some((word) => isThing(word, scanned))) return [];
   const [start, end] = [text.slice(0, listed[0]?.from), text.slice(listed.at(-1)?.to)];
   const parts = listed.flatMap(({ from, to }) => {
-    const said = `${start}${text.slice(from, to).replace(/,$/, "")}${end}`;
-    const command = readPart(said, known);
-    return command?.parsed.action.name === "audit" ? [{ ...command, said, waitsFor: [] }] : [];
+    const phraseText = `${start}${text.slice(from, to).replace(/,$/, "")}${end}`;
+    const command = readPart(phraseText, known);
+    return command?.parsed.action.name === "audit" ? [{ ...command, said: phraseText, waitsFor: [] }] : [];
   });
   return parts.length === listed.length ? parts : [];
 }

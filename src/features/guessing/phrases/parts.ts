@@ -1,6 +1,6 @@
 // Takes apart a sentence that one command can't hold: several targets or changes, a time, a condition. Pure.
 
-import { exceptionIn } from "../../../dispatch/parse/extra-words.ts";
+import { findException } from "../../../dispatch/parse/extra-words.ts";
 import { isOnlyTimeOrCondition } from "../../../dispatch/parse/reason-time.ts";
 import { findTimes, type Timed } from "../../../dispatch/parse/times.ts";
 import { isTakenBack } from "./asks-for-change.ts";
@@ -8,9 +8,9 @@ import { type Line, splitLine } from "./line.ts";
 import { auditOfEach, plainGrantee } from "./named-people.ts";
 import { isChange, type Part, readPart } from "./read-part.ts";
 import { withClasses } from "./samples.ts";
-import { type Scanned, type Segment, segmentsOf } from "./segments.ts";
+import { type Scanned, type Segment, splitSegments } from "./segments.ts";
 import { readWords, type Word } from "./sentence.ts";
-import { type Simple, simpleSentences, textOf } from "./simple-sentences.ts";
+import { joinWords, type Simple, simpleSentences } from "./simple-sentences.ts";
 import { timesOfEach } from "./times-of-each.ts";
 import { type Known, scan, understand } from "./understand.ts";
 import { hasUndo, splitUndo, withUndo } from "./undo.ts";
@@ -38,20 +38,20 @@ const maxSegments = 20;
 export function readParts(phrase: string, known: Known): Parts | null {
   if (phrase.startsWith(">")) return null;
   const undo = splitUndo(phrase);
-  const read = undo && partsOf(undo.rest, known, true);
+  const read = undo && splitPhrase(undo.rest, known, true);
   return undo !== null && read?.kind === "parts" && read.parts.some(hasUndo)
     ? { ...read, parts: read.parts.map((part) => withUndo(part, undo.said)) }
-    : partsOf(phrase, known, false);
+    : splitPhrase(phrase, known, false);
 }
 
 /** With `isOneEnough`, also a sentence that is one command for now has parts. */
-function partsOf(phrase: string, known: Known, isOneEnough: boolean): Parts | null {
-  const said = splitLine(phrase, known);
-  const { text, waits } = said;
+function splitPhrase(phrase: string, known: Known, isOneEnough: boolean): Parts | null {
+  const split = splitLine(phrase, known);
+  const { text, waits } = split;
   const exception = exceptionOfAll(text, known);
   if (exception !== null) return { kind: "exception", said: exception };
   const scanned = scanAll(text, known);
-  const segments = segmentsOf(scanned);
+  const segments = splitSegments(scanned);
   const grantee = plainGrantee(scanned, segments, known);
   if (grantee !== null) return { kind: "plain-name", said: grantee };
   // The times stay in the text, as the period of each.
@@ -62,25 +62,28 @@ function partsOf(phrase: string, known: Known, isOneEnough: boolean): Parts | nu
   if (segments.length > maxSegments) return null;
   const lists = simpleSentences(segments, scanned, known);
   if (lists === null)
-    return isChange(readPart(textOf(segments[0]?.words ?? [], scanned), known)) ? { kind: "unpaired" } : null;
-  const asked = askedIn(lists);
+    return isChange(readPart(joinWords(segments[0]?.words ?? [], scanned), known)) ? { kind: "unpaired" } : null;
+  const asked = findRequests(lists);
   const waitsOf = timesOfEach(waits, segments, asked);
-  const parts = distinct(asked.flatMap((simple) => partOf(simple, waitsOf(simple), known)));
+  const parts = distinct(asked.flatMap((simple) => toParts(simple, waitsOf(simple), known)));
   const isList = lists.some((list) => list.length > 1 && list.some((one) => asked.includes(one)));
   const isPutOff = parts.some((part) => part.waitsFor.length > 0 || part.end !== null);
   // Read as a whole, “and keep cart at 3” has a number too many.
   const keepsOther =
     parts.length > 0 && segments.some(({ words: [first] }) => /^(?:keep|leave)$/.test(first?.text ?? ""));
   const isOne = parts.length < 2 && !isList && !isOneEnough && !(keepsOther && waits.length > 0 && !isPutOff);
-  if (isOne && (!isPutOff || (!said.isReasonTimed && takesItsTime(phrase, known)))) return null;
+  if (isOne && (!isPutOff || (!split.isReasonTimed && takesItsTime(phrase, known)))) return null;
   const unused = waits.filter((one) => !asked.some((simple) => waitsOf(simple).some(({ from }) => from === one.from)));
   const unread = lists
     .flat()
     .filter((one) => !asked.includes(one) && saysSomething(one.item.segment) && !isUsedPlace(one.item.segment, parts));
-  const leftOut = [...unread.map(({ item }) => textOf(item.segment.words, scanned)), ...unused.map((one) => one.text)];
+  const leftOut = [
+    ...unread.map(({ item }) => joinWords(item.segment.words, scanned)),
+    ...unused.map((one) => one.text),
+  ];
   return {
     kind: "parts",
-    ...withReason(parts, said, leftOut),
+    ...withReason(parts, split, leftOut),
     isOrdered: segments.some(({ joiner }) => joiner === "then"),
   };
 }
@@ -117,7 +120,7 @@ function withReason(all: readonly Part[], { reason, isDryRun }: Line, leftOut: r
 }
 
 function exceptionOfAll(text: string, known: Known): string | null {
-  const said = exceptionIn(text);
+  const said = findException(text);
   const order = said === undefined ? "" : text.slice(0, text.indexOf(said));
   const ofOne = order.replace(
     /\b(?:all|every|each|any)(?:thing|where|one)?\b(?: (?:the |of the )?(?:\w+s|service|pod|node|deployment)\b)?/gi,
@@ -127,7 +130,7 @@ function exceptionOfAll(text: string, known: Known): string | null {
 }
 
 /** A read does not wait: its time is a period, or is left out. */
-function partOf({ command, text }: Simple, waitsFor: readonly Timed[], known: Known): readonly Part[] {
+function toParts({ command, text }: Simple, waitsFor: readonly Timed[], known: Known): readonly Part[] {
   if (command === null) return [];
   if (isChange(command) || waitsFor.length === 0) return [{ ...command, said: text, waitsFor }];
   const times = waitsFor.map((one) => one.text);
@@ -155,7 +158,7 @@ function takesItsTime(phrase: string, known: Known): boolean {
  * Tells the parts of a sentence that ask for something from its remarks. `lists` has one list for each verb. Empty if
  * the sentence must be read as a whole.
  */
-function askedIn(lists: readonly (readonly Simple[])[]): readonly Simple[] {
+function findRequests(lists: readonly (readonly Simple[])[]): readonly Simple[] {
   const isAsked = (list: readonly Simple[]): boolean =>
     (lists.length === 1 && list.length > 1) || list.some(({ command }) => command?.isAsked);
   const asked = lists.filter(isAsked).flatMap((list) => list.filter(({ command }) => command !== null));

@@ -27,7 +27,7 @@ export function withPeople(words: readonly Word[], { mentions, isKnownWord }: Kn
     const isOther =
       !/^(?!hand$|mistake$|accident$)\p{L}[\p{L}.]+$/u.test(word.text) ||
       (isKnownWord(word) && !looksLikeName(word)) ||
-      mentions.some((one) => one.words.includes(word) && one.names.length > 0);
+      mentions.some((mention) => mention.words.includes(word) && mention.names.length > 0);
     const isDoer = before?.text === "by" && words.slice(0, at).some(isDeed);
     const isOwner = word.typed === word.text && word.to - word.from === word.text.length + 2 && isDeed(after);
     const isPerson = isAsked || isDoer || isOwner || before?.text === "audit";

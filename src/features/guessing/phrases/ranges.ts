@@ -15,8 +15,8 @@ const startAlone = new RegExp(String.raw`^(?:(?:starting|from|at) )*(${clock}|\d
 const endWithDay = new RegExp(`^((?:until|till?) (${clock}) )(.+)$`, "i");
 const repeats = /\b(?:every|each|daily|nightly|hourly|\w+days|weekends|[a-z]{3}-[a-z]{3})\b/i;
 
-export function hourOf(said: string): number {
-  const [, hour = /night/i.test(said) ? "24" : "12", half] = /^(\d+)(?::\d\d)? ?([ap])?/i.exec(said) ?? [];
+export function parseHour(text: string): number {
+  const [, hour = /night/i.test(text) ? "24" : "12", half] = /^(\d+)(?::\d\d)? ?([ap])?/i.exec(text) ?? [];
   return half === undefined ? Number(hour) : (Number(hour) % 12) + (/p/i.test(half) ? 12 : 0);
 }
 
@@ -28,7 +28,8 @@ export function withDaysOfRanges(times: readonly Timed[], line: string): readonl
     const [, until = "", last = "", day] = endWithDay.exec(end.text) ?? [];
     if (first === undefined || day === undefined) return [end];
     // Over midnight, one day may be that of either end. Taken as one time, it is not understood, and gets no offer.
-    const isOpen = hourOf(last) < hourOf(first) && !repeats.test(day) && !/^(?:tonight|utc|gmt|\w+\/\S+)$/i.test(day);
+    const isOpen =
+      parseHour(last) < parseHour(first) && !repeats.test(day) && !/^(?:tonight|utc|gmt|\w+\/\S+)$/i.test(day);
     const from = isOpen ? end.from : end.from + until.length;
     return [{ kind: "time", text: line.slice(from, end.to), from, to: end.to }];
   });
@@ -37,10 +38,10 @@ export function withDaysOfRanges(times: readonly Timed[], line: string): readonl
 const holidays = /\b(?:except|excluding|but not|not|skipping)(?: on| for)? (?:public |bank )?([\w-]*holidays)\b/i;
 
 /** The flag of `schedule` for “except holidays” or “for the next two weeks”, or null. */
-export function limitFlag(said: string): string | null {
-  const [, calendar] = holidays.exec(said) ?? [];
+export function limitFlag(text: string): string | null {
+  const [, calendar] = holidays.exec(text) ?? [];
   if (calendar !== undefined) return `--except ${calendar.toLowerCase()}`;
-  const [, isNext, length = ""] = /^for (the next )?(.+)$/i.exec(said) ?? [];
+  const [, isNext, length = ""] = /^for (the next )?(.+)$/i.exec(text) ?? [];
   const words = (length.includes(" ") || /\d/.test(length) ? length : `one ${length}`).split(" ");
   const read = readValue(words);
   if (read === null || read.length !== words.length) return null;

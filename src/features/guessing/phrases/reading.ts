@@ -14,7 +14,7 @@ import { freeText } from "./free-text.ts";
 import { leftOut } from "./left-out.ts";
 import { leavesDoubt, leftOver } from "./left-over.ts";
 import type { Mention } from "./mentions.ts";
-import { moodOf } from "./mood.ts";
+import { detectMood } from "./mood.ts";
 import { isListable, type Match, withClasses } from "./samples.ts";
 import type { Word } from "./sentence.ts";
 import { negations, reportMarkers } from "./vocabulary.ts";
@@ -40,7 +40,7 @@ export interface Reading {
 
 export const minScore = 0.3;
 
-export function readingsOf(match: Match, phrase: Phrase): readonly Reading[] {
+export function listReadings(match: Match, phrase: Phrase): readonly Reading[] {
   const { action } = match.intent.parsed;
   const isProse = proseKey(match.intent) !== undefined;
   const asked = action.kind === "read" ? "read" : askedBy(match, { ...phrase, isProse });
@@ -53,7 +53,8 @@ export function readingsOf(match: Match, phrase: Phrase): readonly Reading[] {
       phrase.words.find((word) => word.clause === words[0]?.clause)?.text ?? "",
     );
   const free = phrase.mentions.filter(
-    (one) => !isExcluded(one) && (one.words.length > 1 || !one.words.some((word) => match.cues.includes(word))),
+    (mention) =>
+      !isExcluded(mention) && (mention.words.length > 1 || !mention.words.some((word) => match.cues.includes(word))),
   );
   const mentions = isProse ? [] : [...free.filter(isNear), ...free.filter((one) => !isNear(one))];
   return chooseNames(match.intent, mentions).flatMap((named) => reading({ match, phrase, named, asked }) ?? []);
@@ -61,11 +62,11 @@ export function readingsOf(match: Match, phrase: Phrase): readonly Reading[] {
 
 /** In “logs of search”, the workload is meant, and not the verb that has its name. */
 function isOnlyName(verb: string, { words, mentions }: Phrase): boolean {
-  const said = words.filter(({ text }) => text === verb);
+  const verbWords = words.filter(({ text }) => text === verb);
   const isWorkload = (word: Word): boolean =>
     /^(?:of|for|from|on)$/.test(words[words.indexOf(word) - 1]?.text ?? "") &&
-    mentions.some((one) => one.words.includes(word) && one.names.some(({ kind }) => kind === "workload"));
-  return said.length > 0 && said.every(isWorkload);
+    mentions.some((mention) => mention.words.includes(word) && mention.names.some(({ kind }) => kind === "workload"));
+  return verbWords.length > 0 && verbWords.every(isWorkload);
 }
 
 function reading(candidate: Candidate): Reading | null {
@@ -83,7 +84,7 @@ function reading(candidate: Candidate): Reading | null {
   const left = leftOver(candidate, [...explained, ...text.words]);
   if (asked === "change" && leavesDoubt(candidate, left)) return null;
   const typed = { ...values.typed, ...text.typed };
-  const command = commandOf(candidate, typed);
+  const command = formatCommand(candidate, typed);
   if (command === null) return null;
   const [key = "", param] = nameParam(intent) ?? [];
   const lacks = Object.entries(action.params).filter(
@@ -91,10 +92,10 @@ function reading(candidate: Candidate): Reading | null {
       !optional && typed[name] === undefined && place !== "document" && place !== "field",
   );
   const hasName = typed[key] !== undefined && param !== undefined;
-  const isMisspelled = match.isMisspelled || named.mentions.some((one) => one.isMisspelled);
+  const isMisspelled = match.isMisspelled || named.mentions.some((mention) => mention.isMisspelled);
   // Beside an order, other clauses are remarks.
   const counted = asked === "change" ? left.filter(({ clause }) => clause === cues[0]?.clause) : left;
-  const cost = counted.reduce((sum, word) => sum + costOf(word, phrase), 0);
+  const cost = counted.reduce((sum, word) => sum + wordCost(word, phrase), 0);
   const bonus =
     (hasName ? (named.known === null ? 0.3 : 0.4) : 0) + 0.2 * values.words.length + (asked === "read" ? 0 : 1);
   const score = match.weight + bonus - cost - (lacks.length > 0 ? 0.2 : 0) - (match.isMisspelled ? 0.3 : 0);
@@ -120,7 +121,7 @@ function reading(candidate: Candidate): Reading | null {
 
 /** “show the logs” and “is cart up?” do, and “cart is down” does not. */
 function asksToSee({ phrase, match, named }: Candidate): boolean {
-  const { kind, words } = moodOf(phrase.words);
+  const { kind, words } = detectMood(phrase.words);
   const isStatement = words.some(({ text }) => reportMarkers.has(text) || negations.has(text));
   const [first] = words;
   const isOrder = first !== undefined && withClasses(first.stem).includes("SHOW");
@@ -131,7 +132,7 @@ function asksToSee({ phrase, match, named }: Candidate): boolean {
 }
 
 /** An id or a name that a command leaves out counts most against it. */
-function costOf(word: Word, phrase: Phrase): number {
+function wordCost(word: Word, phrase: Phrase): number {
   const isName = phrase.mentions.some(
     ({ words, names, isAlsoWord }) => !isAlsoWord && names.length > 0 && words[0] === word,
   );
@@ -166,7 +167,10 @@ function argumentTokens({ match, phrase, asked, named }: Candidate): readonly Wo
     : phrase.words.filter((word) => isOwn(word) && !(hasOther && word.from > and.from));
 }
 
-function commandOf({ match, phrase, named, asked }: Candidate, typed: Readonly<Record<string, string>>): string | null {
+function formatCommand(
+  { match, phrase, named, asked }: Candidate,
+  typed: Readonly<Record<string, string>>,
+): string | null {
   const { action } = match.intent.parsed;
   const verb = verbWord(action.name);
   if (asked === "how-to") return `help ${verb}`;

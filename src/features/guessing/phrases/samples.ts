@@ -71,7 +71,8 @@ export function indexSamples(verbs: Verbs): SampleIndex {
     isKnownWord,
     find(words, mentions) {
       const terms = words.map((word) => {
-        const isUnknown = !isKnownWord(word) && !mentions.some((one) => one.words.includes(word) && one.names.length);
+        const isUnknown =
+          !isKnownWord(word) && !mentions.some((mention) => mention.words.includes(word) && mention.names.length);
         const meant = isUnknown && word.text.length > 3 ? [...spellings].filter((one) => isTypo(word.text, one)) : [];
         return { word, sure: termsOf(word, mentions), meant: meant.flatMap((one) => [one, ...withClasses(stem(one))]) };
       });

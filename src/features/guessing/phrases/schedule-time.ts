@@ -7,7 +7,7 @@ import { isRefusal } from "../../../core/refusal.ts";
 import { dayMs, minuteMs, parseDuration } from "../../../core/time/duration.ts";
 import { readSpokenDuration, readSpokenNumber } from "../../../core/time/spoken.ts";
 import { weekdays } from "../../../core/time/weekdays.ts";
-import { isZone, shownAt } from "../../../core/time/zone.ts";
+import { isZone, wallTimeAt } from "../../../core/time/zone.ts";
 
 export interface Here {
   readonly now: number;
@@ -25,16 +25,16 @@ export interface ScheduleTime {
 }
 
 /** Two if the hour may be of the morning or of the evening. None if a word is not understood, or the time has passed. */
-export function scheduleTimes(said: string, here: Here): readonly ScheduleTime[] {
-  const { spelled, isExample } = spell(said, here);
+export function scheduleTimes(text: string, here: Here): readonly ScheduleTime[] {
+  const { spelled, isExample } = spell(text, here);
   return spelled
-    .flatMap((when) => timeOf(when, here) ?? [])
+    .flatMap((when) => toScheduleTime(when, here) ?? [])
     .map((time) => ({ ...time, isExample }))
     .toSorted((a, b) => a.firstAt - b.firstAt);
 }
 
 /** Asks the reader of `schedule` itself, so that no offer is refused for its time. */
-export function timeOf(when: string, here: Here): ScheduleTime | undefined {
+export function toScheduleTime(when: string, here: Here): ScheduleTime | undefined {
   const timing = readTiming(when, here);
   const firstAt = isRefusal(timing) ? null : nextTime(timing, here.now);
   return isRefusal(timing) || firstAt === null ? undefined : { when, words: timing.words, firstAt, isExample: false };
@@ -53,13 +53,13 @@ const patterns = {
 const exampleHours: Readonly<Record<string, number>> = { morning: 9, afternoon: 15, evening: 19, night: 22 };
 const none = { spelled: [], isExample: false };
 
-function spell(said: string, here: Here): { readonly spelled: readonly string[]; readonly isExample: boolean } {
-  const delayed = afterDelay(said.toLowerCase(), here);
+function spell(text: string, here: Here): { readonly spelled: readonly string[]; readonly isExample: boolean } {
+  const delayed = afterDelay(text.toLowerCase(), here);
   if (delayed !== null) return { spelled: [delayed], isExample: false };
-  const [inZone = "", named] = patterns.zone.exec(said) ?? [];
+  const [inZone = "", named] = patterns.zone.exec(text) ?? [];
   if (named !== undefined && !isZone(named)) return none;
-  const wall = shownAt(here.now, named ?? here.zone);
-  let rest = said
+  const wall = wallTimeAt(here.now, named ?? here.zone);
+  let rest = text
     .replace(inZone, "")
     .toLowerCase()
     .replace(/\b(?:in )?(?:my|local) time\b/, "")
@@ -90,20 +90,20 @@ function spell(said: string, here: Here): { readonly spelled: readonly string[];
   const isTonight = /^toni/.test(day[1] ?? "");
   const part = dayPart ?? (isTonight ? "night" : /^(?:morning|afternoon|evening|night)/.exec(repeated ?? "")?.[0]);
   if (repeated === undefined ? !hasDay && !hasClock && part === undefined : hasDay) return none;
-  const minutes = hasClock ? minutesOf(clock, part) : [(exampleHours[part ?? ""] ?? 9) * 60];
+  const minutes = hasClock ? parseMinutes(clock, part) : [(exampleHours[part ?? ""] ?? 9) * 60];
   const spelled = minutes.flatMap((minute) => {
     // “Monday night at 2” and “Monday at midnight” may be on Monday or on Tuesday.
     if (hasDay && !isTonight && (clock[0] === "midnight" || (part === "night" && minute < 12 * 60))) return [];
     const days = repeated
       ?.replace(/^(?:day|morning|afternoon|evening|night(?:ly)?)$/, "daily")
       .replace(/^week(?:day|end)$/, "$&s");
-    const on = days ?? (isToday ? "today" : dayOf({ day, date }, wall, minute));
+    const on = days ?? (isToday ? "today" : parseDay({ day, date }, wall, minute));
     return on === null ? [] : [`${on} at ${clockText(minute * minuteMs)}${zone}`];
   });
   return { spelled, isExample: !hasClock };
 }
 
-function minutesOf(
+function parseMinutes(
   [word, hours = "", minutes, half]: readonly (string | undefined)[],
   part?: string,
 ): readonly number[] {
@@ -124,7 +124,7 @@ const dateText = (wall: number): string => new Date(wall).toISOString().slice(0,
 type Groups = readonly (string | undefined)[];
 
 /** Without a day, the next one on which clocks show that minute. */
-function dayOf(
+function parseDay(
   { day, date }: { readonly day: Groups; readonly date: Groups },
   wall: number,
   minute: number,
@@ -149,16 +149,16 @@ function dayOf(
 }
 
 /** “in 10 minutes”, rounded up to a whole minute. Whole days name no time of day, and keep the present one. */
-function afterDelay(said: string, { now, zone }: Here): string | null {
+function afterDelay(text: string, { now, zone }: Here): string | null {
   const [, ahead, behind] =
-    /^(?:(?:in|after|wait(?: for)?) (?:about |like )?(.+)|(.+) (?:from now|later))$/.exec(said) ?? [];
+    /^(?:(?:in|after|wait(?: for)?) (?:about |like )?(.+)|(.+) (?:from now|later))$/.exec(text) ?? [];
   const words = (ahead ?? behind ?? "").split(" ");
   const spoken = readSpokenDuration(words);
   const ms = spoken?.length === words.length ? parseDuration(spoken.value) : null;
   if (ms === null || ms > 365 * dayMs) return null;
   const at = Math.ceil((now + ms) / minuteMs) * minuteMs;
   // While clocks are set back, a local time comes twice.
-  const isPlain = shownAt(at, zone) - at === shownAt(at - 120 * minuteMs, zone) - (at - 120 * minuteMs);
-  const wall = isPlain ? shownAt(at, zone) : at;
+  const isPlain = wallTimeAt(at, zone) - at === wallTimeAt(at - 120 * minuteMs, zone) - (at - 120 * minuteMs);
+  const wall = isPlain ? wallTimeAt(at, zone) : at;
   return `${dateText(wall)} at ${clockText(wall)}${isPlain ? "" : " UTC"}`;
 }

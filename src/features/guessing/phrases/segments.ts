@@ -31,7 +31,7 @@ export interface Scanned {
 
 const conjunction = /^(?:and|or|then|also|plus|but)$/;
 
-export function segmentsOf(scanned: Scanned): readonly Segment[] {
+export function splitSegments(scanned: Scanned): readonly Segment[] {
   const pieces: { joiner: string; words: Word[] }[] = [];
   let joiner = "";
   for (const [at, word] of scanned.words.entries()) {
@@ -47,11 +47,11 @@ export function segmentsOf(scanned: Scanned): readonly Segment[] {
     } else pieces.at(-1)?.words.push(word);
   }
   const segments = pieces.flatMap((piece) =>
-    atEachTarget(piece.words, scanned).map((words, at) => segmentOf(words, at === 0 ? piece.joiner : "and", scanned)),
+    atEachTarget(piece.words, scanned).map((words, at) => toSegment(words, at === 0 ? piece.joiner : "and", scanned)),
   );
-  return segments.map((one, at) => ({
-    ...one,
-    isItem: at > 0 && (one.isItem || endsList(one, segments[at - 1], scanned)),
+  return segments.map((segment, at) => ({
+    ...segment,
+    isItem: at > 0 && (segment.isItem || endsList(segment, segments[at - 1], scanned)),
   }));
 }
 
@@ -82,14 +82,14 @@ const isPlace = (mention: Mention): boolean =>
     ? isEnvironment(mention)
     : mention.names.every(({ kind }) => kind === "namespace" || kind === "cluster");
 
-const namesIn = (words: readonly Word[], scanned: Scanned): readonly Mention[] =>
+const findNames = (words: readonly Word[], scanned: Scanned): readonly Mention[] =>
   scanned.mentions.filter(
     ({ words: [word], isExcluded }) => word && words.includes(word) && !isExcluded && !isAside(word, scanned),
   );
 
 /** “cart 3 payments 5” has no conjunction. */
 function atEachTarget(words: readonly Word[], scanned: Scanned): readonly (readonly Word[])[] {
-  const targets = namesIn(words, scanned).filter(
+  const targets = findNames(words, scanned).filter(
     (one) =>
       !isPlace(one) &&
       (one.names.length > 0 || one.literal.includes("/")) &&
@@ -124,13 +124,13 @@ const smallWords: ReadonlySet<string> = new Set(
 
 const isSmall = ({ text }: Word): boolean => smallWords.has(text);
 
-function segmentOf(words: readonly Word[], joiner: string, scanned: Scanned): Segment {
-  const names = namesIn(words, scanned);
-  const named = names.flatMap((one) => one.words);
+function toSegment(words: readonly Word[], joiner: string, scanned: Scanned): Segment {
+  const names = findNames(words, scanned);
+  const named = names.flatMap((name) => name.words);
   const others = words.filter(
     (word) => !named.includes(word) && !isAside(word, scanned) && !word.value && !isSmall(word),
   );
-  const objects = names.filter((one) => !isPlace(one));
+  const objects = names.filter((name) => !isPlace(name));
   const mention = objects.find(({ isAlsoWord, names }) => !isAlsoWord && names.length > 0) ?? objects.at(-1);
   // A name that the bot does not know still has its own number.
   const unknown = others.length === 1 && !others.some(scanned.isKnownWord) && !mention ? others : [];

@@ -57,14 +57,14 @@ const dryRun =
 export function readSentence(phrase: string): Sentence {
   const [, before = "", after] = /^(.*?)(?:\bbecause\b(.*))?$/is.exec(phrase) ?? [];
   const flagAt = /(?<!\S)--?[a-z]/i.exec(before.replaceAll(/"[^"]*"/g, (quoted) => "_".repeat(quoted.length)))?.index;
-  const said = before.slice(0, flagAt);
-  const words = said.replace(dryRun, (found) => " ".repeat(found.length));
-  const flags = before.slice(said.length).trim();
+  const positional = before.slice(0, flagAt);
+  const words = positional.replace(dryRun, (found) => " ".repeat(found.length));
+  const flags = before.slice(positional.length).trim();
   return {
-    text: flagAt === undefined ? phrase : said,
+    text: flagAt === undefined ? phrase : positional,
     words: readWords(words),
     times: findTimes(words),
-    flags: words === said ? flags : `${flags} --dry-run`.trim(),
+    flags: words === positional ? flags : `${flags} --dry-run`.trim(),
     reason: after?.trim() || null,
   };
 }
@@ -82,10 +82,10 @@ export function readWords(text: string): readonly Word[] {
     word.value?.kind === "NUMBER" && times.some(({ from, to }) => word.from >= from && word.from < to)
       ? { ...word, value: { kind: "TIME", text: word.value.text } }
       : word;
-  return inClauses(withValues([...text.matchAll(tokenPattern)].flatMap(wordsOf)).map(asTime));
+  return inClauses(withValues([...text.matchAll(tokenPattern)].flatMap(splitWords)).map(asTime));
 }
 
-function wordsOf({ 0: token, 2: quoted, index: from, input }: RegExpExecArray): readonly Word[] {
+function splitWords({ 0: token, 2: quoted, index: from, input }: RegExpExecArray): readonly Word[] {
   const word = { text: "", stem: "", value: null, clause: 0, from, to: from + token.length, mark: "" };
   if (quoted !== undefined && !token.startsWith("`"))
     return [{ ...word, typed: quoted, value: { kind: "QUOTED", text: quoted } }];

@@ -2,7 +2,7 @@
 
 import { verbWord } from "../../../core/verbs/verb-aliases.ts";
 import { hasValidArgs } from "../../../dispatch/parse/positional-args.ts";
-import { type Item, itemsOf } from "./lists.ts";
+import { type Item, listItems } from "./lists.ts";
 import { isEnvironment } from "./mentions.ts";
 import { type Command, isChange, readPart } from "./read-part.ts";
 import type { Scanned, Segment } from "./segments.ts";
@@ -18,7 +18,7 @@ export interface Simple {
 }
 
 /** Joins the words as they were typed, without the commas between them. */
-export const textOf = (words: readonly Word[], { text }: Pick<Scanned, "text">): string =>
+export const joinWords = (words: readonly Word[], { text }: Pick<Scanned, "text">): string =>
   words
     .filter((word, at) => word.from !== words[at - 1]?.from && word.text !== "respectively")
     .map(({ from, to }) => text.slice(from, to).replace(/[,;:.!?]+$/, ""))
@@ -27,7 +27,7 @@ export const textOf = (words: readonly Word[], { text }: Pick<Scanned, "text">):
 /** One list for each verb. null if it is not clear whose each value is. */
 export function simpleSentences(segments: readonly Segment[], scanned: Scanned, known: Known): Simple[][] | null {
   const starts = segments.flatMap(({ isItem }, at) => (isItem ? [] : [at]));
-  const lists = starts.map((from, at) => itemsOf(segments.slice(from, starts[at + 1])));
+  const lists = starts.map((from, at) => listItems(segments.slice(from, starts[at + 1])));
   if (!lists.every((items) => items !== null)) return null;
   const read: Simple[][] = [];
   for (const [at, items] of lists.entries()) {
@@ -37,7 +37,7 @@ export function simpleSentences(segments: readonly Segment[], scanned: Scanned, 
       /\?\s*$/.test(scanned.text) && !isOrder && starts.slice(at + 1).every((next) => segments[next]?.joiner !== ",");
     const neighbour = [...lists.slice(0, at).toReversed(), lists[at + 1] ?? []].find((some) => some.some(hasTarget));
     const reader = { scanned, known, mark: isAsked ? "?" : "" };
-    read.push(withTargetsOf(items, neighbour ?? [], reader) ?? readItems(items, reader));
+    read.push(withInheritedTargets(items, neighbour ?? [], reader) ?? readItems(items, reader));
   }
   return read;
 }
@@ -85,7 +85,7 @@ function readItems(items: readonly Item[], reader: Reader): Simple[] {
 }
 
 /** “cordon and drain node-1”, “roll back cart, then scale it to 3”. null if the verb needs no other's target. */
-function withTargetsOf(
+function withInheritedTargets(
   [item, ...others]: readonly Item[],
   neighbours: readonly Item[],
   reader: Reader,
@@ -98,8 +98,8 @@ function withTargetsOf(
   const at =
     pronoun === -1 ? item.head.length - (/^(?:to|for|by)$/.test(item.head.at(-1)?.text ?? "") ? 1 : 0) : pronoun;
   const read = neighbours.filter(hasTarget).map(({ target }) => {
-    const said = words.toSpliced(at, pronoun === -1 ? 0 : 1, ...target);
-    return readWords({ ...item, target }, said, reader);
+    const rewritten = words.toSpliced(at, pronoun === -1 ? 0 : 1, ...target);
+    return readWords({ ...item, target }, rewritten, reader);
   });
   const lacksTarget = alone === undefined || !hasValidArgs(alone.action, alone.typed);
   // “cpu and memory of cart”
@@ -115,12 +115,15 @@ function withTargetsOf(
 function readWords(item: Item, words: readonly Word[], { scanned, known, mark }: Reader, verb = ""): Simple {
   // The one cluster that a sentence names is that of all its commands: none may run in another by default.
   const clusters = scanned.mentions.filter(
-    (one) => !one.isExcluded && (isEnvironment(one) || one.names.some(({ kind }) => kind === "cluster")),
+    (mention) =>
+      !mention.isExcluded && (isEnvironment(mention) || mention.names.some(({ kind }) => kind === "cluster")),
   );
   const [only] = new Set(clusters.map(({ literal }) => literal)).size === 1 ? clusters : [];
   const lacksIt =
-    only !== undefined && hasTarget(item) && !clusters.some((one) => one.words.some((word) => words.includes(word)));
-  const said = `${verb} ${textOf(words, scanned)}`.trim();
+    only !== undefined &&
+    hasTarget(item) &&
+    !clusters.some((cluster) => cluster.words.some((word) => words.includes(word)));
+  const said = `${verb} ${joinWords(words, scanned)}`.trim();
   const text = lacksIt ? said.replace(/(?= --?[a-z])|$/i, ` in ${only.literal}`) : said;
   const command = readPart(text + mark, known);
   return { item, text, command };

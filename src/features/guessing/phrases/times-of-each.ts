@@ -1,7 +1,7 @@
 // Says which of a sentence's times and conditions belong to which of its commands.
 
 import type { Timed } from "../../../dispatch/parse/times.ts";
-import { hourOf } from "./ranges.ts";
+import { parseHour } from "./ranges.ts";
 import { withClasses } from "./samples.ts";
 import type { Segment } from "./segments.ts";
 import type { Simple } from "./simple-sentences.ts";
@@ -18,7 +18,9 @@ export function timesOfEach(
 ): (simple: Simple) => readonly Timed[] {
   const conditions = waits.filter(({ kind }) => kind !== "time");
   const ordered = segments.filter((segment) => asked.some(({ item }) => item.segment === segment));
-  const placed = waits.flatMap((time) => (time.kind === "time" ? { time, at: ownerOf(time, segments, ordered) } : []));
+  const placed = waits.flatMap((time) =>
+    time.kind === "time" ? { time, at: findOwnerIndex(time, segments, ordered) } : [],
+  );
   const stepOf = (at: number): number =>
     segments.filter(({ joiner, from }) => joiner === "then" && from <= (ordered[at]?.from ?? 0)).length;
   const own = ordered.map((_, at) => {
@@ -38,7 +40,7 @@ export function timesOfEach(
     const mine = own[at] ?? [];
     // “a at 18:00 and b at 19:00 on Friday”, but not “a at 18:00 and b at 9:00 tomorrow”.
     const trailing = after.filter((times) => startHour(times) >= startHour(mine));
-    if (mine.length > 0) return [...conditions, ...withDayOf([...before, ...trailing], mine)];
+    if (mine.length > 0) return [...conditions, ...withInheritedDay([...before, ...trailing], mine)];
     if (item.segment.words.some(({ text }) => /^(?:now|immediately|asap)$/.test(text))) return conditions;
     const [earlier, later] = [before.find((some) => some.length > 0), after[0]];
     const isListed = item.segment.words.at(-1) === item.segment.target.at(-1) && ordered[at + 1]?.isItem === true;
@@ -49,7 +51,7 @@ export function timesOfEach(
 const delay = /^wait |\b(?:s|secs?|seconds?|m|mins?|minutes?|h|hrs?|hours?|days?|weeks?|half|\d+[smhd]) later\b/i;
 
 /** The index in `ordered` of the command whose time it is, or -1. */
-function ownerOf(time: Timed, segments: readonly Segment[], ordered: readonly Segment[]): number {
+function findOwnerIndex(time: Timed, segments: readonly Segment[], ordered: readonly Segment[]): number {
   const segment = segments.findLast(({ from }) => from < time.from) ?? segments[0];
   if (segment === undefined) return -1;
   const last = segment.words.at(-1);
@@ -84,10 +86,10 @@ const clockAlone = /^(?:at |around |from )?\d[\d:.]*(?: ?[ap]m)?$/i;
 /** NaN unless they begin with a time of day. */
 function startHour([time]: readonly Timed[]): number {
   const [, clock] = /^(?:at |from |around )?(\d\d?(?![\d-]).*)/i.exec(time?.text ?? "") ?? [];
-  return clock === undefined ? Number.NaN : hourOf(clock);
+  return clock === undefined ? Number.NaN : parseHour(clock);
 }
 
-const dayIn = (times: readonly Timed[]): string =>
+const findDay = (times: readonly Timed[]): string =>
   times
     .map(({ text }) =>
       text.replace(/\b(?:at |around |from )\d[\d:.]*(?: ?[ap]m)?|\b\d\d?(?::\d\d| ?[ap]m)\w*/i, "").trim(),
@@ -96,8 +98,8 @@ const dayIn = (times: readonly Timed[]): string =>
     .trim();
 
 /** “a tomorrow at 9:00 and b at 10:00”. `others` come in the order in which they are preferred. */
-function withDayOf(others: readonly (readonly Timed[])[], mine: readonly Timed[]): readonly Timed[] {
-  const day = others.map(dayIn).find((one) => one !== "" && !/^in /i.test(one) && !delay.test(one));
+function withInheritedDay(others: readonly (readonly Timed[])[], mine: readonly Timed[]): readonly Timed[] {
+  const day = others.map(findDay).find((one) => one !== "" && !/^in /i.test(one) && !delay.test(one));
   const [time, ...more] = mine;
   const isShort = time !== undefined && more.length === 0 && clockAlone.test(time.text) && day !== undefined;
   return isShort ? [{ ...time, text: `${day} ${time.text}` }] : mine;

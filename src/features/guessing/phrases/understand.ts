@@ -5,7 +5,7 @@ import type { KnownName } from "../names/name.ts";
 import type { Phrase } from "./candidate.ts";
 import { findMentions, isExcepted } from "./mentions.ts";
 import { withPeople } from "./people.ts";
-import { minScore, type Reading, readingsOf } from "./reading.ts";
+import { listReadings, minScore, type Reading } from "./reading.ts";
 import { indexSamples, type SampleIndex } from "./samples.ts";
 import { readSentence, type Word } from "./sentence.ts";
 
@@ -41,7 +41,7 @@ const forbids =
 
 const indexes = new WeakMap<Verbs, SampleIndex>();
 
-function indexOf(verbs: Verbs): SampleIndex {
+function buildIndex(verbs: Verbs): SampleIndex {
   const index = indexes.get(verbs) ?? indexSamples(verbs);
   indexes.set(verbs, index);
   return index;
@@ -62,12 +62,12 @@ export function understand(text: string, known: Known): Understood {
   const [best, next] = readings;
   if (best === undefined) return nothing;
   if (isTypoOfChange(best)) return { ...nothing, ifTypo: best.isWhole && best.isComplete ? best.command : null };
-  const close = readings.filter((one) => !isTypoOfChange(one) && best.score - one.score <= maxBehind);
+  const close = readings.filter((reading) => !isTypoOfChange(reading) && best.score - reading.score <= maxBehind);
   // If two reads fit equally well, either answers the question.
   const isClear =
     next === undefined ||
     best.score - next.score >= clearLead ||
-    (best.isRead && next.isRead && verbOf(best) !== verbOf(next));
+    (best.isRead && next.isRead && readingVerb(best) !== readingVerb(next));
   return {
     commands: close.map(({ command }) => command),
     leftOut: close.map(({ leftOut }) => leftOut),
@@ -93,13 +93,13 @@ export const nothing: Understood = {
 
 /** Finds the people and the names among the words. */
 export function scan(
-  said: readonly Word[],
+  phraseWords: readonly Word[],
   { verbs, names }: Known,
 ): Pick<Phrase, "words" | "mentions" | "isKnownWord"> {
-  const { isKnownWord } = indexOf(verbs);
-  const mentions = findMentions(said, names, isKnownWord);
-  const words = withPeople(said, { mentions, isKnownWord });
-  const isSame = words.every((word, at) => word === said[at]);
+  const { isKnownWord } = buildIndex(verbs);
+  const mentions = findMentions(phraseWords, names, isKnownWord);
+  const words = withPeople(phraseWords, { mentions, isKnownWord });
+  const isSame = words.every((word, at) => word === phraseWords[at]);
   return { words, mentions: isSame ? mentions : findMentions(words, names, isKnownWord), isKnownWord };
 }
 
@@ -109,13 +109,13 @@ function readingsFor(text: string, known: Known): readonly Reading[] {
   const sentence = readSentence(text);
   const phrase = { ...sentence, ...scan(sentence.words, known), verbs, imagesOf };
   const meant = phrase.mentions.filter(({ isExcluded }) => !isExcluded);
-  const all = indexOf(verbs)
+  const all = buildIndex(verbs)
     .find(
       phrase.words.filter((word) => !isExcepted(word, phrase.words)),
       meant,
     )
     .filter(({ intent }) => isOffered(intent.parsed.action.name))
-    .flatMap((match) => readingsOf(match, phrase))
+    .flatMap((match) => listReadings(match, phrase))
     .filter(
       ({ score, isRead }) =>
         score >= minScore && !(isRead && forbids.test(text) && !/\b(?:just|only|instead)\b/.test(text)),
@@ -125,4 +125,4 @@ function readingsFor(text: string, known: Known): readonly Reading[] {
 }
 
 const isTypoOfChange = ({ isRead, isMisspelled }: Reading): boolean => isMisspelled && !isRead;
-const verbOf = ({ command }: Reading): string => command.split(" ")[0] ?? "";
+const readingVerb = ({ command }: Reading): string => command.split(" ")[0] ?? "";

@@ -18,9 +18,9 @@ export function splitUndo(phrase: string): { readonly rest: string; readonly sai
 export const hasUndo = ({ parsed }: Part): boolean => "undoIfWorse" in parsed.action.params;
 
 /** A schedule's command can't have the flag. */
-export function withUndo(part: Part, said: string): Part {
+export function withUndo(part: Part, text: string): Part {
   const { parsed, waitsFor, leftOut } = part;
   if (hasUndo(part) && waitsFor.length === 0)
     return { ...part, parsed: { ...parsed, typed: { ...parsed.typed, undoIfWorse: "" } } };
-  return parsed.action.kind === "read" ? part : { ...part, leftOut: [...leftOut, said] };
+  return parsed.action.kind === "read" ? part : { ...part, leftOut: [...leftOut, text] };
 }

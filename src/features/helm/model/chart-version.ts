@@ -15,12 +15,12 @@ export const readVersion = (text: string): string | Refusal =>
         "Write it like this: `/ops helm upgrade RELEASE --version 2.1.0 -n NAMESPACE`",
       );
 
-const numbersOf = (version: string): readonly number[] =>
+const versionNumbers = (version: string): readonly number[] =>
   (/^v?(\d+)(?:\.(\d+))?(?:\.(\d+))?/.exec(version) ?? []).slice(1).map((part) => Number(part ?? 0));
 
 export function chartRisks(current: ReleaseContent, next: RenderedRelease): readonly RiskFact[] {
   if (next.version === current.version) return [];
-  const [from, to] = [numbersOf(current.version), numbersOf(next.version)];
+  const [from, to] = [versionNumbers(current.version), versionNumbers(next.version)];
   const place = from.findIndex((number, index) => number !== to[index]);
   const isOlder = (to[place] ?? 0) < (from[place] ?? 0);
   // Before 1.0.0, a minor version may break anything.
@@ -30,8 +30,8 @@ export function chartRisks(current: ReleaseContent, next: RenderedRelease): read
     next.appVersion === current.appVersion
       ? ""
       : ` The app goes from ${current.appVersion || "no version"} to ${next.appVersion || "no version"}.`;
-  const says = `The chart goes from ${current.version} to ${next.version}${how}.${app}`;
-  return [{ kind: "chart-change", level: how === "" ? "medium" : "high", says, object: "" }];
+  const message = `The chart goes from ${current.version} to ${next.version}${how}.${app}`;
+  return [{ kind: "chart-change", level: how === "" ? "medium" : "high", says: message, object: "" }];
 }
 
 export function chartHighlights({ hasOtherCrds, renewsChecksums }: RenderedRelease): readonly string[] {

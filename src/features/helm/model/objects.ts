@@ -28,7 +28,7 @@ export async function touchedBy(found: FoundRelease, sides: Sides): Promise<read
   const pairs = new Map<string, Pair>();
   for (const side of ["old", "next"] as const)
     for (const content of sides[side].objects) {
-      const object = await refOf(found, content);
+      const object = await toObjectRef(found, content);
       if (isRefusal(object)) return object;
       pairs.set(fullName(object), { ...pairs.get(fullName(object)), object, [side]: content });
     }
@@ -36,7 +36,10 @@ export async function touchedBy(found: FoundRelease, sides: Sides): Promise<read
   return all.find(isRefusal) ?? all.filter((one): one is TouchedObject => one !== null);
 }
 
-export async function refOf({ cluster, newest }: FoundRelease, content: KubeObject): Promise<ObjectRef | Refusal> {
+export async function toObjectRef(
+  { cluster, newest }: FoundRelease,
+  content: KubeObject,
+): Promise<ObjectRef | Refusal> {
   const kind = await cluster.kindOfManifest(textAt(content, "apiVersion"), textAt(content, "kind"));
   if (isRefusal(kind)) return kind;
   const namespace = kind.namespaced ? textAt(content, "metadata", "namespace") || newest.namespace : null;
@@ -50,7 +53,7 @@ async function touched(
 ): Promise<TouchedObject | null | Refusal> {
   const live = await cluster.read(object);
   if (isRefusal(live)) return live;
-  if (live === null) return next === undefined ? null : { change: changeOf(object, null, next), liveLabels: null };
+  if (live === null) return next === undefined ? null : { change: previewChange(object, null, next), liveLabels: null };
   if (next === undefined && textAt(live, "metadata", "annotations", "helm.sh/resource-policy") === "keep") return null;
   // The server keeps `stringData` as `data`, and both have the same tags.
   const comparable = object.kind.kind === "Secret" ? { ...live, stringData: mapAt(live, "data") } : live;
@@ -60,7 +63,7 @@ async function touched(
     ? mapAt(withoutAddedItems(declared, old, next))
     : declared;
   const ref = { ...object, uid: textAt(live, "metadata", "uid") };
-  const change = changeOf(ref, before, next ?? null);
+  const change = previewChange(ref, before, next ?? null);
   return { change: withReplicas(change, isServerSide && sharesReplicas(live)), liveLabels: labelsOf(live) };
 }
 
@@ -120,7 +123,7 @@ function declaredPart(live: Json | undefined, declared: Json): Json | undefined 
 /** The server leaves these out. */
 const isEmpty = (value: Json): boolean => (typeof value === "object" ? Object.keys(value ?? {}).length === 0 : !value);
 
-export function changeOf(object: ObjectRef, before: KubeObject | null, after: KubeObject | null): PreviewedChange {
+export function previewChange(object: ObjectRef, before: KubeObject | null, after: KubeObject | null): PreviewedChange {
   const operation = before === null ? "create" : after === null ? "delete" : "update";
   const call: Call = {
     path: pathOf(object),

@@ -4,13 +4,13 @@ import { labelsOf } from "../../../core/kube/kube.ts";
 import type { ReleaseContent, RevisionHead } from "../../../core/ports/helm.ts";
 import { isPending } from "../../../core/records/helm.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
-import { type FoundRelease, revisionOf } from "./release.ts";
+import { type FoundRelease, findRevision } from "./release.ts";
 
 export function checkNotPending(found: FoundRelease): Refusal | null {
   const { newest, title, words } = found;
   const { name, namespace, revision, status, createdAt } = newest;
   if (!isPending(status)) return null;
-  const good = revisionOf(found, undefined);
+  const good = findRevision(found, undefined);
   const repair =
     isRefusal(good) || status === "uninstalling" ? `uninstall ${name}` : `rollback ${name} ${good.revision}`;
   const since = `${new Date(createdAt).toISOString().slice(0, 16).replace("T", " ")} UTC`;

@@ -1,7 +1,7 @@
 // Plans one Helm run: the objects it touches, the rights it needs and the goals that verify it.
 
 import { draft } from "../../../changes/drafts/change.ts";
-import { rolloutOf } from "../../../changes/drafts/rollout.ts";
+import { rolloutGoalsAndNotes } from "../../../changes/drafts/rollout.ts";
 import { mapConcurrently } from "../../../core/async/map-concurrently.ts";
 import { fullName, type ObjectRef } from "../../../core/kube/kube.ts";
 import type { RiskFact } from "../../../core/policy/risk.ts";
@@ -12,9 +12,9 @@ import type { Draft, Goal, Undo } from "../../../core/records/plan.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import type { AccessRule } from "../../../core/verbs/action.ts";
 import { fieldDifferences } from "../../../kubernetes/diff.ts";
-import { changeOf, refOf, type TouchedObject, touchedBy } from "./objects.ts";
+import { previewChange, type TouchedObject, toObjectRef, touchedBy } from "./objects.ts";
 import { checkNotOwnedByFlux, checkNotPending } from "./obstacles.ts";
-import { type FoundRelease, findRelease, type HelmPorts, type ReleaseArgs, secretOf } from "./release.ts";
+import { type FoundRelease, findRelease, type HelmPorts, type ReleaseArgs, releaseSecretRef } from "./release.ts";
 import { placesTouched, sameAs } from "./same-as.ts";
 
 /** A chart may hold any kind, so the admin lists them. Secrets are among them only if the admin says so. */
@@ -36,8 +36,8 @@ export async function findChangeable(ports: HelmPorts, args: ReleaseArgs): Promi
 
 export function checkDeployed({ newest, title, words }: FoundRelease): Refusal | null {
   if (newest.status === "deployed") return null;
-  const says = `Revision ${newest.revision} of ${title} is ${newest.status}, not deployed.`;
-  return refuse("unsupported-strategy", says, `Roll it back first: \`/ops helm rollback ${words}\``);
+  const message = `Revision ${newest.revision} of ${title} is ${newest.status}, not deployed.`;
+  return refuse("unsupported-strategy", message, `Roll it back first: \`/ops helm rollback ${words}\``);
 }
 
 interface Wanted extends Pick<ReleaseChange, "action" | "base" | "set" | "assignments" | "numberTypes" | "chart"> {
@@ -49,22 +49,22 @@ export async function planRelease(found: ChangeableRelease, wanted: Wanted): Pro
   const { action, next, title } = wanted;
   const all = action === "test" ? [] : await touchedBy(found, { old: found.current, next });
   if (isRefusal(all)) return all;
-  const hooks = await hooksOf(found, wanted);
+  const hooks = await releaseHooks(found, wanted);
   if (isRefusal(hooks)) return hooks;
   const change = releaseChange(found, wanted, { all, hooks });
-  const secret = await secretOf(found.cluster, { ...change, revision: revisionAfter(change) });
+  const secret = await releaseSecretRef(found.cluster, { ...change, revision: revisionAfter(change) });
   if (isRefusal(secret)) return secret;
   const objects = all.map((one) => one.change);
   const lacking = await checkRights(found, { secret, objects, hooks });
   if (lacking !== null) return lacking;
   const rollouts = objects.flatMap(({ object, after }) =>
-    after !== null && rollsOut(object) ? [rolloutOf(after, object)] : [],
+    after !== null && rollsOut(object) ? [rolloutGoalsAndNotes(after, object)] : [],
   );
   const stored: Goal = { kind: "status", object: secret, judge: "helm-release", expected: { action } };
   return draft({
     title,
     changes: [change],
-    undo: undoOf(change),
+    undo: buildUndo(change),
     risks: hooks.map(hookRisk),
     goals: [stored, ...rollouts.flatMap(({ goals }) => goals)],
     notes: rollouts.flatMap(({ notes }) => notes),
@@ -80,14 +80,14 @@ const rollsOut = ({ kind }: ObjectRef): boolean =>
 
 type Hooks = ReleaseChange["hooks"];
 
-async function hooksOf(found: FoundRelease, { action, next }: Wanted): Promise<Hooks | Refusal> {
+async function releaseHooks(found: FoundRelease, { action, next }: Wanted): Promise<Hooks | Refusal> {
   const hooks: Hooks[number][] = [];
   for (const hook of next.hooks) {
     const events = hook.events.filter((event) => [action, `pre-${action}`, `post-${action}`].includes(event));
     if (events.length === 0) continue;
-    const object = await refOf(found, hook.object);
+    const object = await toObjectRef(found, hook.object);
     if (isRefusal(object)) return object;
-    hooks.push({ ...changeOf(object, null, hook.object), events });
+    hooks.push({ ...previewChange(object, null, hook.object), events });
   }
   return hooks;
 }
@@ -133,18 +133,18 @@ async function checkRights(
     hooks,
   }: { readonly secret: ObjectRef; readonly objects: readonly PreviewedChange[]; readonly hooks: Hooks },
 ): Promise<Refusal | null> {
-  const removals = hooks.map(({ object }) => changeOf(object, {}, null));
-  const storing = { ...changeOf(secret, null, {}).call, method: "PUT" } as const;
+  const removals = hooks.map(({ object }) => previewChange(object, {}, null));
+  const storing = { ...previewChange(secret, null, {}).call, method: "PUT" } as const;
   const calls = [storing, ...[...objects, ...hooks, ...removals].map(({ call }) => call)];
   return (await mapConcurrently(calls, 8, (call) => cluster.mayWrite(call))).find(isRefusal) ?? null;
 }
 
 function hookRisk({ object, events }: Hooks[number]): RiskFact {
-  const says = `Helm runs ${object.kind.kind} ${object.name} as a ${events.join(" and ")} hook, replacing any of that name.`;
-  return { kind: "runs-code", level: "medium", says, object: fullName(object) };
+  const message = `Helm runs ${object.kind.kind} ${object.name} as a ${events.join(" and ")} hook, replacing any of that name.`;
+  return { kind: "runs-code", level: "medium", says: message, object: fullName(object) };
 }
 
-function undoOf({ action, name, namespace, cluster, from }: ReleaseChange): Undo {
+function buildUndo({ action, name, namespace, cluster, from }: ReleaseChange): Undo {
   if (action === "test") return { kind: "none", because: "a test makes no new revision." };
   const args = { release: name, revision: String(from.revision), cluster, namespace };
   return {

@@ -6,7 +6,7 @@ import type { Helm, RevisionHead } from "../../../core/ports/helm.ts";
 import type { Ports } from "../../../core/ports/index.ts";
 import { formatReleaseArgs, releaseSecretName } from "../../../core/records/helm.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
-import { type ArgsOf, flag, flagOf, wholeNumber, wordOf } from "../../../core/verbs/params.ts";
+import { type ArgsOf, flag, parsedFlag, parsedWord, wholeNumber } from "../../../core/verbs/params.ts";
 import { clusterFor } from "../../../kubernetes/live/cluster-scope.ts";
 
 /** Release and namespace names go into a label selector, a path and Helm's arguments. */
@@ -21,10 +21,10 @@ const readName = (text: string): string | Refusal =>
 
 export const placeParams = {
   cluster: flag({ usage: "CLUSTER", summary: "which cluster" }),
-  namespace: flagOf({ usage: "NAMESPACE", summary: "which namespace" }, readName),
+  namespace: parsedFlag({ usage: "NAMESPACE", summary: "which namespace" }, readName),
 };
 export const releaseParams = {
-  release: wordOf({ usage: "RELEASE", summary: "the Helm release" }, readName),
+  release: parsedWord({ usage: "RELEASE", summary: "the Helm release" }, readName),
   ...placeParams,
 };
 export const readRevision = wholeNumber({ usage: "REVISION", summary: "", min: 1, max: 999_999 });
@@ -61,7 +61,7 @@ export async function findRelease(ports: HelmPorts, args: ReleaseArgs): Promise<
 }
 
 /** Without a number: the last earlier revision that was deployed. */
-export function revisionOf(
+export function findRevision(
   { history, title, words }: FoundRelease,
   wanted: number | undefined,
 ): RevisionHead | Refusal {
@@ -75,7 +75,7 @@ export function revisionOf(
   return earlier ?? refuse("no-history", `${title} has no earlier revision that was deployed.`, hint);
 }
 
-export async function secretOf(
+export async function releaseSecretRef(
   cluster: Cluster,
   { namespace, name, revision }: Pick<RevisionHead, "namespace" | "name" | "revision">,
 ): Promise<ObjectRef | Refusal> {

@@ -25,31 +25,31 @@ const stepPattern = /\[(\d+)\]|((?:\\.|[^\\.[])+)/gs;
 const listPattern = /^\{((?:\\.|[^\\}])*)\}(?:,|$)/s;
 const textPattern = /^(?!\{)((?:\\.|[^\\,])*)(?:,|$)/s;
 
-const unescaped = (text: string): string => text.replaceAll(/\\(.)/gs, "$1");
+const unescapeText = (text: string): string => text.replaceAll(/\\(.)/gs, "$1");
 
-export function pairsIn(text: string): readonly Pair[] | Malformed {
+export function parsePairs(text: string): readonly Pair[] | Malformed {
   const pairs: Pair[] = [];
   for (let rest = text; rest !== "" || pairs.length === 0; ) {
     const wrong = (problem: string): Malformed => ({ part: pairs.length + 1, problem });
     const [typedKey] = keyPattern.exec(rest) ?? [];
     if (typedKey === undefined) return wrong(String.raw`is not KEY=VALUE. Write a comma inside a value as \,`);
-    const path = pathOf(typedKey);
+    const path = parsePath(typedKey);
     const problem = checkPath(path);
     if (problem !== null) return wrong(problem);
     rest = rest.slice(typedKey.length + 1);
     const list = listPattern.exec(rest);
     const [read, typed = ""] = list ?? textPattern.exec(rest) ?? [];
     if (read === undefined) return wrong("has a list that does not end with }, or ends with a backslash.");
-    pairs.push({ path, value: list === null ? unescaped(typed) : itemsOf(typed) });
+    pairs.push({ path, value: list === null ? unescapeText(typed) : parseItems(typed) });
     rest = rest.slice(read.length);
   }
   return pairs;
 }
 
 /** Helm's manual puts double quotes around a key with dots, for the shell to remove. */
-function pathOf(typed: string): ValuePath {
+function parsePath(typed: string): ValuePath {
   return [...typed.matchAll(stepPattern)].map(([, index, name = ""]) =>
-    index === undefined ? unescaped(name).replace(/^"(.+)"$/s, "$1") : Number(index),
+    index === undefined ? unescapeText(name).replace(/^"(.+)"$/s, "$1") : Number(index),
   );
 }
 
@@ -61,8 +61,8 @@ function checkPath(path: ValuePath): string | null {
 }
 
 /** As in Helm, `{}` is a list of one empty text. */
-const itemsOf = (typed: string): readonly string[] =>
-  [...`${typed},`.matchAll(/((?:\\.|[^\\,])*),/gs)].map(([, item = ""]) => unescaped(item));
+const parseItems = (typed: string): readonly string[] =>
+  [...`${typed},`.matchAll(/((?:\\.|[^\\,])*),/gs)].map(([, item = ""]) => unescapeText(item));
 
 /** The one spelling of a value, which Helm reads as the same. */
 export function formatValue(value: Pair["value"]): string {

@@ -12,7 +12,7 @@ import {
   isReplacedBy,
   namesSecret,
 } from "../../../kubernetes/helm-values.ts";
-import { formatValue, type Pair, pairsIn } from "./set-syntax.ts";
+import { formatValue, type Pair, parsePairs } from "./set-syntax.ts";
 
 export const setExample = "Write it like this: `/ops helm upgrade RELEASE --set image.tag=v2,replicas=3 -n NAMESPACE`";
 const maxLength = 500;
@@ -35,7 +35,7 @@ export const readSetString = (text: string) => readSettings("--set-string", text
 function readSettings(flag: Setting["flag"], text: string): readonly Setting[] | Refusal {
   if (text.length > maxLength)
     return refuse("over-limit", `${flag} has more than ${maxLength} characters.`, setExample);
-  const pairs = pairsIn(text);
+  const pairs = parsePairs(text);
   if ("problem" in pairs) return refuse("bad-argument", `Part ${pairs.part} of ${flag} ${pairs.problem}`, setExample);
   const quoted = pairs.findIndex(({ value }) => [value].flat().some(isQuoted));
   if (quoted !== -1)
@@ -44,7 +44,7 @@ function readSettings(flag: Setting["flag"], text: string): readonly Setting[] |
       `Part ${quoted + 1} of ${flag} has quotes, which would become part of the value.`,
       "Leave them out. To keep a number as text: `/ops helm upgrade RELEASE --set-string image.tag=123 -n NAMESPACE`",
     );
-  const settings = pairs.map((pair) => settingOf(flag, pair));
+  const settings = pairs.map((pair) => parseSetting(flag, pair));
   // An overridden value is on the card too.
   const beforeOverrides = settings.flatMap((next, index) => {
     const earlier = settings.slice(0, index);
@@ -55,8 +55,8 @@ function readSettings(flag: Setting["flag"], text: string): readonly Setting[] |
 
 const isQuoted = (text: string): boolean => /^(["']).*\1$|^[^"]*"$|^"[^"]*$/.test(text);
 
-function settingOf(flag: Setting["flag"], { path, value }: Pair): Setting {
-  const read = (text: string): Scalar => (flag === "--set" ? scalarOf(text) : { value: text, isInteger: false });
+function parseSetting(flag: Setting["flag"], { path, value }: Pair): Setting {
+  const read = (text: string): Scalar => (flag === "--set" ? parseScalar(text) : { value: text, isInteger: false });
   const assignments =
     typeof value === "string"
       ? [{ path, ...read(value) }]
@@ -68,7 +68,7 @@ function settingOf(flag: Setting["flag"], { path, value }: Pair): Setting {
 }
 
 /** Source: helm pkg/strvals typedVal. `1.10` and `007` stay text. */
-function scalarOf(text: string): Scalar {
+function parseScalar(text: string): Scalar {
   const word = text.toLowerCase();
   if (word === "true" || word === "false") return { value: word === "true", isInteger: false };
   if (word === "null") return { value: null, isInteger: false };
@@ -79,7 +79,7 @@ function scalarOf(text: string): Scalar {
 
 /** Refuses what `helm values` would hide. Among the `stored` values, `env[0].value` may have a secret name as its sibling. */
 export function checkNoCredential(stored: JsonObject, settings: readonly Setting[]): Refusal | null {
-  const assignments = settings.flatMap((one) => one.assignments);
+  const assignments = settings.flatMap((setting) => setting.assignments);
   const values = assignedValues(stored, assignments);
   const masked = maskFields(values, () => "\0");
   const secret = assignments.find(
@@ -98,11 +98,11 @@ export function checkNoCredential(stored: JsonObject, settings: readonly Setting
 
 /** A list item or a `value` may be a credential because of its sibling in another flag or in the release. */
 export function hideUnchecked(text: string): string {
-  const pairs = pairsIn(text);
+  const pairs = parsePairs(text);
   if ("problem" in pairs) return "[redacted]";
   const shown = pairs.map((pair) => {
     const { path, value } = pair;
-    const setting = settingOf("--set", pair);
+    const setting = parseSetting("--set", pair);
     const standsAlone =
       typeof value === "string" &&
       path.every((step) => typeof step === "string" && !/^(?:values?|default)$/.test(step));
@@ -137,7 +137,8 @@ export function mergeSettings(all: readonly Setting[]): Merged | Refusal {
     values = assignedValues(values, next.assignments);
     applied = [...applied.filter((one) => !isOverridden(one, next)), next];
   }
-  const isKept = (one: Setting): boolean => applied.some(({ text, flag }) => text === one.text && flag === one.flag);
+  const isKept = (setting: Setting): boolean =>
+    applied.some(({ text, flag }) => text === setting.text && flag === setting.flag);
   return { applied, overridden: all.filter((one) => !isKept(one)), assignments: all.flatMap((one) => one.assignments) };
 }
 

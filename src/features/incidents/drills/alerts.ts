@@ -6,8 +6,8 @@ import type { Incident } from "../../../core/records/incident.ts";
 import type { TemporaryChange } from "../../../core/records/temporary-change.ts";
 import { ongoingIncidents } from "../../../dispatch/decide/incident-guard.ts";
 import type { Deps } from "../../../dispatch/deps.ts";
-import { announcementChannel, occasionOf } from "../declare.ts";
-import { realIncidentOn, settleMs } from "../model/drill.ts";
+import { actionContext, announcementChannel } from "../declare.ts";
+import { findRealIncident, settleMs } from "../model/drill.ts";
 import { openIncident } from "../model/open.ts";
 import { changeIncident, storeIncidentStep } from "../record/store-step.ts";
 
@@ -22,12 +22,12 @@ export async function handOverAlerts(
   if (deps.clock.now() < endedAt + settleMs) return false;
   const { accounts, incidents: config } = deps.inForce();
   const account = accounts.find(({ name }) => name === config.alerts?.account);
-  const occasion = occasionOf(deps, account === undefined ? as.person : accountPerson(account, config.timeZone));
+  const context = actionContext(deps, account === undefined ? as.person : accountPerson(account, config.timeZone));
   const announcedIn = await announcementChannel(deps, deps.channels.approvals);
   await changeIncident(deps, { id, actor: null }, async (drill, tx) => {
     if (drill.alerts.firing === 0) return null;
     const open = (await ongoingIncidents(tx)).filter(({ isPrivate }) => !isPrivate);
-    const before = realIncidentOn(open, object) ?? null;
+    const before = findRealIncident(open, object) ?? null;
     const declared = {
       title: `Alerts of ${object.name} still fire`,
       service: drill.service,
@@ -35,19 +35,24 @@ export async function handOverAlerts(
       announcedIn,
     };
     const { incident: real, happened = [] } =
-      before === null ? openIncident(await tx.incidents.nextId(), declared, occasion) : { incident: before };
+      before === null ? openIncident(await tx.incidents.nextId(), declared, context) : { incident: before };
     const text = `Alerts still fire after the drill ${id}. They now belong to ${real.id}, which is a real incident.`;
     const moved = { kind: "alert", text } as const;
-    const says = [notice("stop", [text])];
+    const message = [notice("stop", [text])];
     const incident = {
       ...real,
       alert: real.alert ?? drill.alert,
       linked: [...new Set([...real.linked, id])],
       alerts: { all: real.alerts.all + drill.alerts.all, firing: real.alerts.firing + drill.alerts.firing },
     };
-    await storeIncidentStep(deps, tx, { incident, happened: [...happened, moved], says }, { actor: null, before });
+    await storeIncidentStep(
+      deps,
+      tx,
+      { incident, happened: [...happened, moved], says: message },
+      { actor: null, before },
+    );
     await tx.incidents.moveAlerts(id, real.id);
-    return { incident: { ...drill, alerts: { all: 0, firing: 0 } }, happened: [moved], says };
+    return { incident: { ...drill, alerts: { all: 0, firing: 0 } }, happened: [moved], says: message };
   });
   return true;
 }

@@ -9,8 +9,8 @@ import { ongoingIncidents } from "../../../dispatch/decide/incident-guard.ts";
 import type { Deps } from "../../../dispatch/deps.ts";
 import { endEarly } from "../../../dispatch/temporary/record.ts";
 import { readTemporaryTarget } from "../../../dispatch/temporary/undo.ts";
-import { announcementChannel, occasionOf } from "../declare.ts";
-import { drillStep, realIncidentOn, serviceOfObject } from "../model/drill.ts";
+import { actionContext, announcementChannel } from "../declare.ts";
+import { drillStep, findRealIncident, serviceOfObject } from "../model/drill.ts";
 import { openIncident } from "../model/open.ts";
 import { changeIncident, storeIncidentStep } from "../record/store-step.ts";
 import { handOverAlerts } from "./alerts.ts";
@@ -21,7 +21,7 @@ export async function endDrillFaultIfNeeded(deps: Deps, tx: Tx, temporary: Tempo
   const open = await ongoingIncidents(tx);
   if (temporary.incident !== undefined && !open.some(({ id }) => id === temporary.incident))
     await endEarly(deps, tx, temporary, "The drill has ended.");
-  else if (realIncidentOn(open, temporary.object) !== undefined)
+  else if (findRealIncident(open, temporary.object) !== undefined)
     await endEarly(deps, tx, temporary, "A real incident is open on the service.");
 }
 
@@ -44,15 +44,15 @@ async function openDrill(deps: Deps, { id, drill, write, ending, channelId }: Te
     const temporary = await tx.temporaryChanges.get(id);
     if (temporary === null || temporary.incident !== undefined) return;
     const actor = temporary.as.person;
-    const occasion = occasionOf(deps, actor);
+    const context = actionContext(deps, actor);
     const declared = { title: drill.title, service: serviceOfObject(temporary.object), announcedIn, isDrill: true };
-    const step = openIncident(await tx.incidents.nextId(), declared, occasion);
+    const step = openIncident(await tx.incidents.nextId(), declared, context);
     const incident: Incident = {
       ...step.incident,
       drill: {
         request: id,
         endsAt: temporary.endsAt,
-        targets: occasion.config.drills.targets,
+        targets: context.config.drills.targets,
         diagnosedAt: null,
         mendedAt: null,
         recoveredAt: null,

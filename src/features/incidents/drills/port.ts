@@ -8,7 +8,7 @@ import type { CommandContext } from "../../../core/verbs/context.ts";
 import { ongoingIncidents } from "../../../dispatch/decide/incident-guard.ts";
 import type { Deps } from "../../../dispatch/deps.ts";
 import { checkNoTemporaryChange } from "../../../dispatch/temporary/record.ts";
-import { endedDrill, realIncidentOn } from "../model/drill.ts";
+import { endDrillStep, findRealIncident } from "../model/drill.ts";
 import type { Drills } from "../model/drills-port.ts";
 import { findToChange } from "../record/find.ts";
 import { changeIncident } from "../record/store-step.ts";
@@ -21,7 +21,7 @@ export function drillsPort(deps: Deps): Drills {
   return {
     config: () => deps.inForce().incidents.drills,
     async checkAllowed(object, request) {
-      const real = realIncidentOn(await ongoingIncidents(store), object);
+      const real = findRealIncident(await ongoingIncidents(store), object);
       if (real === undefined) return checkNoTemporaryChange(store.temporaryChanges, object, request);
       return refuse(
         "bad-argument",
@@ -36,7 +36,7 @@ export function drillsPort(deps: Deps): Drills {
       if (!found.isDrill) return refuse("bad-argument", `${id} is a real incident.`, "List the drills: `/ops drills`");
       return changeIncident(deps, { id, actor: commandContext.person }, (incident) =>
         isOngoing(incident)
-          ? endedDrill(incident, `${commandContext.person.name} stopped it.`, clock.now())
+          ? endDrillStep(incident, `${commandContext.person.name} stopped it.`, clock.now())
           : refuse("incident-over", `The drill ${id} has already ended.`, "See its results: `/ops drills`"),
       );
     },

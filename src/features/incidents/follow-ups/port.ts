@@ -7,9 +7,9 @@ import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import type { CommandContext } from "../../../core/verbs/context.ts";
 import type { Deps } from "../../../dispatch/deps.ts";
 import { isMember, mayKnow } from "../../../dispatch/privacy/members.ts";
-import { occasionOf } from "../declare.ts";
+import { actionContext } from "../declare.ts";
 import { followUpId } from "../model/follow-ups/format.ts";
-import { actOnFollowUp, addedFollowUp } from "../model/follow-ups/lifecycle.ts";
+import { actOnFollowUp, addFollowUpStep } from "../model/follow-ups/lifecycle.ts";
 import type { FollowUpList, FollowUps } from "../model/follow-ups-port.ts";
 import { findIncident, findToChange } from "../record/find.ts";
 import { changeIncident } from "../record/store-step.ts";
@@ -23,7 +23,7 @@ export function followUpsPort(deps: Deps): FollowUps {
       const found = await forOwner(deps, await findToChange(deps, id, commandContext), wanted.owner);
       if (isRefusal(found)) return found;
       const stored = await changeIncident(deps, { id: found.id, actor: commandContext.person }, (incident, tx) => {
-        const step = addedFollowUp(incident, wanted, occasionOf(deps, commandContext.person));
+        const step = addFollowUpStep(incident, wanted, actionContext(deps, commandContext.person));
         return isRefusal(step) ? step : asIncidentStep(deps, tx, incident, step);
       });
       return isRefusal(stored) ? stored : followUpIn(stored, stored.followUps?.length ?? 0);
@@ -37,7 +37,9 @@ export function followUpsPort(deps: Deps): FollowUps {
       if (isRefusal(found)) return found;
       const stored = await changeIncident(deps, { id: found.id, actor: commandContext.person }, (incident, tx) => {
         const placed = followUpIn(incident, number);
-        const step = isRefusal(placed) ? placed : actOnFollowUp(placed, act, occasionOf(deps, commandContext.person));
+        const step = isRefusal(placed)
+          ? placed
+          : actOnFollowUp(placed, act, actionContext(deps, commandContext.person));
         return isRefusal(step) ? step : asIncidentStep(deps, tx, incident, step);
       });
       return isRefusal(stored) ? stored : followUpIn(stored, number);
@@ -67,13 +69,14 @@ async function list(deps: Deps, which: string, commandContext: CommandContext): 
   const shown: IncidentFollowUp[] = [];
   const hidden: string[] = [];
   for (const incident of incidents) {
-    const some = (incident.followUps ?? [])
+    const followUps = (incident.followUps ?? [])
       .filter((one) => (isOfOne || one.doneAt === null) && (owner === null || one.owner.userId === owner))
       .map((followUp) => ({ incident, followUp }));
     // Listing all follow-ups makes no membership call to Slack, so it stays fast.
-    if (which === "open" ? !incident.isPrivate : await mayKnow(deps, incident, commandContext)) shown.push(...some);
+    if (which === "open" ? !incident.isPrivate : await mayKnow(deps, incident, commandContext))
+      shown.push(...followUps);
     // Others must not learn whose they are.
-    else if (owner === null || commandContext.isShared !== true) hidden.push(...some.map(followUpId));
+    else if (owner === null || commandContext.isShared !== true) hidden.push(...followUps.map(followUpId));
   }
   shown.sort(({ followUp: a }, { followUp: b }) => (a.doneAt ?? 0) - (b.doneAt ?? 0) || a.dueAt - b.dueAt);
   return { shown, hidden, isCut: incidents.length === maxIncidents };

@@ -17,7 +17,9 @@ export const remindOwner: TaskHandler = async ({ deps }, before, job) => {
   const { number } = parseFollowUpJob(job);
   const owner = before.followUps?.[number - 1]?.owner;
   const instead =
-    owner !== undefined && (await isDeactivated(deps.people, owner.userId)) ? await standbyOf(deps, before) : null;
+    owner !== undefined && (await isDeactivated(deps.people, owner.userId))
+      ? await fallbackRecipient(deps, before)
+      : null;
   const [now, config] = [deps.clock.now(), deps.inForce().incidents];
   const stored = await changeIncident(deps, { id, actor: null }, async (incident, tx) => {
     const { followUps = [], revision } = incident;
@@ -28,13 +30,13 @@ export const remindOwner: TaskHandler = async ({ deps }, before, job) => {
     if (userId === undefined || due.length === 0) return null;
     const heading = due.length === 1 ? "A follow-up is due" : `${due.length} follow-ups are due`;
     const placed = due.map((followUp) => ({ incident, followUp }));
-    const said = ownerMessage(heading, placed, { now, config });
+    const reminder = ownerMessage(heading, placed, { now, config });
     const key = `${id}:owner:${revision}`;
-    if (instead === null || userId !== owner?.userId) await tx.outbox.put(postTo(userId, key, said));
+    if (instead === null || userId !== owner?.userId) await tx.outbox.put(postTo(userId, key, reminder));
     else {
-      const says = `The owner's Slack account is deactivated. To name another: \`/ops followup assign ${id}.${number} to @PERSON\``;
-      const parts = [...said.parts, { kind: "text", icon: "warn", text: sentence(says) } as const];
-      await tx.outbox.put(postTo(instead, key, { ...said, parts }));
+      const message = `The owner's Slack account is deactivated. To name another: \`/ops followup assign ${id}.${number} to @PERSON\``;
+      const parts = [...reminder.parts, { kind: "text", icon: "warn", text: sentence(message) } as const];
+      await tx.outbox.put(postTo(instead, key, { ...reminder, parts }));
     }
     return {
       incident: {
@@ -49,7 +51,7 @@ export const remindOwner: TaskHandler = async ({ deps }, before, job) => {
 };
 
 /** Returns the lead, else another of the incident's people, else a channel. For a private incident, a reminder holds only ids. */
-async function standbyOf({ people, channels }: Deps, incident: Incident): Promise<string> {
+async function fallbackRecipient({ people, channels }: Deps, incident: Incident): Promise<string> {
   const { roles, announcedIn } = incident;
   for (const userId of [...(roles.lead === undefined ? [] : [roles.lead.userId]), ...incident.people])
     if (!isRefusal(await people.person(userId))) return userId;

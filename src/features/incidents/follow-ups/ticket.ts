@@ -62,8 +62,8 @@ async function advance(work: Work): Promise<number> {
     ticketDraft(work, deps.inForce().incidents).marker,
     (sent?.at ?? now) - hourMs,
   );
-  if (isRefusal(found)) return refused(work, found);
-  if (found !== null) return filed(work, found);
+  if (isRefusal(found)) return handleRefusal(work, found);
+  if (found !== null) return recordFiled(work, found);
   if (sent !== null && now < sent.at + settleMs) return minuteMs;
   if (sent === null || !server.tracker.searchLags) return send(work);
   return recordProblem(
@@ -92,38 +92,38 @@ async function send(work: Work): Promise<number> {
       ? minuteMs
       : recordProblem(sending, `${server.title} did not confirm the ticket. The bot keeps trying.`);
   }
-  return isRefusal(made) ? refused(sending, made, work.filing.sent) : filed(sending, made);
+  return isRefusal(made) ? handleRefusal(sending, made, work.filing.sent) : recordFiled(sending, made);
 }
 
-async function filed(work: Work, ticket: Ticket): Promise<number> {
+async function recordFiled(work: Work, ticket: Ticket): Promise<number> {
   const filing = {
     ...work.filing,
     sent: work.filing.sent ?? { at: work.deps.clock.now(), to: work.to },
     trouble: null,
   };
-  const says = `Follow-up ${followUpId(work)} is ${ticket.id} in ${work.server.title}.`;
+  const message = `Follow-up ${followUpId(work)} is ${ticket.id} in ${work.server.title}.`;
   await update(work, ({ followUp }) =>
-    followUp.ticket === null ? { followUp: { ...followUp, ticket, filing }, says } : null,
+    followUp.ticket === null ? { followUp: { ...followUp, ticket, filing }, says: message } : null,
   );
   return pollMs;
 }
 
 async function watch(work: Work, ticket: Ticket): Promise<number> {
   const isClosed = await work.server.tracker.isClosed(ticket);
-  if (isRefusal(isClosed)) return Math.max(pollMs, await refused(work, isClosed));
+  if (isRefusal(isClosed)) return Math.max(pollMs, await handleRefusal(work, isClosed));
   if (!isClosed && work.filing.trouble === null) return pollMs;
-  const says = `Follow-up ${followUpId(work)} is done: ${ticket.id} was closed in ${work.server.title}.`;
+  const message = `Follow-up ${followUpId(work)} is done: ${ticket.id} was closed in ${work.server.title}.`;
   await update(work, ({ followUp }) => {
     const next = { ...followUp, filing: { ...work.filing, trouble: null } };
     return isClosed && next.doneAt === null
-      ? { followUp: { ...next, doneAt: work.deps.clock.now() }, says }
+      ? { followUp: { ...next, doneAt: work.deps.clock.now() }, says: message }
       : { followUp: next };
   });
   return pollMs;
 }
 
 /** A rate limit applies to all follow-ups. The contract of outside systems defines the refusal's wording. */
-function refused(work: Work, refusal: Refusal, sent = work.filing.sent): Promise<number> {
+function handleRefusal(work: Work, refusal: Refusal, sent = work.filing.sent): Promise<number> {
   const seconds = /try again in (\d+) s/.exec(refusal.message)?.[1];
   if (seconds !== undefined)
     pausedUntil.set(work.server.tracker, work.deps.clock.now() + Math.min(hourMs, Number(seconds) * 1_000));
@@ -131,17 +131,17 @@ function refused(work: Work, refusal: Refusal, sent = work.filing.sent): Promise
 }
 
 /** Lists and reminders show the problem. The owner of a missing ticket is notified once. */
-async function recordProblem(work: Work, says: string, sent = work.filing.sent): Promise<number> {
+async function recordProblem(work: Work, message: string, sent = work.filing.sent): Promise<number> {
   const { deps, filing, server } = work;
   const now = deps.clock.now();
   const since = filing.trouble?.since ?? now;
   const isNews = filing.trouble === null && work.followUp.ticket === null;
-  if (says !== filing.trouble?.says || sent !== filing.sent)
+  if (message !== filing.trouble?.says || sent !== filing.sent)
     await update(work, ({ followUp }) => ({
-      followUp: { ...followUp, filing: { ...filing, sent, trouble: { since, says } } },
+      followUp: { ...followUp, filing: { ...filing, sent, trouble: { since, says: message } } },
       ...(isNews
         ? {
-            says: `Follow-up ${followUpId(work)} has no ticket yet. ${says}`,
+            says: `Follow-up ${followUpId(work)} has no ticket yet. ${message}`,
             toOwner: `Your follow-up has no ticket in ${server.title} yet`,
           }
         : {}),

@@ -4,7 +4,7 @@ import { formatAlertObject } from "../../../core/alerts/subject.ts";
 import type { FiredAlert } from "../../../core/records/alert.ts";
 import type { Incident, IncidentsConfig } from "../../../core/records/incident.ts";
 import { oneLine } from "../../../core/text/one-line.ts";
-import { subjectOf } from "./alerts.ts";
+import { incidentSubject } from "./alerts.ts";
 import { schedulesFor } from "./due.ts";
 import { isAboutTheSame, maxIncidentTitleLength } from "./open.ts";
 
@@ -29,7 +29,7 @@ export function callsTheSame(
 }
 
 export function takesAlert(home: AlertHome, alert: FiredAlert): boolean {
-  const own = subjectOf(alert);
+  const own = incidentSubject(alert);
   const [a, b] = [home.service, own.service];
   if (a === null || b === null) return a === b && home.title === own.title;
   if (a.cluster !== b.cluster) return false;

@@ -29,7 +29,7 @@ export function opensIncident(alert: FiredAlert, { alerts, severityLabels }: Inc
 }
 
 /** An alert of an unknown cluster has no service: its incident restricts everywhere, and gives no powers. */
-export function subjectOf(alert: FiredAlert): Pick<Incident, "title" | "service"> {
+export function incidentSubject(alert: FiredAlert): Pick<Incident, "title" | "service"> {
   const { cluster, unknownCluster, namespace, workload, name } = alert;
   if (cluster !== null) return { title: alertTitle(alert), service: { cluster, namespace, name: workload } };
   // Such alerts are grouped by this title, so it holds nothing that differs between them.
@@ -50,7 +50,7 @@ export type RatedAlert = Pick<Incident, "severity" | "severityBy"> & { readonly 
  * Picks the most severe alert. On a tie a trusted one wins, then the oldest. `trusted` is empty for alerts that did not
  * come by the webhook.
  */
-export function worstOf(
+export function worstAlert(
   alerts: readonly FiredAlert[],
   config: IncidentsConfig,
   trusted: Readonly<Record<string, Severity>>,
@@ -67,10 +67,10 @@ export function worstOf(
           : { kind: "alert", name, ...(exporterNamespace === undefined ? {} : { exporterNamespace }) },
     };
   });
-  return rated.sort((a, b) => rankOf(a) - rankOf(b) || a.alert.since - b.alert.since)[0] ?? null;
+  return rated.sort((a, b) => severityRank(a) - severityRank(b) || a.alert.since - b.alert.since)[0] ?? null;
 }
 
-const rankOf = ({ severity, severityBy }: Omit<RatedAlert, "alert">): number =>
+const severityRank = ({ severity, severityBy }: Omit<RatedAlert, "alert">): number =>
   2 * severities.indexOf(severity) + Number(settingAlert(severityBy) === null && severityBy.kind !== "person");
 
 /** The name of the firing alert that set the severity, or null. */
@@ -80,7 +80,7 @@ const settingAlert = (by: SeveritySource): string | null =>
 /** An alert raises the severity. It never lowers it, and never overrules a person. */
 export function withWorst(incident: Incident, worst: RatedAlert, now: number): IncidentStep {
   const next = { ...incident, alert: incident.alert ?? worst.alert };
-  if (incident.severityBy.kind === "person" || rankOf(worst) >= rankOf(incident)) return { incident: next };
+  if (incident.severityBy.kind === "person" || severityRank(worst) >= severityRank(incident)) return { incident: next };
   const text = `Alert ${worst.alert.name} ${worst.severityBy.kind === "alert" ? "sets" : "proposes"} the severity ${worst.severity}.`;
   return { incident: { ...next, ...worst, changedAt: now }, happened: [{ kind: "severity", text }] };
 }
@@ -121,7 +121,7 @@ export function alertNames(alerts: readonly Pick<FiredAlert, "name">[]): string 
   const names = [...Map.groupBy(alerts, ({ name }) => name)].map(([name, { length }]) =>
     length === 1 ? name : `${name} (${length})`,
   );
-  return `${plural(alerts.length, "Alert")} ${firstOf(names)}`;
+  return `${plural(alerts.length, "Alert")} ${formatFirst(names)}`;
 }
 
 /** ` for node a, node b`. Empty where the alerts name only a service, as the incident does. */
@@ -129,13 +129,13 @@ export function alertObjects(alerts: readonly Pick<FiredAlert, "object">[]): str
   const named = alerts.flatMap(({ object }) =>
     object && !["Service", "Workload"].includes(object.kind) ? [formatAlertObject(object)] : [],
   );
-  return named.length === 0 ? "" : ` for ${firstOf([...new Set(named)])}`;
+  return named.length === 0 ? "" : ` for ${formatFirst([...new Set(named)])}`;
 }
 
-export const firstOf = (texts: readonly string[]): string =>
+export const formatFirst = (texts: readonly string[]): string =>
   `${texts.slice(0, 5).join(", ")}${texts.length > 5 ? ` and ${texts.length - 5} more` : ""}`;
 
-export function linksOf(alert: FiredAlert | null): readonly Bookmark[] {
+export function alertBookmarks(alert: FiredAlert | null): readonly Bookmark[] {
   return [
     ...(alert?.runbook ? [{ title: "Runbook", url: alert.runbook }] : []),
     ...(alert?.dashboard ? [{ title: "Dashboard", url: alert.dashboard }] : []),
@@ -144,17 +144,17 @@ export function linksOf(alert: FiredAlert | null): readonly Bookmark[] {
 }
 
 /** `errors > 0.05` has values only while it fires. The plot shows `errors`, and 0.05 as a line. */
-export function plottedOf(rule: string): { readonly query: string; readonly bounds: Picture["bounds"] } {
+export function plottedQuery(rule: string): { readonly query: string; readonly bounds: Picture["bounds"] } {
   const found = /\b(and|or|unless)\b/.test(rule) ? null : /[<>]=?\s*(\d+(?:\.\d+)?)$/.exec(rule);
   if (found === null) return { query: rule, bounds: [] };
   return { query: rule.slice(0, found.index).trim(), bounds: [{ value: Number(found[1]), says: "threshold" }] };
 }
 
 export function alertMessage(alert: FiredAlert): Message {
-  const links = linksOf(alert).flatMap(({ title, url }): Text => [" · ", { kind: "link", url, text: title }]);
-  const says = `${alertObjects([alert])}${alert.summary === "" ? "" : `: ${alert.summary}`}`;
-  return message(`Alert ${alert.name}${says}`, [
-    { kind: "text", icon: "warn", text: [bold(`Alert ${alert.name}`), says] },
+  const links = alertBookmarks(alert).flatMap(({ title, url }): Text => [" · ", { kind: "link", url, text: title }]);
+  const text = `${alertObjects([alert])}${alert.summary === "" ? "" : `: ${alert.summary}`}`;
+  return message(`Alert ${alert.name}${text}`, [
+    { kind: "text", icon: "warn", text: [bold(`Alert ${alert.name}`), text] },
     ...(alert.description === undefined ? [] : [{ kind: "text", text: [alert.description] } as const]),
     { kind: "small", text: ["Since ", time(alert.since), ...links] },
   ]);

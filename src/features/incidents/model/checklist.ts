@@ -37,21 +37,21 @@ export function withChecklist(
   };
 }
 
-export function ticked(incident: Incident, isIt: (item: ChecklistItem) => boolean, by: PersonRef): Incident {
+export function withTicks(incident: Incident, isIt: (item: ChecklistItem) => boolean, by: PersonRef): Incident {
   const { checklist } = incident;
   if (checklist === null) return incident;
   const items = checklist.items.map((item) => (isIt(item) ? { tickedBy: by.name, ...item } : item));
   return { ...incident, checklist: { ...checklist, items } };
 }
 
-export function tickedByHand(incident: Incident, number: number, by: PersonRef): IncidentStep | Refusal {
+export function tickManually(incident: Incident, number: number, by: PersonRef): IncidentStep | Refusal {
   const item = incident.checklist?.items[number - 1];
   const hint = `See what is open: \`/ops incident show ${incident.id}\``;
   if (item === undefined) return refuse("bad-argument", `The checklist of ${incident.id} has no item ${number}.`, hint);
   if (item.tickedBy !== undefined)
     return refuse("already-so", `${item.tickedBy} has already ticked “${item.title}”.`, hint);
   return {
-    incident: ticked(incident, (one) => one === item, by),
+    incident: withTicks(incident, (one) => one === item, by),
     happened: [{ kind: "setting", text: `${by.name} ticked “${item.title}”.` }],
   };
 }

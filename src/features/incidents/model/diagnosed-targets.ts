@@ -5,12 +5,12 @@ import { isClusterObject } from "../../../core/alerts/subject.ts";
 import type { AlertObject } from "../../../core/records/alert.ts";
 import type { Incident } from "../../../core/records/incident.ts";
 import { serviceText } from "../../../core/records/incident-status.ts";
-import { subjectOf } from "./alerts.ts";
-import { namesIn } from "./open.ts";
+import { incidentSubject } from "./alerts.ts";
+import { candidateNames } from "./open.ts";
 
 /** False once somebody has set another service. */
 export const isOfOwnAlert = ({ alert, service }: Incident): boolean =>
-  alert !== null && isDeepStrictEqual(subjectOf(alert).service, service);
+  alert !== null && isDeepStrictEqual(incidentSubject(alert).service, service);
 
 export function incidentObject(incident: Incident): AlertObject | null {
   return isOfOwnAlert(incident) ? (incident.alert?.object ?? null) : null;
@@ -20,7 +20,9 @@ export function incidentObject(incident: Incident): AlertObject | null {
 export function isOtherCause(incident: Incident, cause: string | null): boolean {
   const object = incidentObject(incident);
   return (
-    cause !== null && object?.kind === "Node" && !namesIn(cause).some((word) => word.split(":")[0] === object.name)
+    cause !== null &&
+    object?.kind === "Node" &&
+    !candidateNames(cause).some((word) => word.split(":")[0] === object.name)
   );
 }
 

@@ -17,7 +17,7 @@ export const settleMs = 10 * minuteMs;
 
 export const serviceOfObject = ({ cluster, namespace, name }: ObjectRef): Service => ({ cluster, namespace, name });
 
-export function realIncidentOn(open: readonly Incident[], object: ObjectRef): Incident | undefined {
+export function findRealIncident(open: readonly Incident[], object: ObjectRef): Incident | undefined {
   return open.find((one) => !one.isDrill && isAboutTheSame(one, { title: "", service: serviceOfObject(object) }));
 }
 
@@ -29,7 +29,7 @@ export function withProposal(incident: Incident, { plan, createdAt }: Request): 
   return isAboutIt ? { ...incident, drill: { ...drill, diagnosedAt: createdAt } } : incident;
 }
 
-export function endedDrill(incident: Incident, why: string, now: number): IncidentStep {
+export function endDrillStep(incident: Incident, why: string, now: number): IncidentStep {
   const text = `The drill has ended. ${why}`;
   return {
     incident: { ...incident, state: "resolved", endedAt: now, changedAt: now },
@@ -47,7 +47,7 @@ export function drillStep(stored: Incident, { ending, outcome, isReady }: Fault,
   const mendedAt = outcome?.kind === "changed" ? outcome.at : null;
   const drill = { ...before, mendedAt, recoveredAt: before.recoveredAt ?? (isReady ? now : null) };
   const measured = { ...stored, drill };
-  const step = ending !== null && isOngoing(stored) ? endedDrill(measured, ending.why, now) : { incident: measured };
+  const step = ending !== null && isOngoing(stored) ? endDrillStep(measured, ending.why, now) : { incident: measured };
   if (ending === null || outcome === null || (!isReady && now < outcome.at + settleMs))
     return JSON.stringify(step.incident) === JSON.stringify(stored) ? null : step;
   const result = `${outcome.says} ${isReady ? "Its pods are ready." : "Its pods are NOT confirmed ready. Check the service."}`;

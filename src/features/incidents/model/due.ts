@@ -3,7 +3,7 @@ import type { Incident, IncidentsConfig } from "../../../core/records/incident.t
 import type { Severity } from "../../../core/records/incident-status.ts";
 import { isOngoing } from "../../../core/records/incident-status.ts";
 import { dayMs, minuteMs } from "../../../core/time/duration.ts";
-import { reachedAt, zonedAt } from "../../../core/time/zone.ts";
+import { firstMomentAt, toZonedTime } from "../../../core/time/zone.ts";
 
 export function schedulesFor(
   { service, alert }: Pick<Incident, "service" | "alert">,
@@ -20,10 +20,10 @@ export function responseDue(from: number, severity: Severity, config: IncidentsC
   const { respondWithin } = config.severities[severity];
   if (respondWithin !== "next-business-day") return from + respondWithin;
   const { days, fromMinute } = config.businessDays;
-  const { year, month, day } = zonedAt(from, config.timeZone);
+  const { year, month, day } = toZonedTime(from, config.timeZone);
   const mornings = Array.from({ length: 8 }, (_, index) => Date.UTC(year, month - 1, day + index))
     .filter((midnight) => days.includes(new Date(midnight).getUTCDay() || 7))
-    .map((midnight) => reachedAt(midnight + fromMinute * minuteMs, config.timeZone));
+    .map((midnight) => firstMomentAt(midnight + fromMinute * minuteMs, config.timeZone));
   return Math.min(...mornings.filter((morning) => morning > from));
 }
 

@@ -29,14 +29,14 @@ function median(values: readonly number[]): number | null {
   return low === undefined || high === undefined ? null : (low + high) / 2;
 }
 
-export function timesOf(incidents: readonly Incident[]): Times {
+export function responseTimes(incidents: readonly Incident[]): Times {
   const until = (key: "acknowledgedAt" | "endedAt") =>
-    median(incidents.flatMap((one) => (one[key] === null ? [] : [one[key] - one.declaredAt])));
+    median(incidents.flatMap((incident) => (incident[key] === null ? [] : [incident[key] - incident.declaredAt])));
   return { count: incidents.length, acknowledgeMs: until("acknowledgedAt"), resolveMs: until("endedAt") };
 }
 
 /** The newest month first, and in it the service with the most incidents. */
-export function figuresOf(incidents: readonly Incident[], zone: string): readonly Figure[] {
+export function monthlyFigures(incidents: readonly Incident[], zone: string): readonly Figure[] {
   const isOneCluster = new Set(incidents.flatMap(({ service }) => service?.cluster ?? [])).size === 1;
   const nameOf = ({ service }: Incident): string =>
     service === null
@@ -44,14 +44,14 @@ export function figuresOf(incidents: readonly Incident[], zone: string): readonl
       : serviceText(service).slice(isOneCluster && service.namespace ? service.cluster.length + 1 : 0);
   return [...Map.groupBy(incidents, ({ declaredAt }) => momentText(declaredAt, zone).slice(0, 7))]
     .flatMap(([month, some]) =>
-      [...Map.groupBy(some, nameOf)].map(([service, own]) => ({ month, service, ...timesOf(own) })),
+      [...Map.groupBy(some, nameOf)].map(([service, own]) => ({ month, service, ...responseTimes(own) })),
     )
     .sort((a, b) => b.month.localeCompare(a.month) || b.count - a.count || a.service.localeCompare(b.service));
 }
 
 const halfMonthMs = 14 * dayMs;
 /** The middle of a month is in that month in every zone. */
-const middleOf = (month: string): number => Date.parse(`${month}-15T12:00Z`);
+const monthMidpoint = (month: string): number => Date.parse(`${month}-15T12:00Z`);
 
 /** A line for each service, the slowest first. null: there is no value. */
 export function figuresPicture(
@@ -62,7 +62,7 @@ export function figuresPicture(
   const msOf = (figure: Figure | undefined) => figure?.[`${what}Ms`] ?? null;
   const known = figures.filter((one) => msOf(one) !== null).sort((a, b) => (msOf(b) ?? 0) - (msOf(a) ?? 0));
   if (known.length === 0) return null;
-  const middles = figures.map(({ month }) => middleOf(month));
+  const middles = figures.map(({ month }) => monthMidpoint(month));
   const [first, last] = [Math.min(...middles), Math.max(...middles)];
   const months: number[] = [];
   for (const day = new Date(first); day.getTime() <= last; day.setUTCMonth(day.getUTCMonth() + 1))
@@ -72,7 +72,7 @@ export function figuresPicture(
   const series = [...Map.groupBy(known, ({ service }) => service)].map(([name, own]) => ({
     name,
     points: months.map((at) => {
-      const ms = msOf(own.find(({ month }) => middleOf(month) === at));
+      const ms = msOf(own.find(({ month }) => monthMidpoint(month) === at));
       return [at, ms === null ? null : ms / unitMs] as const;
     }),
   }));

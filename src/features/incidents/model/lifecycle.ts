@@ -7,7 +7,7 @@ import type { Incident } from "../../../core/records/incident.ts";
 import { isOngoing, serviceText } from "../../../core/records/incident-status.ts";
 import type { Refusal } from "../../../core/refusal.ts";
 import { refuse } from "../../../core/refusal.ts";
-import { tickedByHand, withChecklist } from "./checklist.ts";
+import { tickManually, withChecklist } from "./checklist.ts";
 import { schedulesFor } from "./due.ts";
 import { leadButton, lengthText, updateButton } from "./message-parts.ts";
 import { inNewChannel } from "./open.ts";
@@ -16,22 +16,22 @@ import type { IncidentActionContext, IncidentStep, NewTimelineEntry } from "./st
 import { withPeople } from "./step.ts";
 import { openWork } from "./summary.ts";
 
-export function actOn(incident: Incident, act: IncidentAct, occasion: IncidentActionContext): IncidentStep | Refusal {
+export function applyAct(incident: Incident, act: IncidentAct, context: IncidentActionContext): IncidentStep | Refusal {
   if (incident.isDrill && (act.kind === "service" || (act.kind === "reopen" && !isOngoing(incident))))
     return refuse(
       "bad-argument",
       `${incident.id} is a drill, so it can't ${act.kind === "service" ? "move to another service" : "be reopened"}.`,
       "For real trouble, type `/ops incident`",
     );
-  if (act.kind === "reopen") return reopened(incident, act.text, occasion);
+  if (act.kind === "reopen") return reopenStep(incident, act.text, context);
   if (!isOngoing(incident)) return refuseEndedIncident(incident);
-  const { by, now } = occasion;
+  const { by, now } = context;
   switch (act.kind) {
     case "role":
-      return withRole(incident, act, occasion);
+      return withRole(incident, act, context);
     case "severity": {
       const text = `${by.name} ${act.severity === incident.severity ? "confirmed the severity" : `changed the severity from ${incident.severity} to`} ${act.severity}.`;
-      return news(
+      return stakeholderUpdate(
         { ...incident, severity: act.severity, severityBy: { kind: "person", person: by }, changedAt: now },
         { kind: "severity", text },
         "warn",
@@ -51,7 +51,7 @@ export function actOn(incident: Incident, act: IncidentAct, occasion: IncidentAc
       };
       const text = `${by.name} set the service to ${serviceText(act.service)}.`;
       return {
-        incident: withEscalationReset(next, incident, occasion),
+        incident: withEscalationReset(next, incident, context),
         happened: [{ kind: "setting", text }],
         says: [notice("info", [text])],
       };
@@ -64,14 +64,18 @@ export function actOn(incident: Incident, act: IncidentAct, occasion: IncidentAc
           `To end it: \`/ops incident resolve ${incident.id}\``,
         );
       const text = withComment(`${by.name} marked it as mitigated`, act.text);
-      return news({ ...incident, state: "mitigated", mitigatedAt: now, changedAt: now }, { kind: "state", text }, "ok");
+      return stakeholderUpdate(
+        { ...incident, state: "mitigated", mitigatedAt: now, changedAt: now },
+        { kind: "state", text },
+        "ok",
+      );
     }
     case "resolve":
-      return resolved(incident, act.text, occasion);
+      return resolveStep(incident, act.text, context);
     case "checklist":
-      return withChecklist(incident, act.name, occasion);
+      return withChecklist(incident, act.name, context);
     case "tick":
-      return tickedByHand(incident, act.item, by);
+      return tickManually(incident, act.item, by);
     case "join": {
       const room = { ...incident.room, invited: incident.room.invited.filter((userId) => userId !== by.userId) };
       return { incident: withPeople({ ...incident, room }, [by.userId]) };
@@ -99,8 +103,8 @@ const withComment = (sentence: string, words: string): string =>
   words === "" ? `${sentence}.` : `${sentence}: ${words}`;
 
 /** Builds a step that stakeholders should hear about, so its notice has a button to write an update. */
-function news(incident: Incident, happening: NewTimelineEntry, icon: Icon): IncidentStep {
-  return { incident, happened: [happening], says: [notice(icon, [happening.text], [updateButton(incident)])] };
+function stakeholderUpdate(incident: Incident, entry: NewTimelineEntry, icon: Icon): IncidentStep {
+  return { incident, happened: [entry], says: [notice(icon, [entry.text], [updateButton(incident)])] };
 }
 
 function withRole(
@@ -119,17 +123,17 @@ function withRole(
   const text = `${by.name} ${isOwn ? "took" : "gave"} the role ${role}${before === undefined || before.userId === by.userId ? "" : ` from ${before.name}`}${isOwn ? "" : ` to ${to.name}`}.`;
   const acknowledgedAt = incident.acknowledgedAt ?? (role === "lead" ? now : null);
   const next = withPeople({ ...incident, roles: { ...incident.roles, [role]: to }, acknowledgedAt }, [to.userId]);
-  const told = [to, ...(before === undefined ? [] : [before])].filter(({ userId }) => userId !== by.userId);
-  const said = notice("info", [...told.flatMap(({ userId }) => [person(userId), " "]), text]);
+  const notified = [to, ...(before === undefined ? [] : [before])].filter(({ userId }) => userId !== by.userId);
+  const announcement = notice("info", [...notified.flatMap(({ userId }) => [person(userId), " "]), text]);
   const handOver = before === undefined ? [] : openWork(next);
   return {
     incident: next,
     happened: [{ kind: "role", text }],
-    says: [{ ...said, summary: text, parts: [...said.parts, ...handOver] }],
+    says: [{ ...announcement, summary: text, parts: [...announcement.parts, ...handOver] }],
   };
 }
 
-function resolved(incident: Incident, words: string, { by, now, config }: IncidentActionContext): IncidentStep {
+function resolveStep(incident: Incident, words: string, { by, now, config }: IncidentActionContext): IncidentStep {
   const next: Incident = { ...incident, state: "resolved", endedAt: now, changedAt: now };
   const text = withComment(`${by.name} resolved it after ${lengthText(now - incident.startedAt)}`, words);
   const said = notice("ok", [text], [updateButton(next)]);
@@ -152,13 +156,13 @@ function resolved(incident: Incident, words: string, { by, now, config }: Incide
 }
 
 /** Reopening restores neither the roles nor the severity's relaxed rules: those who held them may be asleep. */
-function reopened(incident: Incident, words: string, { by, now }: IncidentActionContext): IncidentStep | Refusal {
+function reopenStep(incident: Incident, words: string, { by, now }: IncidentActionContext): IncidentStep | Refusal {
   if (incident.state === "merged") return refuseEndedIncident(incident);
   if (incident.state === "open")
     return refuse("already-so", `${incident.id} is open.`, `See it: \`/ops incident show ${incident.id}\``);
   const open: Incident = { ...withPeople(incident, [by.userId]), state: "open", mitigatedAt: null, changedAt: now };
-  const happening = { kind: "state", text: withComment(`${by.name} reopened it`, words) } as const;
-  if (incident.state === "mitigated") return news(open, happening, "stop");
+  const entry = { kind: "state", text: withComment(`${by.name} reopened it`, words) } as const;
+  if (incident.state === "mitigated") return stakeholderUpdate(open, entry, "stop");
   const next: Incident = {
     ...(incident.room.isArchived ? inNewChannel(open, now) : open),
     openedAt: now,
@@ -174,7 +178,7 @@ function reopened(incident: Incident, words: string, { by, now }: IncidentAction
   };
   return {
     incident: next,
-    happened: [happening],
-    says: [notice("stop", [happening.text], [leadButton(next), updateButton(next)])],
+    happened: [entry],
+    says: [notice("stop", [entry.text], [leadButton(next), updateButton(next)])],
   };
 }

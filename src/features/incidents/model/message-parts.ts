@@ -21,8 +21,8 @@ export const leadButton = ({ id }: Incident): Button => ({
 export const updateButton = ({ id }: Incident): Button => commandButton("Write an update", `incident update ${id}`);
 export const joinButton = ({ id }: Incident): Button => commandButton("Join", `incident join ${id}`);
 
-export const refusalNotice = (first: string, { message: says, hint }: Refusal): Message =>
-  notice("warn", sentence(`${first} ${says} ${hint}`.trim()));
+export const refusalNotice = (first: string, { message, hint }: Refusal): Message =>
+  notice("warn", sentence(`${first} ${message} ${hint}`.trim()));
 
 export function incidentChannelSpan({ id, room }: Incident): Span {
   return room.channelId === null ? id : { kind: "channel", channelId: room.channelId };
@@ -33,8 +33,8 @@ export const looksRecovered = ({ measured }: Incident): boolean => (measured?.re
 /** A title may quote an alert's figure, so the headline says when that figure is out of date. */
 export function headline(incident: Incident): string {
   const { isDrill, severity, title, state } = incident;
-  const standing = state !== "open" ? ` (${state})` : looksRecovered(incident) ? " (looks recovered)" : "";
-  return `${isDrill ? "Drill: " : ""}${severity} ${title}${standing}`;
+  const statusText = state !== "open" ? ` (${state})` : looksRecovered(incident) ? " (looks recovered)" : "";
+  return `${isDrill ? "Drill: " : ""}${severity} ${title}${statusText}`;
 }
 
 export function incidentIcon({ state, severity }: Incident): Icon {
@@ -42,7 +42,7 @@ export function incidentIcon({ state, severity }: Incident): Icon {
   return ({ P0: "high", P1: "high", P2: "medium", P3: "low" } as const)[severity];
 }
 
-export function topicOf(incident: Incident): string {
+export function channelTopic(incident: Incident): string {
   return `${headline(incident)} · Lead: ${leadName(incident)}`;
 }
 

@@ -6,12 +6,16 @@ import type { Service } from "../../../core/records/incident-status.ts";
 import { oneLine } from "../../../core/text/one-line.ts";
 import type { IncidentActionContext, IncidentStep } from "./step.ts";
 
-export type Declared = Pick<Incident, "title" | "service" | "announcedIn"> &
+export type Declaration = Pick<Incident, "title" | "service" | "announcedIn"> &
   Partial<Pick<Incident, "severity" | "severityBy" | "isPrivate" | "isDrill" | "linked">>;
 
 export const maxIncidentTitleLength = 150;
 
-export function openIncident(id: string, declared: Declared, { by, now, config }: IncidentActionContext): IncidentStep {
+export function openIncident(
+  id: string,
+  declared: Declaration,
+  { by, now, config }: IncidentActionContext,
+): IncidentStep {
   const named = {
     id,
     isPrivate: false,
@@ -70,14 +74,15 @@ export function inNewChannel(incident: Incident, now: number): Incident {
 
 /** A private incident's channel name reveals nothing, because Slack's admins see the names of private channels. */
 function channelFor(
-  of: Pick<Incident, "id" | "title" | "service" | "isPrivate" | "isDrill"> & Partial<Pick<Incident, "alert">>,
+  incident: Pick<Incident, "id" | "title" | "service" | "isPrivate" | "isDrill"> & Partial<Pick<Incident, "alert">>,
   count: number,
   now: number,
 ): IncidentChannel {
   // An alert of an unknown cluster gives no service, but still names a workload.
-  const workload = of.service === null && of.alert?.unknownCluster !== undefined ? of.alert.workload : null;
-  const about = of.isPrivate ? "private" : (of.service?.name ?? workload ?? of.title).slice(0, 40);
-  const words = [of.id, of.isDrill ? "drill" : "", about, count === 1 ? "" : count].join(" ");
+  const workload =
+    incident.service === null && incident.alert?.unknownCluster !== undefined ? incident.alert.workload : null;
+  const about = incident.isPrivate ? "private" : (incident.service?.name ?? workload ?? incident.title).slice(0, 40);
+  const words = [incident.id, incident.isDrill ? "drill" : "", about, count === 1 ? "" : count].join(" ");
   const plain = words.normalize("NFKD").replaceAll(/\p{M}/gu, "").toLowerCase();
   const name = (plain.match(/[a-z0-9]+/g) ?? []).join("-").slice(0, 70);
   return { wantedAt: now, name, channelId: null, fallback: null, topic: "", invited: [], isArchived: false };
@@ -93,11 +98,11 @@ export function isAboutTheSame(
     if (a.cluster !== b.cluster || (a.namespace ?? b.namespace) !== (b.namespace ?? a.namespace)) return false;
     if (a.name !== null && b.name !== null) return a.name === b.name;
   }
-  const mentions = (title: string, service: Service | null) => namesIn(title).includes(service?.name ?? "");
+  const mentions = (title: string, service: Service | null) => candidateNames(title).includes(service?.name ?? "");
   return one.title.toLowerCase() === other.title.toLowerCase() || mentions(one.title, b) || mentions(other.title, a);
 }
 
 /** Returns the words of a title that could name a target. */
-export function namesIn(title: string): readonly string[] {
+export function candidateNames(title: string): readonly string[] {
   return [...new Set(title.toLowerCase().match(/[a-z0-9](?:[a-z0-9.:/-]*[a-z0-9])?/g) ?? [])];
 }

@@ -4,14 +4,18 @@ import type { Picture } from "../../../core/messages/picture.ts";
 import type { FiredAlert } from "../../../core/records/alert.ts";
 import type { Incident } from "../../../core/records/incident.ts";
 import { serviceText } from "../../../core/records/incident-status.ts";
-import { plottedOf, queryToPlot } from "./alerts.ts";
+import { plottedQuery, queryToPlot } from "./alerts.ts";
 
 /** Returns arguments for `metrics`, best first: what the diagnosis plotted, the alert's query, the service's errors. */
 export function metricsToPlot({ alert, service, diagnosed }: Incident): readonly string[] {
   const named = (name: string | undefined) => (name && service?.name ? [`${name} ${serviceText(service)}`] : []);
   const query = queryToPlot(alert, service);
   return [
-    ...new Set([...named(diagnosed?.metric), ...(query === null ? [] : [plottedOf(query).query]), ...named("errors")]),
+    ...new Set([
+      ...named(diagnosed?.metric),
+      ...(query === null ? [] : [plottedQuery(query).query]),
+      ...named("errors"),
+    ]),
   ];
 }
 
@@ -25,14 +29,14 @@ function alertPlotTitle({ name, namespace, workload }: FiredAlert): string {
 }
 
 /** Everybody in an incident's channel sees the same plots, so they have the incident's time zone and not one person's. */
-export function inZone(said: Message, zone: string): Message {
-  const attachments = said.attachments.map((file) =>
+export function withIncidentZone(message: Message, zone: string): Message {
+  const attachments = message.attachments.map((file) =>
     file.picture === undefined ? file : { ...file, picture: { ...file.picture, zone } },
   );
-  return { ...said, attachments };
+  return { ...message, attachments };
 }
 
-export const pictureIn = ({ attachments }: Message): Picture | undefined =>
+export const findPicture = ({ attachments }: Message): Picture | undefined =>
   attachments.find(({ picture }) => picture !== undefined)?.picture;
 
 const isRelease = ({ says }: Picture["moments"][number]): boolean => /^release(?: \d+)?$/.test(says);
@@ -46,10 +50,15 @@ export function incidentPicture(
   { alert, diagnosed }: Incident,
   { metric, zone }: { readonly metric: string | null; readonly zone: string },
 ): Picture {
-  const rule = plottedOf(alert?.query ?? "");
+  const rule = plottedQuery(alert?.query ?? "");
   const own = alert !== null && metric === rule.query ? { title: alertPlotTitle(alert), bounds: rule.bounds } : {};
   const releases = [...picture.moments.filter(isRelease), ...(diagnosed?.releases ?? [])].filter(
     ({ atMs }) => atMs >= picture.fromMs && atMs <= picture.untilMs,
   );
-  return { ...picture, ...own, zone, moments: [...new Map(releases.map((one) => [one.says, one])).values()] };
+  return {
+    ...picture,
+    ...own,
+    zone,
+    moments: [...new Map(releases.map((release) => [release.says, release])).values()],
+  };
 }

@@ -11,15 +11,15 @@ const partLeft = 0.1;
 const minUsualValues = 3;
 
 /** With several lines, the last one to recover counts. */
-export function recoveryIn({ series, bounds }: Picture, startedAt: number): Recovery {
-  const all = series.map((line) => recoveryOf(line, startedAt, bounds[0]?.value));
+export function findRecovery({ series, bounds }: Picture, startedAt: number): Recovery {
+  const all = series.map((line) => lineRecovery(line, startedAt, bounds[0]?.value));
   if (all.includes("not-yet")) return "not-yet";
   const times = all.flatMap((one) => (typeof one === "string" ? [] : [one.at]));
   return times.length === 0 ? "unseen" : { at: Math.max(...times) };
 }
 
 /** A gap is no recovery: a service that is down may report nothing. */
-function recoveryOf({ points }: Line, startedAt: number, threshold: number | undefined): Recovery {
+function lineRecovery({ points }: Line, startedAt: number, threshold: number | undefined): Recovery {
   const known = points.flatMap(([at, value]) => (value === null ? [] : [{ at, value }]));
   const during = known.filter(({ at }) => at >= startedAt);
   const before = known.filter(({ at }) => at < startedAt).map(({ value }) => value);

@@ -7,7 +7,7 @@ import { buttonRow, notice } from "../../../core/messages/notice.ts";
 import type { Incident, IncidentsConfig, TimelineEntry } from "../../../core/records/incident.ts";
 import { isOngoing, serviceText } from "../../../core/records/incident-status.ts";
 import { oneLine } from "../../../core/text/one-line.ts";
-import { firstOf } from "./alerts.ts";
+import { formatFirst } from "./alerts.ts";
 import { drillParts } from "./drill-messages.ts";
 import { updateDue } from "./due.ts";
 import { impactText, pastText } from "./impact/text.ts";
@@ -60,9 +60,9 @@ export function summaryMessage(incident: Incident, config: IncidentsConfig): Mes
           ? `${alerts.firing} of the ${alerts.all} delivered firing; Alertmanager left more out`
           : `${alerts.firing} of ${alerts.all} firing`,
     ),
-    ...(toldAlerts.length > 1 ? [{ kind: "small", text: [`So far: ${firstOf(toldAlerts)}`] } as const] : []),
+    ...(toldAlerts.length > 1 ? [{ kind: "small", text: [`So far: ${formatFirst(toldAlerts)}`] } as const] : []),
     ...line("Next update", isOngoing(incident) ? ["due ", time(updateDue(incident, config))] : null),
-    ...buttonRow(buttonsOf(incident)),
+    ...buttonRow(summaryButtons(incident)),
     { kind: "small", text: footer(incident) },
   ]);
 }
@@ -102,7 +102,7 @@ function findings(incident: Incident): readonly Part[] {
   ];
 }
 
-function buttonsOf(incident: Incident): readonly Button[] {
+function summaryButtons(incident: Incident): readonly Button[] {
   const { id, state, roles } = incident;
   const timeline = commandButton("Timeline", `incident timeline ${id}`);
   if (state === "resolved") return [commandButton("Report", `incident report ${id}`), timeline];
@@ -146,12 +146,12 @@ function footer({
 export function announcement(incident: Incident): Message {
   if (incident.isPrivate) return notice("lock", [`${incident.id} is private.`]);
   const text = [bold(headline(incident)), " · ", incidentChannelSpan(incident), ` · Lead: ${leadName(incident)}`];
-  const said = notice(
+  const update = notice(
     incidentIcon(incident),
     text,
     isOngoing(incident) && incident.room.fallback === null ? [joinButton(incident)] : [],
   );
-  return { ...said, summary: `Incident ${incident.id}: ${headline(incident)}` };
+  return { ...update, summary: `Incident ${incident.id}: ${headline(incident)}` };
 }
 
 /** The message to the people on call. `text` says who is called, and why. */
@@ -217,8 +217,8 @@ export function updateDraft(incident: Incident, { timeZone }: IncidentsConfig): 
 export function stateUpdate(incident: Incident): Message {
   const { id, startedAt, endedAt, mergedInto } = incident;
   const ended = `It is resolved after ${lengthText((endedAt ?? startedAt) - startedAt)}.`;
-  const says = endedAt === null ? "It is open again." : mergedInto === null ? ended : `It goes on in ${mergedInto}.`;
+  const message = endedAt === null ? "It is open again." : mergedInto === null ? ended : `It goes on in ${mergedInto}.`;
   const icon = mergedInto === null ? incidentIcon(incident) : "info";
-  const said = notice(icon, [bold(headline(incident)), " · ", incidentChannelSpan(incident), ` · ${says}`]);
-  return { ...said, summary: `${id}: ${headline(incident)}. ${says}` };
+  const said = notice(icon, [bold(headline(incident)), " · ", incidentChannelSpan(incident), ` · ${message}`]);
+  return { ...said, summary: `${id}: ${headline(incident)}. ${message}` };
 }

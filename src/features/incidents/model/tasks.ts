@@ -9,7 +9,7 @@ import { isOngoing, serviceText } from "../../../core/records/incident-status.ts
 import { measuredTarget } from "./diagnosed-targets.ts";
 import { escalationDue, reminderDue } from "./due.ts";
 import { metricCandidates } from "./impact/metric.ts";
-import { topicOf } from "./message-parts.ts";
+import { channelTopic } from "./message-parts.ts";
 import type { IncidentActionContext } from "./step.ts";
 
 export type IncidentTask =
@@ -32,7 +32,7 @@ export type IncidentTask =
 /** A task is due whenever its `reason` changes. null: there is nothing to do. */
 type Need = { readonly reason: string; readonly at?: number } | null;
 
-function needsOf(incident: Incident, config: IncidentsConfig): Readonly<Record<IncidentTask, Need>> {
+function taskNeeds(incident: Incident, config: IncidentsConfig): Readonly<Record<IncidentTask, Need>> {
   const { room, endedAt, people } = incident;
   const when = (isSo: boolean, reason = ""): Need => (isSo ? { reason: `${room.name} ${reason}` } : null);
   const at = (due: number | null, reason = ""): Need => (due === null ? null : { reason: `${due} ${reason}`, at: due });
@@ -41,7 +41,7 @@ function needsOf(incident: Incident, config: IncidentsConfig): Readonly<Record<I
   const uninvited = people.filter((userId) => !room.invited.includes(userId));
   return {
     room: when(room.channelId === null && room.fallback === null),
-    topic: when(hasChannel && room.topic !== topicOf(incident), topicOf(incident)),
+    topic: when(hasChannel && room.topic !== channelTopic(incident), channelTopic(incident)),
     invite: when(hasChannel && uninvited.length > 0, uninvited.join()),
     pin: when(hasChannel),
     diagnose: when(canPost, evidenceKey(incident)),
@@ -95,8 +95,8 @@ export function jobsAfter(
   after: Incident,
   { config, now }: Omit<IncidentActionContext, "by">,
 ): readonly Job[] {
-  const earlier = before === null ? null : needsOf(before, config);
-  return Object.entries(needsOf(after, config)).flatMap(([task, need]): Job[] => {
+  const earlier = before === null ? null : taskNeeds(before, config);
+  return Object.entries(taskNeeds(after, config)).flatMap(([task, need]): Job[] => {
     if (need === null || need.reason === earlier?.[task as IncidentTask]?.reason) return [];
     return [
       {

@@ -36,7 +36,7 @@ export async function listAlerts(
   );
   const answered = answers.flat();
   const listed = answered.flatMap(({ key, since, alerts }) =>
-    alerts.map((one) => [fingerprintOf(one), { ...one, listedBy: `${key} ${since}` }] as const),
+    alerts.map((alert) => [fingerprintOf(alert), { ...alert, listedBy: `${key} ${since}` }] as const),
   );
   const startedAt = new Map(answered.map(({ key, since }) => [key, since]));
   return { askedAt, firing: new Map(listed), startedAt, isComplete: answered.length === sources.length };

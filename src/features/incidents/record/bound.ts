@@ -8,7 +8,7 @@ import type { Incident } from "../../../core/records/incident.ts";
 import { isOngoing } from "../../../core/records/incident-status.ts";
 import type { Request } from "../../../core/records/request.ts";
 import { isOver } from "../../../core/records/request.ts";
-import { powersKey, survivorOf } from "../../../dispatch/decide/incident-guard.ts";
+import { followMerges, powersKey } from "../../../dispatch/decide/incident-guard.ts";
 import type { Deps } from "../../../dispatch/deps.ts";
 
 export type BoundTask = "end-bound" | "decide-again";
@@ -16,10 +16,10 @@ export type BoundTask = "end-bound" | "decide-again";
 /** Runs in the transaction that ends the request, whatever the outcome, because an unconfirmed change may still exist. */
 export async function bindToIncident(deps: Deps, tx: Tx, request: Request): Promise<void> {
   if (request.endsWith === undefined || !isOver(request) || request.execution === null) return;
-  const incident = await survivorOf(tx, request.endsWith);
+  const incident = await followMerges(tx, request.endsWith);
   if (incident === null) return;
   if (isOngoing(incident)) await tx.incidents.put({ ...incident, bound: [...(incident.bound ?? []), request.id] });
-  else await tx.jobs.put(jobOf(deps, incident, `end-bound:${request.id}`));
+  else await tx.jobs.put(buildJob(deps, incident, `end-bound:${request.id}`));
 }
 
 /** These jobs are stored with the incident's change, so that a crash loses none. */
@@ -27,11 +27,11 @@ export function boundJobs(deps: Deps, before: Incident | null, after: Incident):
   if (before === null || powersKey(before) === powersKey(after)) return [];
   const ending = after.state === "resolved" ? (after.bound ?? []) : [];
   return [
-    ...ending.map((id) => jobOf(deps, after, `end-bound:${id}`)),
-    ...(asksAboutIncidents(deps.policy()) ? [jobOf(deps, after, `decide-again:${after.revision}`)] : []),
+    ...ending.map((id) => buildJob(deps, after, `end-bound:${id}`)),
+    ...(asksAboutIncidents(deps.policy()) ? [buildJob(deps, after, `decide-again:${after.revision}`)] : []),
   ];
 }
 
-function jobOf({ clock }: Deps, { id }: Incident, task: `${BoundTask}:${string}`): Job {
+function buildJob({ clock }: Deps, { id }: Incident, task: `${BoundTask}:${string}`): Job {
   return { id: `incident:${id}:${task}`, kind: "incident", request: noRequest, dueAt: clock.now() };
 }

@@ -17,7 +17,7 @@ export function noSuchIncident(id: string): Refusal {
 }
 
 /** Events in channels other than the bot's own cause no store read. */
-export async function incidentIn(
+export async function findChannelIncident(
   { store }: Pick<Deps, "store">,
   channelId: string,
   channel: Channel | Refusal,

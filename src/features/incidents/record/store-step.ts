@@ -1,7 +1,7 @@
 // Stores a change of an incident with its audit records, timeline entries, messages and jobs, atomically.
 
 import type { Person } from "../../../core/person.ts";
-import { refOf } from "../../../core/person.ts";
+import { toPersonRef } from "../../../core/person.ts";
 import type { Tx } from "../../../core/ports/store.ts";
 import type { AuditRecord } from "../../../core/records/audit.ts";
 import type { Incident, IncidentsConfig, TimelineKind } from "../../../core/records/incident.ts";
@@ -17,7 +17,7 @@ import { plainEvent } from "../../../dispatch/audit-events.ts";
 import type { Deps } from "../../../dispatch/deps.ts";
 import { callIfRaised } from "../../../dispatch/request/calls.ts";
 import { temporaryChangeJob } from "../../../dispatch/temporary/record.ts";
-import { flappingMessage } from "../model/alert-news.ts";
+import { flappingMessage } from "../model/alert-updates.ts";
 import { checklistMessage } from "../model/checklist.ts";
 import type { IncidentStep, NewTimelineEntry } from "../model/step.ts";
 import { announcement, callMessage, stateUpdate, summaryMessage } from "../model/summary.ts";
@@ -58,17 +58,17 @@ export async function storeIncidentStep(
   await tx.incidents.put(incident);
   if (incident.drill !== undefined && incident.state !== before?.state)
     await tx.jobs.put(temporaryChangeJob(incident.drill.request, deps.clock.now()));
-  for (const happening of step.happened ?? []) {
-    const { seq, at } = await recordHappening(deps, tx, happening, { incident, actor });
-    const by = actor === null ? null : refOf(actor);
+  for (const entry of step.happened ?? []) {
+    const { seq, at } = await recordHappening(deps, tx, entry, { incident, actor });
+    const by = actor === null ? null : toPersonRef(actor);
     await tx.incidents.putEntry({
       incident: incident.id,
       key: `#${seq}`,
       seq,
       at,
       by,
-      ...happening,
-      text: redact(happening.text),
+      ...entry,
+      text: redact(entry.text),
     });
   }
   const shown = new Set(before === null ? [] : livingMessages(before, config).map((one) => JSON.stringify(one)));
@@ -99,14 +99,14 @@ export function recordHappening(
   deps: Deps,
   tx: Tx,
   { kind, text }: NewTimelineEntry,
-  of: { readonly incident: Incident; readonly actor: Person | null },
+  input: { readonly incident: Incident; readonly actor: Person | null },
 ): Promise<AuditRecord> {
-  const { id, isPrivate, isDrill, room } = of.incident;
+  const { id, isPrivate, isDrill, room } = input.incident;
   const isQuiet = quietKinds.includes(kind);
   const event = plainEvent(
     isQuiet ? "incident.noted" : kind === "declared" ? "incident.declared" : "incident.changed",
     {
-      actor: of.actor,
+      actor: input.actor,
       ...(room.channelId === null ? {} : { channel: room.channelId }),
       details: {
         incident: id,

@@ -10,17 +10,17 @@ import type { Deps } from "../../../dispatch/deps.ts";
 import { changeIncident } from "../record/store-step.ts";
 import { addVersion, newestReport, newestVersion, withReport } from "./versions.ts";
 
-const canvasOf = ({ report, room }: Incident) =>
+const incidentCanvas = ({ report, room }: Incident) =>
   report?.canvas?.channelId === room.channelId ? report.canvas : undefined;
 
 /** Compares only letters, because Slack returns Markdown in its own spelling. */
-const lettersOf = (markdown: string): string => visible(markdown).replaceAll(/[^\p{L}\p{N}]/gu, "");
+const lettersOnly = (markdown: string): string => visible(markdown).replaceAll(/[^\p{L}\p{N}]/gu, "");
 
 /** The version that the bot wrote since it last read the canvas, also if it died right after writing. */
 async function writtenVersion(tx: Tx, incident: Incident, text: string): Promise<number | null> {
-  for (let version = newestVersion(incident); version > (canvasOf(incident)?.version ?? 0); version -= 1) {
+  for (let version = newestVersion(incident); version > (incidentCanvas(incident)?.version ?? 0); version -= 1) {
     const report = await tx.incidents.report(incident.id, version);
-    if (report !== null && lettersOf(report.markdown) === lettersOf(text)) return version;
+    if (report !== null && lettersOnly(report.markdown) === lettersOnly(text)) return version;
   }
   return null;
 }
@@ -34,10 +34,10 @@ async function saveCanvas(deps: Deps, incident: Incident): Promise<Incident | Re
   if (isRefusal(text)) return text;
   const digest = hash("sha256", text);
   return changeIncident(deps, { id, actor: null }, async (now, tx) => {
-    const known = canvasOf(now);
+    const known = incidentCanvas(now);
     if (now.room.channelId !== channelId) throw new TryLater("the incident has moved", 0);
     if (known?.digest === digest) return null;
-    if (!isDeepStrictEqual(known, canvasOf(incident))) throw new TryLater("the canvas was read meanwhile", 0);
+    if (!isDeepStrictEqual(known, incidentCanvas(incident))) throw new TryLater("the canvas was read meanwhile", 0);
     const seen = (next: Incident, version: number) => ({
       incident: withReport(next, { canvas: { channelId, version, digest } }),
     });
@@ -59,7 +59,7 @@ async function saveCanvas(deps: Deps, incident: Incident): Promise<Incident | Re
 export async function fillCanvas(deps: Deps, before: Incident): Promise<Refusal | null> {
   const incident = await saveCanvas(deps, before);
   if (isRefusal(incident)) return incident;
-  const canvas = canvasOf(incident);
+  const canvas = incidentCanvas(incident);
   const report = await newestReport(deps.store, incident);
   if (canvas === undefined || report === null || canvas.version === report.version || incident.room.isArchived)
     return null;
@@ -70,7 +70,7 @@ export async function fillCanvas(deps: Deps, before: Incident): Promise<Refusal 
 
 /** For callers that can go on without the canvas. Returns a warning, or "". */
 export async function trySaveCanvas(deps: Deps, incident: Incident): Promise<string> {
-  if (canvasOf(incident) === undefined) return "";
+  if (incidentCanvas(incident) === undefined) return "";
   const warning = "The bot could not read the canvas, so edits made there may be missing.";
   try {
     return isRefusal(await saveCanvas(deps, incident)) ? warning : "";

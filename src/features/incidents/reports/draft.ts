@@ -17,28 +17,28 @@ import { trySaveCanvas } from "./canvas.ts";
 import { reportFacts, wholePlot } from "./gather.ts";
 import { addVersion, checkVersionLimit, newestReport, newestVersion, storedText } from "./versions.ts";
 
-async function stored({ store }: Deps, before: Incident) {
+async function readStored({ store }: Deps, before: Incident) {
   const incident = (await store.incidents.get(before.id)) ?? before;
   return { incident, report: await newestReport(store, incident) };
 }
 
 /** `actor` asks for a new draft even though people have edited the report. */
 export async function currentReport(
-  handling: CommandDeps,
+  commandDeps: CommandDeps,
   before: Incident,
   actor: Person | null = null,
 ): Promise<ShownReport> {
-  const warning = await trySaveCanvas(handling.deps, before);
-  while (!(await redraft(handling, before, actor)));
-  const { incident, report } = await stored(handling.deps, before);
+  const warning = await trySaveCanvas(commandDeps.deps, before);
+  while (!(await redraft(commandDeps, before, actor)));
+  const { incident, report } = await readStored(commandDeps.deps, before);
   if (report === null) throw new Error(`${incident.id} has no report`);
   return { incident, report, warning };
 }
 
 /** Returns false if another version was stored meanwhile. */
-async function redraft(handling: CommandDeps, before: Incident, actor: Person | null): Promise<boolean> {
-  const { deps } = handling;
-  const { incident, report } = await stored(deps, before);
+async function redraft(commandDeps: CommandDeps, before: Incident, actor: Person | null): Promise<boolean> {
+  const { deps } = commandDeps;
+  const { incident, report } = await readStored(deps, before);
   // After archiving, retention may prune the incident's requests, so a new draft would have less information.
   const isSettled = report !== null && (report.source !== "draft" || incident.room.isArchived);
   if ((isSettled && actor === null) || checkVersionLimit(incident) !== null) return true;
@@ -46,7 +46,7 @@ async function redraft(handling: CommandDeps, before: Incident, actor: Person | 
   const earlier = report?.plots.find(({ source }) => "metric" in source) ?? null;
   if (actor === null && draftWith(facts, earlier).markdown === report?.markdown) return true;
   const isKept = earlier !== null && isWhole(earlier, incident, deps.clock.now());
-  const draft = draftWith(facts, (isKept ? null : await wholePlot(handling, incident)) ?? earlier);
+  const draft = draftWith(facts, (isKept ? null : await wholePlot(commandDeps, incident)) ?? earlier);
   let isNext = true;
   await changeIncident(deps, { id: incident.id, actor }, async (now, tx) => {
     isNext = newestVersion(now) === newestVersion(incident);

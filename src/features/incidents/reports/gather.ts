@@ -1,6 +1,6 @@
 // Reads the timelines, requests and metrics from which an incident report is drafted.
 
-import { stateOf } from "../../../changes/render/request.ts";
+import { formatState } from "../../../changes/render/request.ts";
 import { formatRequester } from "../../../core/records/agent-names.ts";
 import type { Incident, TimelineEntry } from "../../../core/records/incident.ts";
 import type { Plot } from "../../../core/records/incident-report.ts";
@@ -9,7 +9,7 @@ import { changedObjects, changesOnlySettings, effectChanges } from "../../../cor
 import {
   activeBreakGlassUse,
   activeVotes,
-  changedAtOf,
+  changeStartedAt,
   isApprovedWithRun,
   type Request,
 } from "../../../core/records/request.ts";
@@ -17,7 +17,7 @@ import { isRefusal } from "../../../core/refusal.ts";
 import { minuteMs } from "../../../core/time/duration.ts";
 import type { Deps } from "../../../dispatch/deps.ts";
 import type { CommandDeps } from "../../../dispatch/handling.ts";
-import { metricsToPlot, pictureIn } from "../model/plot.ts";
+import { findPicture, metricsToPlot } from "../model/plot.ts";
 import type { ReportedRequest, ReportFacts } from "../model/report/facts.ts";
 import { marginMs } from "../model/report/plots.ts";
 import { readForIncident } from "../read-for.ts";
@@ -50,32 +50,32 @@ export async function reportFacts(deps: Deps, incident: Incident): Promise<Repor
     incident,
     entries,
     merged: merged.filter((one) => one !== null),
-    deeds: await deedsOf(deps, incident, entries),
+    deeds: await gatherRequests(deps, incident, entries),
     plots: plots.slice(-1),
     zone: deps.inForce().incidents.timeZone,
     linkTo: deps.linkTo,
   };
 }
 
-async function deedsOf(
+async function gatherRequests(
   { store, linkTo }: Deps,
   reported: Incident,
   entries: readonly TimelineEntry[],
 ): Promise<readonly ReportedRequest[]> {
-  const deeds: ReportedRequest[] = [];
+  const requests: ReportedRequest[] = [];
   for (const [id, { at, text, incident }] of new Map(entries.map((entry) => [entry.request, entry]))) {
     if (id === undefined) continue;
     const request = await store.requests.get(id);
-    const isHidden = ((await store.incidents.ofPrivate([id])).get(id) ?? incident) !== incident;
-    deeds.push({
+    const isHidden = ((await store.incidents.privateIncidentsFor([id])).get(id) ?? incident) !== incident;
+    requests.push({
       request: id,
       at,
       ...(request === null || isHidden
-        ? { url: null, says: text }
-        : { url: linkTo(request.card), says: formatDeed(request), ...changeOf(request, reported) }),
+        ? { url: null, summary: text }
+        : { url: linkTo(request.card), summary: formatDeed(request), ...reportedChange(request, reported) }),
     });
   }
-  return deeds.sort((a, b) => a.at - b.at);
+  return requests.sort((a, b) => a.at - b.at);
 }
 
 function formatDeed(request: Request): string {
@@ -83,20 +83,20 @@ function formatDeed(request: Request): string {
     const names = activeVotes(request).flatMap((vote) => (vote.choice === choice ? [vote.voter.name] : []));
     return names.length === 0 ? "" : ` ${new Intl.ListFormat("en").format(names)} ${did} it.`;
   };
-  const glass = activeBreakGlassUse(request);
+  const breakGlass = activeBreakGlassUse(request);
   const unvoted = isApprovedWithRun(request)
     ? ` It was approved with ${request.under.request}.`
     : " It needed no approval.";
   return [
-    `${request.plan.title} ${stateOf(request)}. ${formatRequester(request.requester)} requested it.`,
+    `${request.plan.title} ${formatState(request)}. ${formatRequester(request.requester)} requested it.`,
     request.requirement === null ? unvoted : voted("approve", "approved") || " Nobody approved it.",
     voted("deny", "denied"),
-    glass === null ? "" : ` ${glass.by.name} used break-glass: ${glass.reason}`,
+    breakGlass === null ? "" : ` ${breakGlass.by.name} used break-glass: ${breakGlass.reason}`,
   ].join("");
 }
 
 /** Access, silences and the bot's own settings repair nothing, and a drill's request is what caused the fault. */
-function changeOf(request: Request, { service, drill }: Incident): Pick<ReportedRequest, "change"> {
+function reportedChange(request: Request, { service, drill }: Incident): Pick<ReportedRequest, "change"> {
   const { plan, execution, state, alreadyDone, id } = request;
   if (state !== "done" || execution === null || alreadyDone !== undefined || id === drill?.request) return {};
   const isSilence = effectChanges(plan.changes).some(({ effect }) => effect.includes("silence"));
@@ -104,18 +104,18 @@ function changeOf(request: Request, { service, drill }: Incident): Pick<Reported
   const changed = changedObjects(plan.changes).map((object) => serviceText(object));
   const isOfService = service !== null && changed.includes(serviceText(service));
   return {
-    change: { title: plan.title, verb: plan.verb, at: changedAtOf(request) ?? execution.startedAt, isOfService },
+    change: { title: plan.title, verb: plan.verb, at: changeStartedAt(request) ?? execution.startedAt, isOfService },
   };
 }
 
 /** The plot of the whole incident; null where no metric can be read. */
-export async function wholePlot(handling: CommandDeps, incident: Incident): Promise<Plot | null> {
-  const { systems, clock } = handling.deps;
+export async function wholePlot(commandDeps: CommandDeps, incident: Incident): Promise<Plot | null> {
+  const { systems, clock } = commandDeps.deps;
   if (systems.gauges().length === 0) return null;
   const minutes = Math.ceil((clock.now() - incident.startedAt + marginMs) / minuteMs);
   for (const metric of metricsToPlot(incident)) {
-    const read = await readForIncident(handling, incident, `metrics ${metric} --since ${minutes}m`);
-    const picture = isRefusal(read) ? undefined : pictureIn(read);
+    const read = await readForIncident(commandDeps, incident, `metrics ${metric} --since ${minutes}m`);
+    const picture = isRefusal(read) ? undefined : findPicture(read);
     if (picture !== undefined) return { picture, source: { metric } };
   }
   return null;

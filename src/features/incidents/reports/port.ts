@@ -17,15 +17,15 @@ import { trySaveCanvas } from "./canvas.ts";
 import { currentReport } from "./draft.ts";
 import { addVersion, checkVersionLimit, newestReport, newestVersion, storedText } from "./versions.ts";
 
-export function incidentReportsPort(handling: CommandDeps): IncidentReports {
-  const { deps } = handling;
+export function incidentReportsPort(commandDeps: CommandDeps): IncidentReports {
+  const { deps } = commandDeps;
   return {
     async get(id, version, commandContext) {
       const found = await findIncident(deps, id, commandContext);
       if (isRefusal(found)) return found;
       return version === undefined
-        ? (checkNotMerged(found) ?? currentReport(handling, found))
-        : versionOf(deps, found, version);
+        ? (checkNotMerged(found) ?? currentReport(commandDeps, found))
+        : readVersion(deps, found, version);
     },
     async versions(id, commandContext) {
       const found = await findIncident(deps, id, commandContext);
@@ -46,7 +46,9 @@ export function incidentReportsPort(handling: CommandDeps): IncidentReports {
       const found = await findToChange(deps, id, commandContext);
       return isRefusal(found)
         ? found
-        : (checkNotMerged(found) ?? checkVersionLimit(found) ?? currentReport(handling, found, commandContext.person));
+        : (checkNotMerged(found) ??
+            checkVersionLimit(found) ??
+            currentReport(commandDeps, found, commandContext.person));
     },
     async save(id, markdown, commandContext) {
       const found = await findToChange(deps, id, commandContext);
@@ -73,7 +75,7 @@ function checkNotMerged({ id, mergedInto }: Incident): Refusal | null {
   );
 }
 
-async function versionOf({ store }: Deps, incident: Incident, version: number): Promise<ShownReport | Refusal> {
+async function readVersion({ store }: Deps, incident: Incident, version: number): Promise<ShownReport | Refusal> {
   const { id } = incident;
   const report = await store.incidents.report(id, version);
   if (report !== null) return { incident, report, warning: "" };
@@ -123,6 +125,6 @@ async function save(
     const text = `${actor.name} saved version ${newestVersion(incident)} of the report.`;
     return { incident, says: [notice("info", [text], [commandButton("Report", `incident report ${id}`)])] };
   });
-  const shown = isRefusal(saved) ? saved : await versionOf(deps, saved, newestVersion(saved));
+  const shown = isRefusal(saved) ? saved : await readVersion(deps, saved, newestVersion(saved));
   return isRefusal(shown) ? shown : { ...shown, warning };
 }

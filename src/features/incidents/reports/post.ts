@@ -7,8 +7,8 @@ import type { Incident } from "../../../core/records/incident.ts";
 import { channelOf } from "../../../core/records/incident.ts";
 import { filesAsTextKey, postTo } from "../../../core/records/outbox.ts";
 import { hourMs } from "../../../core/time/duration.ts";
+import { isFirst } from "../../../dispatch/dedupe.ts";
 import type { CommandDeps } from "../../../dispatch/handling.ts";
-import { isFirst } from "../../../dispatch/once.ts";
 import { reportMessage } from "../model/report/messages.ts";
 import type { ShownReport } from "../model/reports-port.ts";
 import { changeIncident } from "../record/store-step.ts";
@@ -18,12 +18,12 @@ import { newestReport, withReport } from "./versions.ts";
 /** After this the channel is archived anyway. The report stays in the store. */
 const maxWaitMs = hourMs;
 
-async function tryReport(handling: CommandDeps, incident: Incident): Promise<ShownReport | null> {
+async function tryReport(commandDeps: CommandDeps, incident: Incident): Promise<ShownReport | null> {
   try {
-    return await currentReport(handling, incident);
+    return await currentReport(commandDeps, incident);
   } catch (error) {
     if (error instanceof StoreUnavailable) throw error;
-    handling.deps.log.error("a report was not drafted", {
+    commandDeps.deps.log.error("a report was not drafted", {
       incident: incident.id,
       error: error instanceof Error ? error : undefined,
     });
@@ -44,23 +44,23 @@ function resolvedMessages({ id }: Incident, shown: ShownReport | null): readonly
   return [reportMessage(shown), ...(shown.report.source === "draft" ? [] : [kept])];
 }
 
-export async function postReport(handling: CommandDeps, incident: Incident): Promise<undefined> {
-  const { deps } = handling;
+export async function postReport(commandDeps: CommandDeps, incident: Incident): Promise<undefined> {
+  const { deps } = commandDeps;
   const { id, endedAt } = incident;
   if (incident.state !== "resolved") return;
-  const says = resolvedMessages(incident, await tryReport(handling, incident));
+  const message = resolvedMessages(incident, await tryReport(commandDeps, incident));
   await changeIncident(deps, { id, actor: null }, async (now, tx) =>
     now.endedAt === endedAt &&
     channelOf(now) !== null &&
     (await isFirst(tx, `report:${now.room.name}:${endedAt}`, deps.clock))
-      ? { incident: now, says }
+      ? { incident: now, says: message }
       : null,
   );
 }
 
 /** Returns when to check again, or null once Slack has the newest version with its files, or the wait is over. */
-export async function postFinalReport(handling: CommandDeps, incident: Incident): Promise<number | null> {
-  const { deps } = handling;
+export async function postFinalReport(commandDeps: CommandDeps, incident: Incident): Promise<number | null> {
+  const { deps } = commandDeps;
   const { id, endedAt, room } = incident;
   const { channelId } = room;
   if (incident.state !== "resolved" || endedAt === null || channelId === null || room.isArchived) return null;
@@ -70,7 +70,7 @@ export async function postFinalReport(handling: CommandDeps, incident: Incident)
   const againAt = at + Math.round(Math.min(60_000, Math.max(300, (at - since) / 5)));
   const isOver = at - since >= maxWaitMs;
   if (!isOver && posted !== null && !(await isPostedWhole(deps.store, posted))) return againAt;
-  const shown = await tryReport(handling, incident);
+  const shown = await tryReport(commandDeps, incident);
   if (isOver) {
     deps.log.warn("archiving no longer waits for the report", { incident: id });
     return null;

@@ -1,6 +1,6 @@
 // Stores a version of an incident report together with its audit record.
 import { hash } from "node:crypto";
-import { type Person, refOf } from "../../../core/person.ts";
+import { type Person, toPersonRef } from "../../../core/person.ts";
 import type { IncidentReads } from "../../../core/ports/incidents.ts";
 import type { Tx } from "../../../core/ports/store.ts";
 import type { Incident } from "../../../core/records/incident.ts";
@@ -8,21 +8,23 @@ import { maxReportVersions, type Report, type ReportState } from "../../../core/
 import { type Refusal, refuse } from "../../../core/refusal.ts";
 import { redact } from "../../../core/secrets/secrets.ts";
 import type { Deps } from "../../../dispatch/deps.ts";
-import { tidied } from "../model/report/markdown.ts";
+import { tidy } from "../model/report/markdown.ts";
 import { originText } from "../model/report/messages.ts";
 import { recordHappening } from "../record/store-step.ts";
 
 export const newestVersion = ({ report }: Incident): number => report?.newest?.version ?? 0;
 
-export const newestReport = (of: { readonly incidents: IncidentReads }, incident: Incident): Promise<Report | null> =>
-  of.incidents.report(incident.id, newestVersion(incident));
+export const newestReport = (
+  input: { readonly incidents: IncidentReads },
+  incident: Incident,
+): Promise<Report | null> => input.incidents.report(incident.id, newestVersion(incident));
 
 export const withReport = (incident: Incident, state: ReportState): Incident => ({
   ...incident,
   report: { ...incident.report, ...state },
 });
 
-export const storedText = (markdown: string): string => redact(tidied(markdown));
+export const storedText = (markdown: string): string => redact(tidy(markdown));
 
 export function checkVersionLimit(incident: Incident): Refusal | null {
   if (newestVersion(incident) < maxReportVersions) return null;
@@ -33,15 +35,15 @@ export function checkVersionLimit(incident: Incident): Refusal | null {
   );
 }
 
-type Added = Pick<Report, "source" | "markdown"> &
+type AddedVersion = Pick<Report, "source" | "markdown"> &
   Partial<Pick<Report, "plots" | "summary">> & { readonly incident: Incident; readonly actor: Person | null };
 
 /** Answers the incident that the caller must store. An edit keeps the plots of the version before. */
-export async function addVersion(deps: Deps, tx: Tx, added: Added): Promise<Incident> {
+export async function addVersion(deps: Deps, tx: Tx, added: AddedVersion): Promise<Incident> {
   const { incident, actor, source } = added;
   const version = newestVersion(incident) + 1;
   const markdown = storedText(added.markdown);
-  const by = actor === null ? null : refOf(actor);
+  const by = actor === null ? null : toPersonRef(actor);
   const plots = added.plots ?? (await newestReport(tx, incident))?.plots ?? [];
   const text = `Version ${version} of the report was ${originText({ source, by })} (sha256:${hash("sha256", markdown)}).`;
   // This is not added to the timeline, because each draft would then make itself outdated.

@@ -1,9 +1,9 @@
 // Finds the workloads that run other images than in the environment before theirs.
 
 import type { ClusterInfo } from "../../../core/ports/clusters.ts";
-import { environmentBefore, namespaceIn, type PromotionConfig } from "../../../core/records/promotion.ts";
+import { environmentBefore, type PromotionConfig, translateNamespace } from "../../../core/records/promotion.ts";
 import { formatVersion, parseImage } from "../../../kubernetes/images.ts";
-import { isOneVersion, type Running } from "../../../kubernetes/versions.ts";
+import { isOneVersion, type RunningVersion } from "../../../kubernetes/versions.ts";
 
 export interface Behind {
   /** `production:shop/deployment/checkout` */
@@ -20,7 +20,7 @@ export interface Behind {
  * the previous environment.
  */
 export function workloadsBehind(
-  running: readonly Running[],
+  running: readonly RunningVersion[],
   order: PromotionConfig,
   clusters: readonly ClusterInfo[],
 ): readonly Behind[] {
@@ -32,14 +32,14 @@ export function workloadsBehind(
     return kind === undefined ? [] : [{ ...one, namespace, name, environment, target, key }];
   });
   const byPlace = Map.groupBy(containers, ({ environment, namespace, key }) => `${environment} ${namespace} ${key}`);
-  const moved = containers.flatMap((one) => {
-    const before = environmentBefore(order, one.environment) ?? "";
-    const namespace = namespaceIn(order, before, { namespace: one.namespace, of: one.environment });
-    const sources = byPlace.get(`${before} ${namespace} ${one.key}`) ?? [];
+  const moved = containers.flatMap((container) => {
+    const before = environmentBefore(order, container.environment) ?? "";
+    const namespace = translateNamespace(order, before, { namespace: container.namespace, of: container.environment });
+    const sources = byPlace.get(`${before} ${namespace} ${container.key}`) ?? [];
     const next = sources[0]?.version;
     if (next === undefined || sources.some(({ isRolling }) => isRolling)) return [];
-    if (!isOneVersion(sources.map(({ version }) => version)) || !isBehind(one.version, next)) return [];
-    return [{ ...one, before, move: `${formatVersion(one.version)} → ${formatVersion(next)}` }];
+    if (!isOneVersion(sources.map(({ version }) => version)) || !isBehind(container.version, next)) return [];
+    return [{ ...container, before, move: `${formatVersion(container.version)} → ${formatVersion(next)}` }];
   });
   return [...Map.groupBy(moved, ({ target }) => target).values()].flatMap((all) =>
     all.slice(0, 1).map(({ target, name, environment, before }) => ({

@@ -6,10 +6,10 @@ import { fullName, type KubeObject } from "../../../core/kube/kube.ts";
 import type { Clusters } from "../../../core/ports/clusters.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import { rolloutState } from "../../../kubernetes/argo-rollout.ts";
+import { imagesOfPodSpec, imagesOfWorkload } from "../../../kubernetes/find-images.ts";
 import { fullRepository, parseImage, shortImage } from "../../../kubernetes/images.ts";
-import { imagesOfPodSpec, imagesOfWorkload } from "../../../kubernetes/images-in.ts";
-import { runningPodsOf } from "../../../kubernetes/live/crashing-pods.ts";
-import { clusterOf, type Live } from "../../../kubernetes/live/live.ts";
+import { runningPods } from "../../../kubernetes/live/crashing-pods.ts";
+import { type Live, requireCluster } from "../../../kubernetes/live/live.ts";
 import { isRollout } from "../../../kubernetes/live/rollouts.ts";
 import type { WorkloadWithRollouts } from "../../../kubernetes/live/with-rollouts.ts";
 import { rolloutStatus } from "../../../kubernetes/rollout-status.ts";
@@ -28,9 +28,9 @@ export async function readRunning(clusters: Clusters, live: WorkloadWithRollouts
   const { referred: holder = live, rollouts } = live;
   if (isRefusal(holder)) return holder;
   const runner = rollouts[0] ?? live;
-  const cluster = clusterOf(clusters, live.ref.cluster);
-  const pods = isRefusal(cluster) ? cluster : await runningPodsOf(cluster, withSelector(runner, holder));
-  return isRefusal(pods) ? pods : runningImagesOf({ holder, runner, pods });
+  const cluster = requireCluster(clusters, live.ref.cluster);
+  const pods = isRefusal(cluster) ? cluster : await runningPods(cluster, withSelector(runner, holder));
+  return isRefusal(pods) ? pods : runningImages({ holder, runner, pods });
 }
 
 /** A Rollout with a `workloadRef` may leave out its selector. */
@@ -38,31 +38,31 @@ function withSelector(runner: Live, holder: Live): Live {
   return at(runner.object, "spec", "selector") === undefined ? holder : runner;
 }
 
-interface Seen {
+interface ObservedWorkload {
   readonly holder: Live;
   /** The object whose controller runs the pods. */
   readonly runner: Live;
   readonly pods: readonly KubeObject[];
 }
 
-export function runningImagesOf({ holder, runner, pods: selected }: Seen): RunningImages | Refusal {
+export function runningImages({ holder, runner, pods: selected }: ObservedWorkload): RunningImages | Refusal {
   const name = fullName(runner.ref);
-  const no = (says: string) => refuse("not-promotable", `${name} ${says}.`, `Its state: \`/ops status ${name}\``);
+  const no = (message: string) => refuse("not-promotable", `${name} ${message}.`, `Its state: \`/ops status ${name}\``);
   // A selector may also match the pods of a Job, or one that somebody started by hand.
   const pods = selected.filter((pod) => isRunBy(runner, pod));
   if (!isRolledOut(runner)) return no("is in the middle of a rollout, or not all of its pods are available");
   if (pods.length === 0) return no("runs no pods");
-  if (pods.some((pod) => textAt(readyOf(pod), "status") !== "True")) return no("has a pod that is not ready");
+  if (pods.some((pod) => textAt(readyCondition(pod), "status") !== "True")) return no("has a pod that is not ready");
   const images = new Map<string, string>();
   for (const [container, image] of imagesOfWorkload(holder.object)) {
     if (!pods.every((pod) => runsAsWritten(pod, container, image)))
       return no(`has a pod that does not run ${shortImage(image)} yet`);
-    const [digest = "", ...others] = new Set(pods.map((pod) => digestOf(pod, container, image)).filter(Boolean));
+    const [digest = "", ...others] = new Set(pods.map((pod) => podImageDigest(pod, container, image)).filter(Boolean));
     const isPinned = parseImage(image).digest !== "";
     if (others.length > 0 && !isPinned) return no(`has pods with different digests of ${shortImage(image)}`);
     images.set(container, isPinned || digest === "" ? image : `${image}@${digest}`);
   }
-  const since = Math.max(...pods.flatMap(timesOf));
+  const since = Math.max(...pods.flatMap(readyTimes));
   return { holder, images, healthySince: Number.isNaN(since) ? null : since };
 }
 
@@ -98,18 +98,18 @@ function runsAsWritten(pod: KubeObject, container: string, image: string): boole
  * Returns "" if no registry could serve the image. An image that was loaded onto the node has a bare id, or another
  * repository.
  */
-function digestOf(pod: KubeObject, container: string, image: string): string {
+function podImageDigest(pod: KubeObject, container: string, image: string): string {
   const status = containerStatuses(pod, "app-first").find((one) => textAt(one, "name") === container);
   const id = textAt(status, "imageID").replace(/^docker-pullable:\/\//, "");
   const pulledFrom = [image, imagesOfPodSpec(pod.spec).get(container) ?? image].map(fullRepository);
   return /@sha256:[0-9a-f]{64}$/.test(id) && pulledFrom.includes(fullRepository(id)) ? parseImage(id).digest : "";
 }
 
-const readyOf = ({ status }: KubeObject): Json | undefined =>
+const readyCondition = ({ status }: KubeObject): Json | undefined =>
   listAt(status, "conditions").find((one) => textAt(one, "type") === "Ready");
 
 /** A container can restart between two reports of its pod's readiness. */
-function timesOf(pod: KubeObject): readonly number[] {
+function readyTimes(pod: KubeObject): readonly number[] {
   const starts = containerStatuses(pod, "app-first").map((one) => textAt(mapAt(one, "state", "running"), "startedAt"));
-  return [textAt(readyOf(pod), "lastTransitionTime"), ...starts.filter(Boolean)].map((time) => Date.parse(time));
+  return [textAt(readyCondition(pod), "lastTransitionTime"), ...starts.filter(Boolean)].map((time) => Date.parse(time));
 }

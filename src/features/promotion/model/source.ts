@@ -3,7 +3,7 @@
 import type { ObjectRef } from "../../../core/kube/kube.ts";
 import { fullName, resourceName } from "../../../core/kube/kube.ts";
 import type { Cluster, Clusters } from "../../../core/ports/clusters.ts";
-import { namespaceIn, type PromotionConfig } from "../../../core/records/promotion.ts";
+import { type PromotionConfig, translateNamespace } from "../../../core/records/promotion.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import { rolloutResource } from "../../../kubernetes/argo-rollout.ts";
 import { isSameImage } from "../../../kubernetes/images.ts";
@@ -30,7 +30,7 @@ const alike = ["deployments.apps", rolloutResource];
 export async function readSource(clusters: Clusters, query: SourceQuery): Promise<Source | Refusal> {
   const { order, workload, environment } = query;
   const of = clusters.get(workload.cluster)?.info.environment ?? "";
-  const namespace = namespaceIn(order, environment, { namespace: workload.namespace ?? "", of });
+  const namespace = translateNamespace(order, environment, { namespace: workload.namespace ?? "", of });
   const there = clusters.all().flatMap((info) => (info.environment === environment && clusters.get(info.name)) || []);
   const read = await Promise.all(there.map((cluster) => readIn(clusters, cluster, { ...query, namespace })));
   const found = read.filter((one): one is RunningImages => one !== null && !isRefusal(one));

@@ -5,8 +5,8 @@ import { textAt } from "../../../core/json/json.ts";
 import { type ObjectRef, typedName } from "../../../core/kube/kube.ts";
 import type { Clusters } from "../../../core/ports/clusters.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
-import { listerOf } from "../../../kubernetes/live/list.ts";
-import { clusterOf, type Live } from "../../../kubernetes/live/live.ts";
+import { createLister } from "../../../kubernetes/live/list.ts";
+import { type Live, requireCluster } from "../../../kubernetes/live/live.ts";
 import { quoted, shortName } from "./dataset.ts";
 import { heldNames } from "./holds.ts";
 import type { Dataset } from "./port.ts";
@@ -26,8 +26,8 @@ const maxConsumers = 50;
 /** Lists the CronJobs with the consumer label, in every namespace that the person may list. */
 export async function readConsumers(clusters: Clusters, dataset: Dataset): Promise<DatasetConsumers | Refusal> {
   const { ref } = dataset;
-  const cluster = clusterOf(clusters, ref.cluster);
-  const list = isRefusal(cluster) ? cluster : await listerOf(cluster, null);
+  const cluster = requireCluster(clusters, ref.cluster);
+  const list = isRefusal(cluster) ? cluster : await createLister(cluster, null);
   if (isRefusal(list)) return list;
   const label = consumerLabel(ref);
   const { items, gaps, whole } = await list("cronjobs.batch", { labelSelector: label });
@@ -37,11 +37,11 @@ export async function readConsumers(clusters: Clusters, dataset: Dataset): Promi
   const labelOf = ({ object }: Live) => textAt(object, "metadata", "labels", label);
   const isOurs = (one: Live) =>
     (["", "true"].includes(labelOf(one)) ? one.ref.namespace : labelOf(one)) === ref.namespace;
-  const labelled = items.filter((one) => one.ref.uid !== ref.uid);
+  const labelled = items.filter((item) => item.ref.uid !== ref.uid);
   const consumers = labelled.filter(isOurs);
   if (consumers.length > maxConsumers) {
-    const says = `${shortName(ref)} has ${consumers.length} consumers. A quarantine holds at most ${maxConsumers}.`;
-    return refuse("bad-argument", says, again);
+    const message = `${shortName(ref)} has ${consumers.length} consumers. A quarantine holds at most ${maxConsumers}.`;
+    return refuse("bad-argument", message, again);
   }
   const others = labelled
     .filter((one) => !isOurs(one))
@@ -55,14 +55,14 @@ export async function readConsumers(clusters: Clusters, dataset: Dataset): Promi
  * suspended for good.
  */
 export async function readHeld(clusters: Clusters, dataset: Dataset): Promise<readonly Live[] | Refusal> {
-  const cluster = clusterOf(clusters, dataset.ref.cluster);
+  const cluster = requireCluster(clusters, dataset.ref.cluster);
   if (isRefusal(cluster)) return cluster;
   const read = await mapConcurrently(heldNames(dataset), 4, async (text): Promise<readonly Live[] | Refusal> => {
     const [namespace = "", name = ""] = text.split("/");
     const object = await cluster.read({ ...dataset.ref, namespace, name });
     if (isRefusal(object)) {
-      const says = `The quarantine holds ${text}, which could not be read. ${object.message}`;
-      return refuse(object.code, says, `To see all that it holds: \`/ops quality ${typedName(dataset.ref)}\``);
+      const message = `The quarantine holds ${text}, which could not be read. ${object.message}`;
+      return refuse(object.code, message, `To see all that it holds: \`/ops quality ${typedName(dataset.ref)}\``);
     }
     return object === null
       ? []

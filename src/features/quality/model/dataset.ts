@@ -17,7 +17,7 @@ export const datasetTarget = target({ kinds: datasetKinds, scope: "object", summ
 
 export const shortName = ({ namespace, name }: Pick<Locator, "namespace" | "name">): string => `${namespace}/${name}`;
 
-export const annotationOf = ({ object }: Dataset, key: string): string =>
+export const datasetAnnotation = ({ object }: Dataset, key: string): string =>
   textAt(object, "metadata", "annotations", key);
 
 /** True if the annotation exists, whatever its value. */
@@ -30,7 +30,7 @@ export const quoted = (text: string): string =>
 
 const isFormat = (text: string): text is Format => Object.hasOwn(formats, text);
 
-export function formatOf({ object, ref }: Dataset): Format | Refusal {
+export function resultFormat({ object, ref }: Dataset): Format | Refusal {
   const label = at(object, "metadata", "labels", qualityLabel);
   if (typeof label !== "string")
     return refuse(
@@ -48,6 +48,6 @@ export function formatOf({ object, ref }: Dataset): Format | Refusal {
 
 export async function readDataset(clusters: Clusters, ref: ObjectRef): Promise<Dataset | Refusal> {
   const live = await readLive(clusters, ref);
-  const format = isRefusal(live) ? live : formatOf(live);
+  const format = isRefusal(live) ? live : resultFormat(live);
   return isRefusal(format) ? format : live;
 }

@@ -4,11 +4,11 @@ import { mapConcurrently } from "../../../core/async/map-concurrently.ts";
 import type { Ports } from "../../../core/ports/index.ts";
 import { qualityLabel } from "../../../core/records/quality.ts";
 import { isRefusal, type Refusal } from "../../../core/refusal.ts";
-import { clusterIn, type Target } from "../../../core/verbs/params.ts";
-import { listerOf } from "../../../kubernetes/live/list.ts";
-import { clusterOf } from "../../../kubernetes/live/live.ts";
+import { type Target, targetCluster } from "../../../core/verbs/params.ts";
+import { createLister } from "../../../kubernetes/live/list.ts";
+import { requireCluster } from "../../../kubernetes/live/live.ts";
 import { readDataset, shortName } from "./dataset.ts";
-import { type Gate, gateOf, gateStates } from "./gate.ts";
+import { evaluateGate, type Gate, gateStates } from "./gate.ts";
 import type { Dataset, Validations } from "./port.ts";
 
 export interface DatasetStatus {
@@ -24,33 +24,33 @@ export interface FoundDatasets {
   readonly gaps: readonly string[];
 }
 
-type Reading = Pick<Ports, "clusters" | "datasets" | "clock">;
+type ReadContext = Pick<Ports, "clusters" | "datasets" | "clock">;
 
 const maxDatasets = 100;
 const atOnce = 4;
 
 export async function readDatasetStatus(
-  { datasets, clock }: Omit<Reading, "clusters">,
+  { datasets, clock }: Omit<ReadContext, "clusters">,
   dataset: Dataset,
 ): Promise<DatasetStatus> {
   const validations = await datasets.validations(dataset);
-  const gate = gateOf(dataset, validations, clock.now());
+  const gate = evaluateGate(dataset, validations, clock.now());
   return { dataset, gate, ended: isRefusal(validations) ? [] : validations.ended };
 }
 
-export async function findDatasets(ports: Reading, target: Target): Promise<FoundDatasets | Refusal> {
+export async function findDatasets(ports: ReadContext, target: Target): Promise<FoundDatasets | Refusal> {
   if (target.kind === "object") {
     const dataset = await readDataset(ports.clusters, target.object);
     return isRefusal(dataset) ? dataset : { statuses: [await readDatasetStatus(ports, dataset)], gaps: [] };
   }
-  const only = clusterIn(target);
+  const only = targetCluster(target);
   const names = only === null ? ports.clusters.all().map(({ name }) => name) : [only];
   const lists = await Promise.all(
     names.map(async (name) => {
-      const cluster = clusterOf(ports.clusters, name);
+      const cluster = requireCluster(ports.clusters, name);
       const list = isRefusal(cluster)
         ? cluster
-        : await listerOf(cluster, target.kind === "namespace" ? target.namespace : null);
+        : await createLister(cluster, target.kind === "namespace" ? target.namespace : null);
       return isRefusal(list)
         ? { items: [], gaps: [list.message] }
         : list("cronjobs.batch", { labelSelector: qualityLabel });

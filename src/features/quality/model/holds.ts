@@ -1,7 +1,7 @@
 // Tracks which CronJobs a dataset's quarantine suspends, in annotations.
 // Both sides keep a list, so that a release restores only what the quarantine changed.
 
-import { boundTo, patchOf } from "../../../changes/drafts/change.ts";
+import { boundTo, patchChange } from "../../../changes/drafts/change.ts";
 import { at, type JsonObject } from "../../../core/json/json.ts";
 import { fullName } from "../../../core/kube/kube.ts";
 import type { ObjectChange } from "../../../core/records/object-change.ts";
@@ -11,7 +11,7 @@ import type { AccessRule } from "../../../core/verbs/action.ts";
 import type { CommandContext } from "../../../core/verbs/context.ts";
 import type { Live } from "../../../kubernetes/live/live.ts";
 import { ownershipFacts } from "../../../kubernetes/ownership.ts";
-import { annotationOf, shortName } from "./dataset.ts";
+import { datasetAnnotation, shortName } from "./dataset.ts";
 
 /** On a dataset: the CronJobs that it holds. */
 export const holdsAnnotation = "countersign.dev/holds";
@@ -23,14 +23,14 @@ export const patchCronJobs: readonly AccessRule[] = [{ group: "batch", resource:
 /** Somebody who may annotate must not be able to put a flag or a path into another person's command. */
 const plainName = /^[a-z0-9][a-z0-9-]{0,62}\/[a-z0-9][a-z0-9.-]{0,62}$/;
 
-const namesIn = (live: Live, key: string): readonly string[] =>
-  annotationOf(live, key)
+const parseNames = (live: Live, key: string): readonly string[] =>
+  datasetAnnotation(live, key)
     .split(",")
     .map((one) => one.trim())
     .filter((one) => plainName.test(one));
 
-export const heldNames = (dataset: Live): readonly string[] => namesIn(dataset, holdsAnnotation);
-export const holdersOf = (consumer: Live): readonly string[] => namesIn(consumer, heldByAnnotation);
+export const heldNames = (dataset: Live): readonly string[] => parseNames(dataset, holdsAnnotation);
+export const holdingDatasets = (consumer: Live): readonly string[] => parseNames(consumer, heldByAnnotation);
 export const isSuspended = ({ object }: Live): boolean => at(object, "spec", "suspend") === true;
 
 /** Formats the list for an annotation. Returns null for an empty list, which removes the annotation. */
@@ -44,7 +44,7 @@ export interface Edit {
 
 export function editsDraft(edits: readonly Edit[]): Pick<Draft, "changes" | "goals" | "risks"> {
   const changeOf = ({ live, annotations, suspend }: Edit): ObjectChange => {
-    const change = patchOf(live, {
+    const change = patchChange(live, {
       metadata: { annotations },
       ...(suspend === undefined ? {} : { spec: { suspend } }),
     });
@@ -66,7 +66,7 @@ export function editsDraft(edits: readonly Edit[]): Pick<Draft, "changes" | "goa
  * because an earlier step may end the hold.
  */
 export function checkNotHeld(cronJob: Live, { isAhead }: CommandContext): Refusal | null {
-  const [holder] = holdersOf(cronJob);
+  const [holder] = holdingDatasets(cronJob);
   if (holder === undefined || !isSuspended(cronJob) || isAhead === true) return null;
   return refuse(
     "gate-closed",

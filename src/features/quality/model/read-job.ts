@@ -15,7 +15,7 @@ const limits = { tailLines: 100_000, limitBytes: 4_000_000 };
 export const createdAt = (object: KubeObject): number =>
   Date.parse(textAt(object, "metadata", "creationTimestamp")) || 0;
 
-export interface Reading {
+export interface JobReadContext {
   readonly cluster: Cluster;
   readonly format: Format;
   /** Returns the policy's refusal to read this pod's log, or null. */
@@ -23,11 +23,11 @@ export interface Reading {
 }
 
 /** A refusal is not a result of the Job, and a later try may read it. */
-export async function readJob(reading: Reading, job: Live): Promise<Validation | Refusal> {
-  const pod = await lastPod(reading.cluster, job);
+export async function readJob(context: JobReadContext, job: Live): Promise<Validation | Refusal> {
+  const pod = await lastPod(context.cluster, job);
   if (isRefusal(pod)) return pod;
   const result =
-    pod === null ? noResult("The Job's pod is gone, and its log with it.") : await resultOf(reading, job, pod);
+    pod === null ? noResult("The Job's pod is gone, and its log with it.") : await readResult(context, job, pod);
   if (isRefusal(result)) return result;
   // Both tools' scripts usually exit with 1 when a check fails, and the checks already show that.
   const isUnexplained = jobStatus(job.object).kind === "failed" && !((result.tally?.failed ?? 0) > 0);
@@ -49,15 +49,15 @@ async function lastPod(cluster: Cluster, { ref, object }: Live): Promise<ObjectR
   if (isRefusal(pods)) return pods;
   const phase = jobStatus(object).kind === "succeeded" ? "Succeeded" : "Failed";
   const [pod] = pods.items
-    .filter((one) => listAt(one, "metadata", "ownerReferences").some((owner) => textAt(owner, "uid") === ref.uid))
-    .filter((one) => textAt(one, "status", "phase") === phase)
+    .filter((item) => listAt(item, "metadata", "ownerReferences").some((owner) => textAt(owner, "uid") === ref.uid))
+    .filter((item) => textAt(item, "status", "phase") === phase)
     .toSorted((a, b) => createdAt(b) - createdAt(a));
   if (pod === undefined) return null;
   return { ...ref, kind, name: textAt(pod, "metadata", "name"), uid: textAt(pod, "metadata", "uid") };
 }
 
-async function resultOf(
-  { cluster, format, checkAllowed }: Reading,
+async function readResult(
+  { cluster, format, checkAllowed }: JobReadContext,
   job: Live,
   pod: ObjectRef,
 ): Promise<Result | Refusal> {

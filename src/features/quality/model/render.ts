@@ -1,7 +1,7 @@
 // Renders the answer of `quality`: each problem with its buttons, then a table and a plot of the scores.
 import { gapParts } from "../../../changes/render/gaps.ts";
 import { typedName } from "../../../core/kube/kube.ts";
-import { folded } from "../../../core/messages/folded.ts";
+import { foldParts } from "../../../core/messages/folded.ts";
 import {
   type Attachment,
   type Button,
@@ -17,9 +17,9 @@ import type { Picture } from "../../../core/messages/picture.ts";
 import { plotFile } from "../../../core/messages/plot-file.ts";
 import { qualityLabel, type Validation } from "../../../core/records/quality.ts";
 import { formatKubectlAge } from "../../../core/time/format-age.ts";
-import { annotationOf, quarantinedAnnotation, quoted, shortName } from "./dataset.ts";
+import { datasetAnnotation, quarantinedAnnotation, quoted, shortName } from "./dataset.ts";
 import type { DatasetStatus, FoundDatasets } from "./find.ts";
-import { formatValidationResult, hasPassed, percentOf, scoreOf } from "./gate.ts";
+import { formatValidationResult, hasPassed, passedPercent, qualityScore } from "./gate.ts";
 import { heldNames } from "./holds.ts";
 
 export interface Shown extends FoundDatasets {
@@ -34,18 +34,18 @@ const maxRows = 10;
 
 export function render(shown: Shown): Message {
   const { statuses, gaps, isOne, now } = shown;
-  const summary = summaryOf(shown);
+  const summary = renderSummary(shown);
   const closed = statuses.filter(({ gate }) => gate.state !== "passed");
   const isWell = statuses.length > 0 && closed.length + gaps.length === 0;
-  const rows = (isOne ? statuses : closed).map(detailsOf);
+  const rows = (isOne ? statuses : closed).map(renderDetails);
   const toSee = "To see them, name a namespace: `/ops quality NAMESPACE`";
   const list: Part[] = rows.length === 0 ? [] : [{ kind: "list", rows, toSee }];
   const parts: Part[] = [
     { kind: "heading", icon: isWell ? "ok" : "warn", text: summary },
     ...gapParts(gaps.slice(0, maxGaps)),
     ...(isOne
-      ? [...list, ...historyOf(statuses[0]?.ended ?? [], now)]
-      : [...list, ...folded("All datasets", tableOf(statuses, now), closed.length > 0)]),
+      ? [...list, ...renderHistory(statuses[0]?.ended ?? [], now)]
+      : [...list, ...foldParts("All datasets", renderTable(statuses, now), closed.length > 0)]),
   ];
   if (gaps.length > maxGaps) parts.push({ kind: "small", text: [`${gaps.length - maxGaps} more were not read.`] });
   if (statuses.length + gaps.length === 0)
@@ -53,10 +53,10 @@ export function render(shown: Shown): Message {
       kind: "text",
       text: ["A CronJob is listed once it has a label like ", code(`${qualityLabel}: dbt`), "."],
     });
-  return message(summary, parts, plotOf(statuses, shown));
+  return message(summary, parts, buildPlot(statuses, shown));
 }
 
-function summaryOf({ statuses, gaps, isOne }: Shown): string {
+function renderSummary({ statuses, gaps, isOne }: Shown): string {
   const [first] = statuses;
   if (first === undefined) return gaps.length === 0 ? "No datasets found" : "Data quality: unknown";
   if (isOne)
@@ -65,14 +65,14 @@ function summaryOf({ statuses, gaps, isOne }: Shown): string {
   return `Data quality${gaps.length === 0 ? "" : " (incomplete)"}: ${counts.join(", ")}`;
 }
 
-function tableOf(statuses: readonly DatasetStatus[], now: number): readonly Piece[] {
+function renderTable(statuses: readonly DatasetStatus[], now: number): readonly Piece[] {
   const rows = statuses.map(({ dataset: { ref }, gate, ended }) => [
-    statuses.filter((one) => shortName(one.dataset.ref) === shortName(ref)).length > 1
+    statuses.filter((status) => shortName(status.dataset.ref) === shortName(ref)).length > 1
       ? `${ref.cluster}:${shortName(ref)}`
       : shortName(ref),
     gate.state,
-    `${scoreText(ended[0])} ${trendOf(ended)}`.trim(),
-    ended[0] === undefined ? "-" : ageOf(ended[0], now),
+    `${scoreText(ended[0])} ${formatTrend(ended)}`.trim(),
+    ended[0] === undefined ? "-" : formatAge(ended[0], now),
   ]);
   return rows.length === 0
     ? []
@@ -84,53 +84,53 @@ function tableOf(statuses: readonly DatasetStatus[], now: number): readonly Piec
       ];
 }
 
-function historyOf(ended: readonly Validation[], now: number): readonly Part[] {
+function renderHistory(ended: readonly Validation[], now: number): readonly Part[] {
   const rows = ended
     .slice(0, maxRows)
     .map((one, at) => [
-      ageOf(one, now),
+      formatAge(one, now),
       hasPassed(one) ? "passed" : one.tally === null ? "no result" : "failed",
-      `${scoreText(one)} ${trendOf(ended.slice(at))}`.trim(),
+      `${scoreText(one)} ${formatTrend(ended.slice(at))}`.trim(),
     ]);
   return rows.length === 0 ? [] : [{ kind: "table", columns: ["AGE", "RESULT", "SCORE"], rows }];
 }
 
-const ageOf = ({ at }: Validation, now: number): string => formatKubectlAge(Math.max(0, now - at));
-const scoreText = (one: Validation | undefined): string => (one?.tally ? `${percentOf(one.tally)}%` : "-");
+const formatAge = ({ at }: Validation, now: number): string => formatKubectlAge(Math.max(0, now - at));
+const scoreText = (one: Validation | undefined): string => (one?.tally ? `${passedPercent(one.tally)}%` : "-");
 
 /** The change since the previous score, in percentage points. */
-function trendOf([last, ...earlier]: readonly Validation[]): string {
+function formatTrend([last, ...earlier]: readonly Validation[]): string {
   const before = earlier.find(({ tally }) => tally !== null)?.tally;
-  const points = last?.tally && before ? percentOf(last.tally) - percentOf(before) : 0;
+  const points = last?.tally && before ? passedPercent(last.tally) - passedPercent(before) : 0;
   return points === 0 ? "" : `${points > 0 ? "↑" : "↓"}${Math.abs(points)}`;
 }
 
-function detailsOf(status: DatasetStatus): readonly Piece[] {
+function renderDetails(status: DatasetStatus): readonly Piece[] {
   const { dataset, gate, ended } = status;
   const [last] = ended;
   const result =
-    last === undefined || gate.says === formatValidationResult(last)
+    last === undefined || gate.message === formatValidationResult(last)
       ? []
       : [`Last result: ${formatValidationResult(last)}`];
   const { findings = [], failed = 0, warned = 0 } = last?.tally ?? {};
   const others = failed + warned - findings.length;
   const held = heldNames(dataset).join(", ") || "no CronJob";
-  const quarantine = `By ${quoted(annotationOf(dataset, quarantinedAnnotation))}. It holds ${held}.`;
+  const quarantine = `By ${quoted(datasetAnnotation(dataset, quarantinedAnnotation))}. It holds ${held}.`;
   const lines = [
-    gate.state === "quarantined" ? quarantine : gate.says,
+    gate.state === "quarantined" ? quarantine : gate.message,
     ...result,
-    ...findings.map((one) => `• ${one}`),
+    ...findings.map((finding) => `• ${finding}`),
     ...(others > 0 ? [`and ${others} more`] : []),
   ];
   const icon =
     gate.state === "passed" ? "ok" : gate.state === "running" ? "wait" : gate.state === "failed" ? "stop" : "warn";
   return [
     { kind: "text", icon, text: [bold(shortName(dataset.ref)), `: ${gate.state}\n${lines.join("\n")}`] },
-    { kind: "buttons", buttons: buttonsOf(status) },
+    { kind: "buttons", buttons: renderButtons(status) },
   ];
 }
 
-function buttonsOf({ dataset, gate }: DatasetStatus): readonly Button[] {
+function renderButtons({ dataset, gate }: DatasetStatus): readonly Button[] {
   const button = (label: string, verb: string): Button => ({
     action: "run-command",
     label,
@@ -146,14 +146,14 @@ function buttonsOf({ dataset, gate }: DatasetStatus): readonly Button[] {
 const maxLines = 6;
 
 /** Plots the quality scores of datasets over time. One score is no trend, so it gets no line. */
-function plotOf(
+function buildPlot(
   statuses: readonly DatasetStatus[],
   { now, zone }: { readonly now: number; readonly zone: string },
 ): readonly Attachment[] {
   const scored = statuses.filter(({ ended }) => ended.filter(({ tally }) => tally !== null).length > 1);
   const series = scored.slice(0, maxLines).map(({ dataset, ended }) => ({
     name: shortName(dataset.ref),
-    points: ended.toReversed().map(({ at, tally }) => [at, tally === null ? null : scoreOf(tally)] as const),
+    points: ended.toReversed().map(({ at, tally }) => [at, tally === null ? null : qualityScore(tally)] as const),
   }));
   if (series.length === 0) return [];
   const title = `Checks that passed${scored.length > maxLines ? `, ${maxLines} of ${scored.length} datasets` : ""}`;

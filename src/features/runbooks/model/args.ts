@@ -33,7 +33,7 @@ export function chosenRunbook(
 ): { runbook: Runbook; values: Readonly<Record<string, string>> } | Refusal {
   const runbook = runbookNamed(runbooks, words.runbook ?? "");
   if (isRefusal(runbook)) return runbook;
-  const given = pairsIn(words.values ?? "", runbook);
+  const given = parsePairs(words.values ?? "", runbook);
   const values = isRefusal(given) ? given : readValues(runbook, Object.fromEntries(given));
   return isRefusal(values) ? values : { runbook, values };
 }
@@ -51,7 +51,7 @@ export function checkNoScopeFlags({
 }
 
 /** Parses `key=value` pairs. A value extends to the next `key=`. */
-export function pairsIn(text: string, { name }: Runbook): ReadonlyMap<string, string> | Refusal {
+export function parsePairs(text: string, { name }: Runbook): ReadonlyMap<string, string> | Refusal {
   const pairs = new Map<string, string>();
   const hint = `Its parameters: \`/ops runbooks ${name}\``;
   for (const pair of text === "" ? [] : text.split(/ (?=[\w-]{1,64}=)/)) {

@@ -17,27 +17,28 @@ const states = {
 
 export function runMessage(run: Run): Message {
   const { id, title, state, requester, startedAt } = run;
-  const steps = stepsOf(run);
+  const steps = renderSteps(run);
   return message(`${title} ${states[state].words} (run ${id})`, [
     { kind: "heading", icon: states[state].icon, text: title },
     ...(isActive(run) ? currentStepParts(run) : [{ kind: "text", text: [visible(run.says)] } as const]),
     ...(steps.length === 0 ? [] : [{ kind: "steps", title: "Steps", steps } as const]),
-    { kind: "buttons", buttons: buttonsOf(run) },
+    { kind: "buttons", buttons: renderButtons(run) },
     { kind: "small", text: [`For ${visible(requester.name)} · started `, time(startedAt), " · ", code(id)] },
   ]);
 }
 
 /** The newest results, the step that runs, and the next few. `runs` shows all results. */
-function stepsOf({ state, recent, turn, trouble, upcoming = [] }: Run): readonly Step[] {
+function renderSteps({ state, recent, turn, trouble, upcoming = [] }: Run): readonly Step[] {
   const ended = recent.map(
-    (result): Step => ({ label: stepTitle(result), status: result.outcome, detail: [visible(cut(result.says))] }),
+    (result): Step => ({ label: stepTitle(result), status: result.outcome, detail: [visible(truncate(result.says))] }),
   );
   const running: readonly Step[] = state === "running" ? [{ label: stepTitle(turn), status: "running" }] : [];
   const status = trouble === null ? "pending" : "skipped";
   return [...ended, ...running, ...upcoming.map((name): Step => ({ label: visible(name), status }))];
 }
 
-const cut = (says: string): string => (says.length > 300 ? `${says.slice(0, 300).toWellFormed()}…` : says);
+const truncate = (message: string): string =>
+  message.length > 300 ? `${message.slice(0, 300).toWellFormed()}…` : message;
 
 export function resultLine(result: Run["recent"][number]): string {
   return `${result.outcome === "done" ? "✓" : "✗"} ${stepTitle(result)}: ${visible(result.says)}`;
@@ -64,7 +65,7 @@ function currentStepParts({ state, turn, total, trouble, backAt }: Run): readonl
   return parts;
 }
 
-function buttonsOf(run: Run): readonly Button[] {
+function renderButtons(run: Run): readonly Button[] {
   const { id, turn, trouble } = run;
   const action = "run-command";
   const buttons: Button[] = [];

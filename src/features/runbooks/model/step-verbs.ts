@@ -12,7 +12,7 @@ import type { AnyAction } from "../../../core/verbs/action.ts";
 import { defineChange } from "../../../core/verbs/action.ts";
 import { field, flag } from "../../../core/verbs/params.ts";
 import { hasEnd } from "../../../kubernetes/completion.ts";
-import { clusterOf } from "../../../kubernetes/live/live.ts";
+import { requireCluster } from "../../../kubernetes/live/live.ts";
 
 /** An upper bound. The run stops watching at the step's own deadline. */
 const createdWithinMs = 25 * hourMs;
@@ -32,7 +32,7 @@ export const createStep = defineChange({
   },
   needs: ["clusters"],
   observe: async ({ clusters }, args) => {
-    const cluster = clusterOf(clusters, args.cluster ?? "");
+    const cluster = requireCluster(clusters, args.cluster ?? "");
     if (isRefusal(cluster)) return cluster;
     const body = JSON.parse(args.manifest ?? "{}") as JsonObject;
     const kind = await cluster.kindOfManifest(textAt(body, "apiVersion"), textAt(body, "kind"));

@@ -5,7 +5,7 @@ import { canonicalValue, checkParameterValue } from "../../../core/runbooks/para
 import type { Parameter, Runbook } from "../../../core/runbooks/runbook.ts";
 import { nearest } from "../../../core/text/nearest.ts";
 
-type Declared = Pick<Runbook, "name" | "parameters">;
+type DeclaredParameters = Pick<Runbook, "name" | "parameters">;
 type Given = ReadonlyMap<string, string>;
 
 /**
@@ -13,7 +13,7 @@ type Given = ReadonlyMap<string, string>;
  * the rest.
  */
 export function readValues(
-  runbook: Declared,
+  runbook: DeclaredParameters,
   typed: Readonly<Record<string, string>>,
 ): Record<string, string> | Refusal {
   const given: Given = new Map(Object.entries(typed));
@@ -25,27 +25,31 @@ export function readValues(
     if (text === undefined) continue;
     const why = checkParameterValue(parameter, text);
     if (why !== null)
-      return refuse("bad-argument", `${parameter.name} can't be “${shown(text)}”. It ${why}.`, hint(runbook, given));
+      return refuse(
+        "bad-argument",
+        `${parameter.name} can't be “${displayValue(text)}”. It ${why}.`,
+        hint(runbook, given),
+      );
     values[parameter.name] = canonicalValue(parameter, text);
   }
   const missing = runbook.parameters.map(({ name }) => name).filter((name) => !Object.hasOwn(values, name));
   if (missing.length === 0) return values;
-  const says = `Runbook ${runbook.name} needs a value for ${missing.join(", ")}.`;
-  return refuse("missing-argument", says, hint(runbook, given));
+  const message = `Runbook ${runbook.name} needs a value for ${missing.join(", ")}.`;
+  return refuse("missing-argument", message, hint(runbook, given));
 }
 
-function unknownKey(runbook: Declared, given: Given, key: string): Refusal {
+function unknownKey(runbook: DeclaredParameters, given: Given, key: string): Refusal {
   const names = runbook.parameters.map(({ name }) => name);
-  const says = `Runbook ${runbook.name} has no parameter “${shown(key)}”.`;
+  const message = `Runbook ${runbook.name} has no parameter “${displayValue(key)}”.`;
   const [near] = nearest(key, names, 1);
   if (near === undefined)
-    return refuse("bad-argument", says, `It takes ${names.join(", ") || "none"}. ${hint(runbook, given)}`);
+    return refuse("bad-argument", message, `It takes ${names.join(", ") || "none"}. ${hint(runbook, given)}`);
   const meant = new Map([[near, given.get(key) ?? ""], ...given]);
-  return refuse("bad-argument", says, `Did you mean ${near}? ${hint(runbook, meant)}`);
+  return refuse("bad-argument", message, `Did you mean ${near}? ${hint(runbook, meant)}`);
 }
 
 /** Suggests the whole command, with the valid values kept and an example for each wrong or missing one. */
-function hint({ name, parameters }: Declared, given: Given): string {
+function hint({ name, parameters }: DeclaredParameters, given: Given): string {
   const pairs = parameters.flatMap((parameter) => {
     const text = given.get(parameter.name);
     if (text === undefined && parameter.default !== undefined) return [];
@@ -65,7 +69,7 @@ function example(parameter: Parameter, typed: string): string {
   );
 }
 
-function shown(text: string): string {
+function displayValue(text: string): string {
   const short = text.length > 80 ? `${text.slice(0, 79)}…` : text;
   return short.replace(/\p{C}/gu, (char) => `\\u{${(char.codePointAt(0) ?? 0).toString(16)}}`);
 }

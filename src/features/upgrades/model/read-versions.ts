@@ -5,13 +5,19 @@ import { isRefusal } from "../../../core/refusal.ts";
 import type { CheckContext } from "../../../core/verbs/check.ts";
 import { type ClusterReader, readAcross } from "../../../kubernetes/live/across-clusters.ts";
 import { workloadKinds } from "../../../kubernetes/live/in-clusters.ts";
-import { allNodes, controlPlane, type Running, runningIn, type VersionsRead } from "../../../kubernetes/versions.ts";
+import {
+  allNodes,
+  controlPlane,
+  type RunningVersion,
+  runningVersions,
+  type VersionsRead,
+} from "../../../kubernetes/versions.ts";
 
 export async function readVersions(
   reader: ClusterReader,
   targets: readonly CheckContext["target"][],
 ): Promise<VersionsRead> {
-  const { found, gaps } = await readAcross<Running>(reader, targets, async (here, missing) => {
+  const { found, gaps } = await readAcross<RunningVersion>(reader, targets, async (here, missing) => {
     const cluster = here.cluster.info.name;
     const kinds = await here.cluster.kinds();
     const denied = isRefusal(kinds) ? kinds.message : here.ports.checks.denies("versions", [here.scope]);
@@ -19,11 +25,11 @@ export async function readVersions(
     if (denied !== null || isRefusal(kinds)) return [];
     const { items } = await here.list(...workloadKinds);
     const workloads = items.flatMap(({ ref, object }) =>
-      runningIn(cluster, `${ref.namespace}/${ref.kind.singular}/${ref.name}`, object),
+      runningVersions(cluster, `${ref.namespace}/${ref.kind.singular}/${ref.name}`, object),
     );
     if (here.namespace !== null) return workloads;
     const [health, nodes] = await Promise.all([here.cluster.health(), here.list("nodes")]);
-    if (!health.reachable) missing(health.says);
+    if (!health.reachable) missing(health.message);
     return [
       ...(health.reachable ? [{ cluster, what: controlPlane, version: health.version }] : []),
       ...nodes.items.map(({ object }) => ({

@@ -11,8 +11,8 @@ import type { Task } from "./tasks.ts";
 
 type Given = Pick<TopicContext, "cluster" | "watches" | "changed" | "notices" | "otherNotices" | "state">;
 
-export function topicContext(handling: CommandDeps, { channelId, account }: Task, given: Given): TopicContext {
-  const { deps } = handling;
+export function topicContext(commandDeps: CommandDeps, { channelId, account }: Task, given: Given): TopicContext {
+  const { deps } = commandDeps;
   const { cluster, watches } = given;
   const { name } = cluster.info;
   const namespaces = watches.map(({ scope }) => scope.namespace);
@@ -20,9 +20,9 @@ export function topicContext(handling: CommandDeps, { channelId, account }: Task
     ...given,
     channelId,
     account,
-    namespaces: namespaces.includes(null) ? null : [...new Set(namespaces.filter((one) => one !== null))],
+    namespaces: namespaces.includes(null) ? null : [...new Set(namespaces.filter((namespace) => namespace !== null))],
     now: deps.clock.now(),
-    read: (command) => readUnattended(handling, { person: account, channelId, cluster: name }, command),
+    read: (command) => readUnattended(commandDeps, { person: account, channelId, cluster: name }, command),
     mayRead(verb, namespace) {
       const place = namespace === null ? { kind: "cluster" as const } : { kind: "namespace" as const, namespace };
       return mayRead(deps, account, { verb, places: [{ ...place, cluster: name }] });
@@ -31,9 +31,9 @@ export function topicContext(handling: CommandDeps, { channelId, account }: Task
   };
 }
 
-type Covered = Parameters<TopicContext["covers"]>[0];
+type CoveredObject = Parameters<TopicContext["covers"]>[0];
 
-async function covers(cluster: Cluster, watches: readonly ActiveWatch[], object: Covered): Promise<boolean> {
+async function covers(cluster: Cluster, watches: readonly ActiveWatch[], object: CoveredObject): Promise<boolean> {
   const scopes = watches
     .map(({ scope }) => scope)
     .filter(({ namespace }) => namespace === null || namespace === object.namespace)
@@ -42,11 +42,14 @@ async function covers(cluster: Cluster, watches: readonly ActiveWatch[], object:
     );
   if (scopes.length === 0) return false;
   if (scopes.some(({ selector }) => selector === undefined)) return true;
-  const labels = object.labels ?? (await labelsIn(cluster, object));
+  const labels = object.labels ?? (await readLabels(cluster, object));
   return labels !== null && scopes.some(({ selector }) => selectorMatches(selector, labels));
 }
 
-async function labelsIn(cluster: Cluster, object: Covered): Promise<NonNullable<Covered["labels"]> | null> {
+async function readLabels(
+  cluster: Cluster,
+  object: CoveredObject,
+): Promise<NonNullable<CoveredObject["labels"]> | null> {
   const kind = await cluster.kindOf(object.kind);
   const at = { cluster: cluster.info.name, namespace: object.namespace || null, name: object.name };
   const found = isRefusal(kind) ? kind : await cluster.shared.read({ ...at, kind });

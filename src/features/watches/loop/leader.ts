@@ -5,14 +5,14 @@ import { hourMs } from "../../../core/time/duration.ts";
 import type { Deps } from "../../../dispatch/deps.ts";
 import type { CommandDeps } from "../../../dispatch/handling.ts";
 import { hasWatches } from "../subscriptions/any.ts";
-import { wakeupOf } from "../wake.ts";
+import { storeWakeup } from "../wake.ts";
 
 /** After a replica has died, another one watches within this time and one poll. */
 const leaseMs = 12_000;
 const pollMs = 4_000;
 
-export async function leadWatches(handling: CommandDeps, stopping: AbortSignal): Promise<void> {
-  const { deps } = handling;
+export async function leadWatches(commandDeps: CommandDeps, stopping: AbortSignal): Promise<void> {
+  const { deps } = commandDeps;
   const { store, clock, log } = deps;
   let isFirst = true;
   while (!stopping.aborted) {
@@ -22,17 +22,17 @@ export async function leadWatches(handling: CommandDeps, stopping: AbortSignal):
       // The last watch may have ended just before a crash, with its messages still open.
       const hasWork = (await hasWatches(deps)) || (isFirst && (await store.watchNotices.all()).length > 0);
       isFirst = false;
-      if (hasWork && (await takeLease(deps))) await lead(handling, stopping);
+      if (hasWork && (await takeLease(deps))) await lead(commandDeps, stopping);
     } catch (error) {
       log.warn("watches stopped: retrying", { error: error instanceof Error ? error : String(error) });
       waitMs = pollMs;
     }
-    await wakeupOf(store).wait(clock, waitMs, stopping);
+    await storeWakeup(store).wait(clock, waitMs, stopping);
   }
 }
 
-async function lead(handling: CommandDeps, stopping: AbortSignal): Promise<void> {
-  const { deps } = handling;
+async function lead(commandDeps: CommandDeps, stopping: AbortSignal): Promise<void> {
+  const { deps } = commandDeps;
   const { store } = deps;
   const ended = new AbortController();
   const signal = AbortSignal.any([stopping, ended.signal]);
@@ -46,7 +46,7 @@ async function lead(handling: CommandDeps, stopping: AbortSignal): Promise<void>
     });
   try {
     const { runLoop } = await import("./loop.ts");
-    await runLoop({ handling, signal, transact });
+    await runLoop({ handling: commandDeps, signal, transact });
   } finally {
     ended.abort();
     await renewing;

@@ -2,13 +2,13 @@
 import { backoffMs } from "../../../core/async/backoff.ts";
 import { minuteMs } from "../../../core/time/duration.ts";
 import { limitedClusters } from "../../../dispatch/decide/limited-clusters.ts";
-import { accessOf } from "../notices/access.ts";
+import { checkAccess } from "../notices/access.ts";
 import { Notices } from "../notices/notices.ts";
 import { hasWatches } from "../subscriptions/any.ts";
 import { Subscriptions } from "../subscriptions/open.ts";
 import type { LoopDeps, OpenTopic, Topic } from "../topic.ts";
 import { topics as allTopics } from "../topics/index.ts";
-import { wakeupOf } from "../wake.ts";
+import { storeWakeup } from "../wake.ts";
 import { topicContext } from "./context.ts";
 import { markChanged, markDue, type Task, Tasks } from "./tasks.ts";
 import { Triggers } from "./triggers.ts";
@@ -27,7 +27,7 @@ const retryBackoff = { firstMs: 2_000, maxMs: minuteMs };
 export async function runLoop(loop: LoopDeps, openTopics: readonly OpenTopic[] = allTopics): Promise<void> {
   const { deps } = loop.handling;
   const { clock } = deps;
-  const wakeup = wakeupOf(deps.store);
+  const wakeup = storeWakeup(deps.store);
   const tasks = new Tasks();
   const triggers = new Triggers(deps, tasks, () => wakeup.wake());
   const topics: readonly Topic[] = openTopics.map((open, index) =>
@@ -42,7 +42,7 @@ export async function runLoop(loop: LoopDeps, openTopics: readonly OpenTopic[] =
   const subscriptions = new Subscriptions(loop);
   const notices = await Notices.load(deps, loop.transact, {
     holds: (watches) => subscriptions.holds(watches),
-    accessOf: (task, incident, scopes) => accessOf(deps, task, incident, scopes),
+    accessFor: (task, incident, scopes) => checkAccess(deps, task, incident, scopes),
   });
   const checks = new Checks(loop, { notices, tasks, subscriptions, wake: () => wakeup.wake() });
   try {

@@ -41,7 +41,7 @@ export class Tasks {
     this.#tasks = new Map();
     this.#byPlace = new Map();
     for (const topic of topics) {
-      const ofTopic = watches.filter((one) => one.topics.includes(topic.name));
+      const ofTopic = watches.filter((watch) => watch.topics.includes(topic.name));
       for (const [id, own] of Map.groupBy(ofTopic, (one) => taskId(one, topic)))
         this.#add(id, topic, own, before.get(id));
     }
@@ -70,8 +70,8 @@ export class Tasks {
     this.#tasks.set(id, task);
     const places = this.#byPlace.get(`${cluster} ${topic.name}`) ?? new Map<string, Set<Task>>();
     this.#byPlace.set(`${cluster} ${topic.name}`, places);
-    for (const one of watches) {
-      const namespace = one.scope.namespace ?? "";
+    for (const watch of watches) {
+      const namespace = watch.scope.namespace ?? "";
       places.set(namespace, (places.get(namespace) ?? new Set<Task>()).add(task));
     }
   }

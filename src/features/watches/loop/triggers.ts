@@ -17,7 +17,7 @@ interface Subscription {
   isForbidden: boolean;
 }
 
-const resourcesOf = ({ resources, resourcesAnywhere = [] }: Topic): readonly string[] => [
+const topicResources = ({ resources, resourcesAnywhere = [] }: Topic): readonly string[] => [
   ...resources,
   ...resourcesAnywhere,
 ];
@@ -40,7 +40,7 @@ export class Triggers {
   update(): void {
     const wanted = new Map<string, { cluster: string; resource: string; topics: Set<Topic> }>();
     for (const { cluster, topic } of this.#tasks.all())
-      for (const resource of resourcesOf(topic)) {
+      for (const resource of topicResources(topic)) {
         const one = wanted.get(`${cluster} ${resource}`) ?? { cluster, resource, topics: new Set<Topic>() };
         wanted.set(`${cluster} ${resource}`, one);
         one.topics.add(topic);

@@ -3,21 +3,21 @@ import type { WatchScope, WatchTopic } from "../../../core/records/watch.ts";
 import { selectorText } from "../../../kubernetes/selector.ts";
 
 /** As a command takes it: `production:`, `production:shop/` or `production:shop/deployment/checkout`. */
-export function targetOf({ cluster, namespace, workload }: WatchScope): string {
+export function formatTarget({ cluster, namespace, workload }: WatchScope): string {
   const object = workload === undefined ? "" : `${workload.kind.toLowerCase()}/${workload.name}`;
   return `${cluster}:${namespace === null ? "" : `${namespace}/`}${object}`;
 }
 
 export function formatScope(scope: WatchScope): string {
-  const place = scope.namespace === null ? `all of ${scope.cluster}` : targetOf(scope).replace(/\/$/, "");
+  const place = scope.namespace === null ? `all of ${scope.cluster}` : formatTarget(scope).replace(/\/$/, "");
   return scope.selector === undefined ? place : `${place} with ${selectorText(scope.selector)}`;
 }
 
 /** The scope as the arguments of `watch`. */
-export function argumentsOf(scope: WatchScope): string {
+export function formatArguments(scope: WatchScope): string {
   const selector = selectorText(scope.selector);
-  if (selector === "") return targetOf(scope);
-  return `${targetOf(scope)} --selector ${selector.includes(" ") ? `"${selector}"` : selector}`;
+  if (selector === "") return formatTarget(scope);
+  return `${formatTarget(scope)} --selector ${selector.includes(" ") ? `"${selector}"` : selector}`;
 }
 
 export const formatTopics = (topics: readonly WatchTopic[]): string => topics.join(", ").replace("-", " ");

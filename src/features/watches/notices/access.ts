@@ -6,7 +6,7 @@ import type { WatchScope } from "../../../core/records/watch.ts";
 import { isRefusal, type Refusal } from "../../../core/refusal.ts";
 import { withLastGroups } from "../../../dispatch/decide/requester.ts";
 import type { Deps } from "../../../dispatch/deps.ts";
-import { readerOf } from "../../incidents/read-for.ts";
+import { findReader } from "../../incidents/read-for.ts";
 import type { Task } from "../loop/tasks.ts";
 import { accountOfChannel } from "../subscriptions/account.ts";
 import { checkCreator, isUnanswered } from "../subscriptions/rights.ts";
@@ -21,13 +21,13 @@ export type Access =
   | "unknown";
 
 /** The same test as for a `watch` in the incident's channel. */
-export async function accessOf(
+export async function checkAccess(
   deps: Deps,
   { account, topic }: Task,
   incident: Incident,
   scopes: readonly WatchScope[],
 ): Promise<Access> {
-  const creator = await readerOf(deps, incident);
+  const creator = await findReader(deps, incident);
   if (isRefusal(creator)) return orUnknown(creator, "denied");
   const check = async (person: Person): Promise<Refusal | null> => {
     for (const scope of scopes) {

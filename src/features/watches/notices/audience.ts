@@ -11,7 +11,7 @@ import type { Draft } from "./next.ts";
 
 export interface Audience {
   /** `unknown` for an incident that has begun or changed since. */
-  accessOf(incident: Incident, draft: Draft): Access;
+  accessFor(incident: Incident, draft: Draft): Access;
   /** The channels that other organisations may read. */
   readonly shared: ReadonlySet<string>;
 }
@@ -41,7 +41,7 @@ export async function askAudience(
   ask: (incident: Incident, scopes: readonly WatchScope[]) => Promise<Access>,
 ): Promise<Audience> {
   const channelIds = questions.flatMap(({ draft: { place, state, channelId }, incidents }) => [
-    ...incidents.map((one) => channelOf(one) ?? ""),
+    ...incidents.map((incident) => channelOf(incident) ?? ""),
     // For a continuing watch, its own channel is checked together with its rights.
     place?.kind === "incident" ? place.channelId : state === "unwatched" ? channelId : "",
   ]);
@@ -53,13 +53,13 @@ export async function askAudience(
   const answers = new Map<string, Access>();
   for (const { draft, incidents } of questions)
     for (const incident of incidents) {
-      if (answers.has(keyOf(incident, draft))) continue;
-      const access = await ask(incident, scopesOf(draft));
+      if (answers.has(incidentKey(incident, draft))) continue;
+      const access = await ask(incident, noticeScopes(draft));
       const ofChannel = access === "allowed" ? refused.get(channelOf(incident) ?? "") : undefined;
-      answers.set(keyOf(incident, draft), ofChannel ?? access);
+      answers.set(incidentKey(incident, draft), ofChannel ?? access);
     }
   return {
-    accessOf: (incident, draft) => answers.get(keyOf(incident, draft)) ?? "unknown",
+    accessFor: (incident, draft) => answers.get(incidentKey(incident, draft)) ?? "unknown",
     shared: new Set([...refused].flatMap(([id, access]) => (access === "wrong-channel" ? id : []))),
   };
 }
@@ -68,7 +68,7 @@ export async function askAudience(
  * An object without a namespace, such as a node, needs rights in the whole cluster. The right to read Rollouts is
  * checked only if one is named.
  */
-function scopesOf({ about, cluster }: Draft): readonly WatchScope[] {
+function noticeScopes({ about, cluster }: Draft): readonly WatchScope[] {
   if (about.length === 0) return [{ cluster, namespace: null }];
   return [...Map.groupBy(about, ({ namespace }) => namespace)].map(([namespace, objects]) => {
     const workload = objects.find(({ kind }) => kind === "Rollout");
@@ -76,5 +76,5 @@ function scopesOf({ about, cluster }: Draft): readonly WatchScope[] {
   });
 }
 
-const keyOf = (incident: Incident, draft: Draft): string =>
-  JSON.stringify([incident.id, incident.readAs, channelOf(incident), scopesOf(draft)]);
+const incidentKey = (incident: Incident, draft: Draft): string =>
+  JSON.stringify([incident.id, incident.readAs, channelOf(incident), noticeScopes(draft)]);

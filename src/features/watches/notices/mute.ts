@@ -1,5 +1,5 @@
 // Mutes a notice, on whichever replica got the command: the stored notice, its message and the audit record change together.
-import { type Person, refOf } from "../../../core/person.ts";
+import { type Person, toPersonRef } from "../../../core/person.ts";
 import { refuse } from "../../../core/refusal.ts";
 import { appendAudit } from "../../../dispatch/append-audit.ts";
 import { plainEvent } from "../../../dispatch/audit-events.ts";
@@ -19,7 +19,7 @@ export function mutesPort({ store, clock, channels, nudge }: Deps, person: Perso
             `This channel has no message ${id} to mute.`,
             "Press Mute on a watch's message. What this channel watches: `/ops watches`",
           );
-        const notice = { ...before, muted: until === null ? null : { until, by: refOf(person) } };
+        const notice = { ...before, muted: until === null ? null : { until, by: toPersonRef(person) } };
         // Its title may come from a private channel, so the audit channel gets only the id.
         const details = { notice: id, topic: notice.topic, ...(until !== null && { until }) };
         await appendAudit(

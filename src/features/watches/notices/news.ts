@@ -1,6 +1,6 @@
 // Decides whether an observation deserves a new message: it has another cause, or a much larger effect, than the channel was told.
 import { createHash } from "node:crypto";
-import type { CausePath, Notice, Notified } from "../../../core/records/watch.ts";
+import type { CausePath, Notice, NotifiedState } from "../../../core/records/watch.ts";
 import { hourMs, minuteMs } from "../../../core/time/duration.ts";
 import type { Impact } from "../topic.ts";
 
@@ -14,15 +14,15 @@ const remindAfterMs = 20 * hourMs;
 const maxVariants = 3;
 const maxCauses = 50;
 
-export interface Weighed {
+export interface NewsVerdict {
   readonly isNews: boolean;
-  readonly notified: Notified;
+  readonly notified: NotifiedState;
 }
 
 export const firstNotified = (
   { causes, level = 0, expectedLevel = level, count = 0 }: Impact,
   now: number,
-): Notified => ({
+): NotifiedState => ({
   at: now,
   causes: leafCauses(causes.map((path) => path.map(digestOfStep))),
   level,
@@ -31,27 +31,32 @@ export const firstNotified = (
 });
 
 /** For an open observation of a notice that has a message. */
-export function weigh(before: Notice, impact: Impact, now: number): Weighed {
+export function judgeNews(before: Notice, impact: Impact, now: number): NewsVerdict {
   const fresh = firstNotified(impact, now);
   const isOpen = before.state === "open";
-  const told = before.notified;
+  const notified = before.notified;
   // Earlier releases did not store this. A returning problem may have any cause, so it notifies.
-  if (told === undefined) return { isNews: !isOpen, notified: fresh };
-  if (impact.isSilenced === true) return { isNews: false, notified: { ...told, level: 0, expectedLevel: 0, at: 0 } };
-  const unknown = fresh.causes.filter((cause) => !isKnown(told.causes, cause));
+  if (notified === undefined) return { isNews: !isOpen, notified: fresh };
+  if (impact.isSilenced === true)
+    return { isNews: false, notified: { ...notified, level: 0, expectedLevel: 0, at: 0 } };
+  const unknown = fresh.causes.filter((cause) => !isKnown(notified.causes, cause));
   const refines = (cause: CausePath): boolean =>
-    isOpen && (impact.isRefined === true || told.causes.some((one) => startsWith(cause, one)));
-  const causes = leafCauses([...told.causes, ...unknown]);
-  const { level, count } = accepted(told, fresh, isOpen ? now - told.at : Number.POSITIVE_INFINITY);
+    isOpen && (impact.isRefined === true || notified.causes.some((one) => startsWith(cause, one)));
+  const causes = leafCauses([...notified.causes, ...unknown]);
+  const { level, count } = acceptedImpact(notified, fresh, isOpen ? now - notified.at : Number.POSITIVE_INFINITY);
   const isLarger = fresh.level > level || fresh.count >= Math.max(3 * count, count + 3);
-  const isAgain = (impact.lastAt ?? 0) - told.at >= remindAfterMs && (before.muted?.until ?? 0) <= now;
+  const isAgain = (impact.lastAt ?? 0) - notified.at >= remindAfterMs && (before.muted?.until ?? 0) <= now;
   return isLarger || isAgain || !unknown.every(refines)
     ? { isNews: true, notified: { ...fresh, causes } }
-    : { isNews: false, notified: { ...told, causes, level, count } };
+    : { isNews: false, notified: { ...notified, causes, level, count } };
 }
 
 /** Returns the impact that a message of this age already covers. Its readers expect a new fault to grow. */
-function accepted(told: Notified, fresh: Notified, ageMs: number): Pick<Notified, "level" | "count"> {
+function acceptedImpact(
+  told: NotifiedState,
+  fresh: NotifiedState,
+  ageMs: number,
+): Pick<NotifiedState, "level" | "count"> {
   const isUnfolding = ageMs < unfoldsWithinMs;
   const isExpected = ageMs < atOnceMs || (isUnfolding && fresh.level <= told.expectedLevel);
   return {
@@ -64,7 +69,7 @@ function accepted(told: Notified, fresh: Notified, ageMs: number): Pick<Notified
 const digestOfStep = (step: string): string => createHash("sha256").update(step).digest("hex").slice(0, 8);
 
 function leafCauses(causes: readonly CausePath[]): readonly CausePath[] {
-  const distinct = [...new Map(causes.map((one) => [one.join(), one])).values()];
+  const distinct = [...new Map(causes.map((cause) => [cause.join(), cause])).values()];
   return distinct.filter((one) => !distinct.some((other) => other !== one && startsWith(other, one))).slice(-maxCauses);
 }
 

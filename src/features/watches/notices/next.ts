@@ -8,7 +8,7 @@ import { oneLine } from "../../../core/text/one-line.ts";
 import { hourMs } from "../../../core/time/duration.ts";
 import type { Task } from "../loop/tasks.ts";
 import type { Observation } from "../topic.ts";
-import { firstNotified, weigh } from "./news.ts";
+import { firstNotified, judgeNews } from "./news.ts";
 
 /** A problem that returns within this time reuses its message. That covers a crash every hour. */
 const reopenWithinMs = 2 * hourMs;
@@ -38,7 +38,7 @@ export function nextNotice(task: Task, before: Notice | null, seen: Observation,
     title: oneLine(seen.title, maxTitleLength),
     about,
     message,
-    watches: watchesAbout(task, about),
+    watches: matchingWatches(task, about),
     data: seen.data === undefined ? (before?.data ?? null) : redactJson(seen.data),
     ...(seen.impact?.isIntermittent !== undefined && { isIntermittent: seen.impact.isIntermittent }),
   };
@@ -60,7 +60,7 @@ export function nextNotice(task: Task, before: Notice | null, seen: Observation,
 
 /** For an open observation of a notice that is open, or that has ended lately. */
 function stillOrAgain(notice: Notice, seen: Observation, now: number): Draft {
-  const weighed = seen.impact === undefined ? null : weigh(notice, seen.impact, now);
+  const weighed = seen.impact === undefined ? null : judgeNews(notice, seen.impact, now);
   const kept = { ...notice, ...(weighed && { notified: weighed.notified }) };
   // A mute applies only to what its message reported.
   const next = weighed?.isNews === true ? { ...kept, muted: null, isNews: true as const } : kept;
@@ -77,7 +77,7 @@ function isPast(notice: Notice, now: number): boolean {
 }
 
 /** Returns all of the task's watches if none names the notice's objects more specifically. */
-function watchesAbout({ watches }: Task, about: Notice["about"]): readonly string[] {
+function matchingWatches({ watches }: Task, about: Notice["about"]): readonly string[] {
   const covering = watches.filter(({ scope: { namespace, workload } }) =>
     about.some((one) => (namespace ?? one.namespace) === one.namespace && (workload?.name ?? one.name) === one.name),
   );

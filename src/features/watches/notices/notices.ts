@@ -12,7 +12,7 @@ import type { ActiveWatch, TopicContext, TopicResult } from "../topic.ts";
 import type { Access } from "./access.ts";
 import { type Audience, askAudience, incidentsFor } from "./audience.ts";
 import { type Draft, nextNotice, noticeId } from "./next.ts";
-import { candidatesFor, placed, placeOf } from "./place.ts";
+import { candidatesFor, choosePlace, placeNotice } from "./place.ts";
 import { digestMessage, movedMessage } from "./render.ts";
 import { putLiving, putNotice, putShared } from "./show.ts";
 import { keptNotice, noticesToRemove } from "./upkeep.ts";
@@ -32,7 +32,7 @@ interface Edit {
 export interface Rights {
   /** Whether these watches may still post. */
   holds(watches: readonly ActiveWatch[]): Promise<boolean>;
-  accessOf(task: Task, incident: Incident, scopes: readonly WatchScope[]): Promise<Access>;
+  accessFor(task: Task, incident: Incident, scopes: readonly WatchScope[]): Promise<Access>;
 }
 
 export class Notices {
@@ -76,9 +76,9 @@ export class Notices {
     // After a failed write the notices are being read again.
     await this.#writing;
     const now = clock.now();
-    const changed = [...new Map(observations.map((one) => [noticeId(task.id, one.key), one]))].filter(
-      ([id, one]) => nextNotice(task, this.#in(channelId).get(id) ?? null, one, now) !== null,
-    );
+    const changed = [
+      ...new Map(observations.map((observation) => [noticeId(task.id, observation.key), observation])),
+    ].filter(([id, one]) => nextNotice(task, this.#in(channelId).get(id) ?? null, one, now) !== null);
     const isNewState =
       state !== undefined && JSON.stringify(state) !== JSON.stringify(this.#states.get(task.id) ?? null);
     if ((changed.length === 0 && !isNewState) || !isCurrent()) return;
@@ -109,7 +109,7 @@ export class Notices {
       const all = this.#all();
       const next: Edit["next"] = (before) => before && { ...before, state: "unwatched", endedAt: now };
       const edits = all
-        .filter((one) => isOpen(one) && watchesOf(tasks.get(one.task), one).length === 0)
+        .filter((one) => isOpen(one) && taskWatches(tasks.get(one.task), one).length === 0)
         .map(({ id, channelId }) => ({ id, channelId, next }));
       if (edits.length > 0) await this.#write(edits, (await this.#ask(null, edits)).audience);
       await this.#remove(
@@ -134,7 +134,7 @@ export class Notices {
     const placing = { incidents, audience, others: [], limit: 1, now };
     // A notice that stays held would otherwise cost a rights check each time.
     const isSame = drafts.every(
-      ({ draft, before }) => draft === before && isDeepStrictEqual(placeOf(draft, before, placing), before.place),
+      ({ draft, before }) => draft === before && isDeepStrictEqual(choosePlace(draft, before, placing), before.place),
     );
     if (isSame || !(await this.#rights.holds(task.watches.filter(({ isPaused }) => !isPaused)))) return;
     await this.#inTurn(async () => {
@@ -148,7 +148,7 @@ export class Notices {
   }
 
   #all(): readonly Notice[] {
-    return allIn(this.#channels);
+    return channelNotices(this.#channels);
   }
 
   async #read(): Promise<void> {
@@ -157,7 +157,7 @@ export class Notices {
     this.#readAt = this.#deps.clock.now();
     this.#channels.clear();
     this.#states.clear();
-    for (const one of notices) this.#in(one.channelId).set(one.id, one);
+    for (const notice of notices) this.#in(notice.channelId).set(notice.id, notice);
     for (const { id, state } of states) this.#states.set(id, state);
   }
 
@@ -194,7 +194,7 @@ export class Notices {
       return draft === null ? [] : [{ draft, before, incidents: candidatesFor(draft, before, incidents) }];
     });
     const audience = await askAudience(this.#deps, drafts, async (incident, scopes) =>
-      task === null ? "unknown" : this.#rights.accessOf(task, incident, scopes),
+      task === null ? "unknown" : this.#rights.accessFor(task, incident, scopes),
     );
     return { audience, incidents, drafts };
   }
@@ -220,7 +220,7 @@ export class Notices {
         const draft = next(before, incidents);
         if (before !== null) notices.set(id, before);
         if (draft === null) continue;
-        const notice = placed(draft, before, { ...placing, posted, others: [...notices.values()] });
+        const notice = placeNotice(draft, before, { ...placing, posted, others: [...notices.values()] });
         notices.set(id, notice);
         for (const { place } of before?.state === "open" ? [before, notice] : [notice])
           if (place.kind === "incident" && !audience.shared.has(place.channelId))
@@ -234,7 +234,7 @@ export class Notices {
         if (left?.place.kind === "channel")
           await putLiving(tx, channelId, left.place.key, movedMessage(left, draft.isNews ? "Got worse" : "Came back"));
         if (left?.place.kind === "digest") digests.set(left.place.key, channelId);
-        if (notice.place.kind === "digest" && digestRowOf(notice) !== (before && digestRowOf(before)))
+        if (notice.place.kind === "digest" && digestRow(notice) !== (before && digestRow(before)))
           digests.set(notice.place.key, channelId);
       }
       for (const [key, channelId] of digests) {
@@ -242,7 +242,7 @@ export class Notices {
         await putLiving(tx, channelId, key, digestMessage(rows));
       }
       for (const [key, channelId] of inIncidents) {
-        const after = allIn(new Map([...this.#channels, ...channels]));
+        const after = channelNotices(new Map([...this.#channels, ...channels]));
         await putShared(tx, { key, channelId, before: this.#all(), after }, now);
       }
       await also?.(tx);
@@ -253,15 +253,15 @@ export class Notices {
   }
 }
 
-const allIn = (channels: ReadonlyMap<string, ReadonlyMap<string, Notice>>): readonly Notice[] =>
+const channelNotices = (channels: ReadonlyMap<string, ReadonlyMap<string, Notice>>): readonly Notice[] =>
   [...channels.values()].flatMap((notices) => [...notices.values()]);
 
 const isOpen = ({ state }: Notice): boolean => state === "open";
 
-const watchesOf = (task: Task | undefined, { watches }: Notice): readonly ActiveWatch[] =>
+const taskWatches = (task: Task | undefined, { watches }: Notice): readonly ActiveWatch[] =>
   task?.watches.filter(({ id }) => watches.includes(id)) ?? [];
 
 const isFollowed = (task: Task | undefined, notice: Notice): boolean =>
-  isOpen(notice) && watchesOf(task, notice).some(({ isPaused }) => !isPaused);
+  isOpen(notice) && taskWatches(task, notice).some(({ isPaused }) => !isPaused);
 
-const digestRowOf = ({ place, title, state, times }: Notice): string => `${place.key} ${state} ${times} ${title}`;
+const digestRow = ({ place, title, state, times }: Notice): string => `${place.key} ${state} ${times} ${title}`;

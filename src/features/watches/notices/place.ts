@@ -14,7 +14,7 @@ export const digestOpenMs = 2 * minuteMs;
 /** These may use two thirds of a channel's limit, so that a wave of releases does not push a problem into a digest. */
 const routineTopics: readonly WatchTopic[] = ["releases", "outside-changes"];
 
-export interface Placing {
+export interface PlacementContext {
   readonly incidents: readonly Incident[];
   readonly audience: Audience;
   /** The channel's notices. */
@@ -32,7 +32,7 @@ export function candidatesFor(
 ): readonly Incident[] {
   const { place, state } = draft;
   if (state === "unwatched") return [];
-  const about = incidentsAbout(draft, incidents);
+  const about = relatedIncidents(draft, incidents);
   if (place === null) return about;
   // A message links to a public incident about the same thing. A private incident can't be linked, so a returning
   // notice moves into it.
@@ -43,13 +43,13 @@ export function candidatesFor(
 }
 
 /** The notice in its place. */
-export function placed(
+export function placeNotice(
   draft: Draft,
   before: Notice | null,
-  placing: Placing & { readonly posted: ReadonlySet<string> },
+  placing: PlacementContext & { readonly posted: ReadonlySet<string> },
 ): Notice {
   const { isNews: _, isUnannounced, ...notice } = draft;
-  const place = placeOf(draft, before, placing);
+  const place = choosePlace(draft, before, placing);
   const isMoved = draft.place === null || draft.isNews === true || draft.place.key !== place.key;
   const isEdit = place.kind === "digest" && placing.posted.has(place.key);
   return { ...notice, place, ...((isMoved ? isEdit && isBad(draft) : isUnannounced) && { isUnannounced: true }) };
@@ -59,19 +59,19 @@ export function placed(
 const isBad = ({ state, topic, notified }: Draft): boolean =>
   state === "open" && (!routineTopics.includes(topic) || (notified?.causes.length ?? 0) > 0);
 
-export function placeOf(draft: Draft, before: Notice | null, placing: Placing): NoticePlace {
+export function choosePlace(draft: Draft, before: Notice | null, context: PlacementContext): NoticePlace {
   const { place, state } = draft;
   if (place !== null && state === "unwatched") return place;
   const current = place?.kind === "incident" ? place : null;
-  for (const incident of candidatesFor(draft, before, placing.incidents)) {
-    const access = placing.audience.accessOf(incident, draft);
+  for (const incident of candidatesFor(draft, before, context.incidents)) {
+    const access = context.audience.accessFor(incident, draft);
     if (access === "allowed") return inIncident(draft, incident);
     // A missing answer moves nothing out of its incident.
     const stays = access === "unknown" && incident.id === current?.incident;
     if (stays || (incident.isPrivate && access !== "denied")) return { ...inIncident(draft, incident), isHeld: true };
   }
   if (current !== null && state === "over") return { ...current, isHeld: true };
-  return place === null || current !== null || draft.isNews === true ? inChannel(draft, placing) : place;
+  return place === null || current !== null || draft.isNews === true ? inChannel(draft, context) : place;
 }
 
 /** All channels that watch the object share this message, and the next one if they see the same change. */
@@ -81,11 +81,11 @@ function inIncident(draft: Draft, incident: Incident): Extract<NoticePlace, { ki
   const here = { kind: "incident", incident: incident.id, channelId } as const;
   const isHere = place?.kind === "incident" && place.incident === incident.id && place.channelId === channelId;
   if (isHere && isNews !== true) return { ...here, key: place.key };
-  const news = isHere ? ` ${JSON.stringify([notified?.causes.at(-1), notified?.level, notified?.count])}` : "";
-  return { ...here, key: `watch:${channelId}:${noticeId(`${incident.id} ${cluster} ${topic}`, key + news)}` };
+  const suffix = isHere ? ` ${JSON.stringify([notified?.causes.at(-1), notified?.level, notified?.count])}` : "";
+  return { ...here, key: `watch:${channelId}:${noticeId(`${incident.id} ${cluster} ${topic}`, key + suffix)}` };
 }
 
-function inChannel(draft: Draft, { others, limit, now }: Placing): NoticePlace {
+function inChannel(draft: Draft, { others, limit, now }: PlacementContext): NoticePlace {
   const recent = others
     .map(({ place }) => place)
     .filter((one) => one.kind !== "incident")
@@ -105,13 +105,16 @@ function inChannel(draft: Draft, { others, limit, now }: Placing): NoticePlace {
  * Returns the related ongoing incidents, private ones first. An incident about a whole cluster takes only notices about
  * nodes, or it would silence every channel.
  */
-export function incidentsAbout({ about }: Pick<Notice, "about">, incidents: readonly Incident[]): readonly Incident[] {
+export function relatedIncidents(
+  { about }: Pick<Notice, "about">,
+  incidents: readonly Incident[],
+): readonly Incident[] {
   const isAbout = ({ service }: Incident): boolean =>
     about.some(
       ({ cluster, namespace, name }) =>
         service?.cluster === cluster && (service.namespace ?? "") === namespace && (service.name ?? name) === name,
     );
   return incidents
-    .filter((one) => isOngoing(one) && !one.isDrill && isAbout(one))
+    .filter((incident) => isOngoing(incident) && !incident.isDrill && isAbout(incident))
     .sort((a, b) => Number(b.isPrivate) - Number(a.isPrivate));
 }

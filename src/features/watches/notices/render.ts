@@ -18,8 +18,8 @@ export const canMute = ({ topic, place }: Notice): boolean =>
 export function noticeMessage(notice: Notice, now: number): Message {
   const { title, state, muted, message: own, id } = notice;
   if (state === "unwatched") return oneLineMessage("info", [`No longer watched: ${title}`]);
-  if (own === null) return withParts(overMessage(notice), returns(notice));
-  if (state === "over") return withParts(own, returns(notice));
+  if (own === null) return withParts(overMessage(notice), renderRecurrences(notice));
+  if (state === "over") return withParts(own, renderRecurrences(notice));
   if (muted !== null && isMuted(notice, now) && notice.place.kind !== "incident") {
     const by: Text = ["Muted by ", personName(muted.by.userId), " until ", time(muted.until), "."];
     const unmute = { action: "run-command", label: "Unmute", value: `watch unmute ${id}` } as const;
@@ -31,8 +31,8 @@ export function noticeMessage(notice: Notice, now: number): Message {
   const hasIncident = notice.place.kind === "incident" || notice.incident !== undefined;
   const parts = hasIncident ? own.parts.flatMap(withoutDeclaring) : own.parts;
   const mute = { action: "run-command", label: "Mute", value: `watch mute ${id}` } as const;
-  const said = { ...own, parts: canMute(notice) ? withButton(parts, mute) : parts };
-  return withParts(said, [...returns(notice), ...incidentLine(notice)]);
+  const withMute = { ...own, parts: canMute(notice) ? withButton(parts, mute) : parts };
+  return withParts(withMute, [...renderRecurrences(notice), ...incidentLine(notice)]);
 }
 
 /** Replaces the message of a notice that was posted again. */
@@ -49,12 +49,15 @@ export const leftMessage = ({ title }: Notice, isInChannel: boolean): Message =>
     `${isInChannel ? "Continues in the channel that watches it" : "No longer updated here"}: ${title}`,
   ]);
 
-const withParts = (said: Message, parts: readonly Part[]): Message => ({ ...said, parts: [...said.parts, ...parts] });
+const withParts = (message: Message, parts: readonly Part[]): Message => ({
+  ...message,
+  parts: [...message.parts, ...parts],
+});
 
 /** The title of a problem is `PLACE: DIAGNOSIS`, and a diagnosis is in the present tense. */
 function overMessage(notice: Notice): Message {
   const { title, topic } = notice;
-  const lead = `Over after ${lasted(notice)}: `;
+  const lead = `Over after ${formatLasted(notice)}: `;
   const [, place, diagnosis] = (topic === "problems" && /^(.+?): (.+)$/.exec(title)) || [];
   if (diagnosis === undefined) return oneLineMessage("ok", [lead + title]);
   return message(lead + title, [
@@ -63,13 +66,13 @@ function overMessage(notice: Notice): Message {
   ]);
 }
 
-function lasted({ since, endedAt }: Notice): string {
+function formatLasted({ since, endedAt }: Notice): string {
   const ms = Math.max(0, (endedAt ?? since) - since);
   return formatDuration(ms < 2 * minuteMs ? ms : ms - (ms % minuteMs));
 }
 
 /** The message above describes only the latest occurrence. */
-const returns = ({ times, firstSince }: Notice): readonly Piece[] =>
+const renderRecurrences = ({ times, firstSince }: Notice): readonly Piece[] =>
   times === 1 ? [] : [{ kind: "small", text: [`${times} times in all. The first began `, time(firstSince), "."] }];
 
 const incidentLine = ({ incident }: Notice): readonly Piece[] =>

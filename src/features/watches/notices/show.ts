@@ -5,8 +5,8 @@ import { postTo } from "../../../core/records/outbox.ts";
 import type { Notice } from "../../../core/records/watch.ts";
 import { leftMessage, noticeMessage } from "./render.ts";
 
-export function putLiving(tx: Tx, channelId: string, key: string, said: Message): Promise<void> {
-  return tx.outbox.put({ ...postTo(channelId, key, said), living: true });
+export function putLiving(tx: Tx, channelId: string, key: string, message: Message): Promise<void> {
+  return tx.outbox.put({ ...postTo(channelId, key, message), living: true });
 }
 
 /** Stores the notice, and posts or edits its message in its own channel unless the text is unchanged. */
@@ -14,11 +14,12 @@ export async function putNotice(tx: Tx, notice: Notice, before: Notice | null, n
   await tx.watchNotices.put(notice);
   const { place } = notice;
   if (place.kind !== "channel") return;
-  const said = noticeMessage(notice, now);
-  const isSame = before?.place.key === place.key && JSON.stringify(noticeMessage(before, now)) === JSON.stringify(said);
+  const rendered = noticeMessage(notice, now);
+  const isSame =
+    before?.place.key === place.key && JSON.stringify(noticeMessage(before, now)) === JSON.stringify(rendered);
   // A mute that has run out reads as no mute, but Slack still shows it.
   if (isSame && before.muted?.until === notice.muted?.until) return;
-  await putLiving(tx, notice.channelId, place.key, said);
+  await putLiving(tx, notice.channelId, place.key, rendered);
 }
 
 export interface Shared {
@@ -31,7 +32,7 @@ export interface Shared {
 
 /** Posts or edits the one message that the notices of several channels have in an incident. */
 export async function putShared(tx: Tx, { key, channelId, before, after }: Shared, now: number): Promise<void> {
-  const [was, is] = [shownAt(key, before), shownAt(key, after)];
+  const [was, is] = [sharedNotice(key, before), sharedNotice(key, after)];
   if (is !== undefined) {
     const said = noticeMessage(is, now);
     const isSame = was !== undefined && JSON.stringify(noticeMessage(was, now)) === JSON.stringify(said);
@@ -45,7 +46,7 @@ export async function putShared(tx: Tx, { key, channelId, before, after }: Share
 const stateOrder: readonly Notice["state"][] = ["open", "over", "unwatched"];
 
 /** The notice is open while it is open in any channel. The channel that sees the most of it provides the text. */
-function shownAt(key: string, notices: readonly Notice[]): Notice | undefined {
+function sharedNotice(key: string, notices: readonly Notice[]): Notice | undefined {
   return notices
     .filter(({ place }) => place.kind === "incident" && place.key === key && !place.isHeld)
     .sort(

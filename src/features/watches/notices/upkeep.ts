@@ -5,7 +5,7 @@ import type { Notice, WatchTopic } from "../../../core/records/watch.ts";
 import { dayMs, hourMs } from "../../../core/time/duration.ts";
 import { lastingMs } from "../topic.ts";
 import { type Draft, isMuted } from "./next.ts";
-import { digestOpenMs, incidentsAbout, limitWindowMs } from "./place.ts";
+import { digestOpenMs, limitWindowMs, relatedIncidents } from "./place.ts";
 
 /** Longer than the bot remembers changes, so that none of them is posted again. */
 const keptMs = 2 * dayMs;
@@ -26,8 +26,8 @@ const settledMs = limitWindowMs;
 
 /** Returns the notices that ended two days ago, and the oldest superseded ones if there are too many. */
 export function noticesToRemove(notices: readonly Notice[], now: number): readonly Notice[] {
-  const expired = notices.filter((one) => isExpired(one, now));
-  const superseded = supersededAmong(notices).filter((one) => endOf(one) < now - settledMs);
+  const expired = notices.filter((notice) => isExpired(notice, now));
+  const superseded = supersededAmong(notices).filter((one) => endTime(one) < now - settledMs);
   return superseded.length > maxSuperseded
     ? [...new Set([...expired, ...superseded.sort(latestFirst).slice(maxSuperseded)])]
     : expired;
@@ -41,19 +41,19 @@ function supersededAmong(notices: readonly Notice[]): readonly Notice[] {
   const ended = notices.filter(({ topic, state }) => state !== "open" && eventTopics.includes(topic));
   // A digest is rebuilt from its notices whenever an open one changes, so removing the others would drop their rows.
   const inUse = new Set(notices.filter(({ state }) => state === "open").map(({ place }) => place.key));
-  return [...Map.groupBy(ended, seriesOf).values()]
+  return [...Map.groupBy(ended, seriesKey).values()]
     .flatMap((series) => series.sort(latestFirst).slice(1))
     .filter(({ place }) => !inUse.has(place.key));
 }
 
 /** The key of an event starts with its subject's kind and name. The subject of a release may be its objects' owner. */
-const seriesOf = ({ task, state, key, about }: Notice): string =>
+const seriesKey = ({ task, state, key, about }: Notice): string =>
   [task, state, ...key.split(" ", 2), ...about.map(({ kind, namespace, name }) => `${kind} ${namespace}/${name}`)].join(
     " ",
   );
 
-const endOf = ({ endedAt }: Notice): number => endedAt ?? 0;
-const latestFirst = (a: Notice, b: Notice): number => endOf(b) - endOf(a) || b.since - a.since;
+const endTime = ({ endedAt }: Notice): number => endedAt ?? 0;
+const latestFirst = (a: Notice, b: Notice): number => endTime(b) - endTime(a) || b.since - a.since;
 
 /** Returns null if nothing changes, and the notice itself if only its place must be chosen again. */
 export function keptNotice(notice: Notice, incidents: readonly Incident[], now: number): Draft | null {
@@ -65,7 +65,7 @@ export function keptNotice(notice: Notice, incidents: readonly Incident[], now: 
     return isThere && !place.isHeld ? null : notice;
   }
   if (notice.muted !== null) return isMuted(notice, now) ? null : { ...notice, muted: null };
-  const about = incidentsAbout(notice, incidents);
+  const about = relatedIncidents(notice, incidents);
   const isOld = notice.isIntermittent !== true || now - place.at >= lasting.intermittentAgeMs;
   const hasLasted = notice.times > 1 && place.at < notice.since && now - notice.since >= lasting.forMs && isOld;
   const isUnheard = notice.isUnannounced === true && now - place.at >= digestOpenMs;

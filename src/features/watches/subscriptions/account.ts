@@ -1,7 +1,7 @@
 // Finds the account that a channel's watches read as.
 
 import { accountPerson } from "../../../core/account.ts";
-import { watchesUserOf } from "../../../core/kube/installation.ts";
+import { watchesUserName } from "../../../core/kube/installation.ts";
 import type { Person } from "../../../core/person.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import type { Deps } from "../../../dispatch/deps.ts";
@@ -46,7 +46,7 @@ const noAccount = ({ config }: Deps): Refusal => ({
     "The configuration names no account for this channel's watches.",
     [
       "The bot's admin must add:",
-      `accounts: [{ name: watches, title: Watches, user: ${watchesUserOf(config.installation)} }]`,
+      `accounts: [{ name: watches, title: Watches, user: ${watchesUserName(config.installation)} }]`,
       "watches: { account: watches }",
       `and the rule ${readRule("watches")}`,
       "Then they apply the output of countersign rbac, and type `/ops policy apply because watches`",

@@ -7,7 +7,7 @@ import type { Deps } from "../../../dispatch/deps.ts";
 const watchAnnotation = "countersign.dev/watch";
 export const topicsAnnotation = "countersign.dev/watch-topics";
 
-export interface Annotated {
+export interface AnnotatedObject {
   readonly scope: WatchScope;
   /** The annotation's raw value. */
   readonly channels: string;
@@ -15,7 +15,7 @@ export interface Annotated {
 }
 
 interface Snapshot {
-  readonly annotated: readonly Annotated[];
+  readonly annotated: readonly AnnotatedObject[];
   /** False while the object's kind can't be listed. It is then unknown whether the object has an annotation. */
   knows(scope: WatchScope): boolean;
 }
@@ -27,7 +27,7 @@ interface Source {
   readonly kind: string;
   readonly resource: string;
   /** null until the first list has ended. */
-  found: Map<string, Annotated> | null;
+  found: Map<string, AnnotatedObject> | null;
 }
 
 export class Annotations {
@@ -57,7 +57,7 @@ export class Annotations {
   }
 
   #follow(source: Source): void {
-    const found = new Map<string, Annotated>();
+    const found = new Map<string, AnnotatedObject>();
     const stop = new AbortController();
     const listener = (event: ObjectEvent): void => {
       const isListed = source.found === found;
@@ -84,7 +84,7 @@ export class Annotations {
 
 /** Returns whether anything differs now. */
 function keep(
-  found: Map<string, Annotated>,
+  found: Map<string, AnnotatedObject>,
   { cluster, kind }: Source,
   { type, object }: Extract<ObjectEvent, { readonly object: unknown }>,
 ): boolean {

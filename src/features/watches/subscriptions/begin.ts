@@ -1,19 +1,19 @@
 // Begins the watches that somebody typed: checks the channel, the account and the creator, then stores them.
 import { bold, type Message, person as mention, message, type Part, time } from "../../../core/messages/message.ts";
 import { plainText } from "../../../core/messages/plain-text.ts";
-import { type Person, refOf } from "../../../core/person.ts";
+import { type Person, toPersonRef } from "../../../core/person.ts";
 import { type Watch, type WatchScope, type WatchTopic, watchTopics } from "../../../core/records/watch.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import { sentence } from "../../../core/verbs/command-text.ts";
 import type { Deps } from "../../../dispatch/deps.ts";
 import { rolloutResource } from "../../../kubernetes/argo-rollout.ts";
-import { argumentsOf, formatScope, formatTopics } from "../model/format.ts";
+import { formatArguments, formatScope, formatTopics } from "../model/format.ts";
 import type { WantedWatch } from "../model/port.ts";
 import { accessTo } from "../model/reads.ts";
 import { accountNamed, accountOfChannel } from "./account.ts";
 import { checkLimits } from "./limits.ts";
 import { checkAccount, checkCreator, checkMayWatch, isUnanswered, mustHideRollouts, type Readers } from "./rights.ts";
-import { putWatch, tell, watchesChanged, watchId } from "./stored.ts";
+import { notify, putWatch, watchesChanged, watchId } from "./stored.ts";
 
 export async function beginWatches(deps: Deps, creator: Person, wanted: WantedWatch): Promise<Message | Refusal> {
   const { channelId, scopes, forMs } = wanted;
@@ -39,11 +39,11 @@ export async function beginWatches(deps: Deps, creator: Person, wanted: WantedWa
     if (isRefusal(hides)) return hides;
     if (hides && (await hasRollouts(deps, scope)))
       notes.add(`${creator.name} may not read Argo Rollouts, so their releases and changes are left out.`);
-    const made = { source: "command", createdBy: refOf(creator), createdAt: now, account: name, policy } as const;
+    const made = { source: "command", createdBy: toPersonRef(creator), createdAt: now, account: name, policy } as const;
     const optional = { ...(forMs !== null && { expiresAt: now + forMs }), ...(hides && { hidesRollouts: hides }) };
     watches.push({ id: watchId("command", channelId, scope), channelId, scope, topics, ...made, ...optional });
   }
-  const said = await deps.store.transact(async (tx) => {
+  const announcement = await deps.store.transact(async (tx) => {
     const before = await tx.watches.all();
     const tooMany = checkLimits(before, watches);
     if (tooMany !== null) return tooMany;
@@ -52,12 +52,12 @@ export async function beginWatches(deps: Deps, creator: Person, wanted: WantedWa
     // A problem that began before the command was repeated is still reported.
     for (const watch of watches)
       await putWatch(deps, tx, { ...watch, createdAt: earlier(watch)?.createdAt ?? now }, creator);
-    const told = describe(watches, "now watches", notes);
-    await tell(deps, tx, channelId, told);
-    return { ...told, repeats: channelId };
+    const announcement = describe(watches, "now watches", notes);
+    await notify(deps, tx, channelId, announcement);
+    return { ...announcement, repeats: channelId };
   });
   watchesChanged(deps);
-  return said;
+  return announcement;
 }
 
 async function mayReadNodes({ clusters }: Deps, person: Person, { cluster }: WatchScope): Promise<boolean> {
@@ -125,7 +125,7 @@ async function chooseTopics(
   if (scope.namespace === null)
     return { ...refusal, hint: "Name a namespace that you may read, as in `/ops watch shop --selector team=payments`" };
   if (passed.length === 0) return refusal;
-  return { ...refusal, hint: `You may watch less: \`/ops watch ${argumentsOf(scope)} --topics ${passed.join()}\`` };
+  return { ...refusal, hint: `You may watch less: \`/ops watch ${formatArguments(scope)} --topics ${passed.join()}\`` };
 }
 
 function describe(watches: readonly Watch[], does: string, notes: ReadonlySet<string>): Message {

@@ -1,6 +1,6 @@
 // Keeps the watches that people began with their cluster when it is renamed. The configuration decides about the others.
 import { isOrMayBeConfigured } from "../../../core/records/known-clusters.ts";
-import { knownClustersIn } from "../../../core/records/stored-clusters.ts";
+import { parseKnownClusters } from "../../../core/records/stored-clusters.ts";
 import type { Watch } from "../../../core/records/watch.ts";
 import { counted } from "../../../core/text/plural.ts";
 import type { Deps } from "../../../dispatch/deps.ts";
@@ -12,7 +12,7 @@ const isTyped = ({ source }: Watch): boolean => source === "command";
 export const watchRecords: ClusterRecordHooks = {
   async list({ store }, cluster) {
     const { length } = (await store.watches.all()).filter((one) => isTyped(one) && one.scope.cluster === cluster);
-    return length === 0 ? [] : [{ what: counted(length, "watch"), fate: "follows" }];
+    return length === 0 ? [] : [{ what: counted(length, "watch"), onRename: "follows" }];
   },
   async rename(deps, tx, rename) {
     const moving = (await tx.watches.all()).filter(
@@ -20,7 +20,7 @@ export const watchRecords: ClusterRecordHooks = {
     );
     // Remove all of them first, because if two names swap, one watch's new id can be another's old id.
     for (const watch of moving)
-      await removeWatch(deps, tx, watch, { actor: null, says: "It goes on under its cluster's new name." });
+      await removeWatch(deps, tx, watch, { actor: null, message: "It goes on under its cluster's new name." });
     for (const watch of moving) {
       const scope = { ...watch.scope, cluster: rename(watch.scope.cluster) };
       await putWatch(deps, tx, { ...watch, id: watchId("command", watch.channelId, scope), scope }, null);
@@ -32,5 +32,5 @@ export const watchRecords: ClusterRecordHooks = {
 /** Whether this process lacks the watch's cluster, which may still turn up under this name or another. */
 export async function awaitsCluster({ store, clusters }: Deps, { scope }: Watch): Promise<boolean> {
   if (clusters.get(scope.cluster) !== null) return false;
-  return isOrMayBeConfigured(knownClustersIn(await store.settings.get("known-clusters")), scope.cluster);
+  return isOrMayBeConfigured(parseKnownClusters(await store.settings.get("known-clusters")), scope.cluster);
 }

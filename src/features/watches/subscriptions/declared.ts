@@ -1,15 +1,15 @@
 // Works out the watches that the configuration and annotations ask for. Pure.
 import type { WatchChannelConfig, WatchesConfig } from "../../../core/config/config.ts";
-import { labelSelectorOf } from "../../../core/kube/label-selector.ts";
-import { readTopics, type Watch, type WatchScope, watchTopics, workloadOf } from "../../../core/records/watch.ts";
+import { parseLabelSelector } from "../../../core/kube/label-selector.ts";
+import { parseWorkload, readTopics, type Watch, type WatchScope, watchTopics } from "../../../core/records/watch.ts";
 import { isRefusal } from "../../../core/refusal.ts";
 import { redact } from "../../../core/secrets/secrets.ts";
 import { oneLine } from "../../../core/text/one-line.ts";
-import { type Annotated, topicsAnnotation } from "./annotations.ts";
+import { type AnnotatedObject, topicsAnnotation } from "./annotations.ts";
 import { maxAnnotated, maxIgnored } from "./limits.ts";
 import { watchId } from "./stored.ts";
 
-export type Declared = Pick<Watch, "id" | "source" | "channelId" | "scope" | "topics" | "account" | "suspended">;
+export type DeclaredWatch = Pick<Watch, "id" | "source" | "channelId" | "scope" | "topics" | "account" | "suspended">;
 
 export interface Declarations {
   readonly config: WatchesConfig;
@@ -19,22 +19,25 @@ export interface Declarations {
    * not answered.
    */
   readonly channelIds: ReadonlyMap<string, string | null>;
-  readonly annotated: readonly Annotated[];
+  readonly annotated: readonly AnnotatedObject[];
 }
 
 /** The separators that people write between names, including those of JSON and YAML lists. */
 const separators = /[\s,;[\]"']+/;
 const maxChannelsNamed = 10;
 
-const bare = (channel: string): string => channel.replace(/^#/, "").toLowerCase();
+const bareChannelName = (channel: string): string => channel.replace(/^#/, "").toLowerCase();
 const quoted = (text: string): string => `“${oneLine(redact(text), 80)}”`;
 
 /** `undecided` holds the ids of the watches whose channel Slack has not resolved yet. */
-export function declaredWatches(given: Declarations): { watches: readonly Declared[]; undecided: ReadonlySet<string> } {
+export function declaredWatches(given: Declarations): {
+  watches: readonly DeclaredWatch[];
+  undecided: ReadonlySet<string>;
+} {
   const { config, channelIds } = given;
-  const byId = new Map<string, Declared>();
+  const byId = new Map<string, DeclaredWatch>();
   const undecided = new Set<string>();
-  const add = (entry: WatchChannelConfig, wanted: Pick<Declared, "source" | "scope" | "topics">): void => {
+  const add = (entry: WatchChannelConfig, wanted: Pick<DeclaredWatch, "source" | "scope" | "topics">): void => {
     const id = watchId(wanted.source, entry.channel, wanted.scope);
     const channelId = channelIds.get(entry.channel);
     const topics = watchTopics.filter((one) => wanted.topics.includes(one) || byId.get(id)?.topics.includes(one));
@@ -46,14 +49,16 @@ export function declaredWatches(given: Declarations): { watches: readonly Declar
   for (const entry of config.channels)
     for (const watch of entry.watch)
       for (const cluster of watch.clusters ?? given.clusters)
-        add(entry, { source: "configuration", scope: scopeOf(cluster, watch), topics: watch.topics ?? watchTopics });
-  const ignored: Declared[] = [];
+        add(entry, { source: "configuration", scope: toScope(cluster, watch), topics: watch.topics ?? watchTopics });
+  const ignored: DeclaredWatch[] = [];
   const configured = byId.size;
   for (const { scope, channels, topics: written } of given.annotated) {
     const topics = written.trim() === "" ? watchTopics : readTopics(written);
-    for (const name of new Set(channels.split(separators).filter(Boolean).slice(0, maxChannelsNamed).map(bare))) {
+    for (const name of new Set(
+      channels.split(separators).filter(Boolean).slice(0, maxChannelsNamed).map(bareChannelName),
+    )) {
       const entry = config.channels.find(({ channel }) =>
-        [channel, channelIds.get(channel) ?? channel].map(bare).includes(name),
+        [channel, channelIds.get(channel) ?? channel].map(bareChannelName).includes(name),
       );
       const ignore = (suspended: string) =>
         ignored.push({
@@ -73,9 +78,9 @@ export function declaredWatches(given: Declarations): { watches: readonly Declar
   return { watches: [...byId.values(), ...ignored.slice(0, maxIgnored)], undecided };
 }
 
-function scopeOf(cluster: string, written: WatchChannelConfig["watch"][number]): WatchScope {
-  const workload = written.workload === undefined ? undefined : workloadOf(written.workload);
-  const selector = written.selector === undefined ? undefined : labelSelectorOf(written.selector);
+function toScope(cluster: string, written: WatchChannelConfig["watch"][number]): WatchScope {
+  const workload = written.workload === undefined ? undefined : parseWorkload(written.workload);
+  const selector = written.selector === undefined ? undefined : parseLabelSelector(written.selector);
   if (workload === null || isRefusal(selector)) throw new Error("the configuration let a wrong watch through");
   return {
     cluster,

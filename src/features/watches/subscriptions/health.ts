@@ -9,7 +9,7 @@ import { repeatingIn } from "../../../kubernetes/health/signs.ts";
 import { formatScope } from "../model/format.ts";
 
 export type Health =
-  | { readonly kind: "healthy"; readonly says: string }
+  | { readonly kind: "healthy"; readonly message: string }
   | { readonly kind: "unhealthy" | "gone" | "unknown" };
 
 const overviewScope = ({ namespace }: WatchScope): OverviewScope =>
@@ -22,7 +22,7 @@ export function cachedHealth(cluster: Cluster, scope: WatchScope, now: number): 
 
 export async function readHealth(cluster: Cluster, scope: WatchScope, now: number): Promise<Health | Refusal> {
   if (scope.workload?.kind === "Rollout") return rolloutHealth(cluster, scope.namespace, scope.workload.name);
-  const overview = await cluster.lookOver(overviewScope(scope));
+  const overview = await cluster.loadOverview(overviewScope(scope));
   if (isRefusal(overview)) return overview;
   if (overview?.isPartial !== true) return healthIn(overview, scope, now);
   const place = formatScope({ cluster: scope.cluster, namespace: scope.namespace });
@@ -42,12 +42,12 @@ function healthIn(overview: Overview | null, { namespace, workload }: WatchScope
     // The pods of a failed Job stay until somebody deletes them.
     const hasTrouble = repeating.size > 0 || troubled.some((pod) => !/^(?:Cron)?Job\//.test(pod.workload));
     const isWell = !hasTrouble && workloads.every((row) => isReady(row) || row.health === "scaled-to-zero");
-    return isWell ? { kind: "healthy", says: `${counted(pods.ready, "pod")} ready` } : { kind: "unhealthy" };
+    return isWell ? { kind: "healthy", message: `${counted(pods.ready, "pod")} ready` } : { kind: "unhealthy" };
   }
   const row = workloads.find(({ object }) => object.kind.kind === workload.kind && object.name === workload.name);
   if (row === undefined) return { kind: "gone" };
   const isWell = isReady(row) && !repeating.has(`${namespace}/${workload.kind}/${workload.name}`);
-  return isWell ? { kind: "healthy", says: row.says } : { kind: "unhealthy" };
+  return isWell ? { kind: "healthy", message: row.statusText } : { kind: "unhealthy" };
 }
 
 async function rolloutHealth(cluster: Cluster, namespace: string | null, name: string): Promise<Health | Refusal> {
@@ -58,5 +58,5 @@ async function rolloutHealth(cluster: Cluster, namespace: string | null, name: s
   const { isSeen, phase } = rolloutState(rollout);
   const [ready, desired] = [numberAt(rollout, 0, "status", "readyReplicas"), numberAt(rollout, 1, "spec", "replicas")];
   const isWell = isSeen && phase === "Healthy" && ready >= desired && desired > 0;
-  return isWell ? { kind: "healthy", says: `${ready} of ${desired} ready` } : { kind: "unhealthy" };
+  return isWell ? { kind: "healthy", message: `${ready} of ${desired} ready` } : { kind: "unhealthy" };
 }

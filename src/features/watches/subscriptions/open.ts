@@ -1,14 +1,14 @@
 // Provides the active watches to the loop, and keeps them up to date in the background.
 import type { Person } from "../../../core/person.ts";
 import type { Notice, Watch } from "../../../core/records/watch.ts";
-import { weigh } from "../notices/news.ts";
+import { judgeNews } from "../notices/news.ts";
 import type { ActiveWatch, LoopDeps, Observation, TopicContext, TopicResult } from "../topic.ts";
 import { Wakeup } from "../wake.ts";
 import { accountNamed } from "./account.ts";
 import { Rechecks } from "./rechecks.ts";
 import { Reconciler } from "./reconcile.ts";
 import { stopWatch } from "./stop.ts";
-import { isUnchanged, revisionOf, watchesChanged } from "./stored.ts";
+import { isUnchanged, watchesChanged, watchesRevision } from "./stored.ts";
 import { HealthWaits } from "./until-healthy.ts";
 
 /** A watch that another replica began or ended counts within this time. */
@@ -33,7 +33,7 @@ export class Subscriptions {
   /** Cheap. Returns the same array while nothing has changed. A watch that it leaves out has ended or is suspended. */
   async active(): Promise<readonly ActiveWatch[]> {
     const { deps } = this.#loop.handling;
-    const now = { revision: revisionOf(deps.store), policy: deps.policy().digest, at: deps.clock.now() };
+    const now = { revision: watchesRevision(deps.store), policy: deps.policy().digest, at: deps.clock.now() };
     const before = this.#loaded;
     const isSame = now.revision === before.revision && now.policy === before.policy;
     if (isSame && (deps.store.exclusive || Math.abs(now.at - before.at) < reloadMs)) return this.#active;
@@ -47,7 +47,7 @@ export class Subscriptions {
     const groups = Map.groupBy(active, ({ channelId, scope }) => `${channelId} ${scope.cluster}`);
     this.#active = [...groups.values()].flatMap((group) => {
       const userIds = group.map(({ id }) => creators.get(id));
-      return group.map((one) => ({ ...one, account: readingFor(one.account, userIds) }));
+      return group.map((one) => ({ ...one, account: buildReader(one.account, userIds) }));
     });
     this.#wakeup.wake();
     return this.#active;
@@ -58,7 +58,7 @@ export class Subscriptions {
    * or can't be checked.
    */
   async mayPost({ watches, notices, now }: TopicContext, { observations }: TopicResult): Promise<boolean> {
-    return !observations.some((one) => isNews(one, notices, now)) || this.holds(watches);
+    return !observations.some((observation) => isNews(observation, notices, now)) || this.holds(watches);
   }
 
   async holds(watches: readonly ActiveWatch[]): Promise<boolean> {
@@ -114,7 +114,7 @@ export class Subscriptions {
     for (const watch of watches.filter((one) => endOf(one) <= now)) {
       await transact(async (tx) => {
         if (await isUnchanged(tx, watch))
-          await stopWatch(deps, tx, watch, { cause: "expiry", says: "Its time is over." });
+          await stopWatch(deps, tx, watch, { cause: "expiry", message: "Its time is over." });
       });
       watchesChanged(deps);
     }
@@ -123,16 +123,16 @@ export class Subscriptions {
 }
 
 /** A channel's watches of one cluster read together. If a command began each, they read no more than their creators may. */
-function readingFor(account: Person, creators: readonly (string | undefined)[]): Person {
+function buildReader(account: Person, creators: readonly (string | undefined)[]): Person {
   const userIds = creators.filter((one) => one !== undefined);
   if (account.runsAs === undefined || userIds.length < creators.length) return account;
   return { ...account, runsAs: { ...account.runsAs, readsFor: [...new Set(userIds)].sort() } };
 }
 
 function isNews({ key, state, title, message, impact }: Observation, notices: readonly Notice[], now: number): boolean {
-  const known = notices.find((one) => one.key === key);
+  const known = notices.find((notice) => notice.key === key);
   if (known === undefined) return state === "open" || message !== undefined;
-  if (state === "open" && impact !== undefined && weigh(known, impact, now).isNews) return true;
+  if (state === "open" && impact !== undefined && judgeNews(known, impact, now).isNews) return true;
   const isSameText = message === undefined || JSON.stringify(message) === JSON.stringify(known.message);
   return known.state !== state || known.title !== title || !isSameText;
 }

@@ -12,8 +12,8 @@ import type { Watches } from "../model/port.ts";
 import { accessTo, topicReads } from "../model/reads.ts";
 import { canMute } from "../notices/render.ts";
 import { beginWatches } from "./begin.ts";
-import { placeOf } from "./rights.ts";
-import { removeWatch, tell, watchesChanged } from "./stored.ts";
+import { scopeTarget } from "./rights.ts";
+import { notify, removeWatch, watchesChanged } from "./stored.ts";
 import { beginUntilHealthy } from "./until-healthy.ts";
 
 export function watchesPort(deps: Deps, person: Person): Watches {
@@ -53,29 +53,29 @@ function withPossibleTopics({ systems }: Deps, watch: Watch): Watch {
 
 async function maySee(deps: Deps, person: Person, { scope }: Watch): Promise<boolean> {
   const cluster = deps.clusters.as({ kind: "person", person, role: null }).get(scope.cluster);
-  if (cluster === null || !mayRead(deps, person, { verb: "describe", places: [placeOf(scope)] })) return false;
+  if (cluster === null || !mayRead(deps, person, { verb: "describe", places: [scopeTarget(scope)] })) return false;
   return (await cluster.mayRead(accessTo("deployments.apps", scope.namespace))) === true;
 }
 
 async function endWatches(deps: Deps, person: Person, watches: readonly Watch[]): Promise<Message | Refusal> {
-  const said = await deps.store.transact(async (tx) => {
+  const announcement = await deps.store.transact(async (tx) => {
     const ended: Watch[] = [];
     for (const { id } of watches) {
       const watch = await tx.watches.get(id);
       if (watch?.source !== "command") continue;
-      await removeWatch(deps, tx, watch, { actor: person, says: `${person.name} ended it.` });
+      await removeWatch(deps, tx, watch, { actor: person, message: `${person.name} ended it.` });
       ended.push(watch);
     }
-    const names = (some: readonly Watch[]) => bold(some.map(({ scope }) => formatScope(scope)).join(", "));
+    const names = (watches: readonly Watch[]) => bold(watches.map(({ scope }) => formatScope(scope)).join(", "));
     const ofChannel = ended.filter(({ isUntilHealthy }) => !isUntilHealthy);
     const [first] = ofChannel;
     if (ended.length === 0) return refuse("already-so", "That watch has ended already.", "See `/ops watches`");
     if (first === undefined) return notice("ok", ["You won't be told about ", names(ended), "."]);
     const by = mention(person.account.userId);
-    const told = notice("info", ["This channel no longer watches ", names(ofChannel), ". ", by, " ended it."]);
-    await tell(deps, tx, first.channelId, told);
-    return { ...told, repeats: first.channelId };
+    const announcement = notice("info", ["This channel no longer watches ", names(ofChannel), ". ", by, " ended it."]);
+    await notify(deps, tx, first.channelId, announcement);
+    return { ...announcement, repeats: first.channelId };
   });
   watchesChanged(deps);
-  return said;
+  return announcement;
 }

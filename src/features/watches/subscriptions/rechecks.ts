@@ -7,7 +7,7 @@ import { minuteMs } from "../../../core/time/duration.ts";
 import { formatScope } from "../model/format.ts";
 import type { LoopDeps } from "../topic.ts";
 import { stopWatch } from "./stop.ts";
-import { isUnchanged, tell, watchesChanged } from "./stored.ts";
+import { isUnchanged, notify, watchesChanged } from "./stored.ts";
 import { judgeWatch, type Verdict } from "./verdict.ts";
 
 /** A watch posts without another check for this long. */
@@ -20,7 +20,7 @@ const turnMs = (count: number): number => (count <= 20 ? minuteMs / 2 : minuteMs
 /** This many checks a minute bypass the Slack cache. Further ones use cached answers, and one listing for all channels. */
 const maxFreshChecks = 10;
 
-interface Checked {
+interface CheckRecord {
   readonly at: number;
   /** The record that was checked, and the policy of then. */
   readonly of: string;
@@ -32,7 +32,7 @@ const holdsAsStored = (verdict: Verdict, { account, hidesRollouts }: Watch): boo
 
 export class Rechecks {
   readonly #loop: LoopDeps;
-  readonly #checked = new Map<string, Checked>();
+  readonly #checked = new Map<string, CheckRecord>();
   readonly #running = new Map<string, Promise<Verdict>>();
   #freshChecksAt: readonly number[] = [];
   readonly #turnAt: { active: number; suspended: number };
@@ -137,7 +137,7 @@ export class Rechecks {
     const isKnown =
       verdict.kind === "holds"
         ? suspended === undefined && holdsAsStored(verdict, watch) && watch.policy === policy
-        : suspended === verdict.says;
+        : suspended === verdict.message;
     if (isKnown) return;
     await transact(async (tx) => {
       if (!(await isUnchanged(tx, watch))) return;
@@ -145,7 +145,7 @@ export class Rechecks {
       const { account, hidesRollouts } = verdict;
       await tx.watches.put({ ...going, account, policy, ...(hidesRollouts && { hidesRollouts }) });
       const goesOn = notice("ok", ["The watch of ", bold(formatScope(watch.scope)), " goes on."]);
-      if (suspended !== undefined) await tell(deps, tx, watch.channelId, goesOn);
+      if (suspended !== undefined) await notify(deps, tx, watch.channelId, goesOn);
     });
     watchesChanged(deps);
   }

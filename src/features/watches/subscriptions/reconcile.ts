@@ -6,7 +6,7 @@ import { minuteMs } from "../../../core/time/duration.ts";
 import type { LoopDeps } from "../topic.ts";
 import { findChannel } from "./account.ts";
 import { Annotations } from "./annotations.ts";
-import { type Declared, declaredWatches } from "./declared.ts";
+import { type DeclaredWatch, declaredWatches } from "./declared.ts";
 import { putWatch, removeWatch, watchesChanged } from "./stored.ts";
 
 const retryMs = 15_000;
@@ -68,21 +68,21 @@ export class Reconciler {
       (source === "annotation" &&
         seen?.knows(scope) === false &&
         config.channels.some(
-          (one) =>
-            [channelId, undefined].includes(this.#channelIds.get(one.channel) ?? undefined) &&
-            (one.account ?? config.account) === account,
+          (channel) =>
+            [channelId, undefined].includes(this.#channelIds.get(channel.channel) ?? undefined) &&
+            (channel.account ?? config.account) === account,
         ));
     const differences = (stored: readonly Watch[]) => {
       const byId = new Map(stored.map((one) => [one.id, one]));
       const ended = stored.filter((one) => one.source !== "command" && !wanted.has(one.id) && !mayStay(one));
-      const begun = watches.filter((one) => !isStored(one, byId.get(one.id)));
+      const begun = watches.filter((watch) => !isStored(watch, byId.get(watch.id)));
       return { byId, ended, begun, count: ended.length + begun.length };
     };
     if (signal.aborted || differences(await deps.store.watches.all()).count === 0) return;
     await transact(async (tx) => {
       const { byId, ended, begun, count } = differences(await tx.watches.all());
       for (const watch of ended.slice(0, maxWrites))
-        await removeWatch(deps, tx, watch, { actor: null, says: `No ${watch.source} asks for it any more.` });
+        await removeWatch(deps, tx, watch, { actor: null, message: `No ${watch.source} asks for it any more.` });
       for (const watch of begun.slice(0, maxWrites)) {
         const before = byId.get(watch.id);
         const createdAt = before?.channelId === watch.channelId ? before.createdAt : deps.clock.now();
@@ -126,7 +126,7 @@ export class Reconciler {
 }
 
 /** For a watch with a channel, the rights checks set `suspended`. */
-const isStored = (wanted: Declared, stored: Watch | undefined): boolean =>
+const isStored = (wanted: DeclaredWatch, stored: Watch | undefined): boolean =>
   stored?.channelId === wanted.channelId &&
   stored.account === wanted.account &&
   stored.topics.join() === wanted.topics.join() &&

@@ -2,21 +2,21 @@
 // Rollouts are left out for a creator who may not read them, because the role `view` lacks them.
 
 import { decidePolicy } from "../../../approvals/policy/policy.ts";
-import { questionOf } from "../../../approvals/policy/question.ts";
-import { watchesUserOf } from "../../../core/kube/installation.ts";
+import { toQuestion } from "../../../approvals/policy/question.ts";
+import { watchesUserName } from "../../../core/kube/installation.ts";
 import { singularOf } from "../../../core/kube/kube.ts";
 import type { Person } from "../../../core/person.ts";
-import { policyRequesterOf } from "../../../core/policy/question.ts";
+import { toPolicyRequester } from "../../../core/policy/question.ts";
 import { type Watch, type WatchScope, type WatchTopic, watchedResource } from "../../../core/records/watch.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import type { Target } from "../../../core/verbs/params.ts";
-import { denied } from "../../../dispatch/decide/denied.ts";
+import { refuseDenied } from "../../../dispatch/decide/denied.ts";
 import { mayRead } from "../../../dispatch/decide/may-read.ts";
 import type { Deps } from "../../../dispatch/deps.ts";
 import { rolloutResource } from "../../../kubernetes/argo-rollout.ts";
-import { placesOf } from "../../../kubernetes/live/places.ts";
+import { resolvePlaces } from "../../../kubernetes/live/places.ts";
 import { selectorText } from "../../../kubernetes/selector.ts";
-import { formatScope, targetOf } from "../model/format.ts";
+import { formatScope, formatTarget } from "../model/format.ts";
 import { accessTo, topicReads } from "../model/reads.ts";
 import { readRule } from "../model/setup.ts";
 
@@ -24,7 +24,7 @@ import { readRule } from "../model/setup.ts";
 export const isUnanswered = ({ code }: Refusal): boolean =>
   ["identity-unknown", "cluster-unreachable", "cluster-rejects", "busy"].includes(code);
 
-export const placeOf = ({ cluster, namespace }: WatchScope): Target =>
+export const scopeTarget = ({ cluster, namespace }: WatchScope): Target =>
   namespace === null ? { kind: "cluster", cluster } : { kind: "namespace", cluster, namespace };
 
 /** Asks the policy about `watch` itself, as if it were typed now. */
@@ -37,18 +37,19 @@ export function checkMayWatch(
   const resource = workload && watchedResource(workload.kind);
   const object = workload && { kind: singularOf(resource ?? ""), name: workload.name, labelsKnown: false as const };
   const args = {
-    target: targetOf({ ...scope, ...(workload && resource && { workload: { ...workload, kind: resource } }) }),
+    target: formatTarget({ ...scope, ...(workload && resource && { workload: { ...workload, kind: resource } }) }),
     ...(selector && { selector: selectorText(selector) }),
     ...(isUntilHealthy ? { until: "healthy" } : { topics: topics.join() }),
   };
-  const places = placesOf(deps.clusters, placeOf(scope)).map((place) => ({ ...place, ...object }));
-  const asked = { who: policyRequesterOf(person), beneficiary: null, now: deps.clock.now(), dryRun: false, risks: [] };
-  const decision = decidePolicy(deps.policy(), questionOf({ verb: "watch", verbKind: "own", args, places, ...asked }));
-  return decision.kind === "deny" ? denied(decision, { verb: "watch" }) : null;
+  const places = resolvePlaces(deps.clusters, scopeTarget(scope)).map((place) => ({ ...place, ...object }));
+  const asked = { who: toPolicyRequester(person), beneficiary: null, now: deps.clock.now(), dryRun: false, risks: [] };
+  const decision = decidePolicy(deps.policy(), toQuestion({ verb: "watch", verbKind: "own", args, places, ...asked }));
+  return decision.kind === "deny" ? refuseDenied(decision, { verb: "watch" }) : null;
 }
 
 function allows(deps: Deps, person: Person, scope: WatchScope, { verb, system }: Read): boolean {
-  const place = system === undefined ? placeOf(scope) : ({ kind: "system", system, cluster: scope.cluster } as const);
+  const place =
+    system === undefined ? scopeTarget(scope) : ({ kind: "system", system, cluster: scope.cluster } as const);
   return mayRead(deps, person, { verb, places: [place] });
 }
 
@@ -58,7 +59,7 @@ interface Read {
 }
 
 /** Returns the resources that the person may not read there. */
-async function forbiddenTo(
+async function forbiddenResources(
   { clusters }: Deps,
   person: Person,
   { cluster: name, namespace }: WatchScope,
@@ -66,7 +67,7 @@ async function forbiddenTo(
 ): Promise<readonly string[] | Refusal> {
   const cluster = clusters.as({ kind: "person", person, role: null }).get(name);
   if (cluster === null) return refuse("no-such-cluster", `The cluster ${name} is no longer configured.`, "");
-  const answers = await Promise.all(resources.map((one) => cluster.mayRead(accessTo(one, namespace))));
+  const answers = await Promise.all(resources.map((resource) => cluster.mayRead(accessTo(resource, namespace))));
   return answers.find(isRefusal) ?? resources.filter((_, index) => answers[index] !== true);
 }
 
@@ -94,7 +95,7 @@ export async function checkAccount(
   const byPolicy = checkAccountPolicy(deps, account, scope, topic);
   // An account that is bound in some namespaces shows those.
   if (byPolicy !== null || scope.namespace === null) return byPolicy;
-  const missing = await forbiddenTo(deps, account, scope, topicReads[topic].needs.resources);
+  const missing = await forbiddenResources(deps, account, scope, topicReads[topic].needs.resources);
   const user = account.runsAs?.user;
   const print = `apply the output of countersign rbac --cluster ${scope.cluster}`;
   if (isRefusal(missing))
@@ -106,7 +107,7 @@ export async function checkAccount(
   return forAdmin(
     "cluster-forbids",
     `The account “${account.name}” may not list ${missing.join(", ")} in ${scope.cluster}:${scope.namespace}.`,
-    `The cluster's admin can ${user === watchesUserOf(deps.config.installation) ? print : bind}`,
+    `The cluster's admin can ${user === watchesUserName(deps.config.installation) ? print : bind}`,
   );
 }
 
@@ -141,10 +142,10 @@ export async function checkCreator(
     return lacks("denied-by-policy", what, `Details: \`/ops can-i ${read.verb.replace(" ", "-")}\``);
   }
   const named = scope.workload?.kind === "Rollout" ? [rolloutResource] : [];
-  const missing = await forbiddenTo(deps, creator, scope, [...needs.resources, ...shows.resources, ...named]);
+  const missing = await forbiddenResources(deps, creator, scope, [...needs.resources, ...shows.resources, ...named]);
   if (isRefusal(missing)) return missing;
   const optional = missing.filter((one) => !needs.resources.includes(one));
-  const unseen = await forbiddenTo(deps, account, scope, optional);
+  const unseen = await forbiddenResources(deps, account, scope, optional);
   if (isRefusal(unseen)) return unseen;
   const shown = missing.filter((one) => !unseen.includes(one));
   if (shown.length === 0) return null;
@@ -159,6 +160,6 @@ export async function mustHideRollouts(
   { scope, topics }: Pick<Watch, "scope" | "topics">,
 ): Promise<boolean | Refusal> {
   if (!topics.includes("releases") && !topics.includes("outside-changes")) return false;
-  const missing = await forbiddenTo(deps, creator, scope, [rolloutResource]);
+  const missing = await forbiddenResources(deps, creator, scope, [rolloutResource]);
   return isRefusal(missing) ? missing : missing.length > 0;
 }

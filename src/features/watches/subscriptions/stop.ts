@@ -5,30 +5,30 @@ import type { Tx } from "../../../core/ports/store.ts";
 import type { Watch } from "../../../core/records/watch.ts";
 import { sentence } from "../../../core/verbs/command-text.ts";
 import type { Deps } from "../../../dispatch/deps.ts";
-import { argumentsOf, formatScope } from "../model/format.ts";
-import { removeWatch, tell, watchesChanged } from "./stored.ts";
+import { formatArguments, formatScope } from "../model/format.ts";
+import { notify, removeWatch, watchesChanged } from "./stored.ts";
 
 export interface Stop {
-  readonly says: string;
+  readonly message: string;
   /** `channel`: nothing may be posted there any more. `sign-in`: the creator's groups are too old to tell. */
   readonly cause: "channel" | "rights" | "sign-in" | "expiry";
 }
 
 /** A watch from the configuration or an annotation is only suspended: it would begin again at once. */
-export async function stopWatch(deps: Deps, tx: Tx, watch: Watch, { says, cause }: Stop): Promise<void> {
+export async function stopWatch(deps: Deps, tx: Tx, watch: Watch, { message, cause }: Stop): Promise<void> {
   const ends = watch.source === "command" && cause !== "sign-in";
-  if (ends) await removeWatch(deps, tx, watch, { actor: null, says });
-  else if (watch.suspended !== says) await tx.watches.put({ ...watch, suspended: says });
+  if (ends) await removeWatch(deps, tx, watch, { actor: null, message });
+  else if (watch.suspended !== message) await tx.watches.put({ ...watch, suspended: message });
   if (!ends && watch.suspended !== undefined) return;
   const to = cause === "channel" ? watch.createdBy?.userId : watch.channelId;
-  if (to !== undefined) await tell(deps, tx, to, stopNotice(watch, { says, cause }, ends));
+  if (to !== undefined) await notify(deps, tx, to, stopNotice(watch, { message, cause }, ends));
 }
 
-function stopNotice({ scope, channelId }: Watch, { says, cause }: Stop, ends: boolean): Message {
+function stopNotice({ scope, channelId }: Watch, { message, cause }: Stop, ends: boolean): Message {
   const where: Text = cause === "channel" ? [" in ", { kind: "channel", channelId }] : [];
-  const again = ends && cause !== "channel" ? ` To begin it again: \`/ops watch ${argumentsOf(scope)}\`` : "";
+  const again = ends && cause !== "channel" ? ` To begin it again: \`/ops watch ${formatArguments(scope)}\`` : "";
   const text = ["The watch of ", bold(formatScope(scope)), ...where, ends ? " has ended. " : " is suspended. "];
-  return notice(cause === "expiry" ? "info" : "warn", [...text, ...sentence(says + again)]);
+  return notice(cause === "expiry" ? "info" : "warn", [...text, ...sentence(message + again)]);
 }
 
 export const closedChannel = {
@@ -46,12 +46,12 @@ const byError: readonly (readonly [string, string])[] = [
 
 /** Called when Slack has permanently refused a message. Most reasons concern only the message, and stop no watch. */
 export async function stopInChannel(deps: Deps, channelId: string, reason: string): Promise<void> {
-  const [, says] = byError.find(([code]) => reason.includes(code)) ?? [];
+  const [, message] = byError.find(([code]) => reason.includes(code)) ?? [];
   const isHere = (watch: Watch): boolean => watch.channelId === channelId && watch.isUntilHealthy !== true;
-  if (says === undefined || !(await deps.store.watches.all()).some(isHere)) return;
+  if (message === undefined || !(await deps.store.watches.all()).some(isHere)) return;
   await deps.store.transact(async (tx) => {
     for (const watch of (await tx.watches.all()).filter(isHere))
-      await stopWatch(deps, tx, watch, { says, cause: "channel" });
+      await stopWatch(deps, tx, watch, { message, cause: "channel" });
   });
   watchesChanged(deps);
 }

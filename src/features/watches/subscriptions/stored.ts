@@ -8,43 +8,49 @@ import type { Watch, WatchScope } from "../../../core/records/watch.ts";
 import { appendAudit } from "../../../dispatch/append-audit.ts";
 import { plainEvent } from "../../../dispatch/audit-events.ts";
 import type { Deps } from "../../../dispatch/deps.ts";
-import { argumentsOf, formatScope } from "../model/format.ts";
-import { wakeupOf } from "../wake.ts";
+import { formatArguments, formatScope } from "../model/format.ts";
+import { storeWakeup } from "../wake.ts";
 
 /** The same for the same channel and scope, so that a repeated watch replaces the first. */
 export function watchId(source: Watch["source"], channel: string, scope: WatchScope): string {
-  return `w-${shortDigest(digestOf([source, channel, argumentsOf(scope)]))}`;
+  return `w-${shortDigest(digestOf([source, channel, formatArguments(scope)]))}`;
 }
 
 export async function putWatch(deps: Deps, tx: Tx, watch: Watch, actor: Person | null): Promise<void> {
-  await record(deps, tx, watch, { actor, says: null });
+  await record(deps, tx, watch, { actor, message: null });
   await tx.watches.put(watch);
 }
 
-export interface Ending {
+export interface WatchEnding {
   readonly actor: Person | null;
-  readonly says: string;
+  readonly message: string;
 }
 
-export async function removeWatch(deps: Deps, tx: Tx, watch: Watch, ending: Ending): Promise<void> {
-  await record(deps, tx, watch, ending);
+export async function removeWatch(deps: Deps, tx: Tx, watch: Watch, watchEnding: WatchEnding): Promise<void> {
+  await record(deps, tx, watch, watchEnding);
   await tx.watches.remove(watch.id);
 }
 
-type Recorded = Pick<Ending, "actor"> & { readonly says: string | null };
+type Recorded = Pick<WatchEnding, "actor"> & { readonly message: string | null };
 
 /** A watch without a channel never began. */
-async function record(deps: Deps, tx: Tx, watch: Watch, { actor, says }: Recorded): Promise<void> {
+async function record(deps: Deps, tx: Tx, watch: Watch, { actor, message }: Recorded): Promise<void> {
   const { id, source, scope, topics, channelId: channel } = watch;
   if (channel === "") return;
-  const details = { watch: id, source, scope: formatScope(scope), topics: [...topics], ...(says !== null && { says }) };
-  const event = plainEvent(says === null ? "watch.started" : "watch.ended", { actor, channel, details });
+  const details = {
+    watch: id,
+    source,
+    scope: formatScope(scope),
+    topics: [...topics],
+    ...(message !== null && { says: message }),
+  };
+  const event = plainEvent(message === null ? "watch.started" : "watch.ended", { actor, channel, details });
   await appendAudit(tx, event, deps.channels.audit);
 }
 
 /** `to` is a channel or a person. The caller's transaction ensures that it is sent once. */
-export function tell({ random }: Deps, tx: Tx, to: string, said: Message): Promise<void> {
-  return tx.outbox.put(postTo(to, `watches:${Buffer.from(random(12)).toString("hex")}`, said));
+export function notify({ random }: Deps, tx: Tx, to: string, message: Message): Promise<void> {
+  return tx.outbox.put(postTo(to, `watches:${Buffer.from(random(12)).toString("hex")}`, message));
 }
 
 /** Whether nobody has changed or ended the watch since it was read. */
@@ -55,11 +61,11 @@ export async function isUnchanged(tx: Tx, watch: Watch): Promise<boolean> {
 const revisions = new WeakMap<Store, number>();
 
 /** Grows whenever this process has changed a watch, so that the loop reads them only then. */
-export const revisionOf = (store: Store): number => revisions.get(store) ?? 0;
+export const watchesRevision = (store: Store): number => revisions.get(store) ?? 0;
 
 /** Call it after the transaction. */
 export function watchesChanged({ store, nudge }: Deps): void {
-  revisions.set(store, revisionOf(store) + 1);
-  wakeupOf(store).wake();
+  revisions.set(store, watchesRevision(store) + 1);
+  storeWakeup(store).wake();
   nudge();
 }

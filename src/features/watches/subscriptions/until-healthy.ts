@@ -2,7 +2,7 @@
 
 import { bold, type Message, time } from "../../../core/messages/message.ts";
 import { notice } from "../../../core/messages/notice.ts";
-import { type Person, refOf } from "../../../core/person.ts";
+import { type Person, toPersonRef } from "../../../core/person.ts";
 import type { Cluster } from "../../../core/ports/clusters.ts";
 import type { Watch, WatchScope } from "../../../core/records/watch.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
@@ -10,13 +10,13 @@ import { formatSecondsToHours } from "../../../core/time/format-age.ts";
 import { sentence } from "../../../core/verbs/command-text.ts";
 import { mayRead } from "../../../dispatch/decide/may-read.ts";
 import type { Deps } from "../../../dispatch/deps.ts";
-import { formatScope, targetOf } from "../model/format.ts";
+import { formatScope, formatTarget } from "../model/format.ts";
 import type { LoopDeps } from "../topic.ts";
 import { awaitsCluster } from "./cluster-records.ts";
 import { cachedHealth, type Health, readHealth } from "./health.ts";
 import { checkLimits } from "./limits.ts";
-import { checkMayWatch, isUnanswered, placeOf } from "./rights.ts";
-import { isUnchanged, putWatch, removeWatch, tell, watchesChanged, watchId } from "./stored.ts";
+import { checkMayWatch, isUnanswered, scopeTarget } from "./rights.ts";
+import { isUnchanged, notify, putWatch, removeWatch, watchesChanged, watchId } from "./stored.ts";
 
 /** A pod that crashes is ready for a moment after each start. */
 const steadyMs = 15_000;
@@ -32,7 +32,13 @@ export async function beginUntilHealthy(
   const { userId } = person.account;
   const createdAt = deps.clock.now();
   const expiresAt = createdAt + forMs;
-  const made = { source: "command", createdBy: refOf(person), createdAt, expiresAt, isUntilHealthy: true } as const;
+  const made = {
+    source: "command",
+    createdBy: toPersonRef(person),
+    createdAt,
+    expiresAt,
+    isUntilHealthy: true,
+  } as const;
   const watches: Watch[] = [];
   for (const scope of scopes) {
     const watch = { id: watchId("command", userId, scope), channelId: userId, scope, topics: [], ...made };
@@ -42,7 +48,7 @@ export async function beginUntilHealthy(
       return refuse("no-such-target", `There is no workload at ${formatScope(scope)}.`, "See `/ops status`");
     if (health.kind !== "healthy") watches.push(watch);
   }
-  const names = (some: readonly WatchScope[]) => bold(some.map(formatScope).join(", "));
+  const names = (scopes: readonly WatchScope[]) => bold(scopes.map(formatScope).join(", "));
   if (watches.length === 0) return notice("ok", [names(scopes), " is healthy now, so there is nothing to wait for."]);
   const refusal =
     deps.checkAuditWritable() ??
@@ -62,7 +68,7 @@ async function healthFor(deps: Deps, person: Person, watch: Watch): Promise<Heal
   const denied = checkMayWatch(deps, person, watch);
   if (denied !== null) return denied;
   const cluster: Cluster | null = deps.clusters.as({ kind: "person", person, role: null }).get(scope.cluster);
-  if (cluster !== null && mayRead(deps, person, { verb: "status", places: [placeOf(scope)] }))
+  if (cluster !== null && mayRead(deps, person, { verb: "status", places: [scopeTarget(scope)] }))
     return readHealth(cluster, scope, deps.clock.now());
   return refuse(
     "denied-by-policy",
@@ -85,11 +91,11 @@ export class HealthWaits {
   startDue(watches: readonly Watch[]): void {
     const { clock, clusters, log } = this.#loop.handling.deps;
     const now = clock.now();
-    const keys = new Set(watches.map(keyOf));
+    const keys = new Set(watches.map(watchKey));
     for (const known of [this.#steadySince, this.#askAt])
       for (const key of known.keys()) if (!keys.has(key)) known.delete(key);
     for (const watch of watches) {
-      const key = keyOf(watch);
+      const key = watchKey(watch);
       const cluster = clusters.get(watch.scope.cluster);
       const cached = cluster === null ? null : cachedHealth(cluster, watch.scope, now);
       const mayBeOver = cached === null || this.#isSteady(key, cached);
@@ -114,36 +120,39 @@ export class HealthWaits {
     if (deps.clock.now() < (watch.expiresAt ?? 0) && (await awaitsCluster(deps, watch))) return;
     const person = await deps.people.person(watch.channelId);
     const health = isRefusal(person) ? person : await healthFor(deps, person, watch);
-    const isOver = isRefusal(health) ? !isUnanswered(health) : this.#isSteady(keyOf(watch), health);
+    const isOver = isRefusal(health) ? !isUnanswered(health) : this.#isSteady(watchKey(watch), health);
     const now = deps.clock.now();
     if (signal.aborted || (!isOver && now < (watch.expiresAt ?? 0))) return;
-    const { says, said } = outcomeOf(watch, health, { isOver, now });
+    const { summary, message } = describeOutcome(watch, health, { isOver, now });
     await transact(async (tx) => {
       if (!(await isUnchanged(tx, watch))) return;
-      await removeWatch(deps, tx, watch, { actor: null, says });
-      if (!isRefusal(person) || isUnanswered(person)) await tell(deps, tx, watch.channelId, said);
+      await removeWatch(deps, tx, watch, { actor: null, message: summary });
+      if (!isRefusal(person) || isUnanswered(person)) await notify(deps, tx, watch.channelId, message);
     });
     watchesChanged(deps);
   }
 }
 
-const keyOf = ({ id, createdAt }: Watch): string => `${id} ${createdAt}`;
+const watchKey = ({ id, createdAt }: Watch): string => `${id} ${createdAt}`;
 
-function outcomeOf(
+function describeOutcome(
   { scope, createdAt }: Watch,
   health: Health | Refusal,
   { isOver, now }: { readonly isOver: boolean; readonly now: number },
-): { readonly says: string; readonly said: Message } {
+): { readonly summary: string; readonly message: Message } {
   const name = bold(formatScope(scope));
   const waited = formatSecondsToHours(now - createdAt);
-  const ended = (says: string, more = "") => ({
-    says,
-    said: notice("warn", ["Your watch of ", name, " has ended. ", ...sentence(says + more)]),
+  const ended = (summary: string, more = "") => ({
+    summary,
+    message: notice("warn", ["Your watch of ", name, " has ended. ", ...sentence(summary + more)]),
   });
   if (isRefusal(health)) return ended(isOver ? "You may no longer read it." : "It expired, and the state is unknown.");
   if (health.kind === "gone") return ended("It no longer exists.");
   if (health.kind === "healthy")
-    return { says: "It is healthy.", said: notice("ok", [name, ` is healthy: ${health.says}. You waited ${waited}.`]) };
+    return {
+      summary: "It is healthy.",
+      message: notice("ok", [name, ` is healthy: ${health.message}. You waited ${waited}.`]),
+    };
   if (health.kind === "unknown") return ended("It expired, and the state is unknown.");
-  return ended(`It is not healthy after ${waited}.`, ` To see why: \`/ops diagnose ${targetOf(scope)}\``);
+  return ended(`It is not healthy after ${waited}.`, ` To see why: \`/ops diagnose ${formatTarget(scope)}\``);
 }

@@ -15,8 +15,9 @@ export type Verdict =
   | ({ readonly kind: "stops" } & Stop);
 
 const unknown: Verdict = { kind: "unknown" };
-const stops = (cause: Stop["cause"], says: string): Verdict => ({ kind: "stops", cause, says });
-const verdictOf = (refusal: Refusal): Verdict => (isUnanswered(refusal) ? unknown : stops("rights", refusal.message));
+const stopVerdict = (cause: Stop["cause"], message: string): Verdict => ({ kind: "stops", cause, message });
+const refusalVerdict = (refusal: Refusal): Verdict =>
+  isUnanswered(refusal) ? unknown : stopVerdict("rights", refusal.message);
 
 /** With `isFresh`, the channel and the creator are read from Slack and not from the cache. */
 export async function judgeWatch(deps: Deps, watch: Watch, isFresh: boolean): Promise<Verdict> {
@@ -25,11 +26,11 @@ export async function judgeWatch(deps: Deps, watch: Watch, isFresh: boolean): Pr
   if (ofChannel !== null) return ofChannel;
   // The others have the account of the entry that gave them their channel.
   const name = createdBy ? await accountOfChannel(deps, watch.channelId, watch.account) : (watch.account ?? "");
-  if (isRefusal(name)) return verdictOf(name);
+  if (isRefusal(name)) return refusalVerdict(name);
   const account = accountNamed(deps, name);
   if (account === null || (await awaitsCluster(deps, watch))) return unknown;
   if (deps.clusters.get(scope.cluster) === null)
-    return stops("rights", `The cluster ${scope.cluster} is no longer configured.`);
+    return stopVerdict("rights", `The cluster ${scope.cluster} is no longer configured.`);
   // A topic that the account can't read shows nothing, and takes nothing from the others.
   const ofAccount: Refusal[] = [];
   for (const topic of topics) {
@@ -38,7 +39,7 @@ export async function judgeWatch(deps: Deps, watch: Watch, isFresh: boolean): Pr
     ofAccount.push(refusal);
   }
   if (ofAccount.some(isUnanswered)) return unknown;
-  if (ofAccount[0] !== undefined && ofAccount.length === topics.length) return verdictOf(ofAccount[0]);
+  if (ofAccount[0] !== undefined && ofAccount.length === topics.length) return refusalVerdict(ofAccount[0]);
   if (createdBy === undefined) return { kind: "holds", account: name };
   if (isFresh)
     deps.people.forget?.(
@@ -48,22 +49,22 @@ export async function judgeWatch(deps: Deps, watch: Watch, isFresh: boolean): Pr
   const creator = await deps.people.person(createdBy.userId);
   if (isRefusal(creator))
     return creator.code === "not-a-member"
-      ? stops("rights", `${createdBy.name}, who began it, is no longer a full member of the workspace.`)
+      ? stopVerdict("rights", `${createdBy.name}, who began it, is no longer a full member of the workspace.`)
       : unknown;
   const lost = await lostRight(deps, watch, { creator, account });
   if (lost === null) {
     const hides = await mustHideRollouts(deps, creator, watch);
     return isRefusal(hides)
-      ? verdictOf(hides)
+      ? refusalVerdict(hides)
       : { kind: "holds", account: name, ...(hides && { hidesRollouts: true }) };
   }
   if (isUnanswered(lost)) return unknown;
   if (creator.isLapsed === true)
-    return stops(
+    return stopVerdict(
       "sign-in",
       `The sign-in of ${creator.name}, who began it, has expired. It goes on after \`/ops login\``,
     );
-  return verdictOf(lost);
+  return refusalVerdict(lost);
 }
 
 async function lostRight(
@@ -79,7 +80,7 @@ async function lostRight(
     };
   const all = await Promise.all(watch.topics.map((topic) => checkCreator(deps, readers, watch.scope, topic)));
   const refusals = all.filter(isRefusal);
-  return refusals.find((one) => !isUnanswered(one)) ?? refusals[0] ?? null;
+  return refusals.find((refusal) => !isUnanswered(refusal)) ?? refusals[0] ?? null;
 }
 
 async function judgeChannel(
@@ -88,8 +89,9 @@ async function judgeChannel(
   isFresh: boolean,
 ): Promise<Verdict | null> {
   const channel = await people.channel(channelId, isFresh ? 0 : undefined);
-  if (!isRefusal(channel)) return channel.closed === undefined ? null : stops("channel", closedChannel[channel.closed]);
-  if (channel.code === "shared-channel") return stops("channel", channel.message);
+  if (!isRefusal(channel))
+    return channel.closed === undefined ? null : stopVerdict("channel", closedChannel[channel.closed]);
+  if (channel.code === "shared-channel") return stopVerdict("channel", channel.message);
   const state = await incidentChannels.state(channelId).catch(() => null);
-  return state === "gone" ? stops("channel", closedChannel.gone) : unknown;
+  return state === "gone" ? stopVerdict("channel", closedChannel.gone) : unknown;
 }

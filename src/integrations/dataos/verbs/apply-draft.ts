@@ -7,10 +7,10 @@ import type { Refusal } from "../../../core/refusal.ts";
 import { minuteMs } from "../../../core/time/duration.ts";
 import type { CommandContext } from "../../../core/verbs/context.ts";
 import type { SystemDraft } from "../../system/change.ts";
-import { nextText, scalingCronsOf, scheduleOf, zoneIn } from "../cron.ts";
+import { cronZone, nextText, scalingCrons, workflowSchedule } from "../cron.ts";
 import { removed, runsAtOnce } from "../effects.ts";
 import { formatRefPhrase, type Ref, refArgs, refFlags, refText } from "../ref.ts";
-import { definitionOf, fingerprintOf, hidden, leavesOf, replicasPath, withoutSecrets } from "../resource.ts";
+import { fingerprintOf, hidden, listLeaves, replicasPath, resourceDefinition, withoutSecrets } from "../resource.ts";
 import { alreadySo, byTheBot, risk, sizeRisks } from "./parts.ts";
 
 interface Facts {
@@ -27,20 +27,20 @@ const activeWithinMs = 5 * minuteMs;
 export function applyDraft(facts: Facts, commandContext: CommandContext): SystemDraft | Refusal {
   const { ref, live, resource, user } = facts;
   const fields = differences(live, resource);
-  const look = `Details: \`/ops dataos details ${refFlags(ref)}\``;
+  const detailsHint = `Details: \`/ops dataos details ${refFlags(ref)}\``;
   const same =
     fields.length === 0
-      ? alreadySo(commandContext, `The ${formatRefPhrase(ref)} is as the manifest says already.`, look)
+      ? alreadySo(commandContext, `The ${formatRefPhrase(ref)} is as the manifest says already.`, detailsHint)
       : null;
   if (same !== null) return same;
   const runs = live === null && runsAtOnce(resource);
-  const schedule = scheduleOf(resource);
+  const schedule = workflowSchedule(resource);
   const wayBack = live === null ? `Delete it: \`/ops dataos delete ${refFlags(ref)}\`` : "Apply the earlier manifest.";
   const paths = fields.map(({ path }) => path);
   const setsSecrets = fields.some(({ is }) => is === newSecret);
   const [from, to] = [
-    sizeOf(live),
-    Math.min(sizeOf(resource), ...(touches(paths, scalingField) ? cronSizes(resource) : [])),
+    clusterSize(live),
+    Math.min(clusterSize(resource), ...(touches(paths, scalingField) ? cronSizes(resource) : [])),
   ];
   return {
     title: `${live === null ? "Create" : "Change"} the DataOS ${formatRefPhrase(ref)}`,
@@ -49,7 +49,7 @@ export function applyDraft(facts: Facts, commandContext: CommandContext): System
     unshown: { resource },
     counts: {
       operation: live === null ? "create" : "update",
-      replicas: { before: maxPods(live && definitionOf(live)), after: maxPods(resource) },
+      replicas: { before: maxPods(live && resourceDefinition(live)), after: maxPods(resource) },
     },
     input: Object.fromEntries(fields.map(({ path, is }) => [path, is])),
     before: live && {
@@ -60,7 +60,7 @@ export function applyDraft(facts: Facts, commandContext: CommandContext): System
       ...(runs ? ["It has no schedule, so it runs at once. The bot follows the run to its end."] : []),
       ...(schedule === undefined
         ? []
-        : [`Next runs (${zoneIn(schedule)}): ${nextText(schedule, commandContext.requestedAt)}.`]),
+        : [`Next runs (${cronZone(schedule)}): ${nextText(schedule, commandContext.requestedAt)}.`]),
       user === null ? `${byTheBot} It runs with that key's rights unless it names a runAsUser.` : byTheBot,
     ],
     // The manifest and the values of an undo are erased when the request ends.
@@ -84,21 +84,21 @@ const newSecret = "(hidden, from the manifest)";
 const scalingField = /^cluster\.maintenance\.scalingCrons/;
 
 const touches = (paths: readonly string[], field: RegExp): boolean => paths.some((path) => field.test(path));
-const sizeOf = (cluster: Json): number => numberAt(cluster, 0, ...(replicasPath(cluster) ?? []));
-const cronSizes = (cluster: Json) => scalingCronsOf(cluster).map((one) => numberAt(one, Infinity, "replicas"));
+const clusterSize = (cluster: Json): number => numberAt(cluster, 0, ...(replicasPath(cluster) ?? []));
+const cronSizes = (cluster: Json) => scalingCrons(cluster).map((one) => numberAt(one, Infinity, "replicas"));
 
 /**
  * Returns the highest replica count of clusters, their crons, services, workers and autoscalers, also inside a bundle.
  */
 const maxPods = (resource: Json): number =>
-  leavesOf(resource)
+  listLeaves(resource)
     .filter(([path]) => /\.(replicas|(min|max)Replicas|instanceCount|maxInstanceCount)$/i.test(path))
     .reduce((max, [, value]) => Math.max(max, Math.ceil(Math.min(Number(value) || 0, 2 ** 31))), 0);
 
 /** DataOS may mask what it holds, so a secret value always counts as changed. */
 function differences(live: JsonObject | null, resource: JsonObject) {
-  const old = new Map(live === null ? [] : leavesOf(withoutSecrets(definitionOf(live))));
-  const [made, sent] = [new Map(leavesOf(withoutSecrets(resource))), new Map(leavesOf(resource))];
+  const old = new Map(live === null ? [] : listLeaves(withoutSecrets(resourceDefinition(live))));
+  const [made, sent] = [new Map(listLeaves(withoutSecrets(resource))), new Map(listLeaves(resource))];
   return [...new Set([...made.keys(), ...old.keys()])].flatMap((path) => {
     const [was = "(absent)", is = removed] = [old.get(path), made.get(path)];
     const isSame = made.has(path) && old.has(path) && canonicalJson(was) === canonicalJson(sent.get(path) ?? null);
@@ -111,7 +111,7 @@ function sameAs({ ref, live, resource }: Facts, paths: readonly string[]): reado
   const args = refArgs(ref);
   const isScheduled = touches(paths, /^workflow\.schedule/);
   const sizes = [
-    ...(touches(paths, /^cluster\.\w+\.replicas$/) ? [sizeOf(resource)] : []),
+    ...(touches(paths, /^cluster\.\w+\.replicas$/) ? [clusterSize(resource)] : []),
     ...(touches(paths, scalingField) ? cronSizes(resource).filter(Number.isFinite) : []),
   ];
   return [

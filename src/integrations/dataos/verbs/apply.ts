@@ -7,10 +7,10 @@ import { redact } from "../../../core/secrets/secrets.ts";
 import { visibleLines } from "../../../core/text/visible.ts";
 import type { AnyAction } from "../../../core/verbs/action.ts";
 import { document, onOff } from "../../../core/verbs/params.ts";
-import { errorsIn, placeholdersIn } from "../check.ts";
+import { findErrors, findPlaceholders } from "../check.ts";
 import { findResource } from "../poros.ts";
-import { refOf, workspaceParam } from "../ref.ts";
-import { definitionOf, looksSecret } from "../resource.ts";
+import { parseRef, workspaceParam } from "../ref.ts";
+import { looksSecret, resourceDefinition } from "../resource.ts";
 import { asPerson, checkGrantsNoAccess, foreignUsers } from "../rights.ts";
 import { system } from "../system.ts";
 import { applyDraft } from "./apply-draft.ts";
@@ -32,11 +32,11 @@ const change = system.change({
     const read = await manifests.read(args.manifest, "maps");
     const written = isRefusal(read) ? withoutItsValues(read, args.manifest) : onlyOne(read);
     if (isRefusal(written)) return written;
-    const given = definitionOf(written);
-    const errors = [...errorsIn(given), ...(args.disableInterpolation ? [] : placeholdersIn(given))];
+    const given = resourceDefinition(written);
+    const errors = [...findErrors(given), ...(args.disableInterpolation ? [] : findPlaceholders(given))];
     const wrong = checkGrantsNoAccess(given) ?? wrongManifest(errors);
     if (wrong !== null) return wrong;
-    const ref = refOf(
+    const ref = parseRef(
       { type: textAt(given, "type"), name: textAt(given, "name"), workspace: args.workspace },
       { verb: "apply" },
     );
@@ -68,8 +68,12 @@ export const apply: AnyAction = {
 function withoutItsValues(refusal: Refusal, manifest: string): Refusal {
   if (refusal.code !== "bad-yaml" || !looksSecret(manifest)) return refusal;
   const line = /\bline (\d+)/i.exec(refusal.message)?.[1];
-  const says = `The manifest is not valid YAML${line === undefined ? "" : ` in line ${line}`}. It may hold a secret, so it is not quoted.`;
-  return refuse("bad-yaml", says, "Check the indentation, and put values with special characters into single quotes.");
+  const message = `The manifest is not valid YAML${line === undefined ? "" : ` in line ${line}`}. It may hold a secret, so it is not quoted.`;
+  return refuse(
+    "bad-yaml",
+    message,
+    "Check the indentation, and put values with special characters into single quotes.",
+  );
 }
 
 function onlyOne([first, ...others]: readonly ManifestDocument[]): JsonObject | Refusal {

@@ -1,7 +1,7 @@
 // `dataos delete`: deletes a resource, unless DataOS finds that another depends on it.
 import { isRefusal } from "../../../core/refusal.ts";
 import { formatRefPhrase, refParams, refText } from "../ref.ts";
-import { fingerprintOf, wordAt } from "../resource.ts";
+import { displayValueAt, fingerprintOf } from "../resource.ts";
 import { checkGrantsNoAccess } from "../rights.ts";
 import { system } from "../system.ts";
 import { byTheBot, loadResource, risk, withCanonicalRef } from "./parts.ts";
@@ -34,7 +34,7 @@ export const remove = withCanonicalRef(
         effect: "delete",
         on: refText(ref),
         input: {},
-        before: { owner: wordAt(live, "owner"), fingerprint: fingerprintOf(live) },
+        before: { owner: displayValueAt(live, "owner"), fingerprint: fingerprintOf(live) },
         counts: { operation: "delete" },
         notes: ["DataOS refuses this while another resource depends on it.", byTheBot],
         undo: { kind: "none", because: "The bot keeps no copy. Only its manifest can create it again." },

@@ -8,8 +8,8 @@ import { plural } from "../../../core/text/plural.ts";
 import { flag, onOff } from "../../../core/verbs/params.ts";
 import { yamlText } from "../../../kubernetes/yaml-text.ts";
 import { listResources, readResource } from "../poros.ts";
-import { formatRefPhrase, type Ref, refFlags, refOf, refParams } from "../ref.ts";
-import { runtimeOf, statusOf, withoutSecrets, wordAt } from "../resource.ts";
+import { formatRefPhrase, parseRef, type Ref, refFlags, refParams } from "../ref.ts";
+import { displayValueAt, resourceStatus, runtimeStatus, withoutSecrets } from "../resource.ts";
 import { system } from "../system.ts";
 import { loadResource, withCanonicalRef } from "./parts.ts";
 
@@ -19,13 +19,13 @@ const layout: TableLayout = {
   isProblem: ([, , , , status, runtime = ""]) => status !== "active" || /fail|error/.test(runtime),
 };
 
-function rowOf(one: JsonObject, { workspace }: Ref): readonly string[] {
+function renderRow(object: JsonObject, { workspace }: Ref): readonly string[] {
   return [
-    ...["name", "version", "type"].map((key) => wordAt(one, key)),
+    ...["name", "version", "type"].map((key) => displayValueAt(object, key)),
     workspace,
-    statusOf(one),
-    runtimeOf(one),
-    wordAt(one, "owner"),
+    resourceStatus(object),
+    runtimeStatus(object),
+    displayValueAt(object, "owner"),
   ];
 }
 
@@ -46,7 +46,7 @@ export const get = withCanonicalRef(
       tags: onOff("with a column for tags"),
     },
     observe: async ({ api, userOf }, args, { person }) => {
-      const ref = refOf(args, listed);
+      const ref = parseRef(args, listed);
       if (isRefusal(ref)) return ref;
       const user = await userOf(person);
       if (isRefusal(user)) return user;
@@ -56,16 +56,16 @@ export const get = withCanonicalRef(
     },
     answer: ({ ref, all, owner }, { tags }, on): Message => {
       const shown = all.filter((one) => owner === null || one.owner === owner);
-      const tagsOf = (one: JsonObject) =>
+      const tagsOf = (object: JsonObject) =>
         tags
           ? [
-              listAt(one, "tags")
-                .map((tag) => wordAt(tag))
+              listAt(object, "tags")
+                .map((tag) => displayValueAt(tag))
                 .join(", "),
             ]
           : [];
       const rows = shown
-        .map((one) => [...rowOf(one, ref), ...tagsOf(one)])
+        .map((one) => [...renderRow(one, ref), ...tagsOf(one)])
         .sort(([a = ""], [b = ""]) => a.localeCompare(b));
       const count = `${rows.length || "No"} ${ref.type} ${plural(rows.length, "resource")}`;
       const summary = `${count}${owner === null ? "" : ` of ${owner}`} in ${ref.workspace || "the instance"} on ${on.title}`;
@@ -97,7 +97,7 @@ export const details = withCanonicalRef(
       const summary = `The ${formatRefPhrase(ref)} on ${on.title}`;
       return message(summary, [
         { kind: "heading", text: summary },
-        phoneTable({ columns, rows: [rowOf(live, ref)] }, layout),
+        phoneTable({ columns, rows: [renderRow(live, ref)] }, layout),
         { kind: "code", text: yamlText(withoutSecrets(live)) },
       ]);
     },

@@ -4,7 +4,7 @@ import { isRefusal } from "../../../core/refusal.ts";
 import { redact } from "../../../core/secrets/secrets.ts";
 import { visibleLines } from "../../../core/text/visible.ts";
 import { withoutColours } from "../../../core/text/without-colours.ts";
-import { flag, flagOf, wholeNumber } from "../../../core/verbs/params.ts";
+import { flag, parsedFlag, wholeNumber } from "../../../core/verbs/params.ts";
 import { readLogs } from "../poros.ts";
 import { formatRefPhrase, refParams } from "../ref.ts";
 import { system } from "../system.ts";
@@ -26,7 +26,7 @@ export const log = withCanonicalRef(
       ...refParams,
       node: nodeParam,
       container: flag({ usage: "NAME", summary: "-c: only this container" }),
-      tailLines: flagOf(lines, wholeNumber(lines)),
+      tailLines: parsedFlag(lines, wholeNumber(lines)),
     },
     observe: async (dataos, args, commandContext) => {
       const one = await loadResource(dataos, args, commandContext, wanted);

@@ -7,8 +7,8 @@ import type { AnyAction } from "../../../core/verbs/action.ts";
 import type { CommandContext } from "../../../core/verbs/context.ts";
 import type { SystemDraft } from "../../system/change.ts";
 import { readResource } from "../poros.ts";
-import { formatRefPhrase, type Named, type Ref, refArgs, refOf, refText, type Wanted } from "../ref.ts";
-import { definitionOf, fingerprintOf, maskedPaths } from "../resource.ts";
+import { formatRefPhrase, type Named, parseRef, type Ref, refArgs, refText, type Wanted } from "../ref.ts";
+import { fingerprintOf, maskedPaths, resourceDefinition } from "../resource.ts";
 import type { Dataos } from "../system.ts";
 
 export interface LoadedResource {
@@ -22,7 +22,7 @@ export async function loadResource(
   { person }: CommandContext,
   wanted: Wanted,
 ): Promise<LoadedResource | Refusal> {
-  const ref = refOf(named, wanted);
+  const ref = parseRef(named, wanted);
   if (isRefusal(ref)) return ref;
   const user = await userOf(person);
   const live = isRefusal(user) ? user : await readResource(api, ref);
@@ -35,16 +35,16 @@ export function withCanonicalRef(wanted: Wanted, action: AnyAction): AnyAction {
     ...action,
     settle(typed) {
       const { identifier: _, id: __, version: ___, workspace: ____, ...others } = typed;
-      const ref = refOf(typed, wanted);
+      const ref = parseRef(typed, wanted);
       return isRefusal(ref) ? ref : { ...others, ...refArgs(ref) };
     },
   };
 }
 
-export const risk = (kind: RiskFact["kind"], level: RiskFact["level"], says: string): RiskFact => ({
+export const risk = (kind: RiskFact["kind"], level: RiskFact["level"], message: string): RiskFact => ({
   kind,
   level,
-  says,
+  says: message,
   object: "",
 });
 
@@ -73,7 +73,7 @@ export function draftFieldEdit(
   { ref, live }: LoadedResource,
   { path, value, shown }: Edit,
 ): Pick<SystemDraft, "on" | "input" | "before" | "unshown"> | Refusal {
-  const [masked] = maskedPaths(definitionOf(live));
+  const [masked] = maskedPaths(resourceDefinition(live));
   if (masked !== undefined)
     return refuse(
       "bad-argument",
@@ -90,6 +90,6 @@ export function draftFieldEdit(
 }
 
 /** In a dry run, a step is planned even if it would change nothing today. */
-export function alreadySo({ isAhead }: CommandContext, says: string, hint: string): Refusal | null {
-  return isAhead === true ? null : refuse("already-so", says, hint);
+export function alreadySo({ isAhead }: CommandContext, message: string, hint: string): Refusal | null {
+  return isAhead === true ? null : refuse("already-so", message, hint);
 }

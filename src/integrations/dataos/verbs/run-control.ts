@@ -3,11 +3,11 @@
 import type { Undo } from "../../../core/records/plan.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import type { AnyAction } from "../../../core/verbs/action.ts";
-import { scheduleOf } from "../cron.ts";
+import { workflowSchedule } from "../cron.ts";
 import { type Runtime, readRuntime } from "../poros.ts";
 import { formatRefPhrase, type Ref, refArgs, refFlags, refParams, refText } from "../ref.ts";
 import { fingerprintOf } from "../resource.ts";
-import { isPaused, type RunAction, stateOf } from "../run-control.ts";
+import { approvedState, isPaused, type RunAction } from "../run-control.ts";
 import { system } from "../system.ts";
 import { isUnderWay } from "../watch.ts";
 import { byTheBot, type LoadedResource, loadResource, withCanonicalRef } from "./parts.ts";
@@ -46,8 +46,8 @@ function runControlVerb(verb: RunAction, summary: string, example: string): AnyA
       effect: verb,
       on: refText(ref),
       input: {},
-      undo: undoOf(verb, ref),
-      before: { ...stateOf(verb, now), fingerprint: fingerprintOf(live) },
+      undo: buildUndo(verb, ref),
+      before: { ...approvedState(verb, now), fingerprint: fingerprintOf(live) },
       notes: [byTheBot, ...(verb === "run" ? ["The jobs run as the users that the workflow names."] : [])],
       ...(verb === "run" ? { plan: { verifyWithinMs: longestRunMs } } : { turn: "steering" }),
     }),
@@ -57,8 +57,8 @@ function runControlVerb(verb: RunAction, summary: string, example: string): AnyA
 
 function checkRunState(verb: RunAction, { ref, live }: LoadedResource, now: Runtime): Refusal | null {
   const [what, flags] = [`The ${formatRefPhrase(ref)}`, refFlags(ref)];
-  const look = `Details: \`/ops dataos runtime ${flags}\``;
-  if (verb === "resume") return isPaused(now) ? null : refuse("already-so", `${what} is not paused.`, look);
+  const detailsHint = `Details: \`/ops dataos runtime ${flags}\``;
+  if (verb === "resume") return isPaused(now) ? null : refuse("already-so", `${what} is not paused.`, detailsHint);
   if (isPaused(now) && verb !== "stop")
     return refuse(
       verb === "run" ? "paused" : "already-so",
@@ -67,14 +67,14 @@ function checkRunState(verb: RunAction, { ref, live }: LoadedResource, now: Runt
     );
   // No "already-so": a runbook must not take somebody else's run for its own.
   if (verb === "run")
-    return isUnderWay(now) ? refuse("bad-argument", `${what} is running now. Wait for its end.`, look) : null;
-  const hasWork = isUnderWay(now) || isPaused(now) || (verb === "pause" && scheduleOf(live) !== undefined);
-  return hasWork ? null : refuse("already-so", `${what} is not running.`, look);
+    return isUnderWay(now) ? refuse("bad-argument", `${what} is running now. Wait for its end.`, detailsHint) : null;
+  const hasWork = isUnderWay(now) || isPaused(now) || (verb === "pause" && workflowSchedule(live) !== undefined);
+  return hasWork ? null : refuse("already-so", `${what} is not running.`, detailsHint);
 }
 
-function undoOf(verb: RunAction, ref: Ref): Undo {
+function buildUndo(verb: RunAction, ref: Ref): Undo {
   if (verb === "run") return { kind: "none", because: "The bot can't take back what the jobs write." };
   if (verb === "stop") return { kind: "none", because: "A stopped run can't go on. Only a new run can start." };
-  const [back, says] = verb === "pause" ? ["resume", "Resume it"] : ["pause", "Pause it again"];
-  return { kind: "command", invocation: { verb: `dataos ${back}`, args: refArgs(ref) }, says };
+  const [back, message] = verb === "pause" ? ["resume", "Resume it"] : ["pause", "Pause it again"];
+  return { kind: "command", invocation: { verb: `dataos ${back}`, args: refArgs(ref) }, says: message };
 }

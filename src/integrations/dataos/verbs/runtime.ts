@@ -1,7 +1,7 @@
 // `dataos runtime`: shows the jobs, the last run and the nodes of a resource, in the tables of dataos-ctl.
 
 import { listAt, mapAt } from "../../../core/json/json.ts";
-import { folded } from "../../../core/messages/folded.ts";
+import { foldParts } from "../../../core/messages/folded.ts";
 import { code, message, type Piece } from "../../../core/messages/message.ts";
 import { phoneTable } from "../../../core/messages/phone-table.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
@@ -10,7 +10,7 @@ import { flag, onOff } from "../../../core/verbs/params.ts";
 import { yamlText } from "../../../kubernetes/yaml-text.ts";
 import { type Runtime, readRuntime } from "../poros.ts";
 import { formatRefPhrase, type Ref, refFlags, refParams } from "../ref.ts";
-import { wordAt } from "../resource.ts";
+import { displayValueAt } from "../resource.ts";
 import { system } from "../system.ts";
 import { loadResource, withCanonicalRef } from "./parts.ts";
 
@@ -51,11 +51,11 @@ export const runtime = withCanonicalRef(
       const nodes = now.nodes.filter(({ name }) => node === undefined || name === node);
       if (node !== undefined && nodes.length === 0) return noNode(ref, node);
       const jobs = listAt(live, "workflow", "dag").map((job) => [
-        wordAt(job, "name"),
-        wordAt(mapAt(job, "spec"), "stack"),
-        wordAt(job, "title"),
+        displayValueAt(job, "name"),
+        displayValueAt(mapAt(job, "spec"), "stack"),
+        displayValueAt(job, "title"),
         listAt(job, "dependencies")
-          .map((one) => wordAt(one))
+          .map((one) => displayValueAt(one))
           .join(", "),
       ]);
       const rows = nodes.map((one) => [one.name, one.job, one.pod, one.type, one.containers, one.phase]);
@@ -66,7 +66,7 @@ export const runtime = withCanonicalRef(
         ...(yaml || details
           ? [{ kind: "code", text: yamlText({ nodes }) } as const]
           : table(["NODE NAME", "JOB NAME", "POD NAME", "TYPE", "CONTAINERS", "PHASE"], rows)),
-        ...folded(counted(jobs.length, "job"), table(["JOB NAME", "STACK", "JOB TITLE", "JOB DEPENDENCIES"], jobs)),
+        ...foldParts(counted(jobs.length, "job"), table(["JOB NAME", "STACK", "JOB TITLE", "JOB DEPENDENCIES"], jobs)),
         { kind: "small", text: ["Its log: ", code(`/ops dataos log ${refFlags(ref)}`)] },
       ]);
     },

@@ -1,12 +1,12 @@
 // `dataos scale`: sets the replicas of a query cluster.
 
-import { costLines, costOfPods, type Requested } from "../../../core/config/prices.ts";
+import { costLines, costOfPods, type RequestedResources } from "../../../core/config/prices.ts";
 import { type JsonObject, mapAt, numberAt } from "../../../core/json/json.ts";
 import { isRefusal, refuse } from "../../../core/refusal.ts";
 import { minuteMs } from "../../../core/time/duration.ts";
-import { flagOf, wholeNumber } from "../../../core/verbs/params.ts";
-import { requestOf } from "../../../kubernetes/pod-requests.ts";
-import { scalingCronsOf } from "../cron.ts";
+import { parsedFlag, wholeNumber } from "../../../core/verbs/params.ts";
+import { podRequestTotal } from "../../../kubernetes/pod-requests.ts";
+import { scalingCrons } from "../cron.ts";
 import { formatRefPhrase, refArgs, refFlags, refParams } from "../ref.ts";
 import { replicasPath } from "../resource.ts";
 import { system } from "../system.ts";
@@ -17,7 +17,7 @@ const wanted = { verb: "scale", only: ["cluster"] };
 
 export function replicasParam(summary: string) {
   const words = { usage: "N", summary, min: 0, max: 100 };
-  return flagOf(words, wholeNumber(words));
+  return parsedFlag(words, wholeNumber(words));
 }
 
 /** Pods of a query engine take minutes to start. */
@@ -43,8 +43,8 @@ export const scale = withCanonicalRef(
     decide: (one, { replicas: to, currentReplicas: expected }, commandContext, prices) => {
       const { ref, live } = one;
       const [what, flags, path] = [`The ${formatRefPhrase(ref)}`, refFlags(ref), replicasPath(live)];
-      const look = `Details: \`/ops dataos details ${flags}\``;
-      if (path === null) return refuse("bad-argument", `${what} has no replicas to set.`, look);
+      const detailsHint = `Details: \`/ops dataos details ${flags}\``;
+      if (path === null) return refuse("bad-argument", `${what} has no replicas to set.`, detailsHint);
       const now = numberAt(live, 0, ...path);
       const has = `${what} has ${replicasText(now)}`;
       if (to === undefined)
@@ -53,7 +53,7 @@ export const scale = withCanonicalRef(
           `${has}. The new number is missing.`,
           `Type \`/ops dataos scale ${flags} --replicas N\``,
         );
-      const same = now === to ? alreadySo(commandContext, `${has} already.`, look) : null;
+      const same = now === to ? alreadySo(commandContext, `${has} already.`, detailsHint) : null;
       if (same !== null) return same;
       // The dry run of an undo step happens before the step that it undoes.
       const from = commandContext.isAhead ? (expected ?? now) : now;
@@ -66,8 +66,8 @@ export const scale = withCanonicalRef(
       const edit = draftFieldEdit(one, { path, value: to, shown: ["replicas", from, to] });
       if (isRefusal(edit)) return edit;
       const back = { ...refArgs(ref), replicas: String(from), currentReplicas: String(to) };
-      const crons = scalingCronsOf(live).length === 0 ? [] : ["Its scaling crons override this number when they fire."];
-      const cost = costOfPods(requestedIn(mapAt(live, ...path.slice(0, -1), "resources")), [from, to], prices);
+      const crons = scalingCrons(live).length === 0 ? [] : ["Its scaling crons override this number when they fire."];
+      const cost = costOfPods(replicaRequests(mapAt(live, ...path.slice(0, -1), "resources")), [from, to], prices);
       return {
         ...edit,
         effect: "scale",
@@ -82,8 +82,9 @@ export const scale = withCanonicalRef(
 );
 
 /** Returns what one replica requests. As in Kubernetes, a limit without a request is the request. */
-function requestedIn(resources: JsonObject): Requested {
+function replicaRequests(resources: JsonObject): RequestedResources {
   const requests = { ...mapAt(resources, "limits"), ...mapAt(resources, "requests") };
-  const of = (resource: string) => requestOf({ spec: { containers: [{ resources: { requests } }] } }, resource);
-  return { cores: of("cpu"), memoryBytes: of("memory"), gpus: 0 };
+  const requested = (resource: string) =>
+    podRequestTotal({ spec: { containers: [{ resources: { requests } }] } }, resource);
+  return { cores: requested("cpu"), memoryBytes: requested("memory"), gpus: 0 };
 }

@@ -3,7 +3,7 @@ import { at, type Json, mapAt, numberAt, textAt } from "../../../core/json/json.
 import type { Undo } from "../../../core/records/plan.ts";
 import { isRefusal, refuse } from "../../../core/refusal.ts";
 import { onOff } from "../../../core/verbs/params.ts";
-import { cronParam, nextText, scalingCronsOf, scalingPath, zoneIn, zoneParam } from "../cron.ts";
+import { cronParam, cronZone, nextText, scalingCrons, scalingPath, zoneParam } from "../cron.ts";
 import { formatRefPhrase, type Ref, refArgs, refFlags, refParams } from "../ref.ts";
 import { replicasPath } from "../resource.ts";
 import { system } from "../system.ts";
@@ -42,16 +42,16 @@ export const scaling = withCanonicalRef(
           "dataos scaling needs --cron, and either --replicas or --remove.",
           `Example: \`/ops dataos scaling ${refFlags(ref)} --cron "0 7 * * 1-5" --replicas 3\``,
         );
-      const all = scalingCronsOf(live);
+      const all = scalingCrons(live);
       const isMeant = (entry: Json) =>
-        textAt(entry, "cron").trim().replaceAll(/\s+/g, " ") === cron && zoneIn(entry) === (zone ?? zoneIn(entry));
+        textAt(entry, "cron").trim().replaceAll(/\s+/g, " ") === cron && cronZone(entry) === (zone ?? cronZone(entry));
       const [old, second] = all.filter(isMeant);
       const list = `Its crons: \`/ops dataos schedules -w ${ref.workspace}\``;
       if (second !== undefined)
         return refuse("ambiguous-target", `${ref.name} has “${cron}” twice.`, `Add --timezone ZONE. ${list}`);
       if (old === undefined && remove)
         return refuse("no-such-target", `${ref.name} has no scaling cron “${cron}”.`, list);
-      const timezone = zone ?? zoneIn(old ?? all[0]);
+      const timezone = zone ?? cronZone(old ?? all[0]);
       const made = replicas === undefined ? undefined : { ...mapAt(old), cron, timezone, replicas };
       const others = old === undefined ? [...all, made] : all.map((entry) => (entry === old ? made : entry));
       const crons = others.filter((entry) => entry !== undefined);
@@ -71,7 +71,7 @@ export const scaling = withCanonicalRef(
         notes: [...(remove ? [] : [next]), byTheBot],
         counts: { operation: "update", replicas: { before: usual, after: replicas ?? usual } },
         title: `${remove ? "Remove" : "Set"} the scaling cron ${cron} of the DataOS ${formatRefPhrase(ref)}`,
-        undo: undoOf(ref, { cron, timezone }, old),
+        undo: buildUndo(ref, { cron, timezone }, old),
         plan: { risks: sizeRisks(ref.name, usual, replicas ?? usual), alsoDecidedAs: asScale },
       };
     },
@@ -85,11 +85,15 @@ function sizeText(entry: Json | undefined): string {
   return [...(typeof replicas === "number" ? [replicasText(replicas)] : []), ...resources].join(", ");
 }
 
-function undoOf(ref: Ref, when: Readonly<Record<"cron" | "timezone", string>>, old: Json | undefined): Undo {
+function buildUndo(ref: Ref, when: Readonly<Record<"cron" | "timezone", string>>, old: Json | undefined): Undo {
   const replicas = at(old, "replicas");
   if (old !== undefined && (replicas === undefined || at(old, "resources") !== undefined))
     return { kind: "none", because: "The cron set CPU and memory, which only a manifest can put back." };
-  const [back, says] =
+  const [back, message] =
     old === undefined ? [{ remove: "" }, "Remove the cron"] : [{ replicas: String(replicas) }, "Put the cron back"];
-  return { kind: "command", invocation: { verb: "dataos scaling", args: { ...refArgs(ref), ...when, ...back } }, says };
+  return {
+    kind: "command",
+    invocation: { verb: "dataos scaling", args: { ...refArgs(ref), ...when, ...back } },
+    says: message,
+  };
 }

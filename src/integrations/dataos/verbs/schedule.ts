@@ -1,9 +1,9 @@
 // `dataos schedule`: sets when DataOS runs a workflow.
 import { mapAt, textAt } from "../../../core/json/json.ts";
 import { isRefusal, refuse } from "../../../core/refusal.ts";
-import { cronParam, nextText, scheduleOf, schedulePath, zoneIn, zoneParam } from "../cron.ts";
+import { cronParam, cronZone, nextText, schedulePath, workflowSchedule, zoneParam } from "../cron.ts";
 import { formatRefPhrase, refArgs, refFlags, refParams } from "../ref.ts";
-import { wordAt } from "../resource.ts";
+import { displayValueAt } from "../resource.ts";
 import { system } from "../system.ts";
 import { alreadySo, byTheBot, draftFieldEdit, loadResource, withCanonicalRef } from "./parts.ts";
 
@@ -26,9 +26,9 @@ export const schedule = withCanonicalRef(
     observe: (dataos, args, commandContext) => loadResource(dataos, args, commandContext, wanted),
     decide: (one, args, commandContext) => {
       const { ref, live } = one;
-      const old = scheduleOf(live);
-      const was = { cron: wordAt(old ?? null, "cron"), timezone: wordAt(zoneIn(old)) };
-      const { cron = textAt(old, "cron"), timezone = zoneIn(old) } = args;
+      const old = workflowSchedule(live);
+      const was = { cron: displayValueAt(old ?? null, "cron"), timezone: displayValueAt(cronZone(old)) };
+      const { cron = textAt(old, "cron"), timezone = cronZone(old) } = args;
       if (cron === "" || (args.cron ?? args.timezone) === undefined)
         return refuse(
           "bad-argument",

@@ -5,10 +5,10 @@ import { code, message, type Part } from "../../../core/messages/message.ts";
 import { phoneTable } from "../../../core/messages/phone-table.ts";
 import { isRefusal } from "../../../core/refusal.ts";
 import { plural } from "../../../core/text/plural.ts";
-import { nextText, scalingCronsOf, scheduleOf, zoneIn } from "../cron.ts";
+import { cronZone, nextText, scalingCrons, workflowSchedule } from "../cron.ts";
 import { listResources } from "../poros.ts";
-import { refOf, workspaceParam } from "../ref.ts";
-import { runtimeOf, wordAt } from "../resource.ts";
+import { parseRef, workspaceParam } from "../ref.ts";
+import { displayValueAt, runtimeStatus } from "../resource.ts";
 import { system } from "../system.ts";
 
 export const schedules = {
@@ -20,7 +20,7 @@ export const schedules = {
     examples: ["dataos schedules -w public"],
     params: { workspace: workspaceParam },
     observe: async ({ api, userOf }, { workspace }, { person, requestedAt }) => {
-      const ref = refOf({ workspace }, { verb: "schedules", only: ["workflow"], isNameOptional: true });
+      const ref = parseRef({ workspace }, { verb: "schedules", only: ["workflow"], isNameOptional: true });
       if (isRefusal(ref)) return ref;
       const user = await userOf(person);
       const workflows = isRefusal(user) ? user : await listResources(api, ref);
@@ -30,12 +30,12 @@ export const schedules = {
     },
     answer: ({ all, in: workspace, requestedAt }, _args, on) => {
       const rows = all.flatMap((one) =>
-        cronsOf(one).map(([does, entry]) => [
-          wordAt(one, "name"),
+        listCrons(one).map(([does, entry]) => [
+          displayValueAt(one, "name"),
           does,
-          wordAt(entry, "cron"),
-          wordAt(zoneIn(entry)),
-          /^(paused|suspended)$/.test(runtimeOf(one)) ? "it is paused" : nextText(entry, requestedAt, 2),
+          displayValueAt(entry, "cron"),
+          displayValueAt(cronZone(entry)),
+          /^(paused|suspended)$/.test(runtimeStatus(one)) ? "it is paused" : nextText(entry, requestedAt, 2),
         ]),
       );
       const summary = `${rows.length || "No"} ${plural(rows.length, "schedule")} in ${workspace} on ${on.title}`;
@@ -54,13 +54,13 @@ export const schedules = {
   settle: (typed: Readonly<Record<string, string>>) => ({ ...typed, workspace: typed.workspace || "public" }),
 };
 
-function cronsOf(resource: JsonObject): readonly (readonly [does: string, entry: Json])[] {
-  const schedule = scheduleOf(resource);
+function listCrons(resource: JsonObject): readonly (readonly [does: string, entry: Json])[] {
+  const schedule = workflowSchedule(resource);
   const maintenance = mapAt(resource, "cluster", "maintenance");
-  const restart = { cron: textAt(maintenance, "restartCron"), timezone: zoneIn(maintenance) };
+  const restart = { cron: textAt(maintenance, "restartCron"), timezone: cronZone(maintenance) };
   return [
     ...(schedule === undefined ? [] : [["run", schedule] as const]),
-    ...scalingCronsOf(resource).map((one) => [scalesTo(one), one] as const),
+    ...scalingCrons(resource).map((one) => [scalesTo(one), one] as const),
     ...(restart.cron === "" ? [] : [["restart", restart] as const]),
   ];
 }

@@ -19,7 +19,7 @@ export class PluginNotApproved extends Error {
   readonly wanted: ExecConfig;
 
   constructor(why: string, plugin: NamedPlugin) {
-    const wanted = wantedFor(plugin);
+    const wanted = suggestedExecConfig(plugin);
     const parts = Object.entries(wanted).filter(([, value]) => Object.keys(value).length > 0);
     const keys = parts.map(([key, value]) => `${key}: ${JSON.stringify(value).replaceAll(/"([,:])"/g, '"$1 "')}`);
     super(`${why}. To let the bot run it, write this into the cluster's configuration: exec: { ${keys.join(", ")} }`);
@@ -28,7 +28,7 @@ export class PluginNotApproved extends Error {
   }
 }
 
-function wantedFor({ name, command, args, env }: NamedPlugin): ExecConfig {
+function suggestedExecConfig({ name, command, args, env }: NamedPlugin): ExecConfig {
   const names = Object.keys(env);
   return {
     command: command ?? (name.startsWith("/") ? name : `/PATH/TO/${basename(name)}`),
@@ -52,7 +52,7 @@ function withoutSecret(arg: string, previous: string): string {
 }
 
 /** How the kubeconfig's plugin differs from the approved one, or null. It names no value. */
-export function differenceOf(plugin: NamedPlugin, approved: ExecConfig): string | null {
+export function describeDifference(plugin: NamedPlugin, approved: ExecConfig): string | null {
   if (!isSameProgram(plugin, approved.command))
     return `it is ${plugin.command ?? plugin.name}, not ${approved.command}`;
   const longer = plugin.args.length > approved.args.length ? plugin.args : approved.args;
@@ -85,7 +85,7 @@ export function mustPassNoOwnSecret({ passEnv }: ExecConfig, own: OwnSecrets): v
 }
 
 /** Throws if the program or a variable is missing. */
-export function programOf(plugin: NamedPlugin, { command, args, env, passEnv }: ExecConfig): Program {
+export function buildProgram(plugin: NamedPlugin, { command, args, env, passEnv }: ExecConfig): Program {
   if (!isProgram(command)) throw new Error(`the exec plugin ${command} does not exist, or is not executable`);
   const passed = passEnv.map((name) => {
     const value = plugin.env[name] ?? process.env[name];

@@ -3,7 +3,7 @@
 // run programs.
 import { basename } from "node:path";
 import type { Clock } from "../../../core/ports/clock.ts";
-import { azureLoginIn, azureTokens, eksTokens, googleTokens, type TokenSource } from "../../cloud/index.ts";
+import { azureTokens, detectAzureLogin, eksTokens, googleTokens, type TokenSource } from "../../cloud/index.ts";
 import type { NamedPlugin } from "./named-plugin.ts";
 import { NotBuiltIn, readOptions } from "./plugin-options.ts";
 
@@ -21,9 +21,9 @@ export function builtInFor(plugin: NamedPlugin): BuiltIn | null {
   const has = (arg: string): boolean => plugin.args.some((one) => one.split("=")[0] === arg);
   if (program === "aws" && has("eks") && has("get-token")) return awsCli(plugin);
   if (program === "aws-iam-authenticator" && has("token")) return awsAuthenticator(plugin);
-  if (program === "gke-gcloud-auth-plugin") return gke(plugin);
+  if (program === "gke-gcloud-auth-plugin") return gkeSignIn(plugin);
   // The plugin for OpenID Connect has the same name and subcommand.
-  if (program === "kubelogin" && has("get-token") && has("--server-id")) return aks(plugin);
+  if (program === "kubelogin" && has("get-token") && has("--server-id")) return aksSignIn(plugin);
   return null;
 }
 
@@ -47,7 +47,7 @@ function awsCli(plugin: NamedPlugin): BuiltIn {
     variables: awsVariables,
   });
   if (output !== "json") throw new NotBuiltIn("an --output other than json");
-  return eks(plugin, identity);
+  return eksSignIn(plugin, identity);
 }
 
 function awsAuthenticator(plugin: NamedPlugin): BuiltIn {
@@ -58,10 +58,10 @@ function awsAuthenticator(plugin: NamedPlugin): BuiltIn {
     sessionName: ["-s", "--session-name"],
     externalId: ["-e", "--external-id"],
   };
-  return eks(plugin, readOptions(plugin, { words: ["token"], options, variables: awsVariables }));
+  return eksSignIn(plugin, readOptions(plugin, { words: ["token"], options, variables: awsVariables }));
 }
 
-function eks({ env }: NamedPlugin, { cluster, ...identity }: Partial<Record<string, string>>): BuiltIn {
+function eksSignIn({ env }: NamedPlugin, { cluster, ...identity }: Partial<Record<string, string>>): BuiltIn {
   if (cluster === undefined) throw new NotBuiltIn("a call without the cluster's name");
   if ((env.AWS_STS_REGIONAL_ENDPOINTS ?? "regional") !== "regional")
     throw new NotBuiltIn("an AWS_STS_REGIONAL_ENDPOINTS other than regional");
@@ -70,7 +70,7 @@ function eks({ env }: NamedPlugin, { cluster, ...identity }: Partial<Record<stri
   return { cloud: "eks", open: (clock) => eksTokens({ ...whole, env: { ...process.env, ...env } }, clock) };
 }
 
-function gke(plugin: NamedPlugin): BuiltIn {
+function gkeSignIn(plugin: NamedPlugin): BuiltIn {
   readOptions(plugin, { words: [], options: {}, flags: ["--use_application_default_credentials"], variables: [] });
   // Without the second scope, the cluster sees a number in place of the account's address.
   const scopes = ["cloud-platform", "userinfo.email"].map((name) => `https://www.googleapis.com/auth/${name}`);
@@ -99,7 +99,7 @@ const aksServerId = "6dae42f8-4368-4678-94ff-3960e28e3630";
 
 const withoutSlash = (url: string): string => url.replace(/\/$/, "");
 
-function aks(plugin: NamedPlugin): BuiltIn {
+function aksSignIn(plugin: NamedPlugin): BuiltIn {
   const given = readOptions(plugin, {
     words: ["get-token"],
     options: {
@@ -138,7 +138,7 @@ function aks(plugin: NamedPlugin): BuiltIn {
       AZURE_FEDERATED_TOKEN_FILE: set.AZURE_FEDERATED_TOKEN_FILE || given.tokenFile,
       AZURE_AUTHORITY_HOST: set.AZURE_AUTHORITY_HOST || given.authority || authority,
     };
-    const login = named ?? azureLoginIn(env);
+    const login = named ?? detectAzureLogin(env);
     if (login === null)
       throw new NotBuiltIn(`--login ${method} without a workload identity or AZURE_CLIENT_SECRET of the bot's own`);
     return azureTokens({ scope: `${given.server}/.default`, login, env }, clock);

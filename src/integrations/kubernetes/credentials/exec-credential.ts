@@ -3,7 +3,7 @@
 import { createSecureContext } from "node:tls";
 import { at, type Json, type JsonObject, listAt, textAt } from "../../../core/json/json.ts";
 import { jsonLimits, tryJson } from "../../../core/json/read-json.ts";
-import type { Expiring } from "../../cloud/index.ts";
+import type { ExpiringValue } from "../../cloud/index.ts";
 import type { NamedPlugin } from "./named-plugin.ts";
 
 export interface Credential {
@@ -32,7 +32,7 @@ export function execInfo(
 }
 
 /** Returns the credential, or what is wrong with it in words that quote nothing. */
-export function readCredential(output: string, apiVersion: string): Expiring<Credential> | string {
+export function readCredential(output: string, apiVersion: string): ExpiringValue<Credential> | string {
   const answer: Json | undefined = tryJson(output, jsonLimits.usual);
   if (at(answer, "kind") !== "ExecCredential") return "did not print an ExecCredential in JSON";
   if (at(answer, "apiVersion") !== apiVersion) return `did not answer in ${apiVersion}, which the kubeconfig asks for`;

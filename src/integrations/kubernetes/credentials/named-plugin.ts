@@ -20,7 +20,7 @@ export interface NamedPlugin {
 }
 
 /** Null if the user needs no program. Throws if it needs one in a way that is not supported. */
-export function pluginOf(config: Kubeconfig, userName: string): NamedPlugin | null {
+export function findPlugin(config: Kubeconfig, userName: string): NamedPlugin | null {
   const user = config.getUser(userName);
   const entry = config.entry("user", userName);
   if (user === null) return null;

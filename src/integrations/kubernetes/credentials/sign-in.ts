@@ -2,12 +2,12 @@
 import type { ExecConfig } from "../../../core/config/config.ts";
 import type { Clock } from "../../../core/ports/clock.ts";
 import { errorMessage } from "../../../core/text/error-message.ts";
-import { renewing } from "../../cloud/index.ts";
+import { createRenewingCache } from "../../cloud/index.ts";
 import type { Kubeconfig } from "../kubeconfig.ts";
-import { differenceOf, PluginNotApproved, programOf } from "./approved-plugin.ts";
+import { buildProgram, describeDifference, PluginNotApproved } from "./approved-plugin.ts";
 import { builtInFor } from "./cloud-plugins.ts";
 import { type Credential, execInfo, readCredential } from "./exec-credential.ts";
-import { checkRunnable, type NamedPlugin, pluginOf } from "./named-plugin.ts";
+import { checkRunnable, findPlugin, type NamedPlugin } from "./named-plugin.ts";
 import { NotBuiltIn } from "./plugin-options.ts";
 import { type Program, pluginError, runPlugin } from "./run-plugin.ts";
 
@@ -33,18 +33,18 @@ export function signInFor(
   const context = config.getCurrentContext();
   const where = `context ${context} of ${config.title}`;
   try {
-    const plugin = pluginOf(config, config.getContextObject(context)?.user ?? "");
+    const plugin = findPlugin(config, config.getContextObject(context)?.user ?? "");
     const { approved } = options;
     if (plugin === null && approved === undefined) return null;
     if (plugin === null)
       throw new Error("it uses no exec plugin, but one is configured. Remove the cluster's exec key");
     if (approved === undefined) return byCloud(plugin, where, options.clock);
-    const difference = differenceOf(plugin, approved);
+    const difference = describeDifference(plugin, approved);
     if (difference !== null)
       throw new PluginNotApproved(`the exec plugin of ${where} is not the approved one: ${difference}`, plugin);
     const why = checkRunnable(plugin);
     if (why !== null) throw new Error(why);
-    return byPlugin(plugin, config, { ...options, program: programOf(plugin, approved) });
+    return byPlugin(plugin, config, { ...options, program: buildProgram(plugin, approved) });
   } catch (error) {
     throw error instanceof PluginNotApproved ? error : new Error(`${where} can't be used: ${errorMessage(error)}`);
   }
@@ -55,7 +55,7 @@ export type ShellLogin = Required<Pick<Program, "env" | "hasTerminal">>;
 
 /** As `signInFor`, but the plugin needs no approval. The kubeconfig's variables win over the shell's. */
 export function signInAsKubectl(config: Kubeconfig, login: ShellLogin, options: SignInOptions): SignIn | null {
-  const plugin = pluginOf(config, config.getContextObject(config.getCurrentContext())?.user ?? "");
+  const plugin = findPlugin(config, config.getContextObject(config.getCurrentContext())?.user ?? "");
   if (plugin === null) return null;
   const { name, command, args, env, needsTerminal } = plugin;
   if (command === null) throw new Error(`its exec plugin ${name} is not installed`);
@@ -93,7 +93,7 @@ function byPlugin(
   const cluster = config.entry("cluster", config.getCurrentCluster()?.name ?? "")?.written ?? {};
   const info = execInfo(plugin, cluster, { authority, interactive: hasTerminal && plugin.mayAsk });
   const program = { ...given, env: { ...env, KUBERNETES_EXEC_INFO: info } };
-  const credentials = renewing(async () => {
+  const credentials = createRenewingCache(async () => {
     const read = readCredential(await runPlugin(program, clock, closed), plugin.apiVersion);
     if (typeof read === "string") throw pluginError(command, read);
     return read;

@@ -8,19 +8,19 @@ import type { HelmRun } from "../../../core/ports/helm.ts";
 import { isPending, type ReleaseChange, releaseSecretName, revisionAfter } from "../../../core/records/helm.ts";
 import { isRefusal } from "../../../core/refusal.ts";
 import type { Api } from "../api.ts";
-import { helmReleaseIn } from "../helm-manifest.ts";
-import { fingerprintOf, upgradeFingerprintOf } from "./content.ts";
+import { decodeHelmRelease } from "../helm-manifest.ts";
+import { fingerprintOf, upgradeFingerprint } from "./content.ts";
 import { errorReply, type HelmReply, type HelmWrite } from "./proxy.ts";
 import { sentObject } from "./sent-object.ts";
-import { historyOf, requesterAnnotation, secretsPath } from "./stored.ts";
+import { readHistory, requesterAnnotation, secretsPath } from "./stored.ts";
 
-export interface Approved extends HelmRun {
+export interface ApprovedRun extends HelmRun {
   readonly api: Api;
   readonly change: ReleaseChange;
   readonly key: Uint8Array;
 }
 
-export function approvedWrites(approved: Approved): (write: HelmWrite) => Promise<HelmReply> {
+export function approvedWrites(approved: ApprovedRun): (write: HelmWrite) => Promise<HelmReply> {
   const { change } = approved;
   const own = releaseSecretName(change.name, revisionAfter(change));
   let isStored = false;
@@ -39,7 +39,7 @@ export function approvedWrites(approved: Approved): (write: HelmWrite) => Promis
         : formatStoreError;
       return why === null ? forward(approved, write, approved.checkBeforeSend) : errorReply(why);
     }
-    const sent = asJson(write, name === own ? signed(object, approved) : object);
+    const sent = asJson(write, name === own ? withRequestAnnotations(object, approved) : object);
     // Also during a halt, Helm may record how it ended.
     if (isStored) return write.method === "PUT" ? forward(approved, sent) : errorReply("one revision was approved");
     const why = name === own ? await checkRevision(approved, object) : moved(change);
@@ -54,14 +54,14 @@ const moved = ({ from }: ReleaseChange): string =>
   `the release changed after it was approved at revision ${from.revision}`;
 
 async function checkRevision(
-  { api, change, key, checkBeforeSend }: Approved,
+  { api, change, key, checkBeforeSend }: ApprovedRun,
   secret: JsonObject,
 ): Promise<string | null> {
-  const release = helmReleaseIn(textAt(secret, "data", "release"));
-  const prints = change.action === "upgrade" ? [upgradeFingerprintOf, fingerprintOf] : [fingerprintOf];
+  const release = decodeHelmRelease(textAt(secret, "data", "release"));
+  const prints = change.action === "upgrade" ? [upgradeFingerprint, fingerprintOf] : [fingerprintOf];
   if (release === null || !prints.some((of) => of(release, key) === change.fingerprint))
     return "the manifests, hooks or values are not the approved ones";
-  const history = await historyOf(api, change);
+  const history = await readHistory(api, change);
   if (isRefusal(history)) return history.message;
   // A writer between this read and the write takes the Secret's name, so the server rejects the second write.
   return history[0]?.uid === change.from.uid && !isPending(history[0].status) ? checkBeforeSend() : moved(change);
@@ -83,7 +83,7 @@ function checkObject(change: ReleaseChange, { method, path }: HelmWrite, name: s
 }
 
 /** Uses annotations, because Helm copies labels to later revisions. */
-function signed(secret: JsonObject, { requestId, requester }: Approved): JsonObject {
+function withRequestAnnotations(secret: JsonObject, { requestId, requester }: ApprovedRun): JsonObject {
   const annotations = { [requestAnnotation]: requestId, [requesterAnnotation]: requester };
   return { ...secret, metadata: { ...mapAt(secret, "metadata"), annotations } };
 }
@@ -93,7 +93,7 @@ function asJson(write: HelmWrite, object: JsonObject): HelmWrite {
 }
 
 /** After a lost answer, Helm would give up and leave the release pending. */
-async function store(approved: Approved, write: HelmWrite, name: string): Promise<HelmReply> {
+async function store(approved: ApprovedRun, write: HelmWrite, name: string): Promise<HelmReply> {
   const answer = await forward(approved, write, approved.checkBeforeSend);
   if (answer.status < 500) return answer;
   const found = await approved.api.get(`${secretsPath(approved.change.namespace)}/${name}`);
@@ -104,14 +104,14 @@ async function store(approved: Approved, write: HelmWrite, name: string): Promis
 
 /** A 401 had no effect. Helm would give up on it, and leave the release half changed. */
 async function forward(
-  { api, requestId }: Approved,
+  { api, requestId }: ApprovedRun,
   write: HelmWrite,
-  check?: Approved["checkBeforeSend"],
+  check?: ApprovedRun["checkBeforeSend"],
 ): Promise<HelmReply> {
   const ask = { ...write, body: write.body.toString(), requestId, deadlineMs: api.timing.callMs };
   const first = await api.sendChecked(ask, check);
   const answer = first.kind === "answer" && first.isWorthRetrying === true ? await api.sendChecked(ask, check) : first;
   if (isRefusal(answer)) return errorReply(answer.message);
   if (answer.kind === "not-sent") return errorReply(answer.why);
-  return answer.kind === "answer" ? answer : errorReply(answer.says, 502);
+  return answer.kind === "answer" ? answer : errorReply(answer.message, 502);
 }

@@ -15,7 +15,7 @@ const maxDepth = 10;
 const block = 512;
 
 /** Returns null if the archive is damaged, unusual or over the limits, which apply to all nested archives together. */
-export async function filesIn(archive: Uint8Array): Promise<readonly ArchivedFile[] | null> {
+export async function listFiles(archive: Uint8Array): Promise<readonly ArchivedFile[] | null> {
   const all: ArchivedFile[] = [];
   const waiting = [{ name: "", data: archive, depth: 0 }];
   let room = maxUnpackedBytes;
@@ -40,19 +40,19 @@ function filesInTar(tar: Buffer): readonly ArchivedFile[] | null {
   for (let offset = 0; offset + block <= tar.length && files.length <= maxFiles; ) {
     const header = tar.subarray(offset, offset + block);
     if (header.every((byte) => byte === 0)) break;
-    const digits = textOf(header.subarray(124, 136)).trim();
+    const digits = fieldText(header.subarray(124, 136)).trim();
     const size = Number.parseInt(digits, 8);
     const data = tar.subarray(offset + block, offset + block + size);
     if (!/^[0-7]+$/.test(digits) || data.length < size) return null;
     offset += block + Math.ceil(size / block) * block;
-    const type = textOf(header.subarray(156, 157));
+    const type = fieldText(header.subarray(156, 157));
     if (type === "x" || type === "L") {
-      const given = type === "L" ? textOf(data) : paxPath(data);
+      const given = type === "L" ? fieldText(data) : paxPath(data);
       if (given === null || longName !== null) return null;
       longName = given;
       continue;
     }
-    const name = longName || nameIn(header);
+    const name = longName || entryName(header);
     longName = null;
     if (type === "g" || (size === 0 && (type === "5" || name.endsWith("/")))) continue;
     if (!["", "0"].includes(type) || !isPlain(name)) return null;
@@ -61,10 +61,10 @@ function filesInTar(tar: Buffer): readonly ArchivedFile[] | null {
   return files;
 }
 
-const textOf = (field: Buffer): string => field.toString().split("\0", 1)[0] ?? "";
+const fieldText = (field: Buffer): string => field.toString().split("\0", 1)[0] ?? "";
 
-function nameIn(header: Buffer): string {
-  const [name, prefix] = [textOf(header.subarray(0, 100)), textOf(header.subarray(345, 500))];
+function entryName(header: Buffer): string {
+  const [name, prefix] = [fieldText(header.subarray(0, 100)), fieldText(header.subarray(345, 500))];
   return prefix === "" ? name : `${prefix}/${name}`;
 }
 

@@ -13,7 +13,7 @@ import type { WantedUpgrade } from "../../../core/ports/helm.ts";
 import type { Manifests } from "../../../core/ports/manifests.ts";
 import type { PinnedChart } from "../../../core/records/helm.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
-import { type ArchivedFile, filesIn, maxUnpackedBytes } from "./archive.ts";
+import { type ArchivedFile, listFiles, maxUnpackedBytes } from "./archive.ts";
 import { type ChartFiles, chartFiles, hasSubcharts, isSafeSchema, maySwitchOnSubchart } from "./chart.ts";
 
 export interface Chart {
@@ -36,7 +36,7 @@ export interface Sources {
   readonly manifests: Manifests;
 }
 
-export const chartVersionOf = (release: JsonObject): ChartVersion => ({
+export const releaseChartVersion = (release: JsonObject): ChartVersion => ({
   name: textAt(release, "chart", "metadata", "name"),
   version: textAt(release, "chart", "metadata", "version"),
 });
@@ -46,15 +46,15 @@ export async function chartsFor(
   { repositories, version, approved, assignments }: WantedUpgrade,
   manifests: Manifests,
 ): Promise<Charts | Refusal> {
-  const stored = chartVersionOf(release);
+  const stored = releaseChartVersion(release);
   const wanted = { ...stored, version: version ?? stored.version };
   const isSame = wanted.version === stored.version;
   const isAddressable = isChartName(stored.name) && isChartVersion(stored.version);
-  const asked = isAddressable ? repositories.filter((one) => one.offers(stored.name)) : [];
-  const running = await originOf(stored, { repositories: asked, manifests });
+  const asked = isAddressable ? repositories.filter((repository) => repository.offers(stored.name)) : [];
+  const running = await findChartOrigin(stored, { repositories: asked, manifests });
   if (isRefusal(running)) return running;
   const origin = asked.find(({ name }) => name === running?.pin?.repository);
-  const next = isSame || origin === undefined ? running : await fetched(origin, wanted, manifests);
+  const next = isSame || origin === undefined ? running : await fetchChart(origin, wanted, manifests);
   if (isRefusal(next)) return next;
   const replaced = approved?.version === wanted.version ? checkPinned(approved, next) : null;
   if (replaced !== null) return replaced;
@@ -77,17 +77,20 @@ export function storedChart(release: JsonObject): Chart | Refusal {
 
 /** The approved archive, or a refusal. */
 export async function pinnedChart(pin: PinnedChart, { repositories, manifests }: Sources): Promise<Chart | Refusal> {
-  const origin = repositories.find((one) => one.name === pin.repository && one.offers(pin.name));
-  const chart = origin === undefined ? null : await fetched(origin, pin, manifests);
+  const origin = repositories.find((repository) => repository.name === pin.repository && repository.offers(pin.name));
+  const chart = origin === undefined ? null : await fetchChart(origin, pin, manifests);
   if (isRefusal(chart)) return chart;
-  return chart === null ? gone(pin) : (checkPinned(pin, chart) ?? chart);
+  return chart === null ? refuseMissingChart(pin) : (checkPinned(pin, chart) ?? chart);
 }
 
 /** A release does not record where its chart came from. An unreachable repository may be the right one. */
-async function originOf(chart: ChartVersion, { repositories, manifests }: Sources): Promise<Chart | null | Refusal> {
+async function findChartOrigin(
+  chart: ChartVersion,
+  { repositories, manifests }: Sources,
+): Promise<Chart | null | Refusal> {
   const found: Chart[] = [];
   for (const repository of repositories) {
-    const one = await fetched(repository, chart, manifests);
+    const one = await fetchChart(repository, chart, manifests);
     if (isRefusal(one)) return one;
     if (one !== null) found.push(one);
   }
@@ -99,7 +102,7 @@ async function originOf(chart: ChartVersion, { repositories, manifests }: Source
   );
 }
 
-async function fetched(
+async function fetchChart(
   repository: ChartRepository,
   { name, version }: ChartVersion,
   manifests: Manifests,
@@ -112,7 +115,7 @@ async function fetched(
       `Chart ${name} ${version} in Helm repository ${repository.name} ${why}.`,
       "Upgrade the release in a terminal, or tell whoever publishes the chart.",
     );
-  const files = await filesIn(archive.bytes);
+  const files = await listFiles(archive.bytes);
   if (files === null)
     return unfit(`is no archive of plain files, or unpacks to more than ${maxUnpackedBytes / 1e6} MB`);
   if (!files.every((file) => !file.name.endsWith("/values.schema.json") || isSafeSchema(file.data.toString())))
@@ -129,7 +132,7 @@ const isCrd = ({ name }: ArchivedFile): boolean =>
   /^[^/]+\/(?:charts\/(?:[^/]+\.tgz\/)?[^/]+\/)*crds\/.+\.(?:ya?ml|json)$/.test(name);
 
 function checkPinned(pin: PinnedChart, now: Chart | null): Refusal | null {
-  if (now?.pin === undefined) return gone(pin);
+  if (now?.pin === undefined) return refuseMissingChart(pin);
   if (now.pin.digest === pin.digest) return null;
   return refuse(
     "plan-drifted",
@@ -138,7 +141,7 @@ function checkPinned(pin: PinnedChart, now: Chart | null): Refusal | null {
   );
 }
 
-const gone = ({ name, version, repository }: PinnedChart): Refusal =>
+const refuseMissingChart = ({ name, version, repository }: PinnedChart): Refusal =>
   refuse(
     "plan-drifted",
     `The bot no longer gets chart ${name} ${version} from Helm repository ${repository}.`,

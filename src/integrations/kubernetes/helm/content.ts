@@ -14,13 +14,13 @@ import type { KnownSecrets } from "../../../kubernetes/redact-known.ts";
 import { withoutIdleHooks } from "./same-render.ts";
 import { secretsAmong } from "./value-secrets.ts";
 
-export interface Unpacking {
+export interface UnpackContext {
   readonly manifests: Manifests;
   readonly known: KnownSecrets;
   readonly key: Uint8Array;
 }
 
-export function summaryOf(release: JsonObject): RevisionSummary {
+export function revisionSummary(release: JsonObject): RevisionSummary {
   const chart = mapAt(release, "chart", "metadata");
   const short = (text: string): string => redact(text.slice(0, 1_000)).slice(0, 100);
   return {
@@ -39,40 +39,43 @@ export function fingerprintOf(release: JsonObject, key: Uint8Array): string {
   return createHmac("sha256", key).update(canonicalJson(meaning)).digest("hex");
 }
 
-export const upgradeFingerprintOf = (release: JsonObject, key: Uint8Array): string =>
+export const upgradeFingerprint = (release: JsonObject, key: Uint8Array): string =>
   fingerprintOf(withoutIdleHooks(release), key);
 
-export async function contentOf(release: JsonObject, by: Unpacking): Promise<ReleaseContent | Refusal> {
+export async function releaseContent(release: JsonObject, by: UnpackContext): Promise<ReleaseContent | Refusal> {
   const pause = timeSlices();
   const values = mapAt(release, "config");
   const defaults = mapAt(release, "chart", "values");
   for (const value of secretsAmong(values, defaults))
     by.known.learn({ apiVersion: "v1", kind: "Secret", stringData: { value } });
   await pause();
-  const objects = await objectsIn(textAt(release, "manifest"), by);
+  const objects = await parseObjects(textAt(release, "manifest"), by);
   if (isRefusal(objects)) return objects;
   const hooks: ReleaseHook[] = [];
   for (const hook of listAt(release, "hooks")) {
-    const made = await objectsIn(textAt(hook, "manifest"), by);
+    const made = await parseObjects(textAt(hook, "manifest"), by);
     if (isRefusal(made)) return made;
     const about = { events: listAt(hook, "events").map(String), phase: textAt(hook, "last_run", "phase") };
     hooks.push(...made.map((object) => ({ object, ...about })));
   }
   const fingerprint = fingerprintOf(release, by.key);
   return {
-    ...summaryOf(release),
+    ...revisionSummary(release),
     objects,
     hooks,
     values,
     defaults,
     fingerprint,
-    upgradeFingerprint: hooks.length === 0 ? fingerprint : upgradeFingerprintOf(release, by.key),
+    upgradeFingerprint: hooks.length === 0 ? fingerprint : upgradeFingerprint(release, by.key),
     version: textAt(release, "chart", "metadata", "version").slice(0, 130),
     isServerSide: release.apply_method === "ssa",
   };
 }
 
-async function objectsIn(text: string, { manifests, known, key }: Unpacking): Promise<readonly KubeObject[] | Refusal> {
+async function parseObjects(
+  text: string,
+  { manifests, known, key }: UnpackContext,
+): Promise<readonly KubeObject[] | Refusal> {
   const documents = await manifests.read(text);
   if (!isRefusal(documents)) {
     const objects = documents.map(({ content }) => content);

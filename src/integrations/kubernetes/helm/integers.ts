@@ -60,7 +60,7 @@ function storedArgs(
   if (stored === "none") return [];
   const config = mapAt(release, "config");
   // Other processes can read arguments, so a number under a secret name stays on standard input.
-  const numbers = wholeNumbersIn(
+  const numbers = findWholeNumbers(
     maskFields(config, () => ""),
     [],
   ).filter(({ path }) => pathAfter(path, assignments) !== null);
@@ -71,26 +71,26 @@ function storedArgs(
     .filter(isInteger)
     .slice(0, maxArguments)
     .flatMap(({ path, value }) => {
-      const digits = digitsOf(release, { path, value }, printed);
+      const digits = exactDigits(release, { path, value }, printed);
       return isInt64(digits) ? setArgs(pathAfter(path, assignments), digits) : [];
     });
 }
 
-function wholeNumbersIn(value: Json, path: ValuePath): readonly WholeNumber[] {
+function findWholeNumbers(value: Json, path: ValuePath): readonly WholeNumber[] {
   if (typeof value === "number") return Number.isInteger(value) ? [{ path, value }] : [];
-  if (!isJsonObject(value)) return listAt(value).flatMap((item, index) => wholeNumbersIn(item, [...path, index]));
+  if (!isJsonObject(value)) return listAt(value).flatMap((item, index) => findWholeNumbers(item, [...path, index]));
   return Object.entries(value).flatMap(([key, item]) =>
-    /^\P{C}+$/u.test(key) ? wholeNumbersIn(item, [...path, key]) : [],
+    /^\P{C}+$/u.test(key) ? findWholeNumbers(item, [...path, key]) : [],
   );
 }
 
-interface Printed {
+interface PrintedNumbers {
   /** Absolute values. */
   readonly floats: ReadonlySet<number>;
   readonly longIntegers: readonly string[];
 }
 
-function printedNumbers(release: JsonObject): Printed {
+function printedNumbers(release: JsonObject): PrintedNumbers {
   const text = [release, ...listAt(release, "hooks")].map((one) => textAt(one, "manifest")).join("\n");
   return {
     floats: new Set(text.match(/\d(?:\.\d{1,17})?e\+\d\d/g)?.map(Number)),
@@ -99,7 +99,7 @@ function printedNumbers(release: JsonObject): Printed {
 }
 
 /** Beyond 2^53, Helm rounds the stored value in each rollback and test. The manifest keeps the digits. */
-function digitsOf(release: JsonObject, { path, value }: WholeNumber, { longIntegers }: Printed): string {
+function exactDigits(release: JsonObject, { path, value }: WholeNumber, { longIntegers }: PrintedNumbers): string {
   if (Number.isSafeInteger(value)) return String(value);
   const stored = textAt(release, "configDigits", ...path) || String(BigInt(value));
   const sign = value < 0 ? "-" : "";

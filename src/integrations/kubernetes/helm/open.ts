@@ -20,14 +20,14 @@ import { redactObject, tagFields } from "../../../kubernetes/redact.ts";
 import type { Api } from "../api.ts";
 import { approvedWrites } from "./approved-writes.ts";
 import { chartsFor, pinnedChart, type Sources, storedChart } from "./chart-source.ts";
-import { contentOf, summaryOf, type Unpacking } from "./content.ts";
+import { releaseContent, revisionSummary, type UnpackContext } from "./content.ts";
 import { integerArgs } from "./integers.ts";
 import { findHelm, type HelmCall, runProgram } from "./program.ts";
 import { errorReply, withProxy } from "./proxy.ts";
 import { type ReleaseLocation, renderUpgrade, type Upgrade } from "./render-upgrade.ts";
-import { historyOf, releasesIn, storedRelease } from "./stored.ts";
+import { listReleases, readHistory, storedRelease } from "./stored.ts";
 
-export interface HelmParts extends Unpacking {
+export interface HelmParts extends UnpackContext {
   readonly reader: Api;
   /** A client with the role that an approval gives. */
   readonly writer: Api;
@@ -45,15 +45,15 @@ export function openHelm(parts: HelmParts): Helm {
   const { reader, known, key } = parts;
   const dryRuns: DryRuns = new Map();
   return {
-    releases: (namespace) => releasesIn(reader, namespace),
-    history: (release) => historyOf(reader, release),
+    releases: (namespace) => listReleases(reader, namespace),
+    history: (release) => readHistory(reader, release),
     async summary(head) {
       const release = await storedRelease(reader, head);
-      return isRefusal(release) ? release : summaryOf(release);
+      return isRefusal(release) ? release : revisionSummary(release);
     },
     async content(head) {
       const release = await storedRelease(reader, head);
-      return isRefusal(release) ? release : contentOf(release, parts);
+      return isRefusal(release) ? release : releaseContent(release, parts);
     },
     show: (object) => known.hide(redactObject(object, key)),
     async showValues(values) {
@@ -98,7 +98,7 @@ async function render(
     wanted,
   );
   if (isRefusal(rendered)) return rendered;
-  const content = await contentOf(rendered.release, parts);
+  const content = await releaseContent(rendered.release, parts);
   if (isRefusal(content)) return content;
   const { pin, crds } = charts.next;
   const hasOtherCrds = crds.some((one) => !charts.running.crds.includes(one));
@@ -126,7 +126,7 @@ async function dryRun(parts: HelmParts, place: ReleaseLocation, upgrade: Upgrade
   );
 }
 
-/** Rounds integers beyond 2^53 as `helmReleaseIn` does: the stored release must get the same fingerprint. */
+/** Rounds integers beyond 2^53 as `decodeHelmRelease` does: the stored release must get the same fingerprint. */
 function printedRelease(output: string): JsonObject | null {
   const release = tryJson(output, jsonLimits.helmRelease);
   return release === undefined ? null : mapAt(release);
@@ -143,7 +143,7 @@ async function run(
   if (program === null) return noProgram().message;
   const base = await storedRelease(reader, { ...change, revision: change.base });
   if (isRefusal(base)) return base.message;
-  const call = await callOf(change, base, { repositories, manifests: parts.manifests });
+  const call = await buildHelmCall(change, base, { repositories, manifests: parts.manifests });
   if (isRefusal(call)) return call.message;
   const proxying = { api, requestId: how.requestId, write: approvedWrites({ ...how, api, change, key }) };
   const { error } = await withProxy(proxying, (server) => runProgram(program, server, call));
@@ -153,7 +153,7 @@ async function run(
   return safeError(parts, error, [base, ...others.filter((one): one is JsonObject => !isRefusal(one))]);
 }
 
-async function callOf(change: ReleaseChange, base: JsonObject, sources: Sources): Promise<HelmCall | Refusal> {
+async function buildHelmCall(change: ReleaseChange, base: JsonObject, sources: Sources): Promise<HelmCall | Refusal> {
   const { action, name, namespace } = change;
   if (action !== "upgrade") {
     const more = action === "rollback" ? [String(change.base), ...applyFlags(base)] : [];
@@ -166,16 +166,20 @@ async function callOf(change: ReleaseChange, base: JsonObject, sources: Sources)
     base,
     chart,
     stored,
-    assignments: change.assignments ?? leavesOf(change.set, integers),
+    assignments: change.assignments ?? toAssignments(change.set, integers),
   });
 }
 
 /** Converts the values of a request that an earlier version of the bot stored. Its keys have no dots, and its values no lists. */
-function leavesOf(set: JsonObject, integers: readonly string[], above: readonly string[] = []): readonly Assignment[] {
+function toAssignments(
+  set: JsonObject,
+  integers: readonly string[],
+  above: readonly string[] = [],
+): readonly Assignment[] {
   return Object.entries(set).flatMap(([key, value]) => {
     const path = [...above, key];
     return isJsonObject(value)
-      ? leavesOf(value, integers, path)
+      ? toAssignments(value, integers, path)
       : [{ path, value, isInteger: integers.includes(path.join(".")) }];
   });
 }
@@ -203,6 +207,6 @@ function applyFlags(base: JsonObject): readonly string[] {
 /** Templates, webhooks and validation quote what they refuse. */
 async function safeError(parts: HelmParts, error: string, releases: readonly JsonObject[]): Promise<string> {
   for (const release of releases)
-    if (isRefusal(await contentOf(release, parts))) return "the error is hidden, because it may quote a secret";
+    if (isRefusal(await releaseContent(release, parts))) return "the error is hidden, because it may quote a secret";
   return redact(parts.known.hide(error)).slice(0, 600);
 }

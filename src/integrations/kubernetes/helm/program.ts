@@ -49,9 +49,9 @@ function execute(program: string, home: string, { args, values, withinMs }: Helm
   const options = { cwd: home, env, timeout: withinMs, killSignal: "SIGKILL", maxBuffer: maxReleaseBytes } as const;
   return new Promise((resolve) => {
     const child = execFile(program, args, options, (failure, output, errors) => {
-      const said = /^Error: (.*)/ms.exec(errors)?.[1]?.trim();
+      const errorText = /^Error: (.*)/ms.exec(errors)?.[1]?.trim();
       const ended = failure?.killed === true ? "Helm timed out" : `Helm ended with ${failure?.signal ?? failure?.code}`;
-      resolve({ output, error: failure === null ? null : (said ?? ended) });
+      resolve({ output, error: failure === null ? null : (errorText ?? ended) });
     });
     // Helm may end before it reads its input.
     child.stdin?.on("error", () => undefined).end(JSON.stringify(values ?? {}));

@@ -87,7 +87,7 @@ async function serve(
     requestId === undefined ? ask : { ...ask, requestId },
   );
   if (isRefusal(answer)) return reply(response, errorReply(answer.message));
-  if (answer.kind === "no-answer") return reply(response, errorReply(answer.says, 502));
+  if (answer.kind === "no-answer") return reply(response, errorReply(answer.message, 502));
   response.writeHead(answer.status, { "content-type": answer.header("content-type") }).flushHeaders();
   await pipeline(answer.chunks, response);
 }

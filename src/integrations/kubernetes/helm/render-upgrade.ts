@@ -9,8 +9,8 @@ import {
   type StoredIntegers,
 } from "../../../core/records/helm.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
-import { type Chart, type Charts, chartVersionOf } from "./chart-source.ts";
-import { upgradeFingerprintOf } from "./content.ts";
+import { type Chart, type Charts, releaseChartVersion } from "./chart-source.ts";
+import { upgradeFingerprint } from "./content.ts";
 import { typingsToTry } from "./integers.ts";
 import { changedTemplates, hasOtherChecksums, unstableTemplates } from "./same-render.ts";
 
@@ -63,16 +63,16 @@ export async function renderUpgrade(
     }
     const again = checkLabel(charts.next, release) ?? (isTrial ? release : await dryRun(upgrade));
     if (isRefusal(again)) return again;
-    return upgradeFingerprintOf(again, key) === upgradeFingerprintOf(release, key)
+    return upgradeFingerprint(again, key) === upgradeFingerprint(release, key)
       ? { release, stored, renewsChecksums: hasOtherChecksums(base, same) }
-      : unstable(place, unstableTemplates(release, again));
+      : refuseUnstable(place, unstableTemplates(release, again));
   }
-  return failures[0] ?? mismatches[0] ?? unstable(place, []);
+  return failures[0] ?? mismatches[0] ?? refuseUnstable(place, []);
 }
 
 /** Rules and approvers rely on the name and the version. */
 function checkLabel({ pin }: Chart, rendered: JsonObject): Refusal | null {
-  const { name, version } = chartVersionOf(rendered);
+  const { name, version } = releaseChartVersion(rendered);
   if (pin === undefined || (pin.name === name && pin.version === version)) return null;
   return refuse(
     "target-refuses",
@@ -96,7 +96,7 @@ function checkUnchanged({ place, release, charts }: Renderer, rendered: JsonObje
   );
 }
 
-function unstable({ name, namespace, cluster }: ReleaseLocation, templates: readonly string[]): Refusal {
+function refuseUnstable({ name, namespace, cluster }: ReleaseLocation, templates: readonly string[]): Refusal {
   const where = templates.length === 0 ? "" : `, in ${formatTemplates(templates)}`;
   return refuse(
     "unstable-dry-run",

@@ -9,27 +9,27 @@ import type { HelmWrite } from "./proxy.ts";
 export function sentObject({ contentType, body }: HelmWrite): JsonObject {
   if (!contentType.includes("protobuf")) return mapAt(parseClusterJson(body.toString(), jsonLimits.cluster));
   // Four magic bytes come first, then a runtime.Unknown.
-  const secret = first(body.subarray(4), 2);
-  const metadata = first(secret, 1);
+  const secret = firstField(body.subarray(4), 2);
+  const metadata = firstField(secret, 1);
   return {
     apiVersion: "v1",
     kind: "Secret",
-    type: first(secret, 3).toString(),
-    metadata: { name: first(metadata, 1).toString(), labels: entries(metadata, 11, "utf8") },
-    data: entries(secret, 2, "base64"),
+    type: firstField(secret, 3).toString(),
+    metadata: { name: firstField(metadata, 1).toString(), labels: decodeMap(metadata, 11, "utf8") },
+    data: decodeMap(secret, 2, "base64"),
   };
 }
 
-const first = (message: Buffer, number: number): Buffer => fields(message, number)[0] ?? Buffer.alloc(0);
+const firstField = (message: Buffer, number: number): Buffer => decodeFields(message, number)[0] ?? Buffer.alloc(0);
 
-function entries(message: Buffer, number: number, encoding: "utf8" | "base64"): JsonObject {
+function decodeMap(message: Buffer, number: number, encoding: "utf8" | "base64"): JsonObject {
   return Object.fromEntries(
-    fields(message, number).map((one) => [first(one, 1).toString(), first(one, 2).toString(encoding)]),
+    decodeFields(message, number).map((one) => [firstField(one, 1).toString(), firstField(one, 2).toString(encoding)]),
   );
 }
 
 /** These messages have only varints and fields with a length. */
-function fields(message: Buffer, number: number): readonly Buffer[] {
+function decodeFields(message: Buffer, number: number): readonly Buffer[] {
   const found: Buffer[] = [];
   let offset = 0;
   const varint = (): number => {

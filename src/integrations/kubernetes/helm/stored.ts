@@ -7,7 +7,7 @@ import type { RevisionHead } from "../../../core/ports/helm.ts";
 import { type ReleaseName, releaseSecretName } from "../../../core/records/helm.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import type { Api } from "../api.ts";
-import { configDigitsIn, maxReleaseBytes, readHelmRelease } from "../helm-manifest.ts";
+import { maxReleaseBytes, readHelmRelease, readValuesWithDigits } from "../helm-manifest.ts";
 import { continueToken, listPages } from "../pages.ts";
 
 export const requesterAnnotation = "countersign.dev/requester";
@@ -18,24 +18,28 @@ const maxPages = 20;
 export const secretsPath = (namespace: string | null): string =>
   namespace === null ? "/api/v1/secrets" : `/api/v1/namespaces/${encodeURIComponent(namespace)}/secrets`;
 
-export async function releasesIn(api: Api, namespace: string | null): Promise<readonly RevisionHead[] | Refusal> {
-  const all = await heads(api, namespace, "status!=superseded");
+export async function listReleases(api: Api, namespace: string | null): Promise<readonly RevisionHead[] | Refusal> {
+  const all = await listRevisionHeads(api, namespace, "status!=superseded");
   if (isRefusal(all)) return all;
   const newest = new Map(all.toReversed().map((head) => [`${head.namespace}/${head.name}`, head]));
   return [...newest].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, head]) => head);
 }
 
-export function historyOf(api: Api, { namespace, name }: ReleaseName): Promise<readonly RevisionHead[] | Refusal> {
-  return heads(api, namespace, `name=${name}`);
+export function readHistory(api: Api, { namespace, name }: ReleaseName): Promise<readonly RevisionHead[] | Refusal> {
+  return listRevisionHeads(api, namespace, `name=${name}`);
 }
 
-async function heads(api: Api, namespace: string | null, selector: string): Promise<readonly RevisionHead[] | Refusal> {
+async function listRevisionHeads(
+  api: Api,
+  namespace: string | null,
+  selector: string,
+): Promise<readonly RevisionHead[] | Refusal> {
   const found: RevisionHead[] = [];
   const query = { labelSelector: `owner=helm,${selector}`, limit: String(pageSize) };
   const pages = listPages((from) => api.get(secretsPath(namespace), { ...query, ...from }, asMetadata), maxPages);
   for await (const body of pages) {
     if (isRefusal(body)) return body;
-    found.push(...listAt(body, "items").flatMap(headIn));
+    found.push(...listAt(body, "items").flatMap(parseRevisionHead));
     if (continueToken(body) === "") return found.sort((a, b) => b.revision - a.revision);
   }
   return refuse(
@@ -45,7 +49,7 @@ async function heads(api: Api, namespace: string | null, selector: string): Prom
   );
 }
 
-function headIn(secret: Json): readonly RevisionHead[] {
+function parseRevisionHead(secret: Json): readonly RevisionHead[] {
   const metadata = mapAt(secret, "metadata");
   const name = textAt(metadata, "labels", "name");
   const revision = Number(textAt(metadata, "labels", "version"));
@@ -80,7 +84,7 @@ export async function storedRelease(
   // No release has a `kind`; with one, it could pass for a refusal.
   if (release?.name === name && release.namespace === namespace && !("kind" in release)) {
     const isRounded = /[:,[]-?\d{16}/.test(JSON.stringify(mapAt(release, "config")));
-    return { ...release, configDigits: isRounded ? configDigitsIn(textAt(body, "data", "release")) : {} };
+    return { ...release, configDigits: isRounded ? readValuesWithDigits(textAt(body, "data", "release")) : {} };
   }
   const problem =
     read.kind === "over-limit" ? read.problem : `is missing, damaged or larger than ${maxReleaseBytes / 1e6} MB`;

@@ -13,7 +13,7 @@ const holdsSecrets = /(?:secret|password|credential|cred|token|key)s?_?(?:env|da
  * make them unreadable, so a plain default counts only under a name that promises a secret.
  */
 export function secretsAmong(values: JsonObject, defaults: JsonObject): readonly string[] {
-  const [own, ofChart] = [leavesOf(values, "other"), leavesOf(defaults, "other")];
+  const [own, ofChart] = [listLeaves(values, "other"), listLeaves(defaults, "other")];
   const plain = new Set([...ofChart, ...own.filter(({ under }) => under === "reference")].map(({ text }) => text));
   for (const { text, under } of [...own, ...ofChart]) if (under === "secret") plain.delete(text);
   const found: string[] = [];
@@ -30,14 +30,14 @@ interface Leaf {
   readonly under: "secret" | "reference" | "other";
 }
 
-function leavesOf(value: Json, under: Leaf["under"]): readonly Leaf[] {
+function listLeaves(value: Json, under: Leaf["under"]): readonly Leaf[] {
   if (typeof value === "string") return [{ text: value, under }];
   // An argument is named by the argument before it, and a variable by its sibling key.
   if (!isJsonObject(value))
-    return listAt(value).flatMap((item) => leavesOf(item, typeof item === "string" ? "secret" : under));
+    return listAt(value).flatMap((item) => listLeaves(item, typeof item === "string" ? "secret" : under));
   return Object.entries(value).flatMap(([key, item]) => {
-    if (namesSecret(key, item)) return leavesOf(item, "reference");
+    if (namesSecret(key, item)) return listLeaves(item, "reference");
     const isNamed = typeof item === "string" ? key === "value" || isSecretName(key) : holdsSecrets.test(key);
-    return leavesOf(item, isNamed ? "secret" : under);
+    return listLeaves(item, isNamed ? "secret" : under);
   });
 }

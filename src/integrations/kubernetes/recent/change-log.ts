@@ -38,11 +38,11 @@ export class ChangeLog {
 
   add(once: Once): void {
     if (once.at <= this.#now() - recentChangesRetentionMs) return;
-    const key = keyOf(once);
+    const key = changeKey(once);
     const place = this.#places.get(key);
     const last = place === undefined ? undefined : this.#changes[place];
     if (place !== undefined && last !== undefined && shouldMerge(last, once)) {
-      this.#changes[place] = joined(last, once);
+      this.#changes[place] = mergeChanges(last, once);
       return;
     }
     this.#places.set(key, this.#changes.length);
@@ -53,13 +53,13 @@ export class ChangeLog {
   /** The newest first. */
   list({ since, namespace, about }: ChangesQuery): readonly RecentChange[] {
     const from = Math.max(since, this.#now() - recentChangesRetentionMs);
-    const names = about === undefined ? null : new Set(about.map(nameOf));
+    const names = about === undefined ? null : new Set(about.map(objectName));
     return this.#changes
       .filter(
-        (one) =>
-          one.at >= from &&
-          (namespace === null || one.namespace === namespace) &&
-          (names === null || names.has(nameOf(one))),
+        (change) =>
+          change.at >= from &&
+          (namespace === null || change.namespace === namespace) &&
+          (names === null || names.has(objectName(change))),
       )
       .sort(newestFirst);
   }
@@ -84,14 +84,14 @@ export class ChangeLog {
     if (cut !== undefined) this.#droppedUntil = Math.max(this.#droppedUntil ?? 0, cut.at);
     this.#changes = sorted.slice(0, maxChanges).reverse();
     this.#places.clear();
-    for (const [index, one] of this.#changes.entries()) this.#places.set(keyOf(one), index);
+    for (const [index, one] of this.#changes.entries()) this.#places.set(changeKey(one), index);
   }
 }
 
-const nameOf = ({ kind, namespace, name }: Pick<RecentChange, "kind" | "namespace" | "name">): string =>
+const objectName = ({ kind, namespace, name }: Pick<RecentChange, "kind" | "namespace" | "name">): string =>
   `${kind} ${namespace}/${name}`;
 
-const keyOf = (one: Once): string => `${nameOf(one)} ${one.what} ${one.by ?? ""}`;
+const changeKey = (one: Once): string => `${objectName(one)} ${one.what} ${one.by ?? ""}`;
 
 const newestFirst = (a: RecentChange, b: RecentChange): number => b.at - a.at;
 
@@ -102,7 +102,7 @@ function shouldMerge(last: RecentChange, next: Once): boolean {
 }
 
 /** Merges them into one change from the first state to the last. */
-const joined = (last: RecentChange, next: Once): RecentChange => ({
+const mergeChanges = (last: RecentChange, next: Once): RecentChange => ({
   ...last,
   ...(next.to === undefined ? {} : { to: next.to }),
   at: next.at,

@@ -15,26 +15,26 @@ export interface ChangedField {
 const listsByName: ReadonlySet<string> = new Set(["containers", "initContainers", "env", "volumes"]);
 
 /** FNV-1a. */
-function hashed(start: number, text: string): number {
+function fnv1a(start: number, text: string): number {
   let hash = start;
   for (let index = 0; index < text.length; index += 1) hash = Math.imul(hash ^ text.charCodeAt(index), 16_777_619);
   return Math.imul(hash ^ 0xffff, 16_777_619);
 }
 
 /** null for a value that is compared as a whole. */
-function childrenOf(name: string, value: Json): readonly (readonly [string, Json])[] | null {
+function childEntries(name: string, value: Json): readonly (readonly [string, Json])[] | null {
   if (isJsonObject(value)) return Object.entries(value);
   return Array.isArray(value) && listsByName.has(name) ? listAt(value).map((one) => [textAt(one, "name"), one]) : null;
 }
 
-const valueHash = (value: Json): number => hashed(1, typeof value === "string" ? value : JSON.stringify(value));
+const valueHash = (value: Json): number => fnv1a(1, typeof value === "string" ? value : JSON.stringify(value));
 
 export function hashFields(object: JsonObject): FieldHashes {
   const pairs: number[] = [];
   const visit = (place: number, name: string, value: Json): void => {
-    const children = childrenOf(name, value);
+    const children = childEntries(name, value);
     pairs.push(place, children?.length ?? valueHash(value));
-    for (const [key, child] of children ?? []) visit(hashed(place, key), key, child);
+    for (const [key, child] of children ?? []) visit(fnv1a(place, key), key, child);
   };
   visit(1, "", object);
   return Int32Array.from(pairs);
@@ -45,17 +45,17 @@ export function changedFields(before: FieldHashes, object: JsonObject): readonly
   for (const [index, place] of before.entries()) if (index % 2 === 0) known.set(place, before[index + 1]);
   const changed: ChangedField[] = [];
   const visit = (place: number, name: string, value: Json, path: readonly string[]): void => {
-    const children = childrenOf(name, value);
+    const children = childEntries(name, value);
     // A new list item is one change. For a new map, its keys are more informative.
     if (children === null || (!known.has(place) && (children.length === 0 || path.at(-1)?.startsWith("k:")))) {
       if (known.get(place) !== valueHash(value)) changed.push({ path, how: Array.isArray(value) ? "list" : "set" });
       return;
     }
-    const kept = children.filter(([key]) => known.has(hashed(place, key))).length;
+    const kept = children.filter(([key]) => known.has(fnv1a(place, key))).length;
     if (kept < (known.get(place) ?? 0)) changed.push({ path, how: "removed" });
     for (const [key, child] of children) {
       const element = Array.isArray(value) ? `k:${JSON.stringify({ name: key })}` : `f:${key}`;
-      visit(hashed(place, key), key, child, [...path, element]);
+      visit(fnv1a(place, key), key, child, [...path, element]);
     }
   };
   visit(1, "", object, []);
@@ -67,7 +67,7 @@ export function ownedPaths(fields: JsonObject, path: readonly string[] = []): re
   const elements = Object.keys(fields).filter((one) => one !== ".");
   const isNamed = (one: string): boolean => one.startsWith("f:") || one.startsWith('k:{"name":');
   if (elements.length === 0 || !elements.every(isNamed)) return path.length === 0 ? [] : [path];
-  return elements.flatMap((one) => ownedPaths(mapAt(fields, one), [...path, one]));
+  return elements.flatMap((element) => ownedPaths(mapAt(fields, element), [...path, element]));
 }
 
 /** How many fields all managers own. It falls when a field is removed, which leaves no other trace in metadata. */

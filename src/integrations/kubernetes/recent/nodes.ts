@@ -1,7 +1,7 @@
 // Detects changes of nodes: added, removed, cordoned, uncordoned, ready and not ready.
 import { at, type JsonObject, listAt, textAt } from "../../../core/json/json.ts";
 import { isNodeReady } from "../../../kubernetes/nodes.ts";
-import { createdAt, lastWritten, writersIn } from "../../../kubernetes/revisions/last-write.ts";
+import { createdAt, formatWriters, lastWritten } from "../../../kubernetes/revisions/last-write.ts";
 import type { ChangeDetector, DetectedChange, ObjectSnapshot } from "./tracker.ts";
 
 interface Node extends ObjectSnapshot {
@@ -16,7 +16,7 @@ export const nodes: ChangeDetector<Node> = {
   kind: "Node",
   keep: (node) => ({
     written: lastWritten(node),
-    writers: writersIn(node, lastWritten(node)),
+    writers: formatWriters(node, lastWritten(node)),
     isReady: isNodeReady(node),
     isCordoned: at(node, "spec", "unschedulable") === true,
   }),
@@ -33,8 +33,8 @@ export const nodes: ChangeDetector<Node> = {
   ],
 };
 
-const since = (told: DetectedChange, moment: string): readonly DetectedChange[] =>
-  moment === "" ? [] : [{ ...told, at: Date.parse(moment) }];
+const since = (change: DetectedChange, moment: string): readonly DetectedChange[] =>
+  moment === "" ? [] : [{ ...change, at: Date.parse(moment) }];
 
 const unreadySince = (node: JsonObject): string =>
   textAt(

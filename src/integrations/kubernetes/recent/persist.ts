@@ -14,7 +14,7 @@ import type { BackOff } from "../back-off.ts";
 import type { WorkloadCache } from "../cache.ts";
 import type { Discovery } from "../discovery.ts";
 import type { ObjectEvents } from "../object-events.ts";
-import { both, type ReflectorParts, reflect } from "../reflector.ts";
+import { type ReflectorParts, reflect, teeSinks } from "../reflector.ts";
 import { listAccess } from "../visibility.ts";
 import type { RecentChanges } from "./recent.ts";
 import type { ChangeTracker } from "./tracker.ts";
@@ -69,28 +69,28 @@ export async function persistChanges(
 /** A permission that is granted later is noticed within this time. */
 const askAgainMs = 10 * minuteMs;
 
-interface Watching {
+interface WatchContext {
   readonly backOff: BackOff;
   readonly signal: AbortSignal;
 }
 
 /** Requests metadata only. */
-export function watchSettings(parts: Parts, kind: "ConfigMap" | "Secret", watching: Watching): Promise<void> {
+export function watchSettings(parts: Parts, kind: "ConfigMap" | "Secret", context: WatchContext): Promise<void> {
   const resource = `${kind.toLowerCase()}s`;
   const what = { path: `/api/v1/${resource}`, sink: parts.recent.settingSink(kind), isMetadataOnly: true } as const;
-  return watchWhereAllowed(parts, listAccess(resource, null), what, watching);
+  return watchWhereAllowed(parts, listAccess(resource, null), what, context);
 }
 
 /** Starts once the cluster has Argo Rollouts. */
-export async function watchRollouts(parts: Parts, discovery: Discovery, watching: Watching): Promise<void> {
-  while (!watching.signal.aborted) {
+export async function watchRollouts(parts: Parts, discovery: Discovery, context: WatchContext): Promise<void> {
+  while (!context.signal.aborted) {
     const kinds = await discovery.kinds();
     const kind = isRefusal(kinds) ? undefined : kinds.find((one) => resourceName({ kind: one }) === rolloutResource);
     if (kind !== undefined) {
       const what = { path: collectionPath(kind, null), sink: parts.recent.workloadSink(kind), mayBeGone: true };
-      return watchWhereAllowed(parts, listAccess(kind.resource, null, kind.group), what, watching);
+      return watchWhereAllowed(parts, listAccess(kind.resource, null, kind.group), what, context);
     }
-    await parts.clock.wait(askAgainMs, watching.signal);
+    await parts.clock.wait(askAgainMs, context.signal);
   }
 }
 
@@ -99,9 +99,9 @@ async function watchWhereAllowed(
   { api, clock, log, events }: Parts,
   access: Access,
   what: Pick<ReflectorParts, "path" | "isMetadataOnly" | "mayBeGone"> & { readonly sink: ChangeTracker },
-  { backOff, signal }: Watching,
+  { backOff, signal }: WatchContext,
 ): Promise<void> {
-  const sink = both(
+  const sink = teeSinks(
     what.sink,
     events.sinkOf(access.group === "" ? access.resource : `${access.resource}.${access.group}`),
   );

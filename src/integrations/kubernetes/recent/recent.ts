@@ -8,9 +8,9 @@ import {
 } from "../../../core/ports/recent-changes.ts";
 import { ChangeLog } from "./change-log.ts";
 import { nodes } from "./nodes.ts";
-import { settingsOf } from "./settings.ts";
+import { settingsDetector } from "./settings.ts";
 import { type ChangeDetector, type ChangeTracker, type ObjectSnapshot, trackChanges } from "./tracker.ts";
-import { workloadsOf } from "./workloads.ts";
+import { workloadDetector } from "./workloads.ts";
 import { WriteLog } from "./write-log.ts";
 
 /** Server times are whole seconds, so an earlier run may have missed part of its last second. */
@@ -31,7 +31,7 @@ export class RecentChanges {
   }
 
   workloadSink(kind: { readonly kind: string; readonly resource: string }): ChangeTracker {
-    return this.#source(kind.resource, workloadsOf(kind.kind));
+    return this.#source(kind.resource, workloadDetector(kind.kind));
   }
 
   get watchesRollouts(): boolean {
@@ -43,7 +43,7 @@ export class RecentChanges {
   }
 
   settingSink(kind: "ConfigMap" | "Secret"): ChangeTracker {
-    return this.#source(`${kind.toLowerCase()}s`, settingsOf(kind));
+    return this.#source(`${kind.toLowerCase()}s`, settingsDetector(kind));
   }
 
   seen(query: ChangesQuery): Omit<SeenChanges, "asOf"> {
@@ -67,9 +67,9 @@ export class RecentChanges {
 
   /** Call before the first list. An unreadable text counts as empty. */
   restore(text: string): void {
-    const kept = parsed(text);
+    const kept = parseSaved(text);
     this.#known = numberAt(kept, 0, "until");
-    this.#log.restore(listAt(kept, "changes").flatMap(changeIn), numberAt(kept, 0, "droppedUntil") || null);
+    this.#log.restore(listAt(kept, "changes").flatMap(parseChange), numberAt(kept, 0, "droppedUntil") || null);
   }
 
   #gaplessSince(): number | null {
@@ -91,7 +91,7 @@ export class RecentChanges {
   }
 }
 
-function parsed(text: string): Json {
+function parseSaved(text: string): Json {
   try {
     return JSON.parse(text) as Json;
   } catch {
@@ -99,8 +99,8 @@ function parsed(text: string): Json {
   }
 }
 
-function changeIn(value: Json): readonly RecentChange[] {
-  const what = recentChangeKinds.find((one) => one === textAt(value, "what"));
+function parseChange(value: Json): readonly RecentChange[] {
+  const what = recentChangeKinds.find((kind) => kind === textAt(value, "what"));
   const at = numberAt(value, 0, "at");
   if (!isJsonObject(value) || what === undefined || at === 0) return [];
   const words = (name: "from" | "to") => (typeof value[name] === "string" ? { [name]: value[name] } : {});

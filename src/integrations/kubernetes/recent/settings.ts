@@ -1,6 +1,6 @@
 // Detects changes of ConfigMaps and Secrets, and of the Helm releases stored in them, from metadata alone.
 import { type JsonObject, mapAt, textAt } from "../../../core/json/json.ts";
-import { createdAt, lastWritten, writerSince, writersIn } from "../../../kubernetes/revisions/last-write.ts";
+import { createdAt, formatWriters, lastWritten, writerSince } from "../../../kubernetes/revisions/last-write.ts";
 import { countOwned } from "./fields.ts";
 import type { ChangeDetector, DetectedChange, ObjectSnapshot } from "./tracker.ts";
 import { type DetectedWrite, writeBy } from "./write-log.ts";
@@ -32,15 +32,15 @@ function keep(object: JsonObject): Setting | null {
   const written = lastWritten(object);
   return {
     written,
-    writers: writersIn(object, written),
+    writers: formatWriters(object, written),
     version,
-    release: releaseOf(metadata),
+    release: parseRelease(metadata),
     owned: countOwned(object),
   };
 }
 
 /** helm.sh/helm/v3 pkg/storage/driver: a Secret or ConfigMap for each revision, with its state in labels. */
-function releaseOf(metadata: JsonObject): Release | null {
+function parseRelease(metadata: JsonObject): Release | null {
   const labels = mapAt(metadata, "labels");
   if (textAt(labels, "owner") !== "helm") return null;
   return { name: textAt(labels, "name"), revision: textAt(labels, "version"), status: textAt(labels, "status") };
@@ -52,7 +52,7 @@ const outcomes: Readonly<Record<string, DetectedChange["what"]>> = {
   uninstalling: "uninstalled",
 };
 
-function ofRelease({ name, revision, status }: Release): readonly DetectedChange[] {
+function releaseChanges({ name, revision, status }: Release): readonly DetectedChange[] {
   const what = Object.hasOwn(outcomes, status) ? outcomes[status] : undefined;
   return what === undefined ? [] : [{ kind: "HelmRelease", name, what, to: revision }];
 }
@@ -69,18 +69,18 @@ function writesBetween(before: Setting, now: Setting, object: JsonObject, isFres
   return isKnown && now.writers !== "" ? now.writers.split("\n").map((one) => writeBy(object, one)) : [];
 }
 
-export const settingsOf = (kind: "ConfigMap" | "Secret"): ChangeDetector<Setting> => ({
+export const settingsDetector = (kind: "ConfigMap" | "Secret"): ChangeDetector<Setting> => ({
   kind,
   keep,
-  created: ({ release }) => (release === null ? [{ what: "created" }] : ofRelease(release)),
+  created: ({ release }) => (release === null ? [{ what: "created" }] : releaseChanges(release)),
   changed: (before, { version, release }) => {
     if (before.version === version) return [];
     if (release === null) return [{ what: "changed" }];
-    return before.release?.status === release.status ? [] : ofRelease(release);
+    return before.release?.status === release.status ? [] : releaseChanges(release);
   },
   deleted: ({ release }) => (release === null ? [{ what: "deleted" }] : []),
   found: ({ written, release }, object) => {
-    if (release !== null) return ofRelease(release);
+    if (release !== null) return releaseChanges(release);
     return [{ what: written - createdAt(object) < 2 ? "created" : "changed" }];
   },
   writes: { isLogged: ({ release }) => release === null, between: writesBetween, isUnowned: () => false },

@@ -7,9 +7,9 @@ import {
   recentChangesRetentionMs,
 } from "../../../core/ports/recent-changes.ts";
 import { type LastWrite, lastWritten, writerSince } from "../../../kubernetes/revisions/last-write.ts";
-import { ownerOf } from "../../../kubernetes/writers.ts";
+import { findManager } from "../../../kubernetes/writers.ts";
 import type { Sink } from "../reflector.ts";
-import { type DetectedWrite, lastWriteOf, type WriteLog } from "./write-log.ts";
+import { type DetectedWrite, findLastWrite, type WriteLog } from "./write-log.ts";
 
 /** The fields that every snapshot has. */
 export type ObjectSnapshot = LastWrite;
@@ -71,8 +71,8 @@ export function trackChanges<K extends ObjectSnapshot>(
     // A list reports changes that happened earlier; a watch reports them at once.
     const at = named !== null && (isFirst || written > before.written) ? Math.min(written * 1_000, now()) : now();
     for (const { isByItself, field, ...one } of detected) {
-      const by = writer.by ?? (field === undefined ? null : ownerOf(object, field));
-      add({ ...placeIn(keyOf(object)), at, ...(isByItself ? nobody : { ...writer, by }), ...one });
+      const by = writer.by ?? (field === undefined ? null : findManager(object, field));
+      add({ ...placeIn(objectKey(object)), at, ...(isByItself ? nobody : { ...writer, by }), ...one });
     }
   };
   const logWrites = (object: JsonObject, before: K | undefined, next: K): void => {
@@ -83,7 +83,7 @@ export function trackChanges<K extends ObjectSnapshot>(
     if (isFound && writtenAt <= now() - recentChangesRetentionMs) return;
     const detected =
       before === undefined
-        ? lastWriteOf(object)
+        ? findLastWrite(object)
         : writes.between(before, next, object, now() - before.written * 1_000 < freshMs);
     const isLate = named !== null && next.written > (before?.written ?? 0);
     const at = isLate ? Math.min(writtenAt, now()) : now();
@@ -110,7 +110,7 @@ export function trackChanges<K extends ObjectSnapshot>(
       listingSince = now();
     },
     put(object) {
-      const key = keyOf(object);
+      const key = objectKey(object);
       const before = kept.get(key);
       const next = detector.keep(object, before);
       if (next === null) return;
@@ -122,7 +122,7 @@ export function trackChanges<K extends ObjectSnapshot>(
       else report(detector.created(next), object, { written: 0, writers: "" });
     },
     remove(object) {
-      const key = keyOf(object);
+      const key = objectKey(object);
       const before = kept.get(key);
       if (before !== undefined) reportDeleted(key, before, object);
     },
@@ -155,5 +155,5 @@ const deletion: DetectedWrite = { what: "deleted", by: null, paths: [], isExact:
 const nobody = { by: null, request: null };
 
 /** No Kubernetes name holds a slash. The key is copied, because a concatenated string keeps its parts in memory. */
-const keyOf = (object: JsonObject): string =>
+const objectKey = (object: JsonObject): string =>
   Buffer.from(`${textAt(object, "metadata", "namespace")}/${textAt(object, "metadata", "name")}`).toString("latin1");

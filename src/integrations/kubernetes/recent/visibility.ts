@@ -5,14 +5,14 @@ import { isRefusal, type Refusal } from "../../../core/refusal.ts";
 import type { SubjectReviews } from "../reviews.ts";
 import { listAccess } from "../visibility.ts";
 
-interface Watched {
+interface WatchedResource {
   readonly resource: string;
   readonly group: string;
   readonly kinds: readonly string[];
 }
 
 /** What is watched for changes. */
-const watched: readonly Watched[] = [
+const watched: readonly WatchedResource[] = [
   { resource: "deployments", group: "apps", kinds: ["Deployment"] },
   { resource: "statefulsets", group: "apps", kinds: ["StatefulSet"] },
   { resource: "daemonsets", group: "apps", kinds: ["DaemonSet"] },
@@ -22,7 +22,7 @@ const watched: readonly Watched[] = [
   { resource: "nodes", group: "", kinds: ["Node"] },
 ];
 
-const rollouts: Watched = { resource: "rollouts", group: "argoproj.io", kinds: ["Rollout"] };
+const rollouts: WatchedResource = { resource: "rollouts", group: "argoproj.io", kinds: ["Rollout"] };
 
 /** Removes what the person may not list. Refuses if the access review fails. */
 export async function visibleChanges(
@@ -38,19 +38,19 @@ export async function visibleChanges(
       (about === undefined || about.some((one) => kinds.includes(one.kind))) &&
       (namespace === null || resource !== "nodes"),
   );
-  const told = await Promise.all(
+  const results = await Promise.all(
     asked.map(async (one) => {
       const own = seen.changes.filter(({ kind }) => one.kinds.includes(kind));
-      const changes = await visible(reviews, one, { namespace, changes: own });
+      const changes = await reviewVisibility(reviews, one, { namespace, changes: own });
       return { resource: one.resource, changes };
     }),
   );
   const changes: RecentChange[] = [];
   const hidden: string[] = [];
-  for (const one of told) {
-    if (isRefusal(one.changes)) return one.changes;
-    changes.push(...one.changes.some);
-    if (!one.changes.isAll) hidden.push(one.resource);
+  for (const result of results) {
+    if (isRefusal(result.changes)) return result.changes;
+    changes.push(...result.changes.some);
+    if (!result.changes.isAll) hidden.push(result.resource);
   }
   return { ...seen, changes: changes.sort((a, b) => b.at - a.at), hidden };
 }
@@ -61,9 +61,9 @@ interface Visible {
 }
 
 /** Reviews the whole scope first, then only the namespaces that have changes. */
-async function visible(
+async function reviewVisibility(
   reviews: SubjectReviews,
-  { resource, group }: Watched,
+  { resource, group }: WatchedResource,
   { namespace, changes }: { readonly namespace: string | null; readonly changes: readonly RecentChange[] },
 ): Promise<Visible | Refusal> {
   const access = (place: string | null): Access => listAccess(resource, place, group);
@@ -71,7 +71,7 @@ async function visible(
   if (isRefusal(all)) return all;
   if (all) return { some: changes, isAll: true };
   if (namespace !== null || resource === "nodes") return { some: [], isAll: false };
-  const places = [...new Set(changes.map((one) => one.namespace))];
+  const places = [...new Set(changes.map((change) => change.namespace))];
   const allowed = new Set<string>();
   for (const answer of await Promise.all(
     places.map(async (place) => ({ place, may: await reviews.allowed(access(place)) })),
@@ -79,5 +79,5 @@ async function visible(
     if (isRefusal(answer.may)) return answer.may;
     if (answer.may) allowed.add(answer.place);
   }
-  return { some: changes.filter((one) => allowed.has(one.namespace)), isAll: false };
+  return { some: changes.filter((change) => allowed.has(change.namespace)), isAll: false };
 }

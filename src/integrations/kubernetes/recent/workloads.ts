@@ -2,11 +2,11 @@
 import { createHash } from "node:crypto";
 import { at, type JsonObject, listAt, mapAt, numberAt, textAt } from "../../../core/json/json.ts";
 import { listContainers } from "../../../core/kube/containers.ts";
-import { helmReleaseOf } from "../../../kubernetes/gitops/claimed-owners.ts";
+import { claimedHelmRelease } from "../../../kubernetes/gitops/claimed-owners.ts";
 import { shortImage } from "../../../kubernetes/images.ts";
 import { appKindOfManager } from "../../../kubernetes/manager-names.ts";
-import { createdAt, lastWritten, writerSince, writersIn } from "../../../kubernetes/revisions/last-write.ts";
-import { ownerAt, writesOf } from "../../../kubernetes/writers.ts";
+import { createdAt, formatWriters, lastWritten, writerSince } from "../../../kubernetes/revisions/last-write.ts";
+import { managedWrites, ownerAt } from "../../../kubernetes/writers.ts";
 import { changedFields, type FieldHashes, hashFields } from "./fields.ts";
 import type { ChangeDetector, DetectedChange, ObjectSnapshot } from "./tracker.ts";
 import { type DetectedWrite, isBookkeeping } from "./write-log.ts";
@@ -35,7 +35,11 @@ function keep(object: JsonObject, before: Workload | undefined): Workload {
   const written = lastWritten(object);
   const created = createdAt(object);
   const generation = numberAt(object, 0, "metadata", "generation");
-  const ofMetadata = { written, writers: writersIn(object, written), metadataFields: hashFields(metadataOf(object)) };
+  const ofMetadata = {
+    written,
+    writers: formatWriters(object, written),
+    metadataFields: hashFields(metadataOf(object)),
+  };
   if (before?.generation === generation && before.created === created) return { ...before, ...ofMetadata };
   const template = mapAt(object, "spec", "template");
   const containers = listContainers(template.spec, "init-first");
@@ -45,7 +49,7 @@ function keep(object: JsonObject, before: Workload | undefined): Workload {
     generation,
     replicas: numberAt(object, -1, "spec", "replicas"),
     isPaused: at(object, "spec", "paused") === true,
-    images: containers.map((one) => textAt(one, "image")),
+    images: containers.map((container) => textAt(container, "image")),
     restartedAt: textAt(template, "metadata", "annotations", "kubectl.kubernetes.io/restartedAt"),
     ...(at(object, "spec", "restartAt") === undefined ? {} : { restartAt: textAt(object, "spec", "restartAt") }),
     template: createHash("sha256").update(JSON.stringify(template)).digest("base64").slice(0, 8),
@@ -63,8 +67,8 @@ function metadataOf(object: JsonObject): JsonObject {
 
 const hasOwner = (object: JsonObject): boolean =>
   listAt(object, "metadata", "ownerReferences").length > 0 ||
-  helmReleaseOf(object) !== null ||
-  writesOf(object).some((one) => appKindOfManager(textAt(one, "manager")) !== null);
+  claimedHelmRelease(object) !== null ||
+  managedWrites(object).some((one) => appKindOfManager(textAt(one, "manager")) !== null);
 
 /** A writer that sets a field takes it over. That identifies even writers that leave no time, such as through `scale`. */
 function writesBetween(
@@ -81,7 +85,7 @@ function writesBetween(
   if (fields.length === 0) return [];
   const again = isFresh && !now.writers.includes("\n") ? now.writers || null : null;
   const owners = fields.map(({ path, how }) => (how === "set" ? ownerAt(object, path) : null));
-  const writer = writerSince(object, before).by ?? owners.find((one) => one !== null) ?? null;
+  const writer = writerSince(object, before).by ?? owners.find((owner) => owner !== null) ?? null;
   const byWriter = Map.groupBy(fields, ({ how }, index) => owners[index] ?? writer ?? (how === "list" ? again : null));
   return [...byWriter].map(([by, own]) => {
     const paths = own.map(({ path }) => path);
@@ -91,24 +95,24 @@ function writesBetween(
   });
 }
 
-function changed(before: Workload, now: Workload): readonly DetectedChange[] {
+function detectChanges(before: Workload, now: Workload): readonly DetectedChange[] {
   if (before.generation === now.generation) return [];
-  const told: DetectedChange[] = [...ofTemplate(before, now)];
-  if (now.restartAt !== undefined && before.restartAt !== now.restartAt) told.push({ what: "restarted" });
+  const changes: DetectedChange[] = [...templateChanges(before, now)];
+  if (now.restartAt !== undefined && before.restartAt !== now.restartAt) changes.push({ what: "restarted" });
   if (before.replicas !== now.replicas)
-    told.push({ what: "scaled", field: "replicas", from: String(before.replicas), to: String(now.replicas) });
-  if (before.isPaused !== now.isPaused) told.push({ what: now.isPaused ? "paused" : "resumed" });
-  return told.length === 0 ? [{ what: "changed" }] : told;
+    changes.push({ what: "scaled", field: "replicas", from: String(before.replicas), to: String(now.replicas) });
+  if (before.isPaused !== now.isPaused) changes.push({ what: now.isPaused ? "paused" : "resumed" });
+  return changes.length === 0 ? [{ what: "changed" }] : changes;
 }
 
-function ofTemplate(before: Workload, now: Workload): readonly DetectedChange[] {
+function templateChanges(before: Workload, now: Workload): readonly DetectedChange[] {
   if (before.template === now.template) return [];
-  if (before.images.join() !== now.images.join()) return [{ what: "image", ...imagesOf(before, now) }];
+  if (before.images.join() !== now.images.join()) return [{ what: "image", ...changedImages(before, now) }];
   return [{ what: before.restartedAt === now.restartedAt ? "template" : "restarted" }];
 }
 
 /** Returns only the images that differ, with their registries if the rest is the same. */
-function imagesOf({ images: before }: Workload, { images: now }: Workload): { readonly from: string; to: string } {
+function changedImages({ images: before }: Workload, { images: now }: Workload): { readonly from: string; to: string } {
   const gone = before.filter((image, index) => image !== now[index]);
   const come = now.filter((image, index) => image !== before[index]);
   const [from, to] = [gone, come].map((images) => images.map(brief).join(", "));
@@ -119,10 +123,10 @@ function imagesOf({ images: before }: Workload, { images: now }: Workload): { re
 
 const brief = (image: string): string => shortImage(image).replace(/(@sha256:[0-9a-f]{8})[0-9a-f]+$/, "$1");
 
-export const workloadsOf = (kind: string): ChangeDetector<Workload> => ({
+export const workloadDetector = (kind: string): ChangeDetector<Workload> => ({
   kind,
   keep,
-  changed,
+  changed: detectChanges,
   created: ({ images }) => [{ what: "created", to: images.map(brief).join(", ") }],
   deleted: () => [{ what: "deleted" }],
   found: ({ written }, object) => [{ what: written - createdAt(object) < 2 ? "created" : "changed" }],

@@ -2,11 +2,11 @@
 import { type JsonObject, listAt, mapAt, numberAt, textAt } from "../../../core/json/json.ts";
 import { fieldManager, requestAnnotation } from "../../../core/kube/kube.ts";
 import { type ChangesQuery, type RecentChange, recentChangesRetentionMs } from "../../../core/ports/recent-changes.ts";
-import { helmReleaseOf } from "../../../kubernetes/gitops/claimed-owners.ts";
+import { claimedHelmRelease } from "../../../kubernetes/gitops/claimed-owners.ts";
 import { isControllerManager, isHelmManager } from "../../../kubernetes/manager-names.ts";
 import { lastAppliedAnnotation } from "../../../kubernetes/normalise.ts";
 import { createdAt, lastWritten } from "../../../kubernetes/revisions/last-write.ts";
-import { secondsAt, writesOf } from "../../../kubernetes/writers.ts";
+import { managedWrites, secondsAt } from "../../../kubernetes/writers.ts";
 import { formatPath, ownedPaths } from "./fields.ts";
 
 /** About 2 MB together. One object that is written all the time can't push out the others. */
@@ -30,16 +30,16 @@ export const isBookkeeping = (annotation: string): boolean =>
 export function writeBy(object: JsonObject, by: string): DetectedWrite {
   const isBook = (path: readonly string[]): boolean =>
     path[1] === "f:annotations" && isBookkeeping(path[2]?.slice(2) ?? "");
-  const entries = isRoutine(by, object) ? [] : writesOf(object).filter((one) => textAt(one, "manager") === by);
-  const paths = entries.flatMap((one) => ownedPaths(mapAt(one, "fieldsV1"))).filter((path) => !isBook(path));
+  const entries = isRoutine(by, object) ? [] : managedWrites(object).filter((one) => textAt(one, "manager") === by);
+  const paths = entries.flatMap((entry) => ownedPaths(mapAt(entry, "fieldsV1"))).filter((path) => !isBook(path));
   return { what: "changed", by, paths, isExact: paths.length === 1 };
 }
 
 /** Returns the last write of an object that is seen for the first time, or none if its metadata does not show one. */
-export function lastWriteOf(object: JsonObject): readonly DetectedWrite[] {
+export function findLastWrite(object: JsonObject): readonly DetectedWrite[] {
   const written = lastWritten(object);
-  const entries = writesOf(object);
-  const last = entries.filter((one) => written > 0 && secondsAt(one, "time") === written);
+  const entries = managedWrites(object);
+  const last = entries.filter((entry) => written > 0 && secondsAt(entry, "time") === written);
   const isNew = written - createdAt(object) < 2 && entries.length === 1;
   return [...new Set(last.map((one) => textAt(one, "manager")))].map((by) =>
     isNew ? { what: "created", by, paths: [], isExact: true } : writeBy(object, by),
@@ -49,7 +49,7 @@ export function lastWriteOf(object: JsonObject): readonly DetectedWrite[] {
 const ownerAnnotations = /^(meta\.helm\.sh\/release-|argocd\.argoproj\.io\/(tracking-id|hook)$|helm\.sh\/hook$)/;
 
 /** The part of an object that tells who owns it and which watches cover it. */
-function outlineOf(object: JsonObject): JsonObject {
+function ownershipOutline(object: JsonObject): JsonObject {
   const metadata = mapAt(object, "metadata");
   const annotations = Object.entries(mapAt(metadata, "annotations")).filter(([key]) => ownerAnnotations.test(key));
   const managers = listAt(metadata, "managedFields").filter((one) => textAt(one, "subresource") === "");
@@ -68,7 +68,8 @@ function outlineOf(object: JsonObject): JsonObject {
 }
 
 function isRoutine(by: string, object: JsonObject): boolean {
-  const isHelms = helmReleaseOf(object) !== null || textAt(object, "metadata", "annotations", "helm.sh/hook") !== "";
+  const isHelms =
+    claimedHelmRelease(object) !== null || textAt(object, "metadata", "annotations", "helm.sh/hook") !== "";
   return by === fieldManager || isControllerManager(by) || (isHelmManager(by) && isHelms);
 }
 
@@ -95,7 +96,7 @@ export class WriteLog {
     if (detected.by !== null && isRoutine(detected.by, object)) return;
     const [namespace, name] = [textAt(object, "metadata", "namespace"), textAt(object, "metadata", "name")];
     const fields = paths.slice(0, maxFields).map(formatPath);
-    const write = { fields, fieldCount: paths.length, isExact, isFound, writtenAt, outline: outlineOf(object) };
+    const write = { fields, fieldCount: paths.length, isExact, isFound, writtenAt, outline: ownershipOutline(object) };
     const key = `${kind} ${namespace}/${name}`;
     const before = this.#writes.get(key) ?? [];
     const added = { kind, namespace, name, ...detected, at, firstAt: at, times: 1, request: null, write };
@@ -114,7 +115,9 @@ export class WriteLog {
   list({ since, namespace }: ChangesQuery): readonly RecentChange[] {
     const from = Math.max(since, this.#now() - recentChangesRetentionMs);
     return [...this.#writes.values()]
-      .flatMap((writes) => writes.filter((one) => one.at >= from && (namespace ?? one.namespace) === one.namespace))
+      .flatMap((writes) =>
+        writes.filter((write) => write.at >= from && (namespace ?? write.namespace) === write.namespace),
+      )
       .reverse()
       .sort((a, b) => b.at - a.at);
   }

@@ -2,7 +2,7 @@
 import { type Json, type JsonObject, listAt, mapAt, textAt } from "../../../core/json/json.ts";
 import { isRefusal } from "../../../core/refusal.ts";
 import { canI } from "../access.ts";
-import { ownName } from "../inspect.ts";
+import { readOwnName } from "../inspect.ts";
 import { type Fingerprint, readFingerprint } from "./fingerprint.ts";
 import { metadataOnly, type Reader, type Visit, visitCluster } from "./visit.ts";
 
@@ -35,7 +35,7 @@ export const askCaller = (visit: Visit): Promise<Caller> => visitCluster(visit, 
 export const surveyCluster = (visit: Visit): Promise<Survey> => visitCluster(visit, readSurvey);
 
 async function readCaller(reader: Reader): Promise<Caller> {
-  const [user, fingerprint] = await Promise.all([ownName(reader.api), readFingerprint(reader)]);
+  const [user, fingerprint] = await Promise.all([readOwnName(reader.api), readFingerprint(reader)]);
   return { user, fingerprint };
 }
 

@@ -17,7 +17,10 @@ export interface VerifiedClaims {
   readonly claims: JsonObject;
 }
 
-export const invalid = (says: string): TokenNotAccepted => ({ kind: "invalid", why: `The access token ${says}.` });
+export const invalid = (message: string): TokenNotAccepted => ({
+  kind: "invalid",
+  why: `The access token ${message}.`,
+});
 
 export interface ExpectedClaims extends Pick<AgentOAuth, "scopes" | "subjectClaim"> {
   readonly issuer: string;
@@ -29,10 +32,10 @@ export interface ExpectedClaims extends Pick<AgentOAuth, "scopes" | "subjectClai
 /** A token may come from a clock that is ahead. An expired token gets no grace period, because clients refresh. */
 const aheadMs = 30_000;
 
-export function bearerIn(claims: JsonObject, expected: ExpectedClaims, now: number): Bearer | TokenNotAccepted {
+export function extractBearer(claims: JsonObject, expected: ExpectedClaims, now: number): Bearer | TokenNotAccepted {
   const { iss, aud, exp, nbf } = claims;
   if (iss !== expected.issuer) return otherIssuer(expected.issuer);
-  const granted = scopesIn(claims);
+  const granted = extractScopes(claims);
   if (granted === null || isOtherKind(claims))
     return invalid("has no scopes, or is an ID token or a refresh token. Send an access token");
   if (![aud].flat().includes(expected.audience)) return invalid(`is for another audience than ${expected.audience}`);
@@ -59,7 +62,7 @@ const clientClaims = ["client_id", "cid", "azp", "appid"];
 const isId = (text: string): boolean => /^[\x20-\x7e]{1,255}$/.test(text) && text.trim() !== "";
 
 /** `scope` of RFC 9068; `scp` is a list at Okta and a text at Entra ID. Null: neither is there, as in an ID token. */
-function scopesIn(claims: JsonObject): readonly unknown[] | null {
+function extractScopes(claims: JsonObject): readonly unknown[] | null {
   const scopes = claims.scope ?? claims.scp;
   if (typeof scopes === "string") return scopes.split(" ");
   return Array.isArray(scopes) ? scopes : null;

@@ -4,7 +4,7 @@ import { ResponseBodyError, tokenIntrospection } from "openid-client";
 import { BoundedMap } from "../../../core/bounded-map.ts";
 import type { JsonObject } from "../../../core/json/json.ts";
 import { CallError } from "../call.ts";
-import { configurationOf } from "../request.ts";
+import { buildConfiguration } from "../request.ts";
 import { invalid, type TokenNotAccepted, type VerifiedClaims } from "./claims.ts";
 import { type ProviderClient, unanswered } from "./provider-client.ts";
 
@@ -44,12 +44,12 @@ export async function introspect(reach: ProviderClient, token: string): Answer {
   if ("kind" in endpoints) return endpoints;
   if (endpoints.introspection === undefined) return unanswered(reach, "has no introspection endpoint");
   try {
-    const configuration = configurationOf(settings, endpoints, reach);
-    const said = await tokenIntrospection(configuration, token, { token_type_hint: "access_token" });
-    if (!said.active) return inactive;
+    const configuration = buildConfiguration(settings, endpoints, reach);
+    const answer = await tokenIntrospection(configuration, token, { token_type_hint: "access_token" });
+    if (!answer.active) return inactive;
     // Section 2.2 makes both optional. The issuer defaults to this provider, and the expiry to the cache's lifetime.
     const implied = { iss: settings.issuer, exp: Math.ceil((clock.now() + cacheTtlMs) / 1000) };
-    return { kind: "vouched", claims: { ...implied, ...(said as JsonObject) } };
+    return { kind: "vouched", claims: { ...implied, ...(answer as JsonObject) } };
   } catch (error) {
     if (error instanceof ResponseBodyError && error.error === "unsupported_token_type") return inactive;
     const cause = error instanceof Error && error.cause instanceof CallError ? error.cause : null;

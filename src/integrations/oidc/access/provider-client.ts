@@ -15,7 +15,7 @@ export interface ProviderClient {
 }
 
 /** Calls nothing yet. */
-export function providerClientOf(settings: ProviderSettings, clock: Clock): ProviderClient {
+export function createProviderClient(settings: ProviderSettings, clock: Clock): ProviderClient {
   const fetch = providerFetch(settings);
   return { settings, clock, fetch, discover: openDiscovery(settings, fetch, clock) };
 }

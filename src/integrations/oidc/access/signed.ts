@@ -45,17 +45,17 @@ export function openSigned(idp: ProviderClient): (token: string) => Promise<Veri
     return asked.keys;
   };
   return async (token) => {
-    const claims = claimsIn(token);
+    const claims = decodeClaims(token);
     if (claims === null) return invalid("is not a JWT. For opaque tokens the bot's admin sets agents.oauth.introspect");
     if (claims.iss !== settings.issuer) return otherIssuer(settings.issuer);
-    const known = kept !== null && isWithin(kept.at, keyCacheTtlMs) ? await signatureOf(token, kept.keys) : "no-key";
-    if (known !== "no-key") return verdictOf(known, claims);
+    const known = kept !== null && isWithin(kept.at, keyCacheTtlMs) ? await parseSignature(token, kept.keys) : "no-key";
+    if (known !== "no-key") return signatureVerdict(known, claims);
     const keys = await newest();
-    return typeof keys === "function" ? verdictOf(await signatureOf(token, keys), claims) : keys;
+    return typeof keys === "function" ? signatureVerdict(await parseSignature(token, keys), claims) : keys;
   };
 }
 
-function claimsIn(token: string): JsonObject | null {
+function decodeClaims(token: string): JsonObject | null {
   try {
     return decodeJwt(token) as JsonObject;
   } catch {
@@ -65,7 +65,7 @@ function claimsIn(token: string): JsonObject | null {
 
 type Signature = "good" | "no-key" | "algorithm" | "bad";
 
-async function signatureOf(token: string, keys: KeySet): Promise<Signature> {
+async function parseSignature(token: string, keys: KeySet): Promise<Signature> {
   try {
     const { protectedHeader } = await compactVerify(token, keys, { algorithms: [...signingAlgorithms] });
     // RFC 7797 would let the signature cover other bytes than the claims that were read.
@@ -76,7 +76,7 @@ async function signatureOf(token: string, keys: KeySet): Promise<Signature> {
   }
 }
 
-function verdictOf(signature: Signature, claims: JsonObject): VerifiedClaims | TokenNotAccepted {
+function signatureVerdict(signature: Signature, claims: JsonObject): VerifiedClaims | TokenNotAccepted {
   if (signature === "good") return { kind: "vouched", claims };
   if (signature === "algorithm") return invalid(`is signed with none of ${signingAlgorithms.join(", ")}`);
   return invalid(signature === "bad" ? "has a wrong signature" : "is signed with none of the provider's keys");

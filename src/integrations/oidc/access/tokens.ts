@@ -1,6 +1,6 @@
 // Implements the AccessTokens port: verifies a token by signature or introspection, then validates its claims.
 import type { AccessTokens } from "../../../core/ports/agents.ts";
-import { bearerIn, type ExpectedClaims } from "./claims.ts";
+import { type ExpectedClaims, extractBearer } from "./claims.ts";
 import { openIntrospection } from "./introspection.ts";
 import type { ProviderClient } from "./provider-client.ts";
 import { openSigned } from "./signed.ts";
@@ -13,8 +13,8 @@ export function openAccessTokens(
   const vouched = expected.introspect ? openIntrospection(idp) : openSigned(idp);
   return {
     async check(token) {
-      const said = await vouched(token);
-      return said.kind === "vouched" ? bearerIn(said.claims, expected, idp.clock.now()) : said;
+      const verified = await vouched(token);
+      return verified.kind === "vouched" ? extractBearer(verified.claims, expected, idp.clock.now()) : verified;
     },
   };
 }

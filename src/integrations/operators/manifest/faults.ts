@@ -11,8 +11,8 @@ const maxShownFaults = 10;
 
 export const loadValidation = () => import("../schema/validate.ts");
 
-export const below = (above: Path, faults: readonly Fault[]): readonly Fault[] =>
-  faults.map(({ path, says }) => ({ path: [...above, ...path], says }));
+export const nestFaults = (above: Path, faults: readonly Fault[]): readonly Fault[] =>
+  faults.map(({ path, message }) => ({ path: [...above, ...path], message }));
 
 function pathText(path: Path): string {
   const text = path.map((step) => (typeof step === "number" ? `[${step}]` : `.${step}`)).join("");
@@ -21,7 +21,7 @@ function pathText(path: Path): string {
 
 /** null where there are none. */
 export function refusalFor(faults: readonly Fault[], what: string, hint: string): Refusal | null {
-  const lines = [...new Set(faults.map(({ path, says }) => `• ${pathText(path)} ${oneLine(says, 250)}.`))];
+  const lines = [...new Set(faults.map(({ path, message }) => `• ${pathText(path)} ${oneLine(message, 250)}.`))];
   if (lines.length === 0) return null;
   const more = lines.length > maxShownFaults ? [`• And ${lines.length - maxShownFaults} more.`] : [];
   return refuse("bad-argument", [what, ...lines.slice(0, maxShownFaults), ...more].join("\n"), hint);
@@ -34,7 +34,7 @@ const secretName =
 const namesSecret = (key: string): boolean => secretName.test(key.toLowerCase().replaceAll(/[^a-z]/g, ""));
 
 /** The refusal names the paths, never the values. */
-export function credentialIn(value: Json, above: Path = []): Refusal | null {
+export function checkForCredential(value: Json, above: Path = []): Refusal | null {
   const refusal = credentialRefusal("manifest", [...secretPlaces(value, above)].map(pathText));
   const hint =
     "Nothing was sent. Replace the credential: it has been in Slack. Keep the new one in the operator's environment. A field that names a credential must end in Ref, Name or Env.";

@@ -5,22 +5,22 @@ import { isJsonObject, type JsonObject } from "../../../core/json/json.ts";
 import { readJson } from "../../../core/json/read-json.ts";
 import type { Manifests } from "../../../core/ports/manifests.ts";
 import { isRefusal, type Refusal } from "../../../core/refusal.ts";
-import type { Registered } from "../registry.ts";
+import type { RegisteredOperator } from "../registry.ts";
 import type { Fault } from "../schema/vet.ts";
-import { below, loadValidation, refusalFor } from "./faults.ts";
-import { closed, type Form, fixHint, nameSchema, notValid, readManifest } from "./read.ts";
+import { loadValidation, nestFaults, refusalFor } from "./faults.ts";
+import { closedSchema, type Form, fixHint, nameSchema, notValid, readManifest } from "./read.ts";
 
 /** No wildcard, and nothing of NATS's own, which begins with `$` or `_`. */
 const subject = { type: "string", maxLength: 200, pattern: "^[A-Za-z0-9][\\w-]*(\\.[\\w-]+)*$" };
 
-const typeSchema = closed(["name", "specSchema", "natsApi"], {
+const typeSchema = closedSchema(["name", "specSchema", "natsApi"], {
   name: nameSchema,
   nameJqFilter: { type: "string" },
   isRunnable: { type: "boolean" },
-  specSchema: closed(["jsonSchema"], { jsonSchema: { type: ["string", "object"] } }),
-  natsApi: closed(["command", "query"], {
-    command: closed(["stream", "subject"], { stream: { type: "string", pattern: "^[\\w-]{1,100}$" }, subject }),
-    query: closed(["subject"], { subject, replySubject: { type: "string" } }),
+  specSchema: closedSchema(["jsonSchema"], { jsonSchema: { type: ["string", "object"] } }),
+  natsApi: closedSchema(["command", "query"], {
+    command: closedSchema(["stream", "subject"], { stream: { type: "string", pattern: "^[\\w-]{1,100}$" }, subject }),
+    query: closedSchema(["subject"], { subject, replySubject: { type: "string" } }),
   }),
 });
 
@@ -28,7 +28,7 @@ const form: Form = {
   type: "operator",
   versions: ["v1alpha"],
   own: {
-    operator: closed(["resources"], {
+    operator: closedSchema(["resources"], {
       natsClusterConfig: { type: "object" },
       components: { type: "array" },
       resources: { type: "array", minItems: 1, maxItems: 10, items: typeSchema },
@@ -54,7 +54,7 @@ interface Written {
 
 export interface OperatorManifest {
   /** Its owner is "" where the manifest names none. */
-  readonly operator: Registered;
+  readonly operator: RegisteredOperator;
   /** By type. */
   readonly schemas: Readonly<Record<string, JsonObject>>;
   readonly notes: readonly string[];
@@ -65,13 +65,13 @@ export async function readOperator(manifests: Manifests, text: string): Promise<
   if (isRefusal(read)) return read;
   const { name, version, owner = "", description = "", tags = [], operator } = read.content;
   const check = (await loadValidation()).schemaChecker();
-  const found = operator.resources.map((type) => ({ ...type, schema: schemaIn(type) }));
+  const found = operator.resources.map((type) => ({ ...type, schema: parseSchema(type) }));
   const faults: Fault[] = [];
   for (const [index, { schema }] of found.entries()) {
-    const own: readonly Fault[] = typeof schema === "string" ? [{ path: [], says: schema }] : await check(schema);
-    faults.push(...below(["operator", "resources", index, "specSchema", "jsonSchema"], own));
+    const own: readonly Fault[] = typeof schema === "string" ? [{ path: [], message: schema }] : await check(schema);
+    faults.push(...nestFaults(["operator", "resources", index, "specSchema", "jsonSchema"], own));
   }
-  const wrong = refusalFor([...twice(found), ...faults], notValid("operator"), fixHint("operator"));
+  const wrong = refusalFor([...duplicateFaults(found), ...faults], notValid("operator"), fixHint("operator"));
   if (wrong !== null) return wrong;
   const schemas = Object.fromEntries(found.map((one) => [one.name, one.schema as JsonObject]));
   const types = found.map(({ name: type, isRunnable = true, natsApi: { command, query }, schema }) => ({
@@ -88,7 +88,7 @@ export async function readOperator(manifests: Manifests, text: string): Promise<
 }
 
 /** Returns the schema, or a string that says what is wrong with it. */
-function schemaIn({ specSchema: { jsonSchema } }: WrittenType): JsonObject | string {
+function parseSchema({ specSchema: { jsonSchema } }: WrittenType): JsonObject | string {
   if (typeof jsonSchema !== "string") return jsonSchema;
   const read = readJson(jsonSchema);
   if (read.kind === "over-limit") return read.problem;
@@ -103,7 +103,7 @@ function schemaIn({ specSchema: { jsonSchema } }: WrittenType): JsonObject | str
 }
 
 /** A query on a stream's subject would be answered by the stream. */
-function twice(types: readonly WrittenType[]): readonly Fault[] {
+function duplicateFaults(types: readonly WrittenType[]): readonly Fault[] {
   const all = types.flatMap(({ name, natsApi }, index) => [
     { path: [index, "name"], value: `type ${name}` },
     ...(["command", "query"] as const).map((way) => ({
@@ -112,17 +112,19 @@ function twice(types: readonly WrittenType[]): readonly Fault[] {
     })),
   ]);
   const again = all.filter(({ value }, index) => all.findIndex((one) => one.value === value) < index);
-  return below(
+  return nestFaults(
     ["operator", "resources"],
-    again.map(({ path }) => ({ path, says: "is used twice" })),
+    again.map(({ path }) => ({ path, message: "is used twice" })),
   );
 }
 
 function unused(operator: Written["operator"]): readonly string[] {
   const keys = [
     ...["components", "natsClusterConfig"].filter((key) => key in operator),
-    ...(operator.resources.some((one) => one.nameJqFilter !== undefined) ? ["nameJqFilter"] : []),
-    ...(operator.resources.some((one) => one.natsApi.query.replySubject !== undefined) ? ["replySubject"] : []),
+    ...(operator.resources.some((resource) => resource.nameJqFilter !== undefined) ? ["nameJqFilter"] : []),
+    ...(operator.resources.some((resource) => resource.natsApi.query.replySubject !== undefined)
+      ? ["replySubject"]
+      : []),
   ];
   return keys.length === 0 ? [] : [`Not used: ${keys.join(", ")}. The bot deploys nothing: run the operator yourself.`];
 }

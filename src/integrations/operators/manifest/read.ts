@@ -3,11 +3,11 @@ import type { JsonObject } from "../../../core/json/json.ts";
 import type { Manifests } from "../../../core/ports/manifests.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import { oneLine } from "../../../core/text/one-line.ts";
-import { credentialIn, loadValidation, refusalFor } from "./faults.ts";
+import { checkForCredential, loadValidation, refusalFor } from "./faults.ts";
 
 export const nameSchema = { type: "string", maxLength: 48, pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?$" };
 
-export const closed = (required: readonly string[], properties: JsonObject): JsonObject => ({
+export const closedSchema = (required: readonly string[], properties: JsonObject): JsonObject => ({
   type: "object",
   additionalProperties: false,
   required,
@@ -45,13 +45,13 @@ export async function readManifest<Content>(
   // A parser's message may quote the line that it stopped at.
   if (isRefusal(documents)) return /password|secret|token|key["']?\s*:/i.test(text) ? unquoted(documents) : documents;
   const [first] = documents;
-  const leak = documents.map(({ content }) => credentialIn(content)).find((one) => one !== null);
+  const leak = documents.map(({ content }) => checkForCredential(content)).find((one) => one !== null);
   if (leak !== undefined) return leak;
   if (first === undefined || documents.length > 1) {
     const hint = `Send them one by one, operators first: \`/ops ${type} apply\``;
     return refuse("manifest-too-large", `There are ${documents.length} manifests. A request takes one.`, hint);
   }
-  const schema = closed(["name", "version", "type", type], {
+  const schema = closedSchema(["name", "version", "type", type], {
     name: nameSchema,
     version: { enum: versions },
     type: { const: type },

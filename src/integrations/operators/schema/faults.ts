@@ -17,32 +17,36 @@ const comparisons: Readonly<Record<string, string>> = { "<=": "at most", ">=": "
 /** More than anybody fixes at once. */
 const maxErrors = 200;
 
-export function faultsIn(errors: readonly ErrorObject[], value: Json): readonly Fault[] {
-  const some = errors.slice(0, maxErrors).filter(({ keyword }) => keyword !== "if");
-  const choices = some.filter(({ keyword }) => keyword === "anyOf" || keyword === "oneOf");
+export function toFaults(errors: readonly ErrorObject[], value: Json): readonly Fault[] {
+  const relevant = errors.slice(0, maxErrors).filter(({ keyword }) => keyword !== "if");
+  const choices = relevant.filter(({ keyword }) => keyword === "anyOf" || keyword === "oneOf");
   // Listing each alternative's requirements would read as if all were needed.
   const within = (choice: ErrorObject) =>
-    some.filter(({ schemaPath }) => schemaPath.startsWith(`${choice.schemaPath}/`));
+    relevant.filter(({ schemaPath }) => schemaPath.startsWith(`${choice.schemaPath}/`));
   const inner = new Set(choices.flatMap(within));
-  return some
+  return relevant
     .filter((error) => !inner.has(error))
     .map((error) => {
-      const fault = faultOf(error, value);
+      const fault = toFault(error, value);
       const ways = within(error)
         .filter(({ instancePath }) => instancePath.startsWith(error.instancePath))
-        .map((one) => faultOf(one, value));
-      const told = ways.slice(0, 4).map(({ path, says }) => [...path.slice(fault.path.length), says].join(" "));
-      return told.length === 0 ? fault : { ...fault, says: `${fault.says} (${told.join("; or ")})` };
+        .map((one) => toFault(one, value));
+      const alternatives = ways
+        .slice(0, 4)
+        .map(({ path, message }) => [...path.slice(fault.path.length), message].join(" "));
+      return alternatives.length === 0
+        ? fault
+        : { ...fault, message: `${fault.message} (${alternatives.join("; or ")})` };
     });
 }
 
-function faultOf(error: ErrorObject, value: Json): Fault {
+function toFault(error: ErrorObject, value: Json): Fault {
   const { missingProperty, additionalProperty, unevaluatedProperty } = error.params;
-  const path = pathOf(error.instancePath, value);
+  const path = pointerToPath(error.instancePath, value);
   const unknown = additionalProperty ?? unevaluatedProperty;
-  if (missingProperty !== undefined) return { path: [...path, missingProperty], says: "is missing" };
-  if (unknown !== undefined) return { path: [...path, unknown], says: "is not a known field" };
-  return { path, says: formatError(error) };
+  if (missingProperty !== undefined) return { path: [...path, missingProperty], message: "is missing" };
+  if (unknown !== undefined) return { path: [...path, unknown], message: "is not a known field" };
+  return { path, message: formatError(error) };
 }
 
 function formatError({ keyword, params, message = "is not allowed" }: ErrorObject): string {
@@ -53,9 +57,9 @@ function formatError({ keyword, params, message = "is not allowed" }: ErrorObjec
         .map((one) => types[one] ?? one)
         .join(" or ")}`;
     case "enum":
-      return `must be one of ${(params.allowedValues as readonly Json[]).map(shown).join(", ")}`;
+      return `must be one of ${(params.allowedValues as readonly Json[]).map(displayValue).join(", ")}`;
     case "const":
-      return `must be ${shown(params.allowedValue)}`;
+      return `must be ${displayValue(params.allowedValue)}`;
     case "pattern":
       return `must match the pattern “${params.pattern}”`;
     case "anyOf":
@@ -71,9 +75,9 @@ function formatError({ keyword, params, message = "is not allowed" }: ErrorObjec
   }
 }
 
-const shown = (value: Json): string => (typeof value === "string" ? value : JSON.stringify(value));
+const displayValue = (value: Json): string => (typeof value === "string" ? value : JSON.stringify(value));
 
-function pathOf(pointer: string, value: Json): Path {
+function pointerToPath(pointer: string, value: Json): Path {
   const path: (string | number)[] = [];
   for (const step of pointer.split("/").slice(1))
     path.push(Array.isArray(at(value, ...path)) ? Number(step) : step.replaceAll("~1", "/").replaceAll("~0", "~"));

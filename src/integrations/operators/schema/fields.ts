@@ -19,7 +19,7 @@ export interface Field {
 const isPlainKey = (key: string): boolean => /^[A-Za-z][\w-]{0,63}$/.test(key);
 
 /** Lists two levels of fields. Deeper values are written as JSON. */
-export function fieldsOf(root: JsonObject): readonly Field[] {
+export function listFields(root: JsonObject): readonly Field[] {
   const whole = (part: Json | undefined) => ({ ...mapAt(referredTo(root, at(part, "$ref"))), ...mapAt(part) });
   const inside = (part: JsonObject): readonly Field[] =>
     Object.entries(mapAt(part, "properties"))
@@ -36,22 +36,24 @@ export function fieldsOf(root: JsonObject): readonly Field[] {
   });
 }
 
-const typesOf = (schema: JsonObject) => [schema.type ?? []].flat();
-const shown = (value: Json): string => (typeof value === "string" ? value : JSON.stringify(value));
+const schemaTypes = (schema: JsonObject) => [schema.type ?? []].flat();
+const displayValue = (value: Json): string => (typeof value === "string" ? value : JSON.stringify(value));
 
-export function formFieldOf({ key, isRequired, schema }: Field, given: string | undefined): FormField {
-  const types = typesOf(schema);
-  const all = (types.includes("boolean") && types.length === 1 ? [true, false] : listAt(schema, "enum")).map(shown);
+export function toFormField({ key, isRequired, schema }: Field, given: string | undefined): FormField {
+  const types = schemaTypes(schema);
+  const all = (types.includes("boolean") && types.length === 1 ? [true, false] : listAt(schema, "enum")).map(
+    displayValue,
+  );
   // Slack's menus hold 100 options of 75 characters.
   const choices = all.length <= 100 && all.every((one) => one !== "" && one === oneLine(one, 75)) ? all : [];
   const hints = [
     (textAt(schema, "description") || textAt(schema, "title")).replace(/\.$/, ""),
     types.includes("object") ? 'As JSON: {"key": "value"}' : types.includes("array") ? 'As JSON: ["a", "b"]' : "",
-    schema.default === undefined ? "" : `Default: ${shown(schema.default)}`,
+    schema.default === undefined ? "" : `Default: ${displayValue(schema.default)}`,
   ];
   return textField(`${key}=`, {
     label: key,
-    hint: oneLine(hints.filter((one) => one !== "").join(". ") || types.join(" or ") || key, 300),
+    hint: oneLine(hints.filter((hint) => hint !== "").join(". ") || types.join(" or ") || key, 300),
     kind: choices.length > 0 ? "choice" : "text",
     choices,
     optional: !isRequired,
@@ -60,7 +62,7 @@ export function formFieldOf({ key, isRequired, schema }: Field, given: string | 
 }
 
 /** Parses the text of a parameter that has `isPairs`. */
-export function pairsIn(text: string, hint: string): ReadonlyMap<string, string> | Refusal {
+export function parsePairs(text: string, hint: string): ReadonlyMap<string, string> | Refusal {
   const pairs = new Map<string, string>();
   for (const [, key, , quoted, plain = ""] of text.matchAll(/([^\s=]+)=(?:(["'])(.*?)\2(?= |$)|(\S*))|\S+/gs)) {
     // The word is not repeated: it may be the second half of a password.
@@ -77,7 +79,7 @@ export function pairsIn(text: string, hint: string): ReadonlyMap<string, string>
 }
 
 /** `base` with the pairs in it. An empty value takes its field out. The schema is checked afterwards. */
-export function specOf(
+export function buildSpec(
   fields: readonly Field[],
   pairs: ReadonlyMap<string, string>,
   base: JsonObject,
@@ -85,11 +87,11 @@ export function specOf(
   let spec = base;
   for (const [key, text] of pairs) {
     const path = key.split(".");
-    const above = fields.find((one) => one.key === path[0] && typesOf(one.schema).includes("object"));
+    const above = fields.find((field) => field.key === path[0] && schemaTypes(field.schema).includes("object"));
     const schema =
-      fields.find((one) => one.key === key)?.schema ?? (above && mapAt(above.schema, "additionalProperties"));
+      fields.find((field) => field.key === key)?.schema ?? (above && mapAt(above.schema, "additionalProperties"));
     if (schema === undefined || path.length > 2 || !path.every(isPlainKey)) {
-      const keys = fields.map((one) => one.key);
+      const keys = fields.map((field) => field.key);
       const [near] = nearest(key, keys);
       return refuse(
         "bad-argument",
@@ -97,16 +99,16 @@ export function specOf(
         near === undefined ? `Its fields: ${keys.slice(0, 30).join(", ")}.` : `Did you mean ${near}?`,
       );
     }
-    spec = withValue(spec, path, text === "" ? undefined : valueIn(text, schema));
+    spec = withValue(spec, path, text === "" ? undefined : parseValue(text, schema));
   }
   return spec;
 }
 
 /** A text stays a text wherever the schema takes one: 1.10 must not become 1.1. */
-function valueIn(text: string, schema: JsonObject): Json {
-  const choice = listAt(schema, "enum").find((one) => shown(one) === text);
+function parseValue(text: string, schema: JsonObject): Json {
+  const choice = listAt(schema, "enum").find((one) => displayValue(one) === text);
   if (choice !== undefined) return choice;
-  const types = typesOf(schema);
+  const types = schemaTypes(schema);
   if (types.length === 0 || types.includes("string")) return text;
   const value = tryJson(text, jsonLimits.usual, (_key, one) => {
     if (typeof one === "number" && Math.abs(one) > Number.MAX_SAFE_INTEGER) throw new RangeError("it would be rounded");

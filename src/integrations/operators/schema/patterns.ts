@@ -10,7 +10,7 @@ const notSimple = `must be a simple RE2 pattern of up to ${maxLength} characters
 const overBudget =
   "is one pattern too many: the manifest's patterns are too large in all. Use maxLength in place of counts such as {1,253}";
 
-export const compiled = (pattern: string): RE2JS => RE2JS.compile(RE2JS.translateRegExp(pattern));
+export const compilePattern = (pattern: string): RE2JS => RE2JS.compile(RE2JS.translateRegExp(pattern));
 
 /** Compiles each pattern once, keeps only the verdict, and compiles nothing once the budget is spent. */
 export class PatternBudget {
@@ -27,7 +27,7 @@ export class PatternBudget {
     if (pattern.length > maxLength || writtenOutLength(pattern) > 3 * maxSize) return notSimple;
     if (this.#left < 0) return overBudget;
     try {
-      const size = compiled(pattern).programSize();
+      const size = compilePattern(pattern).programSize();
       this.#left -= size;
       if (size > maxSize) return notSimple;
       return this.#left < 0 ? overBudget : null;

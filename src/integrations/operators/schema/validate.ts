@@ -6,9 +6,9 @@ import { Ajv2020 } from "ajv/dist/2020.js";
 import { mapInSlices, yieldToEventLoop } from "../../../core/async/event-loop.ts";
 import type { Json, JsonObject } from "../../../core/json/json.ts";
 import { errorMessage } from "../../../core/text/error-message.ts";
-import { faultsIn } from "./faults.ts";
-import { compiled, PatternBudget } from "./patterns.ts";
-import { type Fault, patternsOf, vet } from "./vet.ts";
+import { toFaults } from "./faults.ts";
+import { compilePattern, PatternBudget } from "./patterns.ts";
+import { collectPatterns, type Fault, vet } from "./vet.ts";
 
 /** References can make a small schema run for years, or in a circle. */
 const withinMs = 2_000;
@@ -16,9 +16,9 @@ const withinMs = 2_000;
 const regExp = Object.assign(
   (pattern: string) => {
     // Compiled at its first use: a schema is built without running any pattern, and a value meets few of them.
-    let program: ReturnType<typeof compiled> | undefined;
+    let program: ReturnType<typeof compilePattern> | undefined;
     const test = (text: string): boolean => {
-      program ??= compiled(pattern);
+      program ??= compilePattern(pattern);
       return program.matcher(text).find();
     };
     // Ajv tells patterns apart by their text.
@@ -31,7 +31,7 @@ const regExp = Object.assign(
 const options = { strict: false, allErrors: true, validateFormats: false, ownProperties: true, logger: false } as const;
 
 /** Each in an instance of its own, so that no schema can refer to another. */
-function validatorOf(schema: JsonObject) {
+function createValidator(schema: JsonObject) {
   const ajv = new Ajv2020({
     ...options,
     meta: false,
@@ -48,7 +48,7 @@ let ofSchemas: Ajv2020 | undefined;
 export function schemaChecker(): (schema: JsonObject) => Promise<readonly Fault[]> {
   const budget = new PatternBudget();
   return async (schema) => {
-    await mapInSlices(patternsOf(schema), (pattern) => budget.check([pattern]));
+    await mapInSlices(collectPatterns(schema), (pattern) => budget.check([pattern]));
     await yieldToEventLoop();
     return schemaFaults(schema, budget);
   };
@@ -58,23 +58,23 @@ export function schemaFaults(schema: JsonObject, budget = new PatternBudget()): 
   const vetted = vet(schema, budget);
   if (vetted.length > 0) return vetted;
   ofSchemas ??= new Ajv2020(options);
-  if (ofSchemas.validateSchema(schema) !== true) return faultsIn(ofSchemas.errors ?? [], schema);
+  if (ofSchemas.validateSchema(schema) !== true) return toFaults(ofSchemas.errors ?? [], schema);
   try {
-    validatorOf(schema);
+    createValidator(schema);
     return [];
   } catch (error) {
-    return [{ path: [], says: `can't be compiled (${errorMessage(error)})` }];
+    return [{ path: [], message: `can't be compiled (${errorMessage(error)})` }];
   }
 }
 
 /** The schema must be free of faults. No fault repeats a value. */
 export function valueFaults(schema: JsonObject, value: Json): readonly Fault[] {
-  const validate = validatorOf(schema);
+  const validate = createValidator(schema);
   try {
     // This is not a sandbox. It only ends synchronous work at a deadline.
     runInNewContext("check()", { check: () => validate(value) }, { timeout: withinMs });
   } catch {
-    return [{ path: [], says: "can't be checked: its schema takes too long, or refers to itself without end" }];
+    return [{ path: [], message: "can't be checked: its schema takes too long, or refers to itself without end" }];
   }
-  return faultsIn(validate.errors ?? [], value);
+  return toFaults(validate.errors ?? [], value);
 }

@@ -7,7 +7,7 @@ export type Path = readonly (string | number)[];
 
 export interface Fault {
   readonly path: Path;
-  readonly says: string;
+  readonly message: string;
 }
 
 const dialect = "https://json-schema.org/draft/2020-12/schema";
@@ -28,30 +28,30 @@ const holdsNone = [
 const known = new Set([...holdsOne, ...holdsSeveral, ...holdsNone]);
 
 export function vet(schema: JsonObject, budget: PatternBudget): readonly Fault[] {
-  if (isTooLarge(schema)) return [{ path: [], says: "is larger than 64 kB" }];
-  const parts = [...partsOf(schema, [])];
-  if (parts.length > limits.parts) return [{ path: [], says: `has more than ${limits.parts} subschemas` }];
+  if (isTooLarge(schema)) return [{ path: [], message: "is larger than 64 kB" }];
+  const parts = [...subschemas(schema, [])];
+  if (parts.length > limits.parts) return [{ path: [], message: `has more than ${limits.parts} subschemas` }];
   return parts.flatMap(({ part, path }) =>
     path.length > limits.depth
-      ? [{ path, says: "is nested too deeply" }]
+      ? [{ path, message: "is nested too deeply" }]
       : Object.entries(part).flatMap(([key, value]) => {
-          const says =
+          const message =
             checkKeyword({ schema, part, isRoot: path.length === 0 }, key, value) ??
             budget.check(patternsAt(key, value));
-          return says === null ? [] : [{ path: [...path, key], says }];
+          return message === null ? [] : [{ path: [...path, key], message }];
         }),
   );
 }
 
-function* partsOf(part: Json, path: Path): Iterable<{ readonly part: JsonObject; readonly path: Path }> {
+function* subschemas(part: Json, path: Path): Iterable<{ readonly part: JsonObject; readonly path: Path }> {
   if (!isJsonObject(part)) return;
   yield { part, path };
   if (path.length > limits.depth) return;
   for (const [key, value] of Object.entries(part)) {
-    if (holdsOne.includes(key)) yield* partsOf(value, [...path, key]);
+    if (holdsOne.includes(key)) yield* subschemas(value, [...path, key]);
     if (!holdsSeveral.includes(key) || typeof value !== "object" || value === null) continue;
     for (const [name, one] of Object.entries(value))
-      yield* partsOf(one, [...path, key, Array.isArray(value) ? Number(name) : name]);
+      yield* subschemas(one, [...path, key, Array.isArray(value) ? Number(name) : name]);
   }
 }
 
@@ -79,9 +79,9 @@ function patternsAt(key: string, value: Json): readonly string[] {
 }
 
 /** Returns none for a schema that `vet` refuses for its size. */
-export function patternsOf(schema: JsonObject): readonly string[] {
+export function collectPatterns(schema: JsonObject): readonly string[] {
   if (isTooLarge(schema)) return [];
-  const entries = [...partsOf(schema, [])].flatMap(({ part }) => Object.entries(part));
+  const entries = [...subschemas(schema, [])].flatMap(({ part }) => Object.entries(part));
   return entries.flatMap(([key, value]) => patternsAt(key, value));
 }
 

@@ -2,14 +2,14 @@
 import { posix } from "node:path";
 import { isJsonObject, type Json, type JsonObject, mapAt, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
-import { sourcesOf } from "../../../kubernetes/gitops/argo-history.ts";
+import { argoSources } from "../../../kubernetes/gitops/argo-history.ts";
 import { exactVersion } from "../chart.ts";
 import { unpack } from "../downloads.ts";
 import { type Files, joinInside } from "../files.ts";
 import { kustomizationFile } from "../kustomize.ts";
-import { inNamespace, lastOfEach } from "../objects.ts";
-import { cannot, checkKeys, isEmpty, unsupported } from "../refused.ts";
-import { blockRender, textsAt, treeOf, type Work } from "../work.ts";
+import { inNamespace, keepLastDuplicate } from "../objects.ts";
+import { cannotRender, checkKeys, isEmpty, unsupported } from "../refused.ts";
+import { blockRender, findTree, textsAt, type Work } from "../work.ts";
 import { renderDirectory } from "./directory.ts";
 import { renderHelm } from "./helm.ts";
 import { renderKustomize } from "./kustomize.ts";
@@ -29,21 +29,21 @@ export async function renderApplication(work: Work): Promise<readonly KubeObject
   if (tools.includes("Plugin")) throw unsupported("config management plugins");
   const rendered: (readonly KubeObject[])[] = [];
   // A later source overrides an earlier one, so its inputs come first.
-  for (const [index, spec] of [...sourcesOf(app.spec).entries()].toReversed()) {
+  for (const [index, spec] of [...argoSources(app.spec).entries()].toReversed()) {
     const isOnlyRef = textAt(spec, "ref") !== "" && textAt(spec, "path") === "" && textAt(spec, "chart") === "";
     if (isOnlyRef) continue;
     const source = await openSource(work, spec, index);
     if (isJsonObject(source.spec.plugin)) throw unsupported("config management plugins");
     blockRender(work, checkKeys(source.spec, sourceFields, "the Application's source"));
-    rendered.unshift(await renderers[await toolOf(source)](work, source));
+    rendered.unshift(await renderers[await detectTool(source)](work, source));
   }
-  return lastOfEach(inNamespace(rendered.flat(), textAt(app, "spec", "destination", "namespace"), app));
+  return keepLastDuplicate(inNamespace(rendered.flat(), textAt(app, "spec", "destination", "namespace"), app));
 }
 
 async function openSource(work: Work, given: JsonObject, index: number): Promise<Source> {
   const isChart = textAt(given, "chart") !== "";
   const folder = isChart ? "." : joinInside(".", textAt(given, "path"));
-  const tree = isChart ? await chartOf(work, given, index) : treeOf(work, ...sourceTree(given));
+  const tree = isChart ? await loadChart(work, given, index) : findTree(work, ...sourceTree(given));
   const files = work.isRendering || (await tree?.find(folder))?.kind === "folder" ? tree : null;
   const names = [".argocd-source.yaml", `.argocd-source-${instanceName(work.job.app.object)}.yaml`];
   const paths = names.map((name) => posix.join(folder, name));
@@ -63,11 +63,11 @@ async function openSource(work: Work, given: JsonObject, index: number): Promise
   return { spec, files, folder };
 }
 
-async function chartOf(work: Work, spec: JsonObject, index: number): Promise<Files | null> {
+async function loadChart(work: Work, spec: JsonObject, index: number): Promise<Files | null> {
   if (!work.isRendering) return null;
   const [[url, wanted], name] = [sourceTree(spec), textAt(spec, "chart")];
   const sync = mapAt(work.job.app.object, "status", "sync");
-  const isCurrent = textAt(sourcesOf(sync.comparedTo)[index], "targetRevision") === wanted;
+  const isCurrent = textAt(argoSources(sync.comparedTo)[index], "targetRevision") === wanted;
   const version = exactVersion(
     name,
     wanted,
@@ -87,9 +87,9 @@ function mergePatch(target: Json | undefined, patch: Json): Json {
 }
 
 /** A kustomization beside a Chart.yaml wins: util/app/discovery. */
-async function toolOf({ spec, files, folder }: Source): Promise<Tool> {
+async function detectTool({ spec, files, folder }: Source): Promise<Tool> {
   const [named, second] = (["helm", "kustomize", "directory"] as const).filter((tool) => !isEmpty(spec[tool]));
-  if (second !== undefined) throw cannot(`its source has settings for both ${named} and ${second}`);
+  if (second !== undefined) throw cannotRender(`its source has settings for both ${named} and ${second}`);
   if (named !== undefined || files === null) return named ?? "helm";
   if ((await kustomizationFile(files, folder)) !== null) return "kustomize";
   return (await files.list(folder)).has("Chart.yaml") ? "helm" : "directory";

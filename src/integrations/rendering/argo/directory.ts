@@ -4,8 +4,8 @@ import { type JsonObject, mapAt, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import { matchesAnyWildcard } from "../../../core/text/glob.ts";
 import type { Files } from "../files.ts";
-import { itemsOf } from "../objects.ts";
-import { cannot, checkKeys, unsupported } from "../refused.ts";
+import { expandList } from "../objects.ts";
+import { cannotRender, checkKeys, unsupported } from "../refused.ts";
 import { blockRender, type Work } from "../work.ts";
 import type { Source } from "./source.ts";
 
@@ -18,7 +18,7 @@ export async function renderDirectory(work: Work, { spec, files, folder }: Sourc
   blockRender(work, checkKeys(settings, "recurse include exclude", "the Application's directory"));
   const objects: KubeObject[] = [];
   let characters = 0;
-  for (const path of await manifestsIn(work, { files, folder }, settings)) {
+  for (const path of await listManifests(work, { files, folder }, settings)) {
     // It can import any file of the repository.
     if (path.endsWith(".jsonnet")) throw unsupported(`Jsonnet, as in ${path}`);
     await files.use(path, "manifest");
@@ -26,27 +26,30 @@ export async function renderDirectory(work: Work, { spec, files, folder }: Sourc
     if (!work.isRendering) continue;
     const text = await files.text(path);
     characters += text.length;
-    if (characters > maxCharacters) throw cannot(`its files have more than ${maxCharacters / 1e6} MB`);
-    for (const object of await objectsOf(work, text, path)) objects.push(object);
+    if (characters > maxCharacters) throw cannotRender(`its files have more than ${maxCharacters / 1e6} MB`);
+    for (const object of await readObjects(work, text, path)) objects.push(object);
   }
   await files.use(folder, "folder");
   return objects;
 }
 
 /** Argo CD skips a file that does not look like a manifest. */
-async function objectsOf(work: Work, text: string, path: string): Promise<readonly KubeObject[]> {
+async function readObjects(work: Work, text: string, path: string): Promise<readonly KubeObject[]> {
   const has = (key: string): boolean =>
     text.includes(path.endsWith(".json") ? `"${key}"` : `${key}:`) || text.includes(`"${key}":`);
   if (text.includes("+argocd:skip-file-rendering") || !["apiVersion", "kind", "metadata"].every(has)) return [];
-  return (await work.yaml.documents(text, path)).flatMap((document) => itemsOf(document, path));
+  return (await work.yaml.documents(text, path)).flatMap((document) => expandList(document, path));
 }
 
-async function manifestsIn(
+async function listManifests(
   work: Work,
   root: { files: Files; folder: string },
   settings: JsonObject,
 ): Promise<readonly string[]> {
-  const [include, exclude] = [patternsOf(textAt(settings, "include") || "*"), patternsOf(textAt(settings, "exclude"))];
+  const [include, exclude] = [
+    expandBraces(textAt(settings, "include") || "*"),
+    expandBraces(textAt(settings, "exclude")),
+  ];
   const found: string[] = [];
   const scan = async (below: string): Promise<void> => {
     for (const [name, kind] of await root.files.list(posix.join(root.folder, below))) {
@@ -63,7 +66,7 @@ async function manifestsIn(
 }
 
 /** Writes out `{a,b}`. For Argo CD, `*` also matches slashes. */
-function patternsOf(glob: string): readonly string[] {
+function expandBraces(glob: string): readonly string[] {
   if (/[?[\\]/.test(glob) || glob.length > 2_000) throw unsupported(`the pattern “${glob}”`);
   const [waiting, patterns]: [string[], string[]] = [[glob], []];
   for (const pattern of waiting) {

@@ -1,14 +1,14 @@
 // Renders an Application's chart with its values and parameters, as Argo CD does: util/helm/cmd.go.
 import { type JsonObject, listAt, mapAt, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
-import { sourcesOf } from "../../../kubernetes/gitops/argo-history.ts";
+import { argoSources } from "../../../kubernetes/gitops/argo-history.ts";
 import { copyChart } from "../chart.ts";
 import { type Files, joinInside } from "../files.ts";
 import { helmTemplate } from "../helm.ts";
-import { objectsIn } from "../objects.ts";
+import { parseObjects } from "../objects.ts";
 import { addCopy } from "../program.ts";
 import { checkKeys, unsupported } from "../refused.ts";
-import { blockRender, textsAt, treeOf, type Work } from "../work.ts";
+import { blockRender, findTree, textsAt, type Work } from "../work.ts";
 import { expand, type Source, sourceTree } from "./source.ts";
 
 const fields = `valueFiles ignoreMissingValueFiles values valuesObject parameters fileParameters releaseName namespace
@@ -29,11 +29,11 @@ export async function renderHelm(work: Work, source: Source): Promise<readonly K
     file: fileAt(work, source, textAt(one, "path")),
   }));
   for (const { file } of setFiles) await file?.files.use(file.path, "other");
-  const valueFiles = await valueFilesOf(work, source);
+  const valueFiles = await resolveValueFiles(work, source);
   for (const file of valueFiles.toReversed()) await file.files.use(file.path, "values");
   const copies = files === null ? null : await copyChart(work, { files, folder });
   if (copies === null || !work.isRendering) return [];
-  const flags = [...flagsOf(settings), ...parametersOf(work, source)];
+  const flags = [...helmFlags(settings), ...parameterArgs(work, source)];
   for (const [index, { name, file }] of setFiles.entries()) {
     // With these, the name could tell Helm to read another file.
     if (/[=,]/.test(name) || file === null) throw unsupported(`the file parameter “${name}”`);
@@ -53,16 +53,16 @@ export async function renderHelm(work: Work, source: Source): Promise<readonly K
     values,
     flags,
   });
-  return objectsIn(work, documents);
+  return parseObjects(work, documents);
 }
 
-const flagsOf = ({ skipCrds, skipTests, skipSchemaValidation }: JsonObject): readonly string[] => [
+const helmFlags = ({ skipCrds, skipTests, skipSchemaValidation }: JsonObject): readonly string[] => [
   ...(skipCrds === true ? [] : ["--include-crds"]),
   ...(skipTests === true ? ["--skip-tests"] : []),
   ...(skipSchemaValidation === true ? ["--skip-schema-validation"] : []),
 ];
 
-function parametersOf(work: Work, source: Source): readonly string[] {
+function parameterArgs(work: Work, source: Source): readonly string[] {
   return listAt(source.spec, "helm", "parameters").map((one) => {
     const value = expand(work, source, String(mapAt(one).value ?? ""));
     const escaped = /^\{.*\}$/s.test(value) ? value : value.replaceAll(/(?<!\\),/g, "\\,");
@@ -71,7 +71,7 @@ function parametersOf(work: Work, source: Source): readonly string[] {
 }
 
 /** A file that is listed twice counts at its first place. */
-async function valueFilesOf(work: Work, source: Source): Promise<readonly FileAt[]> {
+async function resolveValueFiles(work: Work, source: Source): Promise<readonly FileAt[]> {
   const settings = mapAt(source.spec, "helm");
   const found: FileAt[] = [];
   for (const text of textsAt(settings, "valueFiles")) {
@@ -89,8 +89,10 @@ function fileAt(work: Work, source: Source, text: string): FileAt | null {
   // helm-secrets names the files that it decrypts like this, too.
   if (/^[a-z][a-z\d+.-]*:/i.test(text)) throw unsupported(`the address ${text} as a values file`);
   const [first = "", ...rest] = text.split("/");
-  const named = sourcesOf(work.job.app.object.spec).find((one) => textAt(one, "ref") !== "" && `$${one.ref}` === first);
-  const files = named === undefined ? source.files : treeOf(work, ...sourceTree(named));
+  const named = argoSources(work.job.app.object.spec).find(
+    (one) => textAt(one, "ref") !== "" && `$${one.ref}` === first,
+  );
+  const files = named === undefined ? source.files : findTree(work, ...sourceTree(named));
   if (files === null) return null;
   const path = expand(work, source, named === undefined ? text : `/${rest.join("/")}`);
   return { files, path: path.startsWith("/") ? joinInside(".", `.${path}`) : joinInside(source.folder, path) };

@@ -3,8 +3,8 @@ import { type Json, type JsonObject, listAt, mapAt, mapValues, textAt } from "..
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import { joinInside } from "../files.ts";
 import { kustomize, readKustomization } from "../kustomize.ts";
-import { objectsIn } from "../objects.ts";
-import { cannot, checkKeys, isEmpty } from "../refused.ts";
+import { parseObjects } from "../objects.ts";
+import { cannotRender, checkKeys, isEmpty } from "../refused.ts";
 import { blockRender, textsAt, type Work } from "../work.ts";
 import { expand, type Source } from "./source.ts";
 
@@ -18,7 +18,7 @@ export async function renderKustomize(work: Work, source: Source): Promise<reado
   const settings = mapAt(source.spec, "kustomize");
   blockRender(work, checkKeys(settings, fields, "the Application's kustomize"));
   const own = await readKustomization(work, files, folder);
-  if (own === null) throw cannot(`${folder} has no kustomization.yaml`);
+  if (own === null) throw cannotRender(`${folder} has no kustomization.yaml`);
   const components = new Set(textsAt(own, "components"));
   for (const one of textsAt(settings, "components"))
     if (settings.ignoreMissingComponents !== true || (await files.find(joinInside(folder, one))) !== null)
@@ -34,27 +34,27 @@ export async function renderKustomize(work: Work, source: Source): Promise<reado
   const kustomization = {
     ...own,
     ...(Object.fromEntries(added) as JsonObject),
-    ...images(own, listAt(settings, "images").map(fill)),
-    ...replicas(own, listAt(settings, "replicas")),
-    ...metadata(own, settings, fill),
+    ...overrideImages(own, listAt(settings, "images").map(fill)),
+    ...overrideReplicas(own, listAt(settings, "replicas")),
+    ...overrideMetadata(own, settings, fill),
   };
-  return objectsIn(work, await kustomize(work, { files, folder, kustomization }));
+  return parseObjects(work, await kustomize(work, { files, folder, kustomization }));
 }
 
 /** An entry replaces the one with its name, and `kustomize edit` sorts them. */
 function byName(entries: readonly Json[]): readonly Json[] {
-  const last = new Map(entries.map((one) => [textAt(one, "name"), one]));
+  const last = new Map(entries.map((entry) => [textAt(entry, "name"), entry]));
   return [...last].toSorted(([a], [b]) => (a < b ? -1 : 1)).map(([, one]) => one);
 }
 
 /** `NAME=NEW_NAME:TAG@DIGEST`. A star keeps what the kustomization has. */
-function images(own: JsonObject, overrides: readonly string[]): JsonObject {
+function overrideImages(own: JsonObject, overrides: readonly string[]): JsonObject {
   if (overrides.length === 0) return {};
   const before = [...listAt(own, "images"), ...listAt(own, "imageTags")];
   const added = overrides.map((text) => {
     const [, key, image = "", newTag = "", digest = ""] =
       /^(?:([^=]+)=)?((?:[^/=]+\/)?[^:@=]*)(?::([^@=]*))?(?:@([^=]*))?$/.exec(text) ?? [];
-    if (image === "" || image === text) throw cannot(`the Application has the invalid image “${text}”`);
+    if (image === "" || image === text) throw cannotRender(`the Application has the invalid image “${text}”`);
     const name = key ?? image;
     const old = before.find((one) => textAt(one, "name") === name);
     const entry = { name, newName: key === undefined ? "" : image, newTag, digest };
@@ -63,15 +63,15 @@ function images(own: JsonObject, overrides: readonly string[]): JsonObject {
   return { images: byName([...before.toReversed(), ...added]), imageTags: [] };
 }
 
-function replicas(own: JsonObject, overrides: readonly Json[]): JsonObject {
+function overrideReplicas(own: JsonObject, overrides: readonly Json[]): JsonObject {
   if (overrides.length === 0) return {};
   const added = overrides.map((one) => ({ name: textAt(one, "name"), count: Number(mapAt(one).count) }));
   if (!added.every(({ count }) => Number.isInteger(count)))
-    throw cannot("a count of replicas in the Application is no number");
+    throw cannotRender("a count of replicas in the Application is no number");
   return { replicas: byName([...listAt(own, "replicas").toReversed(), ...added]) };
 }
 
-function metadata(own: JsonObject, settings: JsonObject, fill: (text: Json) => string): JsonObject {
+function overrideMetadata(own: JsonObject, settings: JsonObject, fill: (text: Json) => string): JsonObject {
   const pairs = mapValues(mapAt(settings, "commonLabels"), fill);
   const given = mapAt(settings, "commonAnnotations");
   const annotations = settings.commonAnnotationsEnvsubst === true ? mapValues(given, fill) : given;

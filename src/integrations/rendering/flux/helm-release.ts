@@ -4,15 +4,15 @@ import { type JsonObject, listAt, mapAt, textAt } from "../../../core/json/json.
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import { type ChartFolder, copyChart, exactVersion } from "../chart.ts";
 import { unpack } from "../downloads.ts";
-import { filesOf, joinInside, memoryStorage } from "../files.ts";
+import { createFiles, joinInside, memoryStorage } from "../files.ts";
 import { helmTemplate } from "../helm.ts";
 import { kustomize } from "../kustomize.ts";
-import { inNamespace, objectsIn, withMetadata } from "../objects.ts";
+import { inNamespace, parseObjects, withMetadata } from "../objects.ts";
 import type { Copies } from "../program.ts";
 import { checkKeys, unsupported } from "../refused.ts";
 import { blockRender, type Work } from "../work.ts";
-import { mergedFiles, releaseValues, valuesFilesOf } from "./helm-values.ts";
-import { artifactOf, fluxSource } from "./source.ts";
+import { listValuesFiles, mergedFiles, releaseValues } from "./helm-values.ts";
+import { fluxSource, loadArtifact } from "./source.ts";
 
 const fields = `chart chartRef releaseName targetNamespace values valuesFrom commonMetadata postRenderers postRenderStrategy
   interval kubeConfig suspend storageNamespace dependsOn timeout maxHistory serviceAccountName persistentClient
@@ -26,9 +26,9 @@ export async function renderHelmRelease(work: Work): Promise<readonly KubeObject
   blockRender(work, checkKeys(spec, fields, "the HelmRelease"));
   blockRender(work, checkKeys(mapAt(spec, "chart", "spec"), chartFields, "the HelmRelease's chart"));
   if (upgrade.preserveValues === true) blockRender(work, unsupported("preserveValues in the HelmRelease"));
-  const chart = await chartOf(work, fluxSource(app));
+  const chart = await loadChart(work, fluxSource(app));
   if (chart === null) return [];
-  const valuesFiles = await valuesFilesOf(work, chart.files);
+  const valuesFiles = await listValuesFiles(work, chart.files);
   const copies = await copyChart(work, chart);
   if (!work.isRendering) return [];
   // These replace the chart's own values.yaml.
@@ -51,7 +51,7 @@ export async function renderHelmRelease(work: Work): Promise<readonly KubeObject
   });
   for (const one of listAt(spec, "postRenderers")) documents = await postRender(work, mapAt(one), documents);
   return withMetadata(
-    inNamespace(await objectsIn(work, documents), namespace, app.object),
+    inNamespace(await parseObjects(work, documents), namespace, app.object),
     mapAt(spec, "commonMetadata"),
   );
 }
@@ -59,11 +59,11 @@ export async function renderHelmRelease(work: Work): Promise<readonly KubeObject
 const runningVersion = (release: KubeObject): string => textAt(release, "status", "history", 0, "chartVersion");
 
 /** null only while the inputs are listed, for a chart from elsewhere. */
-async function chartOf(work: Work, source: JsonObject): Promise<ChartFolder | null> {
+async function loadChart(work: Work, source: JsonObject): Promise<ChartFolder | null> {
   const release = work.job.app.object;
   const { chart, version } = mapAt(release, "spec", "chart", "spec");
   if (source.kind === "GitRepository") {
-    const artifact = artifactOf(work, source);
+    const artifact = loadArtifact(work, source);
     return artifact === null ? null : { ...artifact, folder: joinInside(".", `./${chart}`) };
   }
   const { url: address, ref } = mapAt(source, "spec");
@@ -105,6 +105,6 @@ function postRender(work: Work, renderer: JsonObject, documents: readonly string
     work,
     checkKeys(renderer, "kustomize", "postRenderers") ?? checkKeys(settings, "patches images", "postRenderers"),
   );
-  const files = filesOf(memoryStorage(new Map([["rendered.yaml", Buffer.from(documents.join("---\n"))]])));
+  const files = createFiles(memoryStorage(new Map([["rendered.yaml", Buffer.from(documents.join("---\n"))]])));
   return kustomize(work, { files, folder: ".", kustomization: { ...settings, resources: ["rendered.yaml"] } });
 }

@@ -3,12 +3,12 @@ import { at, isJsonObject, type JsonObject, listAt, mapAt, textAt } from "../../
 import type { RenderedApp } from "../../../core/ports/rendering.ts";
 import { type Files, joinInside } from "../files.ts";
 import type { Release } from "../helm.ts";
-import { cannot, checkKeys, unsupported } from "../refused.ts";
+import { cannotRender, checkKeys, unsupported } from "../refused.ts";
 import { textsAt, type Work } from "../work.ts";
-import { referencedData, referenceTitle, unread } from "./source.ts";
+import { referencedData, referenceTitle, refuseUnread } from "./source.ts";
 
 /** They start at the root of the source: of a Git repository, or of a packaged chart. */
-export async function valuesFilesOf(work: Work, files: Files): Promise<readonly string[]> {
+export async function listValuesFiles(work: Work, files: Files): Promise<readonly string[]> {
   const settings = mapAt(work.job.app.object, "spec", "chart", "spec");
   const found: string[] = [];
   for (const path of textsAt(settings, "valuesFiles").map((one) => joinInside(".", `./${one}`)))
@@ -41,11 +41,11 @@ export function releaseValues(app: RenderedApp): Pick<Release, "values" | "flags
     const refused = checkKeys(reference, "kind name valuesKey targetPath optional", "valuesFrom");
     if (refused !== null) throw refused;
     if (reference.kind === "Secret")
-      throw cannot(`it takes values from ${title}, and the bot reads no Secret for a render`);
+      throw cannotRender(`it takes values from ${title}, and the bot reads no Secret for a render`);
     const data = referencedData(app, reference);
     const text = data === "unknown" ? undefined : at(data, textAt(reference, "valuesKey") || "values.yaml");
     if (data !== "unknown" && text === undefined && reference.optional === true) continue;
-    if (typeof text !== "string") throw unread(title);
+    if (typeof text !== "string") throw refuseUnread(title);
     const path = textAt(reference, "targetPath");
     // On Helm's command line a single value always wins. In Flux, that depends on the order.
     const isOverridden =

@@ -4,10 +4,10 @@ import { type Json, type JsonObject, listAt, mapAt, textAt } from "../../../core
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import { joinInside } from "../files.ts";
 import { kustomizationFile, kustomize, readKustomization } from "../kustomize.ts";
-import { inNamespace, objectsIn, withMetadata } from "../objects.ts";
+import { inNamespace, parseObjects, withMetadata } from "../objects.ts";
 import { checkKeys, isEmpty, unsupported } from "../refused.ts";
 import { blockRender, textsAt, type Work } from "../work.ts";
-import { type Artifact, artifactOf, fluxSource } from "./source.ts";
+import { type Artifact, fluxSource, loadArtifact } from "./source.ts";
 import { substituteAll } from "./substitute.ts";
 
 const fields = `sourceRef path targetNamespace namePrefix nameSuffix images patches components ignoreMissingComponents
@@ -20,7 +20,7 @@ export async function renderKustomization(work: Work): Promise<readonly KubeObje
   blockRender(work, checkKeys(spec, fields, "the Kustomization"));
   const source = fluxSource(app);
   if (source.kind !== "GitRepository") throw unsupported(`a Kustomization from a ${source.kind}`);
-  const artifact = artifactOf(work, source);
+  const artifact = loadArtifact(work, source);
   const folder = joinInside(".", `./${textAt(spec, "path")}`);
   if (artifact === null || (!work.isRendering && (await artifact.files.find(folder)) === null)) return [];
   const { files } = artifact;
@@ -44,14 +44,14 @@ export async function renderKustomization(work: Work): Promise<readonly KubeObje
   const documents = await kustomize(work, { files, folder, kustomization, decrypts: !isEmpty(spec.decryption) });
   if (own === null) await files.use(folder, "folder");
   if (!work.isRendering) return [];
-  const objects = await objectsIn(work, await substituteAll(work, documents));
+  const objects = await parseObjects(work, await substituteAll(work, documents));
   return withMetadata(inNamespace(objects, "", app.object), mapAt(spec, "commonMetadata"));
 }
 
 /** An entry changes the kustomization's own for that image. Tag and digest are replaced together. */
 function withImage(images: readonly Json[], given: Json): readonly Json[] {
   const { name, newName = "", newTag = "", digest = "" } = mapAt(given);
-  const index = images.findIndex((one) => textAt(one, "name") === name);
+  const index = images.findIndex((image) => textAt(image, "name") === name);
   if (index === -1) return [...images, given];
   const version = newTag === "" && digest === "" ? {} : { newTag, digest };
   return images.with(index, { ...mapAt(images[index]), ...(newName === "" ? {} : { newName }), ...version });

@@ -2,23 +2,26 @@
 import { type Json, type JsonObject, listAt, mapAt, textAt } from "../../../core/json/json.ts";
 import type { RenderedApp } from "../../../core/ports/rendering.ts";
 import type { FluxName } from "../../../kubernetes/gitops/flux-names.ts";
-import { fluxNameOf, formatFluxName } from "../../../kubernetes/gitops/flux-names.ts";
-import { sourceOf } from "../../../kubernetes/gitops/flux-source.ts";
+import { formatFluxName, toFluxName } from "../../../kubernetes/gitops/flux-names.ts";
+import { sourceName } from "../../../kubernetes/gitops/flux-source.ts";
 import type { Files } from "../files.ts";
-import { cannot, type Refused, unsupported } from "../refused.ts";
-import { blockRender, treeOf, type Work } from "../work.ts";
+import { cannotRender, type Refused, unsupported } from "../refused.ts";
+import { blockRender, findTree, type Work } from "../work.ts";
 import { ignoredBy } from "./ignore.ts";
 
-export const unread = (title: string): Refused =>
-  cannot(`${title} is missing, or can't be read`, "Ask for the right to read it, or make this change in Git by hand.");
+export const refuseUnread = (title: string): Refused =>
+  cannotRender(
+    `${title} is missing, or can't be read`,
+    "Ask for the right to read it, or make this change in Git by hand.",
+  );
 
-const relatedOf = ({ related }: RenderedApp, name: FluxName): JsonObject | undefined =>
-  related.find((one) => formatFluxName(fluxNameOf(one)) === formatFluxName(name));
+const findRelated = ({ related }: RenderedApp, name: FluxName): JsonObject | undefined =>
+  related.find((one) => formatFluxName(toFluxName(one)) === formatFluxName(name));
 
 export function fluxSource(app: RenderedApp): JsonObject {
-  const name = sourceOf(app.object);
-  const source = name === null ? undefined : relatedOf(app, name);
-  if (source === undefined) throw unread(name === null ? "its source" : formatFluxName(name));
+  const name = sourceName(app.object);
+  const source = name === null ? undefined : findRelated(app, name);
+  if (source === undefined) throw refuseUnread(name === null ? "its source" : formatFluxName(name));
   return source;
 }
 
@@ -27,7 +30,7 @@ export function referencedData(app: RenderedApp, reference: Json): JsonObject | 
   const { kind, name, optional } = mapAt(reference);
   if (kind !== "ConfigMap") return "unknown";
   if (optional === true && app.absent?.includes(String(name))) return {};
-  const found = relatedOf(app, { ...fluxNameOf(app.object), kind, name: String(name) });
+  const found = findRelated(app, { ...toFluxName(app.object), kind, name: String(name) });
   return found === undefined ? "unknown" : mapAt(found, "data");
 }
 
@@ -50,8 +53,8 @@ export interface Artifact {
 }
 
 /** null only while the inputs are listed, for another repository. */
-export function artifactOf(work: Work, source: JsonObject): Artifact | null {
+export function loadArtifact(work: Work, source: JsonObject): Artifact | null {
   if (listAt(source, "spec", "include").length > 0) blockRender(work, unsupported("a GitRepository with “include”"));
-  const files = treeOf(work, ...gitTree(source));
+  const files = findTree(work, ...gitTree(source));
   return files === null ? null : { files, isIgnored: ignoredBy(files, source) };
 }

@@ -4,7 +4,7 @@ import type { Json, JsonObject } from "../../../core/json/json.ts";
 import type { Clock } from "../../../core/ports/clock.ts";
 import { TryLater } from "../../../core/ports/incident-channels.ts";
 import type { Api } from "../clients.ts";
-import { failureOf, isOutage, isTokenFailure } from "../failure.ts";
+import { isOutage, isTokenFailure, toFailure } from "../failure.ts";
 import { allItems } from "../pages.ts";
 import type { Method } from "../scopes.ts";
 import { Rejected } from "./rejected.ts";
@@ -36,8 +36,9 @@ export function makeCalls(api: Api, clock: Clock, botUserId: string): Calls {
   }
 
   function explain(method: Method, error: unknown): TryLater | Rejected {
-    const failure = failureOf(error);
-    if (failure.kind === "unknown") return new TryLater(`Slack did not answer ${method} (${failure.says})`, noAnswerMs);
+    const failure = toFailure(error);
+    if (failure.kind === "unknown")
+      return new TryLater(`Slack did not answer ${method} (${failure.message})`, noAnswerMs);
     if (failure.kind === "rate-limited") {
       pausedUntil.set(method, Math.max(pausedUntil.get(method) ?? 0, clock.now() + failure.afterMs));
       return new TryLater(`Slack rate-limits ${method}`, failure.afterMs);

@@ -5,21 +5,21 @@ import type { Calls } from "./calls.ts";
 
 export async function writeCanvas(calls: Calls, channelId: string, markdown: string): Promise<null> {
   const content = { document_content: { type: "markdown", markdown: sanitizeText(markdown) } };
-  const id = await canvasOf(calls, channelId);
+  const id = await findCanvasId(calls, channelId);
   if (id === null) await calls.call("conversations.canvases.create", { channel_id: channelId, ...content });
   else await calls.call("canvases.edit", { canvas_id: id, changes: [{ operation: "replace", ...content }] });
   return null;
 }
 
 export async function readCanvas(calls: Calls, channelId: string): Promise<string | null> {
-  const id = await canvasOf(calls, channelId);
+  const id = await findCanvasId(calls, channelId);
   if (id === null) return null;
   const read = await calls.unless(["canvas_not_found", "canvas_deleted"], "canvases.getContent", { canvas_id: id });
   return read === null ? null : textAt(read, "content");
 }
 
 /** Newer channels list their canvas among the tabs. People add any canvas there, so only the bot's own counts. */
-async function canvasOf(calls: Calls, channel: string): Promise<string | null> {
+async function findCanvasId(calls: Calls, channel: string): Promise<string | null> {
   const properties = at(await calls.call("conversations.info", { channel }), "channel", "properties");
   const own = textAt(properties, "canvas", "file_id");
   if (own !== "") return own;

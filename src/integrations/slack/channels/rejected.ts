@@ -25,7 +25,7 @@ export async function orRefusal<T>(what: string, work: Promise<T>): Promise<T | 
   } catch (error) {
     if (!(error instanceof Rejected)) throw error;
     if (error.code === "missing_scope") return missingScope(what, error);
-    const [why, hint] = reasonOf(error);
+    const [why, hint] = explainRejection(error);
     return refuse("slack-rejects", `The bot can't ${what}: ${why} (${error.code}).`, hint);
   }
 }
@@ -39,7 +39,7 @@ function missingScope(what: string, { method, needed }: Rejected): Refusal {
   return { ...refuse("missing-scope", message, `Ask the bot's admin. ${reinstallSteps}`), byOthers: true };
 }
 
-function reasonOf({ method, code }: Rejected): readonly [why: string, hint: string] {
+function explainRejection({ method, code }: Rejected): readonly [why: string, hint: string] {
   if (/^(?:canvas_disabled|canvas_globally_disabled|free_team|team_tier)/.test(code))
     return ["this workspace's plan or settings allow no canvas", "Ask a workspace owner to turn on canvases."];
   switch (code) {

@@ -4,7 +4,7 @@
 import { backoffMs } from "../../../core/async/backoff.ts";
 import type { OutboxRow } from "../../../core/records/outbox.ts";
 import type { SlackSession } from "../connect.ts";
-import { type Failure, failureOf, isOutage } from "../failure.ts";
+import { type Failure, isOutage, toFailure } from "../failure.ts";
 
 export type Next =
   | { readonly kind: "later"; readonly inMs: number }
@@ -59,7 +59,7 @@ async function joinThenLater(reached: SlackSession, row: OutboxRow): Promise<Nex
     await reached.clients.lookup.call("conversations.join", { channel: row.to.channelId });
     return { kind: "later", inMs: 0 };
   } catch (error) {
-    const failure = failureOf(error);
+    const failure = toFailure(error);
     if (failure.kind !== "refused" || isOutage(failure)) return { kind: "later", inMs: resendAfterMs(row.attempts) };
     return {
       kind: "drop",

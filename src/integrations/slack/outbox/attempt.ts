@@ -1,5 +1,5 @@
 // Limits how long one attempt to send a message takes. A slow search for an earlier post does not use up that time.
-import { within } from "../../../core/async/within.ts";
+import { withTimeout } from "../../../core/async/within.ts";
 import type { Clock } from "../../../core/ports/clock.ts";
 import type { Api } from "../clients.ts";
 
@@ -56,7 +56,7 @@ export function startAttempt(clock: Clock, api: Api, claimAgain: () => Promise<b
     },
     limit: async (work) => {
       for (let [leftMs, waitedFor] = [sendMs, until]; ; [leftMs, waitedFor] = [until - clock.now(), until]) {
-        const done = await within(clock, Math.max(0, leftMs), work, () => null);
+        const done = await withTimeout(clock, Math.max(0, leftMs), work, () => null);
         if (done !== null) return done;
         // A listing has a time limit of its own.
         await listing;

@@ -20,7 +20,7 @@ const gatherChars = 6_000;
  * The key of the row's queue. Each queue is sent in order, one message at a time. Queues run in parallel, so a slow
  * message delays only its own.
  */
-export function queueKeyOf({ living, key, to }: Pick<OutboxRow, "living" | "key" | "to">): string {
+export function queueKey({ living, key, to }: Pick<OutboxRow, "living" | "key" | "to">): string {
   if (living) return `message ${key}`;
   if (to.thread === null) return `channel ${to.channelId}`;
   return `thread ${to.channelId} ${"ts" in to.thread ? to.thread.ts : to.thread.key}`;
@@ -33,28 +33,28 @@ export function nextMessages(
 ): readonly OutgoingMessage[] {
   const lines = Map.groupBy(
     [...rows].sort((one, other) => one.id - other.id),
-    queueKeyOf,
+    queueKey,
   );
   return [...lines].flatMap(([key, line]) => {
     const first = line[0];
-    return first === undefined || !isReady(line, key) ? [] : [sendingOf(first, line)];
+    return first === undefined || !isReady(line, key) ? [] : [toOutgoing(first, line)];
   });
 }
 
-function sendingOf(first: OutboxRow, list: readonly OutboxRow[]): OutgoingMessage {
-  if (first.living) return newestOf(list);
-  if (first.lane === "audit") return gathered(first, list);
+function toOutgoing(first: OutboxRow, list: readonly OutboxRow[]): OutgoingMessage {
+  if (first.living) return newestMessage(list);
+  if (first.lane === "audit") return gatherBatch(first, list);
   return { row: first, message: first.message, alsoSent: [] };
 }
 
-function newestOf(same: readonly OutboxRow[]): OutgoingMessage {
+function newestMessage(same: readonly OutboxRow[]): OutgoingMessage {
   const [newest, ...older] = same.toReversed();
   if (newest === undefined) throw new Error("a line without rows");
   return { row: newest, message: newest.message, alsoSent: older.map(({ id }) => id) };
 }
 
 /** Merges consecutive audit lines for the same destination, up to the first other message. */
-function gathered(first: OutboxRow, list: readonly OutboxRow[]): OutgoingMessage {
+function gatherBatch(first: OutboxRow, list: readonly OutboxRow[]): OutgoingMessage {
   const lines: OutboxRow[] = [];
   let chars = 0;
   for (const row of list) {

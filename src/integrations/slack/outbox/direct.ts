@@ -2,7 +2,7 @@
 import type { Message } from "../../../core/messages/message.ts";
 import { commandPrefix, messageAs } from "../command-prefix.ts";
 import type { SlackSession } from "../connect.ts";
-import { sayArguments } from "../post.ts";
+import { messageArguments } from "../post.ts";
 import { fit, messageBudget } from "../render/fit.ts";
 import { sanitizeMessage } from "../sanitize.ts";
 
@@ -13,5 +13,5 @@ export async function postDirectly(
   message: Message,
 ): Promise<void> {
   const fitted = fit(sanitizeMessage(messageAs(message, commandPrefix(settings.command, null))), messageBudget);
-  await clients.lookup.call("chat.postMessage", { channel: channelId, ...sayArguments(fitted) });
+  await clients.lookup.call("chat.postMessage", { channel: channelId, ...messageArguments(fitted) });
 }

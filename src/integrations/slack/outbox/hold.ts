@@ -10,7 +10,7 @@ const routineLinesMs = 5_000;
 const maxRoutineLinesMs = 30_000;
 const routineUpdateMs = 1_000;
 
-export interface Holding {
+export interface HoldContext {
   /** Whether routine messages wait. */
   readonly joins: boolean;
   /** When this process last sent the message with this key; null if it has not. */
@@ -18,7 +18,7 @@ export interface Holding {
 }
 
 /** The earliest time at which a queue, oldest row first, is sent. One row that is not routine takes the others along. */
-export function sendableAt(queue: readonly OutboxRow[], { joins, lastSentAt }: Holding): number {
+export function sendableAt(queue: readonly OutboxRow[], { joins, lastSentAt }: HoldContext): number {
   const [first] = queue;
   if (first === undefined) return 0;
   const isHeld = joins && queue.every(({ routine }) => routine === true);

@@ -1,7 +1,7 @@
 // Tracks the outbox messages in flight and the paused channels, and decides which messages may start.
 import type { OutboxRow } from "../../../core/records/outbox.ts";
-import { nextMessages, type OutgoingMessage, queueKeyOf } from "./batch.ts";
-import { type Holding, sendableAt } from "./hold.ts";
+import { nextMessages, type OutgoingMessage, queueKey } from "./batch.ts";
+import { type HoldContext, sendableAt } from "./hold.ts";
 
 /** More would only wait for the channel's rate limit. */
 const maxPerChannel = 8;
@@ -24,7 +24,7 @@ export class InFlight {
   free(
     rows: readonly OutboxRow[],
     now: number,
-    { stands, ...holding }: Holding & { readonly stands: (key: string) => boolean },
+    { stands, ...holding }: HoldContext & { readonly stands: (key: string) => boolean },
   ): readonly OutgoingMessage[] {
     const coming = new Set([...rows, ...this.#underWay.values()].map(({ key }) => key));
     const room = new Map<string, number>();
@@ -48,7 +48,7 @@ export class InFlight {
 
   /** Resolves as the work does. Until then, nothing else in its queue starts. */
   async follow<T>(row: OutboxRow, work: Promise<T>): Promise<T> {
-    const line = queueKeyOf(row);
+    const line = queueKey(row);
     this.#underWay.set(line, row);
     try {
       return await work;

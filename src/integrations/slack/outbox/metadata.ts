@@ -6,7 +6,7 @@ import { isBotsMessage, type SlackWorkspace } from "../workspace.ts";
 const eventType = "countersign";
 
 /** `lastKey` is the key of the last line, where a message has several. */
-export function metadataOf(key: string, row: number, lastKey = key): Readonly<Record<string, unknown>> {
+export function buildMetadata(key: string, row: number, lastKey = key): Readonly<Record<string, unknown>> {
   return { event_type: eventType, event_payload: { key, row, ...(lastKey === key ? {} : { lastKey }) } };
 }
 

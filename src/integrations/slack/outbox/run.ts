@@ -1,6 +1,6 @@
 // Runs the outbox loop: starts a round of the sender when it is told of a message that can't wait, and on a timer.
 
-import { within } from "../../../core/async/within.ts";
+import { withTimeout } from "../../../core/async/within.ts";
 import type { OutboxMessage } from "../../../core/records/outbox.ts";
 import type { SlackSession } from "../connect.ts";
 import { makeSender, type OutboxStore, type SenderLease, type SenderOptions } from "./sender.ts";
@@ -39,7 +39,7 @@ export function startOutbox(
   const sender = makeSender(slackSession, store, lease, options);
   const underWay = new Set<Promise<void>>();
   let nudged = new AbortController();
-  let news: "none" | "can-wait" | "urgent" = "none";
+  let urgency: "none" | "can-wait" | "urgent" = "none";
   let polledAt = clock.now();
 
   // On a store error, the rows stay in the outbox.
@@ -58,9 +58,9 @@ export function startOutbox(
   /** Whether this round reads the new rows. What can wait is read once in each interval. */
   function takeNews(hasWaited: boolean): boolean {
     const isPoll = hasWaited || Math.abs(clock.now() - polledAt) >= pollMs;
-    if (!isPoll && news !== "urgent") return false;
-    const hasNews = news !== "none" || options.isAlone !== true;
-    [news, polledAt] = ["none", clock.now()];
+    if (!isPoll && urgency !== "urgent") return false;
+    const hasNews = urgency !== "none" || options.isAlone !== true;
+    [urgency, polledAt] = ["none", clock.now()];
     return hasNews;
   }
 
@@ -87,9 +87,9 @@ export function startOutbox(
   return {
     told: (messages) => {
       // Audit lines wait for longer than one interval anyway.
-      if (messages.some(({ routine, lane }) => routine !== true && lane !== "audit")) news = "urgent";
-      else if (messages.length > 0 && news === "none") news = "can-wait";
-      if (news === "urgent") nudged.abort(isNudge);
+      if (messages.some(({ routine, lane }) => routine !== true && lane !== "audit")) urgency = "urgent";
+      else if (messages.length > 0 && urgency === "none") urgency = "can-wait";
+      if (urgency === "urgent") nudged.abort(isNudge);
     },
     forget: sender.forget,
     backlog: async () => {
@@ -99,7 +99,7 @@ export function startOutbox(
     stop: async () => {
       stopping.abort();
       nudged.abort(isNudge);
-      await within(clock, 10_000, running, () => undefined);
+      await withTimeout(clock, 10_000, running, () => undefined);
     },
   };
 }

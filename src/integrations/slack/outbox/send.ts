@@ -5,16 +5,16 @@ import type { Message } from "../../../core/messages/message.ts";
 import type { OutboxListener, SentMessage } from "../../../core/records/outbox.ts";
 import { commandPrefix, messageAs } from "../command-prefix.ts";
 import type { SlackSession } from "../connect.ts";
-import { failureOf } from "../failure.ts";
+import { toFailure } from "../failure.ts";
 import { withNames } from "../names.ts";
-import { sayArguments } from "../post.ts";
+import { messageArguments } from "../post.ts";
 import { checkBlocks } from "../render/check.ts";
 import { type Fitted, fit, messageBudget, privateBudget } from "../render/fit.ts";
 import { sanitizeMessage } from "../sanitize.ts";
 import type { Attempt } from "./attempt.ts";
 import type { OutgoingMessage } from "./batch.ts";
 import { findPosted, type PostLocation } from "./find-posted.ts";
-import { type Marked, metadataOf } from "./metadata.ts";
+import { buildMetadata, type Marked } from "./metadata.ts";
 import { shareMissing } from "./share-files.ts";
 
 export interface SendContext extends Pick<OutboxListener, "fileRefused"> {
@@ -37,7 +37,7 @@ interface History {
 /** Throws Slack's errors; doing it again with `mayHaveArrived` finds what the first try posted. */
 export async function send(context: SendContext, sending: OutgoingMessage, how: History): Promise<Sent> {
   const { row } = sending;
-  const channelId = await channelOf(context, row.to.channelId);
+  const channelId = await resolveChannel(context, row.to.channelId);
   const start = commandPrefix(context.reached.settings.command, how.threadTs);
   const { naming } = context.reached;
   const isRecord = row.lane === "audit" || channelId === naming.quietChannel;
@@ -68,7 +68,7 @@ export async function send(context: SendContext, sending: OutgoingMessage, how: 
 }
 
 /** Resolves a user id to the direct message channel, because a post can only be updated by the channel's id. */
-async function channelOf({ reached }: SendContext, channelId: string): Promise<string> {
+async function resolveChannel({ reached }: SendContext, channelId: string): Promise<string> {
   return /^[UW]/.test(channelId) ? reached.directChannel(channelId) : channelId;
 }
 
@@ -97,8 +97,8 @@ async function post(
   const { clients, ownPosts } = context.reached;
   const sent = await clients.outbox.call("chat.postMessage", {
     channel: channelId,
-    ...sayArguments(fitted),
-    metadata: metadataOf(sending.row.key, sending.row.id, sending.otherKeys?.at(-1)),
+    ...messageArguments(fitted),
+    metadata: buildMetadata(sending.row.key, sending.row.id, sending.otherKeys?.at(-1)),
     ...(threadTs === null ? {} : { thread_ts: threadTs }),
   });
   const ts = textAt(sent, "ts");
@@ -125,11 +125,11 @@ async function update(
       blocks: fitted.blocks,
       link_names: false,
       parse: "none",
-      metadata: metadataOf(sending.row.key, sending.row.id),
+      metadata: buildMetadata(sending.row.key, sending.row.id),
     });
     return before.ts;
   } catch (error) {
-    const failure = failureOf(error);
+    const failure = toFailure(error);
     if (failure.kind === "refused" && gone.has(failure.code)) return null;
     throw error;
   }
@@ -146,7 +146,7 @@ async function sendEphemeral(
   const sent = await clients.outbox.call("chat.postEphemeral", {
     channel: row.to.channelId,
     user: row.to.ephemeralTo,
-    ...sayArguments(fitted),
+    ...messageArguments(fitted),
     ...(threadTs === null ? {} : { thread_ts: threadTs }),
   });
   if (fitted.attachments.length > 0) {

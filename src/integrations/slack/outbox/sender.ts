@@ -3,7 +3,7 @@
 import type { OutboxReads } from "../../../core/ports/store.ts";
 import type { OutboxListener, OutboxRow, SentMessage } from "../../../core/records/outbox.ts";
 import type { SlackSession } from "../connect.ts";
-import { type Failure, failureOf, failureText, isOutage } from "../failure.ts";
+import { type Failure, failureText, isOutage, toFailure } from "../failure.ts";
 import { afterFailure, resendAfterMs } from "./after-failure.ts";
 import { claimMs, startAttempt } from "./attempt.ts";
 import { type OutgoingMessage, upToLine } from "./batch.ts";
@@ -11,7 +11,7 @@ import { InFlight } from "./in-flight.ts";
 import { makePace, type Pace, type PaceKey } from "./pace.ts";
 import { MessageOverLimit, send } from "./send.ts";
 import { makeSentCache } from "./sent-cache.ts";
-import { threadOf } from "./thread.ts";
+import { resolveThread } from "./thread.ts";
 import { WaitingRows } from "./waiting-rows.ts";
 
 /**
@@ -70,7 +70,7 @@ export function makeSender(
       await changing(store.markDropped(row.id, "request_expired"));
       return false;
     }
-    const threadTs = await threadOf({ known, store }, row, clock.now());
+    const threadTs = await resolveThread({ known, store }, row, clock.now());
     if (threadTs === undefined) {
       await changing(store.markLater(row, { dueAt: clock.now() + 2_000 }));
       return false;
@@ -91,7 +91,7 @@ export function makeSender(
       waiting.refused(row.id);
       return false;
     }
-    const mayStillArrive = uncertain.has(nameOf(row)) || row.createdAt < since || claim === "taken-over";
+    const mayStillArrive = uncertain.has(rowName(row)) || row.createdAt < since || claim === "taken-over";
     const mayHaveArrived = mayStillArrive || row.attempts > 0 || row.doubtUntil > 0;
     try {
       const claimAgain = async () => lease.heldSince() === since && (await claimRows()) === "claimed";
@@ -124,14 +124,14 @@ export function makeSender(
   async function failed(sending: OutgoingMessage, error: unknown, key: PaceKey): Promise<void> {
     const { row } = sending;
     if (error instanceof MessageOverLimit) return drop(sending, `over Slack's limits: ${error.message}`);
-    const failure = failureOf(error);
-    const count = (refusals.get(nameOf(row)) ?? 0) + (isOutage(failure) ? 0 : 1);
-    if (count > 0) refusals.set(nameOf(row), count);
+    const failure = toFailure(error);
+    const count = (refusals.get(rowName(row)) ?? 0) + (isOutage(failure) ? 0 : 1);
+    if (count > 0) refusals.set(rowName(row), count);
     const next = await afterFailure(slackSession, row, { failure, refusals: count });
     if (next.kind === "drop") return drop(sending, next.reason);
     const now = clock.now();
     const isUnknown = failure.kind === "unknown";
-    if (isUnknown) uncertain.add(nameOf(row));
+    if (isUnknown) uncertain.add(rowName(row));
     // Later messages in the channel wait too, to keep their order, unless only this message is failing.
     const until = now + (isAboutAll(failure) ? next.inMs : Math.min(next.inMs, maxHoldMs));
     pace.hold(key, until);
@@ -154,8 +154,8 @@ export function makeSender(
   }
 
   function forget(row: OutboxRow): void {
-    uncertain.delete(nameOf(row));
-    refusals.delete(nameOf(row));
+    uncertain.delete(rowName(row));
+    refusals.delete(rowName(row));
   }
 
   async function begin(hasNews: boolean): Promise<readonly Promise<boolean>[]> {
@@ -179,7 +179,7 @@ export function makeSender(
 }
 
 /** All versions of an updatable message are one message in Slack. */
-function nameOf({ id, key, living }: OutboxRow): string {
+function rowName({ id, key, living }: OutboxRow): string {
   return living ? `key ${key}` : `row ${id}`;
 }
 

@@ -1,13 +1,13 @@
 // Shares the files of an outbox message. A file that Slack refuses is reported, and does not hold up its message.
 
-import { within } from "../../../core/async/within.ts";
+import { withTimeout } from "../../../core/async/within.ts";
 import { listAt, textAt } from "../../../core/json/json.ts";
 import type { Attachment } from "../../../core/messages/message.ts";
 import type { OutboxListener, OutboxRow } from "../../../core/records/outbox.ts";
 import type { Api } from "../clients.ts";
 import type { SlackSession } from "../connect.ts";
-import { failureOf, failureText, isOutage } from "../failure.ts";
-import { shareFile, uploadOf } from "../files.ts";
+import { failureText, isOutage, toFailure } from "../failure.ts";
+import { shareFile, toUpload } from "../files.ts";
 import { fileAsText } from "../render/file-as-text.ts";
 import type { Attempt } from "./attempt.ts";
 import type { PostLocation } from "./find-posted.ts";
@@ -15,7 +15,7 @@ import type { PostLocation } from "./find-posted.ts";
 /** `after`: the message that the files belong to. */
 type FilesAt = PostLocation & { readonly after?: string };
 
-interface Sharing {
+interface ShareContext {
   readonly files: readonly Attachment[];
   readonly place: FilesAt;
   /** Their message was posted just now, so none of them can be there. */
@@ -35,32 +35,32 @@ export async function shareMissing(
     fileRefused,
   }: { readonly reached: SlackSession; readonly attempt: Attempt } & Pick<OutboxListener, "fileRefused">,
   row: OutboxRow,
-  { files, place, isFirstTry = false }: Sharing,
+  { files, place, isFirstTry = false }: ShareContext,
 ): Promise<void> {
   const { clients, settings, clock, log } = reached;
   const isLast = row.attempts >= maxAttempts;
   let there: Promise<ReadonlySet<string>> | undefined;
   const share = async (file: Attachment): Promise<null> => {
-    there ??= isFirstTry ? Promise.resolve(new Set()) : filesIn(attempt.listings, place);
+    there ??= isFirstTry ? Promise.resolve(new Set()) : sharedFileNames(attempt.listings, place);
     if (!(await there).has(file.name))
-      await shareFile(clients.outbox, await uploadOf({ draw: settings.draw, log }, file), place);
+      await shareFile(clients.outbox, await toUpload({ draw: settings.draw, log }, file), place);
     return null;
   };
   const refused = (error: unknown): string => {
-    const failure = failureOf(error);
+    const failure = toFailure(error);
     if (isOutage(failure) && !(isLast && failure.kind === "unknown")) throw error;
     return failureText(failure);
   };
   for (const file of files) {
     const sharing = share(file).catch(refused);
-    const why = await (isLast ? within(clock, lastAttemptMs / files.length, sharing, () => "timeout") : sharing);
+    const why = await (isLast ? withTimeout(clock, lastAttemptMs / files.length, sharing, () => "timeout") : sharing);
     if (why === null) continue;
     log.warn("slack rejected a file", { row: row.id, file: file.name, why });
     await fileRefused(row, { name: file.name, asText: fileAsText(file, why) });
   }
 }
 
-async function filesIn(lookup: Api, place: FilesAt): Promise<ReadonlySet<string>> {
+async function sharedFileNames(lookup: Api, place: FilesAt): Promise<ReadonlySet<string>> {
   if (place.threadTs === null && place.after === undefined) return new Set();
   const replies =
     place.threadTs === null

@@ -8,7 +8,7 @@ import type { SentCache } from "./sent-cache.ts";
 const threadWaitMs = hourMs;
 
 /** The thread's ts; undefined while its first message may still come; null outside threads, and where that message never will. */
-export async function threadOf(
+export async function resolveThread(
   { known, store }: { readonly known: SentCache; readonly store: OutboxReads },
   row: OutboxRow,
   now: number,

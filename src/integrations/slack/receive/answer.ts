@@ -3,7 +3,7 @@ import type { ModalView } from "@slack/types";
 import type { Message } from "../../../core/messages/message.ts";
 import type { Origin, Reply } from "../../../core/ports/surface.ts";
 import type { Refusal } from "../../../core/refusal.ts";
-import { failureOf, failureText } from "../failure.ts";
+import { failureText, toFailure } from "../failure.ts";
 import { peopleToName } from "../names.ts";
 import { checkView } from "../render/check.ts";
 import type { Fitted } from "../render/fit.ts";
@@ -13,32 +13,32 @@ import { refusalMessage } from "../render/refusal.ts";
 import { answerView } from "../render/views.ts";
 import type { SlackContext } from "./context.ts";
 import type { Trigger } from "./incoming.ts";
-import { renderForRequester, sayToAll, sayToRequester } from "./say.ts";
+import { renderForRequester, sendToAll, sendToRequester } from "./send-answer.ts";
 
 /** Never throws. A failure is logged, and the reply goes as a direct message where that is possible. */
-export async function answer(talk: SlackContext, reply: Reply, origin: Origin, trigger: Trigger): Promise<void> {
+export async function answer(slack: SlackContext, reply: Reply, origin: Origin, trigger: Trigger): Promise<void> {
   try {
     switch (reply.kind) {
       case "nothing":
         return;
       case "message":
         return await (reply.audience === "channel"
-          ? sayToAll(talk, reply.message, { origin, trigger }, reply.announces)
-          : sayToRequester(talk, reply.message, { origin, trigger }));
+          ? sendToAll(slack, reply.message, { origin, trigger }, reply.announces)
+          : sendToRequester(slack, reply.message, { origin, trigger }));
       case "refusal":
-        return await sayToRequester(talk, refusalMessage(reply.refusal), { origin, trigger });
+        return await sendToRequester(slack, refusalMessage(reply.refusal), { origin, trigger });
       case "form":
-        return await openForm(talk, reply.form, origin, trigger);
+        return await openForm(slack, reply.form, origin, trigger);
       default:
         return reply satisfies never;
     }
   } catch (error) {
-    talk.log.error("could not send an answer", {
+    slack.log.error("could not send an answer", {
       user: origin.account.userId,
       channel: origin.channelId,
-      why: failureText(failureOf(error)),
+      why: failureText(toFailure(error)),
       // The bot's own faults need their stack. Slack's errors are identified by their code.
-      error: failureOf(error).kind === "unknown" && error instanceof Error ? error : undefined,
+      error: toFailure(error).kind === "unknown" && error instanceof Error ? error : undefined,
     });
   }
 }
@@ -62,13 +62,13 @@ export function ackBody(reply: Reply): { readonly body: Record<string, unknown>;
 }
 
 async function openForm(
-  talk: SlackContext,
+  slack: SlackContext,
   form: Extract<Reply, { kind: "form" }>["form"],
   origin: Origin,
   trigger: Trigger,
 ): Promise<void> {
-  const render = (): ModalView => formView(form, formMemo(form, origin), talk.selects.now());
-  if (trigger.triggerId !== "" && (await openOrSimpler(talk, render, trigger))) return;
+  const render = (): ModalView => formView(form, formMemo(form, origin), slack.selects.now());
+  if (trigger.triggerId !== "" && (await openOrSimpler(slack, render, trigger))) return;
   // Only a click or a slash command lets a bot open a form: a message gets a button to click.
   const command = form.reopen ?? (form.text.startsWith(form.verb) ? form.text : `${form.verb} ${form.text}`.trim());
   const said: Pick<Message, "summary" | "parts"> =
@@ -79,38 +79,38 @@ async function openForm(
   const action = form.lacks === undefined ? "run-command" : "open-form";
   const button = { action, label: "Open the form", style: "primary", value: command } as const;
   const message: Message = { ...said, parts: [...said.parts, { kind: "buttons", buttons: [button] }], attachments: [] };
-  await sayToRequester(talk, message, { origin, trigger });
+  await sendToRequester(slack, message, { origin, trigger });
 }
 
 /** If Slack refuses the view's selects, it is rendered again without them. */
-async function openOrSimpler(talk: SlackContext, render: () => ModalView, trigger: Trigger): Promise<boolean> {
-  const before = talk.selects.now();
-  if (await openView(talk, render(), trigger)) return true;
-  return talk.selects.now() !== before && openView(talk, render(), trigger);
+async function openOrSimpler(slack: SlackContext, render: () => ModalView, trigger: Trigger): Promise<boolean> {
+  const before = slack.selects.now();
+  if (await openView(slack, render(), trigger)) return true;
+  return slack.selects.now() !== before && openView(slack, render(), trigger);
 }
 
 /** True when Slack opened it. A trigger that is too old or was used is a false, and logged. */
-export async function openView(talk: SlackContext, view: ModalView, trigger: Trigger): Promise<boolean> {
+export async function openView(slack: SlackContext, view: ModalView, trigger: Trigger): Promise<boolean> {
   const wrong = checkView(view);
   if (wrong.length > 0) throw new Error(`modal over Slack's limits: ${wrong.join("; ")}`);
   try {
-    await talk.clients.urgent.call("views.open", { trigger_id: trigger.triggerId, view });
+    await slack.clients.urgent.call("views.open", { trigger_id: trigger.triggerId, view });
     return true;
   } catch (error) {
-    talk.selects.failed(view, failureOf(error));
-    talk.log.warn("could not open a form", { why: failureText(failureOf(error)) });
+    slack.selects.failed(view, toFailure(error));
+    slack.log.warn("could not open a form", { why: failureText(toFailure(error)) });
     return false;
   }
 }
 
 /** A refusal after a click: as a modal where that is still possible, else as an ephemeral message. */
 export async function showRefusal(
-  talk: SlackContext,
+  slack: SlackContext,
   refusal: Refusal,
   origin: Origin,
   trigger: Trigger,
 ): Promise<void> {
   const opened =
-    trigger.triggerId !== "" && (await openView(talk, answerView("Not done", refusalMessage(refusal)), trigger));
-  if (!opened) await answer(talk, { kind: "refusal", refusal }, origin, trigger);
+    trigger.triggerId !== "" && (await openView(slack, answerView("Not done", refusalMessage(refusal)), trigger));
+  if (!opened) await answer(slack, { kind: "refusal", refusal }, origin, trigger);
 }

@@ -1,6 +1,6 @@
 // Moves a command from a direct message between two or more people to the sender's direct messages with the bot.
 // The bot is not in such a conversation and can't see who reads it, so it shows nothing there to anybody but the sender.
-import { within } from "../../../core/async/within.ts";
+import { withTimeout } from "../../../core/async/within.ts";
 import { type Refusal, refuse } from "../../../core/refusal.ts";
 import type { SlackContext } from "./context.ts";
 import type { Incoming } from "./incoming.ts";
@@ -15,12 +15,12 @@ export const isInDirectMessage = (incoming: Incoming): incoming is Movable =>
   (incoming.origin.channelId.startsWith("D") || incoming.trigger.isGroupNamed === true);
 
 /** Unchanged if the conversation has the bot in it, or if Slack does not name the sender's one with the bot. */
-export async function movedToBot(talk: SlackContext, incoming: Movable): Promise<Movable> {
+export async function movedToBot(slack: SlackContext, incoming: Movable): Promise<Movable> {
   const { origin, trigger } = incoming;
-  const asked = talk.directChannel(origin.account.userId).catch(() => "");
+  const asked = slack.directChannel(origin.account.userId).catch(() => "");
   const [channelId, isSeen] = await Promise.all([
-    within(talk.clock, lookupMs, asked, () => ""),
-    trigger.isGroupNamed === true && within(talk.clock, lookupMs, canSee(talk, origin.channelId), () => false),
+    withTimeout(slack.clock, lookupMs, asked, () => ""),
+    trigger.isGroupNamed === true && withTimeout(slack.clock, lookupMs, canSee(slack, origin.channelId), () => false),
   ]);
   if (channelId === "" || channelId === origin.channelId || isSeen) return incoming;
   return { ...incoming, origin: { ...origin, channelId, threadTs: null }, trigger: { ...trigger, isMoved: true } };
@@ -28,10 +28,10 @@ export async function movedToBot(talk: SlackContext, incoming: Movable): Promise
 
 /** A shortcut is about a message of its conversation, so it can't be moved. */
 export async function checkGroupShortcut(
-  talk: SlackContext,
+  slack: SlackContext,
   { origin, trigger }: Extract<Incoming, { kind: "apply-message" | "about-message" }>,
 ): Promise<Refusal | null> {
-  if (trigger.isGroupNamed !== true || (await canSee(talk, origin.channelId))) return null;
+  if (trigger.isGroupNamed !== true || (await canSee(slack, origin.channelId))) return null;
   return refuse(
     "identity-unknown",
     "The bot can't see this direct message.",

@@ -1,9 +1,9 @@
 // Handles Slack buttons and menus: vote buttons open a form for the stored request, and the rest go to the surface.
 import type { ModalView } from "@slack/types";
-import { within } from "../../../core/async/within.ts";
+import { withTimeout } from "../../../core/async/within.ts";
 import type { Origin, Reply, VoteForm } from "../../../core/ports/surface.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
-import { directChannelOf } from "../post.ts";
+import { openDirectChannel } from "../post.ts";
 import { answerView, refusalView } from "../render/views.ts";
 import { previousPage, showDetails, voteView } from "../render/vote-view.ts";
 import { answer, openView, showRefusal } from "./answer.ts";
@@ -19,43 +19,43 @@ type ButtonPress = Extract<Incoming, { kind: "button" }>;
 /** Slack lets a form be opened for three seconds after the click; some of it was already spent on the way. */
 const openMs = 2_500;
 
-export async function handleButton(talk: SlackContext, press: ButtonPress): Promise<void> {
-  if (press.action === "open-approve") return openVote(talk, press, "approve");
-  if (press.action === "open-deny") return openVote(talk, press, "deny");
-  if (press.action === previousPage) return turnBack(talk, press);
-  if (press.action === showDetails) return unfold(talk, press);
+export async function handleButton(slack: SlackContext, press: ButtonPress): Promise<void> {
+  if (press.action === "open-approve") return openVote(slack, press, "approve");
+  if (press.action === "open-deny") return openVote(slack, press, "deny");
+  if (press.action === previousPage) return turnBack(slack, press);
+  if (press.action === showDetails) return unfold(slack, press);
   const onHome = press.card.ts === "";
   const origin: Origin = onHome
-    ? { ...press.origin, channelId: await directChannelOf(talk, press.origin.account.userId) }
-    : await replyOrigin(talk, press);
-  const reply = await askWithTimeout(talk, { origin, trigger: press.trigger }, () =>
-    talk.surface.press(origin, press.action, press.value, press.card),
+    ? { ...press.origin, channelId: await openDirectChannel(slack, press.origin.account.userId) }
+    : await replyOrigin(slack, press);
+  const reply = await askWithTimeout(slack, { origin, trigger: press.trigger }, () =>
+    slack.surface.press(origin, press.action, press.value, press.card),
   );
-  if (!onHome) return answer(talk, reply, origin, press.trigger);
-  await answerOnHome(talk, reply, origin, press);
-  await handleHome(talk, origin.account.userId);
+  if (!onHome) return answer(slack, reply, origin, press.trigger);
+  await answerOnHome(slack, reply, origin, press);
+  await handleHome(slack, origin.account.userId);
 }
 
 /** A card with replies names itself as its thread. In an incident's channel its answers still belong in the channel. */
-async function replyOrigin(talk: SlackContext, { origin, card }: ButtonPress): Promise<Origin> {
+async function replyOrigin(slack: SlackContext, { origin, card }: ButtonPress): Promise<Origin> {
   const isIncidentChannel =
-    origin.threadTs === card.ts && (await talk.surface.incidentChannels?.isIncidentChannel(origin.channelId)) === true;
+    origin.threadTs === card.ts && (await slack.surface.incidentChannels?.isIncidentChannel(origin.channelId)) === true;
   return isIncidentChannel ? { ...origin, threadTs: null } : origin;
 }
 
-async function openVote(talk: SlackContext, press: ButtonPress, choice: "approve" | "deny"): Promise<void> {
-  const opening = talk.surface.openVote(press.origin, choice, press.value, press.card);
+async function openVote(slack: SlackContext, press: ButtonPress, choice: "approve" | "deny"): Promise<void> {
+  const opening = slack.surface.openVote(press.origin, choice, press.value, press.card);
   try {
-    await showVote(talk, await within(talk.clock, openMs, opening, () => tooLate), press);
+    await showVote(slack, await withTimeout(slack.clock, openMs, opening, () => tooLate), press);
   } finally {
     // A stop waits for this task, so a refusal that comes too late to be shown is still recorded.
     await opening;
   }
 }
 
-async function showVote(talk: SlackContext, form: VoteForm | Refusal, press: ButtonPress): Promise<void> {
+async function showVote(slack: SlackContext, form: VoteForm | Refusal, press: ButtonPress): Promise<void> {
   const { origin, card, trigger } = press;
-  if (isRefusal(form)) return showRefusalOf(talk, form, origin, press);
+  if (isRefusal(form)) return showButtonRefusal(slack, form, origin, press);
   const view = voteView(form, {
     kind: "vote",
     request: form.request,
@@ -67,27 +67,32 @@ async function showVote(talk: SlackContext, form: VoteForm | Refusal, press: But
     cardTs: card.ts,
     ...(card.isPrivate === true ? { privateValue: press.value } : {}),
   });
-  if (!(await showView(talk, view, press)))
-    await answer(talk, { kind: "refusal", refusal: tooLate }, origin, { ...trigger, triggerId: "" });
+  if (!(await showView(slack, view, press)))
+    await answer(slack, { kind: "refusal", refusal: tooLate }, origin, { ...trigger, triggerId: "" });
 }
 
 /** Slack opens no form over another one, so a button in a form replaces that form. */
-function showView(talk: SlackContext, view: ModalView, { view: open, trigger }: ButtonPress): Promise<boolean> {
-  return open === undefined ? openView(talk, view, trigger) : show(talk, open.id, view);
+function showView(slack: SlackContext, view: ModalView, { view: open, trigger }: ButtonPress): Promise<boolean> {
+  return open === undefined ? openView(slack, view, trigger) : show(slack, open.id, view);
 }
 
-async function showRefusalOf(talk: SlackContext, refusal: Refusal, origin: Origin, press: ButtonPress): Promise<void> {
-  if (press.view !== undefined && (await show(talk, press.view.id, refusalView(refusal)))) return;
-  await showRefusal(talk, refusal, origin, press.trigger);
+async function showButtonRefusal(
+  slack: SlackContext,
+  refusal: Refusal,
+  origin: Origin,
+  press: ButtonPress,
+): Promise<void> {
+  if (press.view !== undefined && (await show(slack, press.view.id, refusalView(refusal)))) return;
+  await showRefusal(slack, refusal, origin, press.trigger);
 }
 
 const tooLate = refuse("busy", "The form could not be opened in time.", "No vote was cast. Press the button again.");
 
 /** The Home tab has no conversation to answer in, so a modal shows the answer. */
-async function answerOnHome(talk: SlackContext, reply: Reply, origin: Origin, press: ButtonPress): Promise<void> {
-  if (reply.kind === "refusal") return showRefusalOf(talk, reply.refusal, origin, press);
+async function answerOnHome(slack: SlackContext, reply: Reply, origin: Origin, press: ButtonPress): Promise<void> {
+  if (reply.kind === "refusal") return showButtonRefusal(slack, reply.refusal, origin, press);
   if (reply.kind === "message" && press.trigger.triggerId !== "") {
-    if (await showView(talk, answerView("Answer", reply.message), press)) return;
+    if (await showView(slack, answerView("Answer", reply.message), press)) return;
   }
-  await answer(talk, reply, origin, press.trigger);
+  await answer(slack, reply, origin, press.trigger);
 }

@@ -8,7 +8,7 @@ import { unescapeText } from "./decode-message.ts";
 
 export function chatMessage(channelId: string, message: Json): ChatMessage {
   const isBot = textAt(message, "bot_id") !== "" || textAt(message, "subtype") === "bot_message";
-  const own = plain(textAt(message, "text")) || blocksText(message);
+  const own = toPlainText(textAt(message, "text")) || blocksText(message);
   // Under a person's text, attachments are previews of links.
   const attached = isBot || own === "" ? listAt(message, "attachments").map(attachmentText) : [];
   const text = lines([own, ...attached]) || lines(listAt(message, "files").map((file) => textAt(file, "name")));
@@ -29,7 +29,7 @@ const lines = (texts: readonly string[]): string =>
     .join("\n");
 
 /** Source: docs.slack.dev/messaging/formatting-message-text */
-function plain(markup: string): string {
+function toPlainText(markup: string): string {
   return unescapeText(
     markup.replace(/<([^<>|]+)(?:\|([^<>]*))?>/g, (_, target: string, label: string | undefined) => {
       if (/^[@#]/.test(target)) return label ? `${target.charAt(0)}${label}` : target;
@@ -44,7 +44,10 @@ function plain(markup: string): string {
 function attachmentText(attachment: Json): string {
   const parts = ["pretext", "title", "text"].map((key) => textAt(attachment, key));
   const fields = listAt(attachment, "fields").map((field) => `${textAt(field, "title")}: ${textAt(field, "value")}`);
-  return lines([...[...parts, ...fields].map(plain), blocksText(attachment)]) || plain(textAt(attachment, "fallback"));
+  return (
+    lines([...[...parts, ...fields].map(toPlainText), blocksText(attachment)]) ||
+    toPlainText(textAt(attachment, "fallback"))
+  );
 }
 
 const blocksText = (holder: Json): string => lines(listAt(holder, "blocks").map(nodeText));
@@ -55,7 +58,7 @@ function nodeText(node: Json): string {
   if (type === "actions") return "";
   if (type === "user") return `@${textAt(node, "user_id")}`;
   if (type === "channel") return `#${textAt(node, "channel_id")}`;
-  if (typeof text === "string") return type === "mrkdwn" ? plain(text) : text;
+  if (typeof text === "string") return type === "mrkdwn" ? toPlainText(text) : text;
   if (type === "link") return textAt(node, "url");
   const inner = [...(text === undefined ? [] : [text]), ...listAt(node, "fields"), ...listAt(node, "elements")].map(
     nodeText,

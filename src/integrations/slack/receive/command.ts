@@ -1,6 +1,6 @@
 // Handles slash commands: a fast answer goes in the acknowledgement, and a slow one follows it.
 
-import { within } from "../../../core/async/within.ts";
+import { withTimeout } from "../../../core/async/within.ts";
 import type { CommandInput } from "../../../core/ports/surface.ts";
 import { ackBody, answer } from "./answer.ts";
 import type { Ack, InboundService } from "./context.ts";
@@ -16,31 +16,33 @@ export async function handleCommand(
   incoming: Extract<Incoming, { kind: "command" }>,
   ack: Ack,
 ): Promise<void> {
-  const { talk, works } = receiveContext;
+  const { slack, works } = receiveContext;
   const { origin, trigger } = incoming;
-  if (incoming.command.replace(/^\//, "") !== talk.command) {
+  if (incoming.command.replace(/^\//, "") !== slack.command) {
     return ack({
       response_type: "ephemeral",
-      text: `This bot's command is /${talk.command}. To start, type /${talk.command} help`,
+      text: `This bot's command is /${slack.command}. To start, type /${slack.command} help`,
     });
   }
   const input: CommandInput = { origin, text: incoming.text, document: null };
-  const ready = talk.surface.ready(input);
+  const ready = slack.surface.ready(input);
   const early =
-    ready === null ? null : ((await atOnce(ready)) ?? (await within(talk.clock, readyWithinMs, ready, () => null)));
-  const said = early === null || trigger.isMoved === true ? null : ackBody(early);
-  const blocks = said === null ? null : talk.blockSupport.forAck(said.rest.blocks);
-  if (said !== null && blocks !== null) {
-    await ack({ ...said.body, blocks });
-    if (said.rest.attachments.length > 0) works.start("files", () => sendFiles(talk, said.rest, origin));
+    ready === null
+      ? null
+      : ((await atOnce(ready)) ?? (await withTimeout(slack.clock, readyWithinMs, ready, () => null)));
+  const ackPayload = early === null || trigger.isMoved === true ? null : ackBody(early);
+  const blocks = ackPayload === null ? null : slack.blockSupport.forAck(ackPayload.rest.blocks);
+  if (ackPayload !== null && blocks !== null) {
+    await ack({ ...ackPayload.body, blocks });
+    if (ackPayload.rest.attachments.length > 0) works.start("files", () => sendFiles(slack, ackPayload.rest, origin));
     return;
   }
   await ack();
   const started = works.start("command", async () => {
-    const reply = early ?? (await askWithTimeout(talk, incoming, () => ready ?? talk.surface.command(input)));
-    await answer(talk, reply, origin, trigger);
+    const reply = early ?? (await askWithTimeout(slack, incoming, () => ready ?? slack.surface.command(input)));
+    await answer(slack, reply, origin, trigger);
   });
-  if (!started) await answer(talk, { kind: "refusal", refusal: overloadRefusal }, origin, trigger);
+  if (!started) await answer(slack, { kind: "refusal", refusal: overloadRefusal }, origin, trigger);
 }
 
 /** Returns the value if it arrives in this turn of the event loop, or null. Most do, and so need no timer. */

@@ -7,7 +7,7 @@ import type { BackgroundTasks } from "../background-tasks.ts";
 import type { BlockSupport } from "../block-support.ts";
 import type { Clients } from "../clients.ts";
 import type { FileAccess } from "../files.ts";
-import type { Naming } from "../names.ts";
+import type { NameContext } from "../names.ts";
 import type { OwnPosts } from "../own-posts.ts";
 import type { ReplyPriority } from "../priority.ts";
 import type { Responded } from "../respond.ts";
@@ -27,7 +27,7 @@ export interface SlackContext {
   /** The slash command without its slash. */
   readonly command: string;
   readonly ownPosts: OwnPosts;
-  readonly naming: Naming;
+  readonly naming: NameContext;
   readonly blockSupport: BlockSupport;
   readonly selects: SelectSupport;
   readonly peopleFirst: ReplyPriority;
@@ -42,7 +42,7 @@ export interface SlackContext {
 export type Ack = (response?: Record<string, unknown>) => Promise<void>;
 
 export interface InboundService {
-  readonly talk: SlackContext;
+  readonly slack: SlackContext;
   readonly seen: Seen;
   readonly works: BackgroundTasks;
 }

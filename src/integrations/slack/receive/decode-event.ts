@@ -5,7 +5,7 @@ import { at, listAt, textAt } from "../../../core/json/json.ts";
 import type { Origin } from "../../../core/ports/surface.ts";
 import { isBot, isBotsMessage, type SlackWorkspace } from "../workspace.ts";
 import { chatMessage } from "./chat-message.ts";
-import { decodeFile, fencedOf, hasWordsInFence, outsideFence, threadOf } from "./decode-message.ts";
+import { decodeFile, fencedText, hasWordsInFence, outsideFence, threadTsOf } from "./decode-message.ts";
 import type { Incoming } from "./incoming.ts";
 import { leafLetters } from "./letters.ts";
 
@@ -54,27 +54,27 @@ function decodeMessage(event: Json, home: SlackWorkspace): Incoming {
   if (home.enterpriseId === null && teams.some((team) => team !== "" && team !== home.teamId))
     return ignored("message of another workspace");
   if (userId === "" || channelId === "" || ts === "") return ignored("incomplete message");
-  const threadTs = threadOf(event);
-  const said = commandIn(textAt(event, "text"), {
+  const threadTs = threadTsOf(event);
+  const command = extractCommand(textAt(event, "text"), {
     threadTs,
     isDirect: textAt(event, "channel_type") === "im",
     botUserId: home.botUserId,
   });
-  if (said === null) return ignored("not a command");
-  const isProse = prose.test(said.text);
-  const isWhole = isProse || hasWordsInFence(said.text);
+  if (command === null) return ignored("not a command");
+  const isProse = prose.test(command.text);
+  const isWhole = isProse || hasWordsInFence(command.text);
   return {
     kind: "message",
     origin: {
       account: { enterpriseId: home.enterpriseId, teamId: home.teamId, userId },
       channelId,
       threadTs,
-      surface: said.surface,
+      surface: command.surface,
       deliveryKey: `message:${home.teamId}:${channelId}:${ts}`,
     },
-    text: isWhole ? said.text.trim() : outsideFence(said.text),
+    text: isWhole ? command.text.trim() : outsideFence(command.text),
     message: chatMessage(channelId, event),
-    fenced: isWhole ? null : fencedOf(event),
+    fenced: isWhole ? null : fencedText(event),
     files: isProse ? [] : listAt(event, "files").flatMap(decodeFile),
   };
 }
@@ -89,7 +89,7 @@ interface MessageContext {
  * The command in a message, or null. The same for the `message` and the `app_mention` event of one message, so that whichever
  * comes first means the same.
  */
-function commandIn(
+function extractCommand(
   text: string,
   said: MessageContext,
 ): { readonly text: string; readonly surface: "mention" | "thread" } | null {

@@ -1,7 +1,7 @@
 // Decodes what Slack sends about an open form: its submission, a new choice, and a search in a select. Pure.
 
 import { at, type Json, listAt, mapAt, textAt } from "../../../core/json/json.ts";
-import { actionOf } from "../render/controls.ts";
+import { parseActionId } from "../render/controls.ts";
 import { reloadAction } from "../render/form-view.ts";
 import { decodeFile } from "./decode-message.ts";
 import type { FileRef, Incoming, Trigger, Values } from "./incoming.ts";
@@ -16,7 +16,7 @@ export function decodeSubmission(body: Json, userId: string, trigger: Trigger): 
     deliveryKey: `view:${viewId}:${textAt(body, "view", "hash")}:${trigger.triggerId}`,
     callbackId: textAt(body, "view", "callback_id"),
     metadata: textAt(body, "view", "private_metadata"),
-    values: valuesOf(body),
+    values: readValues(body),
     view: at(body, "view") ?? null,
     trigger,
   };
@@ -24,7 +24,7 @@ export function decodeSubmission(body: Json, userId: string, trigger: Trigger): 
 
 /** null for any other action. */
 export function decodeFormChange(body: Json, userId: string, { triggerId }: Trigger): Incoming | null {
-  if (actionOf(textAt(body, "actions", 0, "action_id")) !== reloadAction) return null;
+  if (parseActionId(textAt(body, "actions", 0, "action_id")) !== reloadAction) return null;
   const view = { id: textAt(body, "view", "id"), hash: textAt(body, "view", "hash") };
   return {
     kind: "form-change",
@@ -32,7 +32,7 @@ export function decodeFormChange(body: Json, userId: string, { triggerId }: Trig
     view,
     deliveryKey: `change:${view.id}:${triggerId}`,
     metadata: textAt(body, "view", "private_metadata"),
-    values: valuesOf(body),
+    values: readValues(body),
   };
 }
 
@@ -41,7 +41,7 @@ export function decodeSuggestion(body: Json, userId: string): Incoming {
   return { kind: "suggestion", userId, metadata, field: textAt(body, "block_id"), query: textAt(body, "value") };
 }
 
-function valuesOf(body: Json): Values {
+function readValues(body: Json): Values {
   const values = new Map<string, { text: string; files: readonly FileRef[] }>();
   for (const [blockId, elements] of Object.entries(mapAt(body, "view", "state", "values"))) {
     for (const element of Object.values(mapAt(elements))) {

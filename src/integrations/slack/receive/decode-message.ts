@@ -86,13 +86,13 @@ export function hasWordsInFence(text: string): boolean {
 const takesDocument = /(?:^|\s)(?:apply|diff|report\s+save)(?:\s|$)/i;
 
 /** The manifest in a message's code blocks, or between its fences. */
-export function fencedOf(message: Json): string | null {
+export function fencedText(message: Json): string | null {
   const { fenced } = splitFence(textAt(message, "text"));
   if (fenced === null) return null;
   return preformatted(message) ?? unescapeText(fenced);
 }
 
-export const threadOf = (message: Json): string | null => {
+export const threadTsOf = (message: Json): string | null => {
   const found = at(message, "thread_ts");
   return typeof found === "string" && found !== "" ? found : null;
 };

@@ -15,15 +15,16 @@ export function decodeTimelineEvent(body: Json, home: SlackWorkspace): ChatEvent
   const seconds = Number(textAt(event, "event_ts")) || numberAt(body, 0, "event_time");
   if (channelId === "" || seconds <= 0) return null;
   const place = { channelId, at: Math.round(seconds * 1_000) };
-  const heard = textAt(event, "type") === "message" ? ofMessage(event, place, home) : ofPerson(event, place, home);
+  const chatEvent =
+    textAt(event, "type") === "message" ? messageEvent(event, place, home) : memberEvent(event, place, home);
   // The bot reads nothing in a channel that is shared with another organisation. Removals still count.
-  const isRemoval = heard?.kind === "deleted" || heard?.kind === "left";
-  return at(body, "is_ext_shared_channel") === true && !isRemoval ? null : heard;
+  const isRemoval = chatEvent?.kind === "deleted" || chatEvent?.kind === "left";
+  return at(body, "is_ext_shared_channel") === true && !isRemoval ? null : chatEvent;
 }
 
 type Place = Pick<ChatEvent, "channelId" | "at">;
 
-function ofPerson(event: Json, place: Place, home: SlackWorkspace): ChatEvent | null {
+function memberEvent(event: Json, place: Place, home: SlackWorkspace): ChatEvent | null {
   const [type, userId, ts] = [textAt(event, "type"), textAt(event, "user"), textAt(event, "item", "ts")];
   if (userId === "" || isBot(userId, home)) return null;
   if (type === "member_joined_channel") return { ...place, kind: "joined", userId };
@@ -32,7 +33,7 @@ function ofPerson(event: Json, place: Place, home: SlackWorkspace): ChatEvent | 
   return isMark ? { ...place, kind: "marked", userId, ts } : null;
 }
 
-function ofMessage(event: Json, place: Place, home: SlackWorkspace): ChatEvent | null {
+function messageEvent(event: Json, place: Place, home: SlackWorkspace): ChatEvent | null {
   const subtype = textAt(event, "subtype");
   if (subtype !== "message_changed" && subtype !== "message_deleted") return null;
   const [before, after] = [at(event, "previous_message") ?? null, at(event, "message") ?? null];

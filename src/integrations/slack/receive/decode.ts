@@ -4,7 +4,7 @@ import type { Json } from "../../../core/json/json.ts";
 import { at, isJsonObject, textAt } from "../../../core/json/json.ts";
 import type { SlackAccount } from "../../../core/person.ts";
 import { dayMs } from "../../../core/time/duration.ts";
-import { pressOf } from "../render/controls.ts";
+import { parsePress } from "../render/controls.ts";
 import type { SlackWorkspace } from "../workspace.ts";
 import { chatMessage } from "./chat-message.ts";
 import { decodeEvent } from "./decode-event.ts";
@@ -25,7 +25,7 @@ export function decode(body: Json, home: SlackWorkspace): Incoming {
   if (type === "event_callback") return decodeEdited(body, home) ?? decodeEvent(body, home);
   const userId = textAt(body, "user", "id");
   if (userId === "") return ignored(`payload of type ${type === "" ? "none" : type}`);
-  const trigger = triggerOf(body);
+  const trigger = toTrigger(body);
   const place = {
     teamId: textAt(body, "team", "id"),
     organisation: textAt(body, "team", "enterprise_id") || textAt(body, "enterprise", "id"),
@@ -55,7 +55,7 @@ const editMark = ":edited:";
 const editableMs = dayMs;
 
 /**
- * Decodes an author's edit of a command as a new delivery, so that each edit is answered once. `deliveryOf` gives the
+ * Decodes an author's edit of a command as a new delivery, so that each edit is answered once. `toDelivery` gives the
  * original key, which prevents a second execution. Returns null for anything else, including link unfurls, which also
  * arrive as edits.
  */
@@ -76,7 +76,7 @@ function decodeEdited(body: Json, home: SlackWorkspace): Incoming | null {
 }
 
 /** Returns the delivery key of the original message, and whether this key is of an edit. */
-export function deliveryOf(key: string): { readonly deliveryKey: string; readonly isEdited: boolean } {
+export function toDelivery(key: string): { readonly deliveryKey: string; readonly isEdited: boolean } {
   const [deliveryKey = key, edit] = key.split(editMark);
   return { deliveryKey, isEdited: edit !== undefined };
 }
@@ -85,13 +85,13 @@ function decodeCommand(body: Json, home: SlackWorkspace): Incoming {
   const userId = textAt(body, "user_id");
   const channelId = textAt(body, "channel_id");
   const triggerId = textAt(body, "trigger_id");
-  const trigger = triggerOf(body);
+  const trigger = toTrigger(body);
   // A parameter given twice arrives as a list and reads as "": refused, not guessed.
   if (userId === "" || channelId === "" || triggerId === "") return ignored("incomplete slash command");
   const place = { teamId: textAt(body, "team_id"), organisation: textAt(body, "enterprise_id") };
   if (isForeign(place.teamId, place, home)) return { kind: "foreign", userId, trigger };
   const origin = {
-    account: accountOf(userId, home),
+    account: toAccount(userId, home),
     channelId,
     threadTs: null,
     surface: "slash",
@@ -104,7 +104,7 @@ function decodeButton(body: Json, home: SlackWorkspace, trigger: Trigger): Incom
   const userId = textAt(body, "user", "id");
   const pressed = at(body, "actions", 0);
   const given = textAt(pressed, "value") || textAt(pressed, "selected_option", "value");
-  const press = pressOf(textAt(pressed, "action_id"), given);
+  const press = parsePress(textAt(pressed, "action_id"), given);
   if (press === null) return ignored("action that is not the bot's");
   const channelId = textAt(body, "container", "channel_id") || textAt(body, "channel", "id");
   const ts = textAt(body, "container", "message_ts") || textAt(body, "message", "ts");
@@ -112,7 +112,7 @@ function decodeButton(body: Json, home: SlackWorkspace, trigger: Trigger): Incom
   const place = ts === "" ? `home:${textAt(body, "view", "id")}` : `${channelId}:${ts}`;
   const key = `action:${home.teamId}:${place}:${userId}:${textAt(pressed, "action_id")}:${textAt(pressed, "action_ts") || trigger.triggerId}`;
   const origin = {
-    account: accountOf(userId, home),
+    account: toAccount(userId, home),
     channelId,
     threadTs: threadTs === "" ? null : threadTs,
     surface: "button",
@@ -136,7 +136,7 @@ function decodeMessageShortcut(body: Json, home: SlackWorkspace, trigger: Trigge
   const threadTs = textAt(body, "message", "thread_ts");
   const ts = textAt(body, "message", "ts");
   const origin = {
-    account: accountOf(textAt(body, "user", "id"), home),
+    account: toAccount(textAt(body, "user", "id"), home),
     channelId,
     threadTs: threadTs === "" ? null : threadTs,
     surface: "shortcut",
@@ -162,7 +162,7 @@ function decodeGlobalShortcut(body: Json, home: SlackWorkspace, trigger: Trigger
   const userId = textAt(body, "user", "id");
   const deliveryKey = `shortcut:${userId}:${textAt(body, "action_ts") || trigger.triggerId}`;
   const origin = {
-    account: accountOf(userId, home),
+    account: toAccount(userId, home),
     channelId: "",
     threadTs: null,
     surface: "shortcut",
@@ -171,7 +171,7 @@ function decodeGlobalShortcut(body: Json, home: SlackWorkspace, trigger: Trigger
   return { kind: "new-request", origin, trigger };
 }
 
-function triggerOf(body: Json): Trigger {
+function toTrigger(body: Json): Trigger {
   const conversation = textAt(body, "channel_name") || textAt(body, "channel", "name");
   return {
     ...(conversation.startsWith("mpdm-") && { isGroupNamed: true }),
@@ -180,7 +180,7 @@ function triggerOf(body: Json): Trigger {
   };
 }
 
-export function accountOf(userId: string, home: SlackWorkspace): SlackAccount {
+export function toAccount(userId: string, home: SlackWorkspace): SlackAccount {
   return { enterpriseId: home.enterpriseId, teamId: home.teamId, userId };
 }
 

@@ -1,13 +1,13 @@
 // Serves the pickers of an open form: sends the options for a search, and lists a new target's revisions.
 
-import { within } from "../../../core/async/within.ts";
+import { withTimeout } from "../../../core/async/within.ts";
 import type { Origin } from "../../../core/ports/surface.ts";
-import { failureOf, failureText } from "../failure.ts";
+import { failureText, toFailure } from "../failure.ts";
 import { formView, maxSuggestedValue, slackOption } from "../render/form-view.ts";
 import { limits } from "../render/limits.ts";
 import { type FormMemo, formMemo, readFormMemo } from "../render/memo.ts";
 import type { Ack, SlackContext } from "./context.ts";
-import { accountOf } from "./decode.ts";
+import { toAccount } from "./decode.ts";
 import { formValues } from "./form-input.ts";
 import type { Incoming } from "./incoming.ts";
 
@@ -16,18 +16,18 @@ const suggestMs = 2_300;
 
 /** The typed text is always the last option, so an unlisted value or a slow list blocks nobody. */
 export async function handleSuggestion(
-  talk: SlackContext,
+  slack: SlackContext,
   { userId, metadata, field, query }: Extract<Incoming, { kind: "suggestion" }>,
   ack: Ack,
 ): Promise<void> {
-  talk.selects.asked();
+  slack.selects.asked();
   const memo = readFormMemo(metadata);
-  const { forms } = talk.surface;
+  const { forms } = slack.surface;
   if (memo === null || forms === undefined) return ack({ options: [] });
   const typed = query.trim();
   const wanted = { verb: memo.verb, field, query: typed.slice(0, maxSuggestedValue) };
-  const asked = forms.suggest(originOf(talk, { userId, deliveryKey: "" }, memo), wanted);
-  const found = await within(talk.clock, suggestMs, asked, () => []);
+  const asked = forms.suggest(formOrigin(slack, { userId, deliveryKey: "" }, memo), wanted);
+  const found = await withTimeout(slack.clock, suggestMs, asked, () => []);
   const own = typed === "" ? [] : [{ value: typed, label: typed, detail: "As typed" }];
   const fitting = found.filter(({ value }) => value.length <= maxSuggestedValue);
   const listed = [...Map.groupBy(fitting, ({ value }) => value).values()].flatMap((same) => same.slice(0, 1));
@@ -39,34 +39,36 @@ export async function handleSuggestion(
 }
 
 export async function reloadForm(
-  talk: SlackContext,
+  slack: SlackContext,
   change: Extract<Incoming, { kind: "form-change" }>,
 ): Promise<void> {
   const memo = readFormMemo(change.metadata);
   if (memo === null) return;
-  const origin = originOf(talk, change, memo);
+  const origin = formOrigin(slack, change, memo);
   const outdated = (memo.listedFor ?? []).map(({ field }) => [field, ""]);
   const values = { ...formValues(memo, change.values), ...Object.fromEntries(outdated) };
-  const reply = await talk.surface.forms?.open({ origin, text: memo.text, document: null, values });
+  const reply = await slack.surface.forms?.open({ origin, text: memo.text, document: null, values });
   if (reply?.kind !== "form") return;
   // A select keeps the person's choice through the update, so the list must be noted under that spelling.
-  const fields = reply.form.fields.map((one) =>
-    one.reloads && one.initial !== values[one.name] ? { ...one, initial: values[one.name] ?? "", options: [] } : one,
+  const fields = reply.form.fields.map((field) =>
+    field.reloads && field.initial !== values[field.name]
+      ? { ...field, initial: values[field.name] ?? "", options: [] }
+      : field,
   );
   const form = { ...reply.form, fields };
-  const view = formView(form, formMemo(form, origin), talk.selects.now());
+  const view = formView(form, formMemo(form, origin), slack.selects.now());
   try {
     // With the hash, a late update can't replace the answer to a form that was submitted meanwhile.
-    await talk.clients.urgent.call("views.update", { view_id: change.view.id, hash: change.view.hash, view });
+    await slack.clients.urgent.call("views.update", { view_id: change.view.id, hash: change.view.hash, view });
   } catch (error) {
-    talk.log.warn("a form could not be updated", { why: failureText(failureOf(error)) });
+    slack.log.warn("a form could not be updated", { why: failureText(toFailure(error)) });
   }
 }
 
-function originOf(
-  talk: SlackContext,
+function formOrigin(
+  slack: SlackContext,
   { userId, deliveryKey }: { readonly userId: string; readonly deliveryKey: string },
   { channelId, threadTs }: FormMemo,
 ): Origin {
-  return { account: accountOf(userId, talk.home), channelId, threadTs, surface: "form", deliveryKey };
+  return { account: toAccount(userId, slack.home), channelId, threadTs, surface: "form", deliveryKey };
 }

@@ -1,6 +1,6 @@
 // Acknowledges each incoming Slack payload, drops duplicates, and routes it to its handler.
 
-import { within } from "../../../core/async/within.ts";
+import { withTimeout } from "../../../core/async/within.ts";
 import type { Json } from "../../../core/json/json.ts";
 import type { Origin } from "../../../core/ports/surface.ts";
 import { refuse } from "../../../core/refusal.ts";
@@ -22,18 +22,18 @@ import { handleSubmission } from "./submission.ts";
 
 /** Handles one payload. It is always acknowledged, even if its type is unknown. */
 export async function handle(receiveContext: InboundService, body: Json, ack: Ack): Promise<void> {
-  const { talk } = receiveContext;
+  const { slack } = receiveContext;
   forwardTimelineEvent(receiveContext, body);
-  const decoded = decode(body, talk.home);
+  const decoded = decode(body, slack.home);
   if (decoded.kind === "ignored") {
-    talk.log.debug("nothing to do for a payload", { because: decoded.because });
+    slack.log.debug("nothing to do for a payload", { because: decoded.because });
     return ack();
   }
   if (decoded.kind === "foreign") return refuseForeign(receiveContext, decoded, ack);
-  if (decoded.kind === "suggestion") return handleSuggestion(talk, decoded, ack);
+  if (decoded.kind === "suggestion") return handleSuggestion(slack, decoded, ack);
   // A repetition is acknowledged, so that Slack stops repeating it, and does nothing.
-  if (!receiveContext.seen.first(keyOf(decoded), talk.clock.now())) return ack();
-  const incoming = isInDirectMessage(decoded) ? await movedToBot(talk, decoded) : decoded;
+  if (!receiveContext.seen.first(deliveryKeyOf(decoded), slack.clock.now())) return ack();
+  const incoming = isInDirectMessage(decoded) ? await movedToBot(slack, decoded) : decoded;
   switch (incoming.kind) {
     case "command":
       return handleCommand(receiveContext, incoming, ack);
@@ -44,69 +44,69 @@ export async function handle(receiveContext: InboundService, body: Json, ack: Ac
       if (
         incoming.kind === "message" &&
         needsIncidentChannel(incoming.origin) &&
-        !(await talk.surface.incidentChannels?.isIncidentChannel(incoming.origin.channelId))
+        !(await slack.surface.incidentChannels?.isIncidentChannel(incoming.origin.channelId))
       )
         return;
       if (!receiveContext.works.start(incoming.kind, () => handleAfterAck(receiveContext, incoming))) {
-        talk.log.warn("too many requests at once: a payload was refused", { kind: incoming.kind });
+        slack.log.warn("too many requests at once: a payload was refused", { kind: incoming.kind });
         if ("origin" in incoming)
-          await answer(talk, { kind: "refusal", refusal: overloadRefusal }, ...whereTo(incoming));
+          await answer(slack, { kind: "refusal", refusal: overloadRefusal }, ...replyDestination(incoming));
       }
   }
 }
 
 /** Duplicate events are passed on too: the listener detects them, also across restarts. */
-function forwardTimelineEvent({ talk, works }: InboundService, body: Json): void {
-  const { incidentChannels } = talk.surface;
+function forwardTimelineEvent({ slack, works }: InboundService, body: Json): void {
+  const { incidentChannels } = slack.surface;
   if (incidentChannels === undefined) return;
-  const event = decodeTimelineEvent(body, talk.home);
-  if (event !== null && !works.start("event", () => incidentChannels.heard(event)))
-    talk.log.warn("too many requests at once: a payload was refused", { kind: event.kind });
+  const event = decodeTimelineEvent(body, slack.home);
+  if (event !== null && !works.start("event", () => incidentChannels.onEvent(event)))
+    slack.log.warn("too many requests at once: a payload was refused", { kind: event.kind });
 }
 
 type Later = Exclude<Incoming, { kind: "ignored" | "foreign" | "suggestion" | "command" | "submission" }>;
 
 /** A message has no trigger, so it can only be answered in its conversation. */
-function whereTo(incoming: Extract<Later, { origin: Origin }>): readonly [Origin, Trigger] {
+function replyDestination(incoming: Extract<Later, { origin: Origin }>): readonly [Origin, Trigger] {
   return [incoming.origin, "trigger" in incoming ? incoming.trigger : { triggerId: "", responseUrl: "" }];
 }
 
 async function handleAfterAck(receiveContext: InboundService, incoming: Later): Promise<void> {
-  const { talk } = receiveContext;
+  const { slack } = receiveContext;
   switch (incoming.kind) {
     case "message":
-      return handleMessage(talk, incoming);
+      return handleMessage(slack, incoming);
     case "apply-message":
     case "about-message": {
-      const refusal = await checkGroupShortcut(talk, incoming);
-      if (refusal !== null) return answer(talk, { kind: "refusal", refusal }, ...whereTo(incoming));
+      const refusal = await checkGroupShortcut(slack, incoming);
+      if (refusal !== null) return answer(slack, { kind: "refusal", refusal }, ...replyDestination(incoming));
       return incoming.kind === "apply-message"
-        ? handleApplyMessage(talk, incoming)
-        : handleAboutMessage(talk, incoming);
+        ? handleApplyMessage(slack, incoming)
+        : handleAboutMessage(slack, incoming);
     }
     case "new-request":
-      return openNewRequest(talk, incoming);
+      return openNewRequest(slack, incoming);
     case "form-change":
-      return reloadForm(talk, incoming);
+      return reloadForm(slack, incoming);
     case "button":
-      return handleButton(talk, incoming);
+      return handleButton(slack, incoming);
     case "home":
-      return handleHome(talk, incoming.userId);
+      return handleHome(slack, incoming.userId);
     case "altered": {
       const { channelId, ts, how, byUserId } = incoming;
       if (how === "edited") {
-        const ours = talk.ownPosts.isOurs(channelId, ts, incoming.text, incoming.at);
-        const bySelf = byUserId === null || byUserId === talk.home.botUserId;
+        const ours = slack.ownPosts.isOurs(channelId, ts, incoming.text, incoming.at);
+        const bySelf = byUserId === null || byUserId === slack.home.botUserId;
         if (ours === true || (ours === null && bySelf)) return;
       }
-      return talk.surface.postAltered(channelId, ts, how, byUserId);
+      return slack.surface.postAltered(channelId, ts, how, byUserId);
     }
     default:
       return incoming satisfies never;
   }
 }
 
-function keyOf(incoming: Exclude<Incoming, { kind: "ignored" | "foreign" | "suggestion" }>): string {
+function deliveryKeyOf(incoming: Exclude<Incoming, { kind: "ignored" | "foreign" | "suggestion" }>): string {
   return "origin" in incoming ? incoming.origin.deliveryKey : incoming.deliveryKey;
 }
 
@@ -116,13 +116,13 @@ async function refuseForeign(
   ack: Ack,
 ): Promise<void> {
   await ack();
-  receiveContext.talk.log.warn("refused a user of another workspace", { user: incoming.userId });
+  receiveContext.slack.log.warn("refused a user of another workspace", { user: incoming.userId });
   if (incoming.trigger.responseUrl === "") return;
-  const said = ackBody({ kind: "refusal", refusal: notAMember });
-  if (said !== null)
+  const ackPayload = ackBody({ kind: "refusal", refusal: notAMember });
+  if (ackPayload !== null)
     receiveContext.works.start(
       "foreign",
-      async () => void (await receiveContext.talk.respond(incoming.trigger.responseUrl, said.body)),
+      async () => void (await receiveContext.slack.respond(incoming.trigger.responseUrl, ackPayload.body)),
     );
 }
 
@@ -136,9 +136,17 @@ const notAMember = refuse(
 const verbsMs = 1_500;
 
 /** Handles the global shortcut by opening a form for any command, since a shortcut has no channel. */
-async function openNewRequest(talk: SlackContext, incoming: Extract<Incoming, { kind: "new-request" }>): Promise<void> {
+async function openNewRequest(
+  slack: SlackContext,
+  incoming: Extract<Incoming, { kind: "new-request" }>,
+): Promise<void> {
   const { origin, trigger } = incoming;
-  const verbs = await within(talk.clock, verbsMs, talk.surface.forms?.verbs(origin) ?? Promise.resolve([]), () => []);
-  if (await openView(talk, newRequestView(talk.command, verbs), trigger)) return;
-  if (verbs.length > 0) await openView(talk, newRequestView(talk.command, []), trigger);
+  const verbs = await withTimeout(
+    slack.clock,
+    verbsMs,
+    slack.surface.forms?.verbs(origin) ?? Promise.resolve([]),
+    () => [],
+  );
+  if (await openView(slack, newRequestView(slack.command, verbs), trigger)) return;
+  if (verbs.length > 0) await openView(slack, newRequestView(slack.command, []), trigger);
 }

@@ -13,7 +13,7 @@ const shownKeys = ["text", "value", "url", "user_id", "title", "caption"];
 
 /** The letters and digits that a message shows, without what Slack rewrites by itself: emoji, spaces and markup. */
 export function leafLetters(message: Json): string {
-  return textOf(at(message, "blocks"))
+  return extractText(at(message, "blocks"))
     .replace(emoji, anyEmoji)
     .replace(shortcode, "")
     .replace(/&(?:amp;)*(?:lt;|gt;)?/g, "")
@@ -21,8 +21,8 @@ export function leafLetters(message: Json): string {
 }
 
 /** Rich text may come back split at each emoji, so its pieces are joined without a separator. */
-function textOf(value: Json | undefined): string {
-  if (Array.isArray(value)) return value.map(textOf).join("");
+function extractText(value: Json | undefined): string {
+  if (Array.isArray(value)) return value.map(extractText).join("");
   if (typeof value !== "object" || value === null) return "";
   const type = at(value, "type");
   if (type === "emoji") return anyEmoji;
@@ -31,7 +31,7 @@ function textOf(value: Json | undefined): string {
     .sort()
     .map((key) => {
       const item = at(value, key);
-      if (typeof item !== "string") return textOf(item);
+      if (typeof item !== "string") return extractText(item);
       if (!shownKeys.includes(key)) return "";
       return type === "text" ? item : `|${item}|`;
     });

@@ -1,14 +1,14 @@
 // Handles commands in Slack messages and message shortcuts, with manifests from code blocks, snippets and files.
-import { within } from "../../../core/async/within.ts";
+import { withTimeout } from "../../../core/async/within.ts";
 import type { RequestId } from "../../../core/ids.ts";
 import type { CommandInput, Document, Origin } from "../../../core/ports/surface.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import { escapedText } from "../../../core/verbs/command-text.ts";
-import { failureOf, failureText } from "../failure.ts";
-import { authorsOf, readFile } from "../files.ts";
+import { failureText, toFailure } from "../failure.ts";
+import { fileAuthors, readFile } from "../files.ts";
 import { answer } from "./answer.ts";
 import type { SlackContext } from "./context.ts";
-import { deliveryOf } from "./decode.ts";
+import { toDelivery } from "./decode.ts";
 import { isCommandText } from "./decode-message.ts";
 import type { FileRef, Incoming } from "./incoming.ts";
 import { askWithTimeout, withReplyTimeout } from "./reply-timeout.ts";
@@ -17,17 +17,17 @@ type Message = Extract<Incoming, { kind: "message" }>;
 
 const noTrigger = { triggerId: "", responseUrl: "" } as const;
 
-export async function handleMessage(talk: SlackContext, incoming: Message): Promise<void> {
+export async function handleMessage(slack: SlackContext, incoming: Message): Promise<void> {
   const { origin, files, message } = incoming;
-  const { deliveryKey, isEdited } = deliveryOf(origin.deliveryKey);
-  const { text, fenced } = commandOf(incoming);
-  const document = await documentOf(talk, { text: fenced, files, authorUserId: origin.account.userId }, text);
-  if (isRefusal(document)) return answer(talk, { kind: "refusal", refusal: document }, origin, noTrigger);
-  const ask = () => talk.surface.command({ origin: { ...origin, deliveryKey }, text, document, message });
-  const reply = await withThreadStatus(talk, origin, askWithTimeout(talk, { origin, trigger: noTrigger }, ask));
+  const { deliveryKey, isEdited } = toDelivery(origin.deliveryKey);
+  const { text, fenced } = extractCommand(incoming);
+  const document = await readDocument(slack, { text: fenced, files, authorUserId: origin.account.userId }, text);
+  if (isRefusal(document)) return answer(slack, { kind: "refusal", refusal: document }, origin, noTrigger);
+  const ask = () => slack.surface.command({ origin: { ...origin, deliveryKey }, text, document, message });
+  const reply = await withThreadStatus(slack, origin, askWithTimeout(slack, { origin, trigger: noTrigger }, ask));
   // The command ran under the original message's key, so what it did before the edit is not repeated.
   const isTaken = isEdited && reply.kind === "nothing" && reply.isAnnounced !== true;
-  await answer(talk, isTaken ? { kind: "refusal", refusal: takenBefore(reply.waiting) } : reply, origin, noTrigger);
+  await answer(slack, isTaken ? { kind: "refusal", refusal: takenBefore(reply.waiting) } : reply, origin, noTrigger);
 }
 
 function takenBefore(waiting: RequestId | undefined): Refusal {
@@ -42,7 +42,7 @@ function takenBefore(waiting: RequestId | undefined): Refusal {
 }
 
 /** A command that was pasted as a code block is the command. */
-function commandOf({ text, fenced }: Pick<Message, "text" | "fenced">): Pick<Message, "text" | "fenced"> {
+function extractCommand({ text, fenced }: Pick<Message, "text" | "fenced">): Pick<Message, "text" | "fenced"> {
   if (text !== "" || fenced === null) return { text, fenced };
   const line = fenced.trim().replaceAll(/\s*\\\r?\n\s*/g, " ");
   return isCommandText(line) ? { text: escapedText(line), fenced: null } : { text, fenced };
@@ -50,25 +50,25 @@ function commandOf({ text, fenced }: Pick<Message, "text" | "fenced">): Pick<Mes
 
 /** "Apply this manifest": whoever wrote the message, and whoever wrote the file in it, are authors of it. */
 export async function handleApplyMessage(
-  talk: SlackContext,
+  slack: SlackContext,
   incoming: Extract<Incoming, { kind: "apply-message" }>,
 ): Promise<void> {
   const { origin, source, trigger } = incoming;
-  const found = await documentOf(talk, { ...source, text: source.text.trim() === "" ? null : source.text }, "apply");
+  const found = await readDocument(slack, { ...source, text: source.text.trim() === "" ? null : source.text }, "apply");
   const document = found ?? nothingThere;
-  if (isRefusal(document)) return answer(talk, { kind: "refusal", refusal: document }, origin, trigger);
+  if (isRefusal(document)) return answer(slack, { kind: "refusal", refusal: document }, origin, trigger);
   const input: CommandInput = { origin, text: "apply", document };
-  await answer(talk, await withReplyTimeout(talk, talk.surface.command(input)), origin, trigger);
+  await answer(slack, await withReplyTimeout(slack, slack.surface.command(input)), origin, trigger);
 }
 
 export async function handleAboutMessage(
-  talk: SlackContext,
+  slack: SlackContext,
   incoming: Extract<Incoming, { kind: "about-message" }>,
 ): Promise<void> {
   const { origin, text, message, trigger } = incoming;
   await answer(
-    talk,
-    await withReplyTimeout(talk, talk.surface.command({ origin, text, document: null, message })),
+    slack,
+    await withReplyTimeout(slack, slack.surface.command({ origin, text, document: null, message })),
     origin,
     trigger,
   );
@@ -81,8 +81,8 @@ const nothingThere = refuse(
 );
 
 /** The one manifest of a message: a file goes before text; several files are not guessed about. */
-async function documentOf(
-  talk: SlackContext,
+async function readDocument(
+  slack: SlackContext,
   source: { readonly text: string | null; readonly files: readonly FileRef[]; readonly authorUserId: string },
   command: string,
 ): Promise<Document | null | Refusal> {
@@ -96,8 +96,8 @@ async function documentOf(
       "Put all documents into one file, separated by ---, or send one file per message.",
     );
   }
-  const read = await readFile(file, talk.files, command);
-  return isRefusal(read) ? read : { text: read.text, authorUserIds: authorsOf(authorUserId, read) };
+  const read = await readFile(file, slack.files, command);
+  return isRefusal(read) ? read : { text: read.text, authorUserIds: fileAuthors(authorUserId, read) };
 }
 
 /** A faster answer costs no call. */
@@ -107,17 +107,17 @@ const quietMs = 700;
  * Shows "is working…" in a thread of the bot's direct messages, as the agent view has them, while an answer takes time.
  * The status is a courtesy: an app without the agent view may be refused, and the answer never waits for it.
  */
-async function withThreadStatus<T>(talk: SlackContext, origin: Origin, work: Promise<T>): Promise<T> {
+async function withThreadStatus<T>(slack: SlackContext, origin: Origin, work: Promise<T>): Promise<T> {
   const { channelId, threadTs } = origin;
   if (threadTs === null || !channelId.startsWith("D")) return work;
-  const early = await within(talk.clock, quietMs, Promise.all([work]), () => null);
+  const early = await withTimeout(slack.clock, quietMs, Promise.all([work]), () => null);
   if (early !== null) return early[0];
   const set = (status: string) =>
-    talk.clients.urgent.call("assistant.threads.setStatus", { channel_id: channelId, thread_ts: threadTs, status });
+    slack.clients.urgent.call("assistant.threads.setStatus", { channel_id: channelId, thread_ts: threadTs, status });
   // Slack clears it when the bot posts a message, but an answer may be ephemeral.
   void set("is working…")
     .then(() => Promise.allSettled([work]))
     .then(() => set(""))
-    .catch((error: unknown) => talk.log.debug("no status in a thread", { why: failureText(failureOf(error)) }));
+    .catch((error: unknown) => slack.log.debug("no status in a thread", { why: failureText(toFailure(error)) }));
   return work;
 }

@@ -1,42 +1,42 @@
 // Limits how long a command may take, and defines the refusals for a timeout, a shutdown and overload.
 
-import { within } from "../../../core/async/within.ts";
+import { withTimeout } from "../../../core/async/within.ts";
 import type { Reply } from "../../../core/ports/surface.ts";
 import { type Refusal, refuse } from "../../../core/refusal.ts";
 import type { SlackContext } from "./context.ts";
-import { type Question, sendTransientNotice } from "./say.ts";
-import { namingSlowSources } from "./still-waiting.ts";
+import { type Question, sendTransientNotice } from "./send-answer.ts";
+import { withSlowSourceNotice } from "./still-waiting.ts";
 
 export type Refused = Extract<Reply, { kind: "refusal" }>;
 
 /** Returns the reply, or a refusal after a minute or at shutdown, so that the person always gets an answer. */
-export async function withReplyTimeout<T>(talk: SlackContext, reply: Promise<T>): Promise<T | Refused> {
+export async function withReplyTimeout<T>(slack: SlackContext, reply: Promise<T>): Promise<T | Refused> {
   const left = Promise.withResolvers<Refused>();
   const leave = (): void => left.resolve({ kind: "refusal", refusal: stopped });
-  if (talk.leaving.aborted) leave();
-  talk.leaving.addEventListener("abort", leave);
+  if (slack.leaving.aborted) leave();
+  slack.leaving.addEventListener("abort", leave);
   try {
     const late = (): Refused => ({ kind: "refusal", refusal: tooSlow });
-    return await Promise.race([within(talk.clock, answerMs, reply, late), left.promise]);
+    return await Promise.race([withTimeout(slack.clock, answerMs, reply, late), left.promise]);
   } finally {
-    talk.leaving.removeEventListener("abort", leave);
+    slack.leaving.removeEventListener("abort", leave);
   }
 }
 
 /** A fault becomes a refusal, so that a form does not wait for an answer that never comes. */
-export function orRefusal<T>(talk: SlackContext, reply: Promise<T>): Promise<T | Refused> {
+export function orRefusal<T>(slack: SlackContext, reply: Promise<T>): Promise<T | Refused> {
   return reply.catch((error: unknown) => {
-    talk.log.error("could not answer a form", { error: error instanceof Error ? error : null });
+    slack.log.error("could not answer a form", { error: error instanceof Error ? error : null });
     return { kind: "refusal", refusal: failed };
   });
 }
 
 /** Like `withReplyTimeout`, and meanwhile tells the person which source is slow. */
-export function askWithTimeout(talk: SlackContext, question: Question, ask: () => Promise<Reply>): Promise<Reply> {
-  return namingSlowSources(
-    talk.clock,
-    (line) => sendTransientNotice(talk, line, question),
-    () => withReplyTimeout(talk, ask()),
+export function askWithTimeout(slack: SlackContext, question: Question, ask: () => Promise<Reply>): Promise<Reply> {
+  return withSlowSourceNotice(
+    slack.clock,
+    (line) => sendTransientNotice(slack, line, question),
+    () => withReplyTimeout(slack, ask()),
   );
 }
 

@@ -1,7 +1,7 @@
 // Sends a "still waiting" line that names a slow data source while a command runs. The answer follows as usual.
 
 import { type OnWait, watchWaits } from "../../../core/async/waiting.ts";
-import { within } from "../../../core/async/within.ts";
+import { withTimeout } from "../../../core/async/within.ts";
 import { type Message, message } from "../../../core/messages/message.ts";
 import type { Clock } from "../../../core/ports/clock.ts";
 
@@ -15,20 +15,20 @@ const orderMs = 300;
 export const stillWaiting = "Still waiting for an answer from";
 
 /** `say` must not throw. A command that waits for no source sets no timer. */
-export async function namingSlowSources<T>(
+export async function withSlowSourceNotice<T>(
   clock: Clock,
   say: (line: Message) => Promise<void>,
   work: () => Promise<T>,
 ): Promise<T> {
   const dueAt = clock.now() + quietMs;
   const open = new Map<AbortController, string>();
-  let said: Promise<void> | undefined;
+  let notified: Promise<void> | undefined;
   let isOver = false;
   const onWait: OnWait = (source) => {
     const wait = new AbortController();
     open.set(wait, source);
     void clock.wait(Math.max(minMs, dueAt - clock.now()), wait.signal).then(() => {
-      if (open.has(wait) && !isOver) said ??= say(lineOf(new Set(open.values())));
+      if (open.has(wait) && !isOver) notified ??= say(waitingMessage(new Set(open.values())));
     });
     return () => {
       open.delete(wait);
@@ -39,11 +39,11 @@ export async function namingSlowSources<T>(
     return await watchWaits(onWait, work);
   } finally {
     isOver = true;
-    if (said !== undefined) await within(clock, orderMs, said, () => null);
+    if (notified !== undefined) await withTimeout(clock, orderMs, notified, () => null);
   }
 }
 
-function lineOf(sources: ReadonlySet<string>): Message {
+function waitingMessage(sources: ReadonlySet<string>): Message {
   const text = `${stillWaiting} ${new Intl.ListFormat("en").format(sources)}.`;
   return message(text, [{ kind: "text", icon: "wait", text: [text] }]);
 }

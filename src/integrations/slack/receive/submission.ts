@@ -1,10 +1,10 @@
 // Handles submitted Slack forms: shows the answer in the form within three seconds, or "In progress" until then.
 import type { ModalView } from "@slack/types";
-import { within } from "../../../core/async/within.ts";
+import { withTimeout } from "../../../core/async/within.ts";
 import { message } from "../../../core/messages/message.ts";
 import type { CommandInput, Document, Form, Origin, Reply } from "../../../core/ports/surface.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
-import { authorsOf, readFile } from "../files.ts";
+import { fileAuthors, readFile } from "../files.ts";
 import { shorten } from "../render/controls.ts";
 import { formView } from "../render/form-view.ts";
 import { type FormMemo, formMemo, readFormMemo, readVoteMemo } from "../render/memo.ts";
@@ -13,7 +13,7 @@ import { answerView, blockIds, callbacks, refusalView } from "../render/views.ts
 import { sanitizeText } from "../sanitize.ts";
 import { answer } from "./answer.ts";
 import type { Ack, InboundService, SlackContext } from "./context.ts";
-import { accountOf } from "./decode.ts";
+import { toAccount } from "./decode.ts";
 import { type FormInput, formInput, formValues, outdatedFields } from "./form-input.ts";
 import { refreshHomeAfterVote } from "./home-tab.ts";
 import type { FileRef, Incoming } from "./incoming.ts";
@@ -39,39 +39,48 @@ interface Outcome {
 }
 
 /** Resolves with the acknowledgement. The submission is one task, so one that is refused for overload has not begun. */
-export async function handleSubmission({ talk, works }: InboundService, incoming: Submission, ack: Ack): Promise<void> {
+export async function handleSubmission(
+  { slack, works }: InboundService,
+  incoming: Submission,
+  ack: Ack,
+): Promise<void> {
   const acknowledged = Promise.withResolvers<void>();
   const started = works.start("submission", () =>
-    submit(talk, incoming, (response) => ack(response).finally(acknowledged.resolve))
+    submit(slack, incoming, (response) => ack(response).finally(acknowledged.resolve))
       .finally(acknowledged.resolve)
-      .then(() => refreshHomeAfterVote(talk, incoming)),
+      .then(() => refreshHomeAfterVote(slack, incoming)),
   );
   if (!started) return ack({ response_action: "update", view: refusalView(overloadRefusal) });
   return acknowledged.promise;
 }
 
-async function submit(talk: SlackContext, incoming: Submission, ack: Ack): Promise<void> {
-  if (incoming.callbackId === callbacks.votePage) return turnForward(talk, incoming, ack);
-  const begun = begin(talk, incoming);
+async function submit(slack: SlackContext, incoming: Submission, ack: Ack): Promise<void> {
+  if (incoming.callbackId === callbacks.votePage) return turnForward(slack, incoming, ack);
+  const begun = begin(slack, incoming);
   if (begun === null) return ack();
   if ("errors" in begun) return ack({ response_action: "errors", errors: begun.errors });
   const { origin, fieldOf } = begun;
-  const reply = orRefusal(talk, begun.reply);
-  const sayElsewhere = (said: Reply) => answer(talk, said, origin, { ...incoming.trigger, triggerId: "" });
-  const next = (form: Form): ModalView => nextForm(talk, form, begun);
-  talk.peopleFirst.during(reply);
-  const early = await within(talk.clock, incoming.callbackId === callbacks.vote ? voteAckMs : ackMs, reply, () => null);
+  const reply = orRefusal(slack, begun.reply);
+  const sayElsewhere = (reply: Reply) => answer(slack, reply, origin, { ...incoming.trigger, triggerId: "" });
+  const next = (form: Form): ModalView => nextForm(slack, form, begun);
+  slack.peopleFirst.during(reply);
+  const early = await withTimeout(
+    slack.clock,
+    incoming.callbackId === callbacks.vote ? voteAckMs : ackMs,
+    reply,
+    () => null,
+  );
   if (early !== null) {
     const isShown = early.kind === "form" || early.kind === "refusal" || fitsInForm(early, begun);
-    const response = isShown ? ackFor(early, fieldOf, titleOf(incoming), next) : { response_action: "clear" };
-    if (!(await tryAck(talk, ack, response)) || !isShown) await sayElsewhere(early);
+    const response = isShown ? ackFor(early, fieldOf, formTitle(incoming), next) : { response_action: "clear" };
+    if (!(await tryAck(slack, ack, response)) || !isShown) await sayElsewhere(early);
     return;
   }
-  const finish = await showProgress(talk, incoming.viewId, ack);
-  const late = await withReplyTimeout(talk, reply);
-  const errors = late.kind === "refusal" && begun.byParams ? errorsOf(late.refusal, fieldOf) : null;
+  const finish = await showProgress(slack, incoming.viewId, ack);
+  const late = await withReplyTimeout(slack, reply);
+  const errors = late.kind === "refusal" && begun.byParams ? fieldErrors(late.refusal, fieldOf) : null;
   const isElsewhere = late.kind === "message" && !fitsInForm(late, begun);
-  const answered = isElsewhere ? null : viewFor(late, titleOf(incoming), next);
+  const answered = isElsewhere ? null : viewFor(late, formTitle(incoming), next);
   const view = errors === null ? answered : withErrors(incoming.view, errors);
   // An answer that the form can't show is sent like any other, even if the form was closed meanwhile.
   if (view === null) await Promise.all([sayElsewhere(late), finish(answerView("Taken", taken))]);
@@ -84,7 +93,7 @@ function fitsInForm(reply: Reply, { byParams }: Outcome): boolean {
 }
 
 /** Field → text; null if the refusal replaces the form. */
-function errorsOf(refusal: Refusal, fieldOf: Outcome["fieldOf"]): Readonly<Record<string, string>> | null {
+function fieldErrors(refusal: Refusal, fieldOf: Outcome["fieldOf"]): Readonly<Record<string, string>> | null {
   const field = fieldOf(refusal);
   if (field === null) return null;
   const texts = refusal.atFields ?? { [field]: `${refusal.message} ${refusal.hint}`.trim() };
@@ -99,7 +108,7 @@ function viewFor(reply: Reply, title: string, next: (form: Form) => ModalView): 
 }
 
 /** The title above an answer. It is neutral for a vote, which may need another step. */
-const titleOf = ({ callbackId }: Submission): string => (callbackId === callbacks.vote ? "Your vote" : "Answer");
+const formTitle = ({ callbackId }: Submission): string => (callbackId === callbacks.vote ? "Your vote" : "Answer");
 
 function ackFor(
   reply: Reply,
@@ -109,7 +118,7 @@ function ackFor(
 ): Record<string, unknown> {
   if (reply.kind === "form") return { response_action: "update", view: next(reply.form) };
   if (reply.kind === "refusal") {
-    const errors = errorsOf(reply.refusal, fieldOf);
+    const errors = fieldErrors(reply.refusal, fieldOf);
     if (errors === null) return { response_action: "update", view: refusalView(reply.refusal) };
     return { response_action: "errors", errors };
   }
@@ -120,24 +129,24 @@ function ackFor(
 }
 
 function begin(
-  talk: SlackContext,
+  slack: SlackContext,
   incoming: Submission,
 ): Outcome | { readonly errors: Readonly<Record<string, string>> } | null {
   switch (incoming.callbackId) {
     case callbacks.vote:
-      return beginVote(talk, incoming);
+      return beginVote(slack, incoming);
     case callbacks.form:
-      return beginForm(talk, incoming);
+      return beginForm(slack, incoming);
     case callbacks.newRequest:
-      return beginNewRequest(talk, incoming);
+      return beginNewRequest(slack, incoming);
     default:
       return null;
   }
 }
 
-function beginVote(talk: SlackContext, incoming: Submission): Outcome {
+function beginVote(slack: SlackContext, incoming: Submission): Outcome {
   const memo = readVoteMemo(incoming.metadata);
-  const origin = originOf(talk, incoming, memo);
+  const origin = formOrigin(slack, incoming, memo);
   const fieldOf = (refusal: Refusal) =>
     refusal.code === "reason-required" || refusal.code === "reason-pattern" ? blockIds.reason : null;
   if (memo === null)
@@ -145,25 +154,25 @@ function beginVote(talk: SlackContext, incoming: Submission): Outcome {
   const reason = incoming.values.get(blockIds.reason)?.text.trim() ?? "";
   const { request, version, choice, token } = memo;
   const vote = { origin, request, version, choice, token, reason: reason === "" ? null : reason };
-  return { reply: talk.surface.vote(vote), origin, fieldOf };
+  return { reply: slack.surface.vote(vote), origin, fieldOf };
 }
 
 const forged = refuse("forged-vote", "This form was not created by the bot.", "Use the buttons on the request's card.");
 
 function beginForm(
-  talk: SlackContext,
+  slack: SlackContext,
   incoming: Submission,
 ): Outcome | { readonly errors: Readonly<Record<string, string>> } | null {
   const memo = readFormMemo(incoming.metadata);
   if (memo === null) return null;
-  const origin = originOf(talk, incoming, memo);
-  if (memo.byParams) return beginByParams(talk, { memo, origin }, incoming);
+  const origin = formOrigin(slack, incoming, memo);
+  if (memo.byParams) return beginByParams(slack, { memo, origin }, incoming);
   const input = formInput(memo, incoming.values);
   if (input.kind === "errors") return input;
-  const reply = documentOf(talk, input, incoming.userId).then((document): Reply | Promise<Reply> => {
+  const reply = readDocument(slack, input, incoming.userId).then((document): Reply | Promise<Reply> => {
     if (isRefusal(document)) return { kind: "refusal", refusal: document };
     const command: CommandInput = { origin, text: input.text, document };
-    return talk.surface.command(command);
+    return slack.surface.command(command);
   });
   const field = memo.fields.find(([, kind]) => kind.endsWith("manifest"))?.[0] ?? memo.fields[0]?.[0] ?? null;
   const manifest = input.kind === "text" ? { text: input.document, file: null } : { text: null, file: input.file };
@@ -171,64 +180,64 @@ function beginForm(
 }
 
 function beginByParams(
-  talk: SlackContext,
+  slack: SlackContext,
   { memo, origin }: { readonly memo: FormMemo; readonly origin: Origin },
   incoming: Submission,
 ): Outcome | { readonly errors: Readonly<Record<string, string>> } {
   const values = formValues(memo, incoming.values);
   const outdated = outdatedFields(memo, values);
   if (outdated.length > 0) return { errors: Object.fromEntries(outdated.map((field) => [field, ofAnother])) };
-  const reply = talk.surface.command({ origin, text: memo.text, document: null, values });
+  const reply = slack.surface.command({ origin, text: memo.text, document: null, values });
   return { reply, origin, fieldOf: () => memo.fields[0]?.[0] ?? null, byParams: true };
 }
 
 const ofAnother = "This list belongs to what was chosen above before. Choose that again to see its own.";
 
 /** The follow-up form that replaces the submitted one, with the same manifest. */
-function nextForm(talk: SlackContext, form: Form, { origin, manifest }: Outcome): ModalView {
+function nextForm(slack: SlackContext, form: Form, { origin, manifest }: Outcome): ModalView {
   const fields = form.fields.map((field) =>
     field.kind === "same-manifest" ? { ...field, initial: manifest?.text ?? "" } : field,
   );
   const file = manifest?.file ?? null;
   const place = { ...origin, ...(file === null ? {} : { file: { id: file.id, name: file.name } }) };
-  return formView({ ...form, fields }, formMemo(form, place), talk.selects.now());
+  return formView({ ...form, fields }, formMemo(form, place), slack.selects.now());
 }
 
-async function documentOf(
-  talk: SlackContext,
+async function readDocument(
+  slack: SlackContext,
   input: Exclude<FormInput, { kind: "errors" }>,
   userId: string,
 ): Promise<Document | null | Refusal> {
   if (input.kind === "text") return input.document === null ? null : { text: input.document, authorUserIds: [userId] };
-  const read = await readFile(input.file, talk.files, input.text);
-  return isRefusal(read) ? read : { text: read.text, authorUserIds: authorsOf(userId, read) };
+  const read = await readFile(input.file, slack.files, input.text);
+  return isRefusal(read) ? read : { text: read.text, authorUserIds: fileAuthors(userId, read) };
 }
 
 function beginNewRequest(
-  talk: SlackContext,
+  slack: SlackContext,
   incoming: Submission,
 ): Outcome | { readonly errors: Readonly<Record<string, string>> } {
   const typed = (incoming.values.get(blockIds.command)?.text ?? "").trim();
-  const text = typed.startsWith(`/${talk.command} `) ? typed.slice(talk.command.length + 2).trim() : typed;
+  const text = typed.startsWith(`/${slack.command} `) ? typed.slice(slack.command.length + 2).trim() : typed;
   const channelId = incoming.values.get(blockIds.where)?.text ?? "";
   const verb = incoming.values.get(blockIds.verb)?.text ?? "";
-  const origin = originOf(talk, incoming, { channelId, threadTs: null });
-  const { forms } = talk.surface;
+  const origin = formOrigin(slack, incoming, { channelId, threadTs: null });
+  const { forms } = slack.surface;
   if (verb !== "" && text !== "")
     return { errors: { [blockIds.command]: "There is a command here and a choice above. Leave one of them out." } };
   if (verb !== "" && forms !== undefined)
     return { reply: forms.open({ origin, text: verb, document: null }), origin, fieldOf: () => blockIds.verb };
   if (text === "") return { errors: { [blockIds.command]: "Type a command, for example: status" } };
-  return { reply: talk.surface.command({ origin, text, document: null }), origin, fieldOf: () => blockIds.command };
+  return { reply: slack.surface.command({ origin, text, document: null }), origin, fieldOf: () => blockIds.command };
 }
 
-function originOf(
-  talk: SlackContext,
+function formOrigin(
+  slack: SlackContext,
   incoming: Submission,
   place: { readonly channelId: string; readonly threadTs: string | null } | null,
 ): Origin {
   return {
-    account: accountOf(incoming.userId, talk.home),
+    account: toAccount(incoming.userId, slack.home),
     channelId: place?.channelId ?? "",
     threadTs: place?.threadTs ?? null,
     surface: "form",

@@ -1,7 +1,7 @@
 // Turns the pages of an approval form, and opens its details.
 // Each page is rendered again from the stored request, so a changed plan is refused.
 import type { ModalView } from "@slack/types";
-import { within } from "../../../core/async/within.ts";
+import { withTimeout } from "../../../core/async/within.ts";
 import type { Origin } from "../../../core/ports/surface.ts";
 import { isRefusal, refuse } from "../../../core/refusal.ts";
 import { readVoteMemo } from "../render/memo.ts";
@@ -9,25 +9,25 @@ import { refusalView } from "../render/views.ts";
 import { voteView } from "../render/vote-view.ts";
 import { answer } from "./answer.ts";
 import type { Ack, SlackContext } from "./context.ts";
-import { accountOf } from "./decode.ts";
+import { toAccount } from "./decode.ts";
 import type { Incoming } from "./incoming.ts";
 import { orRefusal, type Refused, withReplyTimeout } from "./reply-timeout.ts";
 import { ackMs, show, showProgress } from "./update-view.ts";
 
 export async function turnForward(
-  talk: SlackContext,
+  slack: SlackContext,
   { userId, metadata, deliveryKey, viewId, trigger }: Extract<Incoming, { kind: "submission" }>,
   ack: Ack,
 ): Promise<void> {
   const turn = { userId, metadata, deliveryKey };
-  const page = orRefusal(talk, pageOf(talk, turn, 1));
-  const early = await within(talk.clock, ackMs, page, () => null);
-  if (early !== null) return ack({ response_action: "update", view: viewOf(early) });
-  const finish = await showProgress(talk, viewId, ack);
-  const late = await withReplyTimeout(talk, page);
-  if (await finish(viewOf(late))) return;
+  const page = orRefusal(slack, loadPage(slack, turn, 1));
+  const early = await withTimeout(slack.clock, ackMs, page, () => null);
+  if (early !== null) return ack({ response_action: "update", view: pageView(early) });
+  const finish = await showProgress(slack, viewId, ack);
+  const late = await withReplyTimeout(slack, page);
+  if (await finish(pageView(late))) return;
   const refusal = late.kind === "refusal" ? late.refusal : notShown;
-  await answer(talk, { kind: "refusal", refusal }, originOf(talk, turn), { ...trigger, triggerId: "" });
+  await answer(slack, { kind: "refusal", refusal }, formOrigin(slack, turn), { ...trigger, triggerId: "" });
 }
 
 const notShown = refuse(
@@ -38,15 +38,15 @@ const notShown = refuse(
 
 type Press = Extract<Incoming, { kind: "button" }>;
 
-export const turnBack = (talk: SlackContext, press: Press): Promise<void> => renderAgain(talk, press, -1);
+export const turnBack = (slack: SlackContext, press: Press): Promise<void> => renderAgain(slack, press, -1);
 
-export const unfold = (talk: SlackContext, press: Press): Promise<void> => renderAgain(talk, press, 0);
+export const unfold = (slack: SlackContext, press: Press): Promise<void> => renderAgain(slack, press, 0);
 
-async function renderAgain(talk: SlackContext, { origin, view }: Press, by: -1 | 0): Promise<void> {
+async function renderAgain(slack: SlackContext, { origin, view }: Press, by: -1 | 0): Promise<void> {
   if (view === undefined) return;
   const turn = { userId: origin.account.userId, metadata: view.metadata, deliveryKey: origin.deliveryKey };
   // With the hash, a late page can't replace the answer to a vote that was submitted meanwhile.
-  await show(talk, view.id, viewOf(await pageOf(talk, turn, by)), view.hash);
+  await show(slack, view.id, pageView(await loadPage(slack, turn, by)), view.hash);
 }
 
 interface Turn {
@@ -57,23 +57,23 @@ interface Turn {
 
 type Page = { readonly kind: "page"; readonly view: ModalView } | Refused;
 
-const viewOf = (page: Page): ModalView => (page.kind === "page" ? page.view : refusalView(page.refusal));
+const pageView = (page: Page): ModalView => (page.kind === "page" ? page.view : refusalView(page.refusal));
 
-function originOf(talk: SlackContext, { userId, metadata, deliveryKey }: Turn): Origin {
+function formOrigin(slack: SlackContext, { userId, metadata, deliveryKey }: Turn): Origin {
   const { channelId = "", threadTs = null } = readVoteMemo(metadata) ?? {};
-  return { account: accountOf(userId, talk.home), channelId, threadTs, surface: "form", deliveryKey };
+  return { account: toAccount(userId, slack.home), channelId, threadTs, surface: "form", deliveryKey };
 }
 
 const noPages = refuse("forged-vote", "This form has no pages.", "Use the buttons on the request's card.");
 
-async function pageOf(talk: SlackContext, turn: Turn, by: -1 | 0 | 1): Promise<Page> {
+async function loadPage(slack: SlackContext, turn: Turn, by: -1 | 0 | 1): Promise<Page> {
   const memo = readVoteMemo(turn.metadata);
   if (memo?.cardTs === undefined) return { kind: "refusal", refusal: noPages };
   const { request, version, choice, channelId } = memo;
   const token = memo.privateValue?.split(":")[2];
   const card = { channelId, ts: memo.cardTs, ...(token === undefined ? {} : { isPrivate: true as const }) };
   const value = [request, version, ...(token === undefined ? [] : [token])].join(":");
-  const form = await talk.surface.openVote(originOf(talk, turn), choice, value, card);
+  const form = await slack.surface.openVote(formOrigin(slack, turn), choice, value, card);
   if (isRefusal(form)) return { kind: "refusal", refusal: form };
   const page = Math.max(0, (memo.page ?? 0) + by);
   return { kind: "page", view: voteView(form, { ...memo, token: form.token, page }, "open") };

@@ -2,8 +2,8 @@
 // The update is not sent twice, since the second could replace a form that the person has filled in meanwhile.
 import type { ModalView } from "@slack/types";
 import { message } from "../../../core/messages/message.ts";
-import { failureOf, failureText } from "../failure.ts";
-import { retryOptionsOf } from "../post.ts";
+import { failureText, toFailure } from "../failure.ts";
+import { retryOptions } from "../post.ts";
 import { answerView } from "../render/views.ts";
 import { retrySlackCall } from "../retry.ts";
 import type { Ack, SlackContext } from "./context.ts";
@@ -21,25 +21,25 @@ const settleMs = 2_500;
 export type Finish = (view: ModalView) => Promise<boolean>;
 
 /** Acknowledges a submission with "In progress". That view has no controls, so nothing newer can replace it meanwhile. */
-export async function showProgress(talk: SlackContext, viewId: string, ack: Ack): Promise<Finish> {
-  if (!(await tryAck(talk, ack, { response_action: "update", view: inProgressView() }))) return async () => false;
-  const settledAt = talk.clock.now() + settleMs;
+export async function showProgress(slack: SlackContext, viewId: string, ack: Ack): Promise<Finish> {
+  if (!(await tryAck(slack, ack, { response_action: "update", view: inProgressView() }))) return async () => false;
+  const settledAt = slack.clock.now() + settleMs;
   return async (view) => {
-    const leftMs = Math.min(settleMs, settledAt - talk.clock.now());
-    if (leftMs > 0) await talk.clock.wait(leftMs);
-    const shown = await update(talk, { view_id: viewId, view });
-    if (shown === "failed") await update(talk, { view_id: viewId, view: notShownView() });
+    const leftMs = Math.min(settleMs, settledAt - slack.clock.now());
+    if (leftMs > 0) await slack.clock.wait(leftMs);
+    const shown = await update(slack, { view_id: viewId, view });
+    if (shown === "failed") await update(slack, { view_id: viewId, view: notShownView() });
     return shown === "shown";
   };
 }
 
 /** False if Slack did not get the acknowledgement, and so shows nothing of it. */
-export async function tryAck(talk: SlackContext, ack: Ack, response: Record<string, unknown>): Promise<boolean> {
+export async function tryAck(slack: SlackContext, ack: Ack, response: Record<string, unknown>): Promise<boolean> {
   try {
     await ack(response);
     return true;
   } catch (error) {
-    talk.log.warn("a form could not be acknowledged", { error: error instanceof Error ? error : null });
+    slack.log.warn("a form could not be acknowledged", { error: error instanceof Error ? error : null });
     return false;
   }
 }
@@ -58,20 +58,20 @@ function notShownView(): ModalView {
 const showMs = 10_000;
 
 /** Returns true if Slack accepted the view. With a `hash` it replaces only that version of the form. */
-export async function show(talk: SlackContext, viewId: string, view: ModalView, hash = ""): Promise<boolean> {
-  return (await update(talk, { view_id: viewId, view, ...(hash !== "" && { hash }) })) === "shown";
+export async function show(slack: SlackContext, viewId: string, view: ModalView, hash = ""): Promise<boolean> {
+  return (await update(slack, { view_id: viewId, view, ...(hash !== "" && { hash }) })) === "shown";
 }
 
 /** Sending the same view twice is harmless. */
-async function update(talk: SlackContext, args: Record<string, unknown>): Promise<"shown" | "closed" | "failed"> {
+async function update(slack: SlackContext, args: Record<string, unknown>): Promise<"shown" | "closed" | "failed"> {
   try {
-    await retrySlackCall(retryOptionsOf(talk, showMs, "views.update"), () =>
-      talk.clients.urgent.call("views.update", args),
+    await retrySlackCall(retryOptions(slack, showMs, "views.update"), () =>
+      slack.clients.urgent.call("views.update", args),
     );
     return "shown";
   } catch (error) {
-    const why = failureText(failureOf(error));
-    talk.log.warn("a form could not be updated", { why });
+    const why = failureText(toFailure(error));
+    slack.log.warn("a form could not be updated", { why });
     return why === "not_found" ? "closed" : "failed";
   }
 }

@@ -1,7 +1,7 @@
 // Renders the parts of a message as Slack blocks. Consecutive text parts share one rich text block.
 import type { KnownBlock, RichTextBlock, RichTextBlockElement, RichTextElement } from "@slack/types";
 import type { Part, Piece } from "../../../core/messages/message.ts";
-import { type Leaf, unfolded } from "../../../core/messages/pieces.ts";
+import { type Leaf, unfoldPieces } from "../../../core/messages/pieces.ts";
 import { buttonBlocks, menuBlocks } from "./controls.ts";
 import { icons } from "./icons.ts";
 import { limits } from "./limits.ts";
@@ -35,26 +35,26 @@ export function renderParts(parts: readonly Part[], place: BlockContainer): Know
   const layout: Layout = { place, index: 0, hasTable: false, hasPlan: false };
   const pieces = withRows(parts, maxListRows);
   if (place === "modal") return childBlocks(pieces, layout);
-  return joined(pieces.map((piece) => newerOf(piece, layout)));
+  return joinBlocks(pieces.map((piece) => renderNewer(piece, layout)));
 }
 
-function newerOf(piece: Piece, layout: Layout): Rendered<KnownBlock> {
+function renderNewer(piece: Piece, layout: Layout): Rendered<KnownBlock> {
   if (piece.kind === "details") return ownBlocks(containerBlocks(piece.title, childBlocks(piece.parts, layout)));
   if (piece.kind === "table" && piece.caption !== undefined && piece.rows.length > 0 && takesTable(piece, layout))
     return ownBlocks([dataTableBlock(piece, piece.caption)]);
   if (piece.kind === "steps" && takesPlan(piece.steps.length, layout)) return ownBlocks([planBlock(piece)]);
-  return olderOf(piece, layout);
+  return renderOlder(piece, layout);
 }
 
 /** Without the newer types, which a container does not take either. */
 function childBlocks(pieces: readonly Piece[], layout: Layout): ChildBlock[] {
-  return joined(unfolded(pieces).map((leaf) => olderOf(leaf, layout)));
+  return joinBlocks(unfoldPieces(pieces).map((leaf) => renderOlder(leaf, layout)));
 }
 
-function olderOf(leaf: Leaf, layout: Layout): Rendered {
+function renderOlder(leaf: Leaf, layout: Layout): Rendered {
   const index = layout.index++;
   const asBlock = leaf.kind === "table" && layout.place === "message" && takesTable(leaf, layout);
-  return asBlock ? ownBlocks([tableBlock(leaf)]) : pieceOf(leaf, index);
+  return asBlock ? ownBlocks([tableBlock(leaf)]) : renderPiece(leaf, index);
 }
 
 function takesTable(table: Table, layout: Layout): boolean {
@@ -69,7 +69,7 @@ function takesPlan(steps: number, layout: Layout): boolean {
   return true;
 }
 
-function joined<Block>(pieces: readonly Rendered<Block>[]): (Block | RichTextBlock)[] {
+function joinBlocks<Block>(pieces: readonly Rendered<Block>[]): (Block | RichTextBlock)[] {
   const blocks: (Block | RichTextBlock)[] = [];
   let flow: RichTextBlockElement[] = [];
   const flush = (): void => {
@@ -89,7 +89,7 @@ function joined<Block>(pieces: readonly Rendered<Block>[]): (Block | RichTextBlo
   return blocks;
 }
 
-function pieceOf(part: Leaf, index: number): Rendered {
+function renderPiece(part: Leaf, index: number): Rendered {
   switch (part.kind) {
     case "heading":
       return heading(part.icon === undefined ? part.text : `${icons[part.icon]} ${part.text}`);

@@ -3,7 +3,7 @@ import type { HomeView, KnownBlock, ModalView } from "@slack/types";
 import type { Json } from "../../../core/json/json.ts";
 import { at, listAt, mapAt, textAt } from "../../../core/json/json.ts";
 import { limits } from "./limits.ts";
-import { sizeOf } from "./size.ts";
+import { blocksSize } from "./size.ts";
 
 export type Checked = "message" | "view";
 
@@ -12,14 +12,15 @@ export function checkBlocks(blocks: readonly KnownBlock[], where: Checked): read
   const wrong: string[] = [];
   const max = where === "message" ? limits.blocksPerMessage : limits.blocksPerView;
   if (blocks.length > max) wrong.push(`${blocks.length} blocks, at most ${max}`);
-  const size = sizeOf(blocks);
+  const size = blocksSize(blocks);
   if (where === "message" && size > limits.blocksChars)
     wrong.push(`${size} bytes of blocks, at most ${limits.blocksChars}`);
   const json = JSON.parse(JSON.stringify(blocks)) as readonly Json[];
   const actionIds = new Set<string>();
   for (const [index, block] of json.entries()) {
     for (const one of [block, ...listAt(block, "child_blocks")])
-      for (const says of [...checkBlock(one), ...checkActionIds(one, actionIds)]) wrong.push(`block ${index}: ${says}`);
+      for (const message of [...checkBlock(one), ...checkActionIds(one, actionIds)])
+        wrong.push(`block ${index}: ${message}`);
   }
   return wrong;
 }
@@ -29,9 +30,9 @@ export function checkView(view: ModalView | HomeView): readonly string[] {
   const json = JSON.parse(JSON.stringify(view)) as Json;
   if (view.type === "modal") {
     wrong.push(
-      ...text(json, "title", limits.viewTitle),
-      ...text(json, "submit", limits.viewButton),
-      ...text(json, "close", limits.viewButton),
+      ...checkText(json, "title", limits.viewTitle),
+      ...checkText(json, "submit", limits.viewButton),
+      ...checkText(json, "close", limits.viewButton),
     );
     const asks = view.blocks.some((block) => block.type === "input");
     if (asks && view.submit === undefined) wrong.push("input blocks without a submit button");
@@ -45,24 +46,24 @@ export function checkView(view: ModalView | HomeView): readonly string[] {
 function checkBlock(block: Json): readonly string[] {
   switch (textAt(block, "type")) {
     case "header":
-      return text(block, "text", limits.headerChars);
+      return checkText(block, "text", limits.headerChars);
     case "context":
       return [
         ...count(block, "elements", limits.contextElements),
-        ...listAt(block, "elements").flatMap((element) => length(element, "text", limits.textChars)),
+        ...listAt(block, "elements").flatMap((element) => checkLength(element, "text", limits.textChars)),
       ];
     case "actions":
       return [...count(block, "elements", limits.actionsElements), ...listAt(block, "elements").flatMap(checkElement)];
     case "input":
       return [
-        ...text(block, "label", limits.inputLabel),
-        ...text(block, "hint", limits.inputLabel),
-        ...length(block, "block_id", limits.identifier),
+        ...checkText(block, "label", limits.inputLabel),
+        ...checkText(block, "hint", limits.inputLabel),
+        ...checkLength(block, "block_id", limits.identifier),
         ...checkElement(at(block, "element") ?? null),
       ];
     case "container":
       return [
-        ...text(block, "title", limits.containerTitle),
+        ...checkText(block, "title", limits.containerTitle),
         ...count(block, "child_blocks", limits.containerChildren),
       ];
     case "plan":
@@ -88,27 +89,27 @@ function checkElement(element: Json): readonly string[] {
   switch (textAt(element, "type")) {
     case "button":
       return [
-        ...text(element, "text", limits.buttonText),
-        ...length(element, "value", limits.buttonValue),
-        ...length(element, "action_id", limits.identifier),
+        ...checkText(element, "text", limits.buttonText),
+        ...checkLength(element, "value", limits.buttonValue),
+        ...checkLength(element, "action_id", limits.identifier),
       ];
     case "overflow":
     case "static_select":
       if (at(element, "option_groups") !== undefined) return count(element, "option_groups", limits.selectOptions);
       return [
-        ...text(element, "placeholder", limits.placeholder),
+        ...checkText(element, "placeholder", limits.placeholder),
         ...count(
           element,
           "options",
           textAt(element, "type") === "overflow" ? limits.overflowOptions : limits.selectOptions,
         ),
         ...listAt(element, "options").flatMap((option) => [
-          ...text(option, "text", limits.optionText),
-          ...length(option, "value", limits.optionValue),
+          ...checkText(option, "text", limits.optionText),
+          ...checkLength(option, "value", limits.optionValue),
         ]),
       ];
     case "plain_text_input":
-      return length(element, "initial_value", limits.inputChars);
+      return checkLength(element, "initial_value", limits.inputChars);
     default:
       return [];
   }
@@ -134,14 +135,14 @@ function checkActionIds(block: Json, seen: Set<string>): readonly string[] {
   });
 }
 
-function text(holder: Json, field: string, max: number): readonly string[] {
+function checkText(holder: Json, field: string, max: number): readonly string[] {
   if (Object.keys(mapAt(holder, field)).length === 0) return [];
   const found = textAt(holder, field, "text");
   if (found === "") return [`${field} is empty`];
   return found.length > max ? [`${field} of ${found.length} characters, at most ${max}`] : [];
 }
 
-function length(holder: Json, field: string, max: number): readonly string[] {
+function checkLength(holder: Json, field: string, max: number): readonly string[] {
   const found = textAt(holder, field);
   return found.length > max ? [`${field} of ${found.length} characters, at most ${max}`] : [];
 }

@@ -12,7 +12,7 @@ export function actionId(action: string, part: number, place: number): string {
 }
 
 /** The route of an action id that we made, or null. */
-export function actionOf(id: string): string | null {
+export function parseActionId(id: string): string | null {
   const [head, action] = id.split(":");
   return head === prefix && action !== undefined && action !== "" ? action : null;
 }
@@ -21,8 +21,8 @@ export function actionOf(id: string): string | null {
 const overflowRoute = "more";
 
 /** The route and the value of what was pressed, whether a button or an entry of an overflow menu; null if it is not ours. */
-export function pressOf(id: string, value: string): { readonly action: string; readonly value: string } | null {
-  const action = actionOf(id);
+export function parsePress(id: string, value: string): { readonly action: string; readonly value: string } | null {
+  const action = parseActionId(id);
   if (action !== overflowRoute) return action === null ? null : { action, value };
   const end = value.indexOf(":");
   return end < 1 ? null : { action: value.slice(0, end), value: value.slice(end + 1) };

@@ -3,7 +3,7 @@ import type { KnownBlock } from "@slack/types";
 import type { Attachment } from "../../../core/messages/message.ts";
 import { renderParts } from "./blocks.ts";
 import { limits } from "./limits.ts";
-import { sizeOf } from "./size.ts";
+import { blocksSize } from "./size.ts";
 import { viewBudget } from "./views.ts";
 
 type Page = readonly KnownBlock[];
@@ -12,17 +12,17 @@ type Page = readonly KnownBlock[];
 export function filePages(first: Page, files: readonly Attachment[]): readonly Page[] {
   const blocks = files.flatMap(({ name, title, text }) => [
     ...renderParts([{ kind: "text", text: [{ kind: "bold", text: name }, ` ${title}`] }], "modal"),
-    ...chunksOf(text).flatMap((chunk) => renderParts([{ kind: "code", text: chunk }], "modal")),
+    ...splitChunks(text).flatMap((chunk) => renderParts([{ kind: "code", text: chunk }], "modal")),
   ]);
   const all = [...first, ...blocks];
-  return all.length <= viewBudget.blocks && sizeOf(all) <= viewBudget.bytes ? [all] : [first, ...inPages(blocks)];
+  return all.length <= viewBudget.blocks && blocksSize(all) <= viewBudget.bytes ? [all] : [first, ...paginate(blocks)];
 }
 
-function inPages(blocks: Page): readonly Page[] {
+function paginate(blocks: Page): readonly Page[] {
   const pages: KnownBlock[][] = [];
   let bytes = 0;
   for (const block of blocks) {
-    const size = sizeOf([block]);
+    const size = blocksSize([block]);
     const last = pages.at(-1);
     const fits = last !== undefined && last.length < viewBudget.blocks && bytes + size <= viewBudget.bytes;
     if (fits) last.push(block);
@@ -33,7 +33,7 @@ function inPages(blocks: Page): readonly Page[] {
 }
 
 /** Cut after a line where there is one, and never inside a surrogate pair. */
-function chunksOf(text: string): readonly string[] {
+function splitChunks(text: string): readonly string[] {
   const chunks: string[] = [];
   for (let from = 0; from < text.length; ) {
     const window = text.slice(from, from + limits.textChars);

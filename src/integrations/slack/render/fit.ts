@@ -1,13 +1,13 @@
 // Fits a message into Slack's limits by moving large parts into files. Risk facts and buttons always stay.
 import type { KnownBlock } from "@slack/types";
 import type { Attachment, Message, Part, Piece } from "../../../core/messages/message.ts";
-import { keepButtons, leavesOf, mapLeaves } from "../../../core/messages/pieces.ts";
+import { keepButtons, listLeaves, mapLeaves } from "../../../core/messages/pieces.ts";
 import { renderParts } from "./blocks.ts";
 import { limits } from "./limits.ts";
 import { countRows, maxListRows, withRows } from "./list.ts";
-import { canMove, type MovedTo, moved, partText } from "./move.ts";
+import { canMove, type MovedTo, moveToFile, partText } from "./move.ts";
 import { type BlockContainer, olderBlocks } from "./older-blocks.ts";
-import { sizeOf } from "./size.ts";
+import { blocksSize } from "./size.ts";
 import { escapeMarkup } from "./text.ts";
 import { visibleLine } from "./visible.ts";
 
@@ -51,9 +51,9 @@ export function fit(message: Message, budget: RenderBudget): Fitted {
 type WithoutLists = Omit<Message, "parts"> & { readonly parts: readonly Piece[] };
 
 function fitParts(message: WithoutLists, budget: RenderBudget): Fitted {
-  const shown = leavesOf(message.parts).map((part) => ({ part, step: 0 }));
+  const shown = listLeaves(message.parts).map((part) => ({ part, step: 0 }));
   for (;;) {
-    const laid = shown.map(({ part, step }, index) => moved(part, index, { step, files: budget.files }));
+    const laid = shown.map(({ part, step }, index) => moveToFile(part, index, { step, files: budget.files }));
     const inOrder = laid.values();
     const blocks = blocksWithin(
       mapLeaves(message.parts, () => inOrder.next().value?.parts ?? []),
@@ -83,7 +83,7 @@ function blocksWithin(parts: readonly Part[], budget: RenderBudget): readonly Kn
 }
 
 function fitsIn(blocks: readonly KnownBlock[], budget: RenderBudget): boolean {
-  return blocks.length <= budget.blocks && sizeOf(blocks) <= budget.bytes;
+  return blocks.length <= budget.blocks && blocksSize(blocks) <= budget.bytes;
 }
 
 interface Shown {
@@ -120,7 +120,7 @@ function lastResort(message: WithoutLists, budget: RenderBudget): Fitted {
       `This is too long for Slack. The full text is in the file ${file.name}. It can't be approved from here: make the change smaller, or split it.`,
     ],
   };
-  const must = leavesOf(keepButtons(message.parts, ({ action }) => action !== "open-approve")).filter(
+  const must = listLeaves(keepButtons(message.parts, ({ action }) => action !== "open-approve")).filter(
     (part) => part.kind !== "line" && !canMove(part),
   );
   for (let count = must.length; count >= 0; count -= 1) {

@@ -6,7 +6,7 @@ import { sanitizeText } from "../sanitize.ts";
 import type { Selects } from "../select-support.ts";
 import { actionId } from "./controls.ts";
 import { limits } from "./limits.ts";
-import { type FormMemo, initialOf, writeMemo } from "./memo.ts";
+import { type FormMemo, initialValue, writeMemo } from "./memo.ts";
 import { blockIds, body, callbacks, plain } from "./views.ts";
 
 /** The route of a picker that other fields depend on. */
@@ -37,13 +37,13 @@ export function formView(form: Form, memo: FormMemo, selects: Selects = "work"):
   };
 }
 
-interface Rendering {
+interface RenderContext {
   readonly form: Form;
   readonly memo: FormMemo;
   readonly selects: Selects;
 }
 
-function fieldBlocks(field: FormField, { form, memo, selects }: Rendering): KnownBlock[] {
+function fieldBlocks(field: FormField, { form, memo, selects }: RenderContext): KnownBlock[] {
   switch (field.kind) {
     case "manifest":
       return [
@@ -115,7 +115,7 @@ function choiceElement(field: FormField, form: Form): InputBlock["element"] {
   const options = all.slice(0, limits.selectOptions).map(slackOption);
   const chosen = options.find(({ value }) => value === field.initial);
   // Slack keeps a choice through an update unless the action id changes, and a revision must not outlive its target.
-  const of = field.dependsOn === undefined ? "" : digestOf(initialOf(form, field.dependsOn)).slice(-8);
+  const of = field.dependsOn === undefined ? "" : digestOf(initialValue(form, field.dependsOn)).slice(-8);
   return {
     type: "static_select",
     action_id: `text${of}`,

@@ -43,7 +43,7 @@ export interface FormMemo {
 export function formMemo(form: Form, place: Pick<FormMemo, "channelId" | "threadTs" | "file">): FormMemo {
   const { channelId, threadTs, file } = place;
   const listedFor = form.fields.flatMap(({ name: field, kind, dependsOn: of }) =>
-    of === undefined || kind !== "choice" ? [] : [{ field, of, value: initialOf(form, of) }],
+    of === undefined || kind !== "choice" ? [] : [{ field, of, value: initialValue(form, of) }],
   );
   return {
     kind: "form",
@@ -58,7 +58,7 @@ export function formMemo(form: Form, place: Pick<FormMemo, "channelId" | "thread
   };
 }
 
-export const initialOf = ({ fields }: Form, name: string): string =>
+export const initialValue = ({ fields }: Form, name: string): string =>
   fields.find((field) => field.name === name)?.initial ?? "";
 
 /** Throws when it is over Slack's limit: the forms are ours, and what was typed is checked before. */
@@ -79,7 +79,7 @@ export function readVoteMemo(text: string): VoteMemo | null {
   const privateValue = textAt(json, "privateValue");
   const from = privateValue === "" ? { cardTs } : { cardTs, privateValue };
   const paging = cardTs + privateValue === "" ? {} : { ...from, page: numberAt(json, 0, "page") };
-  return { kind: "vote", request, version, choice, token: textAt(json, "token"), ...placeOf(json), ...paging };
+  return { kind: "vote", request, version, choice, token: textAt(json, "token"), ...parsePlace(json), ...paging };
 }
 
 export function readFormMemo(text: string): FormMemo | null {
@@ -103,10 +103,10 @@ export function readFormMemo(text: string): FormMemo | null {
     ...(id === "" ? {} : { file: { id, name } }),
     ...(at(json, "byParams") === true ? { byParams: true as const, listedFor } : {}),
   };
-  return { kind: "form", verb: textAt(json, "verb"), text: textAt(json, "text"), fields, ...more, ...placeOf(json) };
+  return { kind: "form", verb: textAt(json, "verb"), text: textAt(json, "text"), fields, ...more, ...parsePlace(json) };
 }
 
-function placeOf(json: Json): { readonly channelId: string; readonly threadTs: string | null } {
+function parsePlace(json: Json): { readonly channelId: string; readonly threadTs: string | null } {
   const threadTs = textAt(json, "threadTs");
   return { channelId: textAt(json, "channelId"), threadTs: threadTs === "" ? null : threadTs };
 }

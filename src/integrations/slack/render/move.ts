@@ -31,7 +31,7 @@ export function canMove(part: Part): boolean {
   }
 }
 
-export function moved(
+export function moveToFile(
   part: Piece,
   index: number,
   move: Move,
@@ -41,15 +41,15 @@ export function moved(
   const digest = shortDigest(digestOfText(text));
   const name = `part-${index + 1}-${digest}.txt`;
   const lines = text.split("\n");
-  const kept = move.step === 1 ? keptOf(part, lines) : null;
+  const kept = move.step === 1 ? keptExcerpt(part, lines) : null;
   const count = counted(lines.length, "line");
   const file = `the file ${name} ${where[move.files]} (sha256 ${digest}…).`;
-  const says =
+  const message =
     kept !== null
       ? `Showing ${kept.which}. The full text is in ${file}`
       : `${count} ${lines.length === 1 ? "is" : "are"} in ${file}`;
   const isLog = part.kind === "code" && part.focus !== undefined;
-  const notice: Piece = { kind: "text", icon: "info", text: [says] };
+  const notice: Piece = { kind: "text", icon: "info", text: [message] };
   return {
     parts: kept === null ? [notice] : [kept.part, notice],
     file: { name, title: `${count}, sha256 ${digest}…`, text, ...(isLog && { isLog }) },
@@ -66,7 +66,7 @@ const where: Readonly<Record<MovedTo, string>> = {
 const keptLines = 15;
 const keptChars = 1_200;
 
-function keptOf(part: Piece, lines: readonly string[]): { readonly part: Piece; readonly which: string } | null {
+function keptExcerpt(part: Piece, lines: readonly string[]): { readonly part: Piece; readonly which: string } | null {
   if (part.kind === "code" && part.focus !== undefined) {
     const { text, which } = logExcerpt(part.text, part.focus);
     return { part: { kind: "code", text }, which };

@@ -22,7 +22,7 @@ export function olderBlocks(blocks: readonly KnownBlock[], place: BlockContainer
       case "plan":
         return [planText(block as Plan)];
       case "data_table":
-        return [place === "message" ? tableBlock(tableOf(block)) : fixedWidth(tableText(tableOf(block)))];
+        return [place === "message" ? tableBlock(renderTable(block)) : fixedWidth(tableText(renderTable(block)))];
       default:
         return [block];
     }
@@ -48,7 +48,7 @@ export function planText({ title, tasks }: Plan): RichTextBlock {
   return { type: "rich_text", elements: [{ type: "rich_text_section", elements }] };
 }
 
-function tableOf({ rows }: DataTableBlock): Table {
+function renderTable({ rows }: DataTableBlock): Table {
   const [columns = [], ...rest] = rows.map((row) => row.map((cell) => ("text" in cell ? cell.text : "")));
   return { columns, rows: rest };
 }

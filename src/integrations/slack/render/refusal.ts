@@ -5,11 +5,11 @@ import { message } from "../../../core/messages/message.ts";
 import type { Choice, Refusal } from "../../../core/refusal.ts";
 import { sentence } from "../../../core/verbs/command-text.ts";
 
-export function refusalMessage({ message: says, hint, choices = [], isOffer }: Refusal): Message {
-  const parts: Part[] = [{ kind: "text", ...(isOffer ? {} : { icon: "stop" }), text: sentence(says) }];
+export function refusalMessage({ message: text, hint, choices = [], isOffer }: Refusal): Message {
+  const parts: Part[] = [{ kind: "text", ...(isOffer ? {} : { icon: "stop" }), text: sentence(text) }];
   if (hint !== "") parts.push({ kind: "text", text: sentence(hint) });
   if (choices.length > 0) parts.push(isOffer || choices.length === 1 ? buttons(choices) : menu(choices));
-  return message(says, parts);
+  return message(text, parts);
 }
 
 const menu = (choices: readonly Choice[]): Part => ({ kind: "menu", label: "Choose one", choices });

@@ -22,7 +22,7 @@ export function richText(text: Text): RichTextElement[] {
       case "channel":
         return isId(span.channelId) ? [{ type: "channel", channel_id: span.channelId }] : leaf(span.channelId);
       case "time":
-        return [{ type: "date", timestamp: seconds(span.ms), format: dateFormat, fallback: plainTime(span.ms) }];
+        return [{ type: "date", timestamp: toSeconds(span.ms), format: dateFormat, fallback: plainTime(span.ms) }];
       case "link": {
         const url = linkUrl(span.url);
         if (url === null) return [{ type: "text", text: `${span.text} (${span.url})` }];
@@ -60,7 +60,7 @@ function contextElement(span: Span): (PlainTextElement | MrkdwnElement)[] {
     case "channel":
       return isId(span.channelId) ? [markup(`<#${span.channelId}>`)] : plainElement(span.channelId);
     case "time":
-      return [markup(`<!date^${seconds(span.ms)}^${dateFormat}|${plainTime(span.ms)}>`)];
+      return [markup(`<!date^${toSeconds(span.ms)}^${dateFormat}|${plainTime(span.ms)}>`)];
     case "link": {
       const url = linkUrl(span.url);
       if (url === null) return [{ type: "plain_text", text: `${span.text} (${span.url})`, emoji: false }];
@@ -77,7 +77,7 @@ export function escapeMarkup(text: string): string {
 }
 
 const dateFormat = "{date_short_pretty} {time}";
-const seconds = (ms: number): number => Math.floor(ms / 1000);
+const toSeconds = (ms: number): number => Math.floor(ms / 1000);
 const plainElement = (text: string): PlainTextElement[] =>
   text === "" ? [] : [{ type: "plain_text", text, emoji: false }];
 const leaf = (text: string): RichTextElement[] => (text === "" ? [] : [{ type: "text", text }]);

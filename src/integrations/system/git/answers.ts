@@ -6,7 +6,7 @@ import type { CommitInfo } from "../../../core/ports/git.ts";
 import { type Block, isObjectId, type TreeEntry } from "./host.ts";
 
 /** A commit of GitHub or Gitea, from a list or from the Git database. */
-export function commitOf(commit: Json | undefined): CommitInfo {
+export function toCommitInfo(commit: Json | undefined): CommitInfo {
   return {
     id: textAt(commit, "sha"),
     parents: listAt(commit, "parents").map((one) => textAt(one, "sha")),
@@ -17,7 +17,7 @@ export function commitOf(commit: Json | undefined): CommitInfo {
 
 export const ifValid = (commit: CommitInfo): CommitInfo | null => (isObjectId(commit.id) ? commit : null);
 
-export function entryIn(folder: TreeEntry, entry: Json): TreeEntry {
+export function findEntry(folder: TreeEntry, entry: Json): TreeEntry {
   const name = textAt(entry, "name") || textAt(entry, "path");
   return {
     path: folder.path === "" ? name : `${folder.path}/${name}`,
@@ -31,10 +31,10 @@ export interface CheckResult {
   readonly state: "passed" | "pending" | "failed";
 }
 
-export const unblocked: Block = { blockedBy: null, says: "" };
+export const unblocked: Block = { blockedBy: null, statusText: "" };
 export const stillLooking: Block = {
   blockedBy: "checks",
-  says: "the host has not decided yet whether it can be merged",
+  statusText: "the host has not decided yet whether it can be merged",
 };
 
 /** In a host's patterns for checks and branches, `*` matches slashes too. */
@@ -45,9 +45,12 @@ export function matchesGlob(pattern: string, name: string): boolean {
 
 /** Every reported check counts, required or not. `missing` are required checks that have not been reported. */
 export function blockOfChecks(checks: readonly CheckResult[], missing: readonly string[]): Block | null {
-  const named = (state: CheckResult["state"]) => checks.filter((one) => one.state === state).map(({ name }) => name);
+  const named = (state: CheckResult["state"]) =>
+    checks.filter((check) => check.state === state).map(({ name }) => name);
   const listed = (names: readonly string[]) => [...new Set(names)].slice(0, 10).join(", ").slice(0, 300);
   const [failed, waiting] = [named("failed"), [...named("pending"), ...missing]];
-  if (failed.length > 0) return { blockedBy: "failed", says: `checks failed: ${listed(failed)}` };
-  return waiting.length > 0 ? { blockedBy: "checks", says: `checks have not finished: ${listed(waiting)}` } : null;
+  if (failed.length > 0) return { blockedBy: "failed", statusText: `checks failed: ${listed(failed)}` };
+  return waiting.length > 0
+    ? { blockedBy: "checks", statusText: `checks have not finished: ${listed(waiting)}` }
+    : null;
 }

@@ -19,7 +19,7 @@ export interface ArchivedFile {
 const smallBytes = 65_536;
 
 /** Throws for a damaged archive. */
-export async function* filesIn(zip: Buffer): AsyncGenerator<ArchivedFile> {
+export async function* readArchiveFiles(zip: Buffer): AsyncGenerator<ArchivedFile> {
   const bytes = new Uint8Array(zip.buffer, zip.byteOffset, zip.length);
   const reader = new ZipReader(new Uint8ArrayReader(bytes), { useWebWorkers: false, filenameEncoding: "utf-8" });
   let count = 0;
@@ -27,18 +27,18 @@ export async function* filesIn(zip: Buffer): AsyncGenerator<ArchivedFile> {
     if (++count % 200 === 0) await setImmediate();
     if (entry.directory) continue;
     const path = entry.filename.slice(entry.filename.indexOf("/") + 1);
-    yield { path, mode: modeOf(entry), size: entry.uncompressedSize, content: () => contentOf(zip, entry) };
+    yield { path, mode: entryMode(entry), size: entry.uncompressedSize, content: () => inflateEntry(zip, entry) };
   }
 }
 
-function modeOf({ externalFileAttributes }: Entry): string {
+function entryMode({ externalFileAttributes }: Entry): string {
   const unix = externalFileAttributes >>> 16;
   if ((unix & 0o170000) === 0o120000) return modes.link;
   return (unix & 0o100) === 0 ? modes.file : modes.program;
 }
 
 /** zip.js sets up web streams for each file, which is too slow for ten thousand small ones. APPNOTE.TXT 4.3.7 has the header. */
-async function contentOf(zip: Buffer, entry: Entry): Promise<Buffer> {
+async function inflateEntry(zip: Buffer, entry: Entry): Promise<Buffer> {
   const { offset, compressedSize, uncompressedSize, compressionMethod } = entry;
   const start = offset + 30 + zip.readUInt16LE(offset + 26) + zip.readUInt16LE(offset + 28);
   const packed = zip.subarray(start, start + compressedSize);

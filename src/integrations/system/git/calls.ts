@@ -1,5 +1,5 @@
 // Makes the API calls for one repository.
-// A failed read is thrown as `Refused`, and `caught` turns it back into a value.
+// A failed read is thrown as `Refused`, and `catchRefusal` turns it back into a value.
 
 import { at, type Json, listAt, textAt } from "../../../core/json/json.ts";
 import { tryJson } from "../../../core/json/read-json.ts";
@@ -18,7 +18,7 @@ export class Refused extends Error {
   }
 }
 
-export async function caught<T>(work: () => Promise<T>): Promise<T | Refusal> {
+export async function catchRefusal<T>(work: () => Promise<T>): Promise<T | Refusal> {
   try {
     return await work();
   } catch (error) {
@@ -38,7 +38,7 @@ export interface Connection {
 
 type Query = Readonly<Record<string, string>>;
 
-export interface Paging {
+export interface PagingOptions {
   /** The list's key in the answer. Default: the answer is the list. */
   readonly key?: string;
   readonly query?: Query;
@@ -89,7 +89,7 @@ export class Calls {
     if (answer.kind !== "refused" || answer.status !== 403 || !answer.says) return answer;
     // GitHub's hourly limit is a 403 without Retry-After.
     if (/rate limit/i.test(answer.says)) return { ...answer, refusal: this.api.unreachable("it is asked too often") };
-    return { ...answer, refusal: this.api.says(`${answer.why} (${answer.says})`) };
+    return { ...answer, refusal: this.api.message(`${answer.why} (${answer.says})`) };
   }
 
   /** null for 404. */
@@ -108,7 +108,7 @@ export class Calls {
   }
 
   /** Yields the items of all pages. A list that is longer is refused, unless `maxPages` cuts it. */
-  async *each(path: string, { key, query, maxPages }: Paging = {}): AsyncGenerator<Json> {
+  async *each(path: string, { key, query, maxPages }: PagingOptions = {}): AsyncGenerator<Json> {
     for (let page = 1; page <= (maxPages ?? 100); page += 1) {
       const found = await this.read(path, { ...query, ...this.#pageSize, page: String(page) });
       // Gitea writes an empty list as null. Anything else that is no list must not count as "no checks".
@@ -119,12 +119,12 @@ export class Calls {
       // Gitea's admin can lower the size of a page, so only an empty one is surely the last.
       if (items.length < Number(this.#pageSize.per_page ?? 1)) return;
     }
-    if (maxPages === undefined) throw new Refused(this.api.says(`${path} of ${this.name} is too long to read`));
+    if (maxPages === undefined) throw new Refused(this.api.message(`${path} of ${this.name} is too long to read`));
   }
 
-  async all(path: string, paging?: Paging): Promise<readonly Json[]> {
+  async all(path: string, pagingOptions?: PagingOptions): Promise<readonly Json[]> {
     const all: Json[] = [];
-    for await (const one of this.each(path, paging)) all.push(one);
+    for await (const one of this.each(path, pagingOptions)) all.push(one);
     return all;
   }
 
@@ -143,15 +143,15 @@ export class Calls {
       got = await client.file(next, { ...limits, as: next.origin === url.origin ? "bot" : "nobody" });
     if (isRefusal(got)) throw new Refused(got);
     if (got.status === 404) throw this.#missing(path);
-    if (got.status !== 200) throw new Refused(got.refusal ?? this.api.says(`it answered ${got.status}`));
+    if (got.status !== 200) throw new Refused(got.refusal ?? this.api.message(`it answered ${got.status}`));
     return got.bytes;
   }
 
   /** Never retries. */
   async write<T>({ moved, value, ...ask }: Write<T>): Promise<HostAnswer<T>> {
     const answer = await this.send(ask);
-    const unknown = (why: string) => ({ kind: "unknown", says: `${this.api.system}: ${why}` }) as const;
-    if (answer.kind === "unknown") return { kind: "unknown", says: answer.says };
+    const unknown = (why: string) => ({ kind: "unknown", message: `${this.api.system}: ${why}` }) as const;
+    if (answer.kind === "unknown") return { kind: "unknown", message: answer.says };
     if (answer.kind === "answer") {
       if (answer.status === 404) return { kind: "refused", refusal: this.#missing(ask.path).refusal };
       const made = value(answer.body);
@@ -162,8 +162,8 @@ export class Calls {
     // GitHub says only "Validation Failed", and gives the reason in a list.
     const detail = serverErrorMessage(at(tryJson(answer.text ?? ""), "errors", 0) ?? null, "");
     if (moved?.test(`${answer.status} ${answer.says} ${detail}`))
-      return { kind: "moved", says: detail || answer.says || answer.why };
-    return { kind: "refused", refusal: detail === "" ? answer.refusal : this.api.says(detail) };
+      return { kind: "moved", message: detail || answer.says || answer.why };
+    return { kind: "refused", refusal: detail === "" ? answer.refusal : this.api.message(detail) };
   }
 
   notUnderstood(): Refused {
@@ -184,4 +184,4 @@ export class Calls {
 }
 
 /** Encodes a branch or a file for a path in which its slashes stay. */
-export const inPath = (name: string): string => name.split("/").map(encodeURIComponent).join("/");
+export const encodePath = (name: string): string => name.split("/").map(encodeURIComponent).join("/");

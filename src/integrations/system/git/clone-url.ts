@@ -14,7 +14,7 @@ const sshHosts = new Map([
 ]);
 
 /** All three hosts ignore the case of a repository's name. */
-function addressOf(written: string): Address | null {
+function parseAddress(written: string): Address | null {
   const text = written.trim().toLowerCase();
   const url = URL.parse(text.includes("://") ? text : `ssh://${text.replace(/:\/?/, "/")}`);
   if (url === null || !["https:", "http:", "ssh:"].includes(url.protocol) || url.search + url.hash !== "") return null;
@@ -26,7 +26,7 @@ function addressOf(written: string): Address | null {
 }
 
 export function isSameUrl(one: string, other: string): boolean {
-  const [a, b] = [addressOf(one), addressOf(other)];
+  const [a, b] = [parseAddress(one), parseAddress(other)];
   return a !== null && b !== null && a.host === b.host && a.path === b.path && a.port === b.port;
 }
 

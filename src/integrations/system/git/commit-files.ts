@@ -2,9 +2,9 @@
 
 import { setImmediate } from "node:timers/promises";
 import { refuse } from "../../../core/refusal.ts";
-import { type ArchivedFile, filesIn } from "./archive.ts";
+import { type ArchivedFile, readArchiveFiles } from "./archive.ts";
 import { Refused } from "./calls.ts";
-import { contentOf, folderOf, objectId, rootOf, treeId } from "./files.ts";
+import { objectId, parentFolder, readContent, rootEntry, treeId } from "./files.ts";
 import { type Host, modes, type TreeEntry } from "./host.ts";
 
 export const treeLimits = { files: 50_000, bytes: 250_000_000, fileBytes: 20_000_000, calls: 200, ms: 180_000 };
@@ -39,23 +39,24 @@ export function budgetFor(name: string, limits = treeLimits): Budget {
 /** Compares the archive's folders with the host's by their Git ids, and fetches what differs. Submodules are left out. */
 export async function commitFiles(host: Host, commit: string, budget: Budget): Promise<readonly ArchivedFile[]> {
   const archived = await archivedFiles(await host.archive(commit), commit, budget);
-  const folderIds = await folderIdsOf(archived, commit, budget);
+  const folderIds = await computeFolderIds(archived, commit, budget);
   const byPath = new Map(archived.map((one) => [one.path, one]));
   const whole = new Set<string>();
   const single: ArchivedFile[] = [];
-  const folders = [rootOf(commit)];
+  const folders = [rootEntry(commit)];
   for (const folder of folders) {
     budget.spend("calls", 1);
     for (const entry of await host.list(commit, folder)) {
       const own = byPath.get(entry.path);
       if (entry.mode === modes.submodule) continue;
       if (entry.mode !== modes.folder)
-        single.push(own?.id === entry.id ? { ...own, mode: entry.mode } : await fetched(host, entry, budget));
+        single.push(own?.id === entry.id ? { ...own, mode: entry.mode } : await fetchFile(host, entry, budget));
       else if (folderIds.get(entry.path) === entry.id) whole.add(entry.path);
       else folders.push(entry);
     }
   }
-  const isInWhole = (path: string): boolean => path !== "" && (whole.has(folderOf(path)) || isInWhole(folderOf(path)));
+  const isInWhole = (path: string): boolean =>
+    path !== "" && (whole.has(parentFolder(path)) || isInWhole(parentFolder(path)));
   return [...single, ...archived.filter(({ path }) => isInWhole(path))];
 }
 
@@ -63,7 +64,7 @@ async function archivedFiles(zip: Buffer, commit: string, budget: Budget): Promi
   const files: File[] = [];
   let unpausedBytes = 0;
   try {
-    for await (const file of filesIn(zip)) {
+    for await (const file of readArchiveFiles(zip)) {
       count(file, budget);
       files.push({ ...file, id: objectId("blob", await file.content(), commit) });
       unpausedBytes += file.size;
@@ -75,9 +76,9 @@ async function archivedFiles(zip: Buffer, commit: string, budget: Budget): Promi
   return files;
 }
 
-async function fetched(host: Host, entry: TreeEntry, budget: Budget): Promise<ArchivedFile> {
+async function fetchFile(host: Host, entry: TreeEntry, budget: Budget): Promise<ArchivedFile> {
   budget.spend("calls", 1);
-  const content = await contentOf(host, entry);
+  const content = await readContent(host, entry);
   const file = { ...entry, size: content.length, content: async () => content };
   count(file, budget);
   return file;
@@ -92,24 +93,24 @@ function count({ path, size }: ArchivedFile, budget: Budget): void {
   budget.spend("bytes", size);
 }
 
-async function folderIdsOf(
+async function computeFolderIds(
   files: readonly File[],
   commit: string,
   budget: Budget,
 ): Promise<ReadonlyMap<string, string>> {
   const inside = new Map<string, TreeEntry[]>();
   for (const file of files) {
-    for (let path = folderOf(file.path); !inside.has(path); path = folderOf(path)) {
+    for (let path = parentFolder(file.path); !inside.has(path); path = parentFolder(path)) {
       budget.spend("files", 1);
       inside.set(path, []);
     }
-    inside.get(folderOf(file.path))?.push(file);
+    inside.get(parentFolder(file.path))?.push(file);
   }
   const ids = new Map<string, string>();
   // The longest path first, so that a folder comes after those in it.
   for (const [path, entries] of [...inside].sort(([a], [b]) => b.length - a.length)) {
     const id = treeId(entries, commit);
-    inside.get(folderOf(path))?.push({ path, mode: modes.folder, id });
+    inside.get(parentFolder(path))?.push({ path, mode: modes.folder, id });
     if (ids.set(path, id).size % 200 === 0) await setImmediate();
   }
   return ids;

@@ -22,9 +22,9 @@ export function treeId(entries: readonly TreeEntry[], like = ""): string {
   return objectId("tree", Buffer.concat(rows.sort((a, b) => a.key.compare(b.key)).flatMap(({ row }) => row)), like);
 }
 
-export const folderOf = (path: string): string => path.slice(0, Math.max(0, path.lastIndexOf("/")));
+export const parentFolder = (path: string): string => path.slice(0, Math.max(0, path.lastIndexOf("/")));
 
-export function rootOf(commit: string): TreeEntry {
+export function rootEntry(commit: string): TreeEntry {
   if (isObjectId(commit)) return { path: "", mode: modes.folder, id: commit };
   const hint = "Name a branch, or a commit by its full id.";
   throw new Refused(refuse("bad-argument", `“${commit.slice(0, 80)}” is not the id of a commit.`, hint));
@@ -32,24 +32,24 @@ export function rootOf(commit: string): TreeEntry {
 
 /** Links are not followed. */
 export async function entryAt(host: Pick<Host, "list">, commit: string, path: string): Promise<TreeEntry | null> {
-  if (path === "") return rootOf(commit);
-  const folder = await entryAt(host, commit, folderOf(path));
+  if (path === "") return rootEntry(commit);
+  const folder = await entryAt(host, commit, parentFolder(path));
   if (folder?.mode !== modes.folder) return null;
   return (await host.list(commit, folder)).find((one) => one.path === path) ?? null;
 }
 
 export const isFile = ({ mode }: TreeEntry): boolean => mode.startsWith("100");
 
-export async function contentOf(host: Host, { id, path }: TreeEntry): Promise<Buffer> {
+export async function readContent(host: Host, { id, path }: TreeEntry): Promise<Buffer> {
   const content = await host.blob(id);
   if (objectId("blob", content, id) === id) return content;
-  throw new Refused(host.calls.api.says(`it did not send all of ${path}, which may be too large`));
+  throw new Refused(host.calls.api.message(`it did not send all of ${path}, which may be too large`));
 }
 
 export async function readText(host: Host, commit: string, path: string): Promise<string | null> {
   const entry = await entryAt(host, commit, path);
   if (entry === null) return null;
-  const content = isFile(entry) ? await contentOf(host, entry) : null;
+  const content = isFile(entry) ? await readContent(host, entry) : null;
   if (content !== null && isUtf8(content)) return content.toString("utf8");
   const message = `${path} in ${host.calls.name} is not ${content === null ? "a regular file" : "UTF-8 text"}.`;
   throw new Refused(refuse("unreadable-file", message, "Make this change in Git by hand."));

@@ -31,7 +31,7 @@ export interface CheckedCommit extends Omit<NewCommit, "files"> {
   readonly files: readonly (TreeEntry & { readonly base64: string })[];
 }
 
-export type Block = Pick<PullRequest, "blockedBy" | "says">;
+export type Block = Pick<PullRequest, "blockedBy" | "statusText">;
 
 export interface HostedPullRequest extends Omit<PullRequest, keyof Block> {
   readonly createdAtMs: number;

@@ -6,13 +6,13 @@ import type { Refusal } from "../../../core/refusal.ts";
 import { formatDuration } from "../../../core/time/duration.ts";
 import type { JsonApi } from "../../https/json.ts";
 import type { Credential } from "../github-app.ts";
-import { type Connection, caught } from "./calls.ts";
+import { type Connection, catchRefusal } from "./calls.ts";
 import { cloneUrls, isSameUrl } from "./clone-url.ts";
-import { readText, rootOf } from "./files.ts";
+import { readText, rootEntry } from "./files.ts";
 import { type Host, isBranchName, isObjectId } from "./host.ts";
 import type { HostedSettings, HostSettings } from "./settings.ts";
 import { treeCache } from "./tree-cache.ts";
-import { answered, closePullRequest, commit, deleteBranch, merge, openPullRequest, withBlock } from "./writes.ts";
+import { closePullRequest, commit, deleteBranch, merge, openPullRequest, toHostAnswer, withBlock } from "./writes.ts";
 
 type Repository = Omit<GitRepository, "system" | "identity" | "clusters">;
 
@@ -30,10 +30,12 @@ export function openServer(
   const open = (name: string, deadlineMs?: number): Host =>
     hostOf({ api, credential, name, ...(deadlineMs !== undefined && { signal: AbortSignal.timeout(deadlineMs) }) });
   return {
-    repositories: repositories.map((one) => repositoryOf(one, (deadlineMs) => open(one.name, deadlineMs))),
+    repositories: repositories.map((repository) =>
+      createRepository(repository, (deadlineMs) => open(repository.name, deadlineMs)),
+    ),
     async examine() {
       for (const { name } of repositories) {
-        const refusal = await caught(() => open(name).checkWritable());
+        const refusal = await catchRefusal(() => open(name).checkWritable());
         if (refusal !== null) return refusal;
       }
       return null;
@@ -41,7 +43,7 @@ export function openServer(
   };
 }
 
-function repositoryOf(settings: HostedSettings, within: (deadlineMs?: number) => Host): Repository {
+function createRepository(settings: HostedSettings, within: (deadlineMs?: number) => Host): Repository {
   const host = within();
   const urls = [...cloneUrls(host.web, settings.name), ...settings.urls];
   const page = host.calls.api.page(`/${settings.name}`, host.web) ?? `${new URL(host.web).origin}/${settings.name}`;
@@ -50,7 +52,7 @@ function repositoryOf(settings: HostedSettings, within: (deadlineMs?: number) =>
     matches: (url) => urls.some((own) => isSameUrl(own, url)),
     commitUrl: (id) => `${page}${host.commitPath}${id}`,
     head: (name) =>
-      caught(async () => {
+      catchRefusal(async () => {
         const isDefault = name === "" || name === "HEAD";
         const branch = isDefault
           ? textAt(await host.calls.read(""), "default_branch")
@@ -62,26 +64,26 @@ function repositoryOf(settings: HostedSettings, within: (deadlineMs?: number) =>
         return id === null ? null : { branch, commit: id };
       }),
     withTree: (id, use) =>
-      caught(async () => {
+      catchRefusal(async () => {
         const { writeTree } = await import("./write-tree.ts");
-        return treeCache().use(`${urls[0]} ${rootOf(id).id}`, (folder) => writeTree(host, id, folder), use);
+        return treeCache().use(`${urls[0]} ${rootEntry(id).id}`, (folder) => writeTree(host, id, folder), use);
       }),
-    readFile: (id, path) => caught(() => readText(host, id, path)),
-    commitsBetween: (from, to) => caught(() => host.commitsBetween(rootOf(from).id, rootOf(to).id)),
+    readFile: (id, path) => catchRefusal(() => readText(host, id, path)),
+    commitsBetween: (from, to) => catchRefusal(() => host.commitsBetween(rootEntry(from).id, rootEntry(to).id)),
     mergeObstacle: async (branch, withinMs) =>
       settings.checksStartWithinMs >= withinMs
         ? `a pull request waits ${formatDuration(settings.checksStartWithinMs)} for its checks to start (checksStartWithin)`
-        : caught(() => host.mergeObstacle(branch)),
-    commit: (wanted, deadlineMs) => answered(() => commit(within(deadlineMs), settings, wanted)),
-    deleteBranch: (branch) => answered(() => deleteBranch(host, settings, branch)),
-    openPullRequest: (wanted, deadlineMs) => answered(() => openPullRequest(within(deadlineMs), settings, wanted)),
+        : catchRefusal(() => host.mergeObstacle(branch)),
+    commit: (wanted, deadlineMs) => toHostAnswer(() => commit(within(deadlineMs), settings, wanted)),
+    deleteBranch: (branch) => toHostAnswer(() => deleteBranch(host, settings, branch)),
+    openPullRequest: (wanted, deadlineMs) => toHostAnswer(() => openPullRequest(within(deadlineMs), settings, wanted)),
     findPullRequest: (branch) =>
-      caught(async () => {
+      catchRefusal(async () => {
         const number = await host.findPullRequest(branch);
         return number === null ? null : withBlock(await host.pullRequest(number), settings);
       }),
-    pullRequest: (number) => caught(async () => withBlock(await host.pullRequest(number), settings)),
-    merge: (number, head, deadlineMs) => answered(() => merge(within(deadlineMs), settings, { number, head })),
-    closePullRequest: (number) => answered(() => closePullRequest(host, number)),
+    pullRequest: (number) => catchRefusal(async () => withBlock(await host.pullRequest(number), settings)),
+    merge: (number, head, deadlineMs) => toHostAnswer(() => merge(within(deadlineMs), settings, { number, head })),
+    closePullRequest: (number) => toHostAnswer(() => closePullRequest(host, number)),
   };
 }

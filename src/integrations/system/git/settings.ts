@@ -5,11 +5,11 @@ import { type Json, listAt, textAt } from "../../../core/json/json.ts";
 import type { RepositorySettings } from "../../../core/ports/git.ts";
 import { cloneUrls, githubWeb, isSameUrl } from "./clone-url.ts";
 
-const matching = (pattern: string, example: string) =>
+const patternSetting = (pattern: string, example: string) =>
   s.kind<string>({ type: "string", pattern, maxLength: 500, examples: [example] });
 
 const place = s.object("Where one value of one workload is written.", ["workload", "value", "file"], {
-  workload: matching("^[^:/ ]+:[^:/ ]+/[^:/ ]+$", "production:shop/checkout")("CLUSTER:NAMESPACE/NAME."),
+  workload: patternSetting("^[^:/ ]+:[^:/ ]+/[^:/ ]+$", "production:shop/checkout")("CLUSTER:NAMESPACE/NAME."),
   value: s.choice(["image", "replicas"])("Which value."),
   container: s.text("The container whose image it is. By default any."),
   file: s.text("The file's path in the repository.", { examples: ["apps/checkout/values.yaml"] }),
@@ -19,7 +19,7 @@ const place = s.object("Where one value of one workload is written.", ["workload
 });
 
 const repository = s.object("One repository.", ["name"], {
-  name: matching("^[\\w-][\\w.-]*(/\\.*[\\w-][\\w.-]*)+$", "acme/deploy")("OWNER/NAME, or GitLab's full path."),
+  name: patternSetting("^[\\w-][\\w.-]*(/\\.*[\\w-][\\w.-]*)+$", "acme/deploy")("OWNER/NAME, or GitLab's full path."),
   delivery: s.choice(["commit", "pullRequest"])("A commit to the branch, or a pull request that the bot merges.", {
     default: "pullRequest",
   }),
@@ -34,7 +34,10 @@ const repository = s.object("One repository.", ["name"], {
   checksStartWithin: s.duration("How long a new pull request waits for its checks to show up.", { default: "30s" }),
   urls: s.list(
     "Further addresses by which apps name it, such as one inside the cluster.",
-    matching("^([a-z+]+://[^/ ]+/|[^/: ]+:)[^ ]+$", "http://gitea.git.svc:3000/acme/deploy.git")("A clone address."),
+    patternSetting(
+      "^([a-z+]+://[^/ ]+/|[^/: ]+:)[^ ]+$",
+      "http://gitea.git.svc:3000/acme/deploy.git",
+    )("A clone address."),
     { default: [] },
   ),
   allowedRemotes: s.list(
@@ -82,7 +85,7 @@ export function duplicateRepositories(servers: Json, section: string): readonly 
   return all.flatMap(({ path, name, urls }, index) => {
     const isSame = (other: string) => urls.some((url) => url === other || isSameUrl(url, other));
     const first = all.slice(0, index).find((one) => one.urls.some(isSame));
-    const says = `The repository ${name} has the same address as ${first?.name} above. List each repository once.`;
-    return first === undefined ? [] : [{ path, says, came: name }];
+    const message = `The repository ${name} has the same address as ${first?.name} above. List each repository once.`;
+    return first === undefined ? [] : [{ path, message, actual: name }];
   });
 }

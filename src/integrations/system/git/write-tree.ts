@@ -3,7 +3,7 @@
 import { mkdir, symlink, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { budgetFor, commitFiles, treeLimits } from "./commit-files.ts";
-import { folderOf } from "./files.ts";
+import { parentFolder } from "./files.ts";
 import { type Host, modes } from "./host.ts";
 import type { Folder } from "./tree-cache.ts";
 
@@ -15,7 +15,8 @@ export async function writeTree(host: Host, commit: string, folder: Folder, limi
   const budget = budgetFor(host.calls.name, limits);
   const files = await commitFiles(host, commit, budget);
   const folders = new Set<string>();
-  for (const file of files) for (let path = folderOf(file.path); path !== ""; path = folderOf(path)) folders.add(path);
+  for (const file of files)
+    for (let path = parentFolder(file.path); path !== ""; path = parentFolder(path)) folders.add(path);
   const blocks = files.reduce((sum, { size }) => sum + Math.ceil(size / blockBytes), folders.size + 1);
   await folder.reserve(blocks * blockBytes);
 

@@ -4,19 +4,19 @@ import { textAt } from "../../../core/json/json.ts";
 import type { CommitInfo, HostAnswer, NewCommit, NewPullRequest, PullRequest } from "../../../core/ports/git.ts";
 import { isRefusal, refuse } from "../../../core/refusal.ts";
 import { unblocked } from "./answers.ts";
-import { caught, Refused } from "./calls.ts";
+import { catchRefusal, Refused } from "./calls.ts";
 import { entryAt, isFile, objectId } from "./files.ts";
 import { type Block, type CheckedCommit, type Host, type HostedPullRequest, isBranchName } from "./host.ts";
 import type { HostedSettings } from "./settings.ts";
 
-export async function answered<T>(write: () => Promise<HostAnswer<T>>): Promise<HostAnswer<T>> {
-  const answer = await caught(write);
+export async function toHostAnswer<T>(write: () => Promise<HostAnswer<T>>): Promise<HostAnswer<T>> {
+  const answer = await catchRefusal(write);
   return isRefusal(answer) ? { kind: "refused", refusal: answer } : answer;
 }
 
-const moved = (says: string) => ({ kind: "moved", says }) as const;
+const movedAnswer = (message: string) => ({ kind: "moved", message }) as const;
 const done = { kind: "done", value: null } as const;
-const notStarted: Block = { blockedBy: "checks", says: "checks may not have started yet" };
+const notStarted: Block = { blockedBy: "checks", statusText: "checks may not have started yet" };
 
 function requireBranch({ name, branches }: HostedSettings, branch: string): void {
   if (isBranchName(branch) && (branches.length === 0 || branches.includes(branch))) return;
@@ -36,12 +36,12 @@ export async function commit(host: Host, settings: HostedSettings, wanted: NewCo
   for (const { path, before, after } of wanted.files) {
     const entry = await entryAt(host, parent, path);
     if (entry === null || !isFile(entry) || entry.id !== objectId("blob", Buffer.from(before), parent))
-      return moved(`${path} is not as it was read`);
+      return movedAnswer(`${path} is not as it was read`);
     files.push({ ...entry, base64: Buffer.from(after).toString("base64") });
   }
   const head = await host.branchHead(branch);
   if (isNewBranch && head !== null && (await isOthers(host, settings, branch)))
-    return moved(`the branch ${branch} exists`);
+    return movedAnswer(`the branch ${branch} exists`);
   if (head !== null && (await host.needsPullRequest(branch))) {
     const message = `The branch ${branch} of ${settings.name} is protected, so it takes only pull requests.`;
     const hint = "The admin of the bot sets `delivery: pullRequest` for the repository.";
@@ -49,7 +49,7 @@ export async function commit(host: Host, settings: HostedSettings, wanted: NewCo
   }
   // Gitea takes two calls for a new branch. One that is still at the parent is left from a try that ended between them.
   if (head !== parent && !(isNewBranch && head === null))
-    return moved(isNewBranch ? `the branch ${branch} exists` : `the branch ${branch} has moved`);
+    return movedAnswer(isNewBranch ? `the branch ${branch} exists` : `the branch ${branch} has moved`);
   return host.commit({ ...wanted, isNewBranch: head === null, files });
 }
 
@@ -62,7 +62,7 @@ export async function deleteBranch(host: Host, settings: HostedSettings, branch:
   const answer = await host.deleteBranch(branch);
   if (answer.kind === "done") return done;
   // Hosts delete the branch of a merged pull request by themselves, a moment later.
-  return (await caught(() => host.branchHead(branch))) === null ? done : answer;
+  return (await catchRefusal(() => host.branchHead(branch))) === null ? done : answer;
 }
 
 export async function withBlock(found: HostedPullRequest, settings: HostedSettings): Promise<PullRequest> {
@@ -92,13 +92,13 @@ export async function merge(
   { number, head }: Pick<PullRequest, "number" | "head">,
 ): Promise<HostAnswer<string>> {
   const found = await host.pullRequest(number);
-  if (found.head !== head) return moved("somebody has pushed to the pull request");
+  if (found.head !== head) return movedAnswer("somebody has pushed to the pull request");
   if (found.mergedAs !== null) return { kind: "done", value: found.mergedAs };
-  if (found.state !== "open") return moved(`the pull request is ${found.state}`);
+  if (found.state !== "open") return movedAnswer(`the pull request is ${found.state}`);
   requireBranch(settings, found.base);
-  const { blockedBy, says } = await withBlock(found, settings);
+  const { blockedBy, statusText } = await withBlock(found, settings);
   if (blockedBy === null) return host.merge(found);
-  const message = `Pull request ${number} of ${settings.name} can't be merged: ${says}.`;
+  const message = `Pull request ${number} of ${settings.name} can't be merged: ${statusText}.`;
   return { kind: "refused", refusal: refuse("target-refuses", message, `Look at it: ${found.url}`) };
 }
 
@@ -108,7 +108,7 @@ export async function closePullRequest(host: Host, number: number): Promise<Host
     if (answer.kind !== "done") return answer;
   }
   // A host may accept the call for a pull request that was merged a moment before.
-  const after = await caught(() => host.pullRequest(number));
-  if (isRefusal(after) || after.state === "open") return { kind: "unknown", says: "it is not seen to be closed" };
-  return after.state === "merged" ? moved("the pull request is merged") : done;
+  const after = await catchRefusal(() => host.pullRequest(number));
+  if (isRefusal(after) || after.state === "open") return { kind: "unknown", message: "it is not seen to be closed" };
+  return after.state === "merged" ? movedAnswer("the pull request is merged") : done;
 }

@@ -30,7 +30,7 @@ const skewMs = 5 * minuteMs;
 export const runPath = (runId: string) => `/pipelineruns/${encodeURIComponent(runId)}`;
 
 /** `place`: a spec or a handle. */
-export function factoryOf(azure: Azure, place: JsonObject, { signal, startedAt }: Call): Factory {
+export function createFactory(azure: Azure, place: JsonObject, { signal, startedAt }: Call): Factory {
   const [group, name] = ["resourceGroupName", "factoryName"].map((key) => encodeURIComponent(textAt(place, key)));
   const id = `/subscriptions/${azure.subscription}/resourceGroups/${group}/providers/Microsoft.DataFactory/factories/${name}`;
   const ask = (asked: JsonRequest) =>

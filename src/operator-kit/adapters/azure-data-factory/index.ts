@@ -2,9 +2,9 @@
 import { textAt } from "../../../core/json/json.ts";
 import { clientCredentials } from "../common/client-credentials.ts";
 import { defineAdapter } from "../common/define.ts";
-import { askOf } from "../common/platform.ts";
-import { networkOf, originOf, type ReadVariable, requiredVariable } from "../common/variables.ts";
-import { type Azure, factoryOf, guid, runPath, title } from "./factory.ts";
+import { createCaller } from "../common/platform.ts";
+import { type ReadVariable, readNetwork, readOrigin, requiredVariable } from "../common/variables.ts";
+import { type Azure, createFactory, guid, runPath, title } from "./factory.ts";
 import { specSchema } from "./spec.ts";
 import { start } from "./start.ts";
 import { readStatus } from "./status.ts";
@@ -24,12 +24,12 @@ export const azureDataFactory = defineAdapter({
     AZURE_DATA_FACTORY_STUDIO_URL: "Optional, for links in a national cloud. Default: https://adf.azure.com",
   },
   runs(named, now) {
-    const azure = azureOf(named, now);
+    const azure = createAzure(named, now);
     return {
-      start: (spec, call) => start(factoryOf(azure, spec, call), spec, call),
-      look: (handle, call) => readStatus(factoryOf(azure, handle, call), handle),
+      start: (spec, call) => start(createFactory(azure, spec, call), spec, call),
+      look: (handle, call) => readStatus(createFactory(azure, handle, call), handle),
       cancel: (handle, call) =>
-        factoryOf(azure, handle, call).ask({
+        createFactory(azure, handle, call).ask({
           method: "POST",
           path: `${runPath(textAt(handle, "runId"))}/cancel`,
           // Without this, the pipelines that this one started keep running.
@@ -39,18 +39,18 @@ export const azureDataFactory = defineAdapter({
   },
 });
 
-function azureOf(named: ReadVariable, now: () => number): Azure {
+function createAzure(named: ReadVariable, now: () => number): Azure {
   const tenant = requiredVariable(named, "AZURE_TENANT_ID", "the id or domain of the tenant", /^[a-z0-9][a-z0-9.-]*$/i);
   const id = requiredVariable(named, "AZURE_CLIENT_ID", "the application id of the service principal");
   const secret = requiredVariable(named, "AZURE_CLIENT_SECRET", "the value of its client secret");
   const subscription = requiredVariable(named, "AZURE_SUBSCRIPTION_ID", "the id of the subscription, a GUID", guid);
-  const base = originOf(named, "AZURE_RESOURCE_MANAGER_URL", "https://management.azure.com");
-  const url = `${originOf(named, "AZURE_AUTHORITY_HOST", "https://login.microsoftonline.com")}/${tenant}/oauth2/v2.0/token`;
-  const network = networkOf(named);
+  const base = readOrigin(named, "AZURE_RESOURCE_MANAGER_URL", "https://management.azure.com");
+  const url = `${readOrigin(named, "AZURE_AUTHORITY_HOST", "https://login.microsoftonline.com")}/${tenant}/oauth2/v2.0/token`;
+  const network = readNetwork(named);
   const client = { ...network, title: "Entra ID", url, id, secret, scope: `${base}/.default`, sentIn: "form" } as const;
   return {
-    ask: askOf({ ...network, title, base, signIn: clientCredentials(client, now) }),
-    studio: originOf(named, "AZURE_DATA_FACTORY_STUDIO_URL", "https://adf.azure.com"),
+    ask: createCaller({ ...network, title, base, signIn: clientCredentials(client, now) }),
+    studio: readOrigin(named, "AZURE_DATA_FACTORY_STUDIO_URL", "https://adf.azure.com"),
     subscription,
     now,
   };

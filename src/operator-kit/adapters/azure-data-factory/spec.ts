@@ -1,13 +1,13 @@
 // The spec schema of an Azure Data Factory pipeline run, and its check for conflicting fields.
 // The keys are those of DataOS's operator, and the patterns are Azure's.
 import { type JsonObject, mapAt } from "../../../core/json/json.ts";
-import { specSchemaOf } from "../common/define.ts";
+import { buildSpecSchema } from "../common/define.ts";
 import { guid } from "./factory.ts";
 
 /** A pipeline that declares this parameter gets the run's key in it. */
 export const keyParameter = "countersignKey";
 
-export const specSchema = specSchemaOf("Pipeline run", ["resourceGroupName", "factoryName", "pipelineName"], {
+export const specSchema = buildSpecSchema("Pipeline run", ["resourceGroupName", "factoryName", "pipelineName"], {
   resourceGroupName: {
     title: "Resource group",
     description: "The name of the resource group that holds the factory.",
@@ -57,7 +57,7 @@ export const specSchema = specSchemaOf("Pipeline run", ["resourceGroupName", "fa
 });
 
 /** Data Factory silently ignores each of these, and would run more or other work than was approved. */
-export function conflictIn(spec: JsonObject): string | null {
+export function findConflict(spec: JsonObject): string | null {
   const names = Object.keys(mapAt(spec, "parameters"));
   const isRerun = spec.referencePipelineRunID !== undefined;
   const starts = ["startActivityName", "startFromFailure"].filter((key) => (spec[key] ?? false) !== false);

@@ -4,12 +4,12 @@ import { type JsonObject, mapAt, textAt } from "../../../core/json/json.ts";
 import type { ApplyCall, Refused, Unknown } from "../../operator.ts";
 import { noRunId, notFoundAgain, refused, type Started, started } from "../common/answers.ts";
 import { type Factory, guid, runPath, title } from "./factory.ts";
-import { conflictIn, keyParameter } from "./spec.ts";
+import { findConflict, keyParameter } from "./spec.ts";
 
 type Outcome = Promise<Started | Refused | Unknown>;
 
 export async function start(factory: Factory, spec: JsonObject, call: ApplyCall): Outcome {
-  const conflict = conflictIn(spec);
+  const conflict = findConflict(spec);
   if (conflict !== null) return refused(conflict);
   if (call.isRepeat) return findAgain(factory, spec, call);
   const path = `/pipelines/${encodeURIComponent(textAt(spec, "pipelineName"))}`;

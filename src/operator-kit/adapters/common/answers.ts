@@ -12,17 +12,21 @@ export interface Started {
 const maxTextLength = 1_000;
 
 export const started = (handle: Handle): Started => ({ kind: "started", handle });
-export const refused = (says: string): Refused => ({ kind: "refused", says: oneLine(says, maxTextLength) });
-export const unknown = (says: string): Unknown => ({ kind: "unknown", says: oneLine(says, maxTextLength) });
+export const refused = (message: string): Refused => ({ kind: "refused", says: oneLine(message, maxTextLength) });
+export const unknown = (message: string): Unknown => ({ kind: "unknown", says: oneLine(message, maxTextLength) });
 
 /** Facts that are empty, or neither text nor number, are left out. */
-export function observed(runtime: Runtime, says: string, facts: Readonly<Record<string, Json | undefined>>): Observed {
+export function observed(
+  runtime: Runtime,
+  message: string,
+  facts: Readonly<Record<string, Json | undefined>>,
+): Observed {
   const shown = Object.entries(facts).flatMap(([name, value]) =>
     typeof value === "number" || (typeof value === "string" && value !== "")
       ? [[name, oneLine(String(value), maxTextLength)] as const]
       : [],
   );
-  const words = oneLine(says, maxTextLength);
+  const words = oneLine(message, maxTextLength);
   return { kind: "observed", runtime, ...(words === "" ? {} : { says: words }), metadata: Object.fromEntries(shown) };
 }
 

@@ -3,7 +3,7 @@ import { at, textAt } from "../../../core/json/json.ts";
 import { call } from "../../../integrations/https/get.ts";
 import type { Refused } from "../../operator.ts";
 import { refused } from "./answers.ts";
-import { bodyOf, formatHttpStatus, noAnswer, type SignIn } from "./platform.ts";
+import { formatHttpStatus, noAnswer, parseBody, type SignIn } from "./platform.ts";
 import type { Network } from "./variables.ts";
 
 export interface Client extends Network {
@@ -30,13 +30,13 @@ export function clientCredentials(client: Client, now: () => number): SignIn {
     return got.token;
   }
   return {
-    secrets: secretsOf(client),
+    secrets: clientSecrets(client),
     async token(signal) {
       if (cached !== null && now() < cached.until) return cached.token;
       const late = refused(noAnswer(client.title, "it did not answer in time"));
       if (signal.aborted) return late;
       pending ??= renew();
-      return until(signal, pending, late);
+      return raceWithSignal(signal, pending, late);
     },
     forget(token) {
       if (cached?.token === token) cached = null;
@@ -45,7 +45,7 @@ export function clientCredentials(client: Client, now: () => number): SignIn {
 }
 
 /** One caller's deadline must not end the request that others wait for. */
-function until<T>(signal: AbortSignal, work: Promise<T>, late: T): Promise<T> {
+function raceWithSignal<T>(signal: AbortSignal, work: Promise<T>, late: T): Promise<T> {
   return new Promise((resolve, reject) => {
     const giveUp = () => resolve(late);
     signal.addEventListener("abort", giveUp, { once: true });
@@ -53,8 +53,8 @@ function until<T>(signal: AbortSignal, work: Promise<T>, late: T): Promise<T> {
   });
 }
 
-const basicOf = ({ id, secret }: Client) => Buffer.from(`${id}:${secret}`).toString("base64");
-const secretsOf = (client: Client) => [client.secret, basicOf(client)];
+const basicAuth = ({ id, secret }: Client) => Buffer.from(`${id}:${secret}`).toString("base64");
+const clientSecrets = (client: Client) => [client.secret, basicAuth(client)];
 
 async function requestToken(client: Client): Promise<{ token: string; lastsMs: number } | Refused> {
   const { title, id, secret, scope, privateAddresses, ca } = client;
@@ -68,12 +68,12 @@ async function requestToken(client: Client): Promise<{ token: string; lastsMs: n
     ...(ca === undefined ? {} : { ca }),
     headers: {
       "content-type": "application/x-www-form-urlencoded",
-      ...(!isInForm && { authorization: `Basic ${basicOf(client)}` }),
+      ...(!isInForm && { authorization: `Basic ${basicAuth(client)}` }),
     },
     body: new URLSearchParams(form).toString(),
   });
   if (called.kind !== "answer") return refused(noAnswer(title, called.why));
-  const body = bodyOf(called.text, secretsOf(client));
+  const body = parseBody(called.text, clientSecrets(client));
   // Entra ID adds lines with trace ids.
   const [words = ""] = (textAt(body, "error_description") || textAt(body, "error")).split(/\.?(?:\r?\n|$)/, 1);
   if (called.status !== 200) return refused(formatHttpStatus(title, called.status, words));

@@ -26,21 +26,21 @@ export function defineAdapter({ runs, ...described }: Definition): PlatformAdapt
   return {
     ...described,
     variables: { ...described.variables, ...networkVariables },
-    open: (named, now = Date.now) => operatorOf(described, runs(named, now)),
+    open: (named, now = Date.now) => createOperator(described, runs(named, now)),
   };
 }
 
-export function specSchemaOf(title: string, required: readonly string[], properties: JsonObject): JsonObject {
+export function buildSpecSchema(title: string, required: readonly string[], properties: JsonObject): JsonObject {
   const $schema = "https://json-schema.org/draft/2020-12/schema";
   return { $schema, title, type: "object", additionalProperties: false, required, properties };
 }
 
-function operatorOf({ type, specSchema }: Pick<Adapter, "type" | "specSchema">, runs: Runs): Operator {
+function createOperator({ type, specSchema }: Pick<Adapter, "type" | "specSchema">, runs: Runs): Operator {
   return {
     type,
     specSchema,
     async apply({ spec }, call) {
-      const answer = wrongIn(specSchema, spec) ?? (await runs.start(spec, call));
+      const answer = checkSpec(specSchema, spec) ?? (await runs.start(spec, call));
       if (answer.kind === "started") return answer;
       if (answer.kind === "unknown") return unknown(answer.says);
       // A refusal of this attempt does not show whether the earlier one started.
@@ -65,7 +65,7 @@ function operatorOf({ type, specSchema }: Pick<Adapter, "type" | "specSchema">, 
 }
 
 /** The bot checks a spec, but against the schema that was registered. What goes into a path is checked here again. */
-function wrongIn(schema: JsonObject, spec: JsonObject): Refused | null {
+function checkSpec(schema: JsonObject, spec: JsonObject): Refused | null {
   for (const [name, property] of Object.entries(mapAt(schema, "properties"))) {
     const value = at(spec, name);
     const pattern = textAt(property, "pattern");

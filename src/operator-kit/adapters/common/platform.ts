@@ -33,7 +33,7 @@ export function fixedToken(token: string): SignIn {
 }
 
 /** A call is sent again only after 401 or 403, which had no effect, and only with a new token. */
-export function askOf(platform: Platform): Ask {
+export function createCaller(platform: Platform): Ask {
   const { signIn } = platform;
   return async (ask) => {
     const token = await signIn.token(ask.signal);
@@ -51,10 +51,10 @@ async function send(platform: Platform, token: string | Refused, ask: JsonReques
   const headers = { accept: "application/json", "user-agent": "countersign-operator/1", ...platform.headers };
   const api = new JsonApi({ ...platform, system: title, headers, secrets: signIn.secrets }).withToken(token);
   const answer = await api.send(ask);
-  const got = { status: answer.status ?? 0, body: bodyOf(answer.text ?? "", [token, ...signIn.secrets]) };
+  const got = { status: answer.status ?? 0, body: parseBody(answer.text ?? "", [token, ...signIn.secrets]) };
   if (answer.kind === "answer" && got.status < 300) return { kind: "answer", ...got };
   const no = answer.kind === "unknown" ? unknown : refused;
-  if (got.status !== 0) return { ...no(formatHttpStatus(title, got.status, errorTextIn(got.body))), ...got };
+  if (got.status !== 0) return { ...no(formatHttpStatus(title, got.status, extractErrorText(got.body))), ...got };
   return { ...no(answer.kind === "refused" ? noAnswer(title, answer.why) : `${textAt(answer, "says")}.`), ...got };
 }
 
@@ -72,13 +72,13 @@ export function formatHttpStatus(title: string, status: number, words: string): 
 }
 
 /** Hightouch names the wrong field under `details`. */
-function errorTextIn(body: JsonObject): string {
+function extractErrorText(body: JsonObject): string {
   const details = body.details === undefined ? "" : serverErrorMessage(null, JSON.stringify(body.details));
   return [serverErrorMessage(body, ""), details].filter((words) => words.length > 2).join(" ");
 }
 
 /** Empty unless it is a JSON object. Secrets are removed after parsing, since a server may write `+` as `\u002B`. */
-export function bodyOf(text: string, secrets: readonly string[]): JsonObject {
+export function parseBody(text: string, secrets: readonly string[]): JsonObject {
   const forms = secrets.flatMap((secret) => [secret, new URLSearchParams({ s: secret }).toString().slice(2)]);
   const clean = (_: string, value: unknown) =>
     typeof value === "string" ? forms.reduce((rest, form) => rest.replaceAll(form, "[redacted]"), value) : value;

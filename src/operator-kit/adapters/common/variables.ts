@@ -27,7 +27,7 @@ export function requiredVariable(named: ReadVariable, variable: string, holds: s
 }
 
 /** The origin, with no slash at its end. A bare host name means https. */
-export function originOf(named: ReadVariable, variable: string, fallback = ""): string {
+export function readOrigin(named: ReadVariable, variable: string, fallback = ""): string {
   const value = optionalVariable(named, variable) || fallback;
   const holds = "It must hold an https address with no path and no password.";
   if (value === "") throw new Error(`${variable} is not set. ${holds}`);
@@ -38,21 +38,21 @@ export function originOf(named: ReadVariable, variable: string, fallback = ""): 
 }
 
 /** Whether `first` is the one that is set. With both, nobody could tell whose rights a run has. */
-export function isFirstOf(named: ReadVariable, first: string, second: string): boolean {
+export function isFirstSet(named: ReadVariable, first: string, second: string): boolean {
   const [hasFirst, hasSecond] = [first, second].map((variable) => optionalVariable(named, variable) !== "");
   if (hasFirst && hasSecond) throw new Error(`${first} and ${second} are both set. Keep one of them.`);
   if (!hasFirst && !hasSecond) throw new Error(`Neither ${first} nor ${second} is set. Set one of them.`);
   return hasFirst === true;
 }
 
-export function networkOf(named: ReadVariable): Network {
+export function readNetwork(named: ReadVariable): Network {
   const allows = optionalVariable(named, "PLATFORM_ALLOW_PRIVATE_NETWORK").toLowerCase();
   if (!["", "true", "false"].includes(allows)) throw new Error("PLATFORM_ALLOW_PRIVATE_NETWORK must be true or false.");
   const file = optionalVariable(named, "PLATFORM_CA_FILE");
-  return { privateAddresses: allows === "true", ...(file === "" ? {} : { ca: certificatesIn(file) }) };
+  return { privateAddresses: allows === "true", ...(file === "" ? {} : { ca: readCertificates(file) }) };
 }
 
-function certificatesIn(file: string): string {
+function readCertificates(file: string): string {
   const wrong = "PLATFORM_CA_FILE must name a readable file of certificates (PEM).";
   try {
     const text = readLimited(file).toString();

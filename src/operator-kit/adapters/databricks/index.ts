@@ -3,16 +3,16 @@ import { type JsonObject, numberAt } from "../../../core/json/json.ts";
 import type { ApplyCall } from "../../operator.ts";
 import { noRunId, started } from "../common/answers.ts";
 import { clientCredentials } from "../common/client-credentials.ts";
-import { defineAdapter, specSchemaOf } from "../common/define.ts";
-import { type Ask, askOf, fixedToken, type SignIn } from "../common/platform.ts";
-import { isFirstOf, networkOf, originOf, type ReadVariable, requiredVariable } from "../common/variables.ts";
+import { buildSpecSchema, defineAdapter } from "../common/define.ts";
+import { type Ask, createCaller, fixedToken, type SignIn } from "../common/platform.ts";
+import { isFirstSet, type ReadVariable, readNetwork, readOrigin, requiredVariable } from "../common/variables.ts";
 import { readStatus, title } from "./status.ts";
 
 export const databricks = defineAdapter({
   name: "databricks",
   title,
   type: "job-run",
-  specSchema: specSchemaOf("Job run", ["jobId"], {
+  specSchema: buildSpecSchema("Job run", ["jobId"], {
     jobId: {
       title: "Job id",
       description: "The number that the job's page shows as Job ID.",
@@ -34,8 +34,13 @@ export const databricks = defineAdapter({
     DATABRICKS_TOKEN: "A personal access token, in place of the client id and secret.",
   },
   runs(named, now) {
-    const host = originOf(named, "DATABRICKS_HOST");
-    const ask = askOf({ ...networkOf(named), title, base: `${host}/api/2.2/jobs`, signIn: signInOf(named, host, now) });
+    const host = readOrigin(named, "DATABRICKS_HOST");
+    const ask = createCaller({
+      ...readNetwork(named),
+      title,
+      base: `${host}/api/2.2/jobs`,
+      signIn: chooseSignIn(named, host, now),
+    });
     return {
       start: (spec, call) => start(ask, spec, call),
       look: (handle, { signal }) => readStatus({ ask, host, signal }, handle),
@@ -45,13 +50,13 @@ export const databricks = defineAdapter({
   },
 });
 
-function signInOf(named: ReadVariable, host: string, now: () => number): SignIn {
-  if (isFirstOf(named, "DATABRICKS_TOKEN", "DATABRICKS_CLIENT_SECRET"))
+function chooseSignIn(named: ReadVariable, host: string, now: () => number): SignIn {
+  if (isFirstSet(named, "DATABRICKS_TOKEN", "DATABRICKS_CLIENT_SECRET"))
     return fixedToken(requiredVariable(named, "DATABRICKS_TOKEN", "a personal access token"));
   const id = requiredVariable(named, "DATABRICKS_CLIENT_ID", "the client id of the service principal");
   const secret = requiredVariable(named, "DATABRICKS_CLIENT_SECRET", "its OAuth secret");
   const url = `${host}/oidc/v1/token`;
-  return clientCredentials({ ...networkOf(named), title, url, id, secret, scope: "all-apis", sentIn: "header" }, now);
+  return clientCredentials({ ...readNetwork(named), title, url, id, secret, scope: "all-apis", sentIn: "header" }, now);
 }
 
 /** Databricks launches exactly one run for a token, so a repeat is the same call. */

@@ -32,7 +32,7 @@ export interface RunStatus {
   readonly message: string;
 }
 
-export function runStatusOf(run: Json): RunStatus {
+export function parseRunStatus(run: Json): RunStatus {
   const life = textAt(run, "state", "life_cycle_state") || textAt(run, "status", "state");
   const message =
     textAt(run, "state", "state_message") ||
@@ -41,8 +41,8 @@ export function runStatusOf(run: Json): RunStatus {
     textAt(run, "status", "queue_details", "message");
   if (life === "SKIPPED" || life === "INTERNAL_ERROR") return { state: life, runtime: "failed", message };
   if (life !== "TERMINATED") return { state: life, runtime: unfinished.get(life), message };
-  const told = [textAt(run, "state", "result_state"), textAt(run, "status", "termination_details", "code")];
+  const states = [textAt(run, "state", "result_state"), textAt(run, "status", "termination_details", "code")];
   // It is a success only if neither field says otherwise.
-  const state = told.find((one) => one !== "" && one !== "SUCCESS") ?? told.find((one) => one !== "") ?? "";
+  const state = states.find((one) => one !== "" && one !== "SUCCESS") ?? states.find((one) => one !== "") ?? "";
   return { state, runtime: results.get(state), message };
 }

@@ -4,7 +4,7 @@ import type { Handle, Observed, Refused, Unknown } from "../../operator.ts";
 import { anotherRun, observed, unknown, unknownState } from "../common/answers.ts";
 import { readAllPages } from "../common/pages.ts";
 import type { Ask } from "../common/platform.ts";
-import { runStatusOf } from "./states.ts";
+import { parseRunStatus } from "./states.ts";
 
 export const title = "Databricks";
 
@@ -31,19 +31,19 @@ export async function readStatus(workspace: Workspace, handle: Handle): Promise<
   if (reply.kind !== "answer") return reply;
   const run = reply.body;
   if (run.run_id !== runId || run.job_id !== jobId) return anotherRun(title, runId);
-  const { state, runtime, message } = runStatusOf(run);
+  const { state, runtime, message } = parseRunStatus(run);
   if (runtime === undefined) return unknownState(title, state);
   const facts = {
     runId,
     state,
     job: run.run_name,
     page: `${host}/jobs/${jobId}/runs/${runId}`,
-    startedAt: timeOf(run, "start_time"),
-    endedAt: timeOf(run, "end_time"),
+    startedAt: formatTime(run, "start_time"),
+    endedAt: formatTime(run, "end_time"),
   };
   if (runtime !== "succeeded" && runtime !== "failed") return observed(runtime, message, facts);
 
-  const says = runtime === "failed" ? message || `The run ended as ${state}.` : message;
+  const text = runtime === "failed" ? message || `The run ended as ${state}.` : message;
   const tasks = await readAllPages({
     what: `the tasks of run ${runId}`,
     list: "tasks",
@@ -52,33 +52,33 @@ export async function readStatus(workspace: Workspace, handle: Handle): Promise<
     page,
   });
   if (tasks.kind !== "all")
-    return runtime === "failed" ? observed(runtime, says, facts) : unknown(`${title} reports success. ${tasks.says}`);
-  const task = failedOf(tasks.items);
-  if (task === undefined) return observed(runtime, says, facts);
-  const why = `${textAt(task, "task_key")} failed: ${await errorOf(workspace, task)}`;
+    return runtime === "failed" ? observed(runtime, text, facts) : unknown(`${title} reports success. ${tasks.says}`);
+  const task = findFailedTask(tasks.items);
+  if (task === undefined) return observed(runtime, text, facts);
+  const why = `${textAt(task, "task_key")} failed: ${await readTaskError(workspace, task)}`;
   return observed("failed", runtime === "failed" ? `Task ${why}` : `${title} reports success, but task ${why}`, facts);
 }
 
 /** Each retry of a task is listed. The task that caused the failure comes before those that waited for it. */
-function failedOf(tasks: readonly Json[]): Json | undefined {
+function findFailedTask(tasks: readonly Json[]): Json | undefined {
   const inOrder = tasks.toSorted((a, b) => numberAt(a, 0, "attempt_number") - numberAt(b, 0, "attempt_number"));
   const failed = [...new Map(inOrder.map((task) => [textAt(task, "task_key"), task])).values()].filter((task) => {
-    const { runtime, state } = runStatusOf(task);
+    const { runtime, state } = parseRunStatus(task);
     return runtime === "failed" && !leftOut.includes(state);
   });
-  return failed.find((task) => runStatusOf(task).state !== "UPSTREAM_FAILED") ?? failed[0];
+  return failed.find((task) => parseRunStatus(task).state !== "UPSTREAM_FAILED") ?? failed[0];
 }
 
 /** A task's own message is mostly "Workload failed, see run output for details". */
-async function errorOf({ ask, signal }: Workspace, task: Json): Promise<string> {
+async function readTaskError({ ask, signal }: Workspace, task: Json): Promise<string> {
   const query = { run_id: `${numberAt(task, 0, "run_id")}` };
   const output = await ask({ method: "GET", path: "/runs/get-output", query, signal });
-  const { message, state } = runStatusOf(task);
+  const { message, state } = parseRunStatus(task);
   return (output.kind === "answer" && textAt(output.body, "error")) || message || state;
 }
 
 /** Databricks writes 0 for "not yet". */
-function timeOf(run: Json, key: string): string | undefined {
+function formatTime(run: Json, key: string): string | undefined {
   const time = new Date(numberAt(run, 0, key));
   return time.getTime() > 0 ? time.toISOString() : undefined;
 }

@@ -1,9 +1,9 @@
 // The operator for sync runs of Hightouch. Source: its REST API, version 1.
 import { textAt } from "../../../core/json/json.ts";
 import { refused } from "../common/answers.ts";
-import { defineAdapter, specSchemaOf } from "../common/define.ts";
-import { askOf, fixedToken } from "../common/platform.ts";
-import { networkOf, originOf, requiredVariable } from "../common/variables.ts";
+import { buildSpecSchema, defineAdapter } from "../common/define.ts";
+import { createCaller, fixedToken } from "../common/platform.ts";
+import { readNetwork, readOrigin, requiredVariable } from "../common/variables.ts";
 import { start } from "./start.ts";
 import { readStatus, title } from "./status.ts";
 
@@ -39,7 +39,7 @@ export const hightouch = defineAdapter({
   title,
   type: "sync-run",
   specSchema: {
-    ...specSchemaOf("Sync run", [], properties),
+    ...buildSpecSchema("Sync run", [], properties),
     oneOf: [{ required: ["syncId"] }, { required: ["syncSlug"] }],
   },
   variables: {
@@ -48,8 +48,8 @@ export const hightouch = defineAdapter({
   },
   runs(named) {
     const signIn = fixedToken(requiredVariable(named, "HIGHTOUCH_API_KEY", "an API key of the workspace"));
-    const base = `${originOf(named, "HIGHTOUCH_URL", "https://api.hightouch.com")}/api/v1`;
-    const ask = askOf({ ...networkOf(named), title, base, signIn });
+    const base = `${readOrigin(named, "HIGHTOUCH_URL", "https://api.hightouch.com")}/api/v1`;
+    const ask = createCaller({ ...readNetwork(named), title, base, signIn });
     return {
       start: (spec, call) => start(ask, spec, call),
       look: (handle, call) => readStatus(ask, handle, call),

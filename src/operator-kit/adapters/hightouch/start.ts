@@ -4,7 +4,7 @@ import { type JsonObject, listAt, textAt } from "../../../core/json/json.ts";
 import type { ApplyCall, Refused, Unknown } from "../../operator.ts";
 import { noRunId, notFoundAgain, refused, type Started, started } from "../common/answers.ts";
 import type { Ask } from "../common/platform.ts";
-import { idOf, title } from "./status.ts";
+import { readId, title } from "./status.ts";
 
 /** Hightouch's clock and the operator's may differ. */
 const skewMs = 60_000;
@@ -21,7 +21,7 @@ export async function start(ask: Ask, spec: JsonObject, call: ApplyCall): Promis
   const body = { fullResync: spec.fullResync === true, resetCDC: spec.resetCDC === true };
   const reply = await ask({ method: "POST", path: `/syncs/${syncId}/trigger`, body, signal });
   if (reply.kind !== "answer") return reply;
-  const runId = idOf(reply.body);
+  const runId = readId(reply.body);
   return runId === "" ? noRunId(title) : started({ syncId, runId });
 }
 
@@ -30,13 +30,13 @@ async function bySlug(ask: Ask, slug: string, signal: AbortSignal): Promise<stri
   const reply = await ask({ method: "GET", path: "/syncs", query: { slug }, signal });
   if (reply.kind !== "answer") return refused(reply.says);
   const sync = listAt(reply.body, "data").find((one) => textAt(one, "slug") === slug);
-  return idOf(sync) || refused(`${title} shows no sync with the slug ${slug} in the workspace of the API key.`);
+  return readId(sync) || refused(`${title} shows no sync with the slug ${slug} in the workspace of the API key.`);
 }
 
 async function runsSince(ask: Ask, syncId: string, { startedAt, signal }: ApplyCall): Promise<Refused | Unknown> {
   const query = { after: new Date(startedAt - skewMs).toISOString() };
   const reply = await ask({ method: "GET", path: `/syncs/${syncId}/runs`, query, signal });
   if (reply.kind !== "answer") return reply;
-  const runs = listAt(reply.body, "data").map((run) => `${idOf(run)} (${textAt(run, "status")})`);
+  const runs = listAt(reply.body, "data").map((run) => `${readId(run)} (${textAt(run, "status")})`);
   return notFoundAgain(title, `sync ${syncId}`, runs);
 }

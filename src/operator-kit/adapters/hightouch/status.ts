@@ -22,7 +22,7 @@ const runtimes = new Map<string, Runtime>([
 ]);
 
 /** The API gives an id as text in some places and as a number in others. "" for anything else. */
-export function idOf(thing: Json | undefined): string {
+export function readId(thing: Json | undefined): string {
   const id = at(thing, "id");
   if (typeof id === "number") return Number.isSafeInteger(id) && id > 0 ? `${id}` : "";
   return typeof id === "string" && /^\d{1,20}$/.test(id) ? id : "";
@@ -35,15 +35,15 @@ export async function readStatus(ask: Ask, handle: Handle, { signal }: Call): Pr
   if (reply.kind !== "answer") return reply;
   const runs = listAt(reply.body, "data");
   if (runs.length === 0) return unknown(`${title} does not list run ${runId} of sync ${syncId}.`);
-  const run = runs.find((one) => idOf(one) === runId);
+  const run = runs.find((one) => readId(one) === runId);
   if (run === undefined) return anotherRun(title, runId);
   const state = textAt(run, "status");
   const runtime = runtimes.get(state);
   if (runtime === undefined) return unknownState(title, state);
   const [rowsPlanned, rowsSynced, rowsRejected] = [
-    rowsOf(run, "plannedRows"),
-    rowsOf(run, "successfulRows"),
-    rowsOf(run, "failedRows"),
+    rowCount(run, "plannedRows"),
+    rowCount(run, "successfulRows"),
+    rowCount(run, "failedRows"),
   ];
   const times = { startedAt: at(run, "startedAt"), endedAt: at(run, "finishedAt") };
   const facts = { runId, syncId, state, rowsPlanned, rowsSynced, rowsRejected, ...times };
@@ -53,6 +53,6 @@ export async function readStatus(ask: Ask, handle: Handle, { signal }: Call): Pr
   return observed(runtime, trouble || (runtime === "failed" ? `The run ended as ${state}.` : ""), facts);
 }
 
-function rowsOf(run: Json, key: string): number {
+function rowCount(run: Json, key: string): number {
   return ["addedCount", "changedCount", "removedCount"].reduce((sum, kind) => sum + numberAt(run, 0, key, kind), 0);
 }

@@ -1,14 +1,14 @@
 // The operator for SQL statements on Snowflake. Source: its SQL API, version 2.
 import { textAt } from "../../../core/json/json.ts";
-import { defineAdapter, specSchemaOf } from "../common/define.ts";
-import { askOf, fixedToken } from "../common/platform.ts";
-import { isFirstOf, networkOf, originOf, type ReadVariable, requiredVariable } from "../common/variables.ts";
+import { buildSpecSchema, defineAdapter } from "../common/define.ts";
+import { createCaller, fixedToken } from "../common/platform.ts";
+import { isFirstSet, type ReadVariable, readNetwork, readOrigin, requiredVariable } from "../common/variables.ts";
 import { keyPair } from "./key-pair.ts";
 import { start } from "./start.ts";
 import { statementPath, title } from "./statements.ts";
 import { readStatus } from "./status.ts";
 
-const nameOf = (what: string) => ({
+const nameSchema = (what: string) => ({
   title: what,
   description: `The ${what.toLowerCase()} as SHOW prints it, usually in capitals. Default: that of the operator's user.`,
   type: "string",
@@ -20,7 +20,7 @@ export const snowflake = defineAdapter({
   name: "snowflake",
   title,
   type: "statement",
-  specSchema: specSchemaOf("SQL statement", ["statement"], {
+  specSchema: buildSpecSchema("SQL statement", ["statement"], {
     statement: {
       title: "Statement",
       description: "The SQL to run. Write ? for each value in bindings. Put no secret here.",
@@ -28,10 +28,10 @@ export const snowflake = defineAdapter({
       minLength: 1,
       maxLength: 100_000,
     },
-    warehouse: nameOf("Warehouse"),
-    database: nameOf("Database"),
-    schema: nameOf("Schema"),
-    role: nameOf("Role"),
+    warehouse: nameSchema("Warehouse"),
+    database: nameSchema("Database"),
+    schema: nameSchema("Schema"),
+    role: nameSchema("Role"),
     bindings: {
       title: "Values",
       description: "A text for each ? in the statement, in order.",
@@ -63,7 +63,7 @@ export const snowflake = defineAdapter({
     SNOWFLAKE_URL: "Optional. Default: https://ACCOUNT.snowflakecomputing.com",
   },
   runs(named, now) {
-    const ask = askOf({ ...networkOf(named), title, ...accountOf(named, now) });
+    const ask = createCaller({ ...readNetwork(named), title, ...readAccount(named, now) });
     return {
       start: (spec, call) => start({ ask, signal: call.signal }, spec, call),
       look: (handle, { signal }) => readStatus({ ask, signal }, handle),
@@ -73,11 +73,11 @@ export const snowflake = defineAdapter({
   },
 });
 
-function accountOf(named: ReadVariable, now: () => number) {
+function readAccount(named: ReadVariable, now: () => number) {
   const holds = "the account identifier, such as myorg-myaccount, not its address";
   const account = requiredVariable(named, "SNOWFLAKE_ACCOUNT", holds, /^(?!.*snowflakecomputing)[a-z0-9][\w.-]*$/i);
-  const origin = originOf(named, "SNOWFLAKE_URL", `${account.replaceAll("_", "-")}.snowflakecomputing.com`);
-  const hasKey = isFirstOf(named, "SNOWFLAKE_PRIVATE_KEY", "SNOWFLAKE_TOKEN");
+  const origin = readOrigin(named, "SNOWFLAKE_URL", `${account.replaceAll("_", "-")}.snowflakecomputing.com`);
+  const hasKey = isFirstSet(named, "SNOWFLAKE_PRIVATE_KEY", "SNOWFLAKE_TOKEN");
   return {
     base: `${origin}/api/v2`,
     headers: { "x-snowflake-authorization-token-type": hasKey ? "KEYPAIR_JWT" : "PROGRAMMATIC_ACCESS_TOKEN" },

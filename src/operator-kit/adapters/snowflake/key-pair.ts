@@ -11,7 +11,7 @@ const tokenCacheMs = 20 * minuteMs;
 
 export function keyPair(named: ReadVariable, account: string, now: () => number): SignIn {
   const user = requiredVariable(named, "SNOWFLAKE_USER", "the login name of the key's user", /^.+$/);
-  const key = keyOf(named);
+  const key = readPrivateKey(named);
   // A locator loses its region and cloud.
   const [locator = ""] = account.split(account.includes(".global") ? "-" : ".");
   const sub = `${locator}.${user}`.toUpperCase();
@@ -23,7 +23,7 @@ export function keyPair(named: ReadVariable, account: string, now: () => number)
     async token() {
       const iat = Math.floor(now() / 1_000);
       if (now() >= cached.until)
-        cached = { token: jwtOf({ iss, sub, iat, exp: iat + lastsSeconds }, key), until: now() + tokenCacheMs };
+        cached = { token: signJwt({ iss, sub, iat, exp: iat + lastsSeconds }, key), until: now() + tokenCacheMs };
       return cached.token;
     },
     forget() {
@@ -32,14 +32,14 @@ export function keyPair(named: ReadVariable, account: string, now: () => number)
   };
 }
 
-function jwtOf(claims: object, key: KeyObject): string {
+function signJwt(claims: object, key: KeyObject): string {
   const signed = [{ alg: "RS256", typ: "JWT" }, claims]
     .map((part) => Buffer.from(JSON.stringify(part)).toString("base64url"))
     .join(".");
   return `${signed}.${sign("sha256", Buffer.from(signed), key).toString("base64url")}`;
 }
 
-function keyOf(named: ReadVariable): KeyObject {
+function readPrivateKey(named: ReadVariable): KeyObject {
   // An env file often holds the key on one line.
   const pem = optionalVariable(named, "SNOWFLAKE_PRIVATE_KEY").replaceAll("\\n", "\n");
   const passphrase = (named("SNOWFLAKE_PRIVATE_KEY_PASSPHRASE") ?? "").replace(/\r?\n$/, "");

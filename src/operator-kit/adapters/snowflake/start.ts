@@ -3,7 +3,7 @@ import { createHash } from "node:crypto";
 import { type JsonObject, listAt, numberAt, textAt } from "../../../core/json/json.ts";
 import type { ApplyCall, Refused, Unknown } from "../../operator.ts";
 import { noRunId, notFoundAgain, type Started, started } from "../common/answers.ts";
-import { type Account, bindingsOf, inHistory, picked, queryIdForm, sessionOf, title } from "./statements.ts";
+import { type Account, findInHistory, pickKeys, queryIdForm, sessionFields, title, toBindings } from "./statements.ts";
 
 export async function start(
   account: Account,
@@ -13,33 +13,33 @@ export async function start(
   const tag = `countersign:${key}`;
   if (isRepeat) {
     // `retry=true` is documented to hold back only a statement that has succeeded, not one that runs or failed half-way.
-    const earlier = await inHistory(account, spec, ["query_tag", tag]);
+    const earlier = await findInHistory(account, spec, ["query_tag", tag]);
     if (earlier.kind === "unknown") return earlier;
-    if (earlier.kind === "found") return started({ ...sessionOf(spec), queryId: earlier.queryId });
+    if (earlier.kind === "found") return started({ ...sessionFields(spec), queryId: earlier.queryId });
     return notFoundAgain(title, `the statement with the query tag ${tag}`, []);
   }
-  const query = { requestId: requestIdOf(key), async: "true" };
+  const query = { requestId: deriveRequestId(key), async: "true" };
   const { ask, signal } = account;
-  const reply = await ask({ method: "POST", path: "/statements", query, body: bodyOf(spec, tag), signal });
+  const reply = await ask({ method: "POST", path: "/statements", query, body: buildBody(spec, tag), signal });
   const queryId = textAt(reply.body, "statementHandle");
   // A statement that failed or timed out has run, and may have changed data.
   const hasRun = reply.kind === "answer" || reply.status === 408 || reply.status === 422;
-  if (hasRun && queryIdForm.test(queryId)) return started({ ...sessionOf(spec), queryId });
+  if (hasRun && queryIdForm.test(queryId)) return started({ ...sessionFields(spec), queryId });
   return reply.kind === "answer" || reply.status === 408 ? noRunId(title) : reply;
 }
 
-function bodyOf(spec: JsonObject, tag: string): JsonObject {
+function buildBody(spec: JsonObject, tag: string): JsonObject {
   const values = listAt(spec, "bindings").map((value) => textAt(value));
   return {
-    ...picked(spec, ["statement", "warehouse", "database", "schema", "role"]),
+    ...pickKeys(spec, ["statement", "warehouse", "database", "schema", "role"]),
     ...(spec.timeoutSeconds !== undefined && { timeout: spec.timeoutSeconds }),
-    ...(values.length > 0 && { bindings: bindingsOf(values) }),
+    ...(values.length > 0 && { bindings: toBindings(values) }),
     parameters: { query_tag: tag, multi_statement_count: `${numberAt(spec, 1, "statementCount")}` },
   };
 }
 
 /** A UUID of version 8 (RFC 9562) that follows from the key. */
-function requestIdOf(key: string): string {
+function deriveRequestId(key: string): string {
   const hex = createHash("sha256").update(`countersign:${key}`).digest("hex");
   return `${hex.slice(0, 8)}-${hex.slice(8, 12)}-8${hex.slice(13, 16)}-a${hex.slice(17, 20)}-${hex.slice(20, 32)}`;
 }

@@ -15,28 +15,28 @@ export interface Account {
 }
 
 /** Copies those of the keys that the object has. */
-export function picked(from: JsonObject, keys: readonly string[]): JsonObject {
+export function pickKeys(from: JsonObject, keys: readonly string[]): JsonObject {
   return Object.fromEntries(Object.entries(from).filter(([key]) => keys.includes(key)));
 }
 
 /** The session settings that a handle keeps: reading the history needs a warehouse too. */
-export const sessionOf = (from: JsonObject) => picked(from, ["warehouse", "role"]);
+export const sessionFields = (from: JsonObject) => pickKeys(from, ["warehouse", "role"]);
 
-export function bindingsOf(values: readonly string[]): JsonObject {
+export function toBindings(values: readonly string[]): JsonObject {
   return Object.fromEntries(values.map((value, index) => [`${index + 1}`, { type: "TEXT", value }]));
 }
 
 export type InHistory = { kind: "found"; queryId: string; status: string } | { kind: "none" } | Unknown;
 
 /** The first such statement of the operator's user, running or ended. Several statements in one request share a tag. */
-export async function inHistory(
+export async function findInHistory(
   { ask, signal }: Account,
   session: JsonObject,
   [column, value]: readonly ["query_tag" | "query_id", string],
 ): Promise<InHistory> {
   const history = "table(snowflake.information_schema.query_history_by_user(result_limit => 10000))";
   const statement = `select query_id, execution_status from ${history} where ${column} = ? order by start_time limit 1`;
-  const body = { ...sessionOf(session), statement, bindings: bindingsOf([value]), timeout: 30 };
+  const body = { ...sessionFields(session), statement, bindings: toBindings([value]), timeout: 30 };
   const reply = await ask({ method: "POST", isRead: true, path: "/statements", body, signal });
   const unread = "Could not read Snowflake's query history.";
   if (reply.kind !== "answer") return unknown(`${unread} ${reply.says}`);

@@ -3,7 +3,7 @@ import { at, type JsonObject, listAt, textAt } from "../../../core/json/json.ts"
 import { tooLarge } from "../../../integrations/https/get.ts";
 import type { Handle, Observed, Refused, Unknown } from "../../operator.ts";
 import { anotherRun, observed, unknown, unknownState } from "../common/answers.ts";
-import { type Account, inHistory, statementPath, title } from "./statements.ts";
+import { type Account, findInHistory, statementPath, title } from "./statements.ts";
 
 type Seen = Observed | Refused | Unknown;
 
@@ -27,8 +27,8 @@ export async function readStatus(account: Account, handle: Handle): Promise<Seen
   const facts = { queryId, ...Object.fromEntries(Object.keys(counted).map((name) => [name, sumOf(name)])) };
   const bad = all[index];
   if (bad === undefined) return observed("succeeded", "", facts);
-  const says = `Statement ${index + 1} of ${all.length}: ${bad.says ?? "it has not ended."}`;
-  return bad.kind === "observed" && bad.runtime === "failed" ? observed("failed", says, facts) : unknown(says);
+  const message = `Statement ${index + 1} of ${all.length}: ${bad.says ?? "it has not ended."}`;
+  return bad.kind === "observed" && bad.runtime === "failed" ? observed("failed", message, facts) : unknown(message);
 }
 
 /** `parts`: the statements of a request with several, once that has succeeded. */
@@ -52,11 +52,11 @@ async function readStatement(
     return only(observed(runtime, textAt(body, "message"), { queryId, code, sqlState: body.sqlState }));
   }
   if (status !== 200 || !successCodes.includes(code)) return only(unknownState(title, code));
-  return { seen: resultOf(body, queryId), parts: listAt(body, "statementHandles").map((part) => textAt(part)) };
+  return { seen: parseResult(body, queryId), parts: listAt(body, "statementHandles").map((part) => textAt(part)) };
 }
 
 /** COPY INTO with ON_ERROR succeeds though it left rows or files out. Its result has a row for each file. */
-function resultOf(body: JsonObject, queryId: string): Observed | Unknown {
+function parseResult(body: JsonObject, queryId: string): Observed | Unknown {
   const counts = Object.entries(counted).map(([name, key]) => [name, at(body, "stats", key)] as const);
   const facts = { queryId, resultRows: at(body, "resultSetMetaData", "numRows"), ...Object.fromEntries(counts) };
   const columns = listAt(body, "resultSetMetaData", "rowType").map((column) => textAt(column, "name"));
@@ -78,7 +78,7 @@ function resultOf(body: JsonObject, queryId: string): Observed | Unknown {
 
 /** The status comes only together with the first rows, which can be more than the operator reads. */
 async function byHistory(account: Account, handle: Handle, queryId: string): Promise<Observed | Unknown> {
-  const entry = await inHistory(account, handle, ["query_id", queryId]);
+  const entry = await findInHistory(account, handle, ["query_id", queryId]);
   if (entry.kind === "unknown") return entry;
   return entry.kind === "found" && entry.queryId === queryId && entry.status.toUpperCase() === "SUCCESS"
     ? observed("succeeded", "The result is too large for the operator to read.", { queryId })

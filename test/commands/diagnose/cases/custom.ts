@@ -1,6 +1,6 @@
 // Diagnosis cases for the status of custom resources, and for containers at their CPU limit.
 import type { JsonObject } from "../../../../src/core/json/json.ts";
-import type { Signalled } from "../../../../src/core/ports/signals.ts";
+import type { SignalResult } from "../../../../src/core/ports/signals.ts";
 import { ago, crashing, deployment, event, factsOf, object, pod, replicaSet } from "../objects.ts";
 import type { Case } from "./case.ts";
 
@@ -43,13 +43,13 @@ const unready = [
 
 const on = { kind: "Deployment", namespace: "shop", name: "checkout" };
 const told = (minutes: number) => ({ on, source: "Metrics", since: Date.parse(ago(minutes)) });
-const throttling = (minutes: number): Signalled => ({
+const throttling = (minutes: number): SignalResult => ({
   ...told(minutes),
   kind: "throttling",
   container: "app",
-  says: "Container app is throttled at its CPU limit 70% of the time",
+  message: "Container app is throttled at its CPU limit 70% of the time",
 });
-const slow: Signalled = { ...told(8), kind: "symptom", isSlow: true, says: "One of 20 requests takes over 2 s" };
+const slow: SignalResult = { ...told(8), kind: "symptom", isSlow: true, message: "One of 20 requests takes over 2 s" };
 const container = { resources: { limits: { cpu: "250m" } } };
 const well = [deployment(1), replicaSet(1, 9_000), pod("checkout-1-a", { container })];
 const probed = (status: JsonObject, message = "context deadline exceeded") => {

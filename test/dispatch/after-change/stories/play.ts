@@ -9,7 +9,7 @@ import type { Request } from "../../../../src/core/records/request.ts";
 import { noteBefore } from "../../../../src/dispatch/after-change/before.ts";
 import { checkChange, isBeingChecked } from "../../../../src/dispatch/after-change/check.ts";
 import { checkUndoFits } from "../../../../src/dispatch/auto-undo/check.ts";
-import { worseningOf } from "../../../../src/dispatch/auto-undo/job.ts";
+import { findWorsening } from "../../../../src/dispatch/auto-undo/job.ts";
 import { gauge } from "../../../../src/integrations/prometheus/gauge.ts";
 import type { Prometheus } from "../../../../src/integrations/prometheus/port.ts";
 import { judgeHealth } from "../../../../src/kubernetes/health/judge.ts";
@@ -134,7 +134,7 @@ export async function play(story: Story, stage: Stage): Promise<void> {
     if (found.verdict !== undefined) shown.push({ ...found.verdict, second: time.at });
     if (isReassuring(found.verdict))
       assert.notEqual(world.health().state, "failing", `at ${time.at}: ${found.verdict?.says}`);
-    const worse = request.afterChange?.verdict?.isChangedSince ? null : worseningOf(request);
+    const worse = request.afterChange?.verdict?.isChangedSince ? null : findWorsening(request);
     if (worse !== null && (await checkUndoFits(clusters, undo, { ...left, since: changedAt })) === null)
       undone = { why: `${worse.why} ${shown.at(-1)?.says}`, second: time.at };
   }

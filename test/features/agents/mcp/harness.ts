@@ -76,7 +76,7 @@ export async function startMcpHarness(
     newId: () => randomBytes(8).toString("hex"),
     baseUrl: () => "https://ops.example.com",
     lacksScope: (scope) => rejection(403, `lacks ${scope}`),
-    async bearerOf(headers) {
+    async authenticate(headers) {
       const [subject = "", client, scope] = (headers.get("authorization") ?? "").replace("Bearer ", "").split(".");
       if (client === undefined) return rejection(401, "no token");
       const scopes = scope === undefined ? agentScopes : [scope as AgentScope];

@@ -7,15 +7,15 @@ import { at, type Json, type JsonObject, mapAt } from "../../../../src/core/json
 import { applySplices, type Splice } from "../../../../src/core/records/git.ts";
 import { splicesFor } from "../../../../src/features/git/locate/edit.ts";
 import { membersIn } from "../../../../src/features/git/locate/new-text.ts";
-import { jsonOf } from "../../../../src/features/git/locate/nodes.ts";
+import { toJson } from "../../../../src/features/git/locate/nodes.ts";
 import { type Edits, withEdit } from "../../../../src/features/git/locate/sources.ts";
-import { outlineOf } from "../../../../src/integrations/yaml/outline.ts";
+import { buildOutline } from "../../../../src/integrations/yaml/outline.ts";
 import { assigned, type Path } from "../../../../src/kubernetes/locate/assignments.ts";
 import { runs } from "../../../support/property-runs.ts";
 
 function edited(text: string, dotted: string, value: Json | undefined): string | null {
   const path = dotted.split(".").map((step) => (/^\d$/.test(step) ? Number(step) : step));
-  const splices = splicesFor(text, outlineOf(text, 100)?.at(-1), [{ path, value }]);
+  const splices = splicesFor(text, buildOutline(text, 100)?.at(-1), [{ path, value }]);
   return splices === null ? null : applySplices(text, splices);
 }
 
@@ -65,7 +65,7 @@ test("Guarantee (git): a text stays the same text for every reader of YAML", () 
   fc.assert(
     fc.property(texts, fc.constantFrom("a: x\n", "a: 'x'\n", "a:\n", "{a: 1}", "b: 1\n"), (value, before) => {
       const after = edited(before, "a", value) ?? "";
-      const [asKubectl] = outlineOf(after, 100)?.map(jsonOf) ?? [];
+      const [asKubectl] = buildOutline(after, 100)?.map(toJson) ?? [];
       assert.deepEqual([at(asKubectl, "a"), parse(after).a, parse(after, { version: "1.1" }).a], [value, value, value]);
     }),
     { numRuns: runs(1_000) },
@@ -131,7 +131,7 @@ test("Guarantee (git): adding a key or an item changes nothing else, and removin
     value: nested(nested(scalar, 1), 0),
   });
   const edit = (text: string, path: Path, value: Json | undefined) =>
-    applySplices(text, splicesFor(text, outlineOf(text, 100)?.[0], [{ path, value }]) ?? []);
+    applySplices(text, splicesFor(text, buildOutline(text, 100)?.[0], [{ path, value }]) ?? []);
   fc.assert(
     fc.property(cases, ({ document, form, start, end, lineEnd, where, deeper, value, ...options }) => {
       const style = { ...options, version: "1.1", collectionStyle: form === "flow" ? "flow" : "any" } as const;

@@ -5,7 +5,7 @@ import type { JsonObject } from "../../../../src/core/json/json.ts";
 import type { Clusters } from "../../../../src/core/ports/clusters.ts";
 import { isRefusal } from "../../../../src/core/refusal.ts";
 import type { App } from "../../../../src/features/git/plan/apps.ts";
-import { changeOf, isSyncedByBot } from "../../../../src/features/git/plan/change.ts";
+import { buildCommitChange, isSyncedByBot } from "../../../../src/features/git/plan/change.ts";
 import type { RenderedChange } from "../../../../src/features/git/plan/objects.ts";
 import {
   application,
@@ -54,7 +54,7 @@ function plan(renders: readonly ReturnType<typeof render>[], options: Options = 
   const repository = repositoryWith({ commitsBetween: async () => ({ commits: [] }) } as never);
   const direct = changeFrom(scaled.before, scaled.after, "scale");
   const branch = { repository, branch: "main", commit, isDefault: true };
-  return changeOf(
+  return buildCommitChange(
     { renderer } as never,
     { clusters, direct, app: shop, parent: root, digestKey: "key" } as never,
     { files: [], renders, branch, trees: [{ directory: commit }] } as never,

@@ -2,12 +2,12 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { JsonObject } from "../../../../src/core/json/json.ts";
-import { sameAsOf } from "../../../../src/features/git/plan/same-as.ts";
+import { equivalentCommands } from "../../../../src/features/git/plan/same-as.ts";
 import { changeFrom, clustersWith, deployment } from "./samples.ts";
 
 function verbsFor(after: JsonObject, isAtPlace: boolean): readonly string[] {
   const change = { objects: [changeFrom(deployment(2), after)], waiting: { commits: [], objects: [] } };
-  return sameAsOf(change, { syncs: [], isAtPlace }, clustersWith([])).map(({ verb }) => verb);
+  return equivalentCommands(change, { syncs: [], isAtPlace }, clustersWith([])).map(({ verb }) => verb);
 }
 
 test("a commit at a configured place counts as apply only if it changes more than the release", () => {

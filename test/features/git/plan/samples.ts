@@ -96,7 +96,7 @@ export function clustersWith(objects: readonly JsonObject[], { unreadable, mayWr
     info: { name: "prod", environment: "production" },
     kinds: async () => kinds,
     kindOfManifest: async (_: string, kind: string) => kinds.find((one) => one.kind === kind),
-    health: async () => ({ reachable: true, version: "v1.33.0", says: "" }),
+    health: async () => ({ reachable: true, version: "v1.33.0", message: "" }),
     read: async ({ kind, name }: Locator) =>
       kind.kind === unreadable ? clusterDown : (ofKind(kind).find((one) => refOf(one).name === name) ?? null),
     list: async ({ kind }: { readonly kind: Kind }) =>

@@ -97,9 +97,9 @@ test("the clean-up is not finished until the host has deleted the branch", async
   git.deleteBranch(branch);
   host.deleteBranch = async () => ({ kind: "refused", refusal: unreachable });
   assert.equal(await round(), unreachable);
-  host.deleteBranch = async () => ({ kind: "unknown", says: "No answer" });
+  host.deleteBranch = async () => ({ kind: "unknown", message: "No answer" });
   assert.equal(codeOf(await round()), "target-unreachable");
-  host.deleteBranch = async () => ({ kind: "moved", says: "It is in use." });
+  host.deleteBranch = async () => ({ kind: "moved", message: "It is in use." });
   assert.deepEqual([await round(), (await progress()).cleanUp], ["again", "begun"]);
 });
 

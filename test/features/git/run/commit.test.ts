@@ -145,10 +145,10 @@ test("a call is given up after four attempts, and at once if the host refuses it
   const attempts = async (answer: object) => {
     let sent = 0;
     const send = async () => (++sent > 9 ? assert.fail("it never gives up") : (answer as never));
-    const once = { find: async () => null, prepare: async () => ({ says: "Commit.", entry: {}, send }) };
+    const once = { find: async () => null, prepare: async () => ({ message: "Commit.", entry: {}, send }) };
     return [(await callOnce(staged.run, stepOf(staged), once)).kind, sent];
   };
-  assert.deepEqual(await attempts({ kind: "moved", says: "The branch moved." }), ["not-done", 4]);
+  assert.deepEqual(await attempts({ kind: "moved", message: "The branch moved." }), ["not-done", 4]);
   assert.deepEqual(await attempts({ kind: "refused", refusal: unreachable }), ["not-done", 1]);
 });
 
@@ -164,7 +164,7 @@ test("a call without an answer is sent again only once it can't land any more", 
   const staged = await stage(t);
   await staged.advance({ sentAt: start });
   const send = async () => ({ kind: "done", value: staged.clock.now() }) as const;
-  const once = { find: async () => null, prepare: async () => ({ says: "Commit.", entry: {}, send }) };
+  const once = { find: async () => null, prepare: async () => ({ message: "Commit.", entry: {}, send }) };
   const sentAgain = { kind: "done", value: start + settleMs, isFound: false };
   assert.deepEqual(await callOnce(staged.run, stepOf(staged), once), sentAgain);
 });
@@ -173,7 +173,7 @@ test("a call without an answer that can't be looked up ends as unknown, and is n
   const staged = await stage(t);
   await staged.advance({ sentAt: start });
   const once = { find: async () => unreachable, prepare: () => assert.fail("it is sent again") };
-  assert.deepEqual(await callOnce(staged.run, stepOf(staged), once), { kind: "unknown", says: unreachable.message });
+  assert.deepEqual(await callOnce(staged.run, stepOf(staged), once), { kind: "unknown", message: unreachable.message });
   assert.equal(staged.clock.now(), start + settleMs);
 });
 
@@ -223,7 +223,7 @@ test("a commit with the bot's trailer and edit is not the bot's if it has two pa
 
 test("no call is sent without a recorded intent, nor while changes are blocked", async (t) => {
   const staged = await stage(t);
-  const call = { says: "Commit.", entry: {}, send: () => assert.fail("it is sent") };
+  const call = { message: "Commit.", entry: {}, send: () => assert.fail("it is sent") };
   staged.deps.checkChangesAllowed = () => unreachable;
   assert.deepEqual(await sendToHost(staged.run, call), { kind: "refused", refusal: unreachable });
   staged.deps.checkChangesAllowed = () => null;
@@ -303,7 +303,7 @@ test("a runner that stalls for over five seconds after its intent sends no call"
     clock.set(start + 5_001);
     return null;
   };
-  const answer = await sendToHost(run, { says: "Commit.", entry: {}, send: () => assert.fail("it is sent") });
-  assert.deepEqual(answer, { kind: "moved", says: "The bot was too slow to send the call." });
+  const answer = await sendToHost(run, { message: "Commit.", entry: {}, send: () => assert.fail("it is sent") });
+  assert.deepEqual(answer, { kind: "moved", message: "The bot was too slow to send the call." });
   assert.equal((await progress()).sentAt, null);
 });

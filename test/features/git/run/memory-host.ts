@@ -24,7 +24,7 @@ export function memoryHost(git: FakeRepository): MemoryHost {
     ...pull,
     url: `${repositoryUrl}/pulls/${pull.number}`,
     blockedBy: pull.state === "open" ? git.lacks(pull) : null,
-    says: "ci",
+    statusText: "ci",
   });
   return {
     writes,

@@ -80,7 +80,7 @@ for (const [what, change] of Object.entries(lateChanges))
 test("a pull request is not merged under a policy that another replica has just replaced", async (t) => {
   const staged = await proposed(t);
   await staged.set("policy", { at: start });
-  assert.deepEqual(await staged.merge(), { kind: "not-merged", says: "The policy changed just now." });
+  assert.deepEqual(await staged.merge(), { kind: "not-merged", message: "The policy changed just now." });
   assert.deepEqual([staged.host.writes, await staged.audited()], [[], []]);
 });
 
@@ -117,7 +117,7 @@ test("a pull request is not merged while another request has the branch's lock",
 
 test("a merge that the host does not make is not recorded as one, and is tried again", async (t) => {
   const staged = await proposed(t);
-  staged.host.merge = async () => ({ kind: "moved", says: "Its head has moved." });
+  staged.host.merge = async () => ({ kind: "moved", message: "Its head has moved." });
   assert.deepEqual(await staged.look(), [null, "The merge did not succeed yet: Its head has moved."]);
   assert.deepEqual(await staged.audited(), ["write.intended", "write.failed"]);
 });

@@ -22,8 +22,14 @@ import { messages } from "../../../../src/dispatch/messages.ts";
 import { lockKeys } from "../../../../src/dispatch/plan/lock-keys.ts";
 import { fingerprintOf } from "../../../../src/features/git/plan/fingerprint.ts";
 import { hashOf } from "../../../../src/features/git/run/approved.ts";
-import { trailerOf } from "../../../../src/features/git/run/message.ts";
-import { branchOf, progressOf, type Run, storedRequest, subjectOf } from "../../../../src/features/git/run/run.ts";
+import { requestTrailer } from "../../../../src/features/git/run/message.ts";
+import {
+  branchName,
+  commitProgress,
+  type Run,
+  storedRequest,
+  toSubject,
+} from "../../../../src/features/git/run/run.ts";
 import { ann, asker, ballot, ben, both, claim, context, everyone } from "../../../approvals/fixtures.ts";
 import { makeOpening, makePlan, makePolicy, makeRule, minute, ok, start } from "../../../approvals/make.ts";
 import { deploymentKind, requestId, silent, temporaryStore } from "../../../store/samples.ts";
@@ -64,7 +70,7 @@ async function stage(t: TestContext, store: Store, options: Options & { readonly
     }),
   );
   const git = new FakeRepository("acme/deploy", { [path]: oldText });
-  const [host, base, branch] = [memoryHost(git), git.get("main").id, branchOf({ id })];
+  const [host, base, branch] = [memoryHost(git), git.get("main").id, branchName({ id })];
   const [clock, argo] = [steppingClock(), argoCluster()];
   const people = new Map(everyone.map((one) => [one.account.userId, one]));
   const clusters = { all: () => [argo.info], get: (name: string) => (name === argo.info.name ? argo : null) };
@@ -99,7 +105,7 @@ async function stage(t: TestContext, store: Store, options: Options & { readonly
 
   const request = await claimed(acting, id);
   await store.transact((tx) => tx.requests.insert(request));
-  const run: Run = { ...subjectOf(deps, request), repository: host };
+  const run: Run = { ...toSubject(deps, request), repository: host };
   const stored = () => storedRequest(run);
   async function update(more: Partial<Request>, ofExecution: Partial<Execution> = {}): Promise<Request> {
     const before = await stored();
@@ -108,10 +114,10 @@ async function stage(t: TestContext, store: Store, options: Options & { readonly
     assert.ok(await store.transact((tx) => tx.requests.replace(next, before.revision)));
     return next;
   }
-  const progress = async () => progressOf(await stored());
+  const progress = async () => commitProgress(await stored());
   const advance = async (more: CommitProgress) => update({}, { commit: { ...(await progress()), ...more } });
   const linked = (commit: string) => ({ id: commit, url: host.commitUrl(commit) });
-  const message = `Roll back\n\n${trailerOf(id)}\n`;
+  const message = `Roll back\n\n${requestTrailer(id)}\n`;
   const pushOwn = (to: string) => git.push(to, { [path]: newText }, { message });
   const stepIn = (state: "proposed" | "written") => [
     { index: 0, object: git.name, state, says: "", resourceVersion: null, auditId: null },
@@ -218,7 +224,7 @@ function argoCluster() {
     patches: [] as Json[],
     identity: async () => "cluster-1",
     kinds: async () => [],
-    health: async () => ({ reachable: true, version: "v1.33.0", says: "" }),
+    health: async () => ({ reachable: true, version: "v1.33.0", message: "" }),
     read: async (): Promise<JsonObject | null | Refusal> => cluster.app,
     readToWrite: async () => ({}),
     mayWrite: async (): Promise<Refusal | null> => null,

@@ -34,7 +34,7 @@ async function landed(t: TestContext, { isSyncedByBot = true, under = {} } = {})
     /** Three looks: the first renders the app, the second syncs it, and the third must not do so again. */
     async follow() {
       const outcome = await awaitSync(acting, run, clock.afterLooks(3));
-      return outcome === null ? "synced" : `${outcome.kind}: ${outcome.says}`;
+      return outcome === null ? "synced" : `${outcome.kind}: ${outcome.message}`;
     },
   };
 }

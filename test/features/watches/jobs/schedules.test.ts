@@ -1,9 +1,9 @@
 // Tests when a schedule counts as late, and what a series of runs amounts to.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { backupSeries, includesNamespace } from "../../../../src/features/watches/topics/jobs/of-backups.ts";
-import { jobSeries } from "../../../../src/features/watches/topics/jobs/of-jobs.ts";
-import { sparkSeries } from "../../../../src/features/watches/topics/jobs/of-spark.ts";
+import { backupSeries, includesNamespace } from "../../../../src/features/watches/topics/jobs/backup-series.ts";
+import { jobSeries } from "../../../../src/features/watches/topics/jobs/job-series.ts";
+import { sparkSeries } from "../../../../src/features/watches/topics/jobs/spark-series.ts";
 import { judge } from "../../../../src/features/watches/topics/jobs/verdict.ts";
 import { nextStartIn } from "../../../../src/kubernetes/cron-in-zone.ts";
 

@@ -4,7 +4,7 @@ import type { FollowUp } from "../../../../core/records/follow-up.ts";
 import type { IncidentsConfig } from "../../../../core/records/incident.ts";
 import { type Refusal, refuse } from "../../../../core/refusal.ts";
 import { dayMs, minuteMs } from "../../../../core/time/duration.ts";
-import { momentText, reachedAt } from "../../../../core/time/zone.ts";
+import { firstMomentAt, momentText } from "../../../../core/time/zone.ts";
 import type { IncidentActionContext } from "../step.ts";
 
 const weekdays = ["sunday", "monday", "tuesday", "wednesday", "thursday", "friday", "saturday"];
@@ -12,7 +12,7 @@ const weekdays = ["sunday", "monday", "tuesday", "wednesday", "thursday", "frida
 export const dueText = (ms: number, { timeZone }: IncidentsConfig): string => momentText(ms, timeZone).slice(0, 10);
 
 /** Represents a day as its midnight in UTC, so that days can be added across a daylight saving change. */
-const dayOf = (ms: number, config: IncidentsConfig): number => Date.parse(dueText(ms, config));
+const toUtcDay = (ms: number, config: IncidentsConfig): number => Date.parse(dueText(ms, config));
 
 /** The last minute of the day that was typed. `3d` and `2w` count from `from`. */
 export function readDue(
@@ -20,9 +20,9 @@ export function readDue(
   { now, config }: Omit<IncidentActionContext, "by">,
   from = now,
 ): number | Refusal {
-  const today = dayOf(now, config);
-  const day = dayNamed(typed.toLowerCase(), today, dayOf(from, config));
-  if (day >= today && day <= today + 366 * dayMs) return reachedAt(day + dayMs - 60_000, config.timeZone);
+  const today = toUtcDay(now, config);
+  const day = dayNamed(typed.toLowerCase(), today, toUtcDay(from, config));
+  if (day >= today && day <= today + 366 * dayMs) return firstMomentAt(day + dayMs - 60_000, config.timeZone);
   const why = Number.isNaN(day) ? "not a date" : day < today ? "in the past" : "more than a year from now";
   return refuse(
     "bad-argument",
@@ -46,9 +46,9 @@ function dayNamed(word: string, today: number, from: number): number {
 export function nextReminder({ dueAt, doneAt, remindedAt = null }: FollowUp, config: IncidentsConfig): number | null {
   if (doneAt !== null) return null;
   const { days, fromMinute } = config.businessDays;
-  const first = remindedAt === null ? dayOf(dueAt, config) : dayOf(remindedAt, config) + 7 * dayMs;
+  const first = remindedAt === null ? toUtcDay(dueAt, config) : toUtcDay(remindedAt, config) + 7 * dayMs;
   const day = weekdays
     .map((_, index) => first + index * dayMs)
     .find((one) => days.includes(new Date(one).getUTCDay() || 7));
-  return reachedAt((day ?? first) + fromMinute * minuteMs, config.timeZone);
+  return firstMomentAt((day ?? first) + fromMinute * minuteMs, config.timeZone);
 }

@@ -32,7 +32,7 @@ export function followUpLine(placed: IncidentFollowUp, { now, config }: Omit<Inc
 export function ownerMessage(
   heading: string,
   all: readonly IncidentFollowUp[],
-  occasion: Omit<IncidentActionContext, "by">,
+  context: Omit<IncidentActionContext, "by">,
 ): Message {
   const parts = all.slice(0, 10).flatMap((placed): Part[] => {
     const id = followUpId(placed);
@@ -41,7 +41,7 @@ export function ownerMessage(
         kind: "text",
         text: placed.incident.isPrivate
           ? sentence(`${id} is private. To read it: \`/ops followups\``)
-          : followUpLine(placed, occasion),
+          : followUpLine(placed, context),
       },
       ...buttonRow([
         commandButton("Done", `followup done ${id}`),

@@ -23,39 +23,39 @@ const maxPerIncident = 100;
 /** How long a call whose answer was lost may still create its ticket. */
 export const settleMs = 15 * minuteMs;
 
-export function addedFollowUp(
+export function addFollowUpStep(
   incident: Incident,
   { text, owner, due }: NewFollowUp,
-  occasion: IncidentActionContext,
+  context: IncidentActionContext,
 ): FollowUpStep | Refusal {
-  const { by, config } = occasion;
+  const { by, config } = context;
   const { id, followUps = [] } = incident;
   const hint = `See them: \`/ops followups ${id}\``;
   if (followUps.length >= maxPerIncident)
     return refuse("over-limit", `${id} has ${maxPerIncident} follow-ups, which is the limit.`, hint);
   if (followUps.some((one) => one.doneAt === null && one.text === text && one.owner.userId === owner.userId))
     return refuse("already-so", `${id} already has this among its follow-ups.`, hint);
-  const dueAt = readDue(due ?? "2w", occasion);
+  const dueAt = readDue(due ?? "2w", context);
   if (isRefusal(dueAt)) return dueAt;
   const number = followUps.length + 1;
   const filing = config.tracker === undefined ? {} : { filing: { round: 1, sent: null, trouble: null } };
   return {
     followUp: { number, text, owner, dueAt, doneAt: null, ticket: null, ...filing },
     says: `${by.name} added follow-up ${id}.${number} for ${owner.name}, due ${dueText(dueAt, config)}: ${text}`,
-    toOwner: handedOver(owner, by),
+    toOwner: reassign(owner, by),
   };
 }
 
-const handedOver = (owner: PersonRef, by: PersonRef) =>
+const reassign = (owner: PersonRef, by: PersonRef) =>
   owner.userId === by.userId ? undefined : "You have a new follow-up";
 
 export function actOnFollowUp(
   placed: IncidentFollowUp,
   act: FollowUpAct,
-  occasion: IncidentActionContext,
+  context: IncidentActionContext,
 ): FollowUpStep | Refusal {
   const { followUp, incident } = placed;
-  const { by, now, config } = occasion;
+  const { by, now, config } = context;
   const id = followUpId(placed);
   const already = (what: string) => refuse("already-so", `${id} ${what}.`, `See it: \`/ops followups ${incident.id}\``);
   if (followUp.doneAt !== null) return already("is already done");
@@ -67,10 +67,10 @@ export function actOnFollowUp(
       return {
         followUp: { ...followUp, owner: act.owner },
         says: `${by.name} gave follow-up ${id} to ${act.owner.name}.`,
-        toOwner: handedOver(act.owner, by),
+        toOwner: reassign(act.owner, by),
       };
     case "postpone": {
-      const dueAt = readDue(act.due, occasion, Math.max(now, followUp.dueAt));
+      const dueAt = readDue(act.due, context, Math.max(now, followUp.dueAt));
       if (isRefusal(dueAt)) return dueAt;
       return {
         followUp: { ...followUp, dueAt, remindedAt: null },
@@ -79,16 +79,12 @@ export function actOnFollowUp(
     }
     case "ticket":
       return followUp.ticket === null
-        ? filedAgain(followUp, id, occasion)
+        ? refile(followUp, id, context)
         : already(`already has the ticket ${followUp.ticket.id}`);
   }
 }
 
-function filedAgain(
-  followUp: FollowUp,
-  id: string,
-  { by, now, config }: IncidentActionContext,
-): FollowUpStep | Refusal {
+function refile(followUp: FollowUp, id: string, { by, now, config }: IncidentActionContext): FollowUpStep | Refusal {
   const { round = 0, sent = null } = followUp.filing ?? {};
   if (config.tracker === undefined)
     return refuse(

@@ -5,14 +5,14 @@ import type { ImpactMetric, MeasuredImpact } from "../../../../core/records/inci
 import { minuteMs } from "../../../../core/time/duration.ts";
 import type { MetricReading } from "./metric.ts";
 
-export interface Look {
+export interface ImpactSample {
   readonly at: number;
   /** null if no metric has shown the problem. */
   readonly reading: MetricReading | null;
   readonly pods: PodsSeen | null;
 }
 
-export interface Judged {
+export interface Judgement {
   /** undefined until a problem has been seen. */
   readonly measured: MeasuredImpact | undefined;
   readonly news?: "recovery" | "relapse";
@@ -25,22 +25,28 @@ const holdMs = { metric: 30_000, pods: 2 * minuteMs };
 const maxHoldMs = 30 * minuteMs;
 
 /** After each relapse a recovery must last four times as long, so that a service that flaps causes few messages. */
-const recoveryHold = (of: keyof typeof holdMs, relapses: number): number =>
-  Math.min(maxHoldMs, holdMs[of] * 4 ** relapses);
+const recoveryHold = (kind: keyof typeof holdMs, relapses: number): number =>
+  Math.min(maxHoldMs, holdMs[kind] * 4 ** relapses);
 
-export function judgeLook(before: MeasuredImpact | undefined, look: Look): Judged {
-  if (look.reading !== null) return byMetric(before, look.reading, look);
-  return before === undefined && look.pods?.state !== "failing" ? { measured: undefined } : byPods(before, look);
+export function judgeSample(before: MeasuredImpact | undefined, impactSample: ImpactSample): Judgement {
+  if (impactSample.reading !== null) return byMetric(before, impactSample.reading, impactSample);
+  return before === undefined && impactSample.pods?.state !== "failing"
+    ? { measured: undefined }
+    : byPods(before, impactSample);
 }
 
 const unseen = { recoveredAt: null, relapses: 0 };
 
-function byMetric(before: MeasuredImpact | undefined, { metric, run }: MetricReading, { at, pods }: Look): Judged {
+function byMetric(
+  before: MeasuredImpact | undefined,
+  { metric, run }: MetricReading,
+  { at, pods }: ImpactSample,
+): Judgement {
   const { recoveredAt, relapses } = before ?? unseen;
   // Pods that are down report no errors.
   const down = pods?.ready === 0 ? pods : null;
   const measured = { recoveredAt, relapses, metric, pods: down };
-  const quiet = { measured: { ...measured, metric: steady(before?.metric ?? null, metric) } };
+  const quiet = { measured: { ...measured, metric: stabilize(before?.metric ?? null, metric) } };
   if (down !== null) return recoveredAt === null ? quiet : relapse(measured);
   if (run === null || run.isGood === (recoveredAt !== null)) return quiet;
   const dueAt = run.since + (run.isGood ? recoveryHold("metric", relapses) : holdMs.metric);
@@ -48,7 +54,7 @@ function byMetric(before: MeasuredImpact | undefined, { metric, run }: MetricRea
   return run.isGood ? { measured: { ...measured, recoveredAt: run.since }, news: "recovery" } : relapse(measured);
 }
 
-function byPods(before: MeasuredImpact | undefined, { at, pods }: Look): Judged {
+function byPods(before: MeasuredImpact | undefined, { at, pods }: ImpactSample): Judgement {
   const { recoveredAt, relapses } = before ?? unseen;
   const measured = { recoveredAt, relapses, metric: null, pods };
   if (recoveredAt !== null) return pods?.state === "failing" ? relapse(measured) : { measured };
@@ -60,13 +66,13 @@ function byPods(before: MeasuredImpact | undefined, { at, pods }: Look): Judged 
   return { measured: { ...measured, recoveredAt: readySince }, news: "recovery" };
 }
 
-const relapse = (measured: MeasuredImpact): Judged => ({
+const relapse = (measured: MeasuredImpact): Judgement => ({
   measured: { ...measured, recoveredAt: null, relapses: measured.relapses + 1 },
   news: "relapse",
 });
 
 /** Keeps the stored figures while they are about right, since each new one costs a write and an edit in Slack. */
-function steady(before: ImpactMetric | null, now: ImpactMetric): ImpactMetric {
+function stabilize(before: ImpactMetric | null, now: ImpactMetric): ImpactMetric {
   if (before === null) return now;
   const isNear = (one: number | null, other: number | null): boolean =>
     one === null || other === null

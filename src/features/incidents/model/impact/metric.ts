@@ -4,7 +4,7 @@ import type { Picture } from "../../../../core/messages/picture.ts";
 import type { Incident } from "../../../../core/records/incident.ts";
 import type { ImpactMetric } from "../../../../core/records/incident-impact.ts";
 import { serviceText } from "../../../../core/records/incident-status.ts";
-import { plottedOf, queryToPlot } from "../alerts.ts";
+import { plottedQuery, queryToPlot } from "../alerts.ts";
 import { isOfOwnAlert, measuredTarget } from "../diagnosed-targets.ts";
 
 export type MetricCandidate = Pick<ImpactMetric, "query" | "kind" | "alert" | "isLow"> & {
@@ -24,7 +24,7 @@ function alertCandidate(incident: Incident): readonly MetricCandidate[] {
   const { alert, service } = incident;
   const rule = isOfOwnAlert(incident) ? queryToPlot(alert, service) : null;
   if (alert === null || rule === null) return [];
-  const { query, bounds } = plottedOf(rule);
+  const { query, bounds } = plottedQuery(rule);
   // Skip kube-state-metrics series about a pod: they end with the pod, and the pods show the same.
   if (bounds[0] === undefined || /\bkube_pod_/.test(query)) return [];
   const isLow = rule.slice(query.length).includes("<");
@@ -38,10 +38,10 @@ interface Point {
   readonly series: number;
 }
 
-const worstOf = (values: readonly number[], isLow: boolean): number => (isLow ? Math.min : Math.max)(...values);
+const worstValue = (values: readonly number[], isLow: boolean): number => (isLow ? Math.min : Math.max)(...values);
 
 /** An alert's query may cover many services. If some series name this service, only those count. */
-function pointsOf({ series }: Picture, { service }: Incident, isLow: boolean): readonly Point[] {
+function servicePoints({ series }: Picture, { service }: Incident, isLow: boolean): readonly Point[] {
   const own = series.filter(({ name }) => name.split(/[^\w.-]+/).includes(service?.name ?? "?"));
   const known = (own.length > 0 ? own : series).flatMap(({ points }) =>
     points.flatMap(([at, value]) => (value === null ? [] : [{ at, value }])),
@@ -49,7 +49,7 @@ function pointsOf({ series }: Picture, { service }: Incident, isLow: boolean): r
   return [...Map.groupBy(known, ({ at }) => at)]
     .map(([at, all]) => {
       const values = all.map(({ value }) => value);
-      return { at, value: worstOf(values, isLow), series: values.length };
+      return { at, value: worstValue(values, isLow), series: values.length };
     })
     .toSorted((a, b) => a.at - b.at);
 }
@@ -64,7 +64,11 @@ type Limits = Pick<ImpactMetric, "bad" | "good">;
  * Returns the thresholds of a problem: a symptom as `diagnose` defines it, or the level at which an alert fires.
  * Returns null if nothing defines what is normal.
  */
-function limitsOf({ kind, threshold }: MetricCandidate, { bounds }: Picture, usual: number | undefined): Limits | null {
+function metricThresholds(
+  { kind, threshold }: MetricCandidate,
+  { bounds }: Picture,
+  usual: number | undefined,
+): Limits | null {
   if (threshold !== undefined) return { bad: threshold, good: threshold };
   const alertAt = bounds[0]?.value ?? Number.POSITIVE_INFINITY;
   // If the problem began before the plot, the first values are not a baseline.
@@ -81,11 +85,11 @@ const isBeyond = (value: number, limit: number, isLow: boolean): boolean => (isL
 export function troubledMetric(candidate: MetricCandidate, picture: Picture, incident: Incident): ImpactMetric | null {
   const { threshold: _, ...named } = candidate;
   const { isLow } = candidate;
-  const points = pointsOf(picture, incident, isLow);
+  const points = servicePoints(picture, incident, isLow);
   // An alert fires a few minutes after the problem began, so the earlier half is the baseline.
   const before = points.filter(({ at }) => at < incident.startedAt).map(({ value }) => value);
   const calm = before.slice(0, Math.ceil(before.length / 2)).toSorted((a, b) => a - b);
-  const limits = limitsOf(candidate, picture, calm[Math.floor(calm.length / 2)]);
+  const limits = metricThresholds(candidate, picture, calm[Math.floor(calm.length / 2)]);
   if (limits === null) return null;
   const bad = points.filter(({ at, value }) => at >= troubleFrom(incident) && isBeyond(value, limits.bad, isLow));
   const last = bad.at(-1);
@@ -106,9 +110,9 @@ const maxStepMs = 60_000;
 /** A gap is no recovery: a service that is down may report nothing. */
 export function readMetric(metric: ImpactMetric, picture: Picture | undefined, incident: Incident): MetricReading {
   const { isLow, bad, good } = metric;
-  const points = picture === undefined ? [] : pointsOf(picture, incident, isLow);
+  const points = picture === undefined ? [] : servicePoints(picture, incident, isLow);
   const during = points.filter(({ at }) => at >= troubleFrom(incident)).map(({ value }) => value);
-  const worst = worstOf([metric.worst, ...during], isLow);
+  const worst = worstValue([metric.worst, ...during], isLow);
   const known = points.filter(({ value, series }) => series >= metric.series || isBeyond(value, bad, isLow));
   const last = known.at(-1);
   if (last === undefined || last.at < (picture?.untilMs ?? 0) - maxStepMs)

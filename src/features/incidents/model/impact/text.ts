@@ -28,7 +28,7 @@ const wordings: Readonly<
   },
 };
 
-const worded = ({ kind, unit, alert }: ImpactMetric, how: "now" | "back" | "past", value: number): string =>
+const formatMetric = ({ kind, unit, alert }: ImpactMetric, how: "now" | "back" | "past", value: number): string =>
   wordings[kind][how](valueText(value, unit), alert);
 
 function podsText({ ready, desired, reason }: PodsSeen): string {
@@ -42,12 +42,12 @@ export function presentText({ metric, pods, recoveredAt }: MeasuredImpact): stri
   if (metric === null) return "The pods can't be read now";
   if (metric.value === null) return "There are no present figures";
   const isBack = recoveredAt !== null && (metric.isLow ? metric.value >= metric.bad : metric.value <= metric.bad);
-  return worded(metric, isBack ? "back" : "now", metric.value);
+  return formatMetric(metric, isBack ? "back" : "now", metric.value);
 }
 
 /** One sentence without a full stop. null without a metric. */
 export const pastText = ({ metric }: MeasuredImpact): string | null =>
-  metric === null ? null : worded(metric, "past", metric.worst);
+  metric === null ? null : formatMetric(metric, "past", metric.worst);
 
 /** The present, then the worst if that is clearly past. Without the last full stop. */
 export function impactText(measured: MeasuredImpact): string {

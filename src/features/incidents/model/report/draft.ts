@@ -1,8 +1,8 @@
 // Drafts an incident's report from its timeline, requests and plot. The same facts give the same text.
 import type { TimelineEntry } from "../../../../core/records/incident.ts";
 import { entryText, zonedText } from "../message-parts.ts";
-import { diagnosisOf, entriesOf, lineMaker, type ReportFacts, sourcesOf } from "./facts.ts";
-import { markdownOf, type ReportLine } from "./markdown.ts";
+import { entrySources, findDiagnosis, lineMaker, type ReportFacts, timelineEntries } from "./facts.ts";
+import { type ReportLine, renderMarkdown } from "./markdown.ts";
 import { impactLines, responseLines } from "./overview.ts";
 import { plotName, plotText } from "./plots.ts";
 import { summaryLines } from "./summary.ts";
@@ -16,9 +16,9 @@ export function draftReport(facts: ReportFacts): string {
   const orElse = (lines: readonly ReportLine[], text: string) =>
     lines.length > 0 ? lines : lineMaker(facts)("None recorded", text);
   const done = deeds.map(
-    ({ at, says, request, url }): ReportLine => ({
+    ({ at, summary, request, url }): ReportLine => ({
       label: zonedText(at, zone),
-      text: says,
+      text: summary,
       sources: [{ request, url }],
     }),
   );
@@ -29,7 +29,7 @@ export function draftReport(facts: ReportFacts): string {
       sources: [source],
     }),
   );
-  return markdownOf(`${isDrill ? "Drill" : "Incident"} report ${id}: ${title}`, [
+  return renderMarkdown(`${isDrill ? "Drill" : "Incident"} report ${id}: ${title}`, [
     { title: "Summary", lines: [...summaryLines(facts), ...lineMaker(facts)("Private", isPrivate ? secret : null)] },
     { title: "Impact", lines: impactLines(facts) },
     { title: "Contributing factors", lines: orElse(factorLines(facts), "Add what else made it possible or worse.") },
@@ -44,9 +44,9 @@ export function draftReport(facts: ReportFacts): string {
 function factorLines(facts: ReportFacts): readonly ReportLine[] {
   const { merged } = facts;
   const line = lineMaker(facts);
-  const late = entriesOf(facts, "escalation").findLast(({ text }) => text.startsWith("Nobody leads"));
+  const late = timelineEntries(facts, "escalation").findLast(({ text }) => text.startsWith("Nobody leads"));
   return [
-    ...merged.flatMap((one) => line(`Likely cause of ${one.id} (guess)`, one.cause, diagnosisOf(facts, one))),
+    ...merged.flatMap((one) => line(`Likely cause of ${one.id} (guess)`, one.cause, findDiagnosis(facts, one))),
     ...line("Response time missed", late?.text, late),
   ];
 }
@@ -59,20 +59,20 @@ function followUpLines(facts: ReportFacts): readonly ReportLine[] {
       return {
         label: `Follow-up ${number}${id === incident.id ? "" : ` of ${id}`}`,
         text: `${text} · owner ${owner.name} · due ${zonedText(dueAt, zone)} · ${doneAt === null ? "open" : `done ${zonedText(doneAt, zone)}`}`,
-        sources: [...sourcesOf(facts, entry), ...(ticket === null ? [] : [{ link: ticket.id, url: ticket.url }])],
+        sources: [...entrySources(facts, entry), ...(ticket === null ? [] : [{ link: ticket.id, url: ticket.url }])],
       };
     }),
   );
 }
 
 /** Ranks entries by noise. A long timeline drops the noisiest first. */
-const noiseOf = ({ kind }: TimelineEntry): number => ["note", "request", "setting", "alert", "query"].indexOf(kind);
+const noiseRank = ({ kind }: TimelineEntry): number => ["note", "request", "setting", "alert", "query"].indexOf(kind);
 
 function timelineLines(facts: ReportFacts): readonly ReportLine[] {
   const { incident, zone } = facts;
   const line = lineMaker(facts);
   const all = facts.entries.filter(({ kind, isDeleted }) => kind !== "join" && isDeleted !== true);
-  const kept = new Set(all.toSorted((a, b) => noiseOf(a) - noiseOf(b)).slice(0, maxTimelineEntries));
+  const kept = new Set(all.toSorted((a, b) => noiseRank(a) - noiseRank(b)).slice(0, maxTimelineEntries));
   const more = `These are the ${maxTimelineEntries} main entries. The command “incident timeline ${incident.id}” shows the others.`;
   return [
     ...all

@@ -17,7 +17,7 @@ export interface ReportedRequest {
   readonly url: string | null;
   readonly at: number;
   /** Sentences that say what was requested, how it ended, who requested it and who approved it. */
-  readonly says: string;
+  readonly summary: string;
   readonly change?: MadeChange;
 }
 
@@ -33,7 +33,7 @@ export interface ReportFacts {
 }
 
 /** Returns the sources of an entry. Without one, it cites the audit records of the whole timeline. */
-export function sourcesOf({ entries, linkTo }: ReportFacts, entry?: TimelineEntry): Sources {
+export function entrySources({ entries, linkTo }: ReportFacts, entry?: TimelineEntry): Sources {
   if (entry === undefined) {
     const records = entries.map(({ seq }) => seq);
     return [{ record: Math.min(...records), to: Math.max(...records) }];
@@ -43,7 +43,7 @@ export function sourcesOf({ entries, linkTo }: ReportFacts, entry?: TimelineEntr
   return [{ record: entry.seq }, ...message];
 }
 
-export function entriesOf(
+export function timelineEntries(
   { entries, incident }: ReportFacts,
   kind: TimelineKind,
   { id } = incident,
@@ -51,12 +51,12 @@ export function entriesOf(
   return entries.filter((entry) => entry.incident === id && entry.kind === kind);
 }
 
-export function diagnosisOf(facts: ReportFacts, incident: Incident): TimelineEntry | undefined {
-  return entriesOf(facts, "evidence", incident).findLast(({ text }) => text.startsWith("Diagnosis:"));
+export function findDiagnosis(facts: ReportFacts, incident: Incident): TimelineEntry | undefined {
+  return timelineEntries(facts, "evidence", incident).findLast(({ text }) => text.startsWith("Diagnosis:"));
 }
 
 /** Returns a function that makes one cited line, or none if the text is empty. */
 export function lineMaker(facts: ReportFacts) {
   return (label: string, text: string | null | undefined, entry?: TimelineEntry): readonly ReportLine[] =>
-    text ? [{ label, text, sources: sourcesOf(facts, entry) }] : [];
+    text ? [{ label, text, sources: entrySources(facts, entry) }] : [];
 }

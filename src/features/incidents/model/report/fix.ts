@@ -7,9 +7,12 @@ import type { MadeChange, ReportedRequest } from "./facts.ts";
 export type ReportedChange = ReportedRequest & { readonly change: MadeChange };
 
 /** A change from before the incident was reopened did not fix it. */
-export function changesIn(deeds: readonly ReportedRequest[], { openedAt }: Incident): readonly ReportedChange[] {
-  return deeds
-    .filter((deed): deed is ReportedChange => deed.change !== undefined && deed.change.at >= openedAt)
+export function relevantChanges(
+  requests: readonly ReportedRequest[],
+  { openedAt }: Incident,
+): readonly ReportedChange[] {
+  return requests
+    .filter((action): action is ReportedChange => action.change !== undefined && action.change.at >= openedAt)
     .toSorted((a, b) => a.change.at - b.change.at);
 }
 
@@ -17,13 +20,13 @@ export function changesIn(deeds: readonly ReportedRequest[], { openedAt }: Incid
  * Returns the last change before the problem ended, according to the plot or else to people. A change of the service
  * itself is preferred.
  */
-export function fixAmong(
-  deeds: readonly ReportedRequest[],
+export function findFix(
+  requests: readonly ReportedRequest[],
   incident: Incident,
   recovery: Recovery,
 ): ReportedChange | undefined {
   if (recovery === "not-yet") return undefined;
   const until = recovery === "unseen" ? (incident.mitigatedAt ?? incident.endedAt) : recovery.at;
-  const before = changesIn(deeds, incident).filter(({ change }) => until !== null && change.at <= until);
+  const before = relevantChanges(requests, incident).filter(({ change }) => until !== null && change.at <= until);
   return before.findLast(({ change }) => change.isOfService) ?? before.at(-1);
 }

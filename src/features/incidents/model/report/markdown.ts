@@ -25,7 +25,7 @@ export interface Section {
  * Escapes CommonMark's inline markup, and GitHub's tables, strikethrough and formulas. An underscore inside a word is
  * not markup.
  */
-const escaped = (text: string): string =>
+const escapeMarkdown = (text: string): string =>
   oneLine(text, 3_000)
     // Without the space, the escaped mark would look like an assigned secret and be redacted again.
     .replaceAll(/(?<==["']?)(?=\[redacted)/g, " ")
@@ -33,12 +33,12 @@ const escaped = (text: string): string =>
 
 function link(text: string, url: string | null): string {
   const href = URL.parse(url ?? "")?.href ?? "";
-  if (!/^https?:/.test(href)) return escaped(text);
-  return `[${escaped(text)}](${href.replaceAll(/[()\\`]/g, (sign) => `%${sign.charCodeAt(0).toString(16)}`)})`;
+  if (!/^https?:/.test(href)) return escapeMarkdown(text);
+  return `[${escapeMarkdown(text)}](${href.replaceAll(/[()\\`]/g, (sign) => `%${sign.charCodeAt(0).toString(16)}`)})`;
 }
 
-function cited(source: Source): string {
-  if ("metric" in source) return `metric ${escaped(source.metric)}`;
+function formatCitation(source: Source): string {
+  if ("metric" in source) return `metric ${escapeMarkdown(source.metric)}`;
   if ("request" in source) return link(`request ${source.request}`, source.url);
   if ("link" in source) return link(source.link, source.url);
   const { record, to = record } = source;
@@ -46,15 +46,15 @@ function cited(source: Source): string {
 }
 
 function lineText({ label, text, sources }: ReportLine): string {
-  return `- **${escaped(label)}:** ${escaped(text)} (${[...new Set(sources.map(cited))].join(", ")})`;
+  return `- **${escapeMarkdown(label)}:** ${escapeMarkdown(text)} (${[...new Set(sources.map(formatCitation))].join(", ")})`;
 }
 
-export function markdownOf(title: string, sections: readonly Section[]): string {
+export function renderMarkdown(title: string, sections: readonly Section[]): string {
   const blocks = sections
     .filter(({ lines }) => lines.length > 0)
     .map(({ title: heading, lines }) => `## ${heading}\n\n${lines.map(lineText).join("\n")}`);
-  return `# ${escaped(title)}\n\n${blocks.join("\n\n")}\n`;
+  return `# ${escapeMarkdown(title)}\n\n${blocks.join("\n\n")}\n`;
 }
 
 /** Normalises the line endings and outer whitespace of an edited report, whichever editor saved it. */
-export const tidied = (text: string): string => `${text.replaceAll(/\r\n?/g, "\n").trim()}\n`;
+export const tidy = (text: string): string => `${text.replaceAll(/\r\n?/g, "\n").trim()}\n`;

@@ -4,29 +4,29 @@ import { incidentRoles } from "../../../../core/records/incident.ts";
 import { isOngoing } from "../../../../core/records/incident-status.ts";
 import { pastText, presentText } from "../impact/text.ts";
 import { lengthText, zonedText } from "../message-parts.ts";
-import { diagnosisOf, entriesOf, lineMaker, type ReportFacts } from "./facts.ts";
+import { findDiagnosis, lineMaker, type ReportFacts, timelineEntries } from "./facts.ts";
 import type { ReportLine } from "./markdown.ts";
 
 export function responseLines(facts: ReportFacts): readonly ReportLine[] {
   const { incident, merged } = facts;
   const { severity, severityBy, roles, state } = incident;
   const line = lineMaker(facts);
-  const [declared] = entriesOf(facts, "declared");
-  const ended = entriesOf(facts, "state").at(-1);
+  const [declared] = timelineEntries(facts, "declared");
+  const ended = timelineEntries(facts, "state").at(-1);
   const setBy =
     severityBy.kind === "proposed"
       ? "a proposal that nobody confirmed"
       : `set by ${severityBy.kind === "person" ? severityBy.person.name : `alert ${severityBy.name}`}`;
-  const rated = severityBy.kind === "proposed" ? undefined : (entriesOf(facts, "severity").at(-1) ?? declared);
+  const rated = severityBy.kind === "proposed" ? undefined : (timelineEntries(facts, "severity").at(-1) ?? declared);
   const held = incidentRoles.flatMap((role) => (roles[role] === undefined ? [] : [`${role} ${roles[role].name}`]));
-  const [given, ...later] = entriesOf(facts, "role");
+  const [given, ...later] = timelineEntries(facts, "role");
   return [
     ...line("Drill", incident.isDrill ? "This was an exercise. It does not count in the figures." : null, declared),
     ...line("Severity", `${severity}, ${setBy}`, rated),
     ...line("Outcome", state === "resolved" ? ended?.text : `It is ${state}, and not resolved yet.`, ended),
     ...line("Roles", held.join(", ") || "Nobody took a role.", later.length === 0 ? given : undefined),
-    ...merged.flatMap((one) => line(`Includes ${one.id}`, one.title, entriesOf(facts, "declared", one)[0])),
-    ...line("Last update", incident.update?.text, entriesOf(facts, "update").at(-1)),
+    ...merged.flatMap((one) => line(`Includes ${one.id}`, one.title, timelineEntries(facts, "declared", one)[0])),
+    ...line("Last update", incident.update?.text, timelineEntries(facts, "update").at(-1)),
   ];
 }
 
@@ -34,7 +34,7 @@ export function impactLines(facts: ReportFacts): readonly ReportLine[] {
   const { incident, merged, zone } = facts;
   const { startedAt, declaredAt, acknowledgedAt, mitigatedAt, endedAt, openedAt, alerts } = incident;
   const line = lineMaker(facts);
-  const states = entriesOf(facts, "state");
+  const states = timelineEntries(facts, "state");
   const milestone = (label: string, at: number | null, among: readonly TimelineEntry[]) =>
     at === null ? [] : line(label, zonedText(at, zone), nearest(among, at));
   const isEstimated = startedAt < declaredAt;
@@ -42,7 +42,11 @@ export function impactLines(facts: ReportFacts): readonly ReportLine[] {
   const pause = openedAt > declaredAt ? ", including the time before it was reopened" : "";
   return [
     ...[incident, ...merged].flatMap((one) =>
-      line(`Symptoms at the diagnosis${one === incident ? "" : ` of ${one.id}`}`, one.impact, diagnosisOf(facts, one)),
+      line(
+        `Symptoms at the diagnosis${one === incident ? "" : ` of ${one.id}`}`,
+        one.impact,
+        findDiagnosis(facts, one),
+      ),
     ),
     ...measuredLines(facts),
     ...line("Alerts", alerts.all === 0 ? null : `${alerts.all} fired, ${alerts.firing} still firing`),
@@ -51,7 +55,7 @@ export function impactLines(facts: ReportFacts): readonly ReportLine[] {
       endedAt === null ? null : `${lengthText(endedAt - startedAt)} from start to resolution${pause}`,
     ),
     ...line("Started (guess)", isEstimated ? began : null),
-    ...line("Declared", zonedText(declaredAt, zone), entriesOf(facts, "declared")[0]),
+    ...line("Declared", zonedText(declaredAt, zone), timelineEntries(facts, "declared")[0]),
     ...milestone(
       "Acknowledged",
       acknowledgedAt,

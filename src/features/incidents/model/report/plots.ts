@@ -5,9 +5,9 @@ import type { Incident } from "../../../../core/records/incident.ts";
 import { valueText } from "../../../../core/text/value-text.ts";
 import { minuteMs } from "../../../../core/time/duration.ts";
 import { zonedText } from "../message-parts.ts";
-import { type Recovery, recoveryIn } from "../recovery.ts";
+import { findRecovery, type Recovery } from "../recovery.ts";
 import type { ReportFacts } from "./facts.ts";
-import { changesIn, fixAmong } from "./fix.ts";
+import { findFix, relevantChanges } from "./fix.ts";
 
 /** The time shown before and after the incident, to show what is normal. */
 export const marginMs = 15 * minuteMs;
@@ -31,7 +31,7 @@ export function recoveryOver(picture: Picture | undefined, incident: Incident): 
   const { startedAt, declaredAt, openedAt, mitigatedAt, endedAt, measured } = incident;
   // Use the recovery time that was posted in the channel.
   if (picture !== undefined && measured?.metric && measured.recoveredAt !== null) return { at: measured.recoveredAt };
-  const found = picture === undefined ? "unseen" : recoveryIn(picture, startedAt);
+  const found = picture === undefined ? "unseen" : findRecovery(picture, startedAt);
   // A plot that was read earlier does not show the incident's end.
   if (found === "not-yet") return (picture?.untilMs ?? 0) >= (mitigatedAt ?? endedAt ?? 0) ? found : "unseen";
   return found !== "unseen" && openedAt > declaredAt && found.at < openedAt ? "unseen" : found;
@@ -47,13 +47,15 @@ export function overIncident(whole: Picture, { incident, deeds }: Pick<ReportFac
   const series = whole.series.map(({ name, points }) => ({ name, points: points.filter(([at]) => at <= untilMs) }));
   const picture = { ...whole, untilMs, series };
   const recovery = recoveryOver(picture, incident);
-  const fix = fixAmong(deeds, incident, recovery);
-  const changes = changesIn(deeds, incident).map((one) => ({
+  const fix = findFix(deeds, incident, recovery);
+  const changes = relevantChanges(deeds, incident).map((one) => ({
     atMs: one.change.at,
     says: one === fix ? `fix: ${one.change.verb}` : one.change.verb,
   }));
   // A change of the pod template makes a release, which needs no mark of its own.
-  const releases = whole.moments.filter(({ atMs }) => !changes.some((one) => Math.abs(one.atMs - atMs) < sameChangeMs));
+  const releases = whole.moments.filter(
+    ({ atMs }) => !changes.some((change) => Math.abs(change.atMs - atMs) < sameChangeMs),
+  );
   const end =
     typeof recovery === "string"
       ? {

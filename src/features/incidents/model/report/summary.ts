@@ -1,12 +1,12 @@
 // The three sentences that begin an incident report: what broke, why, and what fixed it. None claims more than is known.
 import { serviceText } from "../../../../core/records/incident-status.ts";
 import { zonedText } from "../message-parts.ts";
-import { diagnosisOf, entriesOf, lineMaker, type ReportFacts } from "./facts.ts";
-import { changesIn, fixAmong, type ReportedChange } from "./fix.ts";
+import { findDiagnosis, lineMaker, type ReportFacts, timelineEntries } from "./facts.ts";
+import { findFix, type ReportedChange, relevantChanges } from "./fix.ts";
 import type { ReportLine } from "./markdown.ts";
 import { recoveryOver } from "./plots.ts";
 
-const ended = (text: string): string => (/[.!?]$/.test(text) ? text : `${text}.`);
+const withFullStop = (text: string): string => (/[.!?]$/.test(text) ? text : `${text}.`);
 
 export function summaryLines(facts: ReportFacts): readonly ReportLine[] {
   const { incident, zone } = facts;
@@ -17,7 +17,7 @@ export function summaryLines(facts: ReportFacts): readonly ReportLine[] {
     ...line(
       "What broke",
       `${title.replace(/\.$/, "")}${where}, from ${zonedText(startedAt, zone)}.`,
-      entriesOf(facts, "declared")[0],
+      timelineEntries(facts, "declared")[0],
     ),
     ...whyLine(facts),
     ...fixLine(facts),
@@ -30,7 +30,7 @@ function whyLine(facts: ReportFacts): readonly ReportLine[] {
   const line = lineMaker(facts);
   if (drill !== undefined) return line("Why", `It was a drill, whose fault was requested in ${drill.request}.`);
   if (cause === null) return line("Why", "Not known: the bot found no cause.");
-  return line("Why (guess)", ended(cause), diagnosisOf(facts, incident));
+  return line("Why (guess)", withFullStop(cause), findDiagnosis(facts, incident));
 }
 
 function fixLine(facts: ReportFacts): readonly ReportLine[] {
@@ -42,11 +42,17 @@ function fixLine(facts: ReportFacts): readonly ReportLine[] {
     { label, text, sources: [{ request, url }] },
   ];
   const label = "What fixed it";
-  const fix = fixAmong(deeds, incident, recovery);
-  const said = entriesOf(facts, "state").findLast(({ at, text }) => at >= incident.openedAt && comment.test(text));
+  const fix = findFix(deeds, incident, recovery);
+  const stateEntry = timelineEntries(facts, "state").findLast(
+    ({ at, text }) => at >= incident.openedAt && comment.test(text),
+  );
   // A person's explanation is better than a guess based on a change of another object.
-  if (said !== undefined && incident.state !== "open" && fix?.change.isOfService !== true)
-    return line(label, ended(`${said.by?.name ?? "Somebody"} wrote: ${comment.exec(said.text)?.[1]}`), said);
+  if (stateEntry !== undefined && incident.state !== "open" && fix?.change.isOfService !== true)
+    return line(
+      label,
+      withFullStop(`${stateEntry.by?.name ?? "Somebody"} wrote: ${comment.exec(stateEntry.text)?.[1]}`),
+      stateEntry,
+    );
   if (fix !== undefined) {
     const end = incident.mitigatedAt === null ? "resolved" : "mitigated";
     const how = normal === null ? `done before the incident was ${end}` : `after which ${normal}`;
@@ -55,7 +61,7 @@ function fixLine(facts: ReportFacts): readonly ReportLine[] {
   if (incident.drill !== undefined && incident.endedAt !== null)
     return line(label, "No change by the team through the bot: at the end of a drill, the bot undoes its fault.");
   if (normal !== null) return line(label, `Not known: ${normal}, and no change through the bot came before that.`);
-  const last = changesIn(deeds, incident).at(-1);
+  const last = relevantChanges(deeds, incident).at(-1);
   const verdict =
     incident.state === "open"
       ? "Nothing yet: the incident is still open"

@@ -2,16 +2,16 @@
 // Source: schemas.getdbt.com.
 import { at, type Json, type JsonObject, listAt, textAt } from "../../../../core/json/json.ts";
 import { formatKubectlAge } from "../../../../core/time/format-age.ts";
-import { type CheckResult, momentAt, type Report, rowsIn } from "./report.ts";
+import { type CheckResult, formatRows, parseTimestamp, type Report } from "./report.ts";
 
 /** Empty for any other object. */
-export function dbt(document: JsonObject): readonly Report[] {
+export function readDbt(document: JsonObject): readonly Report[] {
   const schema = textAt(document, "metadata", "dbt_schema_version");
   const format = schema.includes("/run-results/") ? "dbt" : schema.includes("/sources/") ? "dbt-sources" : null;
   if (format === null) return [];
-  const checks = listAt(document, "results").flatMap(checkOf);
+  const checks = listAt(document, "results").flatMap(toCheckResult);
   const trouble = checks.length > 0 ? null : format === "dbt" ? "dbt ran no test." : "dbt checked no source.";
-  return [{ format, checks, at: momentAt(document, "metadata", "generated_at"), trouble }];
+  return [{ format, checks, at: parseTimestamp(document, "metadata", "generated_at"), trouble }];
 }
 
 /** Statuses of models, seeds and hooks, and of tests that `dbt compile` only compiled. These checked nothing. */
@@ -27,19 +27,19 @@ const details: ReadonlyMap<string, string> = new Map([
 ]);
 
 /** The result's `message` is left out, because a database's error quotes rows. */
-function checkOf(result: Json): readonly CheckResult[] {
+function toCheckResult(result: Json): readonly CheckResult[] {
   const status = textAt(result, "status");
   if (built.includes(status)) return [];
-  const name = nameOf(textAt(result, "unique_id"));
+  const name = checkName(textAt(result, "unique_id"));
   if (status === "pass") return [{ name, outcome: "passed", detail: "" }];
   const seconds = at(result, "max_loaded_at_time_ago_in_s");
   const loaded = typeof seconds === "number" ? `loaded ${formatKubectlAge(Math.max(0, seconds) * 1_000)} ago` : "";
-  const detail = loaded || rowsIn(at(result, "failures")) || (details.get(status) ?? "unknown status");
+  const detail = loaded || formatRows(at(result, "failures")) || (details.get(status) ?? "unknown status");
   return [{ name, outcome: status === "warn" ? "warned" : "failed", detail }];
 }
 
 /** `test.PROJECT.NAME.HASH`, `model.PROJECT.NAME`, `source.PROJECT.SOURCE.TABLE` */
-function nameOf(id: string): string {
+function checkName(id: string): string {
   const [kind = "", , ...names] = id.split(".");
   return (kind === "test" ? names[0] : `${kind} ${names.join(".")}`.trim()) || "a test";
 }

@@ -14,7 +14,7 @@ export interface Documents {
   readonly overLimit: string | null;
 }
 
-export async function documentsIn(log: string): Promise<Documents> {
+export async function findDocuments(log: string): Promise<Documents> {
   const text = withoutColours(log);
   const opening = /\{\s*"/g;
   const pause = timeSlices();
@@ -23,7 +23,7 @@ export async function documentsIn(log: string): Promise<Documents> {
   let overLimit: string | null = null;
   let from = 0;
   for (let found = opening.exec(text); found !== null; found = opening.exec(text)) {
-    const { end, json } = await objectAt(text, found.index, pause);
+    const { end, json } = await scanObject(text, found.index, pause);
     const read = json === null ? null : await readLargeJson(json, jsonLimits.outsideSystem);
     opening.lastIndex = end;
     if (read?.kind === "over-limit") overLimit = read.problem;
@@ -39,7 +39,7 @@ export async function documentsIn(log: string): Promise<Documents> {
 const notNumbers = ["NaN", "Infinity", "-Infinity"];
 
 /** Scans to the object's closing bracket, or to the first token that is not JSON. */
-async function objectAt(
+async function scanObject(
   text: string,
   start: number,
   pause: () => Promise<void>,
@@ -49,7 +49,7 @@ async function objectAt(
   for (let tokens = 0; tokens === 0 || depth > 0; tokens += 1) {
     if (tokens % 10_000 === 0) await pause();
     word.lastIndex = at;
-    const token = text[at] === '"' ? stringAt(text, at) : word.exec(text)?.[0];
+    const token = text[at] === '"' ? scanString(text, at) : word.exec(text)?.[0];
     if (token === undefined) return { end: at, json: null };
     if (token === "{" || token === "[") depth++;
     if (token === "}" || token === "]") depth--;
@@ -60,7 +60,7 @@ async function objectAt(
 }
 
 /** Scans by hand, because a regular expression would overflow the stack on a long string. */
-function stringAt(text: string, start: number): string | undefined {
+function scanString(text: string, start: number): string | undefined {
   for (let at = start + 1; at < text.length && text[at] !== "\n"; at += text[at] === "\\" ? 2 : 1)
     if (text[at] === '"') return text.slice(start, at + 1);
   return undefined;

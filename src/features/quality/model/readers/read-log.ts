@@ -5,8 +5,8 @@ import { at, type JsonObject } from "../../../../core/json/json.ts";
 import type { Tally, Validation } from "../../../../core/records/quality.ts";
 import { redact } from "../../../../core/secrets/secrets.ts";
 import { minuteMs } from "../../../../core/time/duration.ts";
-import { dbt } from "./dbt.ts";
-import { documentsIn } from "./documents.ts";
+import { readDbt } from "./dbt.ts";
+import { findDocuments } from "./documents.ts";
 import { greatExpectations } from "./great-expectations.ts";
 import { type CheckResult, type Format, formats } from "./report.ts";
 
@@ -20,7 +20,7 @@ const maxNameLength = 100;
 /**
  * Keys from the start, middle and end of results. Found outside a complete object, they show that a result was cut off.
  */
-const ofResult =
+const resultKeyPattern =
   /"(?:success|expectation_config|evaluated_\w+|validation_results|result_url|metadata|dbt_schema_version|elapsed_time)"\s*:/;
 const notJson = /'(?:success|dbt_schema_version)': |\\"(?:evaluated_expectations|dbt_schema_version)\\"/;
 
@@ -28,24 +28,26 @@ export const noResult = (trouble: string): Result => ({ tally: null, trouble });
 
 /** All results in the log count together, and one of them must have the format. */
 export async function readLog(log: string, format: Format, startedAt: number): Promise<Result> {
-  const { whole, rest, overLimit } = await documentsIn(log);
+  const { whole, rest, overLimit } = await findDocuments(log);
   if (overLimit !== null) return noResult(`An object in the log ${overLimit}.`);
   const read = await mapInSlices(whole, (document) => {
-    const reports = [...greatExpectations(document), ...dbt(document)];
+    const reports = [...greatExpectations(document), ...readDbt(document)];
     return reports.length === 0 && isPiece(document) ? null : reports;
   });
   const reports = read.flatMap((one) => one ?? []);
-  if (ofResult.test(rest) || read.includes(null))
+  if (resultKeyPattern.test(rest) || read.includes(null))
     return noResult("A result in the log is cut off, or other lines stand inside it.");
-  if (!reports.some((one) => one.format === format)) {
+  if (!reports.some((report) => report.format === format)) {
     const how = notJson.test(log) ? " One is there as quoted text or a Python value: print it as plain JSON." : "";
     return noResult(`The log has no ${formats[format]}.${how}`);
   }
-  if (reports.some((one) => one.at !== null && one.at < startedAt - slackMs))
+  if (reports.some((report) => report.at !== null && report.at < startedAt - slackMs))
     return noResult("The result is older than its Job: an earlier run has left it behind.");
-  const checks = reports.flatMap((one) => one.checks);
-  const trouble = reports.find((one) => one.trouble !== null)?.trouble ?? null;
-  return checks.length === 0 ? noResult(trouble ?? "The result has no checks.") : { tally: tallyOf(checks), trouble };
+  const checks = reports.flatMap((report) => report.checks);
+  const trouble = reports.find((report) => report.trouble !== null)?.trouble ?? null;
+  return checks.length === 0
+    ? noResult(trouble ?? "The result has no checks.")
+    : { tally: tallyChecks(checks), trouble };
 }
 
 /** One entry of a result whose beginning is lost. */
@@ -53,7 +55,7 @@ const isPiece = (document: JsonObject): boolean =>
   ["expectation_config", "expectation_type", "unique_id"].some((key) => at(document, key) !== undefined) &&
   ["success", "status"].some((key) => at(document, key) !== undefined);
 
-function tallyOf(checks: readonly CheckResult[]): Tally {
+function tallyChecks(checks: readonly CheckResult[]): Tally {
   const { passed = [], warned = [], failed = [] } = Object.groupBy(checks, ({ outcome }) => outcome);
   const findings = [...failed, ...warned].slice(0, maxFindings).map(({ name, outcome, detail }) => {
     const details = [outcome === "warned" ? "warning" : "", detail].filter((one) => one !== "").join(", ");

@@ -28,13 +28,13 @@ export interface Report {
   readonly trouble: string | null;
 }
 
-export function rowsIn(count: Json | undefined): string {
+export function formatRows(count: Json | undefined): string {
   if (typeof count !== "number" || !(count > 0)) return "";
   return counted(count, "row");
 }
 
 /** Accepts only a time with a zone, because the bot's zone may differ from the Job's. */
-export function momentAt(value: Json, ...path: readonly string[]): number | null {
+export function parseTimestamp(value: Json, ...path: readonly string[]): number | null {
   const text = textAt(value, ...path);
   return /(?:Z|[+-]\d\d:\d\d)$/.test(text) ? Date.parse(text) || null : null;
 }

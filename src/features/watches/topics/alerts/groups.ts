@@ -16,7 +16,7 @@ export interface Group {
 }
 
 /** Two Alertmanagers may list the same alert. Alerts of one name without a workload, such as ten nodes', are one group. */
-export function groupsOf(listed: readonly PolledAlert[]): readonly Group[] {
+export function groupAlerts(listed: readonly PolledAlert[]): readonly Group[] {
   const alerts = [...new Map(listed.map((one) => [fingerprintOf(one), one])).values()]
     .filter(({ alert }) => !reportsNoTrouble(alert))
     .toSorted((a, b) => a.alert.since - b.alert.since || a.key.localeCompare(b.key));
@@ -30,7 +30,7 @@ export function groupsOf(listed: readonly PolledAlert[]): readonly Group[] {
 
 type Subject = Omit<NamedObject, "cluster">;
 
-function subjectsOf({ namespace, workload, object }: FiredAlert): readonly Subject[] {
+function alertSubjects({ namespace, workload, object }: FiredAlert): readonly Subject[] {
   const named = [
     ...(workload === null ? [] : [{ kind: "Workload", name: workload }]),
     ...(object && isClusterObject(object) ? [object] : []),
@@ -39,13 +39,13 @@ function subjectsOf({ namespace, workload, object }: FiredAlert): readonly Subje
   return all.map((one) => ({ ...one, namespace: namespace ?? "" }));
 }
 
-export function aboutOf({ all }: Group, cluster: string): readonly NamedObject[] {
-  const subjects = all.flatMap(({ alert }) => subjectsOf(alert));
-  return [...new Map(subjects.map((one) => [`${one.kind}/${one.name}`, { cluster, ...one }])).values()];
+export function groupObjects({ all }: Group, cluster: string): readonly NamedObject[] {
+  const subjects = all.flatMap(({ alert }) => alertSubjects(alert));
+  return [...new Map(subjects.map((subject) => [`${subject.kind}/${subject.name}`, { cluster, ...subject }])).values()];
 }
 
 /** The usual names. Any other counts as a warning. */
-const levelOf = (severity: string): number =>
+const severityLevel = (severity: string): number =>
   /^(?:critical|page|fatal|emergency|disaster|p1|sev-?1)$/.test(severity)
     ? 4
     : /^(?:error|high|major|p2|sev-?2)$/.test(severity)
@@ -55,7 +55,7 @@ const levelOf = (severity: string): number =>
         : 2;
 
 /** Pods are left out of its causes: their names change with every release. */
-export function impactOf({ active }: Group): Impact {
+export function groupImpact({ active }: Group): Impact {
   const objects = active.flatMap(({ alert: { object } }) =>
     object && object.kind !== "Pod" ? [`${object.kind}/${object.name}`] : [],
   );
@@ -64,7 +64,7 @@ export function impactOf({ active }: Group): Impact {
       .sort()
       .slice(0, maxObjects)
       .map((one) => [one]),
-    level: Math.max(0, ...active.map(({ alert }) => levelOf(alert.severity))),
+    level: Math.max(0, ...active.map(({ alert }) => severityLevel(alert.severity))),
     count: active.length,
     isSilenced: active.length === 0,
   };
@@ -83,24 +83,24 @@ export async function isCovered({ watches, covers }: TopicContext, { first: { al
   if (scopes.some(({ workload, selector }) => !selector && (workload === undefined || names.includes(workload.name))))
     return true;
   if (!scopes.some(({ selector }) => selector !== undefined)) return false;
-  for (const subject of subjectsOf(alert))
+  for (const subject of alertSubjects(alert))
     for (const kind of subject.kind === "Workload" ? workloadKinds : [subject.kind])
       if (await covers({ ...subject, kind })) return true;
   return false;
 }
 
 /** Rules that report what the bot sees in the cluster itself, as kube-prometheus and the usual collections name them. */
-const ofClusterState =
+const clusterStateAlerts =
   /crash|restart|oom_?kill|out_?of_?memory|imagepull|rollout|(?:pod|container|node|kubelet)s?_?(?:not_?(?:ready|healthy)|waiting|pending|unreachable|down|failed|killed)|(?:replicas|generation)_?mismatch|job_?(?:failed|not_?completed)|backup.*fail|not_?scheduled/i;
 
-export const isOfClusterState = ({ first }: Group): boolean => ofClusterState.test(first.alert.name);
+export const isOfClusterState = ({ first }: Group): boolean => clusterStateAlerts.test(first.alert.name);
 
 /** Whether the channel has an open message about each object of the group. */
 export function isExplainedBy(others: readonly Notice[], { active }: Group): boolean {
-  const told = others.filter(({ topic }) => topic === "problems" || topic === "jobs").flatMap(({ about }) => about);
+  const related = others.filter(({ topic }) => topic === "problems" || topic === "jobs").flatMap(({ about }) => about);
   return active.every(({ alert }) =>
-    subjectsOf(alert).some(({ namespace, name }) =>
-      told.some((one) => one.namespace === namespace && one.name === name),
+    alertSubjects(alert).some(({ namespace, name }) =>
+      related.some((one) => one.namespace === namespace && one.name === name),
     ),
   );
 }

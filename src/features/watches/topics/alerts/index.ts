@@ -7,10 +7,18 @@ import type { Deps } from "../../../../dispatch/deps.ts";
 import { onDelivery } from "../../../incidents/deliveries.ts";
 import { warmUpMs } from "../../../incidents/record/alert-sources.ts";
 import type { Observation, OpenTopic, TopicContext, TopicResult } from "../../topic.ts";
-import { aboutOf, type Group, groupsOf, impactOf, isCovered, isExplainedBy, isOfClusterState } from "./groups.ts";
-import { plotOf } from "./plot.ts";
+import {
+  type Group,
+  groupAlerts,
+  groupImpact,
+  groupObjects,
+  isCovered,
+  isExplainedBy,
+  isOfClusterState,
+} from "./groups.ts";
+import { buildPlot } from "./plot.ts";
 import { AlertPoller, askEveryMs, type Listing, pollMs } from "./poller.ts";
-import { groupMessage, titleOf } from "./render.ts";
+import { groupMessage, groupTitle } from "./render.ts";
 
 /** The `data` of a notice. */
 type Memory = {
@@ -68,8 +76,8 @@ function mayAsk(deps: Deps, { account }: TopicContext, { system, clusters, name 
 async function check(deps: Deps, context: TopicContext, answers: readonly Answer[]): Promise<TopicResult> {
   const { now, namespaces, cluster } = context;
   const listed = answers.flatMap(({ listing }) => listing?.alerts.get(cluster.info.name) ?? []);
-  const groups = groupsOf(listed.filter(({ alert }) => namespaces?.includes(alert.namespace ?? "") ?? true));
-  const open = new Map(context.notices.filter(({ state }) => state === "open").map((one) => [one.key, one]));
+  const groups = groupAlerts(listed.filter(({ alert }) => namespaces?.includes(alert.namespace ?? "") ?? true));
+  const open = new Map(context.notices.filter(({ state }) => state === "open").map((notice) => [notice.key, notice]));
   const keys = new Set(groups.map(({ key }) => key));
   // Such an alert keeps firing for a few minutes after its problem is over, and is not posted then either.
   const explained = new Set(listAt(context.state).filter((key) => keys.has(String(key)) || !isSettled(answers)));
@@ -86,13 +94,13 @@ async function check(deps: Deps, context: TopicContext, answers: readonly Answer
   const plotted = new Set(shown.filter(({ key }) => !open.has(key)).slice(0, maxPlots));
   const observations = await Promise.all(
     shown.map(async (group) => {
-      const plots = plotted.has(group) ? await plotOf(deps, context, group) : undefined;
+      const plots = plotted.has(group) ? await buildPlot(deps, context, group) : undefined;
       return observe(context, group, { answers, before: open.get(group.key), plots });
     }),
   );
   for (const notice of [...open.values()].filter(({ key }) => !keys.has(key))) {
     const { key, since, title, about } = notice;
-    const waits = listers(notice, answers).map((one) => untilTrusted(notice, one));
+    const waits = listingServers(notice, answers).map((one) => untilTrusted(notice, one));
     if (waits.length > 0 && waits.every((at) => at === null))
       observations.push({ key, state: "over", since, title, about });
     else times.push(...waits.flatMap((at) => (at === null ? [] : Math.max(at, now) + nextPollMs)));
@@ -123,20 +131,20 @@ function heldUntil(deps: Deps, { watches }: TopicContext, group: Group): number 
   );
 }
 
-interface Observing {
+interface ObserveContext {
   readonly answers: readonly Answer[];
   readonly before: Notice | undefined;
-  readonly plots: Awaited<ReturnType<typeof plotOf>> | undefined;
+  readonly plots: Awaited<ReturnType<typeof buildPlot>> | undefined;
 }
 
-function observe(context: TopicContext, group: Group, { answers, before, plots }: Observing): Observation {
+function observe(context: TopicContext, group: Group, { answers, before, plots }: ObserveContext): Observation {
   const { cluster, now, notices } = context;
   const { name } = cluster.info;
   const { key, first } = group;
   const memory = before?.data as Memory | undefined;
   const own = answers.filter(({ listing }) => listing?.alerts.get(name)?.some((one) => group.all.includes(one)));
   // An alert that was only missing from the list returns with its old start, which is before the reported end.
-  const endedAt = notices.find((one) => one.key === key)?.endedAt ?? 0;
+  const endedAt = notices.find((notice) => notice.key === key)?.endedAt ?? 0;
   const since = before?.since ?? Math.max(endedAt, Math.min(now, first.alert.since));
   const data: Memory = {
     summary: memory?.summary ?? first.alert.summary,
@@ -154,15 +162,24 @@ function observe(context: TopicContext, group: Group, { answers, before, plots }
     plots: plots ?? before?.message?.attachments ?? [],
   });
   // Further objects join an open message until they are many. After it has ended, another object gets a new message.
-  const impact = { ...impactOf(group), isRefined: before !== undefined };
-  return { key, state: "open", since, title: titleOf(group), about: aboutOf(group, name), message, data, impact };
+  const impact = { ...groupImpact(group), isRefined: before !== undefined };
+  return {
+    key,
+    state: "open",
+    since,
+    title: groupTitle(group),
+    about: groupObjects(group, name),
+    message,
+    data,
+    impact,
+  };
 }
 
 /**
  * Only a server that has listed an alert can confirm its end. If none of those is configured any more, the other
  * servers must.
  */
-function listers({ data }: Notice, answers: readonly Answer[]): readonly Answer[] {
+function listingServers({ data }: Notice, answers: readonly Answer[]): readonly Answer[] {
   const own = answers.filter(({ server }) => Object.hasOwn((data as Memory).listedBy, server.key));
   return own.length > 0 ? own : answers;
 }

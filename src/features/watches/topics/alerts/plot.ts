@@ -2,40 +2,40 @@
 import type { Attachment } from "../../../../core/messages/message.ts";
 import { plotFile } from "../../../../core/messages/plot-file.ts";
 import type { Deps } from "../../../../dispatch/deps.ts";
-import { plottedOf } from "../../../incidents/model/alerts.ts";
-import { pictureIn } from "../../../incidents/model/plot.ts";
+import { plottedQuery } from "../../../incidents/model/alerts.ts";
+import { findPicture } from "../../../incidents/model/plot.ts";
 import type { TopicContext } from "../../topic.ts";
 import { tryRead } from "../try-read.ts";
 import type { Group } from "./groups.ts";
-import { labelValues, titleOf } from "./render.ts";
+import { groupTitle, labelValues } from "./render.ts";
 
 const maxObjects = 8;
 /** Anyone who can send an alert controls its query. It must not be parsed as a flag, or as a named query with a target. */
 const isPlainQuery = (query: string): boolean => !/--|[\p{Cc}‐-―−]|^[a-z]+\s+[\w./:-]+$/u.test(query);
 
-export async function plotOf(deps: Deps, context: TopicContext, group: Group): Promise<readonly Attachment[]> {
+export async function buildPlot(deps: Deps, context: TopicContext, group: Group): Promise<readonly Attachment[]> {
   const { query: rule } = group.first.alert;
   if (rule === null || !isPlainQuery(rule) || deps.systems.gauges().length === 0) return [];
-  const { query, bounds } = plottedOf(rule);
+  const { query, bounds } = plottedQuery(rule);
   const read = async (text: string) => {
     const answer = await tryRead(
       context,
       deps.log,
       `metrics ${text} --since 1h --cluster ${context.cluster.info.name}`,
     );
-    return answer === null ? undefined : pictureIn(answer);
+    return answer === null ? undefined : findPicture(answer);
   };
   const whole = await read(query);
   // One rule usually covers all namespaces, and this channel is about some of them.
-  const picture = (whole?.series.length ?? 0) > 1 ? await read(narrowed(query, group)) : whole;
+  const picture = (whole?.series.length ?? 0) > 1 ? await read(narrowQuery(query, group)) : whole;
   if (picture === undefined) return [];
-  const title = titleOf(group);
+  const title = groupTitle(group);
   const series = picture.series.slice(0, maxObjects);
   return [plotFile({ ...picture, title, bounds, series }, `The plot of ${title} can't be drawn.`)];
 }
 
 /** `vector(1)` has no labels, so it keeps the series that lack the label. */
-function narrowed(query: string, { active }: Group): string {
+function narrowQuery(query: string, { active }: Group): string {
   const filters = [...labelValues(active.slice(0, maxObjects))]
     .filter(([label]) => label !== "alertname")
     .map(([label, values]) => {

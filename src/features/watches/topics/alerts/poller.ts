@@ -29,7 +29,7 @@ export const askEveryMs = 10 * minuteMs;
 const afterDeliveryMs = 2_000;
 const maxDelivered = 50_000;
 
-interface Polled {
+interface PollResult {
   /** null if the server did not answer. */
   listing: Promise<Listing | null>;
   askedAt: number;
@@ -40,7 +40,7 @@ export class AlertPoller {
   readonly #deps: Deps;
   readonly #signal: AbortSignal;
   readonly #onChange: () => void;
-  readonly #servers = new Map<string, Polled>();
+  readonly #servers = new Map<string, PollResult>();
   /** When each alert was first delivered, by its key. */
   readonly #delivered = new Map<string, number>();
   #isWaking = false;
@@ -82,14 +82,14 @@ export class AlertPoller {
     this.#isWaking = false;
   }
 
-  async #poll(key: string, polled: Polled): Promise<void> {
+  async #poll(key: string, polled: PollResult): Promise<void> {
     const { clock } = this.#deps;
-    let before = summaryOf(await polled.listing);
+    let before = listingFingerprint(await polled.listing);
     while (true) {
       await polled.wakeup.wait(clock, pollMs, this.#signal);
       if (this.#signal.aborted || clock.now() - polled.askedAt > 2 * askEveryMs) break;
       const listing = await this.#ask(key);
-      const summary = summaryOf(listing);
+      const summary = listingFingerprint(listing);
       polled.listing = Promise.resolve(listing);
       if (summary !== before) this.#onChange();
       before = summary;
@@ -121,7 +121,7 @@ export class AlertPoller {
 }
 
 /** Leaves out the annotations, which may hold a value that changes with every evaluation. */
-function summaryOf(listing: Listing | null): string {
+function listingFingerprint(listing: Listing | null): string {
   if (listing === null) return "";
   const all = [...listing.alerts.values()].flat();
   const lines = all.map((one) => `${one.key} ${one.alert.cluster} ${one.state} ${one.isDelivered}`);

@@ -13,7 +13,7 @@ import {
   time,
 } from "../../../../core/messages/message.ts";
 import { escapedText } from "../../../../core/verbs/command-text.ts";
-import { firstOf, linksOf } from "../../../incidents/model/alerts.ts";
+import { alertBookmarks, formatFirst } from "../../../incidents/model/alerts.ts";
 import type { Group } from "./groups.ts";
 import type { PolledAlert } from "./poller.ts";
 
@@ -29,7 +29,7 @@ export interface Shown {
 /** A button's value has at most 2,000 characters. */
 const maxPatternLength = 600;
 
-export function titleOf({ first: { alert } }: Group): string {
+export function groupTitle({ first: { alert } }: Group): string {
   const place = [alert.namespace, alert.workload].filter((one) => one !== null).join("/");
   return `Alert ${alert.name}${place === "" ? "" : ` in ${place}`}`;
 }
@@ -37,17 +37,19 @@ export function titleOf({ first: { alert } }: Group): string {
 export function groupMessage(group: Group, shown: Shown): Message {
   const { first, all, active } = group;
   const { cluster, since, summary, plots } = shown;
-  const title = titleOf(group);
+  const title = groupTitle(group);
   const isQuiet = active.length === 0;
   const severities = [...new Set(all.map(({ alert }) => alert.severity))].filter((one) => one !== "");
-  const links = linksOf(first.alert).flatMap(({ title: text, url }): Text => [" · ", { kind: "link", url, text }]);
+  const links = alertBookmarks(first.alert).flatMap(
+    ({ title: text, url }): Text => [" · ", { kind: "link", url, text }],
+  );
   const facts: Text = ["Since ", time(since), ` on ${cluster}`, ...severities.map((one) => ` · ${one}`), ...links];
   const head = isQuiet ? ` is ${first.state === "silenced" ? "silenced" : "inhibited by another alert"}` : "";
   const parts: readonly Piece[] = [
     { kind: "text", icon: isQuiet ? "info" : "warn", text: [bold(title), head] },
     ...(summary === "" ? [] : [{ kind: "text", text: [summary] } as const]),
     ...[...objectLines(group), facts].map((text): Piece => ({ kind: "small", text })),
-    { kind: "buttons", buttons: buttonsOf(group, shown) },
+    { kind: "buttons", buttons: renderButtons(group, shown) },
   ];
   return message(`${title}${head}${summary === "" ? "" : `: ${summary}`}`, parts, plots);
 }
@@ -58,18 +60,18 @@ function objectLines({ all, active, first }: Group): readonly Text[] {
   );
   const quiet = active.length === 0 ? 0 : all.length - active.length;
   return [
-    ...(objects.length === 0 ? [] : [[`For ${firstOf([...new Set(objects)].sort())}.`]]),
+    ...(objects.length === 0 ? [] : [[`For ${formatFirst([...new Set(objects)].sort())}.`]]),
     ...(quiet === 0 ? [] : [[`Silenced or inhibited: ${quiet} more.`]]),
   ];
 }
 
-function buttonsOf({ first, all, active }: Group, { cluster, instance }: Shown): readonly Button[] {
+function renderButtons({ first, all, active }: Group, { cluster, instance }: Shown): readonly Button[] {
   const button = (label: string, command: string): Button => ({
     action: "run-command",
     label,
     value: escapedText(command),
   });
-  const matchers = matchersOf(active);
+  const matchers = silenceMatchers(active);
   const why = diagnoseCommand(
     first.alert,
     all.map(({ alert }) => alert),
@@ -90,7 +92,7 @@ export function labelValues(alerts: readonly PolledAlert[]): ReadonlyMap<string,
 }
 
 /** Returns matchers for these alerts and no other workload's, or "" if there are none. */
-function matchersOf(alerts: readonly PolledAlert[]): string {
+function silenceMatchers(alerts: readonly PolledAlert[]): string {
   const values = labelValues(alerts);
   const workload = alerts[0]?.alert.workload ?? null;
   if (alerts.some(({ namedBy }) => Object.keys(namedBy ?? {}).length !== values.size)) return "";

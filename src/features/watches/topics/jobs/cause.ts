@@ -23,7 +23,7 @@ export function diagnoseCommand({ kind, source, runs }: Series, { run }: Failure
 }
 
 /** The likeliest cause, with the lines and buttons that follow it. */
-export function causeIn({ gist, parts }: Message): Cause | null {
+export function findCause({ gist, parts }: Message): Cause | null {
   const [first] = gist?.causes ?? [];
   if (first === undefined || first.isRisk) return null;
   const below = parts.slice(parts.findIndex((part) => part.kind === "text" && part.text[0] === "1. ") + 1);

@@ -4,10 +4,10 @@ import type { FoundBackups } from "../../../../kubernetes/backups/system.ts";
 import { veleroSystems } from "../../../../kubernetes/backups/velero.ts";
 import type { Listed, Lister } from "../../../../kubernetes/live/list.ts";
 import { applications, schedules } from "../../../../kubernetes/spark/application.ts";
-import { backupSeries, isLeftOver } from "./of-backups.ts";
-import { cronJobs, jobSeries, jobs } from "./of-jobs.ts";
-import { sparkSeries } from "./of-spark.ts";
+import { backupSeries, isLeftOver } from "./backup-series.ts";
+import { cronJobs, jobSeries, jobs } from "./job-series.ts";
 import type { Series } from "./series.ts";
+import { sparkSeries } from "./spark-series.ts";
 
 export interface Family {
   readonly name: string;
@@ -19,36 +19,36 @@ export interface Family {
 }
 
 /** Lists the runs first, because a schedule records the success of a run that is deleted in between. */
-const inTurn =
+const listInOrder =
   (runs: string, sources: string, seriesOf: (sources: Listed["items"], runs: Listed["items"]) => readonly Series[]) =>
   async (list: Lister): Promise<readonly Series[]> => {
     const made = await list(runs);
     return seriesOf((await list(sources)).items, made.items);
   };
 
-const ofBackups = (read: (list: Lister) => Promise<FoundBackups>) => async (list: Lister) =>
-  (await read(list)).systems.filter((one) => !isLeftOver(one)).map(backupSeries);
+const backupFamily = (read: (list: Lister) => Promise<FoundBackups>) => async (list: Lister) =>
+  (await read(list)).systems.filter((system) => !isLeftOver(system)).map(backupSeries);
 
 /** Its objects are in Velero's own namespace, whichever namespaces they back up. */
 export const velero: Family = {
   name: "velero",
   resources: ["schedules.velero.io", "backups.velero.io"],
   verb: "backups",
-  read: ofBackups(veleroSystems),
+  read: backupFamily(veleroSystems),
 };
 
 export const namespacedFamilies: readonly Family[] = [
-  { name: "jobs", resources: [cronJobs, jobs], verb: "status", read: inTurn(jobs, cronJobs, jobSeries) },
+  { name: "jobs", resources: [cronJobs, jobs], verb: "status", read: listInOrder(jobs, cronJobs, jobSeries) },
   {
     name: "spark",
     resources: [schedules, applications],
     verb: "spark list",
-    read: inTurn(applications, schedules, sparkSeries),
+    read: listInOrder(applications, schedules, sparkSeries),
   },
   {
     name: "postgres",
     resources: ["clusters", "scheduledbackups", "backups"].map((one) => `${one}.postgresql.cnpg.io`),
     verb: "backups",
-    read: ofBackups(postgresSystems),
+    read: backupFamily(postgresSystems),
   },
 ];

@@ -2,7 +2,7 @@
 import type { Deps } from "../../../../dispatch/deps.ts";
 import type { ActiveWatch, Observation, OpenTopic, TopicContext, TopicResult } from "../../topic.ts";
 import { type Family, namespacedFamilies, velero } from "./families.ts";
-import { memoryOf, type Observed, type Observing, observeGone, observeSeries, retryMs } from "./observe.ts";
+import { type ObserveContext, type Observed, observeGone, observeSeries, readMemory, retryMs } from "./observe.ts";
 import { readFamily } from "./read.ts";
 
 /** Further failures of the same check are posted with what their status says. */
@@ -17,12 +17,12 @@ interface Place {
   readonly namespace: string | null;
 }
 
-/** The places that must be read again at some time, by `idOf`. */
+/** The places that must be read again at some time, by `placeId`. */
 type Timers = Map<string, Place & { readonly at: number }>;
 
 type ObservedIn = Observed & Pick<Place, "namespace">;
 
-const idOf = ({ family, namespace }: Place): string => `${family.name} ${namespace}`;
+const placeId = ({ family, namespace }: Place): string => `${family.name} ${namespace}`;
 
 export const jobsTopic: OpenTopic = ({ handling: { deps } }) => {
   // Keyed by a channel's first watch, so that they are removed with it.
@@ -52,7 +52,7 @@ function placesDue({ changed, now }: TopicContext, timers: Timers): readonly Pla
     namespacedFamilies.filter(({ resources }) => resources.includes(resource)).map((family) => ({ family, namespace })),
   );
   const due = [...timers.values()].filter(({ at }) => at <= now);
-  return [...new Map([...touched, ...due].map((place) => [idOf(place), place])).values()];
+  return [...new Map([...touched, ...due].map((place) => [placeId(place), place])).values()];
 }
 
 async function check(
@@ -66,12 +66,12 @@ async function check(
   const observations: Observation[] = [];
   for (const place of places) {
     const { family } = place;
-    timers.delete(idOf(place));
+    timers.delete(placeId(place));
     if (place.namespace !== null && !context.mayRead(family.verb, place.namespace)) continue;
     const observing = { deps, context, family: family.name, mayDiagnose };
     for (const { namespace, ...observed } of await observePlace(observing, place)) {
       observations.push(...observed.observations);
-      const id = idOf({ family, namespace });
+      const id = placeId({ family, namespace });
       const at = Math.min(...observed.againAt, timers.get(id)?.at ?? Number.POSITIVE_INFINITY);
       if (Number.isFinite(at)) timers.set(id, { family, namespace, at });
     }
@@ -85,21 +85,21 @@ async function check(
 function delayVelero({ changed, now }: TopicContext, timers: Timers): void {
   const at = (Math.floor(now / veleroEveryMs) + 1) * veleroEveryMs + sharedForMs;
   for (const { resource, namespace } of changed ?? []) {
-    const id = idOf({ family: velero, namespace });
+    const id = placeId({ family: velero, namespace });
     if (velero.resources.includes(resource) && at < (timers.get(id)?.at ?? Number.POSITIVE_INFINITY))
       timers.set(id, { family: velero, namespace, at });
   }
 }
 
-async function observePlace(observing: Observing, place: Place): Promise<readonly ObservedIn[]> {
-  const { context } = observing;
+async function observePlace(observeContext: ObserveContext, place: Place): Promise<readonly ObservedIn[]> {
+  const { context } = observeContext;
   const { family } = place;
   const { series, isWhole, needsRetry } = await readFamily(context.cluster, family, place.namespace);
   const mayRead = (namespace: string | null) =>
     namespace === place.namespace || context.mayRead(family.verb, namespace);
   const keys = new Set(series.map(({ key }) => key));
-  const gone = context.notices.filter((one) => {
-    const memory = one.state === "open" && !keys.has(one.key) ? memoryOf(one) : null;
+  const gone = context.notices.filter((notice) => {
+    const memory = notice.state === "open" && !keys.has(notice.key) ? readMemory(notice) : null;
     return memory?.family === family.name && isWhole(memory.namespace) && mayRead(memory.namespace);
   });
   const all: ObservedIn[] = [
@@ -110,6 +110,7 @@ async function observePlace(observing: Observing, place: Place): Promise<readonl
     },
   ];
   for (const [namespace, some] of Map.groupBy(series, ({ source }) => source.ref.namespace))
-    if (mayRead(namespace)) for (const one of some) all.push({ namespace, ...(await observeSeries(observing, one)) });
+    if (mayRead(namespace))
+      for (const one of some) all.push({ namespace, ...(await observeSeries(observeContext, one)) });
   return all;
 }

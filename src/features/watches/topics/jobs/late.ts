@@ -18,10 +18,10 @@ const allOffsets = Array.from({ length: 105 }, (_, index) => (index - 48) * 15 *
 const longRunMs = 10 * minuteMs;
 
 /** null: it never starts, or the bot can't read the schedule. */
-export function dueOf(timetable: Timetable, runs: readonly Run[]): Due | null {
+export function nextDue(timetable: Timetable, runs: readonly Run[]): Due | null {
   const { lastStart, editedAt, planned = 0, forbidsOverlap, deadlineMs, graceMs } = timetable;
   const { cron, zone } = withZone(timetable.schedule, timetable.zone);
-  const offsets = zone === "" ? offsetsOf(timetable, cron) : [];
+  const offsets = zone === "" ? possibleOffsets(timetable, cron) : [];
   const next = (after: number): number | null => {
     const start = nextStartIn(cron, zone || "UTC", after);
     // The clocks of such a zone may have gone back by an hour.
@@ -43,7 +43,7 @@ export function dueOf(timetable: Timetable, runs: readonly Run[]): Due | null {
 }
 
 /** Controllers nearly always run in UTC. Where the last start doesn't fit that, these are the offsets that it fits. */
-function offsetsOf({ lastStart, graceMs }: Timetable, cron: string): readonly number[] {
+function possibleOffsets({ lastStart, graceMs }: Timetable, cron: string): readonly number[] {
   const fits = (offset: number) => (nextStartIn(cron, "UTC", lastStart + offset - graceMs) ?? 0) <= lastStart + offset;
   return lastStart === 0 || cron.startsWith("@every") || fits(0) ? [] : allOffsets.filter(fits);
 }

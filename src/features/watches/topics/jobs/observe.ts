@@ -4,7 +4,7 @@ import { notice } from "../../../../core/messages/notice.ts";
 import type { Validation } from "../../../../core/records/quality.ts";
 import type { Notice } from "../../../../core/records/watch.ts";
 import { isRefusal } from "../../../../core/refusal.ts";
-import { wordingOf } from "../../../../core/text/wording.ts";
+import { normalizeErrorText } from "../../../../core/text/wording.ts";
 import { dayMs, minuteMs } from "../../../../core/time/duration.ts";
 import type { Deps } from "../../../../dispatch/deps.ts";
 import { formatValidationResult, hasPassed } from "../../../quality/model/gate.ts";
@@ -12,9 +12,9 @@ import type { Datasets } from "../../../quality/model/port.ts";
 import { datasetsPort } from "../../../quality/port.ts";
 import type { Impact, Observation, TopicContext } from "../../topic.ts";
 import { tryRead } from "../try-read.ts";
-import { type Cause, causeIn, diagnoseCommand } from "./cause.ts";
-import { includesNamespace } from "./of-backups.ts";
-import { seriesMessage, titleOf } from "./render.ts";
+import { includesNamespace } from "./backup-series.ts";
+import { type Cause, diagnoseCommand, findCause } from "./cause.ts";
+import { seriesMessage, seriesTitle } from "./render.ts";
 import { hasEnded, type Run, type Series } from "./series.ts";
 import { deletedFailure, startsWithinMs, stuckRuns } from "./unseen-runs.ts";
 import { judge, type Streak } from "./verdict.ts";
@@ -30,9 +30,9 @@ export type Memory = {
   readonly needsResult: boolean;
 };
 
-export const memoryOf = ({ data }: Notice): Memory => data as Memory;
+export const readMemory = ({ data }: Notice): Memory => data as Memory;
 
-export interface Observing {
+export interface ObserveContext {
   readonly deps: Deps;
   readonly context: TopicContext;
   readonly family: string;
@@ -49,13 +49,13 @@ export interface Observed {
 export const retryMs = minuteMs / 2;
 const nothing: Observed = { observations: [], againAt: [] };
 
-export async function observeSeries(observing: Observing, read: Series): Promise<Observed> {
-  const { deps, context, family } = observing;
+export async function observeSeries(observeContext: ObserveContext, read: Series): Promise<Observed> {
+  const { deps, context, family } = observeContext;
   const { now, cluster } = context;
   const known = context.notices.find(({ key }) => key === read.key);
   const open = known?.state === "open" ? known : undefined;
   if (open === undefined && !(await isWatched(context, read))) return nothing;
-  const before = known === undefined ? null : memoryOf(known);
+  const before = known === undefined ? null : readMemory(known);
   const { namespace, kind, name } = read.source.ref;
   const hasResults = read.kind === "validation" && context.mayRead("quality", namespace);
   const judged = hasResults ? await withResults(datasetsPort(deps, context.account), read) : "denied";
@@ -67,27 +67,29 @@ export async function observeSeries(observing: Observing, read: Series): Promise
   const about = [{ cluster: cluster.info.name, kind: kind.kind, namespace: namespace ?? "", name }];
   const stuck = await stuckRuns(cluster, series, now);
   const overUntil = open === undefined ? (before?.streak.last.order ?? "") : "";
-  const verdict = judge(series, { streak: open === undefined ? null : memoryOf(open).streak, overUntil, stuck }, now);
+  const verdict = judge(series, { streak: open === undefined ? null : readMemory(open).streak, overUntil, stuck }, now);
   const againAt = [...(verdict.againAt === null ? [] : [verdict.againAt]), ...waitsUntil(series, now)];
   const { streak } = verdict;
-  if (streak === null) return { observations: open === undefined ? [] : [ended(open, open.title)], againAt };
+  if (streak === null) return { observations: open === undefined ? [] : [endedObservation(open, open.title)], againAt };
   const isSame = open !== undefined && before?.streak.last.order === streak.last.order;
   const cause =
-    isSame && before.streak.last.kind === streak.last.kind ? before.cause : await causeOf(observing, series, streak);
+    isSame && before.streak.last.kind === streak.last.kind
+      ? before.cause
+      : await explainStreak(observeContext, series, streak);
   const needsResult = judged !== "denied" && streak.failed > 0;
   const data: Memory = { family, namespace: namespace ?? "", streak, cause, expires: series.expires, needsResult };
-  const said = { title: titleOf(series, streak), message: seriesMessage(series, streak, cause) };
+  const content = { title: seriesTitle(series, streak), message: seriesMessage(series, streak, cause) };
   const { since } = streak;
-  const impact = impactOf(streak, cause);
-  return { observations: [{ key: series.key, state: "open", since, about, data, impact, ...said }], againAt };
+  const impact = streakImpact(streak, cause);
+  return { observations: [{ key: series.key, state: "open", since, about, data, impact, ...content }], againAt };
 }
 
 /** More failures of one kind are counted in the message, so they have no count here. */
-function impactOf({ last }: Streak, cause: Cause | null): Impact {
+function streakImpact({ last }: Streak, cause: Cause | null): Impact {
   // The trouble of a series, such as a storage that is down, is why its runs fail next.
   if (last.kind === "trouble") return { causes: [[]] };
   if (last.kind !== "failed") return { causes: [["not started"]], lastAt: last.at };
-  return { causes: [["failed", ...(cause === null ? [] : [wordingOf(cause.says)])]], lastAt: last.at };
+  return { causes: [["failed", ...(cause === null ? [] : [normalizeErrorText(cause.says)])]], lastAt: last.at };
 }
 
 const waitsUntil = ({ runs }: Series, now: number): readonly number[] =>
@@ -95,10 +97,10 @@ const waitsUntil = ({ runs }: Series, now: number): readonly number[] =>
     .filter(({ outcome }) => outcome === "waiting")
     .map(({ startedAt }) => (startedAt + startsWithinMs > now ? startedAt : now) + startsWithinMs);
 
-async function causeOf({ deps, context, mayDiagnose }: Observing, series: Series, { last }: Streak) {
+async function explainStreak({ deps, context, mayDiagnose }: ObserveContext, series: Series, { last }: Streak) {
   const command = last.kind === "blocked" ? null : diagnoseCommand(series, last);
   const diagnosis = command === null || !mayDiagnose() ? null : await tryRead(context, deps.log, command);
-  const cause = diagnosis === null ? null : causeIn(diagnosis);
+  const cause = diagnosis === null ? null : findCause(diagnosis);
   // An earlier failed run does not explain why this one did not start.
   const isOfOtherRun =
     last.kind === "missed" && diagnosis?.gist?.causes?.[0]?.about[0]?.name !== series.source.ref.name;
@@ -118,7 +120,7 @@ async function isWatched({ watches, covers }: TopicContext, { source }: Series):
   return backsUp || covers({ kind: kind.kind, namespace: namespace ?? "", name, labels: labelsOf(source.object) });
 }
 
-const ended = ({ key, since, about }: Notice, title: string): Observation => ({
+const endedObservation = ({ key, since, about }: Notice, title: string): Observation => ({
   key,
   state: "over",
   since,
@@ -131,11 +133,13 @@ const waitsForRunMs = 7 * dayMs;
 
 /** For an open notice whose series no longer exists. */
 export function observeGone(open: Notice, now: number): readonly Observation[] {
-  const { expires, streak } = memoryOf(open);
+  const { expires, streak } = readMemory(open);
   const deleted = `${open.title}, and was deleted`;
-  if (!expires) return [{ ...ended(open, deleted), message: notice("warn", [`${deleted}.`]) }];
+  if (!expires) return [{ ...endedObservation(open, deleted), message: notice("warn", [`${deleted}.`]) }];
   if (now - streak.last.at < waitsForRunMs) return [];
-  return [{ ...ended(open, open.title), message: notice("warn", [`${open.title}. No later run was seen.`]) }];
+  return [
+    { ...endedObservation(open, open.title), message: notice("warn", [`${open.title}. No later run was seen.`]) },
+  ];
 }
 
 const maxFindings = 3;
@@ -148,7 +152,7 @@ async function withResults(datasets: Datasets, series: Series): Promise<Series |
   const results = await datasets.validations(series.source);
   if (isRefusal(results)) return results.code === "cluster-unreachable" ? "unread" : "denied";
   const ended = results.ended.map((one) =>
-    runOf(
+    toRun(
       one,
       series.runs.find(({ name }) => name === one.job),
     ),
@@ -158,7 +162,7 @@ async function withResults(datasets: Datasets, series: Series): Promise<Series |
 }
 
 /** A result holds only counts and the names of checks. */
-function runOf(result: Validation, job: Run | undefined): Run {
+function toRun(result: Validation, job: Run | undefined): Run {
   const findings = result.tally?.findings.slice(0, maxFindings) ?? [];
   return {
     ...job,
@@ -166,6 +170,6 @@ function runOf(result: Validation, job: Run | undefined): Run {
     outcome: hasPassed(result) ? "succeeded" : "failed",
     startedAt: result.at,
     endedAt: job?.endedAt ?? result.at,
-    says: [formatValidationResult(result), ...findings.map((one) => `• ${one}`)].join("\n"),
+    message: [formatValidationResult(result), ...findings.map((finding) => `• ${finding}`)].join("\n"),
   };
 }

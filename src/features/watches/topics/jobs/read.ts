@@ -1,11 +1,11 @@
 // Reads the series of one family with the account's rights, and tells where what it read is complete.
 import type { Cluster } from "../../../../core/ports/clusters.ts";
 import { isRefusal } from "../../../../core/refusal.ts";
-import { type Listed, listerOf } from "../../../../kubernetes/live/list.ts";
+import { createLister, type Listed } from "../../../../kubernetes/live/list.ts";
 import { type Family, velero } from "./families.ts";
 import type { Series } from "./series.ts";
 
-export interface Found {
+export interface SeriesListing {
   /** Covers only namespaces that were read completely, because a schedule would look late without its runs. */
   readonly series: readonly Series[];
   readonly isWhole: (namespace: string) => boolean;
@@ -15,7 +15,7 @@ export interface Found {
 
 const veleroNamespace = "velero";
 
-export async function readFamily(cluster: Cluster, family: Family, namespace: string | null): Promise<Found> {
+export async function readFamily(cluster: Cluster, family: Family, namespace: string | null): Promise<SeriesListing> {
   const found = await readIn(cluster, family, namespace);
   // An account's role for Velero is usually bound in that namespace alone.
   const isUnread =
@@ -23,7 +23,7 @@ export async function readFamily(cluster: Cluster, family: Family, namespace: st
   return isUnread && !found.needsRetry ? readIn(cluster, family, veleroNamespace) : found;
 }
 
-async function readIn(cluster: Cluster, family: Family, scope: string | null): Promise<Found> {
+async function readIn(cluster: Cluster, family: Family, scope: string | null): Promise<SeriesListing> {
   let needsRetry = false;
   const list: Cluster["list"] = async (query) => {
     // Every channel reads the same objects of Velero, at the same moment.
@@ -31,7 +31,7 @@ async function readIn(cluster: Cluster, family: Family, scope: string | null): P
     needsRetry ||= isRefusal(page) && page.code !== "cluster-forbids" && page.code !== "not-linked";
     return page;
   };
-  const lister = await listerOf({ ...cluster, list }, scope);
+  const lister = await createLister({ ...cluster, list }, scope);
   if (isRefusal(lister)) return { series: [], isWhole: () => false, needsRetry: true };
   const lists: Listed[] = [];
   const all = await family.read(async (resource) => {

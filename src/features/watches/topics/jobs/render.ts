@@ -22,12 +22,12 @@ const happened: Readonly<Record<Failure["kind"], string>> = {
   trouble: "is failing",
 };
 
-export const titleOf = ({ noun, name, source }: Series, { last }: Streak): string =>
+export const seriesTitle = ({ noun, name, source }: Series, { last }: Streak): string =>
   `${noun} ${source.ref.namespace}/${name} ${happened[last.kind]}`;
 
 export function seriesMessage(series: Series, streak: Streak, cause: Cause | null): Message {
   const { last, failed, since } = streak;
-  const title = titleOf(series, streak);
+  const title = seriesTitle(series, streak);
   const isNow = series.runs.some(
     ({ name, outcome }) => outcome === "running" && (name !== last.run || last.kind === "waiting"),
   );
@@ -40,16 +40,16 @@ export function seriesMessage(series: Series, streak: Streak, cause: Cause | nul
   ];
   const parts: readonly Piece[] = [
     { kind: "text", icon: "stop", text: [bold(title), ...(last.kind === "trouble" ? [] : [" at ", time(last.at)])] },
-    { kind: "text", text: [cause === null ? explanationOf(last) : sentence(cause.says)] },
+    { kind: "text", text: [cause === null ? explainFailure(last) : sentence(cause.says)] },
     ...notes.map((text): Piece => ({ kind: "small", text })),
-    ...buttonRow(buttonsOf(series, last, cause)),
+    ...buttonRow(renderButtons(series, last, cause)),
   ];
   return message(title, parts);
 }
 
 const sentence = (text: string): string => `${text.charAt(0).toUpperCase()}${text.slice(1).replace(/\.?$/, ".")}`;
 
-function explanationOf({ kind, run, says }: Failure): string {
+function explainFailure({ kind, run, says }: Failure): string {
   if (kind === "missed") return "Its controller started no run at that time.";
   return kind === "blocked" ? `The run ${run} has not ended, and the next may not start beside it.` : says;
 }
@@ -61,7 +61,7 @@ const startButtons: Readonly<Record<Series["kind"], readonly [label: string, ver
   validation: ["Validate", "validate"],
 };
 
-function buttonsOf(series: Series, last: Failure, cause: Cause | null): readonly Button[] {
+function renderButtons(series: Series, last: Failure, cause: Cause | null): readonly Button[] {
   const { kind, start, runs } = series;
   const [label, verb] = startButtons[kind];
   // A load must not run twice at once.
@@ -69,11 +69,11 @@ function buttonsOf(series: Series, last: Failure, cause: Cause | null): readonly
   const again = canStart
     ? [{ label: last.kind === "missed" ? label.replace("again", "now") : label, value: `${verb} ${typedName(start)}` }]
     : [];
-  const all = [lookButton(series, last), ...(cause?.fixes ?? []), ...again];
+  const all = [inspectButton(series, last), ...(cause?.fixes ?? []), ...again];
   return [...new Map(all.map((one) => [one.value, one])).values()].map((one) => ({ action: "run-command", ...one }));
 }
 
-function lookButton({ kind, source, runs }: Series, last: Failure): Pick<Button, "label" | "value"> {
+function inspectButton({ kind, source, runs }: Series, last: Failure): Pick<Button, "label" | "value"> {
   if (kind === "validation" && last.kind === "failed")
     return { label: "Result", value: `quality ${typedName(source.ref)}` };
   const run = runs.find(({ name }) => name === last.run)?.live;

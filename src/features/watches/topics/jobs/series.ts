@@ -10,7 +10,7 @@ export interface Run {
   /** null until it ends. */
   readonly endedAt: number | null;
   /** Whole sentences about how it ended, or what it waits for. */
-  readonly says: string;
+  readonly message: string;
   /** Missing once it is deleted. */
   readonly live?: Live;
 }
@@ -59,7 +59,7 @@ export interface Series {
   readonly expires: boolean;
 }
 
-export const keyOf = (resource: string, namespace: string | null, name: string): string =>
+export const seriesKey = (resource: string, namespace: string | null, name: string): string =>
   `${resource}/${namespace}/${name}`;
 
 export const hasEnded = ({ outcome }: Run): boolean => outcome === "succeeded" || outcome === "failed";

@@ -31,9 +31,9 @@ export async function stuckRuns(cluster: Cluster, { runs }: Series, now: number)
   // One that a queue has just released has not waited since its creation.
   if (now - (timeAt(object, "status", "startTime") ?? 0) < startsWithinMs) return [];
   const labelSelector = selectorText(at(object, "spec", "selector"));
-  const pods = await listOf(cluster, "Pod", { namespace: ref.namespace, labelSelector });
+  const pods = await listObjects(cluster, "Pod", { namespace: ref.namespace, labelSelector });
   if (pods === null || pods.some(hasBegun)) return [];
-  return [{ ...run, says: `Job ${run.name} ${pods.length === 0 ? "has no pod" : "waits for its pod to start"}.` }];
+  return [{ ...run, message: `Job ${run.name} ${pods.length === 0 ? "has no pod" : "waits for its pod to start"}.` }];
 }
 
 const hasBegun = (pod: KubeObject): boolean =>
@@ -54,15 +54,15 @@ export async function deletedFailure(
   if (startedAt <= succeededAt || now - startedAt > dayMs || isCounted(name) || runs.some((run) => run.name === name))
     return [];
   const fieldSelector = `involvedObject.kind=Job,involvedObject.name=${name}`;
-  const events = await listOf(cluster, "Event", { namespace: ref.namespace, fieldSelector });
+  const events = await listObjects(cluster, "Event", { namespace: ref.namespace, fieldSelector });
   const event = events?.find((one) => failureReasons.includes(textAt(one, "reason")));
   if (event === undefined) return [];
   const endedAt = timeAt(event, "lastTimestamp") ?? startedAt;
-  const says = `Job ${name} failed (${textAt(event, "reason")}), and was deleted.`;
-  return [{ name, outcome: "failed", startedAt, endedAt, says }];
+  const message = `Job ${name} failed (${textAt(event, "reason")}), and was deleted.`;
+  return [{ name, outcome: "failed", startedAt, endedAt, message }];
 }
 
-async function listOf(
+async function listObjects(
   cluster: Cluster,
   name: string,
   query: Omit<ListQuery, "kind" | "limit">,

@@ -1,6 +1,6 @@
 // Judges the runs of a series together with what its notice remembers, since failed runs get deleted. Pure.
 import { dayMs } from "../../../../core/time/duration.ts";
-import { dueOf } from "./late.ts";
+import { nextDue } from "./late.ts";
 import type { Run, Series } from "./series.ts";
 
 /** The newest thing that went wrong. */
@@ -31,13 +31,13 @@ export interface Verdict {
 }
 
 /** Kubernetes counts in seconds, so the end and the name break ties. */
-const orderAt = (startedAt: number, endedAt: number | null = null, name = ""): string =>
+const orderKey = (startedAt: number, endedAt: number | null = null, name = ""): string =>
   `${[startedAt, endedAt ?? 0].map((ms) => String(ms).padStart(15, "0")).join(" ")} ${name}`;
-const orderOf = ({ startedAt, endedAt, name }: Run): string => orderAt(startedAt, endedAt, name);
+const runOrder = ({ startedAt, endedAt, name }: Run): string => orderKey(startedAt, endedAt, name);
 
 const newest = (orders: readonly string[]): string => orders.reduce((a, b) => (b > a ? b : a), "");
 
-export interface Known {
+export interface KnownHistory {
   /** The streak of its open notice. */
   readonly streak: Streak | null;
   /** The order up to which failures are over, even if the run that succeeded is deleted before them. */
@@ -46,29 +46,29 @@ export interface Known {
   readonly stuck: readonly Run[];
 }
 
-export function judge(series: Series, { streak: known, overUntil, stuck }: Known, now: number): Verdict {
-  const success = newest([lastSuccessOf(series), overUntil]);
+export function judge(series: Series, { streak: known, overUntil, stuck }: KnownHistory, now: number): Verdict {
+  const success = newest([lastSuccessOrder(series), overUntil]);
   const kept = known !== null && known.last.order > success ? known : null;
   const countedUntil = kept?.countedUntil ?? "";
   const isNews = ({ endedAt }: Run) => !series.isUnscheduled || kept !== null || now - (endedAt ?? now) < dayMs;
-  const failed = series.runs.filter((run) => run.outcome === "failed" && orderOf(run) > success && isNews(run));
-  const dues = series.timetables.flatMap((one) => dueOf(one, series.runs) ?? []);
+  const failed = series.runs.filter((run) => run.outcome === "failed" && runOrder(run) > success && isNews(run));
+  const dues = series.timetables.flatMap((one) => nextDue(one, series.runs) ?? []);
   const failures: readonly Failure[] = [
     ...(kept === null ? [] : [kept.last]),
     ...dues.flatMap(({ at, lateAt, blockedBy }): Failure | [] => {
       if (lateAt > now) return [];
-      if (blockedBy === null) return { kind: "missed", order: orderAt(at), at, run: "", says: "" };
-      return { ...failureOf(blockedBy, "blocked"), at };
+      if (blockedBy === null) return { kind: "missed", order: orderKey(at), at, run: "", says: "" };
+      return { ...runFailure(blockedBy, "blocked"), at };
     }),
-    ...stuck.map((run) => failureOf(run, "waiting")),
-    ...failed.map((run) => failureOf(run, "failed")),
+    ...stuck.map((run) => runFailure(run, "waiting")),
+    ...failed.map((run) => runFailure(run, "failed")),
   ].filter(({ order }) => order > success);
   const lateAts = dues.map(({ lateAt }) => lateAt).filter((lateAt) => lateAt > now);
   const againAt = lateAts.length === 0 ? null : Math.min(...lateAts);
   const top = newest(failures.map(({ order }) => order));
-  const last = failures.findLast(({ order }) => order === top) ?? troubleOf(series, known, now);
+  const last = failures.findLast(({ order }) => order === top) ?? seriesFailure(series, known, now);
   if (last === null) return { streak: null, againAt };
-  const fresh = failed.map(orderOf).filter((order) => order > countedUntil);
+  const fresh = failed.map(runOrder).filter((order) => order > countedUntil);
   return {
     againAt,
     streak: {
@@ -80,18 +80,18 @@ export function judge(series: Series, { streak: known, overUntil, stuck }: Known
   };
 }
 
-function lastSuccessOf({ runs, succeededAt }: Series): string {
+function lastSuccessOrder({ runs, succeededAt }: Series): string {
   const succeeded = runs.filter(({ outcome }) => outcome === "succeeded");
   // The status has only the end time. If the run still exists, its start shows better whether it came after a failure.
   const isListed = succeededAt === 0 || succeeded.some(({ endedAt }) => endedAt === succeededAt);
-  return newest([...succeeded.map(orderOf), isListed ? "" : orderAt(succeededAt, succeededAt)]);
+  return newest([...succeeded.map(runOrder), isListed ? "" : orderKey(succeededAt, succeededAt)]);
 }
 
-function failureOf(run: Run, kind: Failure["kind"]): Failure {
-  return { kind, order: orderOf(run), at: run.endedAt ?? run.startedAt, run: run.name, says: run.says };
+function runFailure(run: Run, kind: Failure["kind"]): Failure {
+  return { kind, order: runOrder(run), at: run.endedAt ?? run.startedAt, run: run.name, says: run.message };
 }
 
 /** This failure has no order, so it ends when the problem does, without a successful run. */
-function troubleOf({ trouble }: Series, known: Streak | null, now: number): Failure | null {
+function seriesFailure({ trouble }: Series, known: Streak | null, now: number): Failure | null {
   return trouble === null ? null : { kind: "trouble", order: "", at: known?.since ?? now, run: "", says: trouble };
 }

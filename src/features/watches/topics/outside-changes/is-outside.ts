@@ -2,7 +2,7 @@
 // A field manager's name is only a claim, so this is a notice and not a control.
 
 import { at, listAt, mapAt, textAt } from "../../../../core/json/json.ts";
-import { grantIdIn } from "../../../../core/kube/installation.ts";
+import { readGrantId } from "../../../../core/kube/installation.ts";
 import { exactName, type Locator } from "../../../../core/kube/kube.ts";
 import type { RecentChange, WriteDetails } from "../../../../core/ports/recent-changes.ts";
 import { isPending, releaseIn } from "../../../../core/records/helm.ts";
@@ -11,7 +11,7 @@ import type { Request } from "../../../../core/records/request.ts";
 import { isRefusal } from "../../../../core/refusal.ts";
 import { minuteMs } from "../../../../core/time/duration.ts";
 import { applyManager } from "../../../../kubernetes/field-managers.ts";
-import { claimsOf, helmReleaseOf } from "../../../../kubernetes/gitops/claimed-owners.ts";
+import { claimedHelmRelease, ownerClaims } from "../../../../kubernetes/gitops/claimed-owners.ts";
 import { listsObject } from "../../../../kubernetes/gitops/inventory.ts";
 import { readScaler } from "../../../../kubernetes/live/scaler.ts";
 import {
@@ -20,9 +20,9 @@ import {
   isHelmManager,
   isInteractiveManager,
 } from "../../../../kubernetes/manager-names.ts";
-import { syncOf } from "../releases/app-syncs.ts";
-import { type Look, locate, nameOf, readAs, requestsAt } from "../releases/look.ts";
-import { appOf, helmHistory } from "../releases/owners.ts";
+import { parseAppSync } from "../releases/app-syncs.ts";
+import { type ChangeCheck, findRequests, formatName, locate, readAs } from "../releases/change-check.ts";
+import { findApp, helmHistory } from "../releases/owners.ts";
 
 export type Write = RecentChange & { readonly write: WriteDetails };
 
@@ -35,17 +35,22 @@ export const settleMs = 3_000;
 const nearMs = 30_000;
 
 /** `all` are the namespace's other writes. */
-export async function isOutside(look: Look, change: Write, object: Locator, all: readonly Write[]): Promise<boolean> {
+export async function isOutside(
+  changeCheck: ChangeCheck,
+  change: Write,
+  object: Locator,
+  all: readonly Write[],
+): Promise<boolean> {
   const { by, write } = change;
   const metadata = mapAt(write.outline, "metadata");
   const isByHand = by !== null && isInteractiveManager(by);
-  const isDependent = listAt(metadata, "ownerReferences").length > 0 || grantIdIn(mapAt(metadata, "labels")) !== null;
+  const isDependent = listAt(metadata, "ownerReferences").length > 0 || readGrantId(mapAt(metadata, "labels")) !== null;
   if (!isByHand && isDependent && (by !== null || !isScaledToZero(change))) return false;
-  if (!isByHand && isScaling(change) && (await isByAutoscaler(look, change, object))) return false;
+  if (!isByHand && isScaling(change) && (await isByAutoscaler(changeCheck, change, object))) return false;
   if (by !== null && by !== applyManager) return true;
-  if ((await requestsAt(look, object, change.at)).some((one) => hasMade(one, change, object))) return false;
+  if ((await findRequests(changeCheck, object, change.at)).some((one) => hasMade(one, change, object))) return false;
   if (by !== null || isScaledToZero(change)) return true;
-  return !(await isByOwner(look, change, object, all));
+  return !(await isByOwner(changeCheck, change, object, all));
 }
 
 const isScaling = ({ to, write }: Write): boolean => to !== undefined && write.fieldCount === 1;
@@ -58,7 +63,7 @@ function hasMade({ plan, execution }: Request, { what, by, kind, write }: Write,
   if (what === "deleted") return calls.some(({ call }) => call.method === "DELETE");
   const version = textAt(write.outline, "metadata", "resourceVersion");
   const steps = execution?.steps ?? [];
-  if (steps.some((one) => one.resourceVersion === version || one.state === "intended" || one.state === "unknown"))
+  if (steps.some((step) => step.resourceVersion === version || step.state === "intended" || step.state === "unknown"))
     return true;
   // An apply takes up to three writes, which metadata alone does not tell from changes.
   const isVague = write.isFound || kind === "ConfigMap" || kind === "Secret";
@@ -69,54 +74,70 @@ function hasMade({ plan, execution }: Request, { what, by, kind, write }: Write,
 const lateMs = 5_000;
 
 /** An autoscaler reports its own scaling at once, so well within `settleMs`. */
-async function isByAutoscaler({ cluster }: Look, change: Write, { kind, namespace, name }: Locator): Promise<boolean> {
+async function isByAutoscaler(
+  { cluster }: ChangeCheck,
+  change: Write,
+  { kind, namespace, name }: Locator,
+): Promise<boolean> {
   const { by, from, to } = change;
   const time = { notBefore: change.at - lateMs, notAfter: change.at };
   const scaling = { kind: kind.kind, name, from: Number(from), to: Number(to), by, ...time };
   return (await readScaler(cluster, namespace, scaling)) === "autoscaler";
 }
 
-async function isByOwner(look: Look, change: Write, object: Locator, all: readonly Write[]): Promise<boolean> {
+async function isByOwner(
+  changeCheck: ChangeCheck,
+  change: Write,
+  object: Locator,
+  all: readonly Write[],
+): Promise<boolean> {
   const { outline } = change.write;
   const annotations = Object.keys(mapAt(outline, "metadata", "annotations"));
   if (annotations.some((one) => one.endsWith("/hook"))) return true;
-  const [claim] = claimsOf(outline, object);
+  const [claim] = ownerClaims(outline, object);
   if (claim !== undefined) {
-    const named = await appOf(look, claim, object);
+    const named = await findApp(changeCheck, claim, object);
     // Without the kind, the app is in another cluster.
-    const app = (await locate(look, named)) === null ? "hidden" : await readAs(look, "apps", named);
+    const app = (await locate(changeCheck, named)) === null ? "hidden" : await readAs(changeCheck, "apps", named);
     if (app === "gone" || (app !== "hidden" && at(app.object, "metadata", "deletionTimestamp"))) return true;
-    if (app === "hidden") return isAmongOthers(look, change, object, all);
-    const sync = syncOf(app.object);
+    if (app === "hidden") return isAmongOthers(changeCheck, change, object, all);
+    const sync = parseAppSync(app.object);
     // A self-heal that follows the change did not make it.
     const isOwn = sync !== null && sync.startedAt <= change.at && (sync.isNews || app.object.kind !== "Application");
     if (isOwn && (sync.state === "running" || change.at - sync.startedAt < nearMs)) return true;
     return change.what === "deleted" && app.object.kind !== "HelmRelease" && !listsObject(app.object, object);
   }
-  const release = helmReleaseOf(outline);
+  const release = claimedHelmRelease(outline);
   if (release === null) {
     const managers = listAt(outline, "metadata", "managedFields").map((one) => textAt(one, "manager"));
     // Controllers also clean up the objects that only they have written. A workload is still worth a message.
     return object.kind.group === "" && managers.length > 0 && managers.every(isControllerManager);
   }
-  const history = await helmHistory(look, release);
-  if (history === null) return isAmongOthers(look, change, object, all);
+  const history = await helmHistory(changeCheck, release);
+  if (history === null) return isAmongOthers(changeCheck, change, object, all);
   const [head] = history.heads;
   if (head === undefined || head.status === "uninstalled" || isPending(head.status)) return true;
   return head.createdAt <= change.at && change.at - head.createdAt < 2 * minuteMs && isHelmManager(head.manager);
 }
 
 /** Without the owner's record: a sync, an upgrade or an uninstall seldom touches only one object. */
-async function isAmongOthers(look: Look, change: Write, object: Locator, all: readonly Write[]): Promise<boolean> {
+async function isAmongOthers(
+  changeCheck: ChangeCheck,
+  change: Write,
+  object: Locator,
+  all: readonly Write[],
+): Promise<boolean> {
   // The owner's write of the same object is a self-heal.
   const isBeside = (one: RecentChange): boolean =>
-    Math.abs(one.at - change.at) < nearMs && one.namespace === change.namespace && nameOf(one) !== nameOf(change);
+    Math.abs(one.at - change.at) < nearMs &&
+    one.namespace === change.namespace &&
+    formatName(one) !== formatName(change);
   const ownerOf = ({ write: { outline } }: Write): string =>
-    helmReleaseOf(outline)?.name ??
+    claimedHelmRelease(outline)?.name ??
     (textAt(outline, "metadata", "annotations", "argocd.argoproj.io/tracking-id").split(":")[0] ||
-      (claimsOf(outline, object)[0]?.name ?? ""));
+      (ownerClaims(outline, object)[0]?.name ?? ""));
   if (all.some((one) => one.by === null && isBeside(one) && ownerOf(one) === ownerOf(change))) return true;
-  const seen = await look.cluster.changes({ since: change.at - nearMs, namespace: change.namespace });
+  const seen = await changeCheck.cluster.changes({ since: change.at - nearMs, namespace: change.namespace });
   const managers = listAt(change.write.outline, "metadata", "managedFields").map((one) => textAt(one, "manager"));
   const isOwner = (by: string): boolean =>
     managers.includes(by) && (isHelmManager(by) || appKindOfManager(by) !== null);

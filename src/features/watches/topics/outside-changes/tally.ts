@@ -31,16 +31,16 @@ export type Tally = { readonly [K in keyof ChangedObject]: string } & {
 const maxFields = 6;
 const maxManagers = 5;
 
-const versionOf = ({ write }: Write): number => Number(textAt(write.outline, "metadata", "resourceVersion")) || 0;
+const writeVersion = ({ write }: Write): number => Number(textAt(write.outline, "metadata", "resourceVersion")) || 0;
 
 export function isCounted(tally: Tally, change: Write): boolean {
   if (change.write.isFound) return change.write.writtenAt <= tally.writtenAt;
-  if (versionOf(change) === 0) return tally.what === "deleted" || change.at <= tally.lastAt;
-  return versionOf(change) <= tally.version;
+  if (writeVersion(change) === 0) return tally.what === "deleted" || change.at <= tally.lastAt;
+  return writeVersion(change) <= tally.version;
 }
 
 /** `fields` are those of the write that the channel may see. */
-export function added(before: Tally | null, change: Write, shownFields: readonly string[]): Tally {
+export function addWrite(before: Tally | null, change: Write, shownFields: readonly string[]): Tally {
   const { kind, namespace, name, what, at, by, from, to, write } = change;
   const cleaned = (text: string): string => redactJson(visible(oneLine(text, 120)));
   const all = [...new Set([...(before?.fields ?? []), ...shownFields.map(cleaned)])];
@@ -62,9 +62,9 @@ export function added(before: Tally | null, change: Write, shownFields: readonly
     hasMoreFields: before?.hasMoreFields === true || all.length > maxFields || write.fieldCount > write.fields.length,
     isExact: before?.isExact !== false && (write.isExact || shownFields.length === 0),
     replicas: scaled ?? before?.replicas ?? null,
-    version: versionOf(change) || (before?.version ?? 0),
+    version: writeVersion(change) || (before?.version ?? 0),
     writtenAt: write.writtenAt,
-    auditKey: isRepeat ? before.auditKey : `${what} ${versionOf(change) || write.writtenAt} ${by ?? ""}`,
+    auditKey: isRepeat ? before.auditKey : `${what} ${writeVersion(change) || write.writtenAt} ${by ?? ""}`,
   };
 }
 
@@ -97,15 +97,15 @@ function unnamedWrite({ what, replicas }: Tally): string {
 }
 
 function fieldLines({ fields, hasMoreFields, isExact, replicas }: Tally): readonly Piece[] {
-  const lines = fields.flatMap((one, index): Text => {
-    const numbers = one === "spec.replicas" && replicas !== null ? [` ${replicas.from} → ${replicas.to}`] : [];
-    return [...(index === 0 ? [] : ["\n"]), code(one), ...numbers];
+  const lines = fields.flatMap((field, index): Text => {
+    const numbers = field === "spec.replicas" && replicas !== null ? [` ${replicas.from} → ${replicas.to}`] : [];
+    return [...(index === 0 ? [] : ["\n"]), code(field), ...numbers];
   });
   const text = [...(isExact ? [] : ["One or more of:\n"]), ...lines, ...(hasMoreFields ? ["\nand more"] : [])];
   return fields.length === 0 ? [] : [{ kind: "text", text }];
 }
 
-export function auditEventOf(tally: Tally, cluster: string): AuditEvent {
+export function buildAuditEvent(tally: Tally, cluster: string): AuditEvent {
   const { kind, namespace, name, what, fields, managers, isExact } = tally;
   const paths = fields.length === 0 ? "" : ` (${isExact ? "" : "one or more of "}${fields.join(", ")})`;
   const details = {

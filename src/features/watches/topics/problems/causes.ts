@@ -1,7 +1,7 @@
 // Merges what the diagnoses of all namespaces found into one cause for each root.
 import type { BlamedRelease, DiagnosedProblem } from "../../../../core/messages/message.ts";
-import type { Diagnosed } from "./diagnoses.ts";
-import type { Watched } from "./look.ts";
+import type { DiagnosisResult } from "./diagnoses.ts";
+import type { WatchedWorkload } from "./inspect.ts";
 import { workloadKey } from "./workload-key.ts";
 
 export interface Cause {
@@ -20,8 +20,8 @@ export interface Cause {
 }
 
 /** A cause that harms no watched workload is left out, such as an ingress without a class. */
-export function causesOf(watched: ReadonlyMap<string, Watched>): readonly Cause[] {
-  const diagnoses = new Map<string, Diagnosed>();
+export function mergeCauses(watched: ReadonlyMap<string, WatchedWorkload>): readonly Cause[] {
+  const diagnoses = new Map<string, DiagnosisResult>();
   for (const { target, diagnosed } of watched.values()) if (diagnosed !== null) diagnoses.set(target, diagnosed);
   const found = [...diagnoses].flatMap(([target, { at, problems }]) =>
     (problems ?? []).flatMap((problem) => {

@@ -6,7 +6,7 @@ import { isRefusal } from "../../../../core/refusal.ts";
 import type { TopicContext } from "../../topic.ts";
 import type { Trouble } from "./namespace-health.ts";
 
-export interface Diagnosed {
+export interface DiagnosisResult {
   /** When the diagnosis was requested. */
   readonly at: number;
   /** null if the diagnosis was refused. */
@@ -25,7 +25,7 @@ const unreachableRetryMs = 15_000;
 
 export class SharedDiagnosis {
   readonly #target: string;
-  #last: Diagnosed | null = null;
+  #last: DiagnosisResult | null = null;
   #retryAt = Number.POSITIVE_INFINITY;
   #running: Promise<void> | null = null;
 
@@ -33,7 +33,7 @@ export class SharedDiagnosis {
     this.#target = target;
   }
 
-  get last(): Diagnosed | null {
+  get last(): DiagnosisResult | null {
     return this.#last;
   }
 
@@ -66,12 +66,16 @@ export class SharedDiagnosis {
  * Many causes are named only once a pod has waited for one, two, five or ten minutes, and nothing changes in the cluster
  * at those moments. After the last of these the pauses double.
  */
-const secondLooksMs = [35_000, 100_000, 280_000, 590_000];
+const rediagnoseAfterMs = [35_000, 100_000, 280_000, 590_000];
 
 /** The moments after which a failing workload needs a diagnosis. `isExplained`: the last one named a cause for it. */
-export function needsOf({ changedAt, failingSince, hasError }: Trouble, isExplained: boolean, lastAt: number): Need[] {
+export function diagnosisNeeds(
+  { changedAt, failingSince, hasError }: Trouble,
+  isExplained: boolean,
+  lastAt: number,
+): Need[] {
   if (changedAt === null || failingSince === null) return [];
-  let laterMs = secondLooksMs.find((ms) => changedAt + ms > lastAt) ?? Math.max(...secondLooksMs);
+  let laterMs = rediagnoseAfterMs.find((ms) => changedAt + ms > lastAt) ?? Math.max(...rediagnoseAfterMs);
   while (changedAt + laterMs <= lastAt) laterMs *= 2;
   // A crashing container may have been running at the moment of the last one.
   const missed = isExplained ? [] : [failingSince, ...(hasError ? [changedAt + 10_000] : [])];

@@ -1,12 +1,12 @@
 // Decides when the notice of a problem ends, and whether its workloads have recovered or no longer run.
 import { minuteMs } from "../../../../core/time/duration.ts";
 import type { Observation } from "../../topic.ts";
-import { settledMs, type Watched } from "./look.ts";
-import type { Known } from "./stored.ts";
+import { settledMs, type WatchedWorkload } from "./inspect.ts";
+import type { KnownProblem } from "./stored.ts";
 import { switchedOffMessage } from "./switched-off.ts";
 
-interface Observing {
-  readonly watched: ReadonlyMap<string, Watched>;
+interface ObserveContext {
+  readonly watched: ReadonlyMap<string, WatchedWorkload>;
   readonly now: number;
 }
 
@@ -17,11 +17,15 @@ const surelyOverMs = 2 * minuteMs;
  * Returns null unless all its workloads are healthy, or fail from another cause that has a notice. `explained` is null
  * while a diagnosis still names its root.
  */
-export function endOf({ watched, now }: Observing, { root, workloads }: Known, explained: ReadonlySet<string> | null) {
+export function findEnding(
+  { watched, now }: ObserveContext,
+  { root, workloads }: KnownProblem,
+  explained: ReadonlySet<string> | null,
+) {
   const left = workloads.filter((key) => key === root || explained?.has(key) !== true).map((key) => watched.get(key));
   const moments = left.flatMap((one) => one?.wellSince ?? []);
   if (moments.length < left.length) return null;
-  const isDiagnosed = (one: Watched | undefined, afterMs: number): boolean =>
+  const isDiagnosed = (one: WatchedWorkload | undefined, afterMs: number): boolean =>
     one?.diagnosed?.problems != null && one.diagnosed.at >= (one.wellSince ?? now) + afterMs;
   const isConfirmed = left.every((one) => isDiagnosed(one, settledMs)) && explained !== null;
   // The pods of a release that is gone can't fail again, whatever a diagnosis still says of them.
@@ -32,9 +36,13 @@ export function endOf({ watched, now }: Observing, { root, workloads }: Known, e
   return { endedAt, overAt: isConfirmed || isFixed ? now : Math.max(...moments) + (isOff ? settledMs : surelyOverMs) };
 }
 
-export function ended({ watched }: Observing, { notice, workloads }: Known, endedAt: number): Observation {
+export function endedObservation(
+  { watched }: ObserveContext,
+  { notice, workloads }: KnownProblem,
+  endedAt: number,
+): Observation {
   const { key, since, title, about } = notice;
-  const ends = workloads.map((one) => ({ key: one, off: watched.get(one)?.off ?? null }));
-  const said = ends.some(({ off }) => off !== null) ? switchedOffMessage(title, ends) : { title };
-  return { key, since, about, state: "over", endedAt, ...said };
+  const ends = workloads.map((workload) => ({ key: workload, off: watched.get(workload)?.off ?? null }));
+  const content = ends.some(({ off }) => off !== null) ? switchedOffMessage(title, ends) : { title };
+  return { key, since, about, state: "over", endedAt, ...content };
 }

@@ -4,8 +4,8 @@ import type { Cluster } from "../../../../core/ports/clusters.ts";
 import { isRefusal } from "../../../../core/refusal.ts";
 import { rolloutStatus } from "../../../../kubernetes/rollout-status.ts";
 import { templateDigest } from "../../../../kubernetes/starts-as.ts";
-import { locate } from "../releases/look.ts";
-import { workloadAt } from "./workload-key.ts";
+import { locate } from "../releases/change-check.ts";
+import { parseWorkloadKey } from "./workload-key.ts";
 
 /** The cluster's clock and the bot's differ. */
 const skewMs = 30_000;
@@ -30,7 +30,7 @@ export function isLaterRelease(
 
 /** Whether another template has been rolled out completely. A Rollout may not have its template, so it never counts. */
 export async function isReplaced(cluster: Cluster, { workload, template }: BlamedRelease): Promise<boolean> {
-  const named = workloadAt(workload);
+  const named = parseWorkloadKey(workload);
   const place = named.kind === "Deployment" ? await locate({ cluster }, named) : null;
   const object = place === null ? null : await cluster.read(place);
   if (object === null || isRefusal(object)) return false;

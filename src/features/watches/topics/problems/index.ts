@@ -6,13 +6,13 @@ import { rolloutResource } from "../../../../kubernetes/argo-rollout.ts";
 import { isOfJob } from "../../../../kubernetes/health/signs.ts";
 import { workloadState } from "../../../../kubernetes/health/workload-status.ts";
 import { podState } from "../../../../kubernetes/pod-state.ts";
-import { workloadOf } from "../../../../kubernetes/pod-workload.ts";
+import { podWorkloadKey } from "../../../../kubernetes/pod-workload.ts";
 import type { Change, OpenTopic, TopicContext } from "../../topic.ts";
-import { look, type View, type Watched } from "./look.ts";
+import { inspectNamespace, type View, type WatchedWorkload } from "./inspect.ts";
 import { observe } from "./observe.ts";
 import { Places } from "./places.ts";
-import { storedIn } from "./stored.ts";
-import { workloadAt } from "./workload-key.ts";
+import { readStored } from "./stored.ts";
+import { parseWorkloadKey } from "./workload-key.ts";
 
 const workloadKinds: Readonly<Record<string, string>> = {
   "deployments.apps": "Deployment",
@@ -49,10 +49,10 @@ export const problems: OpenTopic = ({ handling: { deps } }) => {
       const memory = known && changed !== null ? known : newMemory(known?.startedAt ?? context.now);
       memories.set(id, memory);
       places.prune(context.now);
-      const open = notices.filter(({ state }) => state === "open").map(storedIn);
+      const open = notices.filter(({ state }) => state === "open").map(readStored);
       const inNotices = open.flatMap(({ workloads }) => workloads);
       const releases = open.flatMap(({ release }) => release ?? []);
-      const awaited = new Set(inNotices.filter((key) => namespaces?.includes(workloadAt(key).namespace) ?? true));
+      const awaited = new Set(inNotices.filter((key) => namespaces?.includes(parseWorkloadKey(key).namespace) ?? true));
       const rights = JSON.stringify([deps.policy().digest, account.runsAs]);
       const covers = cachedCovers(context, memory);
       await mapConcurrently(await namespacesToCheck(context, memory, awaited), 4, async (namespace) => {
@@ -61,7 +61,7 @@ export const problems: OpenTopic = ({ handling: { deps } }) => {
         place.useWith(rights, context.now);
         place.haveRolloutsChanged ||= changed === null;
         const { startedAt } = memory;
-        const view = await look({ context, clock, namespace, place, awaited, releases, covers, startedAt });
+        const view = await inspectNamespace({ context, clock, namespace, place, awaited, releases, covers, startedAt });
         if (view.workloads.size > 0 || Number.isFinite(view.againAt)) memory.views.set(namespace, view);
         else memory.views.delete(namespace);
       });
@@ -78,7 +78,7 @@ export const problems: OpenTopic = ({ handling: { deps } }) => {
 };
 
 /** A workload whose namespace is no longer watched keeps no notice open. */
-const unwatched: Watched = {
+const unwatched: WatchedWorkload = {
   trouble: null,
   wellSince: 0,
   isFixed: false,
@@ -98,7 +98,7 @@ function mayBeUnwell({ resource, isRemoved }: Change, object: KubeObject): boole
   if (kind === undefined) {
     // A container may be ready again by the time that its restart is reported.
     const { trouble, restarts } = podState(object);
-    return (trouble !== null || restarts > 0) && !isOfJob(workloadOf(object));
+    return (trouble !== null || restarts > 0) && !isOfJob(podWorkloadKey(object));
   }
   return !["healthy", "scaled-to-zero"].includes(workloadState({ ...object, kind }).health);
 }
@@ -108,7 +108,7 @@ function cachedCovers({ covers, changed }: TopicContext, { covered }: Memory): (
   const touched = new Set(changed?.map(({ namespace, name }) => `${namespace}/${name}`));
   for (const key of covered.keys()) if (touched.has(key.replace(/\/.*\//, "/"))) covered.delete(key);
   return async (key) => {
-    const isCovered = covered.get(key) ?? (await covers(workloadAt(key)));
+    const isCovered = covered.get(key) ?? (await covers(parseWorkloadKey(key)));
     covered.set(key, isCovered);
     return isCovered;
   };
@@ -123,13 +123,13 @@ async function namespacesToCheck(context: TopicContext, { views }: Memory, await
     ...new Set([
       ...(changed?.map(({ namespace }) => namespace) ?? namespaces ?? (await allNamespaces(context))),
       ...[...views].filter(([, view]) => isDue(view)).map(([namespace]) => namespace),
-      ...[...awaited].map((key) => workloadAt(key).namespace).filter((namespace) => !views.has(namespace)),
+      ...[...awaited].map((key) => parseWorkloadKey(key).namespace).filter((namespace) => !views.has(namespace)),
     ]),
   ];
 }
 
 async function allNamespaces({ cluster }: TopicContext): Promise<readonly string[]> {
-  const seen = await cluster.lookOver({ kind: "cluster" });
+  const seen = await cluster.loadOverview({ kind: "cluster" });
   if (seen === null || isRefusal(seen)) throw new Error(seen?.message ?? `${cluster.info.name} has not answered yet.`);
   return [
     ...seen.workloads.map(({ object }) => object.namespace ?? ""),

@@ -3,7 +3,7 @@ import type { Button, DiagnosedProblem, Message, Part } from "../../../../core/m
 import { bold, message, time } from "../../../../core/messages/message.ts";
 import { oneLine } from "../../../../core/text/one-line.ts";
 import type { Cause } from "./causes.ts";
-import { shortName, some, targetOf, workloadAt, workloadKey } from "./workload-key.ts";
+import { formatSome, formatTarget, parseWorkloadKey, shortName, workloadKey } from "./workload-key.ts";
 
 export interface Where {
   readonly cluster: string;
@@ -22,27 +22,28 @@ export function describe(
 ): { readonly title: string; readonly message: Message } {
   const [first] = cause.problems;
   // A sentence about pods does not name their workload.
-  const isElsewhere = !workloads.includes(cause.root) && first.workloads.some((one) => workloadKey(one) === cause.root);
+  const isElsewhere =
+    !workloads.includes(cause.root) && first.workloads.some((workload) => workloadKey(workload) === cause.root);
   const whose = isElsewhere ? `In ${shortName(cause.root)}: ` : "";
   const main = workloads.includes(cause.root) ? cause.root : workloads.length === 1 ? workloads[0] : undefined;
   const what = main === undefined ? `${workloads.length} workloads` : shortName(main);
   const place = `${what}${isOneOfSeveral ? ` on ${cluster}` : ""}`;
   const headline = `${place} ${main === undefined ? "are" : "is"} failing`;
-  const incident = `incident "${headline}" --on ${serviceOf(cluster, main, workloads)}`;
+  const incident = `incident "${headline}" --on ${formatService(cluster, main, workloads)}`;
   const others = workloads.filter((key) => key !== main).map(shortName);
-  const entrances = cause.problems.flatMap((one) => one.entrances).map((one) => `${one.kind} ${one.name}`);
+  const entrances = cause.problems.flatMap((problem) => problem.entrances).map((one) => `${one.kind} ${one.name}`);
   const affected = [...new Set([...others, ...entrances])];
   // The further evidence of one finding counts only its own pods.
   const evidence = first.evidence.slice(0, cause.problems.length === 1 ? undefined : 1);
   const parts: Part[] = [
     { kind: "text", icon: "stop", text: [bold(headline), " since ", time(since)] },
-    ...sentencesOf(cause.problems).map((says): Part => ({ kind: "text", text: [whose + says] })),
-    ...evidence.map((says): Part => ({ kind: "small", text: [says] })),
-    ...(affected.length === 0 ? [] : [{ kind: "small" as const, text: [`Affects ${some(affected)}.`] }]),
+    ...problemSentences(cause.problems).map((message): Part => ({ kind: "text", text: [whose + message] })),
+    ...evidence.map((message): Part => ({ kind: "small", text: [message] })),
+    ...(affected.length === 0 ? [] : [{ kind: "small" as const, text: [`Affects ${formatSome(affected)}.`] }]),
     ...first.steps.filter(({ kind }) => kind !== "buttons"),
     {
       kind: "buttons",
-      buttons: [...fixesOf(cause.problems, main === undefined), button("Declare an incident", incident)],
+      buttons: [...fixButtons(cause.problems, main === undefined), button("Declare an incident", incident)],
       more: [button("How I know", `diagnose ${cause.target} --why`)],
     },
   ];
@@ -53,16 +54,16 @@ export function describe(
 const button = (label: string, value: string): Button => ({ action: "run-command", label, value });
 
 /** Findings of one fault differ in the count of pods with which they begin. */
-function sentencesOf(problems: readonly DiagnosedProblem[]): readonly string[] {
+function problemSentences(problems: readonly DiagnosedProblem[]): readonly string[] {
   const alike = Map.groupBy(problems, ({ says }) => says.replace(/^[^:]*\bpods? [^:]*: /, ""));
   return [...alike].slice(0, maxSentences).map(([fault, [one, second]]) => {
-    const says = second === undefined ? (one?.says ?? fault) : fault;
-    return `${says.charAt(0).toUpperCase()}${says.slice(1)}`;
+    const message = second === undefined ? (one?.says ?? fault) : fault;
+    return `${message.charAt(0).toUpperCase()}${message.slice(1)}`;
   });
 }
 
 /** Among several workloads, a button that is for one of them says so. */
-function fixesOf(problems: readonly DiagnosedProblem[], areSeveral: boolean): readonly Button[] {
+function fixButtons(problems: readonly DiagnosedProblem[], areSeveral: boolean): readonly Button[] {
   const all = problems.flatMap(({ steps, workloads }) =>
     steps
       .flatMap((part) => (part.kind === "buttons" ? part.buttons : []))
@@ -74,8 +75,8 @@ function fixesOf(problems: readonly DiagnosedProblem[], areSeveral: boolean): re
   return all.filter((one, index) => all.findIndex(({ label }) => label === one.label) === index).slice(0, maxFixes);
 }
 
-function serviceOf(cluster: string, main: string | undefined, workloads: readonly string[]): string {
-  if (main !== undefined) return targetOf(cluster, workloadAt(main));
-  const [namespace, other] = new Set(workloads.map((key) => workloadAt(key).namespace));
+function formatService(cluster: string, main: string | undefined, workloads: readonly string[]): string {
+  if (main !== undefined) return formatTarget(cluster, parseWorkloadKey(main));
+  const [namespace, other] = new Set(workloads.map((key) => parseWorkloadKey(key).namespace));
   return other === undefined ? `${cluster}:${namespace}/` : `${cluster}:`;
 }

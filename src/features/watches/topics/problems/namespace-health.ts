@@ -24,7 +24,7 @@ export interface Trouble {
   readonly intermittentUntil: number;
 }
 
-interface Remembered extends Trouble {
+interface SignHistory extends Trouble {
   /** When it last had a sign of any kind. */
   readonly unwellAt: number;
   /** When its last episode ended; null during one. */
@@ -44,7 +44,7 @@ const minBreakMs = minuteMs;
 export class NamespaceHealth {
   /** null: not listed yet. */
   rollouts: readonly RolloutRow[] | null = null;
-  #troubles = new Map<string, Remembered>();
+  #troubles = new Map<string, SignHistory>();
   #seen: Overview | null = null;
   /** Since when the caches have been current. */
   #liveSince: number | null = null;
@@ -82,20 +82,20 @@ export class NamespaceHealth {
       ...(this.rollouts ?? []).flatMap((one) => one.signs),
     ].filter(({ ageMs, untilMs }) => untilMs === undefined || (ageMs ?? 0) < untilMs);
     const byWorkload = Map.groupBy(signs, ({ workload }) => workload);
-    const troubles = new Map<string, Remembered>();
+    const troubles = new Map<string, SignHistory>();
     for (const workload of new Set([...this.#troubles.keys(), ...byWorkload.keys()])) {
       const trouble = nextTrouble(this.#troubles.get(workload), byWorkload.get(workload) ?? [], now);
       if (now - trouble.unwellAt < rememberMs) troubles.set(workload, trouble);
     }
     this.#troubles = troubles;
     return signs
-      .flatMap((one) => {
-        const began = beginOf(one, troubles.get(one.workload)?.present, now);
+      .flatMap((sign) => {
+        const began = signStart(sign, troubles.get(sign.workload)?.present, now);
         return [
-          began + one.fromMs,
-          began + (one.untilMs ?? Number.POSITIVE_INFINITY),
-          one.repeats?.until ?? 0,
-          troubles.get(one.workload)?.intermittentUntil ?? 0,
+          began + sign.fromMs,
+          began + (sign.untilMs ?? Number.POSITIVE_INFINITY),
+          sign.repeats?.until ?? 0,
+          troubles.get(sign.workload)?.intermittentUntil ?? 0,
         ];
       })
       .reduce((next, at) => (at > now ? Math.min(next, at) : next), seen.graceEndsAt ?? Number.POSITIVE_INFINITY);
@@ -110,11 +110,11 @@ export class NamespaceHealth {
   }
 }
 
-const beginOf = ({ id, ageMs }: Sign, present: Remembered["present"] | undefined, now: number): number =>
+const signStart = ({ id, ageMs }: Sign, present: SignHistory["present"] | undefined, now: number): number =>
   ageMs === null ? (present?.get(id) ?? now) : now - ageMs;
 
-function nextTrouble(before: Remembered | undefined, signs: readonly Sign[], now: number): Remembered {
-  const ripe = signs.filter((one) => now - beginOf(one, before?.present, now) >= one.fromMs);
+function nextTrouble(before: SignHistory | undefined, signs: readonly Sign[], now: number): SignHistory {
+  const ripe = signs.filter((sign) => now - signStart(sign, before?.present, now) >= sign.fromMs);
   const known = [...(before?.known ?? [])].filter(([, at]) => now - at < rememberMs);
   const isNew = ripe.some(({ id }) => before?.known.has(id) !== true);
   const isUnwell = ripe.length > 0 || signs.some(({ untilMs }) => untilMs === undefined);

@@ -3,14 +3,14 @@ import { notice as oneLineMessage } from "../../../../core/messages/notice.ts";
 import type { Notice } from "../../../../core/records/watch.ts";
 import { minuteMs } from "../../../../core/time/duration.ts";
 import type { Observation } from "../../topic.ts";
-import { type Cause, causesOf } from "./causes.ts";
-import { ended, endOf } from "./ending.ts";
+import { type Cause, mergeCauses } from "./causes.ts";
+import { endedObservation, findEnding } from "./ending.ts";
 import { isLaterRelease } from "./failed-release.ts";
-import { impactOf, symptomKindsOf } from "./impact.ts";
-import type { Watched } from "./look.ts";
+import { causeImpact, symptomKinds } from "./impact.ts";
+import type { WatchedWorkload } from "./inspect.ts";
 import { describe, type Where } from "./message.ts";
-import { type Known, type Stored, storedIn } from "./stored.ts";
-import { workloadAt, workloadKey } from "./workload-key.ts";
+import { type KnownProblem, readStored, type StoredProblem } from "./stored.ts";
+import { parseWorkloadKey, workloadKey } from "./workload-key.ts";
 
 /** Workloads fail for a while after their cause is gone: the kubelet waits up to five minutes before it tries again. */
 const recoveryMs = { one: minuteMs, several: 6 * minuteMs };
@@ -19,32 +19,32 @@ const freshMs = 30_000;
 /** A deeper cause began before its effects. Clocks differ, and events come late. */
 const sameOnsetMs = 2 * minuteMs;
 
-export interface Observing extends Where {
-  readonly watched: ReadonlyMap<string, Watched>;
+export interface ObserveContext extends Where {
+  readonly watched: ReadonlyMap<string, WatchedWorkload>;
   readonly notices: readonly Notice[];
   readonly now: number;
 }
 
-export function observe(observing: Observing): { readonly observations: Observation[]; readonly againAt: number } {
-  const { watched, notices, now } = observing;
-  const causes = causesOf(watched);
+export function observe(context: ObserveContext): { readonly observations: Observation[]; readonly againAt: number } {
+  const { watched, notices, now } = context;
+  const causes = mergeCauses(watched);
   const named = new Set(causes.map(({ root }) => root));
-  const open = notices.filter(({ state }) => state === "open").map((notice) => ({ ...storedIn(notice), notice }));
+  const open = notices.filter(({ state }) => state === "open").map((notice) => ({ ...readStored(notice), notice }));
   const observed = new Map<string, Observation>();
   /** The workloads that fail from a cause with a notice. */
   const explained = new Set<string>();
   const waits: number[] = [];
-  const post = (cause: Cause, known: Known | undefined): void => {
-    const observation = opened(observing, cause, known);
+  const post = (cause: Cause, known: KnownProblem | undefined): void => {
+    const observation = openObservation(context, cause, known);
     observed.set(observation.key, observation);
     for (const key of cause.failing) explained.add(key);
   };
-  const isFree = ({ root, notice }: Known): boolean => !named.has(root) && !observed.has(notice.key);
-  const outlived = new Set<Known>();
+  const isFree = ({ root, notice }: KnownProblem): boolean => !named.has(root) && !observed.has(notice.key);
+  const outlived = new Set<KnownProblem>();
   for (const cause of causes.filter(({ failing }) => failing.length > 0)) {
     const passed = open.filter((one) => (one.root === cause.root || isFree(one)) && isLaterRelease(cause.release, one));
     if (passed.length > 0 && !cause.isConfirmed) continue;
-    for (const { notice } of passed) observed.set(notice.key, superseded(notice));
+    for (const { notice } of passed) observed.set(notice.key, supersededObservation(notice));
     const own = open.find((one) => one.root === cause.root && !passed.includes(one));
     if (own !== undefined) post(cause, own);
     if (own !== undefined || !cause.isConfirmed) continue;
@@ -67,8 +67,9 @@ export function observe(observing: Observing): { readonly observations: Observat
   for (const known of open.filter(({ notice }) => !observed.has(notice.key))) {
     const { notice, ...stored } = known;
     const { key, since, title, about, message } = notice;
-    const end = endOf(observing, known, named.has(known.root) ? null : explained);
-    if (end !== null && end.overAt <= now) observed.set(key, ended(observing, known, Math.max(since, end.endedAt)));
+    const end = findEnding(context, known, named.has(known.root) ? null : explained);
+    if (end !== null && end.overAt <= now)
+      observed.set(key, endedObservation(context, known, Math.max(since, end.endedAt)));
     else if (end !== null) waits.push(end.overAt);
     else if (outlived.has(known) && known.outlivedAt === null && message !== null)
       observed.set(key, { key, since, title, about, message, state: "open", data: { ...stored, outlivedAt: now } });
@@ -76,25 +77,25 @@ export function observe(observing: Observing): { readonly observations: Observat
   return { observations: [...observed.values()], againAt: Math.min(...waits) };
 }
 
-function superseded({ key, since, title, about }: Notice): Observation {
+function supersededObservation({ key, since, title, about }: Notice): Observation {
   const message = oneLineMessage("info", [`Replaced by a release that fails too: ${title}`]);
   return { key, since, title, about, message, state: "over" };
 }
 
-function opened(observing: Observing, cause: Cause, known: Known | undefined): Observation {
-  const { watched, cluster } = observing;
-  const { key, since } = known?.notice ?? beginOf(observing, cause);
+function openObservation(context: ObserveContext, cause: Cause, known: KnownProblem | undefined): Observation {
+  const { watched, cluster } = context;
+  const { key, since } = known?.notice ?? noticeOrigin(context, cause);
   const workloads = [...new Set([...(known?.workloads ?? []), ...cause.failing])].sort();
-  const aliases = workloads.flatMap((one) => watched.get(one)?.alias ?? []);
+  const aliases = workloads.flatMap((workload) => watched.get(workload)?.alias ?? []);
   // An incident about the root, such as a node or a database, is the place for its effects too.
   const root = [workloadKey(cause.problems[0].object)].filter((one) => one === cause.root);
-  const about = [...new Set([...root, ...workloads, ...aliases])].map((one) => ({ cluster, ...workloadAt(one) }));
-  const data: Stored = {
+  const about = [...new Set([...root, ...workloads, ...aliases])].map((one) => ({ cluster, ...parseWorkloadKey(one) }));
+  const data: StoredProblem = {
     root: cause.root,
     workloads,
     outlivedAt: null,
     release: cause.release ?? known?.release ?? null,
-    symptoms: symptomKindsOf(cause),
+    symptoms: symptomKinds(cause),
   };
   // A deeper cause of the same symptoms is the same problem, better explained.
   const isRefined =
@@ -102,18 +103,18 @@ function opened(observing: Observing, cause: Cause, known: Known | undefined): O
     known.root !== cause.root &&
     known.outlivedAt === null &&
     (known.symptoms.length === 0 || known.symptoms.some((kind) => data.symptoms.includes(kind)));
-  const impact = { ...impactOf(cause, watched, observing.now), isRefined };
-  return { key, state: "open", since, about, data, impact, ...describe(observing, cause, workloads, since) };
+  const impact = { ...causeImpact(cause, watched, context.now), isRefined };
+  return { key, state: "open", since, about, data, impact, ...describe(context, cause, workloads, since) };
 }
 
 /** A cause that comes back takes its earlier key, so that it counts as a flap, unless a later release has brought it. */
-function beginOf({ notices, watched, now }: Observing, cause: Cause): Pick<Notice, "key" | "since"> {
+function noticeOrigin({ notices, watched, now }: ObserveContext, cause: Cause): Pick<Notice, "key" | "since"> {
   const { root, failing, since, release } = cause;
-  const before = notices.filter((one) => storedIn(one).root === root).toSorted((a, b) => b.since - a.since)[0];
+  const before = notices.filter((notice) => readStored(notice).root === root).toSorted((a, b) => b.since - a.since)[0];
   if (
     release !== null &&
     before !== undefined &&
-    isLaterRelease(cause.release, { ...storedIn(before), notice: before })
+    isLaterRelease(cause.release, { ...readStored(before), notice: before })
   )
     return { key: `${root} release ${release.revision}`, since: Math.min(now, Math.max(release.at, since ?? 0)) };
   const seenSince = Math.min(now, ...failing.map((key) => watched.get(key)?.trouble?.since ?? now));

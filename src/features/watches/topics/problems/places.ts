@@ -27,7 +27,7 @@ export class Place {
     const list = async (): Promise<void> => {
       if (!this.haveRolloutsChanged) return;
       this.haveRolloutsChanged = false;
-      this.health.rollouts = await rolloutsIn(cluster, namespace);
+      this.health.rollouts = await readRollouts(cluster, namespace);
       this.haveRolloutsChanged ||= this.health.rollouts === null;
     };
     this.#listing = this.#listing.then(list, list);
@@ -42,7 +42,7 @@ export class Place {
 }
 
 /** Returns null if the cluster did not answer. If Rollouts may not be listed, their pods are used instead. */
-async function rolloutsIn(cluster: Cluster, namespace: string): Promise<readonly RolloutRow[] | null> {
+async function readRollouts(cluster: Cluster, namespace: string): Promise<readonly RolloutRow[] | null> {
   const kinds = await cluster.kinds();
   if (isRefusal(kinds)) return null;
   const kind = kinds.find(({ resource, group }) => `${resource}.${group}` === rolloutResource);

@@ -4,7 +4,7 @@ import type { BlamedRelease } from "../../../../core/messages/message.ts";
 import type { Notice } from "../../../../core/records/watch.ts";
 
 /** A notice keeps its key when its cause is refined, so the root is stored beside it. */
-export type Stored = {
+export type StoredProblem = {
   readonly root: string;
   /** All workloads that it has affected. The notice ends when they are healthy. */
   readonly workloads: readonly string[];
@@ -15,9 +15,9 @@ export type Stored = {
   readonly symptoms: readonly string[];
 };
 
-export type Known = Stored & { readonly notice: Notice };
+export type KnownProblem = StoredProblem & { readonly notice: Notice };
 
-export function storedIn({ data }: Notice): Stored {
+export function readStored({ data }: Notice): StoredProblem {
   const outlivedAt = at(data, "outlivedAt");
   return {
     root: textAt(data, "root"),

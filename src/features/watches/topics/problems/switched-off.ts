@@ -3,8 +3,8 @@ import { at } from "../../../../core/json/json.ts";
 import { type Message, message } from "../../../../core/messages/message.ts";
 import type { Cluster, Overview } from "../../../../core/ports/clusters.ts";
 import { isRefusal } from "../../../../core/refusal.ts";
-import { locate } from "../releases/look.ts";
-import { shortName, some, workloadAt } from "./workload-key.ts";
+import { locate } from "../releases/change-check.ts";
+import { formatSome, parseWorkloadKey, shortName } from "./workload-key.ts";
 
 export type SwitchedOff = "scaled to 0" | "deleted";
 
@@ -12,7 +12,7 @@ const cachedKinds: readonly string[] = ["Deployment", "StatefulSet", "DaemonSet"
 
 /** Returns null if the workload is meant to run, or if that is unknown. */
 export async function switchedOff(cluster: Cluster, seen: Overview, key: string): Promise<SwitchedOff | null> {
-  const named = workloadAt(key);
+  const named = parseWorkloadKey(key);
   const row = seen.workloads.find(({ object }) => object.kind.kind === named.kind && object.name === named.name);
   if (row !== undefined) return row.desired === 0 && named.kind !== "DaemonSet" ? "scaled to 0" : null;
   if (cachedKinds.includes(named.kind) && !seen.isPartial) return "deleted";
@@ -33,17 +33,17 @@ export function switchedOffMessage(
   const [, place = title, diagnosis = ""] = /^(.+?): (.+)$/.exec(title) ?? [];
   const ends = (["scaled to 0", "deleted"] as const).flatMap((how) => {
     const names = workloads.filter(({ off }) => off === how).map(({ key }) => shortName(key));
-    const who = workloads.length === 1 && place.startsWith(names.join()) ? place : some(names);
+    const who = workloads.length === 1 && place.startsWith(names.join()) ? place : formatSome(names);
     return names.length === 0 ? [] : [`${who} ${names.length === 1 ? "was" : "were"} ${how}`];
   });
-  const says = `${ends.join(" and ")} while failing`;
+  const text = `${ends.join(" and ")} while failing`;
   const others = workloads.some(({ off }) => off === null)
     ? " The other workloads no longer fail from this cause."
     : "";
   return {
-    title: says,
-    message: message(says, [
-      { kind: "text", icon: "warn", text: [`${says}.${others}`] },
+    title: text,
+    message: message(text, [
+      { kind: "text", icon: "warn", text: [`${text}.${others}`] },
       { kind: "small", text: [`The diagnosis was: ${diagnosis}`] },
     ]),
   };

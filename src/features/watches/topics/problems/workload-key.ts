@@ -5,21 +5,21 @@ type Workload = Omit<NamedObject, "cluster">;
 
 export const workloadKey = ({ namespace, kind, name }: Workload): string => `${namespace}/${kind}/${name}`;
 
-export function workloadAt(key: string): Workload {
+export function parseWorkloadKey(key: string): Workload {
   const [namespace = "", kind = "", name = ""] = key.split("/");
   return { namespace, kind, name };
 }
 
-export function targetOf(cluster: string, { namespace, kind, name }: Workload): string {
+export function formatTarget(cluster: string, { namespace, kind, name }: Workload): string {
   return `${cluster}:${namespace === "" ? "" : `${namespace}/`}${kind.toLowerCase()}/${name}`;
 }
 
 const maxNames = 6;
 
 export function shortName(key: string): string {
-  const { namespace, name } = workloadAt(key);
+  const { namespace, name } = parseWorkloadKey(key);
   return `${namespace}/${name}`;
 }
 
-export const some = (names: readonly string[]): string =>
+export const formatSome = (names: readonly string[]): string =>
   `${names.slice(0, maxNames).join(", ")}${names.length > maxNames ? ` and ${names.length - maxNames} more` : ""}`;

@@ -5,10 +5,10 @@ import type { Cluster } from "../../../../core/ports/clusters.ts";
 import { isRefusal } from "../../../../core/refusal.ts";
 import { deployedBy } from "../../../../kubernetes/gitops/deployed.ts";
 import { isRemote } from "../../../../kubernetes/gitops/inventory.ts";
-import { listerOf } from "../../../../kubernetes/live/list.ts";
+import { createLister } from "../../../../kubernetes/live/list.ts";
 import type { Change } from "../../topic.ts";
-import { syncOf } from "./app-syncs.ts";
-import type { Look } from "./look.ts";
+import { parseAppSync } from "./app-syncs.ts";
+import type { ChangeCheck } from "./change-check.ts";
 import type { Subject } from "./release.ts";
 
 /** Read with the bot's rights, so it is used only to choose which apps to read as the account. */
@@ -31,7 +31,7 @@ export class AppIndex {
   isRelevant({ resource, namespace, name, isRemoved }: Change, object: JsonObject, cluster: string): boolean {
     const key = `${cluster} ${resource} ${namespace}/${name}`;
     const writes = listAt(object, "metadata", "managedFields");
-    const isSyncing = !isRemoved && writes.some((one) => at(one, "fieldsV1", "f:operation") !== undefined);
+    const isSyncing = !isRemoved && writes.some((write) => at(write, "fieldsV1", "f:operation") !== undefined);
     const wasSyncing = this.#syncing.delete(key);
     if (isSyncing) this.#syncing.add(key);
     if (resource.endsWith(".argoproj.io") && writes.length > 0 && !isSyncing && !wasSyncing && !isRemoved) return false;
@@ -40,7 +40,7 @@ export class AppIndex {
     return true;
   }
 
-  async changed({ deps, cluster, changed, now }: Look): Promise<readonly AppHint[]> {
+  async changed({ deps, cluster, changed, now }: ChangeCheck): Promise<readonly AppHint[]> {
     for (const [key, read] of this.#reads) if (now - read.at > keptMs) this.#reads.delete(key);
     const asBot = deps.clusters.get(cluster.info.name);
     if (asBot === null) return [];
@@ -60,7 +60,7 @@ export class AppIndex {
 }
 
 async function readHints(cluster: Cluster, resource: string, app: Change | null): Promise<readonly AppHint[]> {
-  const list = await listerOf(cluster, app?.namespace ?? null, { maxPages: 20, keep: hintOf });
+  const list = await createLister(cluster, app?.namespace ?? null, { maxPages: 20, keep: appHint });
   if (isRefusal(list)) throw new Error(list.message);
   const { items } = await list(resource, app === null ? {} : { fieldSelector: `metadata.name=${app.name}` });
   return items.flatMap(({ ref, object }) => {
@@ -71,8 +71,8 @@ async function readHints(cluster: Cluster, resource: string, app: Change | null)
   });
 }
 
-function hintOf(app: JsonObject): JsonObject {
-  const sync = syncOf(app);
+function appHint(app: JsonObject): JsonObject {
+  const sync = parseAppSync(app);
   if (sync?.isNews !== true) return {};
   const deployed = isRemote(app) ? [] : deployedBy(app, "anything");
   const namespaces = deployed.flatMap(({ namespace }) => namespace ?? []);

@@ -1,28 +1,28 @@
 // Reads the latest sync of an Argo CD or Flux app from its status.
 import { at, type JsonObject, listAt, mapAt, textAt } from "../../../../core/json/json.ts";
-import { isArgo, revisionOf, safeLine, shortRevision } from "../../../../kubernetes/gitops/app.ts";
+import { formatRevision, isArgo, safeLine, shortRevision } from "../../../../kubernetes/gitops/app.ts";
 import type { Sync } from "./release.ts";
 
 /** null if it has never synced. */
-export const syncOf = (app: JsonObject): Sync | null => (isArgo(app) ? argoSync(app) : fluxSync(app));
+export const parseAppSync = (app: JsonObject): Sync | null => (isArgo(app) ? argoSync(app) : fluxSync(app));
 
-const short = (revision: string): string => safeLine(shortRevision(revision).replace(/sha(1|256):/, ""));
+const abbreviate = (revision: string): string => safeLine(shortRevision(revision).replace(/sha(1|256):/, ""));
 
 function argoSync(app: JsonObject): Sync | null {
   const operation = mapAt(app, "status", "operationState");
   const [phase, started] = [textAt(operation, "phase"), textAt(operation, "startedAt")];
   if (phase === "" || at(operation, "operation", "sync", "dryRun") === true) return null;
-  const to = revisionOf(operation.syncResult) || revisionOf(mapAt(operation, "operation", "sync"));
+  const to = formatRevision(operation.syncResult) || formatRevision(mapAt(operation, "operation", "sync"));
   const history = listAt(app, "status", "history");
   const previous = history.at(textAt(history.at(-1), "deployStartedAt") === started ? -2 : -1);
-  const from = revisionOf(previous);
+  const from = formatRevision(previous);
   const state = phase === "Succeeded" ? "done" : phase === "Failed" || phase === "Error" ? "failed" : "running";
   const isPartial = listAt(operation, "operation", "sync", "resources").length > 0;
   return {
     // The revision may be a branch's name until the sync has resolved it.
     id: `${started} ${at(previous, "id") ?? ""}`,
-    from: short(from),
-    to: short(to),
+    from: abbreviate(from),
+    to: abbreviate(to),
     state,
     says: state === "failed" ? safeLine(textAt(operation, "message")) : "",
     startedAt: Date.parse(started) || 0,
@@ -50,8 +50,10 @@ function fluxSync({ kind, status }: JsonObject): Sync | null {
   const isNewFailure = state === "failed" && to !== applied;
   return {
     id: `${to} ${config}`,
-    from: short(applied !== "" && applied !== to ? applied : (history.find((one) => !isThis(one))?.revision ?? "")),
-    to: short(to),
+    from: abbreviate(
+      applied !== "" && applied !== to ? applied : (history.find((one) => !isThis(one))?.revision ?? ""),
+    ),
+    to: abbreviate(to),
     state,
     says: state === "failed" ? safeLine(textAt(ready, "message")) : "",
     startedAt: attempt?.at || Date.parse(textAt(ready, "lastTransitionTime")) || 0,

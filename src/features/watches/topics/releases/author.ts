@@ -5,10 +5,10 @@ import { fieldManager, type Locator } from "../../../../core/kube/kube.ts";
 import { releaseIn } from "../../../../core/records/helm.ts";
 import { objectChanges } from "../../../../core/records/plan.ts";
 import type { Request } from "../../../../core/records/request.ts";
-import { privateIncidentOf } from "../../../../dispatch/privacy/of-request.ts";
+import { findPrivateIncident } from "../../../../dispatch/privacy/request-incident.ts";
 import { appKindOfManager } from "../../../../kubernetes/manager-names.ts";
 import { isOutsideChange } from "../outside-changes/as-release.ts";
-import { type Look, locate, requestsAt } from "./look.ts";
+import { type ChangeCheck, findRequests, locate } from "./change-check.ts";
 import type { NewRevision } from "./new-revisions.ts";
 import { helmHistory } from "./owners.ts";
 import type { Author, Subject, Sync } from "./release.ts";
@@ -23,39 +23,43 @@ interface Made {
 /** In Argo CD's operations, the bot's requester follows this prefix. */
 const argoPrefix = `${fieldManager}:`;
 
-export async function authorOf(look: Look, made: Made): Promise<Author> {
-  const request = await requestOf(look, made);
+export async function findAuthor(changeCheck: ChangeCheck, made: Made): Promise<Author> {
+  const request = await findRequest(changeCheck, made);
   if (request !== null) {
     const { id, requester } = request;
-    return withoutPrivate(look, { name: fieldManager, request: { id, userId: requester.userId } });
+    return withoutPrivate(changeCheck, { name: fieldManager, request: { id, userId: requester.userId } });
   }
   const name = made.sync?.by || (made.revision?.manager ?? "");
   if (name.startsWith(argoPrefix)) return { name: fieldManager, request: null };
-  if (made.revision !== null && (await isOutsideChange(look, made.revision)))
+  if (made.revision !== null && (await isOutsideChange(changeCheck, made.revision)))
     return { name: made.revision.manager, request: null, isOutside: true };
   return { name: appKindOfManager(name) === null ? name : "", request: null };
 }
 
 /** Called before each edit, because a request can join a private incident later. */
-export async function withoutPrivate({ deps }: Look, author: Author): Promise<Author> {
+export async function withoutPrivate({ deps }: ChangeCheck, author: Author): Promise<Author> {
   const request = author.request === null ? null : await deps.store.requests.get(author.request.id as RequestId);
-  const isPrivate = request !== null && (await privateIncidentOf(deps.store, request)) !== null;
+  const isPrivate = request !== null && (await findPrivateIncident(deps.store, request)) !== null;
   return isPrivate ? { name: fieldManager, request: null } : author;
 }
 
 /** An object's annotation outlives its request, so only the stored request and its time are reliable. */
-async function requestOf(look: Look, { subject, sync, revision, since }: Made): Promise<Request | null> {
-  const running = async (object: Locator | null) => (object === null ? [] : await requestsAt(look, object, since));
+async function findRequest(
+  changeCheck: ChangeCheck,
+  { subject, sync, revision, since }: Made,
+): Promise<Request | null> {
+  const running = async (object: Locator | null) =>
+    object === null ? [] : await findRequests(changeCheck, object, since);
   if (subject.kind === "Helm") {
     if (revision !== null)
       return (await running(revision.holder.ref)).find(({ plan }) => releaseIn(plan.changes) !== undefined) ?? null;
-    const id = (await helmHistory(look, subject))?.heads[0]?.request ?? "";
-    const request = id === "" ? null : await look.deps.store.requests.get(id as RequestId);
+    const id = (await helmHistory(changeCheck, subject))?.heads[0]?.request ?? "";
+    const request = id === "" ? null : await changeCheck.deps.store.requests.get(id as RequestId);
     return request !== null && releaseIn(request.plan.changes)?.name === subject.name ? request : null;
   }
   if (revision?.part.kind !== subject.kind) {
     const isOthers = subject.kind === "Application" && sync !== null && !sync.by.startsWith(argoPrefix);
-    const requests = isOthers ? [] : await running(await locate(look, subject));
+    const requests = isOthers ? [] : await running(await locate(changeCheck, subject));
     return requests.find(({ invocation }) => invocation.verb === "sync") ?? null;
   }
   const isBy = ({ plan }: Request): boolean =>

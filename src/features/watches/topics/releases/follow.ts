@@ -1,14 +1,14 @@
 // Brings an open release up to date from its workloads, their pods, and the sync of its owner.
 import { isRefusal } from "../../../../core/refusal.ts";
+import { type ChangeCheck, readAs } from "./change-check.ts";
 import { isSameSync, type Ledger } from "./ledger.ts";
-import { type Look, readAs } from "./look.ts";
 import { nextPart } from "./progress.ts";
-import { isOpen, type Part, type Release, stateOf } from "./release.ts";
+import { isOpen, type Part, type Release, releaseState } from "./release.ts";
 
 /** Anything that can't be read keeps its previous state. */
-export async function follow(look: Look, ledger: Ledger, release: Release): Promise<Release> {
+export async function follow(changeCheck: ChangeCheck, ledger: Ledger, release: Release): Promise<Release> {
   const parts: Part[] = [];
-  for (const part of release.parts) parts.push(isOpen(part) ? await followPart(look, part) : part);
+  for (const part of release.parts) parts.push(isOpen(part) ? await followPart(changeCheck, part) : part);
   const read = await ledger.syncOf(release.subject);
   const before = release.sync;
   const isSame = typeof read !== "string" && (before === null || isSameSync(release, read));
@@ -17,16 +17,21 @@ export async function follow(look: Look, ledger: Ledger, release: Release): Prom
   const sync = isSame && !isRetry ? { ...read, from: before?.from || read.from } : before;
   const next = { ...release, parts, sync };
   if (isSame || read === "hidden" || before === null || before.state === "done")
-    return { ...next, state: stateOf(next, look.now) };
+    return { ...next, state: releaseState(next, changeCheck.now) };
   // The sync will never end. Its workloads may still be failing.
-  const ended = stateOf({ ...next, sync: null }, Number.POSITIVE_INFINITY);
+  const ended = releaseState({ ...next, sync: null }, Number.POSITIVE_INFINITY);
   return { ...next, state: isOpen({ state: ended }) ? ended : read === "gone" ? "deleted" : "replaced" };
 }
 
-async function followPart(look: Look, part: Part): Promise<Part> {
-  const live = await readAs(look, "status", part);
+async function followPart(changeCheck: ChangeCheck, part: Part): Promise<Part> {
+  const live = await readAs(changeCheck, "status", part);
   if (live === "hidden") return part;
   if (live === "gone" || live.ref.uid !== part.uid) return { ...part, state: "deleted" };
-  const overview = await look.cluster.lookOver({ kind: "namespace", namespace: part.namespace });
-  return nextPart(part, live.object, overview === null || isRefusal(overview) ? [] : overview.troubled, look.now);
+  const overview = await changeCheck.cluster.loadOverview({ kind: "namespace", namespace: part.namespace });
+  return nextPart(
+    part,
+    live.object,
+    overview === null || isRefusal(overview) ? [] : overview.troubled,
+    changeCheck.now,
+  );
 }

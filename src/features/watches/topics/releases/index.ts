@@ -6,9 +6,9 @@ import { rolloutResource } from "../../../../kubernetes/argo-rollout.ts";
 import type { Change, Observation, OpenTopic, TopicResult } from "../../topic.ts";
 import { AppIndex } from "./app-index.ts";
 import { withoutPrivate } from "./author.ts";
+import { type ChangeCheck, formatName, loggedChanges, watchedSince } from "./change-check.ts";
 import { follow } from "./follow.ts";
 import { Ledger } from "./ledger.ts";
-import { type Look, loggedChanges, nameOf, watchedSince } from "./look.ts";
 import { findNewRevisions } from "./new-revisions.ts";
 import { completeAt, isOpen, type Release, type Subject } from "./release.ts";
 import { releaseMessage, releaseTitle } from "./render.ts";
@@ -37,22 +37,22 @@ export const openReleases: OpenTopic = ({ handling: { deps } }) => {
   };
 };
 
-async function check(look: Look, apps: AppIndex, settled: WeakSet<RecentChange>): Promise<TopicResult> {
-  const stored = new Map(look.notices.map(({ key, data }) => [key, { ...(data as Release), key }]));
-  const ledger = new Ledger(look, [...stored.values()]);
+async function check(changeCheck: ChangeCheck, apps: AppIndex, settled: WeakSet<RecentChange>): Promise<TopicResult> {
+  const stored = new Map(changeCheck.notices.map(({ key, data }) => [key, { ...(data as Release), key }]));
+  const ledger = new Ledger(changeCheck, [...stored.values()]);
   // Every channel is checked for a change of any app, so that must cost little.
-  const isOfApps = look.changed?.every(({ resource }) => appResources.includes(resource)) === true;
-  const changes = isOfApps ? [] : await loggedChanges(look);
+  const isOfApps = changeCheck.changed?.every(({ resource }) => appResources.includes(resource)) === true;
+  const changes = isOfApps ? [] : await loggedChanges(changeCheck);
   const parts = ledger.all().flatMap((one) => one.parts);
   const known = { parts: parts.toSorted((a, b) => b.since - a.since), settled };
-  const revisions = await findNewRevisions(look, changes, known);
-  for (const one of revisions.toSorted((a, b) => a.part.since - b.part.since)) await ledger.addRevision(one);
-  await addHelmRecords(look, ledger, changes, settled);
-  for (const { subject, syncId, startedAt, namespaces } of await apps.changed(look))
+  const revisions = await findNewRevisions(changeCheck, changes, known);
+  for (const revision of revisions.toSorted((a, b) => a.part.since - b.part.since)) await ledger.addRevision(revision);
+  await addHelmRecords(changeCheck, ledger, changes, settled);
+  for (const { subject, syncId, startedAt, namespaces } of await apps.changed(changeCheck))
     for (const namespace of namespaces) {
-      const began = wholeSince(look, namespace);
+      const began = wholeSince(changeCheck, namespace);
       // The app's time has whole seconds, but a change that was just seen is not from before the watch.
-      const isAfter = startedAt >= (look.changed === null ? began : began - 999);
+      const isAfter = startedAt >= (changeCheck.changed === null ? began : began - 999);
       if (isAfter && !ledger.hasSync(subject, syncId)) await ledger.addSync(subject, namespace, began);
     }
 
@@ -60,34 +60,35 @@ async function check(look: Look, apps: AppIndex, settled: WeakSet<RecentChange>)
   const againAt: number[] = [];
   for (const release of ledger.all()) {
     const before = stored.get(release.key);
-    if (before !== undefined && (!isOpen(before) || (release === before && isAtRest(look, before)))) continue;
-    const next = isOpen(release) ? await follow(look, ledger, release) : release;
+    if (before !== undefined && (!isOpen(before) || (release === before && isAtRest(changeCheck, before)))) continue;
+    const next = isOpen(release) ? await follow(changeCheck, ledger, release) : release;
     const isChanged = before === undefined || JSON.stringify(next) !== JSON.stringify(before);
-    const editAt = before === undefined || gistOf(next) !== gistOf(before) ? 0 : before.shownAt + editEveryMs;
-    if (isChanged && editAt <= look.now) observations.push(await observationOf(look, next));
+    const editAt =
+      before === undefined || significantState(next) !== significantState(before) ? 0 : before.shownAt + editEveryMs;
+    if (isChanged && editAt <= changeCheck.now) observations.push(await toObservation(changeCheck, next));
     else if (isChanged) againAt.push(editAt);
-    if (next.state === "rolling") againAt.push(nextLookAt(next, look.now));
+    if (next.state === "rolling") againAt.push(nextCheckAt(next, changeCheck.now));
   }
   return { observations, ...(againAt.length === 0 ? {} : { againAt: Math.min(...againAt) }) };
 }
 
 /** When the first watch of the whole namespace began. A watch of a workload or label reports only the syncs that roll those. */
-function wholeSince({ watches }: Look, namespace: string): number {
+function wholeSince({ watches }: ChangeCheck, namespace: string): number {
   const whole = watches.filter(({ scope }) => !scope.workload && !scope.selector);
   return Math.min(...whole.filter(({ scope }) => (scope.namespace ?? namespace) === namespace).map((one) => one.since));
 }
 
 async function addHelmRecords(
-  look: Look,
+  changeCheck: ChangeCheck,
   ledger: Ledger,
   changes: readonly RecentChange[],
   settled: WeakSet<RecentChange>,
 ): Promise<void> {
   const records = changes.filter(({ kind, what }) => kind === "HelmRelease" && what !== "uninstalled");
-  for (const [newest] of Map.groupBy(records, nameOf).values()) {
+  for (const [newest] of Map.groupBy(records, formatName).values()) {
     if (newest === undefined || settled.has(newest)) continue;
     const subject: Subject = { kind: "Helm", namespace: newest.namespace, name: newest.name };
-    const began = wholeSince(look, subject.namespace);
+    const began = wholeSince(changeCheck, subject.namespace);
     const sync = newest.at < began ? "hidden" : await ledger.syncOf(subject);
     // `helm test` writes the record of an old revision again.
     if (typeof sync === "string" || !sync.isNews || sync.startedAt < began - 999 || ledger.hasSync(subject, sync.id))
@@ -97,7 +98,7 @@ async function addHelmRecords(
 }
 
 /** A paused or failed release with no edit due is read again only when one of its objects changes. */
-function isAtRest({ changed, now }: Look, { state, shownAt, subject, parts }: Release): boolean {
+function isAtRest({ changed, now }: ChangeCheck, { state, shownAt, subject, parts }: Release): boolean {
   if (changed === null || changed.length === 0 || state === "rolling" || now < shownAt + 2 * editEveryMs) return false;
   const isOwn = ({ resource, namespace, name }: Change): boolean =>
     [subject, ...parts].some((one) => one.namespace === namespace && (one.name === name || resource === "secrets"));
@@ -105,18 +106,18 @@ function isAtRest({ changed, now }: Look, { state, shownAt, subject, parts }: Re
 }
 
 /** The parts of a release whose change is shown at once. */
-const gistOf = ({ state, sync, parts }: Release): string =>
-  JSON.stringify([state, sync?.id, sync?.to, parts.map((one) => [one.uid, one.revision, one.state === "failed"])]);
+const significantState = ({ state, sync, parts }: Release): string =>
+  JSON.stringify([state, sync?.id, sync?.to, parts.map((part) => [part.uid, part.revision, part.state === "failed"])]);
 
 /** Pod changes don't trigger a check, so a new release polls for crashes. */
-function nextLookAt(release: Release, now: number): number {
+function nextCheckAt(release: Release, now: number): number {
   const pollAt = now + (now - release.grewAt < 2 * minuteMs ? 5_000 : 30_000);
   return completeAt(release) > now ? Math.min(completeAt(release), pollAt) : pollAt;
 }
 
-async function observationOf(look: Look, release: Release): Promise<Observation> {
-  const cluster = look.cluster.info.name;
-  const data = { ...release, author: await withoutPrivate(look, release.author), shownAt: look.now };
+async function toObservation(changeCheck: ChangeCheck, release: Release): Promise<Observation> {
+  const cluster = changeCheck.cluster.info.name;
+  const data = { ...release, author: await withoutPrivate(changeCheck, release.author), shownAt: changeCheck.now };
   const { key, since, subject, namespace, parts } = data;
   const about = parts.length > 0 ? parts : [{ ...subject, namespace }];
   return {
@@ -127,12 +128,12 @@ async function observationOf(look: Look, release: Release): Promise<Observation>
     about: about.map(({ kind, namespace, name }) => ({ cluster, kind, namespace, name })),
     message: releaseMessage(data, cluster),
     data,
-    impact: { causes: data.state === "failed" && !isPostedAsProblem(look, data) ? [["failed"]] : [] },
+    impact: { causes: data.state === "failed" && !isPostedAsProblem(changeCheck, data) ? [["failed"]] : [] },
   };
 }
 
 /** The topic `problems` notifies of pods that fail, and knows nothing of a failed sync or upgrade. */
-const isPostedAsProblem = ({ watches }: Look, { parts }: Release): boolean =>
+const isPostedAsProblem = ({ watches }: ChangeCheck, { parts }: Release): boolean =>
   parts.some(
     (part) =>
       part.state === "failed" &&

@@ -1,22 +1,22 @@
 // Sorts new revisions and syncs into a channel's releases. Each joins an open release, or starts one that replaces it.
 import { minuteMs } from "../../../../core/time/duration.ts";
-import { authorOf } from "./author.ts";
-import { type Look, nameOf } from "./look.ts";
+import { findAuthor } from "./author.ts";
+import { type ChangeCheck, formatName } from "./change-check.ts";
 import type { NewRevision } from "./new-revisions.ts";
-import { readSync, subjectOf } from "./owners.ts";
+import { findSubject, readSync } from "./owners.ts";
 import { isOpen, type Release, releasedKinds, type Subject, type Sync } from "./release.ts";
 
 /** Without the owner's record, the workloads that it writes within this time count as one release. */
 const joinWithinMs = 2 * minuteMs;
 
 export class Ledger {
-  readonly #look: Look;
+  readonly #look: ChangeCheck;
   /** By key, the oldest first. */
   readonly #releases: Map<string, Release>;
   readonly #syncs = new Map<string, Sync | "gone" | "hidden">();
 
-  constructor(look: Look, stored: readonly Release[]) {
-    this.#look = look;
+  constructor(changeCheck: ChangeCheck, stored: readonly Release[]) {
+    this.#look = changeCheck;
     this.#releases = new Map(stored.toSorted((a, b) => a.grewAt - b.grewAt).map((one) => [one.key, one]));
   }
 
@@ -31,14 +31,14 @@ export class Ledger {
   /** Read once per check. */
   async syncOf(subject: Subject): Promise<Sync | "gone" | "hidden"> {
     const known = this.#of(subject).at(-1)?.sync ?? null;
-    const sync = this.#syncs.get(nameOf(subject)) ?? (await readSync(this.#look, subject, known));
-    this.#syncs.set(nameOf(subject), sync);
+    const sync = this.#syncs.get(formatName(subject)) ?? (await readSync(this.#look, subject, known));
+    this.#syncs.set(formatName(subject), sync);
     return sync;
   }
 
   async addRevision(revision: NewRevision): Promise<void> {
     const { part } = revision;
-    const subject = await subjectOf(this.#look, revision);
+    const subject = await findSubject(this.#look, revision);
     const read = await this.syncOf(subject);
     const sync = typeof read === "string" ? null : read;
     const open = this.#of(subject).findLast(isOpen);
@@ -58,10 +58,10 @@ export class Ledger {
   }
 
   #of(subject: Subject): readonly Release[] {
-    return this.all().filter((one) => nameOf(one.subject) === nameOf(subject));
+    return this.all().filter((one) => formatName(one.subject) === formatName(subject));
   }
 
-  async #begin(made: Parameters<typeof authorOf>[1], namespace: string): Promise<void> {
+  async #begin(made: Parameters<typeof findAuthor>[1], namespace: string): Promise<void> {
     const { subject, revision, since } = made;
     const { now } = this.#look;
     const earlier = this.#of(subject);
@@ -69,13 +69,13 @@ export class Ledger {
     // The parts that the previous release left unfinished also decide this release's outcome.
     const left = earlier
       .filter(isOpen)
-      .flatMap(({ parts }) => parts.filter((one) => isOpen(one) && one.uid !== revision?.part.uid));
+      .flatMap(({ parts }) => parts.filter((part) => isOpen(part) && part.uid !== revision?.part.uid));
     for (const one of earlier.filter(isOpen)) this.#releases.set(one.key, { ...one, state: "replaced" });
     const from = made.sync?.from || (earlier.at(-1)?.sync?.to ?? "");
     const sync = made.sync === null ? null : { ...made.sync, from };
     // Equal in every channel, so that they share one message in an incident. `noticesToRemove` reads the subject from it.
-    const key = `${nameOf(subject)} ${sync?.id ?? ""} ${revision?.part.revision ?? ""} ${since}`;
-    const author = await authorOf(this.#look, made);
+    const key = `${formatName(subject)} ${sync?.id ?? ""} ${revision?.part.revision ?? ""} ${since}`;
+    const author = await findAuthor(this.#look, made);
     const release = { key, subject, namespace, since, author, sync, parts: [...left, ...own] };
     this.#releases.set(key, { ...release, grewAt: now, state: "rolling", shownAt: 0 });
   }

@@ -1,14 +1,14 @@
 // Finds the workloads that got a new revision since their watch began. The change log says which ones to read.
 import { at, type JsonObject, mapAt, textAt } from "../../../../core/json/json.ts";
 import type { RecentChange, RecentChangeKind } from "../../../../core/ports/recent-changes.ts";
-import { imagesOf, type Revision } from "../../../../kubernetes/history.ts";
+import { type Revision, templateImages } from "../../../../kubernetes/history.ts";
 import type { Live } from "../../../../kubernetes/live/live.ts";
 import { listRevisions } from "../../../../kubernetes/live/revisions.ts";
 import { hasOwnPods, listReferringRollouts, refersTo } from "../../../../kubernetes/live/workload-ref.ts";
-import { numbersOf, startsTheSame } from "../../../../kubernetes/revisions/undo-target.ts";
-import { secondsAt, writesOf } from "../../../../kubernetes/writers.ts";
-import { type Look, mayUse, nameOf, readAs, unlessForbidden, watchedSince } from "./look.ts";
-import { progressing, revisionOf } from "./progress.ts";
+import { revisionNumbers, startsTheSame } from "../../../../kubernetes/revisions/undo-target.ts";
+import { managedWrites, secondsAt } from "../../../../kubernetes/writers.ts";
+import { type ChangeCheck, formatName, mayUse, readAs, unlessForbidden, watchedSince } from "./change-check.ts";
+import { currentRevision, progressingCondition } from "./progress.ts";
 import { type Part, releasedKinds } from "./release.ts";
 
 export interface NewRevision {
@@ -23,7 +23,7 @@ const ofTemplate: readonly RecentChangeKind[] = ["image", "template", "restarted
 /** A change that was found after a restart is just `changed`. A paused Deployment rolls when it is resumed. */
 const mayRoll: readonly RecentChangeKind[] = [...ofTemplate, "changed", "resumed"];
 
-export interface Known {
+export interface KnownReleases {
   /** The newest first. */
   readonly parts: readonly Part[];
   /** The changes that need no further check. */
@@ -31,20 +31,22 @@ export interface Known {
 }
 
 export async function findNewRevisions(
-  look: Look,
+  changeCheck: ChangeCheck,
   changes: readonly RecentChange[],
-  known: Known,
+  known: KnownReleases,
 ): Promise<readonly NewRevision[]> {
   const open = changes.filter(
-    (one) =>
-      releasedKinds.includes(one.kind) &&
-      mayRoll.includes(one.what) &&
-      !known.settled.has(one) &&
-      look.watches.some(({ since, scope }) => one.at >= since && (scope.namespace ?? one.namespace) === one.namespace),
+    (change) =>
+      releasedKinds.includes(change.kind) &&
+      mayRoll.includes(change.what) &&
+      !known.settled.has(change) &&
+      changeCheck.watches.some(
+        ({ since, scope }) => change.at >= since && (scope.namespace ?? change.namespace) === change.namespace,
+      ),
   );
   const found = new Map<string, NewRevision>();
-  for (const own of Map.groupBy(open, nameOf).values()) {
-    const revision = await newRevisionOf(look, own, known);
+  for (const own of Map.groupBy(open, formatName).values()) {
+    const revision = await findNewRevision(changeCheck, own, known);
     // A new revision is settled only by a later check, which finds it in the stored notices.
     if (revision === null) for (const one of own) known.settled.add(one);
     else if (revision !== "later") found.set(revision.part.uid, revision);
@@ -53,27 +55,28 @@ export async function findNewRevisions(
 }
 
 /** `changes` belong to one object, newest first. Returns `later` if its controller has not seen them yet. */
-async function newRevisionOf(
-  look: Look,
+async function findNewRevision(
+  changeCheck: ChangeCheck,
   changes: readonly RecentChange[],
-  { parts }: Known,
+  { parts }: KnownReleases,
 ): Promise<NewRevision | "later" | null> {
   const [newest] = changes;
-  const holder = newest === undefined ? "gone" : await readAs(look, "status", newest);
+  const holder = newest === undefined ? "gone" : await readAs(changeCheck, "status", newest);
   if (newest === undefined || typeof holder === "string") return null;
-  const workload = await runnerOf(look, holder);
+  const workload = await findRunner(changeCheck, holder);
   const { object, ref } = workload;
   const named = { kind: ref.kind.kind, namespace: ref.namespace ?? "", name: ref.name };
-  const began = watchedSince(look.watches, named, mapAt(object, "metadata", "labels"));
+  const began = watchedSince(changeCheck.watches, named, mapAt(object, "metadata", "labels"));
   const isPaused = object.kind === "Deployment" && at(object, "spec", "paused") === true;
-  if (newest.at < began || isPaused || !mayUse(look, "status", ref)) return null;
-  const revision = revisionOf(object);
+  if (newest.at < began || isPaused || !mayUse(changeCheck, "status", ref)) return null;
+  const revision = currentRevision(object);
   const seen = textAt(object, "status", "workloadObservedGeneration");
   const isBehind = workload !== holder && seen !== "" && seen !== String(at(holder.object, "metadata", "generation"));
   if (revision === null || isBehind) return "later";
   const before = parts.find(({ uid }) => uid === ref.uid);
   if (before?.revision === revision) return null;
-  const revisions = unlessForbidden(await listRevisions(look.deps.clusters.as(callerOf(look)), workload)) ?? [];
+  const revisions =
+    unlessForbidden(await listRevisions(changeCheck.deps.clusters.as(findCaller(changeCheck)), workload)) ?? [];
   const [current, previous] = revisions.toReversed();
   const change = changes.find(
     // A Rollout restarts without a new revision.
@@ -85,7 +88,7 @@ async function newRevisionOf(
   );
   const since = change?.at ?? rolledAt(holder.object, current, began) ?? (before === undefined ? null : newest.at);
   if (since === null) return null;
-  const images = imagesOf(at(holder.object, "spec", "template"));
+  const images = templateImages(at(holder.object, "spec", "template"));
   const part: Part = {
     ...named,
     uid: ref.uid,
@@ -94,7 +97,7 @@ async function newRevisionOf(
     since,
     from: previous?.images ?? before?.to ?? [],
     to: images.length > 0 ? images : (current?.images ?? []),
-    what: whatOf(
+    what: classifyRevision(
       revisions,
       parts.filter(({ uid }) => uid === ref.uid),
       change,
@@ -107,17 +110,17 @@ async function newRevisionOf(
   return { part, holder, manager: change?.by ?? templateWriter(holder.object).manager };
 }
 
-const callerOf = ({ account }: Look) => ({ kind: "person", person: account, role: null }) as const;
+const findCaller = ({ account }: ChangeCheck) => ({ kind: "person", person: account, role: null }) as const;
 
 /** A Rollout with a `workloadRef` runs the pods of a Deployment, and both get a new revision. */
-async function runnerOf({ cluster }: Look, live: Live): Promise<Live> {
+async function findRunner({ cluster }: ChangeCheck, live: Live): Promise<Live> {
   if (live.object.kind !== "Deployment" || hasOwnPods(live.object)) return live;
   const rollouts = unlessForbidden(await listReferringRollouts(cluster, live.ref.namespace));
-  return rollouts?.find((one) => refersTo(one, live.ref)) ?? live;
+  return rollouts?.find((rollout) => refersTo(rollout, live.ref)) ?? live;
 }
 
 function templateWriter(object: JsonObject): { readonly manager: string; readonly at: number } {
-  const writes = writesOf(object)
+  const writes = managedWrites(object)
     .filter((one) => at(one, "fieldsV1", "f:spec", "f:template") !== undefined)
     .map((one) => ({ manager: textAt(one, "manager"), at: secondsAt(one, "time") * 1_000 }))
     .sort((a, b) => b.at - a.at);
@@ -126,19 +129,23 @@ function templateWriter(object: JsonObject): { readonly manager: string; readonl
 
 /** When the present revision began, from the objects alone; null if that was before the watch. */
 function rolledAt(workload: JsonObject, current: Revision | undefined, began: number): number | null {
-  const isReused = current === undefined || workload.kind === "StatefulSet" || numbersOf(current).length > 1;
+  const isReused = current === undefined || workload.kind === "StatefulSet" || revisionNumbers(current).length > 1;
   const written = templateWriter(workload).at;
   // A manager's time also moves when it writes other fields, but then no rollout follows.
   const hasRolled =
     workload.kind === "StatefulSet"
       ? textAt(workload, "status", "currentRevision") !== textAt(workload, "status", "updateRevision")
-      : Date.parse(textAt(progressing(workload), "lastUpdateTime")) >= written;
+      : Date.parse(textAt(progressingCondition(workload), "lastUpdateTime")) >= written;
   if (isReused && hasRolled && written >= began) return written;
   return current !== undefined && current.createdAt >= began ? current.createdAt : null;
 }
 
 /** `earlier` holds the workload's releases that were posted to the channel, newest first. */
-function whatOf(revisions: readonly Revision[], earlier: readonly Part[], change?: RecentChange): Part["what"] {
+function classifyRevision(
+  revisions: readonly Revision[],
+  earlier: readonly Part[],
+  change?: RecentChange,
+): Part["what"] {
   const [current, previous] = revisions.toReversed();
   if (current === undefined)
     return change?.what === "created" || change?.what === "restarted" ? change.what : "changed";
@@ -153,4 +160,6 @@ function whatOf(revisions: readonly Revision[], earlier: readonly Part[], change
 
 /** A ControllerRevision keeps no former numbers. */
 const isOlder = (one: Revision, other: Revision): boolean =>
-  one.data === null ? Math.min(...numbersOf(one)) < Math.min(...numbersOf(other)) : one.createdAt < other.createdAt;
+  one.data === null
+    ? Math.min(...revisionNumbers(one)) < Math.min(...revisionNumbers(other))
+    : one.createdAt < other.createdAt;

@@ -3,55 +3,64 @@ import type { Locator } from "../../../../core/kube/kube.ts";
 import type { RevisionHead } from "../../../../core/ports/helm.ts";
 import { isPending, releaseSecretName } from "../../../../core/records/helm.ts";
 import { isRefusal } from "../../../../core/refusal.ts";
-import { type Claim, claimsOf, helmReleaseOf } from "../../../../kubernetes/gitops/claimed-owners.ts";
+import { type Claim, claimedHelmRelease, ownerClaims } from "../../../../kubernetes/gitops/claimed-owners.ts";
 import { provenOwner } from "../../../../kubernetes/live/owners.ts";
 import { appKindOfManager, isHelmManager } from "../../../../kubernetes/manager-names.ts";
-import { syncOf } from "./app-syncs.ts";
-import { type Look, locate, mayUse, readAs, unlessForbidden } from "./look.ts";
+import { parseAppSync } from "./app-syncs.ts";
+import { type ChangeCheck, locate, mayUse, readAs, unlessForbidden } from "./change-check.ts";
 import type { NewRevision } from "./new-revisions.ts";
 import { releasedKinds, type Subject, type Sync } from "./release.ts";
 
 const appKindNames = { argo: "Application", kustomization: "Kustomization", helmRelease: "HelmRelease" } as const;
 
 /** A new object is not yet in its app's list of objects, so its own claim is accepted without proof. */
-export async function appOf(look: Look, claim: Claim, owned: Locator): Promise<Subject> {
-  const proven = claim.namespace === null ? await provenOwner(look.cluster, claim, owned) : null;
+export async function findApp(changeCheck: ChangeCheck, claim: Claim, owned: Locator): Promise<Subject> {
+  const proven = claim.namespace === null ? await provenOwner(changeCheck.cluster, claim, owned) : null;
   const { namespace, name } = proven === null || isRefusal(proven) ? claim : proven.ref;
   return { kind: appKindNames[claim.kind], namespace: namespace ?? "argocd", name };
 }
 
 /** A change by hand to an app's workload is a release of that workload alone. */
-export async function subjectOf(look: Look, { part, holder, manager }: NewRevision): Promise<Subject> {
-  const claims = claimsOf(holder.object, holder.ref);
+export async function findSubject(changeCheck: ChangeCheck, { part, holder, manager }: NewRevision): Promise<Subject> {
+  const claims = ownerClaims(holder.object, holder.ref);
   const claim = claims.find(({ kind }) => kind === appKindOfManager(manager));
-  if (claim !== undefined) return appOf(look, claim, holder.ref);
-  const release = isHelmManager(manager) ? helmReleaseOf(holder.object) : null;
+  if (claim !== undefined) return findApp(changeCheck, claim, holder.ref);
+  const release = isHelmManager(manager) ? claimedHelmRelease(holder.object) : null;
   return release === null
     ? { kind: part.kind, namespace: part.namespace, name: part.name }
     : { kind: "Helm", ...release };
 }
 
 /** `hidden`: there is no record that the account may read. `known` saves reading the same Helm revision again. */
-export async function readSync(look: Look, subject: Subject, known: Sync | null): Promise<Sync | "gone" | "hidden"> {
+export async function readSync(
+  changeCheck: ChangeCheck,
+  subject: Subject,
+  known: Sync | null,
+): Promise<Sync | "gone" | "hidden"> {
   if (releasedKinds.includes(subject.kind)) return "hidden";
-  if (subject.kind === "Helm") return helmSync(look, subject, known);
-  const app = await readAs(look, "apps", subject);
-  return typeof app === "string" ? app : (syncOf(app.object) ?? "hidden");
+  if (subject.kind === "Helm") return helmSync(changeCheck, subject, known);
+  const app = await readAs(changeCheck, "apps", subject);
+  return typeof app === "string" ? app : (parseAppSync(app.object) ?? "hidden");
 }
 
 /** Newest first. The right is reviewed first: a denied read of Secrets would alarm readers of the cluster's audit log. */
-export async function helmHistory(look: Look, { namespace, name }: Omit<Subject, "kind">) {
-  const secret = await locate(look, { kind: "Secret", namespace, name: releaseSecretName(name, 1) });
-  if (secret === null || !["helm history", "get", "describe"].every((verb) => mayUse(look, verb, secret))) return null;
-  const may = await look.cluster.mayRead({ verb: "list", group: "", resource: "secrets", namespace });
+export async function helmHistory(changeCheck: ChangeCheck, { namespace, name }: Omit<Subject, "kind">) {
+  const secret = await locate(changeCheck, { kind: "Secret", namespace, name: releaseSecretName(name, 1) });
+  if (secret === null || !["helm history", "get", "describe"].every((verb) => mayUse(changeCheck, verb, secret)))
+    return null;
+  const may = await changeCheck.cluster.mayRead({ verb: "list", group: "", resource: "secrets", namespace });
   if (unlessForbidden(may) !== true) return null;
-  const helm = await look.cluster.helm(look.deps.manifests);
+  const helm = await changeCheck.cluster.helm(changeCheck.deps.manifests);
   const heads = unlessForbidden(await helm.history({ namespace, name }));
   return heads === null ? null : { helm, heads };
 }
 
-async function helmSync(look: Look, subject: Subject, known: Sync | null): Promise<Sync | "gone" | "hidden"> {
-  const history = await helmHistory(look, subject);
+async function helmSync(
+  changeCheck: ChangeCheck,
+  subject: Subject,
+  known: Sync | null,
+): Promise<Sync | "gone" | "hidden"> {
+  const history = await helmHistory(changeCheck, subject);
   if (history === null) return "hidden";
   const [head, previous] = history.heads;
   if (head === undefined || head.status.startsWith("uninstall")) return "gone";

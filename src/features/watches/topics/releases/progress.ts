@@ -7,7 +7,7 @@ import { rolloutStatus } from "../../../../kubernetes/rollout-status.ts";
 import type { Part } from "./release.ts";
 
 /** The revision that the controller works on. null while it has not seen the last change. */
-export function revisionOf(workload: JsonObject): string | null {
+export function currentRevision(workload: JsonObject): string | null {
   const { kind, metadata, status } = workload;
   if (String(at(status, "observedGeneration")) !== String(at(metadata, "generation"))) return null;
   if (kind === "StatefulSet") return textAt(status, "updateRevision") || null;
@@ -15,16 +15,16 @@ export function revisionOf(workload: JsonObject): string | null {
   return textAt(metadata, "annotations", annotation) || null;
 }
 
-export const progressing = (workload: JsonObject): Json | undefined =>
+export const progressingCondition = (workload: JsonObject): Json | undefined =>
   listAt(workload, "status", "conditions").find((one) => textAt(one, "type") === "Progressing");
 
 type Progress = Pick<Part, "state" | "done" | "total" | "says">;
 
 export function nextPart(part: Part, workload: JsonObject, troubled: readonly UnhealthyPod[], now: number): Part {
-  const revision = revisionOf(workload);
+  const revision = currentRevision(workload);
   if (revision === null) return part;
   if (revision !== part.revision) return { ...part, state: "replaced" };
-  const progress = workload.kind === "Rollout" ? ofRollout(workload) : ofWorkload(part, workload);
+  const progress = workload.kind === "Rollout" ? rolloutProgress(workload) : workloadProgress(part, workload);
   if (progress.state === "healthy") return { ...part, ...progress };
   const failure = progress.state === "failed" ? progress.says : podFailure(part, troubled, now);
   // A crashing pod runs between its crashes, so a failure lasts until the revision is healthy.
@@ -33,7 +33,7 @@ export function nextPart(part: Part, workload: JsonObject, troubled: readonly Un
 }
 
 /** The status does not show which available pods are new. Old pods are assumed to be available. */
-function countsOf({ spec, status }: JsonObject): Pick<Part, "done" | "total"> {
+function podCounts({ spec, status }: JsonObject): Pick<Part, "done" | "total"> {
   const count = (field: string): number => numberAt(status, 0, field);
   const total = numberAt(spec, 1, "replicas");
   const available = at(status, "availableReplicas") === undefined ? count("readyReplicas") : count("availableReplicas");
@@ -41,22 +41,22 @@ function countsOf({ spec, status }: JsonObject): Pick<Part, "done" | "total"> {
   return { done: Math.max(0, Math.min(available - old, total)), total };
 }
 
-function ofWorkload({ podPrefix }: Part, workload: JsonObject): Progress {
-  const counts = { ...countsOf(workload), says: "" };
+function workloadProgress({ podPrefix }: Part, workload: JsonObject): Progress {
+  const counts = { ...podCounts(workload), says: "" };
   const { kind } = rolloutStatus(workload);
   if (kind === "done" || (kind === "unsupported" && counts.done >= counts.total))
     return { ...counts, state: "healthy" };
   if (kind === "unsupported")
     return { ...counts, state: "paused", says: "Its pods are replaced once they are deleted." };
   // After a rollback, the condition is about the previous revision for a moment.
-  if (kind === "failed" && textAt(progressing(workload), "message").includes(podPrefix.slice(0, -1)))
+  if (kind === "failed" && textAt(progressingCondition(workload), "message").includes(podPrefix.slice(0, -1)))
     return { ...counts, state: "failed", says: "It has exceeded its progress deadline." };
   return { ...counts, state: at(workload, "spec", "paused") === true ? "paused" : "rolling" };
 }
 
-function ofRollout(rollout: JsonObject): Progress {
+function rolloutProgress(rollout: JsonObject): Progress {
   const state = rolloutState(rollout);
-  const counts = { ...countsOf(rollout), says: "" };
+  const counts = { ...podCounts(rollout), says: "" };
   if (!state.isSeen) return { ...counts, state: "rolling" };
   if (state.isAborted || state.phase === "Degraded")
     return { ...counts, state: "failed", says: state.message || "It was aborted." };

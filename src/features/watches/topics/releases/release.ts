@@ -82,9 +82,9 @@ export function completeAt({ subject, sync, grewAt }: Release): number {
   return grewAt + (sync === null ? 10_000 : 2_000);
 }
 
-export function stateOf(release: Release, now: number): ReleaseState {
+export function releaseState(release: Release, now: number): ReleaseState {
   const { parts, sync } = release;
-  const has = (state: ReleaseState): boolean => parts.some((one) => one.state === state);
+  const has = (state: ReleaseState): boolean => parts.some((part) => part.state === state);
   if (has("failed") || sync?.state === "failed") return "failed";
   if (has("rolling")) return "rolling";
   if (has("paused")) return "paused";

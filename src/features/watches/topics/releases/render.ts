@@ -47,42 +47,42 @@ export function releaseMessage(release: Release, cluster: string): Message {
   return message(`${title} in ${namespace} on ${cluster}`, [
     { kind: "text", icon: states[state][0], text: [bold(title)] },
     ...lines([...synced, ...versions, ...more]),
-    ...statusOf(release, worstFirst),
+    ...renderStatus(release, worstFirst),
     { kind: "small", text: [place, ...authorText(author), " · ", time(since)] },
-    ...(state === "failed" ? [{ kind: "buttons", buttons: buttonsOf(release, cluster) } as const] : []),
+    ...(state === "failed" ? [{ kind: "buttons", buttons: renderButtons(release, cluster) } as const] : []),
   ]);
 }
 
 const lines = (all: readonly Text[]): readonly Piece[] =>
   all.length === 0 ? [] : [{ kind: "text", text: all.flatMap((one, index) => (index === 0 ? one : ["\n", ...one])) }];
 
-const shown = (text: string): string => visible(oneLine(text, 200));
+const displayText = (text: string): string => visible(oneLine(text, 200));
 
 const arrow = (from: string, to: string): Text =>
-  from === "" || from === to ? [code(shown(to))] : [code(shown(from)), " → ", code(shown(to))];
+  from === "" || from === to ? [code(displayText(to))] : [code(displayText(from)), " → ", code(displayText(to))];
 
-const brief = (images: readonly string[]): string =>
-  images.map((one) => shortImage(one).replace(/(@sha256:[0-9a-f]{8})[0-9a-f]+$/, "$1")).join(", ");
+const shortImages = (images: readonly string[]): string =>
+  images.map((image) => shortImage(image).replace(/(@sha256:[0-9a-f]{8})[0-9a-f]+$/, "$1")).join(", ");
 
 function imageText({ from, to, what }: Part): Text {
   const [gone, come] = [from.filter((one) => !to.includes(one)), to.filter((one) => !from.includes(one))];
   if (come.length === 0)
-    return [code(shown(brief(to))), what === "restarted" ? ", restarted" : ", with other settings"];
-  const isOtherRegistry = brief(gone) === brief(come);
-  return isOtherRegistry ? arrow(gone.join(", "), come.join(", ")) : arrow(brief(gone), brief(come));
+    return [code(displayText(shortImages(to))), what === "restarted" ? ", restarted" : ", with other settings"];
+  const isOtherRegistry = shortImages(gone) === shortImages(come);
+  return isOtherRegistry ? arrow(gone.join(", "), come.join(", ")) : arrow(shortImages(gone), shortImages(come));
 }
 
-function statusOf({ state, sync, parts }: Release, worstFirst: readonly Part[]): readonly Piece[] {
+function renderStatus({ state, sync, parts }: Release, worstFirst: readonly Part[]): readonly Piece[] {
   if (state === "deleted") return [];
-  const said = worstFirst.filter((one) => one.says !== "" && (state !== "replaced" || one.state === "failed"));
+  const withMessage = worstFirst.filter((one) => one.says !== "" && (state !== "replaced" || one.state === "failed"));
   const reasons = [
     ...(sync === null || sync.says === "" ? [] : [sync.says]),
-    ...said.slice(0, 3).map(({ name, says }) => (parts.length > 1 ? `${name}: ${says}` : says)),
+    ...withMessage.slice(0, 3).map(({ name, says }) => (parts.length > 1 ? `${name}: ${says}` : says)),
   ];
   const sum = (field: "done" | "total"): number => parts.reduce((all, one) => all + one[field], 0);
   const isCounted = (state === "rolling" || state === "paused") && sum("total") > 0;
   return [
-    ...lines(reasons.map((one) => [visible(one)])),
+    ...lines(reasons.map((reason) => [visible(reason)])),
     ...(isCounted
       ? [{ kind: "progress", done: sum("done"), total: sum("total"), label: "new pods ready" } as const]
       : []),
@@ -90,14 +90,15 @@ function statusOf({ state, sync, parts }: Release, worstFirst: readonly Part[]):
 }
 
 function authorText({ name, request, isOutside }: Author): Text {
-  if (isOutside === true) return [" · by ", code(shown(name)), ", outside the bot"];
-  if (request === null) return name === "" ? [] : [" · by ", name === fieldManager ? "this bot" : code(shown(name))];
+  if (isOutside === true) return [" · by ", code(displayText(name)), ", outside the bot"];
+  if (request === null)
+    return name === "" ? [] : [" · by ", name === fieldManager ? "this bot" : code(displayText(name))];
   const { id, userId } = request;
   return [" · by ", userId.startsWith(accountPrefix) ? userId : personName(userId), ", request ", code(id)];
 }
 
 /** `rollback` finds the workload's owner by itself. */
-function buttonsOf({ subject, sync, parts }: Release, cluster: string): readonly Button[] {
+function renderButtons({ subject, sync, parts }: Release, cluster: string): readonly Button[] {
   const run = (label: string, value: string): Button => ({ action: "run-command", label, value });
   const failed = parts.find(({ state }) => state === "failed");
   const target = ({ namespace, kind, name }: Release["subject"]): string =>

@@ -1,0 +1,141 @@
+// Gathers the Services that callers name, the pods behind them, and the network policies in between.
+import { at, listAt, textAt } from "../../../core/json/json.ts";
+import { type KubeObject, labelsOf } from "../../../core/kube/kube.ts";
+import { isTrue } from "../../../kubernetes/health/conditions.ts";
+import { isWanted } from "../../../kubernetes/health/containers.ts";
+import { nameOf, type ObjectName, objectKey } from "../named.ts";
+import { podDependencies } from "../needs.ts";
+import { type Address, failedCallLines, podAddresses, type Sources } from "../network/addresses.ts";
+import { isNew, policiesOn } from "../network/policies.ts";
+import { aliasedService } from "../network/unserved.ts";
+import type { Gathering } from "./gathering.ts";
+import { gatherPodFacts } from "./pod-details.ts";
+import { gatherOwners } from "./surroundings.ts";
+import { gatherPodsFor } from "./target-pods.ts";
+
+const maxSettings = 30;
+const maxCallees = 15;
+/** Callers of callers: a front end, its API and their database. */
+const maxDepth = 3;
+
+export async function gatherCallees(gathering: Gathering, target: ObjectName | null, now: number): Promise<void> {
+  const followed = new Set<string>();
+  for (let depth = 0; depth < maxDepth; depth++) {
+    const all = Map.groupBy(gathering.all("Pod").filter(isWanted), podGroupKey);
+    const callers = [...all].filter(([key]) => !followed.has(key)).flatMap(([, pods]) => pods.slice(0, 1));
+    for (const key of all.keys()) followed.add(key);
+    // For a node, and beyond the first step, only failing callers are followed.
+    const asked = depth > 0 || target?.kind === "Node" ? callers.filter((pod) => !isTrue(pod, "Ready")) : callers;
+    await gatherSettings(gathering, asked, now);
+    await follow(gathering, asked, now);
+  }
+  const aliases = gathering.all("Service").flatMap(aliasedService);
+  await Promise.all(gathering.atMost(maxCallees, "ExternalName services", aliases).map((one) => gathering.read(one)));
+  await gatherPeers(gathering, target, now);
+}
+
+const podGroupKey = (pod: KubeObject): string =>
+  `${textAt(pod, "metadata", "ownerReferences", 0, "uid") || objectKey(nameOf(pod))} ${isTrue(pod, "Ready")}`;
+
+/** A new policy may cut off a pod that stays ready, whose ConfigMaps were not read. */
+async function gatherSettings(gathering: Gathering, callers: readonly KubeObject[], now: number): Promise<void> {
+  const changed = gathering
+    .all("NetworkPolicy")
+    .filter((one) => isNew(one, now))
+    .map((one) => nameOf(one).namespace);
+  const maps = callers
+    .flatMap(podDependencies)
+    .filter((one) => one.kind === "ConfigMap" && changed.includes(one.namespace) && !gathering.has(one));
+  const unique = [...new Map(maps.map((one) => [objectKey(one), one])).values()];
+  await Promise.all(gathering.atMost(maxSettings, "ConfigMaps", unique).map((one) => gathering.read(one)));
+}
+
+async function follow(gathering: Gathering, callers: readonly KubeObject[], now: number): Promise<void> {
+  const logs = new Map(gathering.logs.map(({ pod, container, text }) => [`${objectKey(pod)} ${container}`, text]));
+  const sources: Sources = {
+    get: (named) => gathering.get(named),
+    log: (pod, container) => logs.get(`${objectKey(nameOf(pod))} ${container}`) ?? "",
+  };
+  const outside = callers.flatMap((pod) => podAddresses(sources, pod).map((address) => ({ pod, address })));
+  // Only the existence of a namespace of that name distinguishes `db.data` from `example.com`.
+  const isUnclear = ({ address, pod }: (typeof outside)[number]): boolean =>
+    !address.isQualified && address.service.namespace !== nameOf(pod).namespace;
+  const namespaces = outside.some(isUnclear) ? await gathering.namespaces() : [];
+  const named = outside.filter((one) => !isUnclear(one) || namespaces.includes(one.address.service.namespace));
+  const logged = callers.flatMap(
+    (pod) =>
+      failedCallLines(sources, pod)
+        .join(" ")
+        .match(/\d+\.\d+\.\d+\.\d+/g) ?? [],
+  );
+  const services: readonly Address["service"][] = [
+    ...named
+      .toSorted((a, b) => Number(isTrue(a.pod, "Ready")) - Number(isTrue(b.pod, "Ready")))
+      .map(({ address }) => address.service),
+    ...gathering
+      .all("Service")
+      .filter((one) => logged.some((address) => address === textAt(one, "spec", "clusterIP")))
+      .map((one) => ({ ...nameOf(one), kind: "Service" as const })),
+  ];
+  const unique = [...new Map(services.map((service) => [objectKey(service), service])).values()];
+  const isFree = (name: ObjectName): boolean =>
+    gathering.isListed("Service", name.namespace) &&
+    (gathering.get(name) === undefined || gathering.isListed("Pod", name.namespace));
+  await Promise.all([
+    ...unique.filter(isFree).map((one) => gathering.read(one)),
+    ...gathering
+      .atMost(
+        maxCallees,
+        "services that pods call",
+        unique.filter((one) => !isFree(one)),
+      )
+      .map((one) => gatherCallee(gathering, one, now)),
+  ]);
+}
+
+async function gatherCallee(gathering: Gathering, named: Address["service"], now: number): Promise<void> {
+  const service = await gathering.read(named);
+  if (service === null) return;
+  const { namespace, name } = named;
+  const [slices] = await Promise.all([
+    gathering.list({ kind: "EndpointSlice", namespace }),
+    gathering.list({ kind: "NetworkPolicy", namespace }),
+  ]);
+  const isUp = slices
+    .filter((slice) => labelsOf(slice)["kubernetes.io/service-name"] === name)
+    .flatMap((slice) => listAt(slice, "endpoints"))
+    .some((endpoint) => at(endpoint, "conditions", "ready") !== false);
+  const pods = await gatherPodsFor(gathering, service);
+  await Promise.all([
+    gatherOwners(gathering, pods),
+    ...(isUp
+      ? []
+      : [
+          gatherPodFacts(gathering, pods, now),
+          gathering.list({ kind: "Event", namespace, fieldSelector: "type=Warning" }),
+          ...(pods.length > 0 ? [] : (["Deployment", "StatefulSet", "ReplicaSet"] as const)).map((kind) =>
+            gathering.list({ kind, namespace }),
+          ),
+        ]),
+  ]);
+}
+
+/** Policies name their peers by the labels of pods and namespaces. */
+async function gatherPeers(gathering: Gathering, target: ObjectName | null, now: number): Promise<void> {
+  const policies = gathering.all("NetworkPolicy");
+  if (policies.length === 0) return;
+  const pods = gathering.all("Pod");
+  const isSuspect = (pod: KubeObject) => (policy: KubeObject) => isNew(policy, now) || !isTrue(pod, "Ready");
+  const [inward = [], outward = []] = (["Ingress", "Egress"] as const).map((direction) => [
+    ...new Set(pods.flatMap((pod) => policiesOn({ all: () => policies }, pod, direction).filter(isSuspect(pod)))),
+  ]);
+  const isByNamespace = [...inward, ...outward].some((one) => JSON.stringify(one.spec).includes('"namespaceSelector"'));
+  const namespace = target?.namespace ?? "";
+  // The target's callers are not known yet.
+  const kinds =
+    namespace !== "" && inward.some((one) => isNew(one, now)) ? (["Pod", "ReplicaSet", "Deployment"] as const) : [];
+  await Promise.all([
+    isByNamespace ? gathering.list({ kind: "Namespace", namespace: null }) : [],
+    ...kinds.map((kind) => gathering.list({ kind, namespace })),
+  ]);
+}

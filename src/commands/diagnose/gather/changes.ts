@@ -1,0 +1,44 @@
+// Finds recent changes to the ConfigMaps and Secrets that the diagnosed pods use.
+import type { Clock } from "../../../core/ports/clock.ts";
+import { isRefusal } from "../../../core/refusal.ts";
+import type { UsedChange } from "../facts.ts";
+import { nameOf, type ObjectName, objectKey } from "../named.ts";
+import { settingsUsedBy } from "../needs.ts";
+import type { ClusterFacts } from "./collect.ts";
+import type { FactSource } from "./fact-source.ts";
+
+/** The changes are in memory. Only the check of what the person may list can need a call. */
+const timeoutMs = 1_000;
+
+/** Returns nothing if the answer is late, because a diagnosis works without it. */
+export async function usedChanges(
+  cluster: FactSource,
+  clock: Clock,
+  { objects }: Pick<ClusterFacts, "objects">,
+): Promise<readonly UsedChange[]> {
+  const users = new Map<string, { readonly object: ObjectName; readonly pods: ObjectName[] }>();
+  for (const pod of objects.filter(({ kind }) => kind === "Pod"))
+    for (const object of settingsUsedBy(pod)) {
+      const known = users.get(objectKey(object));
+      if (known === undefined) users.set(objectKey(object), { object, pods: [nameOf(pod)] });
+      else known.pods.push(nameOf(pod));
+    }
+  if (users.size === 0) return [];
+  const about = [...users.values()].map(({ object }) => object);
+  const over = new AbortController();
+  const seen = await Promise.race([
+    cluster.changes({ since: 0, namespace: null, about }),
+    clock.wait(timeoutMs, over.signal).then(() => null),
+  ]);
+  over.abort();
+  if (seen === null || isRefusal(seen)) return [];
+  // An object that was made with its pods has not changed. One that was made again shows by its deletion.
+  const changes = seen.changes.filter(({ what }) => what !== "created");
+  return changes.map((change) => ({
+    object: change,
+    isDeletion: change.what === "deleted",
+    at: change.at,
+    by: change.request === null ? change.by : `Request ${change.request}`,
+    pods: users.get(objectKey(change))?.pods ?? [],
+  }));
+}

@@ -1,0 +1,52 @@
+// Explains a plan's state to a model, and says what it should do next.
+import type { PlanView } from "../../../core/ports/agents.ts";
+import type { RequestState } from "../../../core/records/request.ts";
+
+const waits = "Nothing has changed yet. People approve in Slack; you can't. Call get_plan with wait_seconds to wait.";
+const runs = "Call get_plan with wait_seconds for the result.";
+const unsure = "Tell your user, and read the current state before you propose anything else.";
+
+const meanings: Readonly<Record<RequestState, string>> = {
+  planned: waits,
+  pending: waits,
+  approved: `It is approved and has not started yet. ${runs}`,
+  executing: `It is running. ${runs}`,
+  verifying: `It was applied, and the result is being read back. ${runs}`,
+  done: "It was applied, and the result was read back as planned.",
+  failed: `It failed, and parts of it may have been applied. ${unsure}`,
+  unconfirmed: `It was applied, but the result could not be confirmed. ${unsure}`,
+  unknown: `It was interrupted, and a person must check what was applied. ${unsure}`,
+  superseded: `A later change took over before its result was confirmed. ${unsure}`,
+  denied: "It was denied and did not run. Tell your user, and don't propose it again.",
+  expired: "It expired and did not run. Ask your user before you propose it again.",
+  cancelled: "It was withdrawn or cancelled.",
+};
+
+const inStages = "This plan is only the first part of your manifest: the rest becomes a plan of its own afterwards.";
+
+const uncompared =
+  "This is the earlier plan of your idempotency key, whose manifest is no longer kept. " +
+  "If you sent another manifest now, nothing of it was planned or applied: propose it with a new key.";
+
+export function explainPlan(plan: PlanView): string {
+  return plan.isUncompared === true ? `${uncompared} Of the earlier plan: ${explainState(plan)}` : explainState(plan);
+}
+
+function explainState(plan: PlanView): string {
+  const { state, reach, isOver } = plan;
+  if (state === "done") return doneMeaning(plan);
+  return reach === "first-part" && !isOver ? `${meanings[state]} ${inStages}` : meanings[state];
+}
+
+function doneMeaning({ reach, nextPlan, isOver, isAlreadyDone }: PlanView): string {
+  if (isAlreadyDone === true) return "Its goal was already reached, so this plan changed nothing.";
+  if (reach === "whole") return meanings.done;
+  if (reach === "answer") return "The call was answered. What it changed was not read back.";
+  if (reach === "schedule")
+    return "The schedule is set. Its runs come at its times, and this plan does not tell of them.";
+  const part = "Only the first part of your manifest was applied.";
+  if (nextPlan !== null)
+    return `${part} The rest is the plan ${nextPlan}, which needs its own approvals. Call get_plan for it.`;
+  if (!isOver) return `${part} The rest is being planned. ${runs}`;
+  return `${part} The rest could not be requested: the card's thread in Slack says why. ${unsure}`;
+}

@@ -1,0 +1,102 @@
+// Reads a workload's name where a verb expects another language: `silence checkout`, `metrics checkout`.
+
+import type { ObjectRef } from "../../../core/kube/kube.ts";
+import type { Signal } from "../../../core/ports/signals.ts";
+import { isRefusal } from "../../../core/refusal.ts";
+import { readableSystems } from "../../../dispatch/decide/readable-systems.ts";
+import type { Parsed } from "../../../dispatch/parse/parsed.ts";
+import { podNamePattern } from "../../../kubernetes/pod-names.ts";
+import { type Asker, type Reading, toReading } from "./asking.ts";
+import { findNamed } from "./find-named.ts";
+import type { AnyKind, Named } from "./name.ts";
+
+/** Alerts are named in camel case, and metrics with underscores. */
+export const mayBeName = (text: string | undefined): text is string =>
+  /^(?:[A-Za-z][a-z0-9.:/-]*|[A-Z0-9.:/-]+)$/.test(text ?? "");
+
+async function named(asker: Asker, parsed: Parsed, word: string, more: readonly AnyKind[]): Promise<readonly Named[]> {
+  const kinds: readonly AnyKind[] = ["workload", "rollout", "cronjob", ...more];
+  const { names } = await findNamed(asker, { word, kinds, kindAliases: [], parsed });
+  return names.filter(({ kind }) => kind !== "cluster");
+}
+
+/** The trace system may know a service that is not a workload. */
+export function tracesOfService({ context: { service } }: Asker, parsed: Parsed): Reading | null {
+  if (parsed.action.name !== "traces" || parsed.typed.service !== undefined || service === undefined) return null;
+  return toReading([{ ...parsed, typed: { ...parsed.typed, service: service.replace(/^.*[:/]/, "") } }]);
+}
+
+/** `metrics checkout`, `metrics checkout errors`, and `metrics errors` in an incident's channel. */
+export async function metricsReading(asker: Asker, parsed: Parsed): Promise<Reading | null> {
+  const { service } = asker.context;
+  const { query = service, target } = parsed.typed;
+  // A name of a query is in lower case, and may hold an underscore.
+  const isOfService = service !== undefined && target === undefined && /^[a-z][\w-]*$/.test(query ?? "");
+  const all = mayBeName(query) ? await named(asker, parsed, query, ["namespace"]) : [];
+  if (isOfService && !all.some(({ name }) => name === query))
+    return toReading([{ ...parsed, typed: { ...parsed.typed, target: service } }]);
+  const commandFor = (name: string, one: Named): Parsed => ({
+    ...parsed,
+    typed: { ...parsed.typed, query: name, target: one.typed },
+  });
+  const [only, other] = all;
+  if (other !== undefined || target !== undefined)
+    return toReading(
+      all.map((one) => commandFor(target ?? "errors", one)),
+      other === undefined ? {} : { isMenu: true },
+    );
+  // Not everything serves requests, but everything uses CPU.
+  return only === undefined ? null : toReading([commandFor("errors", only), commandFor("cpu", only)], { isSure: true });
+}
+
+/** null where the word is the name of an alert that fires, or of no workload. */
+export async function silencesReading(asker: Asker, parsed: Parsed): Promise<Reading | null> {
+  const { matchers: word = asker.context.service } = parsed.typed;
+  if (!mayBeName(word)) return null;
+  // `Disk` is more likely an alert than the beginning of a workload's name.
+  const isMeant = ({ name }: Named): boolean => word === word.toLowerCase() || word.toLowerCase().endsWith(name);
+  const objects = (await named(asker, parsed, word, [])).filter(isMeant).flatMap(({ object }) => object ?? []);
+  const { deps } = asker.handling;
+  const servers = readableSystems(deps, asker.person, { name: "alerts", kind: "read" })
+    .signals()
+    .filter(({ system }) => system === parsed.action.system);
+  if (objects.length === 0) return null;
+  const namesakes = await Promise.all(servers.map(({ signals }) => signals.source?.firing([], word)));
+  if (namesakes.some((alerts) => alerts !== undefined && !isRefusal(alerts) && alerts.length > 0)) return null;
+  const each = await Promise.all(
+    objects.map(async (object) => {
+      const now = deps.clock.now();
+      const { cluster, namespace, name: workload } = object;
+      const place = { cluster, namespace, workload, pods: null, fromMs: now, untilMs: now, zone: asker.person.zone };
+      const there = servers.filter(({ clusters }) => clusters.length === 0 || clusters.includes(cluster));
+      const firing = await Promise.all(there.map(({ signals }) => signals.about(place)));
+      const where = deps.clusters.all().length > 1 ? { cluster } : {};
+      return matchersFor(
+        object,
+        firing.flatMap((signals) => (isRefusal(signals) ? [] : signals)),
+      ).map((matchers) => ({ ...parsed, typed: { ...parsed.typed, ...where, matchers } }));
+    }),
+  );
+  if (objects.length > 1) return toReading(each.flat(), { isMenu: true });
+  const ofAlert = /^\w+$/.test(word) ? ` For an alert of that name, write alertname=${word}.` : "";
+  return toReading(each.flat(), { note: `${objects[0]?.name} is a workload, so this hides its alerts.${ofAlert}` });
+}
+
+/** Matchers have no “or”, so each label by which its firing alerts name the workload needs a silence of its own. */
+function matchersFor(object: ObjectRef, firing: readonly Signal[]): readonly string[] {
+  const { namespace, name } = object;
+  const pods = podNamePattern(object);
+  const found = firing
+    .filter(({ alert }) => alert?.workload === name && alert.namespace === namespace)
+    .flatMap(({ matchers = "" }) => {
+      const pairs = matchers.split(" ").map((pair) => pair.split("="));
+      const kept = pairs.flatMap(([label = "", value = ""]) => {
+        if (label === "alertname") return [];
+        if (value === name || value === namespace) return `${label}=${value}`;
+        return /pod/.test(label) && new RegExp(`^${pods}$`).test(value) ? `${label}=~"${pods}"` : [];
+      });
+      // With the namespace alone it would hide the alerts of others.
+      return kept.length >= 2 ? kept.join(" ") : [];
+    });
+  return found.length > 0 ? [...new Set(found)] : [`namespace=${namespace} service=${name}`];
+}

@@ -1,0 +1,113 @@
+// Decides what an incident's channel is told about its alerts: a new one once, and one that flaps in a single message.
+
+import { formatAlert } from "../../../core/alerts/fired-alert.ts";
+import type { Message } from "../../../core/messages/message.ts";
+import { time } from "../../../core/messages/message.ts";
+import { notice } from "../../../core/messages/notice.ts";
+import type { FiredAlert } from "../../../core/records/alert.ts";
+import type { Flapping, Incident } from "../../../core/records/incident.ts";
+import { isOngoing } from "../../../core/records/incident-status.ts";
+import { counted } from "../../../core/text/plural.ts";
+import { hourMs } from "../../../core/time/duration.ts";
+import { alertMessage, formatFirst } from "./alerts.ts";
+import { commandButton } from "./message-parts.ts";
+
+/** After this long without a change, the next change is announced again. */
+const calmAfterMs = hourMs;
+const maxTold = 100;
+const maxFlapping = 20;
+
+export interface JoiningAlert {
+  readonly alert: FiredAlert;
+  /** An alert with the same labels has fired in this incident. */
+  readonly isBack: boolean;
+}
+
+export interface AlertUpdate {
+  readonly remembered: Pick<Incident, "toldAlerts" | "flapping">;
+  readonly messages: readonly Message[];
+  /** All of these alerts have fired in this incident before. */
+  readonly isRepeat: boolean;
+}
+
+/** `first` is the alert that the incident's evidence shows. */
+export function buildAlertUpdate(
+  before: Incident,
+  joining: readonly JoiningAlert[],
+  { now, first }: { readonly now: number; readonly first: FiredAlert | null },
+): AlertUpdate {
+  const reported = new Set(before.toldAlerts);
+  const isQuiet = before.alerts.firing === 0;
+  // When an exporter restarts, the same alert comes with other labels.
+  const back = joining.filter(({ alert, isBack }) => isBack || (isQuiet && reported.has(formatAlert(alert))));
+  const unseen = joining.filter(({ alert, isBack }) => !isBack && !reported.has(formatAlert(alert)));
+  const fresh = new Map(unseen.map(({ alert }) => [formatAlert(alert), alert]));
+  const toldAlerts = [...reported, ...fresh.keys()].slice(-maxTold);
+  if (before.alerts.all === 0 && first !== null) fresh.delete(formatAlert(first));
+  return {
+    remembered: { toldAlerts, ...(back.length === 0 ? {} : { flapping: withReturns(before, back, now) }) },
+    messages: joinedMessage(fresh),
+    isRepeat: unseen.length === 0,
+  };
+}
+
+function joinedMessage(fresh: ReadonlyMap<string, FiredAlert>): readonly Message[] {
+  const [one, second] = fresh.values();
+  if (one === undefined) return [];
+  if (second === undefined) return [alertMessage(one)];
+  return [notice("warn", [`${fresh.size} more alerts began to fire: ${formatFirst([...fresh.keys()])}.`])];
+}
+
+function withReturns({ flapping }: Incident, back: readonly JoiningAlert[], now: number): Flapping {
+  const { since, alerts } = isRecent(flapping, now) ? flapping : { since: now, alerts: [] };
+  const byName = new Map(alerts.map((alert) => [alert.name, alert]));
+  for (const [name, some] of Map.groupBy(back, ({ alert }) => alert.name)) {
+    const earlier = byName.get(name);
+    const [message = name, other] = new Set(
+      [...some.map(({ alert }) => formatAlert(alert)), earlier?.says ?? []].flat(),
+    );
+    byName.set(name, { name, says: other === undefined ? message : name, returns: (earlier?.returns ?? 0) + 1 });
+  }
+  return { since, changedAt: now, alerts: [...byName.values()].slice(-maxFlapping) };
+}
+
+const isRecent = (flapping: Flapping | undefined, now: number): flapping is Flapping =>
+  flapping !== undefined && now - flapping.changedAt < calmAfterMs;
+
+/**
+ * Returns the flap count after these alerts ended. Returns null if one of them is not flapping, so that their end is
+ * announced.
+ */
+export function flappingAfterEnd(
+  { flapping }: Incident,
+  ended: readonly Pick<FiredAlert, "name">[],
+  now: number,
+): Flapping | null {
+  if (!isRecent(flapping, now)) return null;
+  const flaps = ended.every(({ name }) => flapping.alerts.some((alert) => alert.name === name));
+  return flaps ? { ...flapping, changedAt: now } : null;
+}
+
+const isClear = ({ alerts, truncatedGroups = [] }: Incident): boolean =>
+  alerts.firing === 0 && truncatedGroups.length === 0;
+
+const resolveButton = ({ id }: Incident) => commandButton("Resolve", `incident resolve ${id}`);
+
+export function allClear(incident: Incident): readonly Message[] {
+  if (!isClear(incident) || !isOngoing(incident)) return [];
+  return [notice("ok", [`No alert of ${incident.id} fires any more.`], [resolveButton(incident)])];
+}
+
+/** This message is edited at each change. */
+export function flappingMessage(incident: Incident, { since, alerts }: Flapping): Message {
+  const counts = formatFirst(
+    alerts.map(({ says, returns }) => `${says} came back ${counted(returns, "time", "times")}`),
+  );
+  const { id, alerts: count } = incident;
+  const state = isClear(incident) ? `No alert of ${id} fires any more.` : `Alerts that fire now: ${count.firing}.`;
+  return notice(
+    "warn",
+    [`Alert ${counts} since `, time(since), `. ${state}`],
+    isClear(incident) && isOngoing(incident) ? [resolveButton(incident)] : [],
+  );
+}

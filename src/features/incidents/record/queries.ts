@@ -1,0 +1,61 @@
+// Records queries typed in an incident's channel in its timeline and checklist, and decides which are shared.
+
+import type { Message } from "../../../core/messages/message.ts";
+import { message } from "../../../core/messages/message.ts";
+import { toPersonRef } from "../../../core/person.ts";
+import type { ChecklistItem } from "../../../core/records/incident.ts";
+import { isOngoing } from "../../../core/records/incident-status.ts";
+import type { Refusal } from "../../../core/refusal.ts";
+import { isRefusal } from "../../../core/refusal.ts";
+import { oneLine } from "../../../core/text/one-line.ts";
+import { escapedText, sentence } from "../../../core/verbs/command-text.ts";
+import type { CommandContext } from "../../../core/verbs/context.ts";
+import type { Deps } from "../../../dispatch/deps.ts";
+import { commandText } from "../../../dispatch/parse/command-text.ts";
+import { parse } from "../../../dispatch/parse/parse.ts";
+import type { Parsed } from "../../../dispatch/parse/parsed.ts";
+import { isAnsweredToAll } from "../../../dispatch/privacy/channel-incident.ts";
+import { withTicks } from "../model/checklist.ts";
+import type { NewTimelineEntry } from "../model/step.ts";
+import { changeIncident } from "./store-step.ts";
+
+/** In an incident, "no such log line" is a finding, not a mistake by the requester. */
+export function asFinding(answer: Message | Refusal, { incident }: CommandContext): Message | Refusal {
+  if (incident === undefined || !isRefusal(answer) || answer.code !== "no-logs") return answer;
+  return message(answer.message, [
+    { kind: "text", icon: "info", text: [answer.message] },
+    { kind: "small", text: sentence(answer.hint) },
+  ]);
+}
+
+/** Runs in the background, so a read is answered even while the store is down. */
+export function noteQuery(
+  deps: Deps,
+  { person, incident, message: typedIn }: CommandContext,
+  parsed: Parsed,
+  answer: Message,
+): void {
+  if (incident === undefined || !isOngoing(incident)) return;
+  const isPersonal = !isAnsweredToAll(parsed.action.name);
+  const textOf = (one: Parsed | Refusal) =>
+    isRefusal(one) ? null : commandText(one.action, one.typed, { place: one });
+  const command = textOf(parsed);
+  const entry: NewTimelineEntry = {
+    kind: "query",
+    text: oneLine(`${person.name} ran “${command}”${isPersonal ? "." : `: ${answer.summary}`}`, 400),
+    ...(typedIn === undefined ? {} : { message: { channelId: typedIn.channelId, ts: typedIn.ts } }),
+  };
+  const isIt = (item: ChecklistItem) =>
+    item.command !== undefined && textOf(parse(escapedText(item.command), deps.verbs)) === command;
+  // A personal query is noted only where the checklist asks for it, and never with its answer.
+  if (isPersonal && !incident.checklist?.items.some((item) => item.tickedBy === undefined && isIt(item))) return;
+  changeIncident(deps, { id: incident.id, actor: person }, (now) => ({
+    incident: withTicks(now, isIt, toPersonRef(person)),
+    happened: [entry],
+  })).catch((error: unknown) =>
+    deps.log.warn("a query is missing in the timeline", {
+      incident: incident.id,
+      error: error instanceof Error ? error : undefined,
+    }),
+  );
+}

@@ -1,0 +1,143 @@
+// Fills in a runbook's parameters, and flattens it into one list of steps that a run goes through in order.
+
+import { stepTitle } from "../../changes/runbook.ts";
+import type { JsonObject } from "../../core/json/json.ts";
+import { mapAt, numberAt, textAt } from "../../core/json/json.ts";
+import type { Command, Step, Work } from "../../core/records/planned-runbook.ts";
+import { runLabel } from "../../core/records/planned-runbook.ts";
+import type { Refusal } from "../../core/refusal.ts";
+import { isRefusal, refuse } from "../../core/refusal.ts";
+import { fillPlaceholders } from "../../core/runbooks/fill.ts";
+import type { Pause, Runbook, RunbookStep, Task } from "../../core/runbooks/runbook.ts";
+import { counted } from "../../core/text/plural.ts";
+import { formatDuration } from "../../core/time/duration.ts";
+import type { Verbs } from "../../dispatch/parse/parsed.ts";
+import { stepCommand } from "../../dispatch/parse/step-command.ts";
+import { formatBounds } from "./metric.ts";
+import { createStep } from "./model/step-verbs.ts";
+
+interface FillContext {
+  readonly runbook: Runbook;
+  readonly values: Readonly<Record<string, string>>;
+  readonly verbs: Verbs;
+}
+
+export function buildSteps(context: FillContext): readonly Step[] | Refusal {
+  const { runbook } = context;
+  const declared: readonly (RunbookStep & Pick<Step, "role" | "of">)[] = [
+    ...runbook.steps.map((step) => ({ ...step, role: "step" as const })),
+    ...runbook.steps
+      // An undo step must not wait for the gate, which may have closed.
+      .flatMap(({ gate: _, ...step }, of) =>
+        step.undo === null ? [] : [{ ...step, task: step.undo, role: "undo" as const, of }],
+      )
+      .reverse(),
+    ...runbook.finally.map((step) => ({ ...step, role: "finally" as const })),
+  ];
+  const positions = new Map(declared.flatMap(({ name, role }, at) => (role === "undo" ? [] : [[name, at] as const])));
+  const steps: Step[] = [];
+  for (const { task, undo: _, permit, ...step } of declared) {
+    const made = buildWork(task, { ...context, positions, position: steps.length, timeoutMs: step.timeoutMs });
+    if (isRefusal(made)) return stepRefusal(step, made);
+    steps.push({ ...step, ...made, says: withGate(made, step.gate), risks: permit });
+  }
+  return steps;
+}
+
+export function stepRefusal(step: Pick<Step, "name" | "role">, { code, message, hint }: Refusal): Refusal {
+  // A missing parameter opens the form. An argument that a step lacks is for its author to fix.
+  return refuse(code === "missing-argument" ? "bad-argument" : code, `Step “${stepTitle(step)}”: ${message}`, hint);
+}
+
+interface Here extends FillContext {
+  readonly positions: ReadonlyMap<string, number>;
+  readonly position: number;
+  readonly timeoutMs: number;
+}
+
+type BuiltWork = Pick<Step, "work" | "says">;
+
+function buildWork(declared: Task, here: Here): BuiltWork | Refusal {
+  const { values, runbook } = here;
+  const place = fillPlaceholders({ cluster: runbook.cluster, namespace: runbook.namespace }, values);
+  const command = (verb: string, typed: Command["typed"]): Work => ({
+    kind: "command",
+    command: { verb, typed, ...place },
+  });
+  if (declared.kind === "command") return typedWork(declared, here, place);
+  const task = fillPlaceholders(declared, values);
+  switch (task.kind) {
+    case "create": {
+      const object = withDefaults(task.object, here);
+      const message = `create ${textAt(object, "kind")} ${textAt(object, "metadata", "name").replace("{{run}}", "RUN")}`;
+      return { work: command(createStep.name, { manifest: JSON.stringify(object) }), says: message };
+    }
+    case "http": {
+      const { method, path, endpoint: instance, body } = task;
+      const sent = body === null ? {} : { body: JSON.stringify(body) };
+      const message = `call ${instance}: ${[method, path, ...Object.values(sent)].join(" ")}`;
+      return { work: command("call", { method, path, instance, ...sent }), says: message };
+    }
+    case "undo-of":
+      return {
+        work: { kind: "undo-of", position: here.positions.get(task.step) ?? -1 },
+        says: `take “${task.step}” back`,
+      };
+    default:
+      return { work: task, says: formatPause(task) };
+  }
+}
+
+/** Parsed before it is filled in, so that no value becomes a flag or another word. */
+function typedWork(
+  { command: text, manifest }: Extract<Task, { kind: "command" }>,
+  { verbs, values }: Here,
+  place: Pick<Command, "cluster" | "namespace">,
+): BuiltWork | Refusal {
+  const parsed = stepCommand(text, verbs);
+  if (isRefusal(parsed)) return parsed;
+  const said = fillPlaceholders(
+    { typed: { ...parsed.typed }, cluster: parsed.cluster, namespace: parsed.namespace },
+    values,
+  );
+  // A freeze has its own syntax for naming a place.
+  const usual = parsed.action.name === "freeze" ? said : place;
+  const command = {
+    verb: parsed.action.name,
+    typed: {
+      ...said.typed,
+      ...(manifest === null ? {} : { manifest: JSON.stringify(fillPlaceholders(manifest, values)) }),
+    },
+    cluster: said.cluster ?? usual.cluster,
+    namespace: said.namespace ?? usual.namespace,
+  };
+  return { work: { kind: "command", command }, says: fillPlaceholders(text, values) };
+}
+
+/** A Job gets the step's deadline, so that the cluster ends it also while the bot is down. */
+function withDefaults(object: JsonObject, { runbook, position, timeoutMs }: Here): JsonObject {
+  const labels = { ...mapAt(object, "metadata", "labels"), [runLabel]: "{{run}}" };
+  const metadata = { name: `${runbook.name}-{{run}}-s${position + 1}`, ...mapAt(object, "metadata"), labels };
+  if (object.kind !== "Job" || object.apiVersion !== "batch/v1") return { ...object, metadata };
+  const seconds = timeoutMs / 1_000;
+  const activeDeadlineSeconds = Math.min(seconds, numberAt(object, seconds, "spec", "activeDeadlineSeconds"));
+  return { ...object, metadata, spec: { backoffLimit: 0, ...mapAt(object, "spec"), activeDeadlineSeconds } };
+}
+
+function withGate({ work, says }: BuiltWork, gate: string | undefined): string {
+  if (gate === undefined) return says;
+  return `${work.kind === "wait" ? "wait until" : `${says}, once`} the gate of ${gate} is open`;
+}
+
+function formatPause(pause: Pause): string {
+  switch (pause.kind) {
+    case "wait":
+      return `wait ${formatDuration(pause.forMs)}`;
+    case "confirm":
+      return `ask “${pause.question}”`;
+    case "approval":
+      return `wait for ${counted(pause.count, "approval")} from ${pause.from.join(" or ")}`;
+    case "metric":
+      return `${pause.query} must be ${formatBounds(pause)}${pause.forMs > 0 ? ` for ${formatDuration(pause.forMs)}` : ""}`;
+  }
+}

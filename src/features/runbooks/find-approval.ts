@@ -1,0 +1,29 @@
+// Loads and caches the request in which a runbook was approved. Its plan and votes are fixed once it has started.
+
+import { memoizeWeak } from "../../core/async/memoize.ts";
+import { BoundedMap } from "../../core/bounded-map.ts";
+import type { RequestId } from "../../core/ids.ts";
+import type { Store } from "../../core/ports/store.ts";
+import { findRunbookChange } from "../../core/records/plan.ts";
+import type { RunbookChange } from "../../core/records/planned-runbook.ts";
+import type { Request } from "../../core/records/request.ts";
+
+export interface Approval {
+  /** The approved request. Its state may be outdated. */
+  readonly approved: Request;
+  readonly procedure: RunbookChange;
+}
+
+const maxCached = 32;
+const knownOf = memoizeWeak((_: Store) => new BoundedMap<RequestId, Approval>(maxCached, "clear"));
+
+export async function findApproval(store: Store, id: RequestId): Promise<Approval> {
+  const known = knownOf(store);
+  const before = known.get(id);
+  if (before !== undefined) return before;
+  const approved = await store.requests.get(id);
+  const procedure = approved === null ? undefined : findRunbookChange(approved.plan);
+  if (approved === null || procedure === undefined) throw new Error(`${id} approved no procedure`);
+  known.set(id, { approved, procedure });
+  return { approved, procedure };
+}

@@ -1,0 +1,121 @@
+// Finds whether a step will go through Git, so that the run's card describes the step's real route.
+// The policy is still asked about the direct change, and about the commit when the step runs.
+
+import { draft } from "../../changes/drafts/change.ts";
+import { fullName } from "../../core/kube/kube.ts";
+import type { RiskFact } from "../../core/policy/risk.ts";
+import { replicasPath, startsWith } from "../../core/records/edit.ts";
+import { type Delivery, ownerRisks } from "../../core/records/git.ts";
+import { changedObjects, objectChanges, type Plan } from "../../core/records/plan.ts";
+import type { ApprovedStep } from "../../core/records/planned-runbook.ts";
+import { isRefusal } from "../../core/refusal.ts";
+import type { CommandContext } from "../../core/verbs/context.ts";
+import { type Planner, planStep, type StepInvoked } from "./plan-step.ts";
+
+export interface StepRoute {
+  /** What the step would do now. */
+  readonly today: string;
+  /** It does not change the cluster directly, so no owner reverts it. */
+  readonly isThroughGit: boolean;
+  /** No commit can be made. */
+  readonly isBlocked?: true;
+}
+
+export interface RouteContext {
+  readonly planner: Planner;
+  readonly commandContext: CommandContext;
+  /** The apps that earlier steps leave suspended, by full name. */
+  readonly suspended: Set<string>;
+}
+
+type RouteDescription = Pick<Plan, "title" | "highlights" | "notRestored">;
+
+const describeToday = ({ title, notRestored = [], highlights = [] }: RouteDescription): string =>
+  [title, ...notRestored, ...highlights].reduce((all, one) => `${all.replace(/\.$/, "")}. ${one}`);
+
+const askedAgain = "If the run needs approvals, this commit asks for them again.";
+const deliveries: Readonly<Record<Delivery, string>> = { commit: "commit", pullRequest: "pull request" };
+
+const aheadContext = ({ commandContext, suspended }: RouteContext): CommandContext => ({
+  ...commandContext,
+  suspendedAhead: [...suspended],
+});
+
+/** `direct` is the step's plan without Git. */
+export async function findRoute(
+  context: RouteContext,
+  found: StepInvoked,
+  direct: RouteDescription & ChangingStep,
+): Promise<StepRoute> {
+  const plain = { today: describeToday(direct), isThroughGit: false };
+  if ((await findDelivery(context, found, direct)) === undefined) return plain;
+  const plan = await planStep(context.planner.deps, found, {
+    commandContext: aheadContext(context),
+    digestKey: "rehearsal",
+  });
+  if (isRefusal(plan)) {
+    const today = `${direct.title}. It needs a commit, and none can be made now: ${plan.message}`;
+    return { today, isThroughGit: true, isBlocked: true };
+  }
+  if (plan.byCommit === undefined) return { today: describeToday(plan), isThroughGit: false, isBlocked: true };
+  return {
+    today: describeToday({ ...plan, highlights: [...(plan.highlights ?? []), askedAgain] }),
+    isThroughGit: true,
+  };
+}
+
+type ChangingStep = Pick<Plan, "changes" | "risks">;
+
+/** For a step that has no plan today, such as an undo. `like` changes the same object. */
+export async function findRouteWithoutPlan(
+  context: RouteContext,
+  found: StepInvoked,
+  { message, like }: { readonly message: string; readonly like: ChangingStep },
+): Promise<StepRoute> {
+  const delivery = await findDelivery(context, found, like);
+  if (delivery === undefined) return { today: message, isThroughGit: false };
+  return { today: `${message.replace(/\.$/, "")}. A change is made by ${deliveries[delivery]}.`, isThroughGit: true };
+}
+
+/** Asks about a change that changes nothing, which takes no call to the Git host. */
+async function findDelivery(
+  context: RouteContext,
+  { invoked, ports }: StepInvoked,
+  { changes: planned, risks }: ChangingStep,
+) {
+  const [change, more] = objectChanges(planned).map((one) => ({ ...one, after: one.before }));
+  const { edits: path } = invoked.action;
+  if (path === undefined || change === undefined || more !== undefined) return undefined;
+  if (startsWith(path, replicasPath) && risks.some(({ kind }) => kind === "autoscaler-owns")) return undefined;
+  const changes = [change];
+  const direct = {
+    draft: draft({ title: "", changes, goals: [], undo: { kind: "none", because: "" }, risks }),
+    changes,
+  };
+  const routed = await ports.gitOwner?.({
+    edits: { object: change.object, fields: [{ path, before: undefined, after: undefined }] },
+    direct,
+    decideFrom: async () => direct,
+    clusters: ports.clusters,
+    commandContext: aheadContext(context),
+    digestKey: "rehearsal",
+  });
+  return !routed || isRefusal(routed) ? undefined : routed.draft.byCommit;
+}
+
+export const routeRisks = (risks: readonly RiskFact[], way: StepRoute | undefined): readonly RiskFact[] =>
+  way?.isThroughGit === true ? risks.filter(({ kind }) => !ownerRisks.includes(kind)) : risks;
+
+/** An undo has no plan, and names its app in full. */
+export function noteSuspensions(
+  { suspended }: RouteContext,
+  { asks }: ApprovedStep,
+  plan: Pick<Plan, "changes" | "end"> | null,
+): void {
+  const apps = plan === null ? [asks?.args.target ?? ""] : changedObjects(plan.changes).map(fullName);
+  const suspends = asks?.verb === "suspend" || (asks?.verb === "sync" && plan?.end !== undefined);
+  for (const app of apps) {
+    if (suspends) suspended.add(app);
+    if (asks?.verb === "unsuspend") suspended.delete(app);
+  }
+}

@@ -1,0 +1,140 @@
+// Checks one namespace for one channel: first in the caches, and with `diagnose` if they show something new.
+import { mapConcurrently } from "../../../../core/async/map-concurrently.ts";
+import type { BlamedRelease } from "../../../../core/messages/message.ts";
+import type { Clock } from "../../../../core/ports/clock.ts";
+import type { Overview } from "../../../../core/ports/clusters.ts";
+import { isRefusal } from "../../../../core/refusal.ts";
+import type { TopicContext } from "../../topic.ts";
+import { type DiagnosisResult, diagnosisNeeds, type Need, type SharedDiagnosis } from "./diagnoses.ts";
+import { isReplaced } from "./failed-release.ts";
+import type { Trouble } from "./namespace-health.ts";
+import type { Place } from "./places.ts";
+import { type SwitchedOff, switchedOff } from "./switched-off.ts";
+import { formatTarget, parseWorkloadKey, workloadKey } from "./workload-key.ts";
+
+/** A workload that is watched, and that has failed lately or is in an open notice. */
+export interface WatchedWorkload {
+  readonly trouble: Trouble | null;
+  /** null if it is unhealthy, or if its health is unknown. */
+  readonly wellSince: number | null;
+  /** It is healthy, and the release that made it fail has been replaced. */
+  readonly isFixed: boolean;
+  /** It does not fail any more because it does not run. */
+  readonly off: SwitchedOff | null;
+  /** The Deployment under whose name a Rollout is watched. */
+  readonly alias: string | null;
+  /** What `diagnose` was asked about: the workload or its namespace. */
+  readonly target: string;
+  readonly diagnosed: DiagnosisResult | null;
+}
+
+export interface View {
+  /** By `shop/Deployment/checkout`. Empty while the caches are out of date. */
+  readonly workloads: ReadonlyMap<string, WatchedWorkload>;
+  readonly againAt: number;
+}
+
+export interface InspectContext {
+  readonly context: TopicContext;
+  readonly clock: Clock;
+  readonly namespace: string;
+  readonly place: Place;
+  /** The workloads of the channel's open notices. */
+  readonly awaited: ReadonlySet<string>;
+  /** The releases that those notices began with. */
+  readonly releases: readonly BlamedRelease[];
+  /** Whether the channel watches it; cached, because a watch by label costs a read. */
+  readonly covers: (workload: string) => Promise<boolean>;
+  /** When the channel's watches began to be checked. */
+  readonly startedAt: number;
+}
+
+/** A workload that has been well for this long is diagnosed once more, to see whether its problem is over. */
+export const settledMs = 20_000;
+const blindRetryMs = 10_000;
+/** A channel that begins to watch is shown no diagnosis that is older, since the account's rights may have changed. */
+const maxInheritedMs = 30_000;
+
+export async function inspectNamespace(inspectContext: InspectContext): Promise<View> {
+  const { context, clock, namespace, place } = inspectContext;
+  const { health } = place;
+  await place.listRollouts(context.cluster, namespace);
+  const seen = await context.cluster.loadOverview({ kind: "namespace", namespace });
+  if (seen === null || isRefusal(seen) || !seen.live || health.rollouts === null) {
+    health.lose();
+    const isForbidden = isRefusal(seen) && seen.code === "cluster-forbids";
+    return { workloads: new Map(), againAt: clock.now() + (isForbidden ? 30 * blindRetryMs : blindRetryMs) };
+  }
+  const changesAt = health.update(seen, clock.now());
+  const found = await findWatched(inspectContext, seen);
+  const byTarget = [...Map.groupBy(found, ({ target }) => target)];
+  const dueAts = await mapConcurrently(byTarget, 2, async ([target, own]) => {
+    const diagnosis = place.diagnosisOf(target);
+    const dueAt = (): number => diagnosis.dueAt(own.flatMap((one) => needsFor(inspectContext, one, diagnosis)));
+    if (dueAt() <= clock.now()) await diagnosis.refresh(context, clock);
+    return dueAt();
+  });
+  return {
+    workloads: new Map(
+      found.map(({ key, ...one }) => [key, { ...one, diagnosed: lastDiagnosis(inspectContext, one.target) }]),
+    ),
+    againAt: Math.min(changesAt, ...dueAts),
+  };
+}
+
+function lastDiagnosis({ place, startedAt }: InspectContext, target: string): DiagnosisResult | null {
+  const { last } = place.diagnosisOf(target);
+  return last !== null && last.at >= startedAt - maxInheritedMs ? last : null;
+}
+
+type FoundWorkload = Omit<WatchedWorkload, "diagnosed"> & { readonly key: string };
+
+async function findWatched(inspectContext: InspectContext, seen: Overview): Promise<readonly FoundWorkload[]> {
+  const { context, namespace, place, awaited, releases, covers } = inspectContext;
+  const { health } = place;
+  const prefix = `${namespace}/`;
+  const failed = [...health.troubles].filter(([, { changedAt }]) => changedAt !== null).map(([one]) => prefix + one);
+  const keys = [...new Set([...failed, ...[...awaited].filter((key) => key.startsWith(prefix))])].sort();
+  const cluster = context.cluster.info.name;
+  const isWhole = context.watches.some(
+    ({ scope }) => scope.workload === undefined && (scope.namespace ?? namespace) === namespace,
+  );
+  // Copy it now, because another channel's check may change the health while this one waits.
+  const all = keys.map((key) => {
+    const own = key.slice(prefix.length);
+    const deployment = health.rollouts?.find(({ workload }) => workload === own)?.deployment ?? null;
+    return { key, trouble: health.troubles.get(own) ?? null, wellSince: health.wellSince(own), deployment };
+  });
+  const found = await mapConcurrently(all, 4, async ({ deployment, ...one }): Promise<readonly FoundWorkload[]> => {
+    const isCovered = await covers(one.key);
+    const alias = !isCovered && deployment !== null && (await covers(prefix + deployment)) ? prefix + deployment : null;
+    if (!isCovered && alias === null && !awaited.has(one.key)) return [];
+    // A watch by name may have no right to the rest of the namespace.
+    const target = isWhole ? `${cluster}:${namespace}/` : formatTarget(cluster, parseWorkloadKey(alias ?? one.key));
+    const release = one.wellSince === null ? undefined : releases.find(({ workload }) => workload === one.key);
+    const isFixed = release !== undefined && (await isReplaced(context.cluster, release));
+    const off =
+      one.wellSince !== null && awaited.has(one.key) ? await switchedOff(context.cluster, seen, one.key) : null;
+    // A workload that lost its label is followed until its notice ends, and opens no new one.
+    return [{ ...one, trouble: isCovered || alias !== null ? one.trouble : null, isFixed, off, alias, target }];
+  });
+  return found.flat();
+}
+
+function needsFor(
+  { awaited, startedAt }: InspectContext,
+  found: FoundWorkload,
+  { last }: SharedDiagnosis,
+): readonly Need[] {
+  const { key, trouble, wellSince, isFixed } = found;
+  if (wellSince !== null) {
+    const moments = [...(isFixed ? [wellSince] : []), wellSince + settledMs];
+    return awaited.has(key) ? moments.map((at) => ({ at, isUrgent: true })) : [];
+  }
+  if (trouble === null || trouble.failingSince === null) return [];
+  const isExplained = last?.problems?.some((problem) => problem.workloads.some((named) => workloadKey(named) === key));
+  return [
+    { at: startedAt - maxInheritedMs, isUrgent: true },
+    ...diagnosisNeeds(trouble, isExplained === true, last?.at ?? Number.NEGATIVE_INFINITY),
+  ];
+}

@@ -1,0 +1,101 @@
+// Shared context of the topics about changes, for one check: which objects a channel watches and may see, and the change log.
+import { type JsonObject, mapAt } from "../../../../core/json/json.ts";
+import { fullName, type KubeObject, type Locator } from "../../../../core/kube/kube.ts";
+import type { ChangedObject, RecentChange } from "../../../../core/ports/recent-changes.ts";
+import { changeStartedAt, type Request } from "../../../../core/records/request.ts";
+import { isRefusal, type Refusal } from "../../../../core/refusal.ts";
+import { mayRead } from "../../../../dispatch/decide/may-read.ts";
+import type { Deps } from "../../../../dispatch/deps.ts";
+import type { Live } from "../../../../kubernetes/live/live.ts";
+import { selectorMatches } from "../../../../kubernetes/selector.ts";
+import type { ActiveWatch, TopicContext } from "../../topic.ts";
+
+export interface ChangeCheck extends TopicContext {
+  readonly deps: Deps;
+}
+
+const groups: Readonly<Record<string, string>> = {
+  Deployment: "apps",
+  StatefulSet: "apps",
+  DaemonSet: "apps",
+  ReplicaSet: "apps",
+  Rollout: "argoproj.io",
+  Application: "argoproj.io",
+  Kustomization: "kustomize.toolkit.fluxcd.io",
+  HelmRelease: "helm.toolkit.fluxcd.io",
+};
+
+/** null if the account may not read it. Any other refusal throws, so that the check is tried again. */
+export function unlessForbidden<T>(answer: T | Refusal): T | null {
+  if (!isRefusal(answer)) return answer;
+  if (answer.code === "cluster-forbids" || answer.code === "not-linked") return null;
+  throw new Error(answer.message);
+}
+
+/** null if the cluster lacks the kind. */
+export async function locate(
+  { cluster }: Pick<ChangeCheck, "cluster">,
+  { kind: word, namespace, name }: ChangedObject,
+): Promise<Locator | null> {
+  const kinds = unlessForbidden(await cluster.kinds());
+  const kind = kinds?.find((one) => one.kind === word && one.group === (groups[word] ?? ""));
+  return kind === undefined ? null : { cluster: cluster.info.name, kind, namespace, name };
+}
+
+/** Whether the policy lets the account use the read verb on this object. */
+export const mayUse = ({ deps, account }: ChangeCheck, verb: string, object: Locator): boolean =>
+  mayRead(deps, account, { verb, places: [{ kind: "object", object: { ...object, uid: "" } }] });
+
+/** Reads the object if both the policy for that verb and the cluster let the account. */
+export async function readAs(
+  changeCheck: ChangeCheck,
+  verb: string,
+  named: ChangedObject,
+): Promise<Live | "gone" | "hidden"> {
+  const place = await locate(changeCheck, named);
+  if (place === null) return "gone";
+  if (!mayUse(changeCheck, verb, place)) return "hidden";
+  const answer = await changeCheck.cluster.read(place);
+  if (answer === null) return "gone";
+  const object = unlessForbidden<KubeObject>(answer);
+  return object === null ? "hidden" : { object, ref: { ...place, uid: String(mapAt(object, "metadata").uid) } };
+}
+
+/** When the first watch that covers the object began; Infinity if none does. Without `labels`, any labels count. */
+export function watchedSince(watches: readonly ActiveWatch[], object: ChangedObject, labels?: JsonObject): number {
+  const covering = watches.filter(
+    ({ scope: { namespace, workload, selector }, hidesRollouts }) =>
+      !(hidesRollouts && object.kind === "Rollout") &&
+      (namespace ?? object.namespace) === object.namespace &&
+      (workload === undefined || (workload.kind === object.kind && workload.name === object.name)) &&
+      (selector === undefined || labels === undefined || selectorMatches(selector, labels)),
+  );
+  return Math.min(...covering.map(({ since }) => since));
+}
+
+/** Returns the changes since the watches began that the account may list, newest first. It reads no objects. */
+export async function loggedChanges(
+  changeCheck: ChangeCheck,
+  which: { readonly writes?: true } = {},
+): Promise<RecentChange[]> {
+  const since = Math.min(...changeCheck.watches.map((watch) => watch.since));
+  const changes: RecentChange[] = [];
+  for (const namespace of changeCheck.namespaces ?? [null]) {
+    const seen = unlessForbidden(await changeCheck.cluster.changes({ since, namespace, ...which }));
+    changes.push(...(seen?.changes ?? []));
+  }
+  return changes.sort((a, b) => b.at - a.at);
+}
+
+/** The server's times are whole seconds, and its events take a moment. */
+const aroundMs = 2_000;
+
+/** The bot's requests that change the object and were running at that time, the newest first. */
+export async function findRequests({ deps }: ChangeCheck, object: Locator, at: number): Promise<readonly Request[]> {
+  const requests = await deps.store.requests.list({ object: fullName(object), limit: 20 });
+  return requests.filter(
+    (request) => at > (changeStartedAt(request) ?? Infinity) - aroundMs && at < (request.endedAt ?? at) + aroundMs,
+  );
+}
+
+export const formatName = ({ kind, namespace, name }: ChangedObject): string => `${kind} ${namespace}/${name}`;

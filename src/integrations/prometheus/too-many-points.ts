@@ -1,0 +1,86 @@
+// Refuses a range query that gives too many values, and suggests a step that would fit.
+
+import { fullName } from "../../core/kube/kube.ts";
+import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { formatDurationArg, hourMs } from "../../core/time/duration.ts";
+import { orCommands } from "../../core/verbs/command-text.ts";
+import type { Target } from "../../core/verbs/params.ts";
+import type { Chosen } from "../system/choose.ts";
+import { isTooMuch } from "./api-call.ts";
+import type { Prometheus, PromqlResult, Range } from "./port.ts";
+
+/** The limit per series; Prometheus refuses more (prometheus/web/api/v1/api.go, queryRange). */
+const maxPoints = 11_000;
+/** The limit for all series, at some 40 bytes a value in the 4 MB that an answer may have. */
+const maxValues = 100_000;
+/** The labels of a series take the room of so many values. */
+const labelsAsValues = 12;
+
+/** The typed arguments, without time and step. */
+export interface TypedQuery extends Chosen {
+  readonly query: string;
+}
+
+/** The series are counted only after the answer was too large. */
+export async function overOrStep(
+  prometheus: Prometheus,
+  query: string,
+  { range, typed }: { readonly range: Range; readonly typed: TypedQuery },
+): Promise<PromqlResult | Refusal> {
+  const found = await prometheus.over(query, range);
+  if (!isRefusal(found) || !isTooMuch(found)) return found;
+  // The query may end with a comment.
+  const counted = await prometheus.at(`count(${query}\n)`, range.untilMs);
+  const series = isRefusal(counted) ? undefined : counted.series[0]?.samples[0]?.[1];
+  if (series === undefined) return found;
+  const message = `This gives ${series} series, with more values than can be shown.`;
+  const steps = Math.floor(maxValues / series) - labelsAsValues - 1;
+  if (steps < 1) return refuse("bad-argument", message, "Name labels, or use sum(…) by (…).");
+  const fits = roundUp(Math.max((range.untilMs - range.fromMs) / steps, 2 * range.stepMs));
+  const command = commandWith(typed, range.untilMs - range.fromMs, fits);
+  return refuse("bad-argument", message, `Name labels, use sum(…) by (…), or type ${orCommands([command])}`);
+}
+
+export function checkPointCount(
+  { title }: Prometheus,
+  { fromMs, untilMs, stepMs }: Range,
+  typed: TypedQuery,
+): Refusal | null {
+  const time = untilMs - fromMs;
+  const points = Math.floor(time / stepMs) + 1;
+  if (points <= maxPoints) return null;
+  const [min, longest] = [time / (maxPoints - 1), (maxPoints - 1) * stepMs];
+  const fits = roundUp(min);
+  const shorter = Math.floor(longest / unitFor(longest)) * unitFor(longest);
+  return refuse(
+    "bad-argument",
+    `This gives ${points} values of each series, and ${title} gives ${maxPoints} at most.`,
+    `Type ${orCommands([commandWith(typed, time, fits), commandWith(typed, shorter, stepMs)])}`,
+  );
+}
+
+function commandWith({ query, target, cluster, instance }: TypedQuery, sinceMs: number, stepMs: number): string {
+  const place = placeWord(target);
+  return [
+    // Neither can stand between the backticks of a command.
+    "metrics",
+    /[`\n]/.test(query) ? "QUERY" : query,
+    ...(place === null ? [] : [place]),
+    "--since",
+    formatDurationArg(sinceMs),
+    "--step",
+    formatDurationArg(stepMs),
+    ...(cluster === undefined || place !== null ? [] : ["--cluster", cluster]),
+    ...(instance === undefined ? [] : ["--instance", instance]),
+  ].join(" ");
+}
+
+function placeWord(target: Target | undefined): string | null {
+  if (target?.kind === "object") return fullName(target.object);
+  return target?.kind === "namespace" ? `${target.cluster}:${target.namespace}/` : null;
+}
+
+/** Whole hours, minutes or seconds, so that people can type it. */
+const unitFor = (ms: number): number => (ms >= hourMs ? hourMs : ms >= 60_000 ? 60_000 : 1_000);
+
+const roundUp = (ms: number): number => Math.ceil(ms / unitFor(ms)) * unitFor(ms);
