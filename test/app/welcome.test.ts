@@ -11,6 +11,7 @@ test("the first start posts it once, and its button answers", async (t) => {
   await env.startBot({ postsWelcome: true });
   const welcome = await env.card(isWelcome);
   assert.match(JSON.stringify(welcome.blocks), /\/ops status.*\/ops diagnose NAME.*\/ops rollback NAME --dry-run/);
+  await env.idle();
   await env.press(ana, welcome, "run-command");
   await env.slack.waitForMessage(({ text }) => /healthy/.test(text));
   await env.stopBot();

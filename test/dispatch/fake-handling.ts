@@ -32,7 +32,7 @@ export function fakeHandling(rules = [makeRule("all", {}, { kind: "allow" })]): 
   const seen = new Set<string>();
   const tx = {
     seen: { mark: async (key: string) => seen.size < seen.add(key).size },
-    audit: { append: async (event: object) => ({ ...event, seq: 1, at: start }) },
+    audit: { append: async (event: object) => ({ ...event, seq: 1, at: start, hash: "" }) },
     outbox: { put: async () => undefined },
   };
   const deps = {

@@ -40,7 +40,7 @@ export const risksPage: readonly string[] = [
   "",
   "| what such an object does | fact | level |",
   "|---|---|---|",
-  ...Object.values(effectFacts).map(({ description, kind, level }) => `| ${description} | \`${kind}\` | ${level} |`),
+  ...Object.values(effectFacts).map(({ text, kind, level }) => `| ${text} | \`${kind}\` | ${level} |`),
 ];
 
 function nameOf({ name, groups }: Controller): string {

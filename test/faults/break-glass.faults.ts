@@ -72,7 +72,7 @@ test("while the log is sealed break-glass is refused with that reason", async ()
       transact: async (work: (tx: unknown) => Promise<unknown>) =>
         work({
           seen: { mark: async () => true },
-          audit: { append: async (event: object) => ({ ...event, seq: 0 }) },
+          audit: { append: async (event: object) => ({ ...event, seq: 0, hash: "" }) },
           outbox: { put: async () => {} },
         }),
     },
