@@ -61,7 +61,8 @@ export function planMutation(args: readonly string[]): MutationPlan {
 function guardsAt(place: string, all: readonly Guard[]): readonly Guard[] {
   const [path = "", line] = relative(".", place).split(":");
   const inside = all.filter(({ file }) => file === path || file.startsWith(join(path, "/")));
-  if (inside.length === 0) throw new Error(`The auditor's list in docs/security/trusted-code.md has no guard in ${path}.`);
+  if (inside.length === 0)
+    throw new Error(`The auditor's list in docs/security/trusted-code.md has no guard in ${path}.`);
   const found = inside.filter((guard) => line === undefined || guard.line === Number(line));
   if (found.length > 0) return found;
   throw new Error(
