@@ -10,11 +10,10 @@ import type { Decision, Freeze, Policy, Question } from "../core/policy/policy.t
 import { asDiff } from "../core/policy/question.ts";
 import type { Reply } from "../core/ports/surface.ts";
 import { formatRequester } from "../core/records/agent-names.ts";
-import { undoIfWorseParam } from "../core/records/auto-undo.ts";
 import { changesOnlySettings, type Plan, settingChanges, withTypedAs } from "../core/records/plan.ts";
 import type { Request } from "../core/records/request.ts";
 import { isRefusal, type Refusal, refuse } from "../core/refusal.ts";
-import { noUndoOfVerb } from "../core/verbs/undo-if-worse.ts";
+import { noUndoOfVerb, undoIfWorseParam } from "../core/verbs/undo-if-worse.ts";
 import { appendAudit } from "./append-audit.ts";
 import { plainEvent } from "./audit-events.ts";
 import { policyWithFreezes } from "./decide/decide-now.ts";

@@ -1,7 +1,8 @@
 // Tests which slots a need has, and who can fill them.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { canHelp, countAlternatives, solve, type Voter } from "../../src/approvals/quorum/quorum.ts";
+import { countAlternatives } from "../../src/approvals/quorum/feasibility.ts";
+import { canHelp, solve, type Voter } from "../../src/approvals/quorum/quorum.ts";
 import { asGroupName, asHumanId } from "../../src/core/ids.ts";
 import type { Need } from "../../src/core/policy/policy.ts";
 import { votes } from "./make.ts";

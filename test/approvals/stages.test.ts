@@ -5,15 +5,9 @@ import fc from "fast-check";
 import type { Effect } from "../../src/approvals/lifecycle/events.ts";
 import { step } from "../../src/approvals/lifecycle/lifecycle.ts";
 import { waitingFor } from "../../src/approvals/quorum/eligible.ts";
+import { countAlternatives } from "../../src/approvals/quorum/feasibility.ts";
 import { formatNeed, formatRemainingNeed } from "../../src/approvals/quorum/format-need.ts";
-import {
-  canFill,
-  countAlternatives,
-  openPart,
-  solve,
-  stagesMet,
-  type Voter,
-} from "../../src/approvals/quorum/quorum.ts";
+import { canFill, openPart, solve, stagesMet, type Voter } from "../../src/approvals/quorum/quorum.ts";
 import { eligibilityOf } from "../../src/approvals/quorum/voting-rights.ts";
 import { asGroupName, asHumanId } from "../../src/core/ids.ts";
 import { toPersonRef } from "../../src/core/person.ts";

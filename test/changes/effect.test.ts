@@ -7,8 +7,9 @@ import { systemKey } from "../../src/changes/effect.ts";
 import { planParts } from "../../src/changes/render/request.ts";
 import { changeView } from "../../src/changes/view.ts";
 import type { Digest } from "../../src/core/json/digest.ts";
-import { fromStoredPlan, membershipChange, toStoredPlan } from "../../src/core/records/membership.ts";
+import { membershipChange } from "../../src/core/records/membership.ts";
 import type { EffectChange, Plan } from "../../src/core/records/plan.ts";
+import { fromStoredPlan, toStoredPlan } from "../../src/core/records/stored-plan.ts";
 import { planChanges } from "../../src/dispatch/plan/drift.ts";
 import { planDigest } from "../../src/dispatch/plan/plan-digest.ts";
 

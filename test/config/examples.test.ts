@@ -6,7 +6,7 @@ import { pathToFileURL } from "node:url";
 import { Ajv } from "ajv";
 import { parse } from "yaml";
 import { decidePolicy } from "../../src/approvals/policy/policy.ts";
-import { couldEverMeet } from "../../src/approvals/quorum/quorum.ts";
+import { couldEverMeet } from "../../src/approvals/quorum/feasibility.ts";
 import { simulatedRequester } from "../../src/approvals/simulate/simulated-person.ts";
 import { questionFor } from "../../src/cli/policy-question.ts";
 import { readConfig } from "../../src/cli/settings.ts";

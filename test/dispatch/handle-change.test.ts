@@ -4,7 +4,7 @@ import { mock, test } from "node:test";
 import type { Person } from "../../src/core/person.ts";
 import type { Rule } from "../../src/core/policy/policy.ts";
 import type { Reply } from "../../src/core/ports/surface.ts";
-import { undoIfWorseParam } from "../../src/core/records/auto-undo.ts";
+import { undoIfWorseParam } from "../../src/core/verbs/undo-if-worse.ts";
 import type { Deps } from "../../src/dispatch/deps.ts";
 import { handleChange } from "../../src/dispatch/handle-change.ts";
 import type { CommandDeps, ResolvedCommand } from "../../src/dispatch/handling.ts";

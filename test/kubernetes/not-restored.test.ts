@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { JsonObject } from "../../src/core/json/json.ts";
+import { withoutAddedItems } from "../../src/kubernetes/added-items.ts";
 import { notRestoredLines, templateDifferences } from "../../src/kubernetes/not-restored.ts";
-import { withoutAddedItems } from "../../src/kubernetes/three-way-merge.ts";
 
 const app = (more: JsonObject = {}) => ({ spec: { containers: [{ name: "app", image: "app:v1", ...more }] } });
 const having = (metadata: JsonObject) => ({ ...app(), metadata });

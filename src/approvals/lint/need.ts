@@ -6,7 +6,8 @@ import { groupsAbove, groupsBelow } from "../../core/policy/groups.ts";
 import type { GroupConfig, Need, Requirement } from "../../core/policy/policy.ts";
 import { counted } from "../../core/text/plural.ts";
 import { isZone } from "../../core/time/zone.ts";
-import { couldEverMeet, countAlternatives, needGroups, type Voter } from "../quorum/quorum.ts";
+import { couldEverMeet, countAlternatives } from "../quorum/feasibility.ts";
+import { needGroups, type Voter } from "../quorum/quorum.ts";
 
 type Path = readonly (string | number)[];
 

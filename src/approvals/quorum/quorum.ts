@@ -59,23 +59,6 @@ function withoutImplied(missing: readonly Missing[]): readonly Missing[] {
   );
 }
 
-/** Whether all of these people together could meet it. */
-export function couldEverMeet(need: Need, eligible: readonly Voter[]): boolean {
-  return solve(need, eligible).met;
-}
-
-/**
- * Adds enough placeholder people in no group to fill the parts that name no group. Such parts are open to all members
- * of the workspace, who are never listed.
- */
-export function withAnybody(need: Need, people: readonly Voter[]): readonly Voter[] {
-  const others = Array.from({ length: askedOfAnybody(need) }, (_, index) => ({
-    human: asHumanId(`anybody ${index}`),
-    groups: [],
-  }));
-  return [...people, ...others];
-}
-
 /** Whether one more vote from these groups brings any alternative closer to being met. Voters may change slots. */
 export function canHelp(need: Need, voters: readonly Voter[], one: Pick<Voter, "groups" | "delegated">): boolean {
   if (need.kind === "each") return need.of.some((part) => canHelp(part, voters, one));
@@ -107,29 +90,6 @@ export function countOpen(need: Need, voters: readonly Voter[]): number {
   if (need.kind === "votes") return 0;
   const inside = need.of.reduce((sum, part) => sum + countOpen(part, voters), 0);
   return need.kind === "stages" ? inside + stagesMet(need.of, voters) : inside;
-}
-
-function askedOfAnybody(need: Need): number {
-  if (need.kind === "votes") return need.groups.length === 0 ? need.count : 0;
-  return need.of.reduce((sum, part) => sum + askedOfAnybody(part), 0);
-}
-
-/** Counts the alternatives of a need. Loading keeps this small, since each is solved separately. */
-export function countAlternatives(need: Need): number {
-  if (need.kind === "votes") return choose(need.groups.length, need.distinctGroups ?? 1);
-  const counts = need.of.map(countAlternatives);
-  // Parts that are counted separately are solved separately.
-  return need.kind === "any" || need.kind === "each"
-    ? counts.reduce((sum, count) => sum + count, 0)
-    : counts.reduce((p, count) => p * count, 1);
-}
-
-/** `all` choose `some`. Groups need to be told apart only if two or more are required. */
-function choose(all: number, some: number): number {
-  if (some <= 1) return 1;
-  let ways = 1;
-  for (let index = 0; index < some; index += 1) ways = (ways * (all - index)) / (index + 1);
-  return Math.max(1, Math.round(ways));
 }
 
 /** Every group that a need names. */

@@ -10,8 +10,9 @@ import { hourMs } from "../../core/time/duration.ts";
 import { requiresSignIn } from "../policy/match-who.ts";
 import { decidePolicy } from "../policy/policy.ts";
 import { meetsAssurance, verifiedGroups } from "../quorum/assurance.ts";
+import { withAnybody } from "../quorum/feasibility.ts";
 import { formatMissingApprovals } from "../quorum/format-need.ts";
-import { solve, withAnybody } from "../quorum/quorum.ts";
+import { solve } from "../quorum/quorum.ts";
 import { listVoteModes, votesIn } from "../quorum/vote-conditions.ts";
 
 type Settings = Pick<Config, "policy" | "identity" | "onCall">;

@@ -1,6 +1,6 @@
 // Shows the start of a runbook or a schedule, with its steps and its next times.
 
-import { undoTime } from "../../core/cron/times.ts";
+import { undoTime } from "../../core/cron/undo-time.ts";
 import { clockText, weekdayOf } from "../../core/cron/wall-clock.ts";
 import type { Piece, Text } from "../../core/messages/message.ts";
 import { time } from "../../core/messages/message.ts";

@@ -6,10 +6,10 @@ import { code, type Message, message, type Piece, time } from "../../core/messag
 import { withGapsFirst } from "../../core/messages/partial-period.ts";
 import { plainText } from "../../core/messages/plain-text.ts";
 import type { AuditAnswer, AuditRow } from "../../core/ports/requests.ts";
+import { prunedRefusal } from "../../core/records/pruned-refusal.ts";
 import type { Refusal } from "../../core/refusal.ts";
 import { defineRead } from "../../core/verbs/action.ts";
 import { sentence } from "../../core/verbs/command-text.ts";
-import { prunedRefusal } from "../../core/verbs/find-request.ts";
 import { optionalRest, parsedFlag, wholeNumber } from "../../core/verbs/params.ts";
 import { readDuration } from "../../core/verbs/read-args.ts";
 

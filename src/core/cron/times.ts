@@ -1,9 +1,9 @@
-// Computes when a schedule runs and undoes, including on the days when the clocks change.
+// Computes when a schedule runs, including on the days when the clocks change.
 import type { Calendar } from "../policy/policy.ts";
 import { dayMs, minuteMs } from "../time/duration.ts";
 import type { Timing } from "../time/timing.ts";
 import { firstMomentAt, momentText, wallTimeAt } from "../time/zone.ts";
-import { compileCron, minuteAfter, type NextWall } from "./wall-clock.ts";
+import { compileCron, type NextWall } from "./wall-clock.ts";
 
 /**
  * Returns the next start strictly after the given time, or null if there is none. Times that daylight saving skips run
@@ -28,18 +28,6 @@ function byTomorrowsClocks(next: NextWall, zone: string, afterMs: number): numbe
   const offset = wallTimeAt(tomorrow, zone) - tomorrow;
   const wall = next(afterMs + offset);
   return wall !== null && wallTimeAt(wall - offset, zone) === wall ? wall - offset : null;
-}
-
-/**
- * Returns when to undo the run that `nextTime` scheduled for `startedMs`, or null if it stays. Returns `startedMs`
- * itself if daylight saving skips all the time between the two.
- */
-export function undoTime({ cron, zone, backAtMinute, backOnDays }: Timing, startedMs: number): number | null {
-  if (backAtMinute === null) return null;
-  const shown = wallTimeAt(startedMs, zone);
-  // A start at the end of a gap may stand for a time in it.
-  const meant = Math.min(shown, compileCron(cron)(wallTimeAt(startedMs - 1, zone)) ?? shown);
-  return Math.max(startedMs, firstMomentAt(minuteAfter(meant, backAtMinute, backOnDays), zone));
 }
 
 /** Uses the calendar's own time zone. */

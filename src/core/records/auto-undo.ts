@@ -6,9 +6,6 @@ import type { Requirement } from "../policy/policy.ts";
 import type { StepQuestion } from "../policy/question.ts";
 import type { RiskFact } from "../policy/risk.ts";
 
-/** The parameter of the verbs that have an exact undo. */
-export const undoIfWorseParam = "undoIfWorse";
-
 /** What an undo says whose window ended without a sign of harm. */
 export const expiredUnused = "The undo expired unused.";
 

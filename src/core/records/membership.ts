@@ -1,8 +1,8 @@
-// Converts a membership in another system between its effect form and the form that is stored and hashed.
+// Describes a membership in another system as an effect, and as the goal that is stored and hashed.
 
 import { at, textAt } from "../json/json.ts";
 import type { HeldMembership } from "./access.ts";
-import type { Change, EffectChange, Goal, Plan } from "./plan.ts";
+import type { Change, EffectChange, Goal } from "./plan.ts";
 
 const membershipEffect = "membership";
 
@@ -35,24 +35,9 @@ export function findMembership(change: Change): (HeldMembership & MembershipTran
   return { target, role, member, before: change.before === true, after: at(input, "isMember") === true };
 }
 
-/** A membership change as it appears in files, machine-readable records and digests. */
-interface NamedMembership extends HeldMembership, MembershipTransition {
-  readonly kind: "membership";
-}
-
-interface MembershipGoal extends HeldMembership {
+export interface MembershipGoal extends HeldMembership {
   readonly kind: "membership";
   readonly isMember: boolean;
-}
-
-export interface StoredPlan extends Omit<Plan, "changes" | "goals"> {
-  readonly changes: readonly (Plan["changes"][number] | NamedMembership)[];
-  readonly goals: readonly (Goal | MembershipGoal)[];
-}
-
-function namedMembership(change: Change): NamedMembership | null {
-  const found = findMembership(change);
-  return found === null ? null : { kind: "membership", ...found };
 }
 
 export function namedGoal(goal: Goal, changes: readonly Change[]): MembershipGoal | null {
@@ -61,27 +46,4 @@ export function namedGoal(goal: Goal, changes: readonly Change[]): MembershipGoa
   if (found === null) return null;
   const { target, role, member, after } = found;
   return { kind: "membership", target, role, member, isMember: after };
-}
-
-export function toStoredPlan(plan: Plan): StoredPlan {
-  const goals = plan.goals.map((goal) => namedGoal(goal, plan.changes) ?? goal);
-  return { ...plan, changes: plan.changes.map((change) => namedMembership(change) ?? change), goals };
-}
-
-export function fromStoredPlan(plan: StoredPlan): Plan {
-  const changes = plan.changes.map((change) =>
-    change.kind === "membership" ? membershipChange(change, change) : change,
-  );
-  const changeIndexOf = (goal: MembershipGoal): number =>
-    plan.changes.findIndex(
-      (change) =>
-        change.kind === "membership" &&
-        change.target === goal.target &&
-        change.role === goal.role &&
-        change.member.id === goal.member.id,
-    );
-  const goals = plan.goals.map(
-    (goal): Goal => (goal.kind === "membership" ? { kind: "effect", change: changeIndexOf(goal) } : goal),
-  );
-  return { ...plan, changes, goals };
 }

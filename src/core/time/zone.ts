@@ -32,20 +32,6 @@ export function toZonedTime(ms: number, zone: string): LocalDate & { readonly mi
   return { year: part("year"), month: part("month"), day: part("day"), minute: part("hour") * 60 + part("minute") };
 }
 
-/**
- * Returns the timestamp of a local time, in ms: the first if it occurs twice, and null if the clocks skip it. Throws
- * RangeError for an unknown zone.
- */
-export function localToTimestamp(date: LocalDate, minute: number, zone: string): number | null {
-  return resolveWallTime(toWallTime(date, minute), zone).shown;
-}
-
-/** Like `localToTimestamp`, for a day given as its UTC midnight. A skipped time becomes the one an hour later. */
-export function timestampOnDay(zone: string, dayUtc: number, minute: number): number {
-  const { shown, latest } = resolveWallTime(dayUtc + minute * minuteMs, zone);
-  return shown ?? latest;
-}
-
 /** The first moment at which the zone's clocks show this time or a later one; `wall` is the time as if it were UTC. */
 export function firstMomentAt(wall: number, zone: string): number {
   const { before, after, at } = changeNear(wall, zone);
@@ -99,14 +85,7 @@ export function momentText(ms: number, zone: string): string {
   return new Date(wallTimeAt(ms, zone)).toISOString().slice(0, 16).replace("T", " ");
 }
 
-/** Tries the offsets before and after any nearby clock change. */
-function resolveWallTime(wall: number, zone: string): { readonly shown: number | null; readonly latest: number } {
-  const moments = [wall - dayMs, wall + dayMs].map((near) => wall - (wallTimeAt(near, zone) - near));
-  const right = moments.filter((moment) => wallTimeAt(moment, zone) === wall);
-  return { shown: right.length === 0 ? null : Math.min(...right), latest: Math.max(...moments) };
-}
-
-const toWallTime = ({ year, month, day }: LocalDate, minute: number): number =>
+export const toWallTime = ({ year, month, day }: LocalDate, minute: number): number =>
   Date.UTC(year, month - 1, day) + minute * minuteMs;
 
 /** Returns the zone's wall time at that moment, to the minute, as if it were UTC. */

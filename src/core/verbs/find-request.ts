@@ -1,7 +1,7 @@
 // Parses a request id and finds the request, or refuses with a hint on how to list requests.
 import { parseRequestId, type RequestId } from "../ids.ts";
-import type { PrunedRequest } from "../ports/pruning.ts";
 import type { Requests } from "../ports/requests.ts";
+import { prunedRefusal } from "../records/pruned-refusal.ts";
 import type { Request } from "../records/request.ts";
 import { type Refusal, refuse } from "../refusal.ts";
 
@@ -15,22 +15,6 @@ export async function findRequest(requests: Requests, id: RequestId): Promise<Re
     `There is no request ${id}.`,
     "Open requests: `/ops approvals`. Older ones: `/ops audit`",
   );
-}
-
-/** Says what a pruned request was, when its content was deleted, and where the archive copy is. */
-export function prunedRefusal(left: PrunedRequest): Refusal {
-  const { id, verb, state, createdAt, endedAt, prunedAt, record, archive } = left;
-  const ended = endedAt === null ? "" : `, ended on ${formatDay(endedAt)}`;
-  const where = archive === null ? "There is no archive copy." : `Archive copy: ${archive}.`;
-  return refuse(
-    "request-pruned",
-    `${id} (${verb}, ${state}) was requested on ${formatDay(createdAt)}${ended}. The retention policy deleted its content on ${formatDay(prunedAt)} (audit log entry ${record}).`,
-    `${where} Earlier proofs of its audit log entries stay valid.`,
-  );
-}
-
-function formatDay(at: number): string {
-  return new Date(at).toISOString().slice(0, 10);
 }
 
 export function readRequestId(text: string): RequestId | Refusal {

@@ -1,4 +1,4 @@
-// The refusals of a change that can't be approved together with its undo by `--undo-if-worse`.
+// The parameter of `--undo-if-worse`, and the refusals of a change that can't be approved together with its undo.
 
 import { fullName, type ObjectRef } from "../kube/kube.ts";
 import { type Refusal, refuse } from "../refusal.ts";
@@ -26,3 +26,6 @@ export function noUndoOfVerb({ name, intent }: { readonly name: string; readonly
   const hint = `${withoutFlag} If a workload gets worse, the card says so. Then go back with \`/ops ${back}\``;
   return { ...noExactUndo(`“${name}” has no exact undo. The help of each verb that has one lists the flag.`), hint };
 }
+
+/** The parameter of the verbs that have an exact undo. */
+export const undoIfWorseParam = "undoIfWorse";

@@ -14,8 +14,8 @@ import { normalizeForChange } from "../../kubernetes/normalise.ts";
 import type { Deps } from "../deps.ts";
 import type { ExecutionContext, ExecutionDeps } from "../handling.ts";
 import { findPrivateIncident } from "../privacy/request-incident.ts";
-import { requestsLike, waitingStates } from "../request/duplicates.ts";
 import { isMadeIn, isRepeatable, isSameChange, reachesSameGoal } from "../request/same-change.ts";
+import { requestsLike, waitingStates } from "../request/similar-requests.ts";
 import { transition } from "../request/transition.ts";
 import { actAs, planAgain } from "./context.ts";
 

@@ -6,7 +6,7 @@ import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { nearest } from "../../core/text/nearest.ts";
 import { orCommands } from "../../core/verbs/command-text.ts";
 import { rolloutResource, takesRollouts } from "../../kubernetes/argo-rollout.ts";
-import { findRollouts } from "../../kubernetes/live/rollouts.ts";
+import { findRollouts } from "../../kubernetes/live/find-rollouts.ts";
 import { isGenerated } from "../../kubernetes/pod-names.ts";
 import { isPodKind } from "./kind-names.ts";
 import type { TargetParts } from "./target.ts";

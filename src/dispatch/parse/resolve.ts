@@ -9,7 +9,7 @@ import { isRefusal, refuse } from "../../core/refusal.ts";
 import type { Target, TargetSpec } from "../../core/verbs/params.ts";
 import { rolloutResource, takesRollouts } from "../../kubernetes/argo-rollout.ts";
 import { withKindChoices } from "../../kubernetes/kind-choices.ts";
-import { findRollouts } from "../../kubernetes/live/rollouts.ts";
+import { findRollouts } from "../../kubernetes/live/find-rollouts.ts";
 import { gonePod } from "./gone-pod.ts";
 import { withHabit } from "./habits.ts";
 import { isBuiltInKind } from "./kind-names.ts";

@@ -1,7 +1,7 @@
 // Checks whether a command may be a step of a runbook or a schedule.
 
-import { undoIfWorseParam } from "../../core/records/auto-undo.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { undoIfWorseParam } from "../../core/verbs/undo-if-worse.ts";
 import type { Automation } from "../../core/verbs/verb-traits.ts";
 import { isBuiltInKind } from "./kind-names.ts";
 import { parse } from "./parse.ts";

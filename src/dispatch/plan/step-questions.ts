@@ -3,7 +3,7 @@
 import { typedWordQuestions } from "../../approvals/policy/implied.ts";
 import { withTypedPlaces } from "../../changes/implied-verbs.ts";
 import { placesOfSteps } from "../../changes/runbook.ts";
-import { undoTime } from "../../core/cron/times.ts";
+import { undoTime } from "../../core/cron/undo-time.ts";
 import type { Place, StepQuestion } from "../../core/policy/policy.ts";
 import type { ApprovedStep, RunbookChange } from "../../core/records/planned-runbook.ts";
 

@@ -12,9 +12,9 @@ import type { Request } from "../../core/records/request.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { hourMs, minuteMs } from "../../core/time/duration.ts";
 import type { Deps } from "../deps.ts";
-import { waitingStates } from "./duplicates.ts";
 import { buildCard } from "./messages.ts";
 import { isErased, isSameProposal, isStillMeant, underWayStates } from "./repeated-command.ts";
+import { waitingStates } from "./similar-requests.ts";
 
 /** Each is stored with the request. An agent that needs more is in a loop. */
 const maxKeys = 100;

@@ -11,7 +11,7 @@ import type { Request, RequestState } from "../../core/records/request.ts";
 import { minuteMs } from "../../core/time/duration.ts";
 import { fieldDifferences } from "../../kubernetes/diff.ts";
 import { withoutRestartTime } from "../../kubernetes/history.ts";
-import { waitingStates } from "./duplicates.ts";
+import { waitingStates } from "./similar-requests.ts";
 
 /** Once a request is approved, the same change may be wanted again. Retyping after Slack's error takes only moments. */
 const typedAgainMs = 2 * minuteMs;

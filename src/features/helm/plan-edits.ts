@@ -2,8 +2,8 @@
 
 import type { ChartRepository } from "../../core/ports/chart-repositories.ts";
 import type { DryRunDraft } from "../../core/ports/owner.ts";
-import { undoIfWorseParam } from "../../core/records/auto-undo.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { undoIfWorseParam } from "../../core/verbs/undo-if-worse.ts";
 import { throughRollouts } from "../../dispatch/plan/through-rollouts.ts";
 import { differenceLines } from "./differences.ts";
 import { upgradeDraft } from "./draft.ts";

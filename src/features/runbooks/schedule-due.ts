@@ -1,7 +1,8 @@
 // The job of a schedule: at each due time it starts a run or says why not, and advances in the same transaction.
 
 import { haltedRefusal } from "../../approvals/lifecycle/messages.ts";
-import { isCalendarDay, nextTime, undoTime } from "../../core/cron/times.ts";
+import { isCalendarDay, nextTime } from "../../core/cron/times.ts";
+import { undoTime } from "../../core/cron/undo-time.ts";
 import { toPolicyRequester } from "../../core/policy/question.ts";
 import type { Job } from "../../core/ports/store.ts";
 import type { Schedule } from "../../core/records/run.ts";

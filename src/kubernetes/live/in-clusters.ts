@@ -10,9 +10,9 @@ import type { Check, CheckContext, Problem, Verdict } from "../../core/verbs/che
 import { type Target, targetCluster } from "../../core/verbs/params.ts";
 import { rolloutResource } from "../argo-rollout.ts";
 import { scopeIn } from "./cluster-scope.ts";
+import { hasRollouts } from "./find-rollouts.ts";
 import { createLister, type ListFilter } from "./list.ts";
 import { type Live, requireCluster } from "./live.ts";
-import { hasRollouts } from "./rollouts.ts";
 
 export interface ClusterCheckContext extends CheckContext {
   readonly cluster: Cluster;

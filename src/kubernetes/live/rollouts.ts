@@ -1,7 +1,7 @@
 // Reads a live Argo Rollout, with the workload that holds its pod template.
 import { at, type JsonObject, mapAt, textAt } from "../../core/json/json.ts";
 import type { ObjectRef } from "../../core/kube/kube.ts";
-import type { Cluster, Clusters, TargetQuery } from "../../core/ports/clusters.ts";
+import type { Clusters } from "../../core/ports/clusters.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { rolloutResource } from "../argo-rollout.ts";
 import { type Live, readLive, requireCluster } from "./live.ts";
@@ -15,19 +15,6 @@ export const oneRollout = { kinds: [rolloutResource], scope: "object", summary: 
 
 export const isRollout = ({ kind }: Pick<ObjectRef, "kind">): boolean =>
   `${kind.resource}.${kind.group}` === rolloutResource;
-
-/** Costs no call: discovery is cached. Also true where it fails, so that the next read says why. */
-export async function hasRollouts(cluster: Cluster): Promise<boolean> {
-  const kinds = await cluster.kinds();
-  return isRefusal(kinds) || kinds.some((kind) => isRollout({ kind }));
-}
-
-/** Empty where they can't be listed. */
-export async function findRollouts(cluster: Cluster | null, words: TargetQuery): Promise<readonly ObjectRef[]> {
-  if (cluster === null || !(await hasRollouts(cluster))) return [];
-  const found = await cluster.find(words, [rolloutResource]);
-  return isRefusal(found) ? [] : found;
-}
 
 /** A `workloadRef` may also name a ReplicaSet or a PodTemplate. */
 export function podTemplateOf({ object, workload }: Rollout): JsonObject {

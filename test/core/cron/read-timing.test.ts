@@ -5,7 +5,7 @@ import fc from "fast-check";
 import { repeatText } from "../../../src/changes/display/runbook.ts";
 import { nextFiveTimes } from "../../../src/commands/runbooks/schedules/repeat.ts";
 import { readTiming } from "../../../src/core/cron/read-timing.ts";
-import { undoTime } from "../../../src/core/cron/times.ts";
+import { undoTime } from "../../../src/core/cron/undo-time.ts";
 import { isRefusal } from "../../../src/core/refusal.ts";
 import { weekdays } from "../../../src/core/time/weekdays.ts";
 import { runs } from "../../support/property-runs.ts";

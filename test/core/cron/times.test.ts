@@ -1,7 +1,8 @@
 // Tests when schedules fire on the daylight saving days of 2026. All instants are in UTC.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { isCalendarDay, nextTime, undoTime } from "../../../src/core/cron/times.ts";
+import { isCalendarDay, nextTime } from "../../../src/core/cron/times.ts";
+import { undoTime } from "../../../src/core/cron/undo-time.ts";
 
 const [berlin, newYork, lordHowe] = ["Europe/Berlin", "America/New_York", "Australia/Lord_Howe"];
 const at = (text: string): number => Date.parse(`2026-${text}Z`);

@@ -1,7 +1,7 @@
 // Tests what the policy is told about a plan: its risks, the other verbs that it stands for, and its arguments.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { undoIfWorseParam } from "../../../src/core/records/auto-undo.ts";
+import { undoIfWorseParam } from "../../../src/core/verbs/undo-if-worse.ts";
 import { aboutPlan, alsoAsked, withoutDocuments } from "../../../src/dispatch/plan/question.ts";
 
 const aboutRisks = (...risks: readonly object[]) =>

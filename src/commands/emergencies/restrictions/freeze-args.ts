@@ -2,7 +2,8 @@
 
 import { isRefusal, type Refusal, refuse, withFixes } from "../../../core/refusal.ts";
 import { dayMs, hourMs } from "../../../core/time/duration.ts";
-import { localToTimestamp, toZonedTime } from "../../../core/time/zone.ts";
+import { localToTimestamp } from "../../../core/time/local-time.ts";
+import { toZonedTime } from "../../../core/time/zone.ts";
 import type { SettleContext } from "../../../core/verbs/action.ts";
 import type { TypedArgs } from "../../../core/verbs/context.ts";
 import { readDuration } from "../../../core/verbs/read-args.ts";

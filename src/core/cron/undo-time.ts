@@ -1,0 +1,17 @@
+// Computes when a schedule undoes a run, including on the days when the clocks change.
+
+import type { Timing } from "../time/timing.ts";
+import { firstMomentAt, wallTimeAt } from "../time/zone.ts";
+import { compileCron, minuteAfter } from "./wall-clock.ts";
+
+/**
+ * Returns when to undo the run that `nextTime` scheduled for `startedMs`, or null if it stays. Returns `startedMs`
+ * itself if daylight saving skips all the time between the two.
+ */
+export function undoTime({ cron, zone, backAtMinute, backOnDays }: Timing, startedMs: number): number | null {
+  if (backAtMinute === null) return null;
+  const shown = wallTimeAt(startedMs, zone);
+  // A start at the end of a gap may stand for a time in it.
+  const meant = Math.min(shown, compileCron(cron)(wallTimeAt(startedMs - 1, zone)) ?? shown);
+  return Math.max(startedMs, firstMomentAt(minuteAfter(meant, backAtMinute, backOnDays), zone));
+}
