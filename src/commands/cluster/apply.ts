@@ -34,8 +34,8 @@ const conflictsParam = {
 };
 
 function readConflicts(text: string): ConflictMode | Refusal {
-  const way = conflictModes.find((one) => one !== "ask" && text.toLowerCase().startsWith(one));
-  if (way !== undefined) return way;
+  const conflictMode = conflictModes.find((mode) => mode !== "ask" && text.toLowerCase().startsWith(mode));
+  if (conflictMode !== undefined) return conflictMode;
   return refuse(
     "bad-argument",
     `--conflicts must be take or leave, not “${text}”.`,
@@ -86,10 +86,10 @@ export const apply = defineChange({
     if (changed.length === 0) return nothingToDo(cluster, objects.length, laterCount);
     const changes: ObjectChange[] = changed.map(applyChange);
     const same = objects.length - changed.length;
-    const read = changed.map(applyGoals);
+    const verification = changed.map(applyGoals);
     const notes = [
       ...readAs,
-      ...read.flatMap((one) => one.notes),
+      ...verification.flatMap((part) => part.notes),
       ...(same > 0 ? [`Unchanged: ${same} of ${objects.length} objects.`] : []),
       ...(later === null
         ? []
@@ -99,11 +99,11 @@ export const apply = defineChange({
     ];
     return draft({
       title: `Apply ${changed
-        .map((one) => `${kindTitle(one.ref.kind)} ${one.ref.name}`)
+        .map((object) => `${kindTitle(object.ref.kind)} ${object.ref.name}`)
         .slice(0, 3)
         .join(", ")}${changed.length > 3 ? ` and ${changed.length - 3} more` : ""} on ${cluster}`,
       changes,
-      goals: read.flatMap((one) => one.goals),
+      goals: verification.flatMap((part) => part.goals),
       undo: { kind: "none", because: "apply the old manifests again; the diff shows them." },
       risks: changed.flatMap(applyRisks),
       notes,
@@ -146,14 +146,15 @@ function applyGoals({ ref, live, after }: PreparedDocument): Pick<Draft, "goals"
   return rolloutGoalsAndNotes(after, ref);
 }
 
-function applyRisks(one: PreparedDocument): readonly RiskFact[] {
-  const owners = one.live === null ? [] : ownershipFacts(one.live, fullName(one.ref), one.neighbours);
-  const taken = one.takes.map(
+function applyRisks(prepared: PreparedDocument): readonly RiskFact[] {
+  const owners =
+    prepared.live === null ? [] : ownershipFacts(prepared.live, fullName(prepared.ref), prepared.neighbours);
+  const taken = prepared.takes.map(
     (conflict): RiskFact => ({
       kind: "takes-fields",
       level: "medium",
-      says: `Takes ${conflict.field} of ${fullName(one.ref)} over from ${conflict.owner}.`,
-      object: fullName(one.ref),
+      says: `Takes ${conflict.field} of ${fullName(prepared.ref)} over from ${conflict.owner}.`,
+      object: fullName(prepared.ref),
     }),
   );
   return [...owners, ...taken];

@@ -35,7 +35,7 @@ export const deleteObject = defineChange({
     if (since !== "") {
       return refuse(
         "already-so",
-        `${name} is already being deleted, since ${since}${waitsFor(live.object)}.`,
+        `${name} is already being deleted, since ${since}${formatFinalizers(live.object)}.`,
         `Details: \`/ops describe ${name}\``,
       );
     }
@@ -66,7 +66,7 @@ export const deleteObject = defineChange({
   },
 });
 
-function waitsFor(object: KubeObject): string {
+function formatFinalizers(object: KubeObject): string {
   const finalizers = listAt(object, "metadata", "finalizers");
   return finalizers.length === 0 ? "" : `, waiting for ${finalizers.join(", ")}`;
 }

@@ -17,7 +17,7 @@ import { type Events, eventParts, eventTable, listEvents } from "./workloads/eve
 interface Facts {
   readonly live: Live;
   readonly events: Events;
-  /** null: the object is shown as YAML. */
+  /** Null if the object is shown as YAML. */
   readonly page: readonly Part[] | null;
 }
 
@@ -63,13 +63,13 @@ export const describe = defineRead({
   },
 });
 
-/** More lines than a phone shows at once. */
+/** YAML with more lines than this does not fit a phone's screen. */
 const longYaml = 30;
 
 /** Long YAML is folded if the object's conditions show its state, unless the person asked for YAML. */
-function withYaml(object: KubeObject, events: readonly Piece[], isAskedFor: boolean): readonly Piece[] {
+function withYaml(object: KubeObject, events: readonly Piece[], wantsYaml: boolean): readonly Piece[] {
   const text = yamlText(object);
-  const conditions = isAskedFor || text.split("\n").length <= longYaml ? [] : conditionLines(object);
+  const conditions = wantsYaml || text.split("\n").length <= longYaml ? [] : conditionLines(object);
   if (conditions.length === 0) return [{ kind: "code", text }, ...events];
   return [...conditions, ...events, ...foldParts("YAML", [{ kind: "code", text }])];
 }
@@ -79,7 +79,7 @@ function withoutManagers(object: KubeObject): KubeObject {
   return { ...object, metadata };
 }
 
-/** Conditions have no common polarity, so only well-known types are judged. */
+/** `True` is good for some conditions and bad for others, so only well-known types are judged. */
 const goodWhenTrue = /^(?:\w*Ready|Available|Progressing|Healthy|Synced|PodScheduled|Established|Accepted|Programmed)$/;
 const badWhenTrue = /^(?:Failed|ReplicaFailure|Degraded|Stalled|InvalidSpec|\w+Error)$/;
 
@@ -91,13 +91,15 @@ function isProblem(condition: Json): boolean {
 /** Renders the conditions of an object of any kind, those that report a problem first. */
 function conditionLines(object: KubeObject): readonly Piece[] {
   return listAt(object, "status", "conditions")
-    .filter((one) => textAt(one, "type") !== "")
+    .filter((condition) => textAt(condition, "type") !== "")
     .toSorted((a, b) => Number(isProblem(b)) - Number(isProblem(a)))
-    .map((one): Piece => {
-      const said = ["status", "reason", "message"].map((key) => textAt(one, key)).filter((text) => text !== "");
-      const type = bold(textAt(one, "type"));
-      return isProblem(one)
-        ? { kind: "text", icon: "warn", text: [type, `: ${said.join(" · ")}`] }
-        : { kind: "text", text: [type, `: ${said.slice(0, 2).join(" · ")}`] };
+    .map((condition): Piece => {
+      const details = ["status", "reason", "message"]
+        .map((key) => textAt(condition, key))
+        .filter((text) => text !== "");
+      const type = bold(textAt(condition, "type"));
+      return isProblem(condition)
+        ? { kind: "text", icon: "warn", text: [type, `: ${details.join(" · ")}`] }
+        : { kind: "text", text: [type, `: ${details.slice(0, 2).join(" · ")}`] };
     });
 }

@@ -94,20 +94,20 @@ export async function runDiagnosis(
       : requireCluster(clusters, target.kind === "object" ? target.object.cluster : target.cluster);
   if (isRefusal(cluster)) return cluster;
   const { name } = cluster.info;
-  const [read, told] = await Promise.all([
+  const [facts, external] = await Promise.all([
     trackWait(`the cluster ${name}`, gather(cluster, clock, target)),
     signalsAbout({ systems, clock }, target, { cluster: name, zone }),
   ]);
-  if (isRefusal(read)) return read;
+  if (isRefusal(facts)) return facts;
   await yieldToEventLoop();
-  const diagnosis = judge(read, told);
-  const shown = diagnosis.causes.length === 0 ? [] : told.signals.flatMap(({ picture }) => picture ?? []);
-  const releases = target.kind === "object" ? releaseMarkers(read, target.object.name) : [];
+  const diagnosis = judge(facts, external);
+  const shown = diagnosis.causes.length === 0 ? [] : external.signals.flatMap(({ picture }) => picture ?? []);
+  const releases = target.kind === "object" ? releaseMarkers(facts, target.object.name) : [];
   const pictures = shown
     .slice(0, 1)
-    .map((one) => ({ ...one, moments: [...one.moments, ...plotMarkers(read, one, releases)] }));
+    .map((picture) => ({ ...picture, moments: [...picture.moments, ...plotMarkers(facts, picture, releases)] }));
   const pages = pagesAbout(systems, target, { cluster: name, since: diagnosis.since, at: diagnosis.at });
-  const symptoms = told.signals.filter(({ kind }) => kind === "symptom").map(({ message }) => message);
+  const symptoms = external.signals.filter(({ kind }) => kind === "symptom").map(({ message }) => message);
   return { cluster: name, diagnosis, pictures, releases, symptoms, pages };
 }
 
@@ -115,7 +115,7 @@ const toPlot = (picture: Picture): Attachment => plotFile(picture, `The plot of 
 
 type Moments = Picture["moments"];
 
-/** For a plot to mark, oldest first. The facts also hold the ReplicaSets of other workloads, which `owner` leaves out. */
+/** Returns plot markers for releases, oldest first. If `owner` is given, other workloads' ReplicaSets are left out. */
 function releaseMarkers({ objects }: Pick<Facts, "objects">, owner?: string): Moments {
   return objects
     .filter(({ kind }) => kind === "ReplicaSet")
@@ -128,7 +128,7 @@ function releaseMarkers({ objects }: Pick<Facts, "objects">, owner?: string): Mo
     .toSorted((a, b) => a.atMs - b.atMs);
 }
 
-/** The releases of the plotted workload. For another target, such as a Service, those of all that was read. */
+/** Marks the plotted workload's releases. For another target, such as a Service, it marks those of every workload read. */
 export function plotMarkers(facts: Pick<Facts, "objects">, { fromMs, untilMs }: Picture, own: Moments = []): Moments {
   return (own.length > 0 ? own : releaseMarkers(facts)).filter(({ atMs }) => atMs >= fromMs && atMs <= untilMs);
 }

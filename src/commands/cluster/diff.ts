@@ -20,7 +20,7 @@ import { formatReadAs } from "./rights/read-as.ts";
 interface Facts {
   readonly diffs: readonly ObjectDiff[];
   readonly readAs: readonly string[];
-  /** Documents that need what the others create: they can't be compared yet. */
+  /** The number of documents that can't be compared yet, because they need what the others create. */
   readonly laterCount: number;
 }
 
@@ -57,8 +57,8 @@ export const diff = defineRead({
     const written = { manifests, text: args.manifest, documents: stages.now };
     const all = await prepareAll(cluster, written, { conflicts: "take", namespace: args.namespace ?? null });
     if (isRefusal(all)) return all;
-    // Hide values last, when all that must be hidden is known.
-    const shown = cluster.hide(all.flatMap(({ live, after }) => [live, after].map(meaningOrNull)));
+    // Values are hidden last, when every secret value is known.
+    const shown = cluster.hide(all.flatMap(({ live, after }) => [live, after].map(normalizeOrNull)));
     const diffs: ObjectDiff[] = [];
     for (const [index, prepared] of all.entries()) {
       const name = fullName(prepared.ref);
@@ -69,7 +69,7 @@ export const diff = defineRead({
   },
   answer: ({ diffs, readAs, laterCount }) => {
     const notes: Part[] = readAs.map((text) => ({ kind: "small", text: [text] }));
-    const changed = diffs.filter((one) => one.text !== "");
+    const changed = diffs.filter((entry) => entry.text !== "");
     const later: Part[] =
       laterCount === 0
         ? []
@@ -92,11 +92,11 @@ export const diff = defineRead({
         },
         ...later,
       ]);
-    const whole = changed.map((one) => one.text).join("\n");
+    const whole = changed.map((entry) => entry.text).join("\n");
     const attachments: Attachment[] = [
       { name: "changes.diff", title: counted(changed.length, "object changes", "objects change"), text: whole },
     ];
-    const parts: Part[] = changed.map((one) => ({ kind: "text", text: [code(one.name), " changes"] }));
+    const parts: Part[] = changed.map((entry) => ({ kind: "text", text: [code(entry.name), " changes"] }));
     const fits = whole.length <= 2500;
     return message(
       `${changed.length} of ${counted(diffs.length, "object")} ${plural(changed.length, "changes", "change")}`,
@@ -106,12 +106,12 @@ export const diff = defineRead({
   },
 });
 
-const meaningOrNull = (object: KubeObject | null): KubeObject | null =>
+const normalizeOrNull = (object: KubeObject | null): KubeObject | null =>
   object === null ? null : normalizeObject(object);
 
 /**
- * Returns the objects that the documents name. A kind that is only being defined has no known scope, so the whole
- * cluster counts.
+ * Returns the objects that the documents name. If the manifest itself defines a kind, its scope is not known yet, so the
+ * target is the whole cluster.
  */
 async function documentTargets(
   cluster: Cluster,
@@ -120,8 +120,8 @@ async function documentTargets(
 ): Promise<readonly Target[] | Refusal> {
   const definesKinds = documents.some(({ content }) => content.kind === "CustomResourceDefinition");
   const targets: Target[] = [];
-  for (const one of documents) {
-    const place = await locate(cluster, one, namespace);
+  for (const manifest of documents) {
+    const place = await locate(cluster, manifest, namespace);
     if (!isRefusal(place)) targets.push({ kind: "object", object: { ...place, uid: "" } });
     else if (place.code === "no-such-kind" && definesKinds) targets.push(scopeIn(cluster, null));
     else return place;

@@ -28,7 +28,7 @@ interface Facts extends PodsOnNode {
   readonly budgets: readonly KubeObject[];
 }
 
-/** Allow the pods their own grace period, and a little more. */
+/** How long to wait for evicted pods to go, on top of their own grace period. */
 const goneWithinMs = 10 * minuteMs;
 
 export const drain = defineChange({
@@ -75,12 +75,13 @@ export const drain = defineChange({
       budgets,
     );
     // Pods come and go on a busy node. The approval covers the evictions of these pods, and that list stays fixed.
-    const known = approved === undefined ? null : objectChanges(approved).filter(({ call }) => isEviction(call));
-    const lacking =
-      known === null
+    const approvedEvictions =
+      approved === undefined ? null : objectChanges(approved).filter(({ call }) => isEviction(call));
+    const refusal =
+      approvedEvictions === null
         ? (checkLossAllowed(leaving, { name, ...args }) ?? checkOverlappingBudgets(leaving, budgets))
         : null;
-    if (lacking !== null) return lacking;
+    if (refusal !== null) return refusal;
     const isCordoned = at(live.object, "spec", "unschedulable") === true;
     if (isCordoned && leaving.length === 0)
       return refuse(
@@ -89,7 +90,7 @@ export const drain = defineChange({
         `To allow new pods on it: \`/ops uncordon ${name}\``,
       );
     const cordon = isCordoned ? [] : [patchChange(live, { spec: { unschedulable: true } })];
-    const evictions = known ?? leaving.map((one) => planEviction(one, { cluster: live.ref.cluster, kind }));
+    const evictions = approvedEvictions ?? leaving.map((pod) => planEviction(pod, { cluster: live.ref.cluster, kind }));
     const longest = Math.max(
       0,
       ...leaving.map(({ pod }) => numberAt(pod, 30, "spec", "terminationGracePeriodSeconds")),
@@ -124,36 +125,38 @@ function checkLossAllowed(
   { name, deleteEmptydirData, force }: DrainArgs,
 ): Refusal | null {
   const losing = deleteEmptydirData ? [] : leaving.filter(({ outcome }) => outcome.loses.length > 0);
-  const alone = force ? [] : leaving.filter(({ outcome }) => outcome.isUnmanaged);
-  if (losing.length + alone.length === 0) return null;
+  const unmanaged = force ? [] : leaving.filter(({ outcome }) => outcome.isUnmanaged);
+  if (losing.length + unmanaged.length === 0) return null;
   const message = [
-    ...(losing.length === 0 ? [] : [`These pods would lose their emptyDir data: ${list(losing, losses)}.`]),
-    ...(alone.length === 0 ? [] : [`No controller would create these pods again: ${list(alone, () => "")}.`]),
+    ...(losing.length === 0 ? [] : [`These pods would lose their emptyDir data: ${formatPods(losing, formatLosses)}.`]),
+    ...(unmanaged.length === 0
+      ? []
+      : [`No controller would create these pods again: ${formatPods(unmanaged, () => "")}.`]),
   ];
   const flags = [
     ...(deleteEmptydirData || losing.length > 0 ? [" --delete-emptydir-data"] : []),
-    ...(force || alone.length > 0 ? [" --force"] : []),
+    ...(force || unmanaged.length > 0 ? [" --force"] : []),
   ].join("");
   return refuse("missing-argument", message.join(" "), `To evict them too: \`/ops drain ${name}${flags}\``);
 }
 
-const losses = ({ loses }: Drained): string => ` (${loses.join(", ")})`;
+const formatLosses = ({ loses }: Drained): string => ` (${loses.join(", ")})`;
 
 const namesShown = 10;
 
-function list(leaving: readonly PodToEvict[], more: (fate: Drained) => string): string {
-  const names = leaving.slice(0, namesShown).map(({ pod, outcome }) => `${namespacedName(pod)}${more(outcome)}`);
+function formatPods(leaving: readonly PodToEvict[], suffix: (outcome: Drained) => string): string {
+  const names = leaving.slice(0, namesShown).map(({ pod, outcome }) => `${namespacedName(pod)}${suffix(outcome)}`);
   const rest = leaving.length - names.length;
   return `${names.join(", ")}${rest > 0 ? ` and ${rest} more` : ""}`;
 }
 
-const staying = { leaving: "being deleted already", daemon: "of DaemonSets", static: "static" } as const;
+const stayReasons = { leaving: "being deleted already", daemon: "of DaemonSets", static: "static" } as const;
 
 function stayNotes(outcomes: readonly DrainOutcome[]): readonly string[] {
   const counts = (["daemon", "static", "leaving"] as const).map((kind) => {
-    const count = outcomes.filter((fate) => fate.kind === kind).length;
-    return count === 0 ? "" : `${count} ${staying[kind]}`;
+    const count = outcomes.filter((outcome) => outcome.kind === kind).length;
+    return count === 0 ? "" : `${count} ${stayReasons[kind]}`;
   });
-  const nonEmpty = counts.filter((one) => one !== "");
+  const nonEmpty = counts.filter((text) => text !== "");
   return nonEmpty.length === 0 ? [] : [`Pods that are not evicted: ${nonEmpty.join(", ")}.`];
 }

@@ -18,7 +18,7 @@ const since = { usage: "DURATION", summary: "how far back, for example 15m; Kube
 interface Facts {
   readonly events: Events;
   readonly where: string;
-  /** Why it covers less than the period that was asked for. */
+  /** The reasons why the answer covers less than the requested period. */
   readonly gaps: readonly string[];
 }
 
@@ -52,14 +52,14 @@ export const events = defineRead({
     };
   },
   answer: ({ events: { lines, remaining }, where, gaps }, args, { isForProgram }) => {
-    const what = `${plural(lines.length, args.warnings ? "warning" : "event")} for ${where}`;
+    const subject = `${plural(lines.length, args.warnings ? "warning" : "event")} for ${where}`;
     if (lines.length === 0)
       return withGapsFirst(
-        message(`No ${what}.`, [
+        message(`No ${subject}.`, [
           {
             kind: "text",
             icon: "info",
-            text: [`No ${what}.${gaps.length > 0 ? "" : " Kubernetes keeps them for about an hour."}`],
+            text: [`No ${subject}.${gaps.length > 0 ? "" : " Kubernetes keeps them for about an hour."}`],
           },
         ]),
         gaps,
@@ -70,7 +70,7 @@ export const events = defineRead({
         kind: "small",
         text: [`At least ${remaining} more. To see them, name a namespace or an object.`],
       });
-    return withGapsFirst(message(`${lines.length} ${what}`, parts), gaps);
+    return withGapsFirst(message(`${lines.length} ${subject}`, parts), gaps);
   },
 });
 
@@ -82,11 +82,11 @@ function coverageGaps(
   { from, askedMs }: { readonly from: number; readonly askedMs: number | undefined },
 ): readonly string[] {
   if (askedMs === undefined) return [];
-  const asked = `the ${formatDuration(askedMs)} asked for`;
+  const period = `the ${formatDuration(askedMs)} asked for`;
   const isKept = askedMs <= keptMs || lines.some(({ at }) => at < from);
   return [
-    ...(isKept ? [] : [`This may not cover ${asked}: Kubernetes keeps events for about an hour.`]),
-    ...(remaining > 0 ? [`This misses events of ${asked}: there are too many to read.`] : []),
+    ...(isKept ? [] : [`This may not cover ${period}: Kubernetes keeps events for about an hour.`]),
+    ...(remaining > 0 ? [`This misses events of ${period}: there are too many to read.`] : []),
   ];
 }
 

@@ -31,7 +31,7 @@ interface KindName {
 
 interface Facts {
   readonly table: KubeTable;
-  /** `deployments checkout on production in shop` */
+  /** What was listed, such as `deployments checkout on production in shop`. */
   readonly what: string;
 }
 
@@ -91,7 +91,7 @@ export const get = defineRead({
     const missing = table.rows.length === 0 && namespace !== null ? await checkNamespace(cluster, namespace) : null;
     const count = table.rows.length;
     const word = count === 1 ? kind.singular || kind.kind.toLowerCase() : kind.resource;
-    const what = `${name === undefined ? word : `${word} ${name}`} on ${cluster.info.name}${inside(namespace)}`;
+    const what = `${name === undefined ? word : `${word} ${name}`} on ${cluster.info.name}${formatNamespace(namespace)}`;
     return missing ?? { table, what };
   },
   answer: ({ table, what }, args, { isForProgram }) => {
@@ -166,6 +166,6 @@ function readKind(text: string): KindName | Refusal {
   return { kind, name };
 }
 
-function inside(namespace: string | null): string {
+function formatNamespace(namespace: string | null): string {
   return namespace === null ? "" : ` in ${namespace}`;
 }

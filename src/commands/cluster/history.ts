@@ -70,19 +70,22 @@ const formatNumber = ({ revision, problem }: Revision, index: number): string =>
 const formatImages = ({ images }: Revision): string => images.map(shortImage).join(", ");
 
 function renderList(newestFirst: readonly Revision[]): Part {
-  const rows = newestFirst.map((one, index): readonly Piece[] => [
-    { kind: "text", text: [bold(formatNumber(one, index)), ` ${formatImages(one)}`] },
-    { kind: "small", text: [time(one.createdAt), one.changeCause === "" ? "" : ` · ${one.changeCause}`] },
+  const rows = newestFirst.map((revision, index): readonly Piece[] => [
+    { kind: "text", text: [bold(formatNumber(revision, index)), ` ${formatImages(revision)}`] },
+    {
+      kind: "small",
+      text: [time(revision.createdAt), revision.changeCause === "" ? "" : ` · ${revision.changeCause}`],
+    },
   ]);
   return { kind: "list", rows, toSee: "They are older." };
 }
 
 function renderTable(newestFirst: readonly Revision[]): Part {
-  const rows = newestFirst.map((one, at) => [
-    formatNumber(one, at),
-    formatClock(one.createdAt),
-    formatImages(one),
-    one.changeCause,
+  const rows = newestFirst.map((revision, index) => [
+    formatNumber(revision, index),
+    formatClock(revision.createdAt),
+    formatImages(revision),
+    revision.changeCause,
   ]);
   return { kind: "table", columns: ["REVISION", "CREATED", "IMAGES", "CHANGE-CAUSE"], rows };
 }

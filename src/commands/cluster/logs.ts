@@ -48,8 +48,8 @@ export const logs = defineRead({
     const isGone = isRefusal(read) && (read.code === "no-such-target" || read.code === "no-logs");
     if (!isGone || args.previous) return read;
     const max = args.grep === undefined ? (args.tail ?? defaultTail) : 1_000;
-    const wanted = { object: args.target, since: args.since, max, person, requestedAt };
-    const found = await readStoredLog({ clusters, systems, policy }, wanted);
+    const query = { object: args.target, since: args.since, max, person, requestedAt };
+    const found = await readStoredLog({ clusters, systems, policy }, query);
     if (found === null) return read;
     const { pod, others, text, more, server, warnings } = found;
     return {
@@ -110,7 +110,7 @@ export const logs = defineRead({
 
 const linesBeforeError = 20;
 
-/** The default number of lines, or more where those would not reach back to the error. */
+/** Returns the default number of lines, or more if those would not reach back to the error. */
 function tailWithError(lines: readonly string[]): number {
   const error = findLogError(lines);
   return Math.max(defaultTail, error === null ? 0 : lines.length - error.at + linesBeforeError);
@@ -118,7 +118,7 @@ function tailWithError(lines: readonly string[]): number {
 
 const shortenedNote = (count: number): string => `Of ${counted(count, "very long line")}, only the start was read.`;
 
-/** “No matching lines” is true only of the part that was read. */
+/** Says which part of the log was not searched, because “no matching lines” is true only of the part that was read. */
 function unsearchedNote({ text, more, shortened }: LogText, pattern: string | undefined): string {
   if (pattern === undefined) return "";
   const older = more ? ` Only its last ${counted(splitLines(text).length, "line")} could be searched.` : "";
@@ -146,14 +146,14 @@ function matchingLines(text: string, pattern: string | undefined): readonly stri
   }
 }
 
-interface Read extends Pick<LiveLog, "log" | "startedAt"> {
+interface LogCoverage extends Pick<LiveLog, "log" | "startedAt"> {
   readonly now: number;
   /** Numbers of lines: those that were read, those that match, and those in the answer. */
   readonly counts: { readonly read: number; readonly matching: number; readonly shown: number };
 }
 
 /** Says why the answer of `logs --since` covers less than the period that was asked for. */
-export function logGaps({ log, startedAt, now, counts }: Read, askedMs: number | undefined): readonly string[] {
+export function logGaps({ log, startedAt, now, counts }: LogCoverage, askedMs: number | undefined): readonly string[] {
   if (askedMs === undefined) return [];
   const less = `This covers less than the ${formatDuration(askedMs)} asked for`;
   if (counts.shown < counts.matching) return [`${less}: only the last ${counted(counts.shown, "line")} fit.`];

@@ -1,6 +1,6 @@
 // `pause`: pauses the rollout of a Deployment or an Argo Rollout, or suspends a CronJob.
-// A CronJob is also decided as `apply`, because a rule that allows `pause` was written about rollouts and not about
-// backups.
+// For a CronJob the policy must also allow `apply`, because rules that allow `pause` were written for rollouts and not
+// for backups.
 
 import { patchRollouts } from "../../changes/drafts/argo-rollout.ts";
 import { draft, formatObjectInProse, patchChange } from "../../changes/drafts/change.ts";
@@ -46,7 +46,7 @@ export const pause = defineChange({
     if (at(live.object, "spec", "paused") === true) {
       return refuse("already-so", `The rollout of ${name} is already paused.`, `To continue: \`/ops resume ${name}\``);
     }
-    const usual = draft({
+    const baseDraft = draft({
       title: `Pause the rollout of ${formatObjectInProse(live.ref)}`,
       changes: [patchChange(live, { spec: { paused: true } })],
       goals: [{ kind: "present", object: live.ref }],
@@ -54,6 +54,6 @@ export const pause = defineChange({
       ...factsOfPause(live),
       notes: ["Running pods keep running. You can't roll back until the rollout is resumed."],
     });
-    return isRollout(live.ref) ? pauseRollout(live, usual) : usual;
+    return isRollout(live.ref) ? pauseRollout(live, baseDraft) : baseDraft;
   },
 });

@@ -16,7 +16,7 @@ import { patchWorkloads } from "./rights/access.ts";
 import { templateFacts } from "./workloads/template-facts.ts";
 import { workloads } from "./workloads/workloads.ts";
 
-/** kubectl: pkg/polymorphichelpers/objectrestarter.go */
+/** The annotation that kubectl sets (pkg/polymorphichelpers/objectrestarter.go). */
 const annotation = "kubectl.kubernetes.io/restartedAt";
 
 export const restart = defineChange({
@@ -68,7 +68,7 @@ export const restart = defineChange({
       );
     }
     const facts = templateFacts(withPodTemplate(live));
-    const usual = draft({
+    const baseDraft = draft({
       title: `Restart ${formatObjectInProse(live.ref)}`,
       changes: [
         patchChange(live, { spec: { template: { metadata: { annotations: { [annotation]: restartedAt } } } } }),
@@ -78,6 +78,6 @@ export const restart = defineChange({
       ...facts,
       notes: [...rolloutGoalsAndNotes(live.object, live.ref).notes, ...facts.notes],
     });
-    return isRollout(live.ref) ? restartRollout(live, usual, restartedAt) : usual;
+    return isRollout(live.ref) ? restartRollout(live, baseDraft, restartedAt) : baseDraft;
   },
 });

@@ -49,7 +49,7 @@ export const resume = defineChange({
           `Nobody paused ${name} by hand.`,
           `To go past a pause step: \`/ops promote ${name}\``,
         );
-      // Argo CD's and Flux's users say “resume” for the end of a suspension.
+      // Users of Argo CD and Flux say “resume” when they mean `unsuspend`.
       const app = ownerClaims(live.object, live.ref).find(({ otherwise }) => otherwise === undefined);
       const place = `${live.ref.cluster}:${app?.namespace ? `${app.namespace}/` : ""}`;
       const hint =
@@ -58,13 +58,13 @@ export const resume = defineChange({
           : `If its app is suspended: \`/ops unsuspend ${place}${app.name}\``;
       return refuse("already-so", `The rollout of ${name} is not paused.`, hint);
     }
-    const usual = draft({
+    const baseDraft = draft({
       title: `Resume the rollout of ${formatObjectInProse(live.ref)}`,
       changes: [boundTo(patchChange(live, { spec: { paused: false } }), "spec.template")],
       goals: [{ kind: "rollout", object: live.ref }],
       undo: { kind: "command", invocation: { verb: "pause", args: { target: name } }, says: "Pause again" },
       ...templateFacts(withPodTemplate(live)),
     });
-    return isRollout(live.ref) ? resumeRollout(live, usual, commandContext) : usual;
+    return isRollout(live.ref) ? resumeRollout(live, baseDraft, commandContext) : baseDraft;
   },
 });

@@ -59,9 +59,9 @@ export const search = defineRead({
       endsText: "text",
     }),
     since: parsedFlag(since, withExample("search timeout checkout --since 2h", readSince)),
-    level: parsedFlag(level, (typed) => {
-      const found = logLevels.find((one) => one === typed.toLowerCase().replace(/^warning$/, "warn"));
-      return found ?? refuse("bad-argument", `There is no level “${typed}”.`, `Levels are ${logLevels.join(", ")}.`);
+    level: parsedFlag(level, (input) => {
+      const found = logLevels.find((name) => name === input.toLowerCase().replace(/^warning$/, "warn"));
+      return found ?? refuse("bad-argument", `There is no level “${input}”.`, `Levels are ${logLevels.join(", ")}.`);
     }),
     system: flag({ usage: "NAME", summary: "ask this log system, where there are several" }),
   },
@@ -72,8 +72,8 @@ export const search = defineRead({
     const namespace = targetNamespace(target);
     const { system } = server;
     if (namespace === null) {
-      const known = server.clusters.length === 0 ? [null] : server.clusters;
-      return known.map((cluster): SystemPlace => ({ kind: "system", system, cluster }));
+      const covered = server.clusters.length === 0 ? [null] : server.clusters;
+      return covered.map((cluster): SystemPlace => ({ kind: "system", system, cluster }));
     }
     const others = serverClusters(narrowToCluster(server.clusterScope, targetCluster(target)), clusters).filter(
       (cluster) => cluster !== targetCluster(target),
@@ -116,7 +116,7 @@ function targetNamespace(target: Target): string | null {
   return target.kind === "namespace" ? target.namespace : null;
 }
 
-/** Names the clusters that the lines are of, which need not be the target's alone. */
+/** Names the clusters that the lines come from, which may include others than the target's. */
 function formatWhere(target: Target, view: ClusterView): string {
   const cluster = targetCluster(target);
   if (cluster === null || !hasOtherCluster(view, cluster)) return whereText(target);
@@ -137,8 +137,8 @@ function whereText(target: Target): string {
   }
 }
 
-function readSince(typed: string): number | Refusal {
-  const ms = readDuration(typed);
+function readSince(input: string): number | Refusal {
+  const ms = readDuration(input);
   if (isRefusal(ms) || (ms >= 60_000 && ms <= maxSinceMs)) return ms;
-  return refuse("bad-argument", `“${typed}” can't be searched.`, "Give a time from 1m to 7d.");
+  return refuse("bad-argument", `“${input}” can't be searched.`, "Give a time from 1m to 7d.");
 }

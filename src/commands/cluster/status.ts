@@ -66,13 +66,13 @@ interface StatusFacts {
  * Merges in component health, which is some seconds old. A cluster that is shown live or is still loading is not
  * reported as down.
  */
-function withComponentHealth(looked: readonly ClusterStatus[], parts: readonly ComponentHealth[]): StatusFacts {
-  const partOf = (cluster: string) => parts.find(({ kind, name }) => kind === "cluster" && name === cluster);
-  const seen = looked.map((one) => {
-    const part = partOf(one.cluster);
-    return { ...one, isLoading: one.overview === null && (part === undefined || part.isLoading === true) };
+function withComponentHealth(results: readonly ClusterStatus[], parts: readonly ComponentHealth[]): StatusFacts {
+  const healthOf = (cluster: string) => parts.find(({ kind, name }) => kind === "cluster" && name === cluster);
+  const seen = results.map((entry) => {
+    const part = healthOf(entry.cluster);
+    return { ...entry, isLoading: entry.overview === null && (part === undefined || part.isLoading === true) };
   });
-  const live = new Set(seen.filter((one) => one.overview?.live === true).map((one) => one.cluster));
+  const live = new Set(seen.filter((entry) => entry.overview?.live === true).map((entry) => entry.cluster));
   return {
     seen,
     away: parts.filter((part) => part.isLoading !== true && !(part.kind === "cluster" && live.has(part.name))),
@@ -90,7 +90,7 @@ async function readStatuses(
 ): Promise<readonly ClusterStatus[] | Refusal> {
   const places = clusterScopes(ports.clusters, target);
   if (isRefusal(places)) return places;
-  const looked = await Promise.all(
+  const results = await Promise.all(
     places.map(async (place) => {
       const overview = await place.on.loadOverview(place.scope);
       if (overview === null || isRefusal(overview)) return { place, overview };
@@ -100,8 +100,10 @@ async function readStatuses(
       };
     }),
   );
-  const refused = looked.map(({ overview }) => overview).find((overview) => isRefusal(overview));
-  const seen = looked.flatMap(({ place, overview }) => (isRefusal(overview) ? [] : [toClusterStatus(place, overview)]));
+  const refused = results.map(({ overview }) => overview).find((overview) => isRefusal(overview));
+  const seen = results.flatMap(({ place, overview }) =>
+    isRefusal(overview) ? [] : [toClusterStatus(place, overview)],
+  );
   // With several clusters, show those that the person may see.
   return seen.length === 0 && refused !== undefined ? refused : seen;
 }

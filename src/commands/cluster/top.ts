@@ -53,18 +53,18 @@ export const top = defineRead({
         { kind: "text", icon: "info", text: [`The metrics API of ${cluster} has no data for ${args.what} yet.`] },
       ]);
     const total = new Map<string, { namespace: string | null; name: string; cpu: number; memory: number }>();
-    for (const one of usage) {
-      const key = `${one.namespace}/${one.name}`;
-      const sum = total.get(key) ?? { namespace: one.namespace, name: one.name, cpu: 0, memory: 0 };
-      total.set(key, { ...sum, cpu: sum.cpu + one.cpuMillicores, memory: sum.memory + one.memoryBytes });
+    for (const entry of usage) {
+      const key = `${entry.namespace}/${entry.name}`;
+      const sum = total.get(key) ?? { namespace: entry.namespace, name: entry.name, cpu: 0, memory: 0 };
+      total.set(key, { ...sum, cpu: sum.cpu + entry.cpuMillicores, memory: sum.memory + entry.memoryBytes });
     }
     const rows = [...total.values()]
       .sort((a, b) => b.cpu - a.cpu)
-      .map((one) => [
-        ...(one.namespace === null ? [] : [one.namespace]),
-        one.name,
-        `${one.cpu}m`,
-        formatMebibytes(one.memory),
+      .map((entry) => [
+        ...(entry.namespace === null ? [] : [entry.namespace]),
+        entry.name,
+        `${entry.cpu}m`,
+        formatMebibytes(entry.memory),
       ]);
     const columns = [...(args.what === "pods" ? ["NAMESPACE"] : []), "NAME", "CPU", "MEMORY"];
     const namespace = chooseNamespace(args);

@@ -41,24 +41,24 @@ export const traces = defineRead({
     instance: flag({ usage: "NAME", summary: "ask the server of this name, where there are several" }),
   },
   needs: ["clusters", "systems"],
-  looksAt: async ({ clusters, systems }, { namespace, ...asked }) => {
-    const server = traceServerFor(systems, asked);
+  looksAt: async ({ clusters, systems }, { namespace, ...flags }) => {
+    const server = traceServerFor(systems, flags);
     if (isRefusal(server)) return server;
     if (namespace !== undefined)
-      return serverClusters(narrowToCluster(server.clusterScope, asked.cluster ?? null), clusters).map(
+      return serverClusters(narrowToCluster(server.clusterScope, flags.cluster ?? null), clusters).map(
         (cluster): SystemPlace => {
           return { kind: "system", system: server.system, cluster, of: { kind: "namespace", cluster, namespace } };
         },
       );
-    const known = server.clusters.length === 0 ? [null] : server.clusters;
-    return known.map((cluster): SystemPlace => ({ kind: "system", system: server.system, cluster }));
+    const covered = server.clusters.length === 0 ? [null] : server.clusters;
+    return covered.map((cluster): SystemPlace => ({ kind: "system", system: server.system, cluster }));
   },
   observe: async ({ clusters, systems }, args, { person, requestedAt }) => {
     const server = traceServerFor(systems, args);
     if (isRefusal(server)) return server;
     const { operation = null, namespace = null, since: time = defaultSinceMs } = args;
     const range = { fromMs: requestedAt - time, untilMs: requestedAt };
-    const service = namespace === null ? await serviceNamed(server, args.service, range) : args.service;
+    const service = namespace === null ? await findService(server, args.service, range) : args.service;
     if (isRefusal(service)) return service;
     const view = narrowToCluster(server.clusterScope, args.cluster ?? null);
     const refused = namespace === null ? null : await checkLogAccess(clusters, view, { person, namespace });
@@ -89,21 +89,21 @@ export const traces = defineRead({
 });
 
 /** Call it only for a person who may see all traces, because the refusal reveals service names. */
-async function serviceNamed(
-  { traces: kept, title }: TraceServer,
-  typed: string,
+async function findService(
+  { traces: store, title }: TraceServer,
+  input: string,
   range: { readonly fromMs: number; readonly untilMs: number },
 ): Promise<string | Refusal> {
-  const known = await trackWait(title, kept.services(range));
+  const known = await trackWait(title, store.services(range));
   if (isRefusal(known)) return known;
-  const same = known.find((name) => name === typed) ?? known.find((name) => name.toLowerCase() === typed.toLowerCase());
+  const same = known.find((name) => name === input) ?? known.find((name) => name.toLowerCase() === input.toLowerCase());
   if (same !== undefined) return same;
-  const near = nearest(typed, known);
+  const near = nearest(input, known);
   const commands = near.map((name) => `traces ${/\s/.test(name) ? `"${name}"` : name}`);
   const examples = known.slice(0, 5).join(", ");
   return refuse(
     "no-such-target",
-    `${title} knows no service “${typed}”.`,
+    `${title} knows no service “${input}”.`,
     near.length > 0
       ? `Type ${orCommands(commands)}.`
       : examples === ""
@@ -132,9 +132,9 @@ function traceServerFor(
   { cluster = null, instance, system }: ServerQuery,
 ): TraceServer | Refusal {
   const all = systems.traces();
-  const ofSort = all.filter((one) => one.system === system);
-  const sort = { title: "trace system", known: "jaeger, zipkin or tempo" };
-  return ofSort.length > 0
-    ? serverFor(ofSort, { cluster, named: instance }, sort)
-    : serverFor(all, { cluster, named: system ?? instance }, sort);
+  const sameType = all.filter((server) => server.system === system);
+  const systemType = { title: "trace system", known: "jaeger, zipkin or tempo" };
+  return sameType.length > 0
+    ? serverFor(sameType, { cluster, named: instance }, systemType)
+    : serverFor(all, { cluster, named: system ?? instance }, systemType);
 }

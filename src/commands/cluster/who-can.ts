@@ -15,7 +15,7 @@ import { readRbac } from "./rights/read-rbac.ts";
 const kindParam = { usage: "KIND[/NAME]", summary: "the kind, with a name or a subresource: secrets/db, pods/exec" };
 
 interface Facts extends Holders {
-  /** `delete pods in shop on production` */
+  /** The action in question, such as `delete pods in shop on production`. */
   readonly what: string;
   readonly unread: readonly string[];
 }
@@ -34,7 +34,7 @@ export const whoCan = defineRead({
   examples: ["who-can delete pods -n shop", "who-can create pods/exec -n shop", "who-can patch nodes"],
   params: {
     verb: word({ usage: "VERB", summary: "as in RBAC: get, list, create, patch, delete, …" }),
-    kind: parsedWord(kindParam, readNamed),
+    kind: parsedWord(kindParam, parseResource),
     cluster: flag({ usage: "CLUSTER", summary: "which cluster" }),
     namespace: flag({ usage: "NAMESPACE", summary: "which namespace; all if left out" }),
   },
@@ -51,17 +51,20 @@ export const whoCan = defineRead({
     if (isRefusal(kind)) {
       const { part } = args.kind;
       const where = namespace === null ? "" : ` -n ${namespace}`;
-      return withKindChoices(kind, (one) => `who-can ${verb} ${one}${part === undefined ? "" : `/${part}`}${where}`);
+      return withKindChoices(
+        kind,
+        (choice) => `who-can ${verb} ${choice}${part === undefined ? "" : `/${part}`}${where}`,
+      );
     }
     const place = kind.namespaced ? namespace : null;
-    const read = await readRbac(cluster, { namespace: place, isWide: !kind.namespaced });
-    if (isRefusal(read)) return read;
+    const rbac = await readRbac(cluster, { namespace: place, isWide: !kind.namespaced });
+    if (isRefusal(rbac)) return rbac;
     const missing = place === null ? null : await checkNamespace(cluster, place);
     if (missing?.code === "no-such-namespace") return missing;
     const access = accessTo(kind, args.kind.part, { verb: verb.toLowerCase(), namespace: place });
     const inside = place === null ? "" : ` in ${place}`;
     const what = `${access.verb} ${args.kind.part === undefined ? kind.resource : `${kind.resource}/${args.kind.part}`}${inside} on ${cluster.info.name}`;
-    return { ...findHolders(access, read.bindings, read.roles), what, unread: read.unread };
+    return { ...findHolders(access, rbac.bindings, rbac.roles), what, unread: rbac.unread };
   },
   answer: ({ holders, what, unread, unknownRoles }) => {
     const title = holders.length === 0 ? `No binding lets anybody ${what}.` : `Who can ${what}`;
@@ -85,21 +88,21 @@ export const whoCan = defineRead({
 const byPlace = (a: Holder, b: Holder): number => (a.namespace ?? "").localeCompare(b.namespace ?? "");
 
 function renderRow({ kind, name, namespace, binding, role }: Holder): readonly string[] {
-  const by = binding === role ? binding : `${binding} (role ${role})`;
-  return [`${kind} ${name}`, namespace ?? "whole cluster", by];
+  const source = binding === role ? binding : `${binding} (role ${role})`;
+  return [`${kind} ${name}`, namespace ?? "whole cluster", source];
 }
 
 /** The word after the kind is a subresource if the kind has one of that name. */
 function accessTo(
   { group, resource, subresources }: Kind,
   part: string | undefined,
-  asked: Pick<Access, "verb" | "namespace">,
+  action: Pick<Access, "verb" | "namespace">,
 ): Access {
   const named = part === undefined ? {} : subresources.includes(part) ? { subresource: part } : { name: part };
-  return { group, resource, ...named, ...asked };
+  return { group, resource, ...named, ...action };
 }
 
-function readNamed(text: string): NamedResource | Refusal {
+function parseResource(text: string): NamedResource | Refusal {
   const [kind = "", part, ...others] = text.split("/");
   if (kind !== "" && part !== "" && others.length === 0) return { kind, part };
   return refuse(

@@ -7,11 +7,11 @@ import { nameOf } from "./named.ts";
 export function waitingInit(pod: KubeObject): Json | undefined {
   if (textAt(pod, "status", "phase") !== "Pending") return undefined;
   const running = listAt(pod, "status", "initContainerStatuses")
-    .filter((one) => at(one, "state", "running") !== undefined)
-    .map((one) => textAt(one, "name"));
-  // A sidecar among them is meant to run on.
+    .filter((status) => at(status, "state", "running") !== undefined)
+    .map((status) => textAt(status, "name"));
+  // Sidecars are skipped, because they are meant to keep running.
   return listAt(pod, "spec", "initContainers").find(
-    (one) => running.includes(textAt(one, "name")) && textAt(one, "restartPolicy") !== "Always",
+    (container) => running.includes(textAt(container, "name")) && textAt(container, "restartPolicy") !== "Always",
   );
 }
 
@@ -23,9 +23,11 @@ export function isAwaited(job: KubeObject, pod: KubeObject): boolean {
   const [{ namespace, name }, init] = [nameOf(job), waitingInit(pod)];
   if (init === undefined || nameOf(pod).namespace !== namespace) return false;
   if (JSON.stringify([at(init, "command"), at(init, "args"), at(init, "env")]).includes(name)) return true;
-  const ours = listAt(pod, "spec", "containers").map(containerCommand);
-  return listAt(job, "spec", "template", "spec", "containers").some((one) => ours.includes(containerCommand(one)));
+  const podImages = listAt(pod, "spec", "containers").map(imageRepository);
+  return listAt(job, "spec", "template", "spec", "containers").some((container) =>
+    podImages.includes(imageRepository(container)),
+  );
 }
 
-/** An image without its tag and digest. */
-const containerCommand = (container: Json): string => textAt(container, "image").replace(/@.*$|:[^:/]*$/, "");
+/** Returns the container's image without its tag and digest. */
+const imageRepository = (container: Json): string => textAt(container, "image").replace(/@.*$|:[^:/]*$/, "");

@@ -9,8 +9,8 @@ import { momentAt } from "../../kubernetes/health/times.ts";
 import { nameOf, type ObjectName } from "./named.ts";
 import { ingressServiceNames, labelKeys, type Snapshot, selects, soughtLabel, templateLabels } from "./snapshot.ts";
 
-export const inSameNamespace = (one: KubeObject, other: KubeObject): boolean =>
-  nameOf(one).namespace === nameOf(other).namespace;
+export const inSameNamespace = (object: KubeObject, other: KubeObject): boolean =>
+  nameOf(object).namespace === nameOf(other).namespace;
 
 const podsByLabel = memoizeWeak((snapshot: Snapshot): ReadonlyMap<string, readonly KubeObject[]> => {
   const labelled = snapshot
@@ -22,16 +22,19 @@ const podsByLabel = memoizeWeak((snapshot: Snapshot): ReadonlyMap<string, readon
   );
 });
 
-/** A service's pods, as far as they were read. */
+/** Returns a service's pods, among those that were read. */
 export const podsBehind = (snapshot: Snapshot, service: KubeObject): readonly KubeObject[] =>
   (podsByLabel(snapshot).get(soughtLabel(service)) ?? []).filter((pod) => selects(service, labelsOf(pod)));
 
 const workloadsByNamespace = memoizeWeak((snapshot: Snapshot) =>
-  Map.groupBy(["Deployment", "StatefulSet", "DaemonSet"].flatMap(snapshot.all), (one) => nameOf(one).namespace),
+  Map.groupBy(
+    ["Deployment", "StatefulSet", "DaemonSet"].flatMap(snapshot.all),
+    (workload) => nameOf(workload).namespace,
+  ),
 );
 
-export const namespaceWorkloads = (snapshot: Snapshot, beside: KubeObject): readonly KubeObject[] =>
-  workloadsByNamespace(snapshot).get(nameOf(beside).namespace) ?? [];
+export const namespaceWorkloads = (snapshot: Snapshot, object: KubeObject): readonly KubeObject[] =>
+  workloadsByNamespace(snapshot).get(nameOf(object).namespace) ?? [];
 
 const slicesByService = memoizeWeak((snapshot: Snapshot) =>
   Map.groupBy(
@@ -68,17 +71,17 @@ export function reachedBy(
   const { namespace } = nameOf(ingress);
   const services = names
     .map((name) => snapshot.get({ kind: "Service", namespace, name }))
-    .filter((one) => one !== undefined);
+    .filter((service) => service !== undefined);
   const workloads = services.flatMap((service) => workloadsBehind(snapshot, service)).map(nameOf);
   const unique = new Map(workloads.map((workload) => [`${workload.kind} ${workload.name}`, workload]));
   return [nameOf(ingress), ...[...unique.values()].toSorted((a, b) => (a.name < b.name ? -1 : 1))];
 }
 
 export const portsIn = (pod: KubeObject): readonly Json[] =>
-  listContainers(pod.spec, "app-first").flatMap((one) => listAt(one, "ports"));
+  listContainers(pod.spec, "app-first").flatMap((container) => listAt(container, "ports"));
 
 export interface Port {
-  /** 0 for a name that no container has. */
+  /** 0 if the port is given by a name that no container declares. */
   readonly number: number;
   readonly name: string;
   readonly protocol: string;
@@ -86,20 +89,24 @@ export interface Port {
 
 export const portProtocol = (port: Json | undefined): string => textAt(port, "protocol") || "TCP";
 
-/** The number and the name under which a container listens to a service's port. */
+/** Returns the number and name of the container port that a service's port leads to. */
 export function targetPort(pod: KubeObject, port: Json): Port {
   const target = at(port, "targetPort") ?? at(port, "port");
-  const declared = portsIn(pod).find((one) => [at(one, "name"), at(one, "containerPort")].includes(target));
+  const declared = portsIn(pod).find((candidate) =>
+    [at(candidate, "name"), at(candidate, "containerPort")].includes(target),
+  );
   const number = typeof target === "number" ? target : numberAt(declared, 0, "containerPort");
   return { number, name: textAt(declared, "name"), protocol: portProtocol(port) };
 }
 
-/** The ingresses and routes that lead to a service. */
+/** Returns the ingresses and routes that lead to a service. */
 export const findEntrances = (snapshot: Snapshot, service: KubeObject): readonly ObjectName[] =>
   snapshot.dependents(nameOf(service)).filter(({ kind }) => kind === "Ingress" || kind.endsWith("Route"));
 
-/** The workloads that a service leads to, by their pods or their templates. */
+/** Returns the workloads that a service selects, by their pods or their templates. */
 export function workloadsBehind(snapshot: Snapshot, service: KubeObject): readonly KubeObject[] {
-  const meant = namespaceWorkloads(snapshot, service).filter((one) => selects(service, templateLabels(one)));
-  return [...new Set([...podsBehind(snapshot, service).map(snapshot.workload), ...meant])];
+  const selected = namespaceWorkloads(snapshot, service).filter((workload) =>
+    selects(service, templateLabels(workload)),
+  );
+  return [...new Set([...podsBehind(snapshot, service).map(snapshot.workload), ...selected])];
 }

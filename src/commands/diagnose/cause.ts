@@ -2,7 +2,7 @@
 import type { Finding } from "./finding.ts";
 import type { Snapshot } from "./snapshot.ts";
 
-/** In the order in which problems spread: a finding can explain findings in later layers, never in earlier ones. */
+/** Layers are in the order in which problems spread: a finding can explain findings in later layers, never in earlier ones. */
 export const layers = [
   "control plane",
   "node",
@@ -28,11 +28,11 @@ export interface Cause {
   readonly layer: Layer;
   /** Nothing fails because of it yet. It is shown in a small line, and below weight 50 only with --why. */
   readonly isRisk?: true;
-  /** It is reported only about a workload that no other finding reaches. */
+  /** It is reported only for a workload that no other finding affects. */
   readonly isFallback?: true;
   /** It remains after its own cause is fixed, so its sentence and steps are shown with that cause. */
   readonly outlastsCause?: true;
-  /** The layers that can cause it, if not every earlier one can: no crash makes a certificate expire. */
+  /** The layers that can cause it; all earlier ones by default. For example, no crash makes a certificate expire. */
   readonly comesFrom?: readonly Layer[];
   /** `means`, `shownBy` and `fix` are for the docs page of causes, a sentence or two each. */
   readonly means: string;

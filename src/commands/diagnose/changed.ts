@@ -8,11 +8,11 @@ import type { Evidence } from "./finding.ts";
 /** A change up to this long before the problem may have caused it. */
 const shortlyMs = 30 * minuteMs;
 
-/** The last change by hand or by a tool, if it came shortly before `since`; nothing otherwise. */
+/** Returns the object's last change as evidence, but only if it came shortly before `since`. */
 export function recentChangeEvidence(object: KubeObject, since: number | null): readonly Evidence[] {
   const changes = listAt(object, "metadata", "managedFields")
-    .filter((one) => textAt(one, "subresource") === "")
-    .map((one) => ({ at: momentAt(one, "time") ?? 0, by: textAt(one, "manager") }));
+    .filter((entry) => textAt(entry, "subresource") === "")
+    .map((entry) => ({ at: momentAt(entry, "time") ?? 0, by: textAt(entry, "manager") }));
   const last = changes.toSorted((a, b) => b.at - a.at || (a.by < b.by ? -1 : 1))[0];
   // An object's creator is its first manager. The two times are whole seconds, and may differ by one.
   if (last === undefined || last.at <= (momentAt(object, "metadata", "creationTimestamp") ?? 0) + 1_000) return [];
@@ -20,7 +20,7 @@ export function recentChangeEvidence(object: KubeObject, since: number | null): 
   return before === null ? [] : [{ message: `${last.by} changed it ${before}.`, weight: 10 }];
 }
 
-/** “4 minutes before”; null where it was later, or too long ago. */
+/** Returns a phrase such as “4 minutes before”; null if `at` is after `since`, or too long before it. */
 export function minutesBefore(at: number, since: number | null): string | null {
   if (since === null || at > since || since - at > shortlyMs) return null;
   const minutes = Math.round((since - at) / minuteMs);

@@ -8,7 +8,7 @@ import type { Snapshot } from "./snapshot.ts";
 /** These kinds fail whenever the workload behind them does, so that is not worth reporting. */
 const entrances = ["Service", "Ingress"];
 
-/** A sentence about pods does not name their workload. */
+/** A message about pods does not name their workload, so the name is added for these kinds. */
 const workloads = ["Deployment", "StatefulSet", "DaemonSet", "Rollout", "Job", "CronJob", "Pod"];
 
 /** Slack shows three lines of evidence. */

@@ -16,7 +16,7 @@ export interface UncreatedPods {
   readonly reported: string;
   readonly since: number | null;
   readonly missing: number;
-  /** The release whose pods are refused, if it began with it and changed what the refusal depends on. */
+  /** Returns the release whose pods are refused, if the refusal began with it and depends on a field that it changed. */
   readonly release: (dependsOn?: DependsOn) => Release | null;
 }
 
@@ -33,24 +33,24 @@ export function findUncreated(snapshot: Snapshot): readonly UncreatedPods[] {
       const release = (dependsOn?: DependsOn) => replicaSetRelease(snapshot, controller, refusal.since, dependsOn);
       return [{ ...refusal, missing, workload: snapshot.workload(controller), release }];
     });
-  const known = new Set(found.map(({ workload }) => workload));
-  // A Deployment repeats what its ReplicaSets say, which may not have been read.
-  const alone = snapshot.all("Deployment").flatMap((workload): readonly UncreatedPods[] => {
-    const failure = known.has(workload) ? null : conditionIn(workload, "ReplicaFailure");
+  const covered = new Set(found.map(({ workload }) => workload));
+  // A Deployment repeats the condition of its ReplicaSets, which helps if those were not read.
+  const fromDeployments = snapshot.all("Deployment").flatMap((workload): readonly UncreatedPods[] => {
+    const failure = covered.has(workload) ? null : conditionIn(workload, "ReplicaFailure");
     if (failure?.isTrue !== true || failure.message === "") return [];
     return [{ workload, reported: failure.message, since: failure.since, missing: 1, release: () => null }];
   });
-  return [...found, ...alone];
+  return [...found, ...fromDeployments];
 }
 
 function missingPodCount(controller: KubeObject): number {
   switch (textAt(controller, "kind")) {
     case "DaemonSet": {
-      const [wanted, there] = [
+      const [wanted, current] = [
         ["status", "desiredNumberScheduled"],
         ["status", "currentNumberScheduled"],
       ] as const;
-      return numberAt(controller, 0, ...wanted) - numberAt(controller, 0, ...there);
+      return numberAt(controller, 0, ...wanted) - numberAt(controller, 0, ...current);
     }
     case "CronJob":
       return at(controller, "spec", "suspend") === true ? 0 : 1;
@@ -70,7 +70,7 @@ function missingPodCount(controller: KubeObject): number {
 function findRefusal(snapshot: Snapshot, controller: KubeObject): Pick<UncreatedPods, "reported" | "since"> | null {
   const failure = conditionIn(controller, "ReplicaFailure");
   const scheduled = momentAt(controller, "status", "lastScheduleTime") ?? 0;
-  const told = snapshot
+  const events = snapshot
     .events(nameOf(controller))
     .filter((event) => textAt(event, "reason") === "FailedCreate" && snapshot.at - lastSeen(event) < retryMs)
     // The problem is over if the CronJob has started a Job since. A CronJob that finds its Job already there has
@@ -79,9 +79,9 @@ function findRefusal(snapshot: Snapshot, controller: KubeObject): Pick<Uncreated
       (event) =>
         lastSeen(event) > scheduled && !/^Error creating job: .* already exists/.test(textAt(event, "message")),
     );
-  const since = earliest([...told.map(firstSeen), failure?.since ?? null]);
+  const since = earliest([...events.map(firstSeen), failure?.since ?? null]);
   if (failure?.isTrue === true && failure.message !== "") return { reported: failure.message, since };
-  const [last] = told;
+  const [last] = events;
   return last === undefined ? null : { reported: stripControllerPrefix(textAt(last, "message")), since };
 }
 

@@ -10,7 +10,7 @@ import { failuresOf, isDeletionHeld, isWorking } from "./custom/status.ts";
 export const isCustomApi = (apiVersion: string): boolean =>
   apiVersion.includes("/") && !isBuiltInGroup(apiVersion.split("/")[0] ?? "");
 
-/** OpenKruise has a kind of the same name. */
+/** Also checks the API group, because OpenKruise has a kind of the same name. */
 export const isArgoRollout = (object: KubeObject): boolean =>
   object.kind === "Rollout" && textAt(object, "apiVersion").startsWith("argoproj.io/");
 
@@ -21,6 +21,6 @@ export const isArgoRollout = (object: KubeObject): boolean =>
 export const reportsOwnState = (object: KubeObject): boolean =>
   isCustomApi(textAt(object, "apiVersion")) && !textAt(object, "apiVersion").startsWith(`${sparkGroup}/`);
 
-/** Without evidence either way, “looks well” would be a guess. */
+/** Tests whether the status shows health or failure. Without either, calling the object healthy would be a guess. */
 export const isJudgeable = (object: KubeObject, now: number): boolean =>
   isWorking(object) || isDeletionHeld(object, now) || failuresOf(object).length > 0 || isRoute(object);

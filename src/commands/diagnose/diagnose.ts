@@ -32,7 +32,7 @@ export interface Diagnosis extends Pick<Facts, "at" | "target" | "unread"> {
   /** The entries of `unread` that mark where the gathering stopped by design. */
   readonly stopped: readonly string[];
   readonly since: number | null;
-  /** The likeliest first. */
+  /** The most likely cause comes first. */
   readonly causes: readonly RootCause[];
   /** Things that may fail later. */
   readonly risks: readonly RankedFinding[];
@@ -57,19 +57,27 @@ export function diagnose(facts: Facts, causes = known): Diagnosis {
       return [cause, { ...withChanges(snapshot, facts, finding), next, cause: cause.slug }] as const;
     }),
   );
-  const harmed = all.flatMap(([{ isRisk, isFallback }, one]) => (isRisk || isFallback ? [] : one.harmed));
+  const harmed = all.flatMap(([{ isRisk, isFallback }, finding]) => (isRisk || isFallback ? [] : finding.harmed));
   const reached = all.some(([{ isFallback }]) => isFallback) ? affectedKeys(snapshot, { harmed }) : null;
   const found = all.filter(([{ isFallback }, { object }]) => !isFallback || reached?.has(objectKey(object)) !== true);
   // Findings that are unrelated to the target are dropped, however severe.
   const isRelevant = (finding: Finding): boolean =>
     isAbout(snapshot, { ...finding, reach: affectedKeys(snapshot, finding) });
-  const about = withUpstream(snapshot, rankFindings(snapshot, found))
-    .map((one) => ({ ...one, explains: one.explains.filter(isRelevant), isRisk: one.isRisk || isSilenced(facts, one) }))
-    .filter((one) => isRelevant(one) || one.explains.length > 0)
-    .map((one) => withConsequence(snapshot, causes, one));
-  const roots = about
+  const relevant = withUpstream(snapshot, rankFindings(snapshot, found))
+    .map((finding) => ({
+      ...finding,
+      explains: finding.explains.filter(isRelevant),
+      isRisk: finding.isRisk || isSilenced(facts, finding),
+    }))
+    .filter((finding) => isRelevant(finding) || finding.explains.length > 0)
+    .map((finding) => withConsequence(snapshot, causes, finding));
+  const roots = relevant
     .filter(({ isRisk }) => !isRisk)
-    .map((one) => ({ ...one, ...findAffected(snapshot, one), harms: findHarms(snapshot, withEffects(one)) }));
+    .map((finding) => ({
+      ...finding,
+      ...findAffected(snapshot, finding),
+      harms: findHarms(snapshot, withEffects(finding)),
+    }));
   const [first, second] = roots;
   const isSure =
     first !== undefined && first.weight >= minProvenWeight && (second === undefined || !isRival(first, second));
@@ -82,8 +90,8 @@ export function diagnose(facts: Facts, causes = known): Diagnosis {
     since: first === undefined ? null : earliest([first, ...first.explains].map(({ since }) => since)),
     causes: roots,
     isRecovering: roots.length > 0 && roots.every(({ harms }) => isRecovering(harms)),
-    risks: about.filter(({ isRisk }) => isRisk).toSorted((a, b) => b.weight - a.weight),
-    unaffected: first === undefined ? [] : listUnaffected(snapshot, facts.neighbours, about.flatMap(withEffects)),
+    risks: relevant.filter(({ isRisk }) => isRisk).toSorted((a, b) => b.weight - a.weight),
+    unaffected: first === undefined ? [] : listUnaffected(snapshot, facts.neighbours, relevant.flatMap(withEffects)),
     rollout: rolloutStatusText(snapshot),
     lookedAt: countByKind(facts),
   };
@@ -125,14 +133,14 @@ const isRival = (first: RankedFinding, second: RankedFinding): boolean =>
 function countByKind({ objects }: Facts): Readonly<Record<string, number>> {
   const kinds = objects.map((object) => String(object.kind)).filter((kind) => kind !== "Event");
   return Object.fromEntries(
-    [...new Set(kinds)].sort().map((kind) => [kind, kinds.filter((one) => one === kind).length]),
+    [...new Set(kinds)].sort().map((kind) => [kind, kinds.filter((other) => other === kind).length]),
   );
 }
 
 interface Affected {
   /** The object to fix. A pod is represented by its workload. */
   readonly subject: ObjectName;
-  /** Also pods without a controller. */
+  /** This includes pods without a controller. */
   readonly workloads: readonly ObjectName[];
   readonly entrances: readonly ObjectName[];
 }
@@ -140,20 +148,22 @@ interface Affected {
 const workloadKinds = ["Pod", "Deployment", "StatefulSet", "DaemonSet", "Rollout", "ReplicaSet"];
 const entranceKinds = /^(?:Service|Ingress|\w+Route)$/;
 
-/** Lists the workloads and entrances that a root cause takes down, with names that outlast their pods. */
+/** Lists the workloads, services, ingresses and routes that a root cause affects. Pods are named by their workload. */
 function findAffected(snapshot: Snapshot, root: RankedFinding): Affected {
-  const lasting = (named: ObjectName): ObjectName => {
+  const stableName = (named: ObjectName): ObjectName => {
     const pod = named.kind === "Pod" ? snapshot.get(named) : undefined;
     const [kind = "", name] = pod === undefined ? [] : podWorkloadKey(pod).split("/");
     return name === undefined ? named : { kind, namespace: named.namespace, name };
   };
-  const harmed = [root, ...root.explains].flatMap((one) => one.harmed);
+  const harmed = [root, ...root.explains].flatMap((finding) => finding.harmed);
   return {
-    subject: lasting(root.object),
-    workloads: unique(harmed.filter(({ kind }) => workloadKinds.includes(kind)).map(lasting)),
+    subject: stableName(root.object),
+    workloads: unique(harmed.filter(({ kind }) => workloadKinds.includes(kind)).map(stableName)),
     entrances: unique(root.explains.map(({ object }) => object).filter(({ kind }) => entranceKinds.test(kind))),
   };
 }
 
 const unique = (all: readonly ObjectName[]): readonly ObjectName[] =>
-  [...new Map(all.map((one) => [objectKey(one), one]))].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, one]) => one);
+  [...new Map(all.map((entry) => [objectKey(entry), entry]))]
+    .sort(([a], [b]) => (a < b ? -1 : 1))
+    .map(([, entry]) => entry);

@@ -1,4 +1,4 @@
-// Types for the facts that are read about a target: the only input of a diagnosis.
+// Defines the facts that are read about a target. They are the only input of a diagnosis.
 import type { KubeObject } from "../../core/kube/kube.ts";
 import type { PodPast } from "../../core/kube/pod-past.ts";
 import type { SignalResult } from "../../core/ports/signals.ts";

@@ -1,4 +1,4 @@
-// Types for a diagnosis finding: its cause, its evidence and the next steps.
+// Defines a finding of a diagnosis: its cause, its evidence and the next steps.
 import type { BlamedRelease } from "../../core/messages/message.ts";
 import type { ObjectName } from "./named.ts";
 

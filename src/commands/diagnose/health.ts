@@ -1,4 +1,4 @@
-// Gives the causes of a diagnosis the shared judgement of each workload's health.
+// Judges each workload's health once, for all causes of a diagnosis to share.
 import { memoizeWeak } from "../../core/async/memoize.ts";
 import type { KubeObject } from "../../core/kube/kube.ts";
 import { judgeIn } from "../../kubernetes/health/judge.ts";
@@ -7,7 +7,7 @@ import type { Finding } from "./finding.ts";
 import { nameOf, type ObjectName, objectKey } from "./named.ts";
 import type { Snapshot } from "./snapshot.ts";
 
-/** Their pods are meant to keep running. Jobs and single runs have causes of their own. */
+/** The pods of these kinds are meant to keep running. Jobs and single runs have causes of their own. */
 const servingKinds = ["Deployment", "StatefulSet", "DaemonSet", "Rollout"];
 
 export const servingWorkloads = (snapshot: Snapshot): readonly KubeObject[] => servingKinds.flatMap(snapshot.all);
@@ -45,11 +45,11 @@ export interface Harm {
 }
 
 export function findHarms(snapshot: Snapshot, findings: readonly Pick<Finding, "harmed">[]): readonly Harm[] {
-  const named = new Map(findings.flatMap(({ harmed }) => harmed).map((one) => [objectKey(one), one]));
+  const named = new Map(findings.flatMap(({ harmed }) => harmed).map((ref) => [objectKey(ref), ref]));
   const objects = [...named.values()]
     .filter(({ kind }) => kind === "Pod" || servingKinds.includes(kind))
     .map(snapshot.get)
-    .filter((one) => one !== undefined);
+    .filter((object) => object !== undefined);
   const counts = (symptom: Symptom): boolean => symptom.isPresent || symptom.level !== "noted";
   return [...new Set(objects.map(snapshot.workload))].map((workload) => {
     const health = workloadHealth(snapshot, workload);
@@ -60,6 +60,6 @@ export function findHarms(snapshot: Snapshot, findings: readonly Pick<Finding, "
   });
 }
 
-/** All harmed pods are ready, and have run past the time of their next expected failure. */
+/** Tests whether all harmed pods are ready and have run past the time of their next expected failure. */
 export const isRecovering = (harms: readonly Harm[]): boolean =>
   harms.some(({ symptoms }) => symptoms.length > 0) && harms.every(({ health }) => health.state === "recovering");

@@ -12,7 +12,7 @@ const lasting = [
   /AnalysisException: cannot resolve|is bigger than spark\.driver\.maxResultSize|Task not serializable|NotSerializableException/,
 ];
 
-/** An unknown error may pass. */
+/** An unknown error counts as transient. */
 export const isLasting = (reason: string): boolean => lasting.some((pattern) => pattern.test(reason));
 
 export const correctFirst: Next = {

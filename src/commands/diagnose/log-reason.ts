@@ -11,7 +11,7 @@ export const logPreface = "Its log says: ";
 
 /** Spark names a misspelt column and the right ones in about 200 characters. */
 const maxReasonLength = 240;
-/** Far more than all wrappers and the reason together, so a secret that this cuts is never shown. */
+/** This is far longer than all wrappers and the reason together, so a secret that is cut at this length is never shown. */
 const redactedLength = 12_000;
 const maxWrappers = 10;
 
@@ -20,7 +20,7 @@ const wrapper = new RegExp(
   `^(?:${[
     /: |Caused by: |\[cause\]: |---> |Uncaught |Unhandled exception\. |Exception in thread "[^"]{0,100}" /,
     /(?:error|fatal|panic): |Error: |PHP Fatal error: |thread '[^']{0,100}'(?: \(\d+\))? panicked at \S{1,200}: /,
-    // An exception that only quotes another one, and the package of any.
+    // These match an exception that only quotes another one, and the package name of any exception.
     /(?:[\w$.]{0,200}\.)?(?:SparkException: |\w{1,80}Exception: (?=[\w$.]{1,200}(?:Exception|Error): ))/,
     /(?:[a-z_][\w$]{0,40}\.){1,12}(?=[A-Z][\w$]*(?::|$))/,
     /Job aborted due to stage failure: |Task \d+ in stage [\d.]+ failed \d+ times, most recent failure: /,
@@ -36,7 +36,7 @@ export function findExitReason(log: string): string {
   return found === null ? "" : shorten(found.text);
 }
 
-/** The last line, whatever it says; "" for an empty log. */
+/** Returns the last line, whatever it says; "" for an empty log. */
 export function lastLogLine(log: string): string {
   const last = withoutColours(log).trimEnd().split("\n").at(-1) ?? "";
   return shorten(readLogLine(last).text || last);

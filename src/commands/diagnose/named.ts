@@ -19,7 +19,7 @@ export const nameOf = memoizeWeak(
   }),
 );
 
-/** `Pod shop/checkout-abc`: the same for the same object. */
+/** Returns a key that identifies the object, such as `Pod shop/checkout-abc`. */
 export const objectKey = ({ kind, namespace, name }: ObjectName): string =>
   `${kind} ${namespace === "" ? name : `${namespace}/${name}`}`;
 

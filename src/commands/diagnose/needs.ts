@@ -12,26 +12,26 @@ export function podDependencies(pod: KubeObject): readonly PodDependency[] {
   const containers = listContainers(spec, "init-first");
   const from = [
     ...containers.flatMap((container) => listAt(container, "envFrom")),
-    ...containers.flatMap((container) => listAt(container, "env")).map((one) => at(one, "valueFrom") ?? null),
+    ...containers.flatMap((container) => listAt(container, "env")).map((variable) => at(variable, "valueFrom") ?? null),
   ];
   const volumes = listAt(spec, "volumes");
   const found: readonly (readonly [NeededKind, string])[] = [
-    ...from.flatMap((one) => [
-      ["ConfigMap", textAt(one, "configMapRef", "name") || textAt(one, "configMapKeyRef", "name")] as const,
-      ["Secret", textAt(one, "secretRef", "name") || textAt(one, "secretKeyRef", "name")] as const,
+    ...from.flatMap((source) => [
+      ["ConfigMap", textAt(source, "configMapRef", "name") || textAt(source, "configMapKeyRef", "name")] as const,
+      ["Secret", textAt(source, "secretRef", "name") || textAt(source, "secretKeyRef", "name")] as const,
     ]),
     ...volumes.flatMap((volume) => [
       ["ConfigMap", textAt(volume, "configMap", "name")] as const,
       ["Secret", textAt(volume, "secret", "secretName")] as const,
       ["PersistentVolumeClaim", textAt(volume, "persistentVolumeClaim", "claimName")] as const,
     ]),
-    ...listAt(spec, "imagePullSecrets").map((one) => ["Secret", textAt(one, "name")] as const),
+    ...listAt(spec, "imagePullSecrets").map((reference) => ["Secret", textAt(reference, "name")] as const),
   ];
   const namespace = textAt(pod, "metadata", "namespace");
   return found.filter(([, name]) => name !== "").map(([kind, name]) => ({ kind, namespace, name }));
 }
 
-/** The ConfigMaps and Secrets whose changes affect a pod, at once or after a restart. */
+/** Returns the ConfigMaps and Secrets whose changes affect a pod, at once or after a restart. */
 export function settingsUsedBy(pod: KubeObject): readonly PodDependency[] {
   const namespace = textAt(pod, "metadata", "namespace");
   const projected = listAt(pod, "spec", "volumes")
@@ -40,13 +40,13 @@ export function settingsUsedBy(pod: KubeObject): readonly PodDependency[] {
       { kind: "ConfigMap" as const, namespace, name: textAt(source, "configMap", "name") },
       { kind: "Secret" as const, namespace, name: textAt(source, "secret", "name") },
     ]);
-  return [...podDependencies(pod), ...projected].filter(({ kind, name }) => isSetting.has(kind) && name !== "");
+  return [...podDependencies(pod), ...projected].filter(({ kind, name }) => settingKinds.has(kind) && name !== "");
 }
 
-const isSetting: ReadonlySet<string> = new Set(["ConfigMap", "Secret"]);
+const settingKinds: ReadonlySet<string> = new Set(["ConfigMap", "Secret"]);
 
 /** The cluster mounts these into every pod, with its service account's token. */
-const ofCluster: readonly string[] = ["kube-root-ca.crt", "openshift-service-ca.crt"];
+const clusterMounted: readonly string[] = ["kube-root-ca.crt", "openshift-service-ca.crt"];
 
 export const podSettings = (pod: KubeObject): readonly PodDependency[] =>
-  settingsUsedBy(pod).filter(({ name }) => !ofCluster.includes(name));
+  settingsUsedBy(pod).filter(({ name }) => !clusterMounted.includes(name));

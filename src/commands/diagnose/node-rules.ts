@@ -21,16 +21,16 @@ export function selectsNode(pod: KubeObject, node: KubeObject): boolean {
   );
 }
 
-/** Taints that keep the pod away, without that of a cordon. */
+/** Returns the taints that keep the pod off the node, except the taint of a cordon. */
 export const untoleratedTaints = (pod: KubeObject, node: KubeObject): readonly Json[] =>
   listAt(node, "spec", "taints").filter(
     (taint) =>
       /^No(Schedule|Execute)$/.test(textAt(taint, "effect")) &&
       textAt(taint, "key") !== "node.kubernetes.io/unschedulable" &&
-      !listAt(pod, "spec", "tolerations").some((one) => tolerates(one, taint)),
+      !listAt(pod, "spec", "tolerations").some((toleration) => tolerates(toleration, taint)),
   );
 
-/** k8s.io/api core/v1, Toleration.ToleratesTaint. */
+/** Follows Toleration.ToleratesTaint in k8s.io/api core/v1. */
 function tolerates(toleration: Json, taint: Json): boolean {
   const [effect, key] = [textAt(toleration, "effect"), textAt(toleration, "key")];
   if (effect !== "" && effect !== textAt(taint, "effect")) return false;
@@ -38,7 +38,7 @@ function tolerates(toleration: Json, taint: Json): boolean {
   return textAt(toleration, "operator") === "Exists" || textAt(toleration, "value") === textAt(taint, "value");
 }
 
-/** As kubectl writes it: `dedicated=gpu:NoSchedule`. */
+/** Formats a taint as kubectl does: `dedicated=gpu:NoSchedule`. */
 export function taintText(taint: Json): string {
   const value = textAt(taint, "value");
   return `${textAt(taint, "key")}${value === "" ? "" : `=${value}`}:${textAt(taint, "effect")}`;

@@ -12,9 +12,10 @@ import type { Snapshot } from "./snapshot.ts";
 export function isLongOver(snapshot: Snapshot, work: KubeObject, endedAt: number): boolean {
   if ((momentAt(snapshot.controller(work), "status", "lastSuccessfulTime") ?? 0) > endedAt) return true;
   const { target } = snapshot;
-  const isAsked =
-    target !== null && [work, snapshot.workload(work)].some((one) => objectKey(nameOf(one)) === objectKey(target));
-  return snapshot.at - endedAt > dayMs && !isAsked;
+  const isTarget =
+    target !== null &&
+    [work, snapshot.workload(work)].some((object) => objectKey(nameOf(object)) === objectKey(target));
+  return snapshot.at - endedAt > dayMs && !isTarget;
 }
 
 /** Exit code 130: somebody pressed Ctrl+C. */
@@ -24,18 +25,18 @@ const interrupted = 130;
  * True for a finished pod that is no problem: an attempt of a completed Job, an interrupted shell, or an old failure.
  */
 export function isOverAndDone(snapshot: Snapshot, pod: KubeObject): boolean {
-  const above = snapshot.controller(pod);
-  if (textAt(above, "kind") === "Job" && isTrue(above, "Complete")) return true;
+  const owner = snapshot.controller(pod);
+  if (textAt(owner, "kind") === "Job" && isTrue(owner, "Complete")) return true;
   if (textAt(pod, "status", "phase") !== "Failed") return false;
   const ends = containersOf(pod).flatMap(({ end }) => end ?? []);
-  const isAlone = textAt(pod, "metadata", "ownerReferences", 0, "kind") === "";
-  if (isAlone && ends.length > 0 && ends.every(({ exitCode }) => exitCode === interrupted)) return true;
+  const isBarePod = textAt(pod, "metadata", "ownerReferences", 0, "kind") === "";
+  if (isBarePod && ends.length > 0 && ends.every(({ exitCode }) => exitCode === interrupted)) return true;
   const endedAt = Math.max(0, ...ends.map(({ finishedAt }) => finishedAt ?? 0)) || changedAt(pod, "Ready");
-  return endedAt !== null && (isLongOver(snapshot, above ?? pod, endedAt) || isRetried(snapshot, pod, endedAt));
+  return endedAt !== null && (isLongOver(snapshot, owner ?? pod, endedAt) || isRetried(snapshot, pod, endedAt));
 }
 
 /** A retry that has run this much longer than the failed run has passed the point of failure. */
-const pastMs = 2 * minuteMs;
+const marginMs = 2 * minuteMs;
 
 /** True for a failed pod of a Job whose next try runs, and has already lasted longer. */
 function isRetried(snapshot: Snapshot, pod: KubeObject, endedAt: number): boolean {
@@ -47,6 +48,6 @@ function isRetried(snapshot: Snapshot, pod: KubeObject, endedAt: number): boolea
   return snapshot.pods(snapshot.workload(job)).some((other) => {
     const start = momentAt(other, "status", "startTime") ?? 0;
     const runs = snapshot.controller(other) === job && isTrue(other, "Ready");
-    return runs && start >= endedAt && snapshot.at - start > lastedMs + pastMs;
+    return runs && start >= endedAt && snapshot.at - start > lastedMs + marginMs;
   });
 }

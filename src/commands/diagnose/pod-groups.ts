@@ -29,17 +29,17 @@ interface Symptom {
 
 export function groupPodsBySymptom<S extends Symptom>(
   snapshot: Snapshot,
-  sign: (pod: KubeObject) => S | null,
+  findSymptom: (pod: KubeObject) => S | null,
 ): readonly Group<S>[] {
   const groups = new Map<string, { workload: KubeObject; pods: KubeObject[]; signs: S[] }>();
   for (const pod of podsThatCount(snapshot)) {
-    const shown = sign(pod);
-    if (shown === null) continue;
+    const symptom = findSymptom(pod);
+    if (symptom === null) continue;
     const workload = snapshot.workload(pod);
-    const key = `${textAt(workload, "metadata", "uid")} ${shown.key}`;
+    const key = `${textAt(workload, "metadata", "uid")} ${symptom.key}`;
     const group = groups.get(key) ?? { workload, pods: [], signs: [] };
     group.pods.push(pod);
-    group.signs.push(shown);
+    group.signs.push(symptom);
     groups.set(key, group);
   }
   return [...groups.values()].flatMap(({ workload, pods, signs }) => {
@@ -61,7 +61,7 @@ export const onWorkload = ({
   harmed: pods.map(nameOf),
 });
 
-/** “2 of 4 pods” or “its pod”. */
+/** Returns a phrase such as “2 of 4 pods” or “its pod”. */
 export function formatPodCount(snapshot: Snapshot, { workload, pods }: Group<Symptom>): string {
   const all = snapshot.pods(workload).filter(isWanted).length;
   if (all <= 1) return "its pod";

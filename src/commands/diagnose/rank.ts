@@ -17,7 +17,7 @@ export interface RankedFinding extends Finding {
   readonly on: ObjectName;
 }
 
-/** Less than this is a hint. */
+/** A finding with less weight than this is only a hint. */
 export const hintBelow = 50;
 
 /** Clocks of nodes differ, and events come late. */
@@ -31,33 +31,35 @@ export function rankFindings(
   snapshot: Snapshot,
   found: readonly (readonly [Cause, Finding])[],
 ): readonly RankedFinding[] {
-  const spread: readonly Spread[] = found.map(([cause, finding]) => ({
+  const scored: readonly ScoredFinding[] = found.map(([cause, finding]) => ({
     cause,
     finding,
     weight: totalWeight(finding),
     reach: affectedKeys(snapshot, finding),
   }));
   const harming = Map.groupBy(
-    spread.flatMap((one) => one.finding.harmed.map((harmed) => ({ one, key: objectKey(harmed) }))),
+    scored.flatMap((one) => one.finding.harmed.map((harmed) => ({ one, key: objectKey(harmed) }))),
     ({ key }) => key,
   );
-  const explainedBy = (one: Spread): readonly Spread[] => {
-    const met = new Set([...one.reach].flatMap((key) => harming.get(key) ?? []).map((other) => other.one));
-    return [...met].filter((other) => comesBefore(one, other));
+  const explainedBy = (source: ScoredFinding): readonly ScoredFinding[] => {
+    const reachedFindings = new Set(
+      [...source.reach].flatMap((key) => harming.get(key) ?? []).map((other) => other.one),
+    );
+    return [...reachedFindings].filter((other) => comesBefore(source, other));
   };
-  const explained = new Map(spread.map((one) => [one, explainedBy(one)]));
+  const explained = new Map(scored.map((entry) => [entry, explainedBy(entry)]));
   const effects = new Set([...explained.values()].flat());
-  return spread
-    .filter((one) => !effects.has(one))
-    .map((one) => {
-      const own = (explained.get(one) ?? []).toSorted((a, b) => byId(a.finding, b.finding));
-      const finding = withLasting(snapshot, one.finding, own);
+  return scored
+    .filter((entry) => !effects.has(entry))
+    .map((entry) => {
+      const own = (explained.get(entry) ?? []).toSorted((a, b) => byId(a.finding, b.finding));
+      const finding = withLasting(snapshot, entry.finding, own);
       return {
         ...finding,
         weight: totalWeight(finding),
         explains: own.map(({ finding }) => finding),
-        isRisk: one.cause.isRisk === true,
-        on: seenFailing(snapshot, one.finding),
+        isRisk: entry.cause.isRisk === true,
+        on: seenFailing(snapshot, entry.finding),
       };
     })
     .toSorted(byRank);
@@ -68,7 +70,7 @@ const maxLasting = 2;
 export const resultPreface = "As a result, ";
 
 /** Adds to a root the sentences and steps of those effects that stay when the root is fixed, such as a failed Job. */
-function withLasting(snapshot: Snapshot, root: Finding, effects: readonly Spread[]): Finding {
+function withLasting(snapshot: Snapshot, root: Finding, effects: readonly ScoredFinding[]): Finding {
   const lasting = effects
     .filter(({ cause, finding, reach }) => cause.outlastsCause === true && isAbout(snapshot, { ...finding, reach }))
     .map(({ finding }) => finding)
@@ -84,22 +86,24 @@ function withLasting(snapshot: Snapshot, root: Finding, effects: readonly Spread
   };
 }
 
-interface Spread {
+interface ScoredFinding {
   readonly cause: Cause;
   readonly finding: Finding;
   readonly weight: number;
   readonly reach: ReadonlySet<string>;
 }
 
-const comesBefore = (one: Spread, other: Spread): boolean =>
-  layers.indexOf(one.cause.layer) < layers.indexOf(other.cause.layer) &&
+const comesBefore = (source: ScoredFinding, other: ScoredFinding): boolean =>
+  layers.indexOf(source.cause.layer) < layers.indexOf(other.cause.layer) &&
   // A risk neither causes a current failure nor results from one.
-  one.cause.isRisk !== true &&
+  source.cause.isRisk !== true &&
   other.cause.isRisk !== true &&
-  (other.cause.comesFrom?.includes(one.cause.layer) ?? true) &&
-  // A hint never hides a better proven finding.
-  (one.weight >= hintBelow || other.weight < hintBelow) &&
-  (one.finding.since === null || other.finding.since === null || one.finding.since <= other.finding.since + slackMs);
+  (other.cause.comesFrom?.includes(source.cause.layer) ?? true) &&
+  // A hint never hides a finding with stronger evidence.
+  (source.weight >= hintBelow || other.weight < hintBelow) &&
+  (source.finding.since === null ||
+    other.finding.since === null ||
+    source.finding.since <= other.finding.since + slackMs);
 
 const byId = (a: Finding, b: Finding): number => (findingId(a) < findingId(b) ? -1 : 1);
 

@@ -46,11 +46,12 @@ export function releaseBehind(
 ): Release | null {
   const sets = [...new Set(group.pods.map((pod) => snapshot.controller(pod)))];
   const [set] = sets.toSorted((a, b) => revisionNumber(b) - revisionNumber(a));
-  const isOne = set !== undefined && sets.every((one) => one !== undefined && startsAs(one) === startsAs(set));
-  return isOne ? replicaSetRelease(snapshot, set, group.since, dependsOn) : null;
+  const isSameRelease =
+    set !== undefined && sets.every((other) => other !== undefined && startsAs(other) === startsAs(set));
+  return isSameRelease ? replicaSetRelease(snapshot, set, group.since, dependsOn) : null;
 }
 
-/** The same for the pods of one ReplicaSet, which may not be there yet. */
+/** Like `releaseBehind`, but for the pods of one ReplicaSet, which may not exist yet. */
 export function replicaSetRelease(
   snapshot: Snapshot,
   set: KubeObject,
@@ -61,25 +62,25 @@ export function replicaSetRelease(
   if (textAt(set, "kind") !== "ReplicaSet" || workload === undefined) return null;
   const newestFirst = snapshot
     .all("ReplicaSet")
-    .filter((one) => snapshot.controller(one) === workload && revisionNumber(one) > 0)
+    .filter((other) => snapshot.controller(other) === workload && revisionNumber(other) > 0)
     .toSorted((a, b) => revisionNumber(b) - revisionNumber(a));
-  // The restarts since a release belong to it.
-  const count = newestFirst.findIndex((one) => startsAs(one) !== startsAs(set));
+  // Restarts after a release count as part of that release.
+  const count = newestFirst.findIndex((other) => startsAs(other) !== startsAs(set));
   const first = newestFirst[count - 1];
   if (first === undefined || !newestFirst.slice(0, count).includes(set)) return null;
   const readyOf = (object: KubeObject): number =>
     snapshot.pods(workload).filter((pod) => snapshot.controller(pod) === object && isWanted(pod) && isReady(pod))
       .length;
-  const older = newestFirst.slice(count).filter((one) => startsAs(one) !== startsAs(set));
-  const serving = older.find((one) => readyOf(one) > 0);
-  // After a rollback, the revision before is the one that somebody has just left.
-  const isBack = isReused(first) && firstRevisionNumber(first) < firstRevisionNumber(older[0]);
+  const older = newestFirst.slice(count).filter((other) => startsAs(other) !== startsAs(set));
+  const serving = older.find((other) => readyOf(other) > 0);
+  // After a rollback, the previous revision is the one that somebody has just rolled back from.
+  const isRollback = isReused(first) && firstRevisionNumber(first) < firstRevisionNumber(older[0]);
   const created = momentAt(first, "metadata", "creationTimestamp");
-  const isAgain = isReused(first) && !isBack;
-  const began = (isAgain ? redeployedAt(snapshot, workload, first, serving !== undefined) : null) ?? created;
+  const isRedeploy = isReused(first) && !isRollback;
+  const began = (isRedeploy ? redeployedAt(snapshot, workload, first, serving !== undefined) : null) ?? created;
   if (began === null || since === null) return null;
   if (since !== "its begin" && (since < began - 1_000 || since > began + soonMs)) return null;
-  const previous = serving ?? (isBack ? undefined : older[0]);
+  const previous = serving ?? (isRollback ? undefined : older[0]);
   if (previous === undefined) return null;
   const part = (object: KubeObject) => canonicalJson(dependsOn?.(mapAt(object, "spec", "template")) ?? null);
   if (dependsOn !== undefined && part(previous) === part(set)) return null;
@@ -108,32 +109,34 @@ const firstRevisionNumber = (set: KubeObject | undefined): number =>
  */
 function redeployedAt(snapshot: Snapshot, workload: KubeObject, set: KubeObject, isUnderWay: boolean): number | null {
   const own = snapshot.pods(workload).filter((pod) => snapshot.controller(pod) === set && isWanted(pod));
-  const born = Math.min(...own.flatMap((pod) => momentAt(pod, "metadata", "creationTimestamp") ?? []));
+  const podsCreatedAt = Math.min(...own.flatMap((pod) => momentAt(pod, "metadata", "creationTimestamp") ?? []));
   const isWritten = managedWrites(workload).some(
-    (one) =>
-      at(one, "fieldsV1", "f:spec", "f:template") !== undefined &&
-      Math.abs(born - secondsAt(one, "time") * 1_000) < minuteMs,
+    (write) =>
+      at(write, "fieldsV1", "f:spec", "f:template") !== undefined &&
+      Math.abs(podsCreatedAt - secondsAt(write, "time") * 1_000) < minuteMs,
   );
-  return Number.isFinite(born) && (isUnderWay || isWritten) ? born : null;
+  return Number.isFinite(podsCreatedAt) && (isUnderWay || isWritten) ? podsCreatedAt : null;
 }
 
 /** Picks these fields of a template's pod, and those of each of its containers. */
 export const pickTemplateFields =
-  (ofPod: readonly string[], ofContainers: readonly string[] = []): DependsOn =>
+  (podFields: readonly string[], containerFields: readonly string[] = []): DependsOn =>
   ({ spec }) => [
-    ofPod.map((field) => at(spec, field) ?? null),
-    listContainers(spec, "init-first").flatMap((one) => ofContainers.map((field) => at(one, field) ?? null)),
+    podFields.map((field) => at(spec, field) ?? null),
+    listContainers(spec, "init-first").flatMap((container) =>
+      containerFields.map((field) => at(container, field) ?? null),
+    ),
   ];
 
 export const isReady = (pod: KubeObject): boolean =>
   listAt(pod, "status", "conditions").some(
-    (one) => textAt(one, "type") === "Ready" && textAt(one, "status") === "True",
+    (condition) => textAt(condition, "type") === "Ready" && textAt(condition, "status") === "True",
   );
 
 const templateImages = (set: KubeObject | undefined): readonly string[] =>
-  listAt(set, "spec", "template", "spec", "containers").map((one) => shortImage(textAt(one, "image")));
+  listAt(set, "spec", "template", "spec", "containers").map((container) => shortImage(textAt(container, "image")));
 
-/** `: checkout:v1 → checkout:v2`, or nothing where the images stayed. */
+/** Returns `: checkout:v1 → checkout:v2`, or "" if the images did not change. */
 function imagesText(before: KubeObject | undefined, now: KubeObject): string {
   const [old, fresh] = [templateImages(before), templateImages(now)];
   const at = fresh.findIndex((image, index) => image !== old[index]);

@@ -11,7 +11,7 @@ import { problemSince } from "./pod-groups.ts";
 import { isReady } from "./release.ts";
 import type { Snapshot } from "./snapshot.ts";
 
-/** When a container began to end, by its pod's events with these reasons and by its restarts. */
+/** Returns when a container began to fail, from its pod's events with these reasons and from its restarts. */
 export const endingSince = (snapshot: Snapshot, pod: KubeObject, container: Container, reasons: readonly string[]) =>
   earliest([problemSince(snapshot, pod, reasons) ?? container.lastEnd?.finishedAt ?? null, firstEndTime(container)]);
 
@@ -33,8 +33,8 @@ export function oneNodeEvidence(
   const nodeOf = (pod: KubeObject | undefined): string => textAt(pod, "spec", "nodeName");
   const node = nodeOf(pods[0]);
   const others = snapshot.pods(workload).filter((pod) => isWanted(pod) && !pods.includes(pod));
-  const isTelling = (pods.length > 1 || workload.kind === "DaemonSet") && others.length > 0 && node !== "";
-  return isTelling &&
+  const isConclusive = (pods.length > 1 || workload.kind === "DaemonSet") && others.length > 0 && node !== "";
+  return isConclusive &&
     pods.every((pod) => nodeOf(pod) === node) &&
     others.every((pod) => isReady(pod) && nodeOf(pod) !== node)
     ? [{ message: `It fails only on node ${node}: the pods on other nodes are ready.`, weight: 0 }]

@@ -23,7 +23,8 @@ function wouldFailAgain(snapshot: Snapshot, cron: KubeObject, pod: KubeObject): 
   const planned = listAt(cron, "spec", "jobTemplate", "spec", "template", "spec", "containers");
   return containersOf(pod).some(
     ({ name, spec }) =>
-      planned.some((one) => textAt(one, "name") === name && textAt(one, "image") === textAt(spec, "image")) &&
-      isLasting(findExitReason(snapshot.log(pod, name))),
+      planned.some(
+        (container) => textAt(container, "name") === name && textAt(container, "image") === textAt(spec, "image"),
+      ) && isLasting(findExitReason(snapshot.log(pod, name))),
   );
 }

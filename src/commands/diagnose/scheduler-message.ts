@@ -12,7 +12,7 @@ export interface SchedulerMessage {
   readonly exclusions: readonly Exclusion[];
 }
 
-/** `0/5 nodes are available: 1 node(s) were unschedulable, 4 Insufficient cpu. preemption: …` */
+/** Parses `0/5 nodes are available: 1 node(s) were unschedulable, 4 Insufficient cpu. preemption: …`. */
 export function parseSchedulerMessage(message: string): SchedulerMessage {
   const [, count = "0", rest = message] = /^0\/(\d+) nodes are available: ?(.*)$/s.exec(message) ?? [];
   const nodes = Number(count);
@@ -45,7 +45,9 @@ const obstacles = {
 export type Obstacle = keyof typeof obstacles | "other";
 
 export const toObstacle = ({ reason }: Exclusion): Obstacle =>
-  (Object.keys(obstacles) as readonly (keyof typeof obstacles)[]).find((one) => obstacles[one].test(reason)) ?? "other";
+  (Object.keys(obstacles) as readonly (keyof typeof obstacles)[]).find((obstacle) =>
+    obstacles[obstacle].test(reason),
+  ) ?? "other";
 
 const order: readonly Obstacle[] = ["other", ...(Object.keys(obstacles) as readonly Obstacle[])];
 

@@ -28,7 +28,7 @@ export function obstacleDetail(snapshot: Snapshot, pod: KubeObject, { obstacle, 
     case "claim":
       return formatFew(
         podClaims(pod)
-          .filter((one) => textAt(snapshot.get(one), "status", "phase") !== "Bound")
+          .filter((claim) => textAt(snapshot.get(claim), "status", "phase") !== "Bound")
           .map(({ name }) => name),
       );
     case "exclusive":
@@ -48,14 +48,14 @@ const formatFew = (words: readonly string[]): string => {
   return `${all.slice(0, 4).join(", ")}${all.length > 4 ? ", …" : ""}`;
 };
 
-/** `pool=spot`, `zone in (a,b)`. */
+/** Formats a requirement, such as `pool=spot` or `zone in (a,b)`. */
 function requirementText(value: Json): string {
   const [key, operator, values] = [textAt(value, "key"), textAt(value, "operator"), listAt(value, "values")];
   if (operator === "In" && values.length === 1) return `${key}=${values[0]}`;
   return selectorText({ matchExpressions: [value] }) || `${key} ${operator} ${values.join(",")}`;
 }
 
-/** What a pod's spec asks of a node's labels: its node selector, and the first term of its node affinity. */
+/** Returns what a pod's spec requires of a node's labels: its node selector, and the first term of its node affinity. */
 const nodeRequirements = (spec: Json | undefined): readonly Json[] => [
   ...Object.entries(mapAt(spec, "nodeSelector")).map(([key, value]) => ({ key, operator: "In", values: [value] })),
   ...listAt(spec, "affinity", "nodeAffinity", required, "nodeSelectorTerms", 0, "matchExpressions"),
@@ -65,10 +65,10 @@ export const nodeRequirementsText = (spec: Json | undefined): string =>
   nodeRequirements(spec).map(requirementText).join(" and ");
 
 function unmetLabels(snapshot: Snapshot, pod: KubeObject): string {
-  const [nodes, asked] = [snapshot.all("Node"), nodeRequirements(pod.spec)];
-  if (asked.length === 0) return "";
-  const unmet = asked.find(
-    (one) => !nodes.some((node) => selectorMatches({ matchExpressions: [one] }, labelsOf(node))),
+  const [nodes, requirements] = [snapshot.all("Node"), nodeRequirements(pod.spec)];
+  if (requirements.length === 0) return "";
+  const unmet = requirements.find(
+    (requirement) => !nodes.some((node) => selectorMatches({ matchExpressions: [requirement] }, labelsOf(node))),
   );
   // Without all nodes, the bot can't claim that none has the label.
   if (unmet === undefined || nodes.length === 0 || nodes.some((node) => selectsNode(pod, node)))
@@ -79,7 +79,7 @@ function unmetLabels(snapshot: Snapshot, pod: KubeObject): string {
 
 function describeSpread(pod: KubeObject, reason: string): string {
   const rules = listAt(pod, "spec", "topologySpreadConstraints").filter(
-    (one) => textAt(one, "whenUnsatisfiable") !== "ScheduleAnyway",
+    (rule) => textAt(rule, "whenUnsatisfiable") !== "ScheduleAnyway",
   );
   if (rules.length === 0) return "";
   return reason.includes("missing required label")
@@ -92,8 +92,8 @@ function describeAffinity(pod: KubeObject, reason: string): string {
   const isApart = reason.includes("anti-affinity");
   return formatFew(
     listAt(pod, "spec", "affinity", isApart ? "podAntiAffinity" : "podAffinity", required).map(
-      (one) =>
-        `it ${isApart ? "must not" : "must"} share ${textAt(one, "topologyKey")} with a pod that has ${selectorText(at(one, "labelSelector"))}`,
+      (rule) =>
+        `it ${isApart ? "must not" : "must"} share ${textAt(rule, "topologyKey")} with a pod that has ${selectorText(at(rule, "labelSelector"))}`,
     ),
   );
 }
@@ -105,7 +105,7 @@ const podHostPorts = (pod: KubeObject): readonly number[] =>
 
 const podClaims = (pod: KubeObject) => podDependencies(pod).filter(({ kind }) => kind === "PersistentVolumeClaim");
 
-/** The pod's claims whose volumes can be used from some nodes only, with the terms that choose those. */
+/** Returns the pod's claims whose volumes only some nodes can use, with the terms that select those nodes. */
 const nodeBoundClaims = (snapshot: Snapshot, pod: KubeObject) =>
   podClaims(pod).flatMap((claim) => {
     const name = textAt(snapshot.get(claim), "spec", "volumeName");
@@ -121,11 +121,11 @@ const reachesVolumes = (snapshot: Snapshot, pod: KubeObject, node: KubeObject): 
 
 function describeVolumePlaces(snapshot: Snapshot, pod: KubeObject): string {
   const places = nodeBoundClaims(snapshot, pod).map(
-    ({ claim, terms: [asked = []] }) => `${claim.name} needs ${asked.map(requirementText).join(" and ")}`,
+    ({ claim, terms: [requirements = []] }) => `${claim.name} needs ${requirements.map(requirementText).join(" and ")}`,
   );
   if (places.length === 0) return formatFew(podClaims(pod).map(({ name }) => name));
-  const there = snapshot.all("Node").filter((node) => reachesVolumes(snapshot, pod, node));
-  const why = there.map((node) => {
+  const reachable = snapshot.all("Node").filter((node) => reachesVolumes(snapshot, pod, node));
+  const why = reachable.map((node) => {
     const [name, [taint]] = [textAt(node, "metadata", "name"), untoleratedTaints(pod, node)];
     if (isCordoned(node)) return `${name} is cordoned`;
     if (taint !== undefined) return `${name} has the taint ${taintText(taint)}`;
@@ -141,18 +141,18 @@ export const couldTake = (snapshot: Snapshot, pod: KubeObject, node: KubeObject,
     podRequest(pod, resource).amount <= parseAmount(resource, textAt(node, "status", "allocatable", resource)));
 
 function describeHolders(snapshot: Snapshot, pod: KubeObject): string {
-  const claims = podClaims(pod).filter((one) =>
-    listAt(snapshot.get(one), "spec", "accessModes").includes("ReadWriteOncePod"),
+  const claims = podClaims(pod).filter((claim) =>
+    listAt(snapshot.get(claim), "spec", "accessModes").includes("ReadWriteOncePod"),
   );
   return formatFew(
     claims.map((claim) => {
-      const holder = snapshot.dependents(claim).find((one) => textAt(snapshot.get(one), "spec", "nodeName") !== "");
+      const holder = snapshot.dependents(claim).find((user) => textAt(snapshot.get(user), "spec", "nodeName") !== "");
       return holder === undefined ? claim.name : `${holder.name} has ${claim.name}`;
     }),
   );
 }
 
-/** The only node that a pod of a DaemonSet is for; "" for other pods. */
+/** Returns the node that a DaemonSet's pod is pinned to; "" for other pods. */
 export const pinnedNodeName = (pod: KubeObject): string =>
   textAt(pod, "spec", "affinity", "nodeAffinity", required, "nodeSelectorTerms", 0, "matchFields", 0, "values", 0);
 
@@ -161,14 +161,14 @@ const parseAmount = (resource: string, text: string): number =>
 
 /** Returns what the scheduler reserves for the pod. `message` is "" if it requests nothing. */
 function podRequest(pod: KubeObject, resource: string): { readonly amount: number; readonly message: string } {
-  const asking = containersOf(pod)
+  const requests = containersOf(pod)
     .map((one) => ({ one, text: textAt(one.spec, "resources", "requests", resource) }))
     .filter(({ text }) => text !== "")
     .map((request) => ({ ...request, amount: parseAmount(resource, request.text) }));
-  const running = asking.filter(({ one }) => !one.isInit || one.isSidecar);
+  const running = requests.filter(({ one }) => !one.isInit || one.isSidecar);
   const sum = running.reduce((total, { amount }) => total + amount, 0);
   // An init container runs alone, and the scheduler reserves whichever is more.
-  const [init] = asking.filter(({ amount }) => amount > sum).toSorted((a, b) => b.amount - a.amount);
+  const [init] = requests.filter(({ amount }) => amount > sum).toSorted((a, b) => b.amount - a.amount);
   if (init !== undefined)
     return { amount: init.amount, message: `Its ${containerText(init.one)} requests ${init.text} ${resource}` };
   const texts = running.map(({ text }) => text).join(" + ");

@@ -24,14 +24,14 @@ export interface Snapshot extends Pick<Facts, "at" | "target" | "helmReleases" |
   /** True if all objects of the kind in the namespace, or with these fields, were read. */
   isListed(kind: string, namespace: string | null, fieldSelector?: string): boolean;
   /** Kubernetes events about it, newest first. */
-  events(about: ObjectName): readonly KubeObject[];
+  events(object: ObjectName): readonly KubeObject[];
   /** The last lines of a container; "" where none were read. */
   log(pod: KubeObject, container: string): string;
   /** Returns a Secret's certificate, if it was read. */
   certificate(secret: ObjectName): Certificate | undefined;
   /** The object that controls it directly, if it was read. */
   controller(object: KubeObject): KubeObject | undefined;
-  /** The workload at the top of its controllers; the object itself where it has none. */
+  /** The workload at the top of its controllers, or the object itself if it has none. */
   workload(object: KubeObject): KubeObject;
   pods(workload: KubeObject): readonly KubeObject[];
   /**
@@ -57,7 +57,9 @@ export function buildSnapshot(facts: Facts): Snapshot {
   for (const events of eventsByObject.values()) events.sort((a, b) => lastSeen(b) - lastSeen(a));
   const all = (kind: string): readonly KubeObject[] => byKind.get(kind) ?? [];
   const controller = memoizeWeak((object: KubeObject): KubeObject | undefined => {
-    const owner = listAt(object, "metadata", "ownerReferences").find((one) => at(one, "controller") === true);
+    const owner = listAt(object, "metadata", "ownerReferences").find(
+      (reference) => at(reference, "controller") === true,
+    );
     if (owner === undefined) return undefined;
     const found = byKey.get(
       objectKey({
@@ -70,9 +72,9 @@ export function buildSnapshot(facts: Facts): Snapshot {
   });
   const workload = (object: KubeObject): KubeObject => {
     let top = object;
-    for (let above = controller(top); above !== undefined && above !== top; above = controller(top)) {
-      if (reportsOwnState(above) && !isArgoRollout(above)) break;
-      top = above;
+    for (let owner = controller(top); owner !== undefined && owner !== top; owner = controller(top)) {
+      if (reportsOwnState(owner) && !isArgoRollout(owner)) break;
+      top = owner;
     }
     return top;
   };
@@ -90,7 +92,7 @@ export function buildSnapshot(facts: Facts): Snapshot {
     isAbsent: (named) => gone.has(objectKey(named)) && !byKey.has(objectKey(named)),
     isListed: (kind, namespace, fieldSelector) =>
       [null, namespace].some((place) => ["", fieldSelector].some((fields) => listed.has(listKey(kind, place, fields)))),
-    events: (about) => eventsByObject.get(objectKey(about)) ?? [],
+    events: (object) => eventsByObject.get(objectKey(object)) ?? [],
     log: (pod, container) => logsByContainer.get(`${objectKey(nameOf(pod))} ${container}`) ?? "",
     certificate: (secret) => certificates.find((certificate) => objectKey(certificate.secret) === objectKey(secret)),
     controller,
@@ -107,14 +109,14 @@ function indexDependents({
 }: Pick<Snapshot, "all" | "controller" | "custom">): ReadonlyMap<string, readonly ObjectName[]> {
   const found = new Map<string, ObjectName[]>();
   const add = (on: ObjectName, dependent: ObjectName): void => {
-    const known = found.get(objectKey(on));
-    if (known === undefined) found.set(objectKey(on), [dependent]);
-    else known.push(dependent);
+    const existing = found.get(objectKey(on));
+    if (existing === undefined) found.set(objectKey(on), [dependent]);
+    else existing.push(dependent);
   };
   for (const kind of ["Pod", "ReplicaSet", "Job", "Deployment", "StatefulSet", "DaemonSet"])
     for (const object of all(kind)) {
-      const above = controller(object);
-      if (above !== undefined) add(nameOf(object), nameOf(above));
+      const owner = controller(object);
+      if (owner !== undefined) add(nameOf(object), nameOf(owner));
     }
   const services = Map.groupBy(all("Service"), soughtLabel);
   const addServices = (on: KubeObject, labels: JsonObject): void => {
@@ -128,7 +130,8 @@ function indexDependents({
   const waiting = all("Pod").filter((pod) => waitingInit(pod) !== undefined);
   for (const job of all("Job")) for (const pod of waiting) if (isAwaited(job, pod)) add(nameOf(job), nameOf(pod));
   // If no pod can be created, only the template shows which services wait for them.
-  for (const one of ["Deployment", "StatefulSet", "DaemonSet"].flatMap(all)) addServices(one, templateLabels(one));
+  for (const workload of ["Deployment", "StatefulSet", "DaemonSet"].flatMap(all))
+    addServices(workload, templateLabels(workload));
   for (const ingress of all("Ingress")) {
     const namespace = textAt(ingress, "metadata", "namespace");
     for (const name of ingressServiceNames(ingress)) add({ kind: "Service", namespace, name }, nameOf(ingress));
@@ -142,7 +145,7 @@ function indexDependents({
 export const templateLabels = (workload: KubeObject): JsonObject =>
   mapAt(workload, "spec", "template", "metadata", "labels");
 
-/** Whether a service leads to pods with these labels; never where it has no selector. */
+/** Tests whether a service selects pods with these labels. A service without a selector selects none. */
 export function selects(service: KubeObject, labels: JsonObject): boolean {
   const selector = at(service, "spec", "selector");
   if (!isJsonObject(selector) || Object.keys(selector).length === 0) return false;
@@ -150,8 +153,8 @@ export function selects(service: KubeObject, labels: JsonObject): boolean {
 }
 
 /**
- * Index keys for an object's namespace and labels. With `soughtLabel` they avoid testing hundreds of services against
- * each pod.
+ * Returns index keys for an object's namespace and labels. With `selectorIndexKey` they avoid testing hundreds of services
+ * against each pod.
  */
 export const labelKeys = (object: KubeObject, labels: JsonObject): readonly string[] =>
   Object.entries(labels).map(([name, value]) => `${textAt(object, "metadata", "namespace")} ${name}=${value}`);
@@ -188,9 +191,9 @@ const involvedObject = (event: KubeObject): ObjectName => {
 const compare = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0);
 
 function lazy<T>(make: () => T): () => T {
-  let made: { readonly value: T } | null = null;
+  let cached: { readonly value: T } | null = null;
   return () => {
-    made ??= { value: make() };
-    return made.value;
+    cached ??= { value: make() };
+    return cached.value;
   };
 }

@@ -12,7 +12,7 @@ export function isAbout(
   if (target === null) return true;
   const touched = [finding.object, ...finding.harmed];
   if (target.kind === "Namespace")
-    return touched.some((one) => one.namespace === target.name || objectKey(one) === objectKey(target));
+    return touched.some((object) => object.namespace === target.name || objectKey(object) === objectKey(target));
   const key = objectKey(target);
   if (finding.reach.has(key) || objectKey(finding.object) === key) return true;
   // For a node, findings that affect its pods count.

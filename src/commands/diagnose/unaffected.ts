@@ -9,7 +9,7 @@ import type { Finding } from "./finding.ts";
 import { nameOf, objectKey } from "./named.ts";
 import type { Snapshot } from "./snapshot.ts";
 
-/** A longer list of names is not read. */
+/** People don't read a longer list of names. */
 const maxNames = 3;
 
 export function listUnaffected(
@@ -18,27 +18,27 @@ export function listUnaffected(
   found: readonly Finding[],
 ): readonly string[] {
   const touched = new Set(found.flatMap(({ object, harmed }) => [object, ...harmed]).map(objectKey));
-  const well = neighbours
+  const healthy = neighbours
     .filter(
       ({ named, isWell }) => isWell && !touched.has(objectKey(named)) && objectKey(named) !== keyOfTarget(snapshot),
     )
     .map(({ named }) => named.name)
     .sort();
-  const more = well.length - maxNames;
+  const more = healthy.length - maxNames;
   const nodes = snapshot.all("Node");
   const words = new Set(
     found
-      .flatMap(({ message, evidence }) => [message, ...evidence.map((one) => one.message)])
+      .flatMap(({ message, evidence }) => [message, ...evidence.map((entry) => entry.message)])
       .flatMap((message) => message.match(/[\w-]+(?:\.[\w-]+)*/g) ?? []),
   );
-  // A node reports Ready although its network plugin, its runtime or a mount fails.
+  // A node can report Ready although its network plugin, its runtime or a mount fails.
   const isSuspect = (node: KubeObject): boolean => touched.has(objectKey(nameOf(node))) || words.has(nameOf(node).name);
   const quotas = snapshot.all("ResourceQuota");
   return [
-    ...well.slice(0, maxNames),
+    ...healthy.slice(0, maxNames),
     ...(more > 0 ? [counted(more, "more workload")] : []),
     // For a workload, only the nodes of its pods are read.
-    ...(nodes.length > 0 && nodes.every((node) => isWellNode(node) && !isSuspect(node))
+    ...(nodes.length > 0 && nodes.every((node) => isHealthyNode(node) && !isSuspect(node))
       ? [snapshot.isListed("Node", null) ? "nodes" : "its nodes"]
       : []),
     // A quota also refuses a pod that is larger than what is left of it.
@@ -53,7 +53,8 @@ export function listUnaffected(
 const keyOfTarget = ({ target }: Snapshot): string => (target === null ? "" : objectKey(target));
 
 const pressures = ["MemoryPressure", "DiskPressure", "PIDPressure", "NetworkUnavailable"];
-const isWellNode = (node: KubeObject): boolean => isTrue(node, "Ready") && !pressures.some((one) => isTrue(node, one));
+const isHealthyNode = (node: KubeObject): boolean =>
+  isTrue(node, "Ready") && !pressures.some((type) => isTrue(node, type));
 
 /** Returns the quota's most used resource, and the share of it that is used. */
 export function fullestResource(quota: KubeObject): { readonly name: string; readonly share: number } {

@@ -26,12 +26,12 @@ export interface UnscheduledPod {
   readonly nodes: number;
 }
 
-/** The scheduler needs moments, and an autoscaler's first node about a minute. */
+/** The scheduler needs a few seconds, and an autoscaler needs about a minute for its first node. */
 export const settlingMs = 60_000;
 
 export function findUnscheduled(snapshot: Snapshot, pod: KubeObject): UnscheduledPod | null {
   const condition = findCondition(pod, "PodScheduled");
-  // A pod that has no node never had one.
+  // A pod without a node has never had one, so it has waited since its creation.
   const since = momentAt(pod, "metadata", "creationTimestamp");
   if (!isWanted(pod) || textAt(condition, "status") !== "False") return null;
   if (textAt(condition, "reason") === "SchedulingGated" || snapshot.at - (since ?? 0) <= settlingMs) return null;
@@ -41,11 +41,18 @@ export function findUnscheduled(snapshot: Snapshot, pod: KubeObject): Unschedule
   const exclusion = blamedExclusion(snapshot, pod, exclusions);
   if (exclusion === undefined) return null;
   const obstacle = toObstacle(exclusion);
-  const [said = ""] = message.split(/\.(?:\s|$)/);
-  return { key: `${obstacle} ${shortResource(exclusion)}`, since, reported: `${said}.`, obstacle, exclusion, nodes };
+  const [firstSentence = ""] = message.split(/\.(?:\s|$)/);
+  return {
+    key: `${obstacle} ${shortResource(exclusion)}`,
+    since,
+    reported: `${firstSentence}.`,
+    obstacle,
+    exclusion,
+    nodes,
+  };
 }
 
-/** `cpu`, `memory`, `nvidia.com/gpu`, `pods`; "" if the exclusion is not about capacity. */
+/** Returns the resource that is short, such as `cpu`, `nvidia.com/gpu` or `pods`; "" if the exclusion is not about capacity. */
 export const shortResource = ({ reason }: Exclusion): string =>
   reason.startsWith("Too many pods") ? "pods" : (/^Insufficient (\S+)/.exec(reason)?.[1] ?? "");
 
@@ -56,16 +63,16 @@ export const shortResource = ({ reason }: Exclusion): string =>
 function blamedExclusion(snapshot: Snapshot, pod: KubeObject, exclusions: readonly Exclusion[]): Exclusion | undefined {
   const found = closestExclusion(exclusions);
   if (found === undefined || !["selector", "taint"].includes(toObstacle(found))) return found;
-  const meant = snapshot.all("Node").filter((node) => selectsNode(pod, node));
-  const only = meant.some((node) => isCordoned(node) && untoleratedTaints(pod, node).length === 0)
+  const selected = snapshot.all("Node").filter((node) => selectsNode(pod, node));
+  const obstacle = selected.some((node) => isCordoned(node) && untoleratedTaints(pod, node).length === 0)
     ? "cordon"
-    : meant.some((node) => untoleratedTaints(pod, node).length > 0)
+    : selected.some((node) => untoleratedTaints(pod, node).length > 0)
       ? "taint"
       : "selector";
-  return exclusions.find((exclusion) => toObstacle(exclusion) === only) ?? found;
+  return exclusions.find((exclusion) => toObstacle(exclusion) === obstacle) ?? found;
 }
 
-/** Nodes that are cordoned and would otherwise do. */
+/** Returns the cordoned nodes that would otherwise suit the pod. */
 export const cordonedFor = (snapshot: Snapshot, pod: KubeObject): readonly KubeObject[] =>
   snapshot
     .all("Node")

@@ -25,7 +25,7 @@ const symptoms: ReadonlySet<string> = new Set([
   "rollout-late",
   "job-failed",
 ]);
-/** These cut off all callers although pods are ready. */
+/** These causes cut off all callers although the pods are ready. */
 const cutsOff = /^(?:service-(?:port|protocol)-.*|network-policy-blocks)$/;
 
 /** A caller may notice before the callee's own state shows it. */
@@ -46,22 +46,22 @@ export function withUpstream(snapshot: Snapshot, roots: readonly RankedFinding[]
         .filter((call) => isCutOff(snapshot, cause, call)),
     ]),
   );
-  const above = new Map<RankedFinding, RankedFinding>();
+  const parents = new Map<RankedFinding, RankedFinding>();
   const topOf = (finding: RankedFinding): RankedFinding => {
-    const next = above.get(finding);
+    const next = parents.get(finding);
     return next === undefined ? finding : topOf(next);
   };
   for (const effect of causes) {
     const follows = (cause: RankedFinding): boolean =>
       reliesOn(snapshot, effect, cause) || (broken.get(cause) ?? []).some((call) => isEffect(effect, cause, call));
     // If two causes depend on each other, the higher ranked one stays on top.
-    const cause = causes.find((one) => topOf(one) !== effect && follows(one));
-    if (cause !== undefined) above.set(effect, cause);
+    const cause = causes.find((candidate) => topOf(candidate) !== effect && follows(candidate));
+    if (cause !== undefined) parents.set(effect, cause);
   }
-  const below = Map.groupBy(above.keys(), topOf);
+  const children = Map.groupBy(parents.keys(), topOf);
   // A cause takes the place of its highest effect.
   const tops = [...new Set(roots.map(topOf))];
-  // An operator or an app mostly repeats that one of its objects fails. It may also have its own reason, so it stays.
+  // An operator or an app mostly repeats that one of its objects fails. Its finding stays, since it may have its own reason.
   const isEcho = (finding: RankedFinding): boolean =>
     finding.cause === "custom-resource-not-ready" &&
     causes.some(
@@ -77,7 +77,7 @@ export function withUpstream(snapshot: Snapshot, roots: readonly RankedFinding[]
     .toSorted((a, b) => order(a) - order(b))
     .map((root) => {
       const calls = broken.get(root) ?? [];
-      const effects = (below.get(root) ?? []).flatMap((one): readonly Finding[] => [one, ...one.explains]);
+      const effects = (children.get(root) ?? []).flatMap((effect): readonly Finding[] => [effect, ...effect.explains]);
       const callers = [...new Map(calls.map((call) => [call.workload, call])).values()];
       const isBeside =
         effects.length === 0 &&
@@ -97,7 +97,10 @@ export function withUpstream(snapshot: Snapshot, roots: readonly RankedFinding[]
 }
 
 function isCutOff(snapshot: Snapshot, cause: RankedFinding, { callee, pods }: Call): boolean {
-  if (callee === undefined || cause.harmed.some((one) => pods.some((pod) => objectKey(nameOf(pod)) === objectKey(one))))
+  if (
+    callee === undefined ||
+    cause.harmed.some((harmed) => pods.some((pod) => objectKey(nameOf(pod)) === objectKey(harmed)))
+  )
     return false;
   if (cutsOff.test(cause.cause)) return true;
   const isDown = !hasReadyEndpoint(snapshot, callee) && !podsBehind(snapshot, callee).some(isReady);
@@ -117,6 +120,6 @@ function reliesOn(snapshot: Snapshot, effect: RankedFinding, cause: RankedFindin
   // Objects that an operator created for another, such as a Certificate's requests, add nothing to that object's
   // finding.
   return [...dependenciesOf(object), ...(owner === undefined ? [] : [nameOf(owner)])].some(
-    (one) => objectKey(one) === objectKey(cause.object),
+    (dependency) => objectKey(dependency) === objectKey(cause.object),
   );
 }

@@ -36,7 +36,7 @@ export function withChanges<F extends Omit<Finding, "cause">>(
   // A watch knows more, such as the request. The objects' own metadata also covers times when nothing was watching.
   const all = [...watched, ...findWrites(snapshot, finding.harmed)].filter(mayBeCause);
   const evidence = all
-    .filter((one, index) => all.findIndex(({ object }) => objectKey(object) === objectKey(one.object)) === index)
+    .filter((write, index) => all.findIndex(({ object }) => objectKey(object) === objectKey(write.object)) === index)
     .toSorted((a, b) => b.at - a.at)
     .slice(0, maxNamed)
     .map(({ object: { kind, name }, done, at, by }) => ({
@@ -52,27 +52,27 @@ export function withChanges<F extends Omit<Finding, "cause">>(
 /** An object created this soon after its workload was installed with it, and does not count as a change. */
 const installedWithinMs = 2 * minuteMs;
 
-/** The newest first. Only metadata is looked at. */
+/** Returns the writes to the pods' ConfigMaps and Secrets, newest first. Only their metadata is used. */
 function findWrites(snapshot: Snapshot, harmed: readonly ObjectName[]): readonly Write[] {
   const pods = harmed
     .filter(({ kind }) => kind === "Pod")
     .map(snapshot.get)
-    .filter((one) => one !== undefined);
+    .filter((pod) => pod !== undefined);
   const installedAt = 1_000 * Math.min(...pods.map((pod) => createdAt(snapshot.workload(pod))));
   return [...new Set(pods.flatMap(podSettings).map(snapshot.get))]
-    .filter((one) => one !== undefined)
+    .filter((object) => object !== undefined)
     .flatMap(writesTo)
     .filter(({ done, at }) => done !== "created" || at > installedAt + installedWithinMs)
     .toSorted((a, b) => b.at - a.at || Number(a.by === null) - Number(b.by === null));
 }
 
-/** Each manager has the time of its last write. That and the creation are whole seconds, and may differ by one. */
+/** Each field manager has the time of its last write. That time and the creation time are whole seconds, and may differ by one. */
 function writesTo(settings: KubeObject): readonly Write[] {
   const [object, created] = [nameOf(settings), createdAt(settings)];
-  const writes = managedWrites(settings).map((one): Write => {
-    const seconds = secondsAt(one, "time");
+  const writes = managedWrites(settings).map((entry): Write => {
+    const seconds = secondsAt(entry, "time");
     const done = seconds > created + 1 ? "changed" : "created";
-    return { object, done, at: 1_000 * seconds, by: textAt(one, "manager") || null };
+    return { object, done, at: 1_000 * seconds, by: textAt(entry, "manager") || null };
   });
   return [...writes, { object, done: "created", at: 1_000 * created, by: null }];
 }

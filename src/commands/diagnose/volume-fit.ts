@@ -6,7 +6,7 @@ import { selectorMatches, selectorText } from "../../kubernetes/selector.ts";
 import { nameOf } from "./named.ts";
 import type { Snapshot } from "./snapshot.ts";
 
-/** The volume that the claim names, or else those of its class. Free ones come first. */
+/** Returns the volume that the claim names, or else the volumes of its class. Free volumes come first. */
 export function candidatesFor(snapshot: Snapshot, claim: KubeObject): readonly KubeObject[] {
   const named = textAt(claim, "spec", "volumeName");
   const isFree = (volume: KubeObject) => Number(at(volume, "spec", "claimRef") === undefined);
@@ -36,11 +36,11 @@ export function describeMisfit(volume: KubeObject, claim: KubeObject): string {
   const offered = listAt(volume, "spec", "accessModes");
   const lacking = listAt(claim, "spec", "accessModes").filter((mode) => !offered.includes(mode));
   if (lacking.length > 0) return `has the access mode ${offered.join(", ")}, not ${lacking.join(", ")}`;
-  const [size, asked] = [
+  const [size, requested] = [
     textAt(volume, "spec", "capacity", "storage"),
     textAt(claim, "spec", "resources", "requests", "storage"),
   ];
-  if (parseBytes(size) < parseBytes(asked)) return `has ${size}, less than ${asked}`;
+  if (parseBytes(size) < parseBytes(requested)) return `has ${size}, less than ${requested}`;
   if (volumeMode(volume) !== volumeMode(claim))
     return `has the volume mode ${volumeMode(volume)}, not ${volumeMode(claim)}`;
   const selector = at(claim, "spec", "selector");

@@ -23,9 +23,9 @@ export const listDrills = defineRead({
     if (all.length === 0)
       return notice("info", sentence("There are no recent drills. To start one: `/ops help drill start`"));
     const running = all.filter(isOngoing);
-    const rows = [...running, ...all.filter((one) => !isOngoing(one)).slice(0, maxShown)].map((one): Piece[] => [
-      { kind: "text", text: [bold(headline(one)), " · ", incidentChannelSpan(one), " · ", time(one.declaredAt)] },
-      ...drillParts(one),
+    const rows = [...running, ...all.filter((drill) => !isOngoing(drill)).slice(0, maxShown)].map((drill): Piece[] => [
+      { kind: "text", text: [bold(headline(drill)), " · ", incidentChannelSpan(drill), " · ", time(drill.declaredAt)] },
+      ...drillParts(drill),
     ]);
     return message(`Drills: ${running.length} running, and the last ${rows.length - running.length} that ended`, [
       { kind: "list", rows, toSee: "To see one: `/ops incident show ID`" },

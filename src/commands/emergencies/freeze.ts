@@ -21,7 +21,7 @@ interface Facts {
   readonly days: CalendarWindow | null;
 }
 
-const word = /^[a-z][a-z0-9-]{1,30}$/;
+const namePattern = /^[a-z][a-z0-9-]{1,30}$/;
 
 export const freeze = defineChange({
   name: "freeze",
@@ -52,7 +52,7 @@ export const freeze = defineChange({
   observe: async ({ freezes, clusters, catalogue }, args, commandContext): Promise<Facts | Refusal> => {
     const set = await freezes.set();
     if (isRefusal(set)) return set;
-    const places = args.scope.split(" ").filter((one) => one !== "");
+    const places = args.scope.split(" ").filter((place) => place !== "");
     const scope = await readScope(clusters, catalogue, { places, kinds: args.kinds ?? [], verbs: args.verbs ?? [] });
     if (isRefusal(scope)) return scope;
     const days = args.calendar === undefined ? null : freezes.calendar(args.calendar, commandContext.requestedAt);
@@ -61,19 +61,19 @@ export const freeze = defineChange({
   decide: ({ scope, set, days }, args, commandContext) => {
     const from = Math.max(commandContext.requestedAt, days?.from ?? 0);
     const until = days?.until ?? Date.parse(args.until ?? "");
-    const wrong = days === null ? null : checkFreezeWindow(days, commandContext.requestedAt);
-    if (wrong !== null) return wrong;
+    const refusal = days === null ? null : checkFreezeWindow(days, commandContext.requestedAt);
+    if (refusal !== null) return refusal;
     if (Number.isNaN(until))
       return refuse("bad-argument", "The freeze has no end.", "Add how long, for example: for 2h");
     const name = args.name ?? generateFreezeName(scope, commandContext.requestedAt);
-    const known = set.find((one) => one.name === name);
-    if (known !== undefined && known.until > commandContext.requestedAt)
+    const existing = set.find((entry) => entry.name === name);
+    if (existing !== undefined && existing.until > commandContext.requestedAt)
       return refuse(
         "already-so",
-        `There is already a freeze “${name}”: ${formatFreezeScope(known.scope)}, set by ${known.by.name}.`,
+        `There is already a freeze “${name}”: ${formatFreezeScope(existing.scope)}, set by ${existing.by.name}.`,
         `Choose another --name, or end it: \`/ops unfreeze ${name}\``,
       );
-    const before = known === undefined ? null : (known as unknown as Json);
+    const before = existing === undefined ? null : (existing as unknown as Json);
     return draft({
       title: `Freeze ${formatFreezeScope(scope)}${days === null ? ` until ${plainTime(until)}` : daysText(days, args.calendar)} (${name})`,
       changes: [
@@ -111,12 +111,12 @@ const scopeJson = (scope: FreezeScope): Json => ({ ...scope });
 function generateFreezeName(scope: FreezeScope, at: number): string {
   const letters = "0123456789abcdefghjkmnpqrstvwxyz";
   const hex = digestOf({ scope: scopeJson(scope), at }).slice("sha256:".length);
-  const draw = [0, 2, 4, 6].map((from) => letters[Number.parseInt(hex.slice(from, from + 2), 16) & 31] ?? "0");
-  return `fz-${draw.join("")}`;
+  const suffix = [0, 2, 4, 6].map((from) => letters[Number.parseInt(hex.slice(from, from + 2), 16) & 31] ?? "0");
+  return `fz-${suffix.join("")}`;
 }
 
 function readName(text: string): string | Refusal {
-  if (word.test(text)) return text;
+  if (namePattern.test(text)) return text;
   return refuse(
     "bad-argument",
     `“${text}” can't be the name of a freeze.`,

@@ -67,16 +67,16 @@ function renderFreeze(freeze: FreezeTimes): readonly Part[] {
   const { zone, windows, begins, ends } = freeze;
   const clock = (ms: number): string => momentText(ms, zone);
   const until = ends === null ? "" : `until ${clock(ends)}`;
-  const one = begins === null ? until : `${clock(begins)} ${until}`;
-  const each =
-    windows.length === 0 ? one : windows.map(({ from, until }) => `${clock(from)} until ${clock(until)}`).join("; ");
-  return [renderTimes(freeze), ...(each === "" ? [] : [{ kind: "small", text: [`${zone}: ${each}`] } as const])];
+  const span = begins === null ? until : `${clock(begins)} ${until}`;
+  const spans =
+    windows.length === 0 ? span : windows.map(({ from, until }) => `${clock(from)} until ${clock(until)}`).join("; ");
+  return [renderTimes(freeze), ...(spans === "" ? [] : [{ kind: "small", text: [`${zone}: ${spans}`] } as const])];
 }
 
 function renderTimes({ name, scope, stops, reason, by, begins, ends }: FreezeTimes): Part {
   const from: Text = begins === null ? [] : [" from ", time(begins)];
   const until: Text = ends === null ? [] : [" until ", time(ends)];
-  const who: Text = by === null ? [" (policy)"] : [" by ", personName(by.userId)];
-  const what = stops === undefined ? scope : `stops ${stops.join(", ")}`;
-  return { kind: "text", text: [bold(name), ` ${what}`, ...from, ...until, ...who, `: ${reason}`] };
+  const author: Text = by === null ? [" (policy)"] : [" by ", personName(by.userId)];
+  const effect = stops === undefined ? scope : `stops ${stops.join(", ")}`;
+  return { kind: "text", text: [bold(name), ` ${effect}`, ...from, ...until, ...author, `: ${reason}`] };
 }

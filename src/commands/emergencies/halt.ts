@@ -7,14 +7,14 @@ import { refuse } from "../../core/refusal.ts";
 import { defineChange } from "../../core/verbs/action.ts";
 import { onlyAgents, readHalts } from "./restrictions/halted.ts";
 
-const ofAll = {
+const allChangesTexts = {
   setting: "halted",
   what: "all changes",
   undo: "Allow changes again",
   risk: "No request starts until somebody types `/ops unhalt`.",
 } as const;
 
-const ofAgents = {
+const agentsTexts = {
   setting: "agents-halted",
   what: "agents",
   undo: "Allow agents again",
@@ -32,9 +32,9 @@ export const halt = defineChange({
   params: { only: onlyAgents("stop only agents and what they proposed") },
   needs: ["requests"],
   observe: readHalts,
-  decide: (now, { only }, commandContext) => {
-    const halted = only === undefined ? now.halted : now.agents;
-    const { setting, what, undo, risk } = only === undefined ? ofAll : ofAgents;
+  decide: (halts, { only }, commandContext) => {
+    const halted = only === undefined ? halts.halted : halts.agents;
+    const { setting, what, undo, risk } = only === undefined ? allChangesTexts : agentsTexts;
     if (halted !== null) {
       return refuse(
         "already-so",

@@ -29,10 +29,10 @@ export const unfreeze = defineChange({
   observe: async ({ freezes, clock }, args): Promise<Facts | Refusal> => {
     const set = await freezes.set();
     if (isRefusal(set)) return set;
-    const found = set.find((one) => one.name === args.name) ?? null;
+    const found = set.find((freeze) => freeze.name === args.name) ?? null;
     const all = found === null ? await freezes.overview(clock.now()) : [];
-    const configured = !isRefusal(all) && all.some((one) => one.name === args.name && one.by === null);
-    return { found, known: set.map((one) => one.name), configured };
+    const configured = !isRefusal(all) && all.some((freeze) => freeze.name === args.name && freeze.by === null);
+    return { found, known: set.map((freeze) => freeze.name), configured };
   },
   decide: ({ found, known, configured }, args) => {
     if (found === null) return noSuchFreeze(args.name, { known, configured });
@@ -67,11 +67,13 @@ function noSuchFreeze(name: string, facts: Pick<Facts, "known" | "configured">):
     );
   const near = nearest(name, facts.known);
   const hint =
-    near.length > 0 ? `Did you mean ${orCommands(near.map((one) => `unfreeze ${one}`))}?` : "List them: `/ops freezes`";
+    near.length > 0
+      ? `Did you mean ${orCommands(near.map((candidate) => `unfreeze ${candidate}`))}?`
+      : "List them: `/ops freezes`";
   return refuse("no-such-freeze", `There is no freeze “${name}”. Maybe it has ended.`, hint);
 }
 
-/** The command that would set it again. */
+/** Returns the command that would set the freeze again. */
 function refreezeCommand({ name, scope, until }: StoredFreeze): Invocation {
   const wide = [...scope.environments, ...scope.clusters];
   const places = wide.length === 0 ? ["everything"] : wide;

@@ -6,7 +6,7 @@ import { refuse } from "../../core/refusal.ts";
 import { defineChange } from "../../core/verbs/action.ts";
 import { onlyAgents, readHalts } from "./restrictions/halted.ts";
 
-const ofAll = {
+const allChangesTexts = {
   setting: "halted",
   other: "agents-halted",
   what: "Changes",
@@ -14,7 +14,7 @@ const ofAll = {
   risk: "Approved requests start at once, unless they have expired.",
 } as const;
 
-const ofAgents = {
+const agentsTexts = {
   setting: "agents-halted",
   other: "halted",
   what: "Agents",
@@ -33,14 +33,14 @@ export const unhalt = defineChange({
   params: { only: onlyAgents("end the halt of agents") },
   needs: ["requests"],
   observe: readHalts,
-  decide: (now, { only }) => {
-    const [halted, otherHalt] = only === undefined ? [now.halted, now.agents] : [now.agents, now.halted];
-    const { setting, other, what, undo, risk } = only === undefined ? ofAll : ofAgents;
+  decide: (halts, { only }) => {
+    const [halted, otherHalt] = only === undefined ? [halts.halted, halts.agents] : [halts.agents, halts.halted];
+    const { setting, other, what, undo, risk } = only === undefined ? allChangesTexts : agentsTexts;
     if (halted === null)
       return refuse(
         "already-so",
         `${what} are not halted.`,
-        otherHalt === null ? "Open requests: `/ops approvals`" : butHalted(other, otherHalt),
+        otherHalt === null ? "Open requests: `/ops approvals`" : otherHaltHint(other, otherHalt),
       );
     return draft({
       title: `Allow ${what.toLowerCase()} again (halted by ${halted.by}: ${halted.reason})`,
@@ -52,7 +52,7 @@ export const unhalt = defineChange({
   },
 });
 
-function butHalted(setting: HaltSetting, { by, reason }: Halt): string {
+function otherHaltHint(setting: HaltSetting, { by, reason }: Halt): string {
   const { what, unhalt: command } = haltTexts[setting];
   return `But ${by} has halted ${what.toLowerCase()} (“${reason}”). To continue: \`/ops ${command} because REASON\``;
 }

@@ -69,7 +69,7 @@ async function listApps(cluster: Cluster, namespace: string | null): Promise<rea
   return Promise.all(installed.map((kind) => listClusterApps(cluster, kind, namespace)));
 }
 
-/** An app whose `automated` the bot has removed does not show that it is suspended. */
+/** Marks the apps that the bot suspended by removing `automated`, because such an app does not show that itself. */
 function withSuspended(list: AppList, names: ReadonlySet<string>): AppList {
   const { of, rows } = list;
   if (of === null || names.size === 0) return list;

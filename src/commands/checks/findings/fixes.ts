@@ -24,7 +24,7 @@ export function describeFix(ref: Locator): SuggestedFix {
   return { label: "List them", command: `get ${ref.kind.resource}.${ref.kind.group}${where} --cluster ${ref.cluster}` };
 }
 
-/** Nobody reads a longer command before pasting it. */
+/** Nobody would read a longer command before pasting it. */
 const maxCommandLength = 700;
 
 /** Builds a manual fix. `message` has no full stop. The command is left out unless it is safe to paste. */

@@ -27,16 +27,17 @@ export function render(digest: Digest, view: View): Message {
   const summary = renderSummary(digest, view);
   const all = digest[show];
   const page = Math.min(view.page, Math.max(1, Math.ceil(all.length / pageSize)));
-  const left = all.length - page * pageSize;
-  const again = `${checksCommand(set, place)} --digest ${id} --show`;
+  const remaining = all.length - page * pageSize;
+  const showCommand = `${checksCommand(set, place)} --digest ${id} --show`;
   const more: SuggestedFix[] = [];
-  if (left > 0) more.push({ label: `${left} more ${show}`, command: `${again} ${show} --page ${page + 1}` });
+  if (remaining > 0)
+    more.push({ label: `${remaining} more ${show}`, command: `${showCommand} ${show} --page ${page + 1}` });
   if (show === "new" && digest.known.length > 0)
-    more.push({ label: `Show ${digest.known.length} known`, command: `${again} known` });
-  const rows = all.slice((page - 1) * pageSize, page * pageSize).map((one) => renderRow(one, show));
-  const isWell = digest.known.length === 0 && digest.unchecked.length === 0;
+    more.push({ label: `Show ${digest.known.length} known`, command: `${showCommand} known` });
+  const rows = all.slice((page - 1) * pageSize, page * pageSize).map((finding) => renderRow(finding, show));
+  const isAllClear = digest.known.length === 0 && digest.unchecked.length === 0;
   return message(summary, [
-    { kind: "heading", icon: digest.new.length > 0 ? "warn" : isWell ? "ok" : "info", text: summary },
+    { kind: "heading", icon: digest.new.length > 0 ? "warn" : isAllClear ? "ok" : "info", text: summary },
     ...rows.slice(0, maxOpen).flat(),
     ...foldParts(counted(rows.length - maxOpen, "more finding"), rows.slice(maxOpen).flat()),
     ...foldParts(notesTitle(digest), renderNotes(digest, view), rows.length > 0 && digest.unchecked.length > 0),

@@ -22,7 +22,7 @@ type Fixes = Pick<Problem, "fix" | "byHand">;
 
 /** Returns the workload that controls a pod, or null for a standalone pod. */
 export function findOwner({ object }: Live): Owner | null {
-  const owner = listAt(object, "metadata", "ownerReferences").find((one) => at(one, "controller") === true);
+  const owner = listAt(object, "metadata", "ownerReferences").find((reference) => at(reference, "controller") === true);
   const [kind, name] = [textAt(owner, "kind"), textAt(owner, "name")];
   if (owner === undefined || kind === "Node") return null;
   const hash = `-${textAt(object, "metadata", "labels", "pod-template-hash")}`;
@@ -44,12 +44,12 @@ const formatMillicores = (millicores: number): string => `${Math.max(10, Math.ro
 const amount = (container: Json | undefined, ...path: string[]): number | null =>
   parseQuantity(textAt(container, "resources", ...path));
 
-/** A remaining ReplicaSet owner has another controller, which would restore its template. */
+/** Returns null for other owners: a ReplicaSet outside a Deployment has a controller that would restore its template. */
 function setResources(pod: Live, container: string, flags: string): string | null {
   const owner = findOwner(pod);
   if (owner === null || !["Deployment", "StatefulSet", "DaemonSet"].includes(owner.kind)) return null;
-  const what = `${owner.kind.toLowerCase()}/${owner.name} -n ${pod.ref.namespace}`;
-  return `kubectl set resources ${what} -c ${container} ${flags}`;
+  const target = `${owner.kind.toLowerCase()}/${owner.name} -n ${pod.ref.namespace}`;
+  return `kubectl set resources ${target} -c ${container} ${flags}`;
 }
 
 /**
@@ -59,7 +59,7 @@ function setResources(pod: Live, container: string, flags: string): string | nul
 export function fixForMissingResources(pod: Live, used: readonly ContainerUsage[]): ManualFix {
   const commands = listAt(pod.object, "spec", "containers").flatMap((container) => {
     const name = textAt(container, "name");
-    const use = used.find((one) => one.container === name);
+    const use = used.find((usage) => usage.container === name);
     const lacks = (...path: string[]) =>
       amount(container, ...path) === null && at(pod.object, "spec", "resources", ...path) === undefined;
     const requests = [

@@ -31,7 +31,7 @@ function fixForRole({ ref, object }: Live, weaknesses: Weaknesses): ManualFix {
     .map((value, index) => ({ value, path: `/rules/${index}` }))
     .filter(({ value }) => weaknesses({ ...bare, rules: [value] }).length > 0)
     .reverse()
-    // The test makes a second paste fail, where it would remove the next rule.
+    // The `test` operation makes a second paste fail instead of removing the next rule.
     .flatMap(({ value, path }): Json[] => [
       { op: "test", path, value },
       { op: "remove", path },
@@ -48,9 +48,9 @@ const nested = (path: readonly string[], value: Json): JsonObject =>
 function fixForWorkload({ ref, object }: Live, weaknesses: Weaknesses): ManualFix {
   const path = [...(ref.kind.kind === "CronJob" ? ["spec", "jobTemplate"] : []), "spec", "template", "spec"];
   const spec = mapAt(object, ...path);
-  const alone = (container: Json) => weaknesses({ ...object, ...nested(path, { containers: [container] }) });
+  const weaknessesOf = (container: Json) => weaknesses({ ...object, ...nested(path, { containers: [container] }) });
   const lists = ["initContainers", "containers"].map((key) => {
-    const patches = listAt(spec, key).flatMap((container) => containerPatch(mapAt(container), alone));
+    const patches = listAt(spec, key).flatMap((container) => containerPatch(mapAt(container), weaknessesOf));
     return [key, patches] as const;
   });
   const volumes = listAt(spec, "volumes")
@@ -65,17 +65,17 @@ function fixForWorkload({ ref, object }: Live, weaknesses: Weaknesses): ManualFi
     return byHand("Remove that access in its manifest, if it can work without", null);
   if (Object.keys(patch).length > 0)
     return byHand("If it can work without that access", patchCommand(ref, "strategic", nested(path, patch)));
-  const latest = listAt(spec, "containers").find((container) => alone(container).includes("mutable-tag"));
+  const latest = listAt(spec, "containers").find((container) => weaknessesOf(container).includes("mutable-tag"));
   const image = `${textAt(latest, "name")}=${textAt(latest, "image").replace(/:latest$/, "")}`;
   if (ref.kind.kind === "CronJob" || !/^[a-z0-9-]+=\w[\w./:-]{0,300}$/.test(image))
     return byHand("Change that in its manifest", null);
   return { message: "Name a version in place of TAG:", paste: `/ops set image ${typedName(ref)} ${image}:TAG` };
 }
 
-function containerPatch(container: JsonObject, alone: (container: Json) => readonly string[]): readonly Json[] {
+function containerPatch(container: JsonObject, weaknessesOf: (container: Json) => readonly string[]): readonly Json[] {
   const name = textAt(container, "name");
   const weak = Object.entries(mapAt(container, "securityContext"))
-    .filter(([key, value]) => alone({ name, securityContext: { [key]: value } }).includes("pod-privileged"))
+    .filter(([key, value]) => weaknessesOf({ name, securityContext: { [key]: value } }).includes("pod-privileged"))
     // Remove only added capabilities: dropped ones must stay dropped.
     .map(([key]) => [key, key === "capabilities" ? { add: null } : null]);
   return weak.length === 0 ? [] : [{ name, securityContext: Object.fromEntries(weak) }];

@@ -24,13 +24,13 @@ export const backups: Check = {
 function judgeBackup(status: BackupStatus, now: number): Verdict {
   const { system, state } = status;
   const { ref } = system.sources[0];
-  const what = `Backup of ${ref.namespace}/${system.name}`;
-  // Plain Jobs have another name each time.
-  const key = system.start === null ? what : fullName(ref);
+  const title = `Backup of ${ref.namespace}/${system.name}`;
+  // A plain Job has a different name on each run, so its name can't be the key.
+  const key = system.start === null ? title : fullName(ref);
   if (state === "within RPO") return { key, problem: null };
   if (state === "unknown")
-    return { unchecked: `${what}: ${system.isWhole ? ageLine(status, now) : "Only a part could be read."}` };
-  const message = `${what} is ${state}. ${ageLine(status, now).slice(0, -1)}`;
+    return { unchecked: `${title}: ${system.isWhole ? ageLine(status, now) : "Only a part could be read."}` };
+  const message = `${title} is ${state}. ${ageLine(status, now).slice(0, -1)}`;
   const isFailing = state !== "paused";
   const fix =
     system.start !== null && isFailing

@@ -27,26 +27,26 @@ const overcommittedFrom = 1.5;
 export const capacity: Check = {
   name: "capacity",
   set: "weekly",
-  run: inClusters(async (here) => {
-    const { items, isWhole } = await here.list("pods");
+  run: inClusters(async (context) => {
+    const { items, isWhole } = await context.list("pods");
     const pods = items.filter(({ object }) => !["Succeeded", "Failed"].includes(textAt(object, "status", "phase")));
-    // A Job has another name each time, and would always be new.
-    const lasting = pods.filter((pod) => !podWorkload(pod).startsWith("Job "));
-    const usage = await readUsage(here);
+    // Jobs are skipped: their names differ on each run, so their findings would always be new.
+    const longRunning = pods.filter((pod) => !podWorkload(pod).startsWith("Job "));
+    const usage = await readUsage(context);
     const usedBy = (pod: Live) => (typeof usage === "string" ? undefined : usage.get(shortName(pod.ref)));
-    const ofWorkloads = [
+    const workloadVerdicts = [
       ...(typeof usage === "string"
         ? [{ unchecked: `CPU and memory use: ${usage}` }]
-        : await judgeUsage(lasting, usedBy)),
-      ...(await mapWithYield(lasting, (pod) => judgeSettings(pod, usedBy(pod) ?? []))),
+        : await judgeUsage(longRunning, usedBy)),
+      ...(await mapWithYield(longRunning, (pod) => judgeSettings(pod, usedBy(pod) ?? []))),
     ];
-    if (here.namespace !== null) return ofWorkloads;
-    if (!isWhole) return [{ unchecked: "Nodes: their sums need all pods." }, ...ofWorkloads];
+    if (context.namespace !== null) return workloadVerdicts;
+    if (!isWhole) return [{ unchecked: "Nodes: their sums need all pods." }, ...workloadVerdicts];
     const byNode = Map.groupBy(pods, ({ object }) => textAt(object, "spec", "nodeName"));
-    const nodes = await here.list("nodes");
+    const nodes = await context.list("nodes");
     return [
       ...(await mapWithYield(nodes.items, (node) => judgeNode(node, byNode.get(node.ref.name) ?? []))),
-      ...ofWorkloads,
+      ...workloadVerdicts,
     ];
   }),
 };
@@ -65,14 +65,14 @@ function judgeNode(node: Live, pods: readonly Live[]): Verdict {
   const { ref, object } = node;
   const key = formatTitle(ref);
   const share = (resource: string, amounts: readonly number[]): number =>
-    amounts.reduce((sum, one) => sum + one, 0) /
+    amounts.reduce((sum, amount) => sum + amount, 0) /
     (parseQuantity(textAt(object, "status", "allocatable", resource)) ?? 0);
   const requested = (resource: string) =>
     share(
       resource,
       pods.map((pod) => podRequestTotal(pod.object, resource)),
     );
-  const limits = pods.flatMap(podContainers).map((one) => containerLimit(one, "memory"));
+  const limits = pods.flatMap(podContainers).map((container) => containerLimit(container, "memory"));
   const shares = [
     { what: "CPU requests", is: requested("cpu"), max: fullFrom },
     { what: "memory requests", is: requested("memory"), max: fullFrom },
@@ -85,11 +85,11 @@ function judgeNode(node: Live, pods: readonly Live[]): Verdict {
   return { key, problem: how === "" ? null : { message, how, ...fixForNode(node, how.includes("limits")) } };
 }
 
-/** Pods are judged, and not their templates: a LimitRange may have filled in the values. */
+/** Checks the pod instead of its template, because a LimitRange may have filled in the values. */
 function judgeSettings(pod: Live, used: readonly ContainerUsage[]): Verdict {
   const lacks = (...path: string[]): boolean =>
     at(pod.object, "spec", "resources", ...path) === undefined &&
-    podContainers(pod).some((one) => at(one, "resources", ...path) === undefined);
+    podContainers(pod).some((container) => at(container, "resources", ...path) === undefined);
   const how = [
     ...(lacks("requests", "cpu") ? ["no CPU request"] : []),
     ...(lacks("requests", "memory") ? ["no memory request"] : []),
@@ -102,10 +102,12 @@ function judgeSettings(pod: Live, used: readonly ContainerUsage[]): Verdict {
 }
 
 /** Returns the usage by pod, or the reason why it is unknown. */
-async function readUsage(here: ClusterCheckContext): Promise<ReadonlyMap<string, readonly ContainerUsage[]> | string> {
-  const denied = here.ports.checks.denies("top", [here.scope], { ...formatFlags(here), what: "pods" });
+async function readUsage(
+  context: ClusterCheckContext,
+): Promise<ReadonlyMap<string, readonly ContainerUsage[]> | string> {
+  const denied = context.ports.checks.denies("top", [context.scope], { ...formatFlags(context), what: "pods" });
   if (denied !== null) return denied;
-  const usage = await here.cluster.usage("pods", here.namespace);
+  const usage = await context.cluster.usage("pods", context.namespace);
   return isRefusal(usage) ? usage.message : Map.groupBy(usage, ({ namespace, name }) => `${namespace}/${name}`);
 }
 
@@ -113,13 +115,13 @@ async function judgeUsage(
   pods: readonly Live[],
   usedBy: (pod: Live) => readonly ContainerUsage[] | undefined,
 ): Promise<readonly Verdict[]> {
-  const alike = Map.groupBy(pods, podWorkload);
-  const each = await mapWithYield(pods, (pod): Verdict[] => {
+  const byWorkload = Map.groupBy(pods, podWorkload);
+  const verdicts = await mapWithYield(pods, (pod): Verdict[] => {
     const used = usedBy(pod);
     const workload = podWorkload(pod);
     if (used === undefined) return [{ unchecked: `A pod of ${workload} has no metrics.` }];
     return used.map(({ container, cpuMillicores, memoryBytes }) => {
-      const spec = podContainers(pod).find((one) => textAt(one, "name") === container);
+      const spec = podContainers(pod).find((entry) => textAt(entry, "name") === container);
       const near = [
         { how: "memory", share: memoryBytes / containerLimit(spec, "memory") },
         { how: "CPU", share: cpuMillicores / 1_000 / containerLimit(spec, "cpu") },
@@ -127,9 +129,9 @@ async function judgeUsage(
       const key = `${workload} use`;
       if (near === undefined) return { key, problem: null };
       const message = `${workload}: container ${container} uses ${formatPercent(near.share)} of its ${near.how} limit`;
-      const usage = { resource: near.how.toLowerCase(), pods: alike.get(workload)?.length ?? 1 };
+      const usage = { resource: near.how.toLowerCase(), pods: byWorkload.get(workload)?.length ?? 1 };
       return { key, problem: { message, how: near.how, ...fixForNearLimit(pod, spec, usage) } };
     });
   });
-  return each.flat();
+  return verdicts.flat();
 }

@@ -18,47 +18,47 @@ import {
 } from "../../secrets/values/cluster-certificates.ts";
 import { formatTitle } from "../findings/fixes.ts";
 
-const atOnce = 4;
-const eachMs = 5_000;
+const concurrency = 4;
+const timeoutMs = 5_000;
 
 export const certificates: Check = {
   name: "certificates",
   set: "daily",
-  run: inClusters(async (here) => {
-    const { items } = await here.list("ingresses.networking.k8s.io");
+  run: inClusters(async (context) => {
+    const { items } = await context.list("ingresses.networking.k8s.io");
     const uses = items.flatMap((ingress) =>
       listAt(ingress.object, "spec", "tls").map((tls) => ({ ingress, name: textAt(tls, "secretName") })),
     );
-    const { items: all, gaps } = await readCertificates(here);
-    const bySecret = new Map(all.map((held) => [held.secret, held]));
+    const { items: all, gaps } = await readCertificates(context);
+    const bySecret = new Map(all.map((certificate) => [certificate.secret, certificate]));
     const reported = new Set<ClusterCertificate>();
-    const ofIngresses = await mapConcurrently(
+    const ingressVerdicts = await mapConcurrently(
       uses.filter(({ name }) => name !== ""),
-      atOnce,
+      concurrency,
       async ({ ingress, name }) => {
-        const verdict = await judgeCertificate(here, ingress, name);
-        const held = bySecret.get(`${ingress.ref.namespace}/${name}`);
-        if (held === undefined || !("key" in verdict)) return verdict;
-        reported.add(held);
-        return { ...verdict, problem: joinProblems(verdict.problem, held, here.now) };
+        const verdict = await judgeCertificate(context, ingress, name);
+        const certificate = bySecret.get(`${ingress.ref.namespace}/${name}`);
+        if (certificate === undefined || !("key" in verdict)) return verdict;
+        reported.add(certificate);
+        return { ...verdict, problem: joinProblems(verdict.problem, certificate, context.now) };
       },
     );
     return [
-      ...ofIngresses,
+      ...ingressVerdicts,
       ...all
-        .filter((held) => !reported.has(held))
-        .map((held) => ({ key: formatTitle(held.ref), problem: findProblem(held, here.now) })),
+        .filter((certificate) => !reported.has(certificate))
+        .map((certificate) => ({ key: formatTitle(certificate.ref), problem: findProblem(certificate, context.now) })),
       ...gaps.map((unchecked) => ({ unchecked })),
     ];
   }),
 };
 
-/** One finding for an ingress and its certificate. A renewal does not add a missing host. */
-function joinProblems(ofIngress: Problem | null, held: ClusterCertificate, now: number): Problem | null {
-  if (ofIngress === null) return findProblem(held, now);
-  return held.managed === null || ofIngress.how === "certificate-for-other-host"
-    ? ofIngress
-    : { ...ofIngress, fix: certificateFix(held) };
+/** Merges the problems of an ingress and its certificate into one finding. A renewal does not add a missing host. */
+function joinProblems(ingressProblem: Problem | null, certificate: ClusterCertificate, now: number): Problem | null {
+  if (ingressProblem === null) return findProblem(certificate, now);
+  return certificate.managed === null || ingressProblem.how === "certificate-for-other-host"
+    ? ingressProblem
+    : { ...ingressProblem, fix: certificateFix(certificate) };
 }
 
 async function judgeCertificate(
@@ -68,7 +68,7 @@ async function judgeCertificate(
 ): Promise<Verdict> {
   const denied = ports.checks.denies("diagnose", [{ kind: "object", object: ref }]);
   if (denied !== null) return { unchecked: denied };
-  const gathering = new Gathering(cluster, ports.clock, eachMs);
+  const gathering = new Gathering(cluster, ports.clock, timeoutMs);
   gathering.add([object]);
   await gathering.certificate({ kind: "Secret", namespace: ref.namespace ?? "", name });
   const facts = gathering.facts({ at: now, target: null });

@@ -14,22 +14,22 @@ const replicas = "spec.replicas";
 export const drift: Check = {
   name: "drift",
   set: "weekly",
-  run: inClusters(async (here) => {
-    const { items } = await here.list(...workloadKinds, "services", "configmaps", "ingresses.networking.k8s.io");
-    const autoscalers = await here.list("horizontalpodautoscalers.autoscaling");
-    const scaled = new Set(autoscalers.items.map(scaledBy));
-    const declaredOf = createManifestFinder(here, [...new Set(items.map(({ ref }) => ref.kind.kind))]);
-    const bare: string[] = [];
+  run: inClusters(async (context) => {
+    const { items } = await context.list(...workloadKinds, "services", "configmaps", "ingresses.networking.k8s.io");
+    const autoscalers = await context.list("horizontalpodautoscalers.autoscaling");
+    const scaled = new Set(autoscalers.items.map(scaleTargetKey));
+    const findManifest = createManifestFinder(context, [...new Set(items.map(({ ref }) => ref.kind.kind))]);
+    const undeclared: string[] = [];
     const verdicts = await mapWithYield(items.filter(isDeclarable), async (live): Promise<Verdict[]> => {
       const key = formatTitle(live.ref);
-      const declared = await declaredOf(live);
+      const declared = await findManifest(live);
       if (typeof declared === "string") return [{ unchecked: declared }];
       if (declared === null) {
-        bare.push(key);
+        undeclared.push(key);
         return [];
       }
       const fields = driftedFields(declared.manifest, live.object).filter(
-        (one) => one !== replicas || !scaled.has(key),
+        (field) => field !== replicas || !scaled.has(key),
       );
       if (fields.length === 0) return [{ key, problem: null }];
       if (fields.includes(replicas) && !autoscalers.isWhole)
@@ -39,7 +39,7 @@ export const drift: Check = {
     });
     return [
       ...verdicts.flat(),
-      ...(bare.length === 0 ? [] : [{ unchecked: `No manifest is known for ${formatSome(bare)}.` }]),
+      ...(undeclared.length === 0 ? [] : [{ unchecked: `No manifest is known for ${formatSome(undeclared)}.` }]),
     ];
   }),
 };
@@ -50,7 +50,7 @@ const isDeclarable = ({ ref, object }: Live): boolean =>
   ref.name !== "kube-root-ca.crt" &&
   formatTitle(ref) !== "Service default/kubernetes";
 
-const scaledBy = ({ ref, object }: Live): string =>
+const scaleTargetKey = ({ ref, object }: Live): string =>
   `${textAt(object, "spec", "scaleTargetRef", "kind")} ${ref.namespace}/${textAt(object, "spec", "scaleTargetRef", "name")}`;
 
 const formatSome = (names: readonly string[]): string =>
@@ -59,10 +59,10 @@ const formatSome = (names: readonly string[]): string =>
 function fixFor({ ref }: Live, { manifest, isSecret }: DeclaredManifest, fields: readonly string[]): SuggestedFix {
   if (isSecret) return describeFix(ref);
   const image = listAt(manifest, "spec", "template", "spec", "containers")
-    .filter((one) => fields.includes(`spec.template.spec.containers[${textAt(one, "name")}].image`))
-    .map((one) => `${textAt(one, "name")}=${textAt(one, "image")}`)
+    .filter((container) => fields.includes(`spec.template.spec.containers[${textAt(container, "name")}].image`))
+    .map((container) => `${textAt(container, "name")}=${textAt(container, "image")}`)
     // An annotation must not add arguments to another person's command.
-    .find((one) => /^[a-z0-9-]+=\w[\w./:@-]{0,300}$/.test(one));
+    .find((assignment) => /^[a-z0-9-]+=\w[\w./:@-]{0,300}$/.test(assignment));
   if (image !== undefined) return { label: "Restore the image", command: `set image ${typedName(ref)} ${image}` };
   const count = String(numberAt(manifest, -1, "spec", "replicas"));
   if (!fields.includes(replicas) || !/^\d{1,4}$/.test(count)) return describeFix(ref);

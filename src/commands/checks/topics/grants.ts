@@ -17,19 +17,19 @@ export const grants: Check = {
     if (denied !== null) return [{ unchecked: denied }];
     const all = await ports.grants.list({ states: ["active", "ending"], limit: maxGrants });
     const byHolder = Map.groupBy(
-      all.filter((one) => isIn(one, target)),
+      all.filter((grant) => isIn(grant, target)),
       ({ beneficiary }) => beneficiary.human,
     );
     return [
       ...(all.length === maxGrants ? [{ unchecked: `Only the newest ${maxGrants} grants were read.` }] : []),
       ...[...byHolder.values()].flatMap((held) =>
-        held.map((one) => ({ key: one.id, problem: findProblem(one, held.length, now) })),
+        held.map((grant) => ({ key: grant.id, problem: findProblem(grant, held.length, now) })),
       ),
     ];
   },
 };
 
-/** A grant gives rights where its binding is, which is its last object. */
+/** Tests whether a grant applies in the target. It applies where its binding is, and the binding is its last object. */
 function isIn({ objects }: Grant, target: CheckContext["target"]): boolean {
   if (target.kind === "everything") return true;
   const binding = objects.at(-1);
@@ -39,13 +39,15 @@ function isIn({ objects }: Grant, target: CheckContext["target"]): boolean {
 
 function findProblem(grant: Grant, held: number, now: number): Problem | null {
   const { id, role, where, beneficiary, ending, activeAt, endsAt } = grant;
-  const what = `The grant of ${role} on ${where} to ${beneficiary.name}`;
+  const title = `The grant of ${role} on ${where} to ${beneficiary.name}`;
   if (now - (ending?.at ?? endsAt ?? now) > graceMs) {
     const fix = { label: "Show why", command: `grants @${beneficiary.userId}` };
-    return { message: `${what} should have ended, and is not removed yet`, how: "stuck", isFailing: true, fix };
+    return { message: `${title} should have ended, and is not removed yet`, how: "stuck", isFailing: true, fix };
   }
   const fix = { label: "Revoke", command: `revoke ${id}` };
   const days = Math.ceil(((endsAt ?? now) - (activeAt ?? now)) / dayMs);
-  if (days > maxDays) return { message: `${what} lasts ${days} days (limit ${maxDays})`, how: "long", fix };
-  return held > maxPerHolder ? { message: `${what} is one of ${held} that they hold at once`, how: "many", fix } : null;
+  if (days > maxDays) return { message: `${title} lasts ${days} days (limit ${maxDays})`, how: "long", fix };
+  return held > maxPerHolder
+    ? { message: `${title} is one of ${held} that they hold at once`, how: "many", fix }
+    : null;
 }

@@ -20,26 +20,29 @@ export const health: Check = {
     if (denied !== null) return [{ unchecked: denied }];
     const { name } = cluster.info;
     const clusters = await withinPolicy(ports, scope, person);
-    const seen = await runDiagnosis({ clusters, clock: ports.clock, systems: noSystems }, scope, person.zone);
-    if (isRefusal(seen)) return [{ unchecked: seen.message }];
+    const result = await runDiagnosis({ clusters, clock: ports.clock, systems: noSystems }, scope, person.zone);
+    if (isRefusal(result)) return [{ unchecked: result.message }];
     const overview = await cluster.loadOverview(
       namespace === null ? { kind: "cluster" } : { kind: "namespace", namespace },
     );
     if (isRefusal(overview)) return [{ unchecked: overview.message }];
     if (!overview?.live) return [{ unchecked: `The bot has no current view of cluster ${name}.` }];
-    const { causes, unread, stopped } = seen.diagnosis;
+    const { causes, unread, stopped } = result.diagnosis;
     // Only an object's first problem counts. A diagnosis examines only a few objects, and the overview has all.
     return [
       ...(overview.isPartial ? [{ unchecked: `You may list only some workloads and pods on ${name}.` }] : []),
-      ...unread.filter((one) => !stopped.includes(one)).map((unchecked) => ({ unchecked })),
+      ...unread.filter((reason) => !stopped.includes(reason)).map((unchecked) => ({ unchecked })),
       ...causes.map((cause) => failingVerdict(cause.on, cause.message, fixFor(cause, name))),
-      ...fromOverview({ ...overview, troubled: overview.troubled.filter((pod) => !isOfFailedCron(pod, causes)) }, name),
+      ...fromOverview(
+        { ...overview, troubled: overview.troubled.filter((pod) => !belongsToFailedCron(pod, causes)) },
+        name,
+      ),
     ];
   }),
 };
 
-/** The CronJob has a finding of its own. It names its Jobs after the minute of their start. */
-const isOfFailedCron = ({ namespace, workload }: UnhealthyPod, causes: readonly RankedFinding[]): boolean =>
+/** Tests whether a pod belongs to a CronJob that has its own finding. A CronJob's Jobs are named after their start minute. */
+const belongsToFailedCron = ({ namespace, workload }: UnhealthyPod, causes: readonly RankedFinding[]): boolean =>
   causes.some(
     ({ on }) =>
       on.kind === "CronJob" && on.namespace === namespace && workload.replace(/-\d+$/, "") === `Job/${on.name}`,
@@ -47,7 +50,7 @@ const isOfFailedCron = ({ namespace, workload }: UnhealthyPod, causes: readonly 
 
 function fromOverview({ workloads, troubled }: Overview, cluster: string): readonly Verdict[] {
   const withTrouble = new Set(troubled.map(({ namespace, workload }) => `${namespace} ${workload}`));
-  const ofWorkloads = workloads.map(({ object, health: state, statusText }) => {
+  const workloadVerdicts = workloads.map(({ object, health: state, statusText }) => {
     const on = { kind: object.kind.kind, namespace: object.namespace ?? "", name: object.name };
     if (state === "progressing" && !withTrouble.has(`${on.namespace} ${on.kind}/${on.name}`))
       return { unchecked: `${on.kind} ${shortName(on)} is still rolling out.` };
@@ -55,7 +58,7 @@ function fromOverview({ workloads, troubled }: Overview, cluster: string): reado
       ? failingVerdict(on, statusText, diagnoseFix(on, cluster))
       : { key: objectKey(on), problem: null };
   });
-  const ofPods = troubled.map(({ namespace, name: pod, workload, reason }) => {
+  const podVerdicts = troubled.map(({ namespace, name: pod, workload, reason }) => {
     const [kind = "Pod", name = pod] = workload === "" ? [] : workload.split("/");
     return failingVerdict(
       { kind, namespace, name },
@@ -63,7 +66,7 @@ function fromOverview({ workloads, troubled }: Overview, cluster: string): reado
       diagnoseFix({ kind: "Pod", namespace, name: pod }, cluster),
     );
   });
-  return [...ofWorkloads, ...ofPods];
+  return [...workloadVerdicts, ...podVerdicts];
 }
 
 const failingVerdict = (on: ObjectName, message: string, fix: SuggestedFix): Verdict => ({
@@ -77,6 +80,6 @@ const diagnoseFix = (on: ObjectName, cluster: string): SuggestedFix => ({
 });
 
 function fixFor({ next, on }: RankedFinding, cluster: string): SuggestedFix {
-  const step = next.find((one) => one.kind === "run");
+  const step = next.find((candidate) => candidate.kind === "run");
   return step === undefined ? diagnoseFix(on, cluster) : { label: step.label, command: formatCommand(step, cluster) };
 }

@@ -23,7 +23,7 @@ function findProblem({ ref, object }: Live): Problem | null {
   if (share < fullFrom) return null;
   const state = share >= 1 ? "used up" : "nearly used up";
   const amounts = `${textAt(object, "status", "used", name)} of ${textAt(object, "status", "hard", name)}`;
-  // The unit stays as it was written.
+  // Raises the number and keeps the unit as it was written.
   const raised = textAt(object, "status", "hard", name).replace(/^[\d.]+/, (n) => String(Math.ceil(Number(n) * 1.5)));
   const patch = patchCommand(ref, "merge", { spec: { hard: { [name]: raised } } });
   return {

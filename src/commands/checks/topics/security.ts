@@ -13,8 +13,8 @@ export const security: Check = {
   set: "monthly",
   run: inClusters(async ({ ports, list, namespace }) => {
     const rights = ["rolebindings", "roles", ...(namespace === null ? ["clusterrolebindings", "clusterroles"] : [])];
-    const { items } = await list(...workloadKinds, ...rights.map((one) => `${one}.rbac.authorization.k8s.io`));
-    // The API server makes its default roles, and puts them back at each start.
+    const { items } = await list(...workloadKinds, ...rights.map((name) => `${name}.rbac.authorization.k8s.io`));
+    // Default roles are skipped: the API server creates them and restores them at each start.
     const own = items.filter(
       ({ ref, object }) =>
         !rights.includes(ref.kind.resource) || labelsOf(object)["kubernetes.io/bootstrapping"] !== "rbac-defaults",
@@ -41,6 +41,6 @@ export const security: Check = {
   }),
 };
 
-/** A `mutable-tag` of medium level is `latest`. */
+/** A `mutable-tag` fact of medium level means that the tag is `latest`. */
 const isWeakness = ({ kind, level }: RiskFact): boolean =>
   kind === "mutable-tag" ? level === "medium" : level === "high" && kind !== "rbac-change";

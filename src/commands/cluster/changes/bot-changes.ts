@@ -34,7 +34,7 @@ const mayHaveWritten: readonly RequestState[] = [
   "unknown",
   "superseded",
 ];
-const wrote: ReadonlySet<StepRecord["state"]> = new Set(["written", "changed", "unknown", "found-done"]);
+const writtenStates: ReadonlySet<StepRecord["state"]> = new Set(["written", "changed", "unknown", "found-done"]);
 
 export async function listBotChanges(
   { requests, cluster }: { readonly requests: Pick<Requests, "list">; readonly cluster: Cluster },
@@ -46,14 +46,16 @@ export async function listBotChanges(
   const known = new Map<string, Promise<boolean>>();
   const found = listed.flatMap((request) => {
     const at = changeStartedAt(request) ?? 0;
-    const hasWritten = request.execution?.steps.some(({ state }) => wrote.has(state)) === true;
-    const objects = changedObjectRefs(request, cluster.info.name).filter((object) => isMeant(object, query));
+    const hasWritten = request.execution?.steps.some(({ state }) => writtenStates.has(state)) === true;
+    const objects = changedObjectRefs(request, cluster.info.name).filter((object) => matchesQuery(object, query));
     return at < query.since || !hasWritten || objects.length === 0 ? [] : [{ request, at, objects }];
   });
   const shown = await Promise.all(
     found.map(async (own) => {
-      const may = await Promise.all(own.objects.map((object) => maySee(cluster, caller, { ...own, object, known })));
-      return may.every(Boolean) ? [own] : [];
+      const visible = await Promise.all(
+        own.objects.map((object) => maySee(cluster, caller, { ...own, object, known })),
+      );
+      return visible.every(Boolean) ? [own] : [];
     }),
   );
   return {
@@ -65,10 +67,12 @@ export async function listBotChanges(
 const changedObjectRefs = (request: Request, cluster: string): readonly ObjectRef[] =>
   changedObjects(request.plan.changes).filter((object) => object.cluster === cluster);
 
-const isMeant = ({ kind, namespace, name }: ObjectRef, query: ChangesQuery): boolean =>
+const matchesQuery = ({ kind, namespace, name }: ObjectRef, query: ChangesQuery): boolean =>
   (query.namespace === null || query.namespace === namespace) &&
   (query.about === undefined ||
-    query.about.some((one) => one.kind === kind.kind && one.name === name && one.namespace === (namespace ?? "")));
+    query.about.some(
+      (object) => object.kind === kind.kind && object.name === name && object.namespace === (namespace ?? ""),
+    ));
 
 interface VisibilityQuery {
   readonly request: Request;
@@ -85,11 +89,11 @@ function maySee(cluster: Cluster, caller: Caller, { request, object, known }: Vi
   const { namespace, kind } = object;
   const { group, resource } = request.plan.access === undefined ? kind : { group: "", resource: "pods" };
   const key = `${group}/${resource} ${namespace}`;
-  const asked =
+  const isAllowed =
     known.get(key) ??
     cluster
       .canI(caller, { verb: "list", group, resource, namespace })
       .then((answer) => !isRefusal(answer) && answer.allowed);
-  known.set(key, asked);
-  return asked;
+  known.set(key, isAllowed);
+  return isAllowed;
 }

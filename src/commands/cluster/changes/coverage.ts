@@ -5,21 +5,23 @@ import { recentChangesRetentionMs, type SeenChanges } from "../../../core/ports/
 import { formatDuration } from "../../../core/time/duration.ts";
 import type { Facts } from "./facts.ts";
 
-/** From this time on every change was seen, in ms. */
+/** Returns the time (ms) from which every change was seen. */
 export function completeSince({ gaplessSince, droppedUntil }: SeenChanges, now: number): number {
   return Math.max(gaplessSince ?? now, droppedUntil ?? 0, now - recentChangesRetentionMs);
 }
 
-/** Empty where all of the period is covered. Agents have no `audit`. */
+/** Returns no notes if the whole period is covered. Agents can't run `audit`, so they get no hint about it. */
 export function coverageGaps(facts: Facts, { isForProgram }: { readonly isForProgram: boolean }): readonly string[] {
   const { since, until, seen, own, auditFilter, hasRevisions } = facts;
-  const [from, askedMs] = [completeSince(seen, until), until - since];
-  const command = ["audit", ...(auditFilter === "" ? [] : [auditFilter]), "--since", formatDuration(askedMs)].join(" ");
+  const [from, periodMs] = [completeSince(seen, until), until - since];
+  const command = ["audit", ...(auditFilter === "" ? [] : [auditFilter]), "--since", formatDuration(periodMs)].join(
+    " ",
+  );
   const more = isForProgram ? [] : [`All requests: \`/ops ${command}\``];
   const requests =
     own.lookedBackTo === null
       ? []
-      : [`The bot's own requests are listed for ${onlyTheLast(until - own.lookedBackTo, askedMs)}.`];
+      : [`The bot's own requests are listed for ${onlyTheLast(until - own.lookedBackTo, periodMs)}.`];
   if (from <= since) return requests.length === 0 ? [] : [...requests, ...more];
   // A person who names no period wants the newest changes, but an empty answer would still suggest that nothing
   // happened.

@@ -14,7 +14,7 @@ export interface Facts {
   readonly own: BotChanges;
   /** The answer spans namespaces, so names are shown with theirs. */
   readonly isWide: boolean;
-  /** The releases from before the watches were read from the target's revisions. */
+  /** Releases from before the bot began to watch were read from the target's revisions. */
   readonly hasRevisions: boolean;
   /** The word that finds the target in the audit log, or "". */
   readonly auditFilter: string;

@@ -4,7 +4,7 @@ import { visible } from "../../../core/text/visible.ts";
 
 type ChangeSummary = Pick<RecentChange, "kind" | "what" | "from" | "to">;
 
-/** `checkout:v1 → v2` reads faster than the name twice. */
+/** Drops a repeated image name, because `checkout:v1 → v2` is faster to read. */
 function withoutSameName(from: string, to: string): string {
   const name = /^[^:@,]+:(?=[^:@,]+$)/.exec(to)?.[0] ?? "";
   return name !== "" && from.startsWith(name) && !from.includes(",") ? to.slice(name.length) : to;

@@ -1,4 +1,4 @@
-// Finds the images of the releases that the bot did not watch, such as those before its start, in the revisions.
+// Reads from a workload's revisions the images of releases that the bot did not watch, such as those before it started.
 import type { Cluster, Clusters } from "../../../core/ports/clusters.ts";
 import type { RecentChange } from "../../../core/ports/recent-changes.ts";
 import { isRefusal } from "../../../core/refusal.ts";
@@ -17,9 +17,11 @@ export function withPastImages(
   cluster: Cluster,
   changes: readonly RecentChange[],
 ): Promise<readonly RecentChange[]> {
-  const vague = changes.filter(({ what, kind }) => what === "changed" && kinds.includes(kind)).slice(0, maxLookedUp);
+  const unexplained = changes
+    .filter(({ what, kind }) => what === "changed" && kinds.includes(kind))
+    .slice(0, maxLookedUp);
   return Promise.all(
-    changes.map((change) => (vague.includes(change) ? withImages(clusters, cluster, change) : change)),
+    changes.map((change) => (unexplained.includes(change) ? withImages(clusters, cluster, change) : change)),
   );
 }
 

@@ -1,4 +1,4 @@
-// Finds in a workload's revisions the releases from before the time that the bot's watches cover.
+// Finds releases that are older than the bot's watches, from a workload's revisions.
 
 import type { ObjectRef } from "../../../core/kube/kube.ts";
 import type { Clusters } from "../../../core/ports/clusters.ts";
@@ -22,7 +22,7 @@ interface ReleaseQuery {
 }
 
 const kinds = ["Deployment", "StatefulSet", "DaemonSet", "Rollout"];
-const ofTemplate: readonly RecentChange["what"][] = [
+const templateChanges: readonly RecentChange["what"][] = [
   "created",
   "changed",
   "image",
@@ -31,7 +31,7 @@ const ofTemplate: readonly RecentChange["what"][] = [
   "deployed",
 ];
 
-/** null where the object has no revisions that the person may read. */
+/** Returns null if the object has no revisions that the person may read. */
 export async function pastReleases(
   clusters: Clusters,
   object: ObjectRef,
@@ -43,7 +43,7 @@ export async function pastReleases(
   const revisions = isRefusal(live) ? live : await listRevisions(clusters, live);
   if (isRefusal(revisions)) return null;
   const listed = [
-    ...seen.filter((one) => kinds.includes(one.kind) && ofTemplate.includes(one.what)),
+    ...seen.filter((change) => kinds.includes(change.kind) && templateChanges.includes(change.what)),
     ...own.filter(({ request }) => request.plan.goals.some((goal) => goal.kind !== "replicas")),
   ];
   // The controller makes the revision right after the write.

@@ -72,10 +72,12 @@ async function readMarkers(
   const question = await ports.policy.simulate({ verb: "changes", target, args: {}, gains: null }, person);
   const decision = isRefusal(question) ? question : await ports.policy.decide(question);
   if (isRefusal(decision) || decision.kind === "deny") return [];
-  const over = new AbortController();
-  const late = ports.clock.wait(timeoutMs, over.signal).then(() => []);
-  const found = await Promise.all(marks.map((of) => Promise.race([of(ports, object, person).catch(() => []), late])));
-  over.abort();
+  const controller = new AbortController();
+  const timeout = ports.clock.wait(timeoutMs, controller.signal).then(() => []);
+  const found = await Promise.all(
+    marks.map((readMarks) => Promise.race([readMarks(ports, object, person).catch(() => []), timeout])),
+  );
+  controller.abort();
   return found.flat();
 }
 

@@ -37,21 +37,21 @@ const shownOfMany = 5;
 const maxFolded = 50;
 const toSee = "To see fewer, name a workload, or add a shorter --since.";
 
-/** An installation creates many objects at once, and “was changed” does not say what. */
+/** These rank last: an installation creates many objects at once, and “was changed” does not say what changed. */
 const ranks: Partial<Record<RecentChange["what"], number>> = { deployed: 1, changed: 2, created: 3 };
 const changeRank = ({ what, kind }: RecentChange): number =>
   what === "deployed" && kind !== "HelmRelease" ? 0 : (ranks[what] ?? 0);
 
 export function render(facts: Facts, isForProgram = false): Message | Refusal {
   const { where, since, until, seen, own } = facts;
-  const ofRequest = new Map(own.requests.map((request) => [request.request.id as string, [] as RecentChange[]]));
+  const byRequest = new Map(own.requests.map((request) => [request.request.id as string, [] as RecentChange[]]));
   const others: RecentChange[] = [];
-  for (const change of seen.changes) (ofRequest.get(findRequest(change, own.requests) ?? "") ?? others).push(change);
+  for (const change of seen.changes) (byRequest.get(findRequest(change, own.requests) ?? "") ?? others).push(change);
   const lines: Line[] = [
     ...others.map((change) => ({ at: change.at, text: changeText(change, facts), rank: changeRank(change) })),
     ...own.requests.map((request) => ({
       at: request.at,
-      text: requestText(request, ofRequest.get(request.request.id) ?? []),
+      text: requestText(request, byRequest.get(request.request.id) ?? []),
       rank: 0,
     })),
   ].sort((a, b) => b.at - a.at);
@@ -66,43 +66,43 @@ export function render(facts: Facts, isForProgram = false): Message | Refusal {
     const none: Part = { kind: "text", icon: "info", text: [`No changes to ${where} were seen ${watched}.`] };
     return withGapsFirst(message(`No changes to ${where} ${watched}.`, [...stale, none, ...notes]), gaps);
   }
-  const telling =
+  const unfolded =
     isForProgram || lines.length <= maxUnfolded
       ? lines
       : lines.toSorted((a, b) => a.rank - b.rank).slice(0, shownOfMany);
-  const rest = lines.filter((line) => !telling.includes(line));
-  const pieceOf = ({ at, text }: Line): Piece => ({ kind: "text", text: [time(at), " · ", ...text] });
-  const left =
+  const rest = lines.filter((line) => !unfolded.includes(line));
+  const renderLine = ({ at, text }: Line): Piece => ({ kind: "text", text: [time(at), " · ", ...text] });
+  const omittedNotes =
     rest.length > maxFolded
       ? [`${counted(rest.length - maxFolded, "older change is", "older changes are")} not listed. ${toSee}`]
       : [];
-  const back =
+  const period =
     until - since > recentChangesRetentionMs ? formatDuration(until - since) : formatDurationArg(until - since);
   const count = counted(lines.length, "change");
-  const listed = message(`${count} to ${where} in the last ${back}`, [
+  const listed = message(`${count} to ${where} in the last ${period}`, [
     ...stale,
-    { kind: "list", rows: lines.filter((line) => telling.includes(line)).map((line) => [pieceOf(line)]), toSee },
-    ...foldParts(counted(rest.length, "more change"), rest.slice(0, maxFolded).map(pieceOf)),
+    { kind: "list", rows: lines.filter((line) => unfolded.includes(line)).map((line) => [renderLine(line)]), toSee },
+    ...foldParts(counted(rest.length, "more change"), rest.slice(0, maxFolded).map(renderLine)),
     ...notes,
   ]);
-  return withGapsFirst(listed, [...gaps, ...left]);
+  return withGapsFirst(listed, [...gaps, ...omittedNotes]);
 }
 
 /** A write begins a moment after its request does, and clocks differ. */
-const aroundMs = 5_000;
+const toleranceMs = 5_000;
 
 /**
- * Finds the request behind a change: the one that the object names, or else by object and time if no other author is
- * named, as with a scaling or a deletion.
+ * Finds the request behind a change. If the object names no request and no other author, as after a scaling or a
+ * deletion, the request is matched by object and time.
  */
 function findRequest(change: RecentChange, own: readonly BotChange[]): string | null {
   if (change.request !== null) return change.request;
-  const isNobodys = change.by === null && (change.what === "deleted" || change.what === "changed");
-  if (change.by !== fieldManager && !isNobodys) return null;
+  const hasNoAuthor = change.by === null && (change.what === "deleted" || change.what === "changed");
+  if (change.by !== fieldManager && !hasNoAuthor) return null;
   const found = own.find(
     ({ request, at, objects }) =>
-      change.at > at - aroundMs &&
-      change.at < (request.endedAt ?? Number.POSITIVE_INFINITY) + aroundMs &&
+      change.at > at - toleranceMs &&
+      change.at < (request.endedAt ?? Number.POSITIVE_INFINITY) + toleranceMs &&
       objects.some(
         ({ kind, namespace, name }) =>
           kind.kind === change.kind && name === change.name && (namespace ?? "") === change.namespace,
@@ -137,7 +137,7 @@ function requestText({ request }: BotChange, changes: readonly RecentChange[]): 
   ];
 }
 
-/** A reopened watch delivers what was missed. */
+/** A shorter delay needs no warning, because a reopened watch delivers what was missed. */
 const lateMs = 60_000;
 
 function staleWarning({ until, seen: { asOf } }: Facts): readonly Part[] {

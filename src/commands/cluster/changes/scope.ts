@@ -34,13 +34,13 @@ export async function resolveChangesScope(clusters: Clusters, target: Target): P
     return { cluster, namespace, about: null, where: `${name}:${namespace}` };
   }
   if (target.kind !== "object") return { cluster, namespace: null, about: null, where: name };
-  const about = await aboutObject(clusters, cluster, target.object);
+  const about = await listRelatedObjects(clusters, cluster, target.object);
   if (isRefusal(about)) return about;
   const { namespace } = target.object;
   return { cluster, namespace, about, where: target.object.name };
 }
 
-async function aboutObject(
+async function listRelatedObjects(
   clusters: Clusters,
   cluster: Cluster,
   object: ObjectRef,

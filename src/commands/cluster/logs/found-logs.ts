@@ -10,12 +10,12 @@ export interface FoundLogs {
   /** The number of lines that the patterns come from; null if they come from all. */
   readonly patternSampleSize: number | null;
   readonly warnings: readonly string[];
-  /** Why it may cover less than the period that was asked for. */
+  /** The reasons why the result may cover less than the requested period. */
   readonly gaps?: readonly string[];
-  /** What the server's way of searching can miss. */
+  /** Notes on what this server's search can miss. */
   readonly notes: readonly string[];
   readonly query: LogSearchQuery;
-  /** For people: "production:shop/checkout". */
+  /** The scope as people see it, such as "production:shop/checkout". */
   readonly where: string;
   readonly server: string;
   /** IANA zone of the reader. */

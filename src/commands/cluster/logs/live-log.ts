@@ -12,7 +12,7 @@ import { selectorText } from "../../../kubernetes/selector.ts";
 
 /** The number of lines read by default. */
 export const defaultTail = 200;
-/** Stack traces and shutdown notices may follow the error of a program that failed. */
+/** More lines are read from a program that failed, because stack traces and shutdown notices may follow its error. */
 const tailOfFailure = 1_000;
 /** The most bytes that one answer reads. The answer says when there is more. */
 const limitBytes = 1_000_000;
@@ -21,7 +21,7 @@ export interface LiveLog {
   readonly pod: string;
   readonly others: number;
   readonly log: LogText;
-  /** The program that wrote it ended with an error. */
+  /** The program that wrote the log ended with an error. */
   readonly hasFailed: boolean;
   /** When the container run that wrote the log began, in ms. Absent if unknown. */
   readonly startedAt?: number;
@@ -85,7 +85,7 @@ export async function readLiveLog(clusters: Clusters, args: Args): Promise<LiveL
 
 /** A container that waits to be restarted still has the log of its last run. */
 function containerStart(pod: KubeObject, container: string, { previous }: Args): Pick<LiveLog, "startedAt"> {
-  const status = containerStatuses(pod, "all").find((one) => textAt(one, "name") === container);
+  const status = containerStatuses(pod, "all").find((entry) => textAt(entry, "name") === container);
   const current = textAt(status, "state", "running", "startedAt") || textAt(status, "state", "terminated", "startedAt");
   const last = textAt(status, "lastState", "terminated", "startedAt");
   const startedAt = Date.parse(previous ? last : current || last);
@@ -108,20 +108,20 @@ async function listPods(
   const labelSelector = selectorText(at((referred ?? live).object, "spec", "selector"));
   const list = await cluster.list({ kind, namespace: object.namespace, labelSelector, limit: 500 });
   if (isRefusal(list)) return list;
-  return isRollout(object) ? list.items.filter((pod) => isOfRollout(pod, object)) : list.items;
+  return isRollout(object) ? list.items.filter((pod) => belongsToRollout(pod, object)) : list.items;
 }
 
-/** Its selector also matches the pods of that Deployment, and those of Experiments. */
-function isOfRollout(pod: KubeObject, { name }: ObjectRef): boolean {
+/** Checks the pod's owner, because a Rollout's selector also matches the pods of its Deployment and of Experiments. */
+function belongsToRollout(pod: KubeObject, { name }: ObjectRef): boolean {
   const set = `${name}-${textAt(pod, "metadata", "labels", rolloutHash)}`;
   return listAt(pod, "metadata", "ownerReferences").some((owner) => textAt(owner, "name") === set);
 }
 
 function containerNames(pod: KubeObject): readonly string[] {
-  return listContainers(pod.spec, "all").map((one) => textAt(one, "name"));
+  return listContainers(pod.spec, "all").map((container) => textAt(container, "name"));
 }
 
-/** kubectl: annotation kubectl.kubernetes.io/default-container, else the first. */
+/** Chooses as kubectl does: the container in the default-container annotation, or else the first. */
 function defaultContainer(pod: KubeObject): string {
   const annotated = textAt(pod, "metadata", "annotations", "kubectl.kubernetes.io/default-container");
   return annotated !== "" ? annotated : (containerNames(pod)[0] ?? "");
@@ -139,16 +139,16 @@ function byRestarts(a: KubeObject, b: KubeObject): number {
 }
 
 function problemScore(pod: KubeObject): number {
-  const unready = listAt(pod, "status", "containerStatuses").some((one) => at(one, "ready") !== true);
+  const unready = listAt(pod, "status", "containerStatuses").some((status) => at(status, "ready") !== true);
   return (unready ? 1_000_000 : 0) + restartCount(pod);
 }
 
-/** SIGKILL and SIGTERM come from outside, so an error in the log is not why it ended. */
+/** SIGKILL (137) and SIGTERM (143) come from outside, so an error in the log is not why the container ended. */
 const noErrorCodes = [0, 137, 143];
 
 /** While a container waits for its next start, its log is that of the run before. */
 function endedWithError(pod: KubeObject, container: string, { previous }: Args): boolean {
-  const status = containerStatuses(pod, "app-first").find((one) => textAt(one, "name") === container);
+  const status = containerStatuses(pod, "app-first").find((entry) => textAt(entry, "name") === container);
   const state = previous || at(status, "state", "waiting") !== undefined ? "lastState" : "state";
   return !noErrorCodes.includes(numberAt(status, 0, state, "terminated", "exitCode"));
 }
@@ -156,6 +156,6 @@ function endedWithError(pod: KubeObject, container: string, { previous }: Args):
 /** Counts the restarts of one container, or of all containers of the pod. */
 function restartCount(pod: KubeObject, container?: string): number {
   return containerStatuses(pod, "app-first")
-    .filter((one) => container === undefined || textAt(one, "name") === container)
-    .reduce<number>((sum, one) => sum + numberAt(one, 0, "restartCount"), 0);
+    .filter((status) => container === undefined || textAt(status, "name") === container)
+    .reduce<number>((sum, status) => sum + numberAt(status, 0, "restartCount"), 0);
 }

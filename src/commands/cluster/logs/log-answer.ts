@@ -25,10 +25,10 @@ export const logMessage = (found: FoundLogs): Message => withGapsFirst(linesMess
 
 function linesMessage(found: FoundLogs): Message {
   const { lines, perMinute, query, where, server, gaps = [] } = found;
-  const over = `over the last ${formatDuration(Math.floor((query.untilMs - query.fromMs) / minuteMs) * minuteMs)}`;
+  const period = `over the last ${formatDuration(Math.floor((query.untilMs - query.fromMs) / minuteMs) * minuteMs)}`;
   const level = query.level === null ? "" : ` of level ${query.level} or worse`;
-  const what: Text = [level, ...(query.text === "" ? [] : [" with ", code(query.text)]), " in ", code(where)];
-  const warned = [
+  const filter: Text = [level, ...(query.text === "" ? [] : [" with ", code(query.text)]), " in ", code(where)];
+  const warningParts = [
     ...found.warnings
       .filter((message) => !gaps.includes(message))
       .map((message): Part => ({ kind: "text", icon: "warn", text: [message] })),
@@ -38,26 +38,26 @@ function linesMessage(found: FoundLogs): Message {
   const none = found.warnings.length + gaps.length === 0 ? "has no lines" : "found no lines";
   if (lines.length === 0)
     return message(`No lines found in ${where}`, [
-      { kind: "text", icon: "info", text: [`${server} ${none}`, ...what, ` ${over}.`] },
-      ...warned,
+      { kind: "text", icon: "info", text: [`${server} ${none}`, ...filter, ` ${period}.`] },
+      ...warningParts,
       { kind: "small", text: [`Look further back with --since, or ${formatSearchHint(query)}.`] },
     ]);
   const total = perMinute?.reduce((sum, count) => sum + count, 0) ?? 0;
   const count = total < lines.length ? `At least ${lines.length}` : total.toLocaleString("en");
   const counted = `${count} ${count === "1" ? "line" : "lines"}`;
   const parts: Part[] = [
-    { kind: "text", text: [bold(counted), ...what, ` ${over}, ${server}`] },
-    ...warned,
+    { kind: "text", text: [bold(counted), ...filter, ` ${period}, ${server}`] },
+    ...warningParts,
     ...(perMinute === null ? [] : trendParts(perMinute, query.fromMs)),
     ...patternParts(found),
-    ...foldParts("The newest lines", newest(found, total), found.patterns.length > 0),
+    ...foldParts("The newest lines", renderNewest(found, total), found.patterns.length > 0),
   ];
   return message(`${counted} found in ${where}`, parts, burstPlot(found));
 }
 
 /** A person who types “error” usually means the level, not the word. */
 function formatSearchHint({ text, level }: LogSearchQuery): string {
-  const meant = level === null ? logLevels.find((one) => one === text.toLowerCase().replace(/s$/, "")) : undefined;
+  const meant = level === null ? logLevels.find((name) => name === text.toLowerCase().replace(/s$/, "")) : undefined;
   if (meant !== undefined) return `search by level with --level ${meant}`;
   return text === "" ? "leave --level out" : "give fewer words, as they stand in the line";
 }
@@ -82,7 +82,7 @@ function patternParts({ patterns, patternSampleSize }: FoundLogs): readonly Part
   ];
 }
 
-function newest({ lines, query }: FoundLogs, total: number): readonly Piece[] {
+function renderNewest({ lines, query }: FoundLogs, total: number): readonly Piece[] {
   const isLong = query.untilMs - query.fromMs >= dayMs;
   const at = (ms: number): string =>
     new Date(ms)

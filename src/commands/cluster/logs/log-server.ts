@@ -8,13 +8,13 @@ import { requireCluster } from "../../../kubernetes/live/live.ts";
 import { type AskedServer, serverFor } from "./server-for.ts";
 
 /** Returns the named server, else the cluster's, else the only one. */
-export function logServerFor(systems: Pick<Systems, "logs">, asked: AskedServer): LogServer | Refusal {
-  return serverFor(systems.logs(), asked, { title: "log system", known: "victorialogs, loki or elasticsearch" });
+export function logServerFor(systems: Pick<Systems, "logs">, query: AskedServer): LogServer | Refusal {
+  return serverFor(systems.logs(), query, { title: "log system", known: "victorialogs, loki or elasticsearch" });
 }
 
 /** Returns the clusters whose data the server may hold. */
-export function serverClusters({ clusters }: Pick<SystemInstance, "clusters">, known: Clusters): readonly string[] {
-  return clusters.length > 0 ? clusters : known.all().map(({ name }) => name);
+export function serverClusters({ clusters }: Pick<SystemInstance, "clusters">, connected: Clusters): readonly string[] {
+  return clusters.length > 0 ? clusters : connected.all().map(({ name }) => name);
 }
 
 /**
@@ -30,9 +30,9 @@ export async function checkLogAccess(
     const cluster = requireCluster(clusters, name);
     if (isRefusal(cluster)) return cluster;
     const access = { verb: "get", group: "", resource: "pods", subresource: "log", namespace };
-    const may = await cluster.canI({ kind: "person", person, role: null }, access);
-    if (isRefusal(may)) return may;
-    if (may.allowed) continue;
+    const permission = await cluster.canI({ kind: "person", person, role: null }, access);
+    if (isRefusal(permission)) return permission;
+    if (permission.allowed) continue;
     return namespace === null
       ? refuse(
           "cluster-forbids",

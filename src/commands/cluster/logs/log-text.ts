@@ -32,7 +32,7 @@ const varying: readonly (readonly [RegExp, string])[] = [
 export async function findPatterns(texts: readonly string[], max: number): Promise<readonly LogPattern[]> {
   const counts = new Map<string, number>();
   for (const text of await mapInSlices(texts, plainLine)) {
-    const pattern = varying.reduce((line, [each, name]) => line.replaceAll(each, name), text);
+    const pattern = varying.reduce((line, [regex, name]) => line.replaceAll(regex, name), text);
     counts.set(pattern, (counts.get(pattern) ?? 0) + 1);
   }
   const found = [...counts].map(([text, count]) => ({ text, count }));

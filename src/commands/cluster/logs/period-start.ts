@@ -17,7 +17,7 @@ export function firstTenth({ fromMs, untilMs }: Range): Range | null {
   return { fromMs, untilMs: fromMs + Math.ceil((untilMs - fromMs) / 10 / minuteMs) * minuteMs };
 }
 
-/** `nothing` is like "Loki has no line of shop/checkout". */
+/** `nothing` says what is missing, such as "Loki has no line of shop/checkout". */
 export function emptyStartGap(nothing: string, start: Range, askedMs: number): string {
   const first = formatCovered(start.untilMs - start.fromMs);
   return `This may not cover the ${formatDuration(askedMs)} asked for: ${nothing} from the first ${first} of it, and may not keep that much.`;

@@ -20,22 +20,25 @@ type SearchResult = Pick<FoundLogs, "lines" | "perMinute" | "patterns" | "patter
 
 /** Counts and patterns may be missing: the lines themselves are what people need most. */
 export async function searchLogs(logs: LogSearch, query: LogSearchQuery): Promise<SearchResult | Refusal> {
-  const [lines, minutes, own] = await Promise.all([
+  const [lines, minutes, serverPatterns] = await Promise.all([
     logs.lines(query, maxLines),
     logs.perMinute(query),
     logs.patterns(query, maxPatterns),
   ]);
   if (isRefusal(lines)) return lines;
-  const more = own === null && lines.found.length >= maxLines ? await logs.lines(query, patternSampleSize) : lines;
-  const texts = isRefusal(more) ? [] : more.found.map(({ text }) => text);
-  const patterns = own ?? { found: await findPatterns(texts, maxPatterns), warnings: [] };
-  const warnings = [lines, minutes, patterns, more].flatMap((one) => (isRefusal(one) ? [one.message] : one.warnings));
+  const sample =
+    serverPatterns === null && lines.found.length >= maxLines ? await logs.lines(query, patternSampleSize) : lines;
+  const texts = isRefusal(sample) ? [] : sample.found.map(({ text }) => text);
+  const patterns = serverPatterns ?? { found: await findPatterns(texts, maxPatterns), warnings: [] };
+  const warnings = [lines, minutes, patterns, sample].flatMap((result) =>
+    isRefusal(result) ? [result.message] : result.warnings,
+  );
   const total = isRefusal(minutes) ? 0 : minutes.found.reduce((sum, count) => sum + count, 0);
   return {
     lines: lines.found,
     perMinute: isRefusal(minutes) ? null : minutes.found,
     patterns: isRefusal(patterns) ? [] : patterns.found,
-    patternSampleSize: own === null && texts.length < total ? texts.length : null,
+    patternSampleSize: serverPatterns === null && texts.length < total ? texts.length : null,
     warnings: [...new Set(warnings)],
     notes: lines.notes ?? [],
   };

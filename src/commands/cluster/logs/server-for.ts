@@ -29,13 +29,14 @@ export function serverFor<Server extends SystemInstance & { readonly system: str
   const isNamed = (server: Server): boolean => [server.name, server.system, server.key].includes(named ?? server.name);
   const ofCluster = all.filter(({ clusters }) => cluster !== null && clusters.some((name) => name === cluster));
   const others = all.filter(({ clusters }) => cluster === null || clusters.length === 0);
-  const fitting = (named !== undefined ? all : ofCluster.length > 0 ? ofCluster : others).filter(isNamed);
-  const [first] = fitting;
-  if (fitting.length === 1 && first !== undefined) return first;
-  const choices = `Add ${(fitting.length > 0 ? fitting : all).map(({ key }) => `--system ${key}`).join(" or ")}.`;
-  const ways = (fitting.length > 0 ? fitting : all).map(({ key }) => ({ system: key }));
+  const matching = (named !== undefined ? all : ofCluster.length > 0 ? ofCluster : others).filter(isNamed);
+  const [first] = matching;
+  if (matching.length === 1 && first !== undefined) return first;
+  const choices = `Add ${(matching.length > 0 ? matching : all).map(({ key }) => `--system ${key}`).join(" or ")}.`;
+  const fixes = (matching.length > 0 ? matching : all).map(({ key }) => ({ system: key }));
   if (first !== undefined)
-    return withFixes(ways, refuse("ambiguous-target", `${fitting.length} ${title}s could be meant.`, choices));
-  const what = named === undefined ? `No ${title} is configured for ${cluster}.` : `No ${title} is called “${named}”.`;
-  return withFixes(ways, refuse("no-such-system", what, choices));
+    return withFixes(fixes, refuse("ambiguous-target", `${matching.length} ${title}s could be meant.`, choices));
+  const message =
+    named === undefined ? `No ${title} is configured for ${cluster}.` : `No ${title} is called “${named}”.`;
+  return withFixes(fixes, refuse("no-such-system", message, choices));
 }

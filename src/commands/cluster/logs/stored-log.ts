@@ -44,10 +44,10 @@ export async function readStoredLog(
   const server = logServerFor(systems, { cluster });
   if (namespace === null || isRefusal(server)) return null;
   const view = narrowToCluster(server.clusterScope, cluster);
-  if (serverClusters(view, clusters).some((one) => one !== cluster)) return null;
+  if (serverClusters(view, clusters).some((name) => name !== cluster)) return null;
   if (await isDeniedByPolicy(policy, server.system, { object, person })) return null;
   if ((await checkLogAccess(clusters, view, { person, namespace })) !== null) return null;
-  const sought = {
+  const query = {
     text: "",
     level: null,
     namespace,
@@ -55,7 +55,7 @@ export async function readStoredLog(
     pods: await readPodPattern(clusters, object),
     ...recentRange(since, requestedAt),
   };
-  const found = await trackWait(server.title, server.logs.lines(sought, max));
+  const found = await trackWait(server.title, server.logs.lines(query, max));
   if (isRefusal(found)) return null;
   const { found: lines, warnings } = found;
   const [newest] = lines;
@@ -82,11 +82,11 @@ async function isDeniedByPolicy(
   keptIn: string,
   { object, person }: Pick<StoredLogQuery, "object" | "person">,
 ): Promise<boolean> {
-  const asked = await policy.simulate(
+  const question = await policy.simulate(
     { verb: "logs", target: { kind: "object", object }, args: {}, gains: null },
     person,
   );
-  if (isRefusal(asked)) return true;
-  const decision = await policy.decide({ ...asked, places: asked.places.map((place) => ({ ...place, keptIn })) });
+  if (isRefusal(question)) return true;
+  const decision = await policy.decide({ ...question, places: question.places.map((place) => ({ ...place, keptIn })) });
   return isRefusal(decision) || (decision.kind === "deny" && decision.code !== "no-rule");
 }

@@ -15,31 +15,31 @@ import type { FoundTrace, FoundTraces, TraceSearchQuery } from "../../../core/po
 import { formatDuration } from "../../../core/time/duration.ts";
 import { formatDurationWithFractions } from "../../../core/time/format-age.ts";
 
-interface Shown extends FoundTraces {
+interface TraceResult extends FoundTraces {
   readonly query: TraceSearchQuery;
   /** The display name of the trace system. */
   readonly server: string;
 }
 
-export function tracesMessage({ failed, failedCount, slow, query, server, warnings, ...more }: Shown): Message {
+export function tracesMessage({ failed, failedCount, slow, query, server, warnings, ...more }: TraceResult): Message {
   const { service, operation, namespace } = query;
-  const over = `in the last ${formatDuration(query.untilMs - query.fromMs)}`;
+  const period = `in the last ${formatDuration(query.untilMs - query.fromMs)}`;
   const where = namespace === null ? "" : ` in namespace ${namespace}`;
   const subject: readonly Span[] = [code(service), ...(operation === null ? [] : [", ", code(operation)]), where];
-  const warned = warnings.map((message): Part => ({ kind: "text", icon: "warn", text: [message] }));
+  const warningParts = warnings.map((message): Part => ({ kind: "text", icon: "warn", text: [message] }));
   const has = more.hasMoreFailed ? "gave" : "has";
   if (failed.length + slow.length === 0)
-    return message(`${server} ${has} no traces of ${service}${where} ${over}.`, [
-      { kind: "text", icon: "info", text: [`${server} ${has} no traces of `, ...subject, ` ${over}.`] },
-      ...warned,
+    return message(`${server} ${has} no traces of ${service}${where} ${period}.`, [
+      { kind: "text", icon: "info", text: [`${server} ${has} no traces of `, ...subject, ` ${period}.`] },
+      ...warningParts,
       { kind: "small", text: [`Look further back with --since, or check ${whatToCheck(query)}.`] },
     ]);
   const none = more.hasMoreFailed ? "none failed of the newest traces" : "no failed trace";
   const count = failedCount === 0 ? none : `${more.hasMoreFailed ? "at least " : ""}${failedCount} failed`;
   const toSee = "To see others, add --operation NAME or a shorter --since.";
-  return message(`${service}${where}: ${count} ${over}`, [
-    { kind: "text", text: [...subject, ": ", bold(count), ` ${over}, ${server}`] },
-    ...warned,
+  return message(`${service}${where}: ${count} ${period}`, [
+    { kind: "text", text: [...subject, ": ", bold(count), ` ${period}, ${server}`] },
+    ...warningParts,
     {
       kind: "list",
       rows: (failed.length > 0 ? failed : slow).map(renderRow),

@@ -29,7 +29,7 @@ export interface PreparedDocument {
   readonly live: KubeObject | null;
   /** The object as the dry run says it would be stored. */
   readonly after: KubeObject | null;
-  /** Send with force: the conflicts are all with earlier applies of this bot, or the person asked for it. */
+  /** Whether to force the apply: all conflicts are with earlier applies of this bot, or the person asked for it. */
   readonly force: boolean;
   /** The fields that are taken over from other managers at the person's request. */
   readonly takes: readonly FieldConflict[];
@@ -97,44 +97,46 @@ export async function prepareDocument(
   if (isRefusal(live)) return live;
   const ref: ObjectRef = { ...place, uid: textAt(live ?? undefined, "metadata", "uid") };
   const sent = { index: document.index, ref, body: applyBody(document.content, place), live, force: false, takes: [] };
-  const tried = await preview(cluster, sent, options.conflicts);
-  return isRefusal(tried) || "conflicts" in tried ? tried : toPreparedDocument(cluster, tried.sent, tried.after);
+  const dryRun = await preview(cluster, sent, options.conflicts);
+  return isRefusal(dryRun) || "conflicts" in dryRun ? dryRun : toPreparedDocument(cluster, dryRun.sent, dryRun.after);
 }
 
 interface DryRunResult {
-  readonly sent: Sent;
+  readonly sent: ApplyInput;
   readonly after: KubeObject | null;
 }
 
 async function preview(
   cluster: Cluster,
-  sent: Sent,
-  way: ConflictMode,
+  sent: ApplyInput,
+  mode: ConflictMode,
 ): Promise<DryRunResult | ConflictingDocument | Refusal> {
   const after = await cluster.preview(applyChange(sent).call);
   if (!isRefusal(after)) return { sent, after };
   const { conflicts = [] } = after;
-  // A conflict that names no owner may be with anybody: nothing is forced then.
+  // Nothing is forced if a conflict names no owner, because the owner could be anybody.
   if (after.code !== "field-conflict" || conflicts.length === 0 || sent.force) return after;
   // This apply replaces one that the bot made under its other field manager name.
   const others = conflicts.filter(({ owner }) => owner !== `"${fieldManager}"`);
-  if (way === "ask") {
+  if (mode === "ask") {
     // Do not ask the person to choose if the cluster would refuse either way.
     const taken = await preview(cluster, sent, "take");
     const { ref, live, body } = sent;
     return isRefusal(taken) ? taken : { kind: "conflicting", ref, live: live ?? {}, body, conflicts: others };
   }
-  if (way === "take") return preview(cluster, { ...sent, force: true, takes: others }, way);
+  if (mode === "take") return preview(cluster, { ...sent, force: true, takes: others }, mode);
   const fields = others.map(({ field }) => field);
-  const left = withoutFields(sent.body, fields);
-  return canonicalJson(left) === canonicalJson(sent.body) ? after : preview(cluster, { ...sent, body: left }, way);
+  const reduced = withoutFields(sent.body, fields);
+  return canonicalJson(reduced) === canonicalJson(sent.body)
+    ? after
+    : preview(cluster, { ...sent, body: reduced }, mode);
 }
 
-type Sent = Omit<PreparedDocument, "after" | "unchanged" | "neighbours">;
+type ApplyInput = Omit<PreparedDocument, "after" | "unchanged" | "neighbours">;
 
 async function toPreparedDocument(
   cluster: Cluster,
-  sent: Sent,
+  sent: ApplyInput,
   after: KubeObject | null,
 ): Promise<PreparedDocument | Refusal> {
   const { live, ref } = sent;
@@ -159,19 +161,19 @@ function applyBody(content: JsonObject, place: Locator): JsonObject {
   return { ...body, metadata: { ...metadata, ...(place.namespace === null ? {} : { namespace: place.namespace }) } };
 }
 
-export function applyChange(one: Sent): ObjectChange {
+export function applyChange(input: ApplyInput): ObjectChange {
   return {
     kind: "object",
-    object: one.ref,
-    operation: one.live === null ? "create" : "update",
+    object: input.ref,
+    operation: input.live === null ? "create" : "update",
     call: {
       method: "PATCH",
-      path: pathOf(one.ref),
-      query: { fieldManager: applyManager, fieldValidation: "Strict", force: String(one.force) },
+      path: pathOf(input.ref),
+      query: { fieldManager: applyManager, fieldValidation: "Strict", force: String(input.force) },
       contentType: applyPatch,
-      body: one.body,
-      guard: one.live === null ? "create" : "body-metadata",
+      body: input.body,
+      guard: input.live === null ? "create" : "body-metadata",
     },
-    before: isJsonObject(one.live) ? normalizeObject(one.live) : null,
+    before: isJsonObject(input.live) ? normalizeObject(input.live) : null,
   };
 }

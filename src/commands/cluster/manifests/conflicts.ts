@@ -14,8 +14,8 @@ const maxValueLength = 100;
 /** Takes all documents at once, so that every value that must be hidden is known. */
 export function conflictRefusal(cluster: Cluster, all: readonly ConflictingDocument[]): Refusal {
   const shown = cluster.hide(all.flatMap(({ live, body }) => [live, body]));
-  const described = all.map((one, index) =>
-    withValues(one, redactSide(fullName(one.ref), shown.slice(2 * index, 2 * index + 2))),
+  const described = all.map((document, index) =>
+    withValues(document, redactSide(fullName(document.ref), shown.slice(2 * index, 2 * index + 2))),
   );
   const objects = described.map(
     (conflicts) => `${conflicts[0]?.object ?? ""}: ${conflicts.map(formatConflict).join("; ")}.`,

@@ -8,7 +8,7 @@ import { type ApplyOptions, type ConflictingDocument, type PreparedDocument, pre
 import { conflictRefusal } from "./conflicts.ts";
 
 /** Each document takes a few calls. More at once would only wait in the API server's queue. */
-const atOnce = 8;
+const concurrency = 8;
 /** Nobody fixes more errors than this at once. */
 const maxErrorsShown = 10;
 
@@ -25,39 +25,39 @@ interface DocumentError {
 
 export async function prepareAll(
   cluster: Cluster,
-  written: ParsedManifest,
+  manifest: ParsedManifest,
   options: ApplyOptions,
 ): Promise<readonly PreparedDocument[] | Refusal> {
-  const tried = await mapConcurrently(written.documents, atOnce, async (document) => ({
+  const results = await mapConcurrently(manifest.documents, concurrency, async (document) => ({
     document,
     prepared: await prepareDocument(cluster, document, options),
   }));
-  const wrong = tried.flatMap(({ document, prepared }) =>
+  const errors = results.flatMap(({ document, prepared }) =>
     isRefusal(prepared) ? [{ document, refusal: prepared }] : [],
   );
   // Report errors first. Ask about field conflicts only when the rest is valid.
-  if (wrong.length > 0) return combinedRefusal(cluster, wrong, written);
-  const all = tried.map(({ prepared }) => prepared);
-  const conflicting = all.filter((one): one is ConflictingDocument => "conflicts" in one);
+  if (errors.length > 0) return combinedRefusal(cluster, errors, manifest);
+  const all = results.map(({ prepared }) => prepared);
+  const conflicting = all.filter((entry): entry is ConflictingDocument => "conflicts" in entry);
   if (conflicting.length > 0) return conflictRefusal(cluster, conflicting);
-  return all.filter((one): one is PreparedDocument => "after" in one);
+  return all.filter((entry): entry is PreparedDocument => "after" in entry);
 }
 
 /** Joins the errors and hides secret values again, because one document may name a value that another one holds. */
 async function combinedRefusal(
   cluster: Cluster,
-  wrong: readonly DocumentError[],
-  written: ParsedManifest,
+  errors: readonly DocumentError[],
+  manifest: ParsedManifest,
 ): Promise<Refusal> {
   const messages: string[] = [];
-  for (const one of wrong.slice(0, maxErrorsShown)) messages.push(await inDocument(one, written));
-  const rest = wrong.length - messages.length;
-  const { faults: _faults, ...first } = wrong.map(({ refusal }) => refusal).reduce((one) => one);
+  for (const error of errors.slice(0, maxErrorsShown)) messages.push(await formatError(error, manifest));
+  const rest = errors.length - messages.length;
+  const { faults: _faults, ...first } = errors.map(({ refusal }) => refusal).reduce((earliest) => earliest);
   const message = [...messages, ...(rest > 0 ? [`And ${rest} more.`] : [])].join("\n");
   return { ...first, message: cluster.hide(message) };
 }
 
-async function inDocument({ document, refusal }: DocumentError, { manifests, text }: ParsedManifest): Promise<string> {
+async function formatError({ document, refusal }: DocumentError, { manifests, text }: ParsedManifest): Promise<string> {
   const where = `Document ${document.index} (line ${document.line})`;
   const { faults = [] } = refusal;
   if (faults.length === 0) return `${where}: ${refusal.message}`;

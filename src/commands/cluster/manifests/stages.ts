@@ -7,7 +7,7 @@ import { locate } from "./apply-object.ts";
 
 export interface Stages {
   readonly now: readonly ManifestDocument[];
-  /** The rest as a JSON manifest, or null. */
+  /** The documents that must wait, as a JSON manifest, or null. */
   readonly laterText: string | null;
   readonly laterCount: number;
 }
@@ -19,25 +19,25 @@ export async function splitStages(
 ): Promise<Stages | Refusal> {
   const existing = await cluster.namespaces();
   if (isRefusal(existing)) return existing;
-  const comingNamespaces = new Set(
+  const newNamespaces = new Set(
     documents.filter(isNamespace).map((document) => textAt(document.content, "metadata", "name")),
   );
-  const comingKinds = new Set(documents.flatMap(kindsDefined));
+  const newKinds = new Set(documents.flatMap(kindsDefined));
   const now: ManifestDocument[] = [];
   const later: ManifestDocument[] = [];
   for (const document of documents) {
     const kind = `${apiGroup(textAt(document.content, "apiVersion"))}/${textAt(document.content, "kind")}`;
     const place = await locate(cluster, document, namespace);
     if (isRefusal(place)) {
-      if (place.code !== "no-such-kind" || !comingKinds.has(kind)) return place;
+      if (place.code !== "no-such-kind" || !newKinds.has(kind)) return place;
       later.push(document);
       continue;
     }
-    const waits =
-      place.namespace !== null && !existing.includes(place.namespace) && comingNamespaces.has(place.namespace);
+    const waits = place.namespace !== null && !existing.includes(place.namespace) && newNamespaces.has(place.namespace);
     (waits ? later : now).push(document);
   }
-  const laterText = later.length === 0 ? null : later.map((one) => JSON.stringify(one.content)).join("\n---\n");
+  const laterText =
+    later.length === 0 ? null : later.map((document) => JSON.stringify(document.content)).join("\n---\n");
   return { now, laterText, laterCount: later.length };
 }
 
@@ -49,11 +49,11 @@ export function checkDuplicates(documents: readonly ManifestDocument[], namespac
     const place = textAt(content, "metadata", "namespace") || (namespace ?? "default");
     const name = textAt(content, "metadata", "name");
     const key = [apiGroup(textAt(content, "apiVersion")), textAt(content, "kind"), place, name].join(" ");
-    const twin = seen.get(key);
-    if (twin !== undefined) {
+    const duplicate = seen.get(key);
+    if (duplicate !== undefined) {
       return refuse(
         "duplicate-object",
-        `Documents ${twin.index} (line ${twin.line}) and ${document.index} (line ${document.line}) are both ${textAt(content, "kind")} ${name}.`,
+        `Documents ${duplicate.index} (line ${duplicate.line}) and ${document.index} (line ${document.line}) are both ${textAt(content, "kind")} ${name}.`,
         "Remove one of them.",
       );
     }
@@ -70,7 +70,7 @@ function isNamespace(document: ManifestDocument): boolean {
   return document.content.apiVersion === "v1" && document.content.kind === "Namespace";
 }
 
-/** The kinds, as `group/Kind`, that a CustomResourceDefinition among the documents would bring. */
+/** Returns the kinds, as `group/Kind`, that a document defines if it is a CustomResourceDefinition. */
 function kindsDefined(document: ManifestDocument): readonly string[] {
   if (document.content.kind !== "CustomResourceDefinition") return [];
   const group = textAt(document.content, "spec", "group");

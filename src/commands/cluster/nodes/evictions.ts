@@ -70,7 +70,7 @@ const highRisk = (kind: RiskFact["kind"], message: string): RiskFact => ({
   object: "",
 });
 
-/** Budgets that allow no disruption now, with the pods that wait for them. */
+/** Returns a risk for each budget that currently allows no disruption, and names the pods that it blocks. */
 export function blockedRisks(leaving: readonly PodToEvict[], budgets: readonly KubeObject[]): readonly RiskFact[] {
   return budgets
     .filter((budget) => at(budget, "status", "disruptionsAllowed") === 0)
@@ -86,7 +86,7 @@ export function blockedRisks(leaving: readonly PodToEvict[], budgets: readonly K
 /** Pods that a budget may hold back come last, so that the others do not wait for them. */
 export function sortGuardedLast(leaving: readonly PodToEvict[], budgets: readonly KubeObject[]): readonly PodToEvict[] {
   const isGuarded = ({ pod }: PodToEvict): boolean => budgets.some((budget) => guards(budget, pod));
-  return [...leaving.filter((one) => !isGuarded(one)), ...leaving.filter(isGuarded)];
+  return [...leaving.filter((entry) => !isGuarded(entry)), ...leaving.filter(isGuarded)];
 }
 
 /** Refuses if two budgets cover one pod, because the API server never evicts such a pod. */

@@ -7,7 +7,7 @@ import { counted } from "../../../core/text/plural.ts";
 import type { Live } from "../../../kubernetes/live/live.ts";
 import { takesPods } from "../../../kubernetes/nodes.ts";
 
-/** How many other nodes take new pods. */
+/** Counts the other nodes that accept new pods. */
 export async function countOtherSchedulableNodes(cluster: Cluster, { ref }: Live): Promise<number | Refusal> {
   const nodes = await cluster.list({ kind: ref.kind, namespace: null, limit: 500 });
   if (isRefusal(nodes)) return nodes;

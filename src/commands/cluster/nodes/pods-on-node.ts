@@ -19,21 +19,24 @@ export interface PodsOnNode {
 export async function podsOnNode(cluster: Cluster, node: string): Promise<PodsOnNode | Refusal> {
   const kind = await cluster.kindOfManifest("v1", "Pod");
   if (isRefusal(kind)) return kind;
-  const asked = { kind, namespace: null, fieldSelector: `spec.nodeName=${node}`, limit: maxPods };
-  const listed = await cluster.list(asked);
+  const query = { kind, namespace: null, fieldSelector: `spec.nodeName=${node}`, limit: maxPods };
+  const listed = await cluster.list(query);
   if (isRefusal(listed)) return listed;
-  const missingSets = await setsMissing(cluster, listed.items);
+  const missingSets = await findMissingDaemonSets(cluster, listed.items);
   if (isRefusal(missingSets)) return missingSets;
   const pods = listed.items.toSorted((a, b) => (namespacedName(a) < namespacedName(b) ? -1 : 1));
   return { kind, pods, missingSets };
 }
 
-/** `namespace/name` */
+/** Returns `namespace/name`. */
 export function namespacedName(object: KubeObject): string {
   return `${textAt(object, "metadata", "namespace")}/${textAt(object, "metadata", "name")}`;
 }
 
-async function setsMissing(cluster: Cluster, pods: readonly KubeObject[]): Promise<ReadonlySet<string> | Refusal> {
+async function findMissingDaemonSets(
+  cluster: Cluster,
+  pods: readonly KubeObject[],
+): Promise<ReadonlySet<string> | Refusal> {
   const owners = pods
     .map((pod) => ({ namespace: textAt(pod, "metadata", "namespace"), owner: controllerReference(pod) }))
     .filter(({ owner }) => textAt(owner, "kind") === "DaemonSet");
@@ -55,7 +58,7 @@ async function setsMissing(cluster: Cluster, pods: readonly KubeObject[]): Promi
   return missing;
 }
 
-/** All disruption budgets; none where the cluster has no such kind. */
+/** Lists all disruption budgets. Returns none if the cluster has no such kind. */
 export async function listBudgets(cluster: Cluster): Promise<readonly KubeObject[] | Refusal> {
   const kind = await cluster.kindOf("poddisruptionbudgets.policy");
   if (isRefusal(kind)) return kind.code === "no-such-kind" ? [] : kind;

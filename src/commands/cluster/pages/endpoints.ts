@@ -11,17 +11,17 @@ import { fieldsPart, type RelatedObjects } from "./related.ts";
 function subsetEndpoints(endpoints: KubeObject): readonly Endpoint[] {
   return listAt(endpoints, "subsets").flatMap((subset) =>
     [true, false].flatMap((isReady) =>
-      listAt(subset, isReady ? "addresses" : "notReadyAddresses").map((one) => ({
-        address: textAt(one, "ip"),
+      listAt(subset, isReady ? "addresses" : "notReadyAddresses").map((entry) => ({
+        address: textAt(entry, "ip"),
         isReady,
-        pod: textAt(one, "targetRef", "name"),
-        node: textAt(one, "nodeName"),
+        pod: textAt(entry, "targetRef", "name"),
+        node: textAt(entry, "nodeName"),
       })),
     ),
   );
 }
 
-/** `2 ready, 1 not ready` */
+/** Example: `2 ready, 1 not ready`. */
 function readyText(endpoints: readonly Endpoint[]): string {
   const ready = endpoints.filter(({ isReady }) => isReady).length;
   const others = endpoints.length - ready;
@@ -35,7 +35,9 @@ export function readyOf(slices: RelatedObjects): string {
 export function endpointsParts(object: KubeObject): readonly Part[] {
   const isSlice = textAt(object, "kind") === "EndpointSlice";
   const endpoints = isSlice ? listEndpoints(object) : subsetEndpoints(object);
-  const ports = isSlice ? listAt(object, "ports") : listAt(object, "subsets").flatMap((one) => listAt(one, "ports"));
+  const ports = isSlice
+    ? listAt(object, "ports")
+    : listAt(object, "subsets").flatMap((subset) => listAt(subset, "ports"));
   const service = textAt(object, "metadata", "labels", "kubernetes.io/service-name");
   const isAnyReady = endpoints.some(({ isReady }) => isReady);
   return [

@@ -16,16 +16,19 @@ export async function ingressPage(cluster: Cluster, ingress: KubeObject): Promis
 
 /** `slices` are the EndpointSlices of the ingress's namespace. */
 function ingressParts(ingress: KubeObject, slices: RelatedObjects): readonly Part[] {
-  const other = at(ingress, "spec", "defaultBackend");
+  const defaultBackend = at(ingress, "spec", "defaultBackend");
   const rules = listAt(ingress, "spec", "rules").flatMap((rule) => {
     const host = textAt(rule, "host") || "any host";
     const paths = listAt(rule, "http", "paths");
     return paths.map((path) => [`${host}${textAt(path, "path")}`, ...backendCells(at(path, "backend"), slices)]);
   });
-  const rows = [...rules, ...(other === undefined ? [] : [["everything else", ...backendCells(other, slices)]])];
-  const tls = listAt(ingress, "spec", "tls").map((one) => {
-    const hosts = listAt(one, "hosts").map(String).join(", ") || "all hosts";
-    return `${hosts} (secret ${textAt(one, "secretName") || "of the controller"})`;
+  const rows = [
+    ...rules,
+    ...(defaultBackend === undefined ? [] : [["everything else", ...backendCells(defaultBackend, slices)]]),
+  ];
+  const tls = listAt(ingress, "spec", "tls").map((entry) => {
+    const hosts = listAt(entry, "hosts").map(String).join(", ") || "all hosts";
+    return `${hosts} (secret ${textAt(entry, "secretName") || "of the controller"})`;
   });
   return [
     phoneTable({ columns: ["ADDRESS", "SERVICE", "ENDPOINTS"], rows }, { verdict: ["ENDPOINTS"] }),

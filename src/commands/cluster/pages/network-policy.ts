@@ -20,25 +20,25 @@ export function networkPolicyParts(policy: KubeObject, pods: RelatedObjects): re
   // NetworkPolicySpec).
   const types =
     declared.length > 0 ? declared : ["Ingress", ...(listAt(policy, "spec", "egress").length > 0 ? ["Egress"] : [])];
-  const way = (type: "Ingress" | "Egress", word: "from" | "to"): string => {
+  const describeTraffic = (type: "Ingress" | "Egress", direction: "from" | "to"): string => {
     if (!types.includes(type)) return "not restricted by this policy";
     const rules = listAt(policy, "spec", type.toLowerCase());
-    if (rules.some((rule) => listAt(rule, word).length + listAt(rule, "ports").length === 0)) return "all allowed";
-    return rules.length === 0 ? "none allowed" : `only ${rules.map((rule) => ruleText(rule, word)).join("; or ")}`;
+    if (rules.some((rule) => listAt(rule, direction).length + listAt(rule, "ports").length === 0)) return "all allowed";
+    return rules.length === 0 ? "none allowed" : `only ${rules.map((rule) => ruleText(rule, direction)).join("; or ")}`;
   };
-  const about = podsText(selectorText(at(policy, "spec", "podSelector")), pods);
+  const selected = podsText(selectorText(at(policy, "spec", "podSelector")), pods);
   return [
-    { kind: "text", icon: "info", text: [`Applies to ${about}.`] },
-    { kind: "text", text: [`Incoming traffic: ${way("Ingress", "from")}.`] },
-    { kind: "text", text: [`Outgoing traffic: ${way("Egress", "to")}.`] },
+    { kind: "text", icon: "info", text: [`Applies to ${selected}.`] },
+    { kind: "text", text: [`Incoming traffic: ${describeTraffic("Ingress", "from")}.`] },
+    { kind: "text", text: [`Outgoing traffic: ${describeTraffic("Egress", "to")}.`] },
   ];
 }
 
-function ruleText(rule: Json, word: "from" | "to"): string {
-  const peers = listAt(rule, word).map(peerText);
+function ruleText(rule: Json, direction: "from" | "to"): string {
+  const peers = listAt(rule, direction).map(peerText);
   const ports = listAt(rule, "ports").map(portText);
-  const whom = peers.length === 0 ? "anywhere" : peers.join(" or ");
-  return `${word} ${whom}${ports.length === 0 ? "" : ` on ${ports.join(", ")}`}`;
+  const peersText = peers.length === 0 ? "anywhere" : peers.join(" or ");
+  return `${direction} ${peersText}${ports.length === 0 ? "" : ` on ${ports.join(", ")}`}`;
 }
 
 function peerText(peer: Json): string {

@@ -18,7 +18,7 @@ export async function nodePage(cluster: Cluster, node: KubeObject): Promise<read
 function nodeParts(node: KubeObject, pods: RelatedObjects): readonly Part[] {
   const labels = mapAt(node, "metadata", "labels");
   const roles = Object.keys(labels).flatMap((key) => /^node-role\.kubernetes\.io\/(.+)$/.exec(key)?.[1] ?? []);
-  const address = listAt(node, "status", "addresses").find((one) => textAt(one, "type") === "InternalIP");
+  const address = listAt(node, "status", "addresses").find((entry) => textAt(entry, "type") === "InternalIP");
   return [
     ...stateParts(node),
     fieldsPart([
@@ -33,7 +33,7 @@ function nodeParts(node: KubeObject, pods: RelatedObjects): readonly Part[] {
   ];
 }
 
-/** Ready is good when it is true, every other condition when it is not. */
+/** The Ready condition is healthy when it is True. Every other condition is healthy when it is False. */
 function stateParts(node: KubeObject): readonly Part[] {
   const conditions = listAt(node, "status", "conditions");
   const ready = conditions.find((condition) => textAt(condition, "type") === "Ready");
@@ -45,8 +45,8 @@ function stateParts(node: KubeObject): readonly Part[] {
   const isCordoned = at(node, "spec", "unschedulable") === true;
   return [
     { kind: "text", icon: isReady ? "ok" : "stop", text: [isReady ? "Ready" : `Not ready: ${why}`] },
-    ...others.map((one): Part => {
-      return { kind: "text", icon: "warn", text: [`${textAt(one, "type")}: ${textAt(one, "message")}`] };
+    ...others.map((condition): Part => {
+      return { kind: "text", icon: "warn", text: [`${textAt(condition, "type")}: ${textAt(condition, "message")}`] };
     }),
     ...(isCordoned ? [{ kind: "text", icon: "lock", text: ["Cordoned: it takes no new pods."] } as const] : []),
   ];

@@ -33,7 +33,7 @@ export function fieldsPart(fields: readonly (readonly [label: string, value: str
 
 export const nameOf = (object: KubeObject): string => textAt(object, "metadata", "name");
 
-/** `app=db (3 pods)` */
+/** Example: `app=db (3 pods)`. */
 export function podsText(selector: string, pods: RelatedObjects): string {
   const all = selector === "" ? "all pods" : selector;
   return pods === null ? `${all} (you can't list pods there)` : `${all} (${counted(pods.length, "pod")})`;

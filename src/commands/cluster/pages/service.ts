@@ -25,15 +25,15 @@ function serviceParts(service: KubeObject, pods: RelatedObjects, slices: Related
   const type = textAt(service, "spec", "type") || "ClusterIP";
   const selector = selectorText({ matchLabels: mapAt(service, "spec", "selector") });
   const endpoints = (slices ?? []).flatMap(listEndpoints);
-  const isAnswered = endpoints.some(({ isReady }) => isReady);
-  const isElsewhere = type === "ExternalName";
-  const state: Part = { kind: "text", icon: isAnswered ? "ok" : "stop", text: [`Endpoints: ${readyOf(slices)}`] };
+  const isAnyReady = endpoints.some(({ isReady }) => isReady);
+  const isExternalName = type === "ExternalName";
+  const state: Part = { kind: "text", icon: isAnyReady ? "ok" : "stop", text: [`Endpoints: ${readyOf(slices)}`] };
   return [
-    ...(isElsewhere ? [] : [slices === null ? ({ ...state, icon: "warn" } as const) : state]),
+    ...(isExternalName ? [] : [slices === null ? ({ ...state, icon: "warn" } as const) : state]),
     fieldsPart([
       [
         "Selector",
-        selector === "" ? (isElsewhere ? "" : "none: its endpoints are made by hand") : podsText(selector, pods),
+        selector === "" ? (isExternalName ? "" : "none: its endpoints are made by hand") : podsText(selector, pods),
       ],
       ["Ports", listAt(service, "spec", "ports").map(portText).join(", ")],
       ["Type", type],
@@ -44,20 +44,20 @@ function serviceParts(service: KubeObject, pods: RelatedObjects, slices: Related
   ];
 }
 
-/** `http 80 → 8080/TCP`, with the node port if there is one. */
+/** Formats a port as `http 80 → 8080/TCP`, with the node port if there is one. */
 function portText(port: Json): string {
   const name = textAt(port, "name");
   const to = at(port, "targetPort") ?? numberAt(port, 0, "port");
-  const onNodes = numberAt(port, 0, "nodePort");
-  const [before, after] = [name === "" ? "" : `${name} `, onNodes === 0 ? "" : `, ${onNodes} on nodes`];
+  const nodePort = numberAt(port, 0, "nodePort");
+  const [before, after] = [name === "" ? "" : `${name} `, nodePort === 0 ? "" : `, ${nodePort} on nodes`];
   return `${before}${numberAt(port, 0, "port")} → ${String(to)}/${textAt(port, "protocol") || "TCP"}${after}`;
 }
 
 export function externalAddress(object: KubeObject): string {
-  const given = listAt(object, "status", "loadBalancer", "ingress").map(
-    (one) => textAt(one, "hostname") || textAt(one, "ip"),
+  const assigned = listAt(object, "status", "loadBalancer", "ingress").map(
+    (ingress) => textAt(ingress, "hostname") || textAt(ingress, "ip"),
   );
   const fixed = listAt(object, "spec", "externalIPs").map(String);
-  const isWaiting = textAt(object, "spec", "type") === "LoadBalancer" && given.length === 0;
-  return isWaiting ? "not assigned yet" : [...given, ...fixed].join(", ");
+  const isWaiting = textAt(object, "spec", "type") === "LoadBalancer" && assigned.length === 0;
+  return isWaiting ? "not assigned yet" : [...assigned, ...fixed].join(", ");
 }

@@ -1,4 +1,4 @@
-// The RBAC rules that the verbs on workloads and grants need in a cluster.
+// Defines the RBAC rules that the verbs on workloads and grants need in a cluster.
 import type { AccessRule } from "../../../core/verbs/action.ts";
 
 const patch = (resource: string, subresource?: string): AccessRule => ({
@@ -24,7 +24,7 @@ const rbac = "rbac.authorization.k8s.io";
  * Rights to write and read back a grant's objects, which read-only people can't see, and to create its token.
  * Service accounts, Secrets and tokens live in one namespace that holds nothing else.
  */
-const makeGrants = (verbs: readonly string[]): readonly AccessRule[] => [
+const grantRules = (verbs: readonly string[]): readonly AccessRule[] => [
   { group: rbac, resource: "rolebindings", verbs: [...verbs, "get"] },
   { group: rbac, resource: "clusterrolebindings", verbs: [...verbs, "get"], in: "grants" },
   { group: "", resource: "serviceaccounts", verbs: [...verbs, "get"], in: "accounts" },
@@ -33,5 +33,5 @@ const makeGrants = (verbs: readonly string[]): readonly AccessRule[] => [
   { granted: true, verbs: ["bind"] },
 ];
 
-export const createGrants = makeGrants(["create"]);
-export const patchGrants = makeGrants(["patch"]);
+export const createGrants = grantRules(["create"]);
+export const patchGrants = grantRules(["patch"]);

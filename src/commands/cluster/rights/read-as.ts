@@ -8,7 +8,7 @@ import { visible } from "../../../core/text/visible.ts";
 export function formatReadAs({ content, readAs = [] }: ManifestDocument): readonly string[] {
   if (readAs.length === 0) return [];
   const name = `${textAt(content, "kind")} ${textAt(content, "metadata", "name")}`;
-  // A password such as 0123456 is read as another number too.
+  // The values of secret fields are not shown: a password such as 0123456 is also read as another number.
   const values = readAs.map(({ field, typed, value }) =>
     isSecretName(field) && typeof value !== "boolean" ? field : `${field}: ${visible(typed)} → ${value}`,
   );

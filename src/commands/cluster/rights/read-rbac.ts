@@ -15,27 +15,25 @@ export interface ReadRbac {
 const kinds = ["ClusterRoleBinding", "ClusterRole", "RoleBinding", "Role"] as const;
 const pageSize = 500;
 
-/**
- * Reads one namespace, or all for null. `isWide` means a cluster-scoped kind, which only ClusterRoleBindings can allow.
- */
+/** Reads one namespace, or all for null. `isWide` means a cluster-scoped kind, which only ClusterRoleBindings can allow. */
 export async function readRbac(
   cluster: Cluster,
   { namespace, isWide }: { readonly namespace: string | null; readonly isWide: boolean },
 ): Promise<ReadRbac | Refusal> {
-  const wanted = isWide ? kinds.slice(0, 2) : kinds;
-  const read = await Promise.all(wanted.map((kind) => listAll(cluster, kind, namespace)));
+  const neededKinds = isWide ? kinds.slice(0, 2) : kinds;
+  const lists = await Promise.all(neededKinds.map((kind) => listAll(cluster, kind, namespace)));
   const unread: string[] = [];
   const found: KubeObject[] = [];
   let forbidden: Refusal | null = null;
-  for (const [index, list] of read.entries()) {
+  for (const [index, list] of lists.entries()) {
     if (!isRefusal(list)) found.push(...list);
     else if (list.code !== "cluster-forbids") return list;
     else {
-      unread.push(`${wanted[index]}s`);
+      unread.push(`${neededKinds[index]}s`);
       forbidden = list;
     }
   }
-  if (forbidden !== null && unread.length === wanted.length) return forbidden;
+  if (forbidden !== null && unread.length === neededKinds.length) return forbidden;
   const isRole = (object: KubeObject): boolean => /Role$/.test(textAt(object, "kind"));
   const keyOf = (role: KubeObject) => `${textAt(role, "metadata", "namespace")}/${textAt(role, "metadata", "name")}`;
   return {
@@ -52,13 +50,13 @@ async function listAll(
 ): Promise<readonly KubeObject[] | Refusal> {
   const kind = await cluster.kindOfManifest("rbac.authorization.k8s.io/v1", name);
   if (isRefusal(kind)) return kind;
-  const asked = { kind, namespace: kind.namespaced ? namespace : null, limit: pageSize };
+  const query = { kind, namespace: kind.namespaced ? namespace : null, limit: pageSize };
   const items: KubeObject[] = [];
-  let page = await cluster.list(asked);
+  let page = await cluster.list(query);
   while (!isRefusal(page)) {
     items.push(...page.items.map((item) => ({ ...item, kind: name })));
     if (page.next === undefined) return items;
-    page = await cluster.list({ ...asked, from: page.next });
+    page = await cluster.list({ ...query, from: page.next });
   }
   return page;
 }

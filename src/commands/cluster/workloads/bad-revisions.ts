@@ -17,7 +17,7 @@ import type { WorkloadWithRollouts } from "../../../kubernetes/live/with-rollout
 import { isSameNormalized } from "../../../kubernetes/normalise.ts";
 import { revisionNumbers } from "../../../kubernetes/revisions/undo-target.ts";
 
-/** Oldest first, each with its `problem` if it has one. */
+/** Lists the revisions oldest first, each with its `problem` if it has one. */
 export async function listMarkedRevisions(
   { clusters, pastChanges }: Pick<Ports, "clusters" | "pastChanges">,
   live: Live & Pick<WorkloadWithRollouts, "referred">,
@@ -43,17 +43,17 @@ export async function listMarkedRevisions(
   });
 }
 
-/** The undo of a change restores the revision that runs now. */
+/** Refuses an undo if the current revision is bad, because the undo of a change would restore that revision. */
 export function checkRevisionNotBad({ ref }: Live, revisions: readonly Revision[]): Refusal | null {
-  const now = revisions.at(-1);
-  return now?.problem === undefined ? null : knownBadUndo(ref, `Revision ${now.revision} ${now.problem}.`);
+  const current = revisions.at(-1);
+  return current?.problem === undefined ? null : knownBadUndo(ref, `Revision ${current.revision} ${current.problem}.`);
 }
 
 function rolledBackByBot({ revision }: Revision, past: readonly PastChange[]): string | null {
   for (const { invocation, plan, credit } of past) {
     const [change] = ownObjectChanges(plan.changes);
-    const ofRollout = textAt(change?.before, "metadata", "annotations", rolloutRevision);
-    if (invocation.verb === "abort" && ofRollout === String(revision)) return `was aborted${credit}`;
+    const rolloutNumber = textAt(change?.before, "metadata", "annotations", rolloutRevision);
+    if (invocation.verb === "abort" && rolloutNumber === String(revision)) return `was aborted${credit}`;
     if (invocation.verb !== "rollback" && invocation.verb !== "undo") continue;
     // A move to a bad revision is no evidence against the revision that it left.
     if (plan.risks.some(({ kind }) => kind === "bad-revision")) continue;
@@ -63,7 +63,7 @@ function rolledBackByBot({ revision }: Revision, past: readonly PastChange[]): s
   return null;
 }
 
-/** The last request that rolled out exactly this template counts. With several goals another one may have failed. */
+/** Judges by the last request that rolled out exactly this template. If it had several goals, another one may have failed. */
 function failedByBot({ template }: Revision, past: readonly PastChange[]): string | null {
   const last = past.find(({ plan }) =>
     ownObjectChanges(plan.changes).some(({ before, after }) => {
@@ -80,11 +80,11 @@ function failedByBot({ template }: Revision, past: readonly PastChange[]): strin
     : null;
 }
 
-/** Whether anybody rolled it back: the next revision restored a template that is older than this one. */
+/** Tests whether anybody rolled the revision back: the next revision restored an older template. */
 export function isRolledBack(revision: Revision, all: readonly Revision[]): boolean {
   const next = all.find((other) => revisionNumbers(other).includes(revision.revision + 1));
   if (next === undefined) return false;
-  // A ControllerRevision keeps no former numbers.
+  // A ControllerRevision does not record its earlier revision numbers.
   return revision.data === null
     ? Math.min(...revisionNumbers(next)) < Math.min(...revisionNumbers(revision))
     : next.createdAt < revision.createdAt;
@@ -96,7 +96,7 @@ function isNeverPromoted({ revision }: Revision, all: readonly Revision[], { obj
   return stable !== undefined && revision > stable.revision && revision < rolloutState(object).revision;
 }
 
-/** Argo aborts these by itself. A person who may not list AnalysisRuns can still roll back. */
+/** Argo aborts these revisions by itself. Returns none if the person may not list AnalysisRuns, so they can still roll back. */
 async function revisionsWithFailedAnalysis(clusters: Clusters, { ref, object }: Live): Promise<readonly number[]> {
   const cluster = clusters.get(ref.cluster);
   const kind = await cluster?.kindOf("analysisruns.argoproj.io");

@@ -1,4 +1,4 @@
-// The plans of `pause` and `resume` for a CronJob.
+// Builds the plans of `pause` and `resume` for a CronJob.
 
 import { boundTo, draft, formatObjectInProse, patchChange } from "../../../changes/drafts/change.ts";
 import { fullName } from "../../../core/kube/kube.ts";

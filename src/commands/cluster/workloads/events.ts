@@ -36,7 +36,7 @@ export interface Events {
 }
 
 const pageSize = 500;
-/** Beyond this many pages, a cluster has problems that no list of events explains. */
+/** Reading stops here: a cluster with more events has problems that no list of events explains. */
 const maxPages = 20;
 
 /**
@@ -54,15 +54,15 @@ export async function listEvents(cluster: Cluster, query: EventQuery): Promise<E
     ...(involved === undefined || owned !== null ? [] : [eventSelector(involved)]),
     ...(query.warningsOnly === true ? ["type=Warning"] : []),
   ].join(",");
-  const asked = { kind: core, namespace, limit: pageSize, ...(selector === "" ? {} : { fieldSelector: selector }) };
+  const listQuery = { kind: core, namespace, limit: pageSize, ...(selector === "" ? {} : { fieldSelector: selector }) };
   const lines: EventLine[] = [];
-  let page = await cluster.list(asked);
+  let page = await cluster.list(listQuery);
   for (let pages = 1; !isRefusal(page); pages += 1) {
-    const meant = owned === null ? page.items : page.items.filter((event) => owned(at(event, "involvedObject")));
-    lines.push(...meant.map(toEventLine));
+    const matching = owned === null ? page.items : page.items.filter((event) => owned(at(event, "involvedObject")));
+    lines.push(...matching.map(toEventLine));
     if (page.next === undefined || pages === maxPages)
       return { lines: lines.toSorted((a, b) => b.at - a.at), remaining: page.remaining };
-    page = await cluster.list({ ...asked, from: page.next });
+    page = await cluster.list({ ...listQuery, from: page.next });
   }
   return page;
 }
@@ -82,7 +82,7 @@ function eventSelector({ kind, name, uid }: ObjectRef): string {
 }
 
 function toEventLine(event: KubeObject): EventLine {
-  const seen = firstTime(
+  const lastSeenAt = firstTime(
     at(event, "series", "lastObservedTime"),
     at(event, "lastTimestamp"),
     at(event, "eventTime"),
@@ -90,7 +90,7 @@ function toEventLine(event: KubeObject): EventLine {
   );
   const involved = `${textAt(event, "involvedObject", "kind").toLowerCase()}/${textAt(event, "involvedObject", "name")}`;
   return {
-    at: seen,
+    at: lastSeenAt,
     type: textAt(event, "type"),
     reason: textAt(event, "reason"),
     object: involved,
@@ -112,8 +112,8 @@ function firstTime(...values: readonly (Json | undefined)[]): number {
 const maxEventsShown = 5;
 
 /**
- * The warnings, or the newest events if there is none, then a table of the others. `withObjects` is for events about
- * more than one object.
+ * Renders the warnings, or the newest events if there are no warnings, and then a table of the rest. `withObjects` is for
+ * events about more than one object.
  */
 export function eventParts(events: readonly EventLine[], withObjects: boolean): readonly Piece[] {
   const { Warning: warnings = [], other = [] } = Object.groupBy(events, ({ type }) =>
@@ -121,24 +121,27 @@ export function eventParts(events: readonly EventLine[], withObjects: boolean): 
   );
   const shown = (warnings.length > 0 ? warnings : other).slice(0, maxEventsShown);
   const rest = [...warnings, ...other].slice(shown.length);
-  const about = (event: EventLine): readonly string[] => (withObjects ? [formatObject(event)] : []);
+  const objectCells = (event: EventLine): readonly string[] => (withObjects ? [formatObject(event)] : []);
   const lines = shown.flatMap((event): readonly Piece[] => [
     {
       kind: "text",
       ...(event.type === "Warning" ? { icon: "warn" } : {}),
       text: [bold(formatReason(event)), `: ${event.text}`],
     },
-    { kind: "small", text: [...about(event).map((one) => `${one} · `), event.at === 0 ? "unknown" : time(event.at)] },
+    {
+      kind: "small",
+      text: [...objectCells(event).map((name) => `${name} · `), event.at === 0 ? "unknown" : time(event.at)],
+    },
   ]);
   if (rest.length === 0) return lines;
   const moreWarnings = Math.max(0, warnings.length - shown.length);
   const title = `${counted(rest.length, "more event")}${moreWarnings === 0 ? "" : `, with ${counted(moreWarnings, "warning")}`}`;
   const columns = ["REASON", "MESSAGE", ...(withObjects ? ["OBJECT"] : []), "LAST SEEN"];
-  const rows = rest.map((event) => [markedReason(event), event.text, ...about(event), lastSeen(event)]);
+  const rows = rest.map((event) => [markedReason(event), event.text, ...objectCells(event), lastSeen(event)]);
   return [...lines, ...foldParts(title, [phoneTable({ caption: title, columns, rows }, { verdict: ["REASON"] })])];
 }
 
-/** All events in their order, for programs. */
+/** Renders all events in order as one table, for programs. */
 export function eventTable(events: readonly EventLine[], withObjects: boolean): readonly Piece[] {
   const columns = ["LAST SEEN", "REASON", "MESSAGE", ...(withObjects ? ["OBJECT"] : [])];
   const rows = events.map((event) => [
@@ -161,10 +164,10 @@ export function formatClock(ms: number): string {
   return ms === 0 ? "unknown" : `${new Date(ms).toISOString().slice(0, 19).replace("T", " ")}Z`;
 }
 
-// k8s.io/apimachinery pkg/util/rand: neither vowels nor what looks like them.
+// The alphabet of generated names has no vowels and no characters that look like them (k8s.io/apimachinery pkg/util/rand).
 const letter = "[bcdfghjklmnpqrstvwxz2456789]";
 const pod = `-${letter}{5}`;
-/** A hash of 32 bits, in decimal before its digits are replaced. */
+/** Matches a 32-bit hash, which Kubernetes writes in decimal and then maps to the alphabet above. */
 const hash = `-${letter}{6,10}`;
 
 /** Maps a workload kind to the kinds that it owns, each with the suffix that follows the workload's name. */
@@ -179,16 +182,16 @@ const owned: Readonly<Record<string, Readonly<Record<string, string>>>> = {
 };
 
 /**
- * Tells whether an event's `involvedObject` is the object itself or something that it owns; null for kinds that own
- * nothing. It goes by names: events outlive their pods, and a deleted pod has no owner references to read.
+ * Returns a test for whether an event's `involvedObject` is the object or something that it owns; null for kinds that own
+ * nothing. It compares names, because events outlive their pods, and a deleted pod has no owner references to read.
  */
 export function ownedBy({ kind, name, uid }: ObjectRef): ((involved: Json | undefined) => boolean) | null {
   const kinds = Object.hasOwn(owned, kind.kind) ? owned[kind.kind] : undefined;
   if (kinds === undefined) return null;
-  const endings = new Map(Object.entries(kinds).map(([one, ending]) => [one, new RegExp(`^${ending}$`)]));
+  const endings = new Map(Object.entries(kinds).map(([ownedKind, ending]) => [ownedKind, new RegExp(`^${ending}$`)]));
   return (involved) => {
-    const [itsKind, itsName] = [textAt(involved, "kind"), textAt(involved, "name")];
-    if (itsKind === kind.kind) return textAt(involved, "uid") === uid;
-    return itsName.startsWith(name) && endings.get(itsKind)?.test(itsName.slice(name.length)) === true;
+    const [involvedKind, involvedName] = [textAt(involved, "kind"), textAt(involved, "name")];
+    if (involvedKind === kind.kind) return textAt(involved, "uid") === uid;
+    return involvedName.startsWith(name) && endings.get(involvedKind)?.test(involvedName.slice(name.length)) === true;
   };
 }

@@ -6,46 +6,47 @@ import type { Expiry, Overview } from "../../../core/ports/clusters.ts";
 
 const maxShown = 3;
 
-/** Slack's blocks are rendered once for each message, so the same facts must give the same object. */
-const made = new WeakMap<Message, { readonly of: readonly Expiry[]; readonly message: Message }>();
+/** Caches the result. Slack's blocks are rendered once for each message object, so the same facts must give the same object. */
+const cache = new WeakMap<Message, { readonly of: readonly Expiry[]; readonly message: Message }>();
 
-type Seen = readonly { readonly overview: Overview | null }[];
+type Statuses = readonly { readonly overview: Overview | null }[];
 
 /** Picks the soonest expiries that the person may see, with as few policy checks as possible. */
-export function expiriesToShow(seen: Seen, checks: Checks): readonly Expiry[] {
-  if (seen.every(({ overview }) => overview?.expiries === undefined)) return [];
-  const due = seen.flatMap(({ overview }) => overview?.expiries ?? []).sort((a, b) => a.endsAt - b.endsAt);
+export function expiriesToShow(statuses: Statuses, checks: Checks): readonly Expiry[] {
+  if (statuses.every(({ overview }) => overview?.expiries === undefined)) return [];
+  const due = statuses.flatMap(({ overview }) => overview?.expiries ?? []).sort((a, b) => a.endsAt - b.endsAt);
   const shown: Expiry[] = [];
-  for (const one of due) if (shown.length < maxShown && maySee(checks, one)) shown.push(one);
+  for (const expiry of due) if (shown.length < maxShown && maySee(checks, expiry)) shown.push(expiry);
   return shown;
 }
 
 /** Returns the same message object if nothing expires soon. */
-export function withExpiries(answer: Message, seen: Seen, shown: readonly Expiry[]): Message {
+export function withExpiries(answer: Message, statuses: Statuses, shown: readonly Expiry[]): Message {
   if (shown.length === 0) return answer;
-  const last = made.get(answer);
-  if (last?.of.length === shown.length && last.of.every((one, at) => one === shown[at])) return last.message;
-  const now = Math.max(...seen.map(({ overview }) => overview?.asOf ?? 0));
+  const last = cache.get(answer);
+  if (last?.of.length === shown.length && last.of.every((expiry, index) => expiry === shown[index]))
+    return last.message;
+  const now = Math.max(...statuses.map(({ overview }) => overview?.asOf ?? 0));
   const summary = `${answer.summary.replace(/\.$/, "")}. ${shown.length === 1 ? "A certificate needs" : "Certificates need"} renewal.`;
   // They are problems, so they precede the healthy workloads.
   const healthy = answer.parts.findIndex(({ kind }) => kind === "table" || kind === "details");
   const place = healthy < 0 ? answer.parts.length : healthy;
   const parts: Message["parts"] = [
     ...answer.parts.slice(0, place),
-    ...shown.map((one) => renderLine(one, now)),
+    ...shown.map((expiry) => renderLine(expiry, now)),
     { kind: "small", text: ["To see all, and to renew: ", code("/ops certificates")] },
     ...answer.parts.slice(place),
   ];
   const whole = { ...answer, summary, parts };
-  made.set(answer, { of: shown, message: whole });
+  cache.set(answer, { of: shown, message: whole });
   return whole;
 }
 
 /** Rules that hide these objects from `get` or `describe` hide them here too. */
 function maySee(checks: Checks, { object }: Expiry): boolean {
   const places = [{ kind: "object", object } as const];
-  const typed = { kind: object.kind.resource, cluster: object.cluster, namespace: object.namespace ?? "" };
-  return (checks.denies("describe", places) ?? checks.denies("get", places, typed)) === null;
+  const args = { kind: object.kind.resource, cluster: object.cluster, namespace: object.namespace ?? "" };
+  return (checks.denies("describe", places) ?? checks.denies("get", places, args)) === null;
 }
 
 function renderLine({ object, endsAt }: Expiry, now: number): Part {

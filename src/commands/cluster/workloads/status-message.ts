@@ -28,24 +28,25 @@ export interface ClusterStatus extends Partial<Omit<CompletedStatus, "overview">
 }
 
 /** Healthy workloads beyond this many rows are only counted. Unhealthy ones are always listed. */
-const listedWhenWell = 15;
+const maxHealthyRows = 15;
 const columns = ["WORKLOAD", "READY", "HEALTH", "IMAGES"];
 
-/**
- * Caches the rendered message by overview identity. Many people ask for the same within a second, and rendering is
- * pure.
- */
+/** Caches the rendered message by overview identity, because many people ask for the same status within a second. */
 const rendered = new WeakMap<Overview, { readonly of: readonly ClusterStatus[]; readonly message: Message }>();
 
-export function render(seen: readonly ClusterStatus[], isForProgram = false): Message {
-  const first = seen[0]?.overview ?? null;
-  if (first === null || isForProgram) return renderUncached(seen, isForProgram);
-  const kept = rendered.get(first);
-  if (kept !== undefined && kept.of.length === seen.length && kept.of.every((one, at) => isSame(one, seen[at])))
-    return kept.message;
-  const made = renderUncached(seen, false);
-  rendered.set(first, { of: seen, message: made });
-  return made;
+export function render(statuses: readonly ClusterStatus[], isForProgram = false): Message {
+  const first = statuses[0]?.overview ?? null;
+  if (first === null || isForProgram) return renderUncached(statuses, isForProgram);
+  const cached = rendered.get(first);
+  if (
+    cached !== undefined &&
+    cached.of.length === statuses.length &&
+    cached.of.every((status, index) => isSame(status, statuses[index]))
+  )
+    return cached.message;
+  const fresh = renderUncached(statuses, false);
+  rendered.set(first, { of: statuses, message: fresh });
+  return fresh;
 }
 
 function isSame(status: ClusterStatus, other: ClusterStatus | undefined): boolean {
@@ -60,29 +61,30 @@ function isSame(status: ClusterStatus, other: ClusterStatus | undefined): boolea
   );
 }
 
-function renderUncached(seen: readonly ClusterStatus[], isForProgram: boolean): Message {
-  const isCalm = (status: ClusterStatus): number =>
+function renderUncached(statuses: readonly ClusterStatus[], isForProgram: boolean): Message {
+  const healthRank = (status: ClusterStatus): number =>
     Number(status.overview !== null && !hasProblems(status, status.overview));
-  const worstFirst = seen.length === 1 ? seen : seen.toSorted((a, b) => isCalm(a) - isCalm(b));
-  const parts = worstFirst.flatMap((one) =>
-    one.overview === null ? renderUnknown(one) : renderKnown(one, one.overview, isForProgram),
+  const worstFirst = statuses.length === 1 ? statuses : statuses.toSorted((a, b) => healthRank(a) - healthRank(b));
+  const parts = worstFirst.flatMap((status) =>
+    status.overview === null ? renderUnknown(status) : renderKnown(status, status.overview, isForProgram),
   );
-  const troubled = seen.flatMap((one) => [...unhealthyWorkloads(one.overview), ...(one.failed ?? [])]);
-  const pods = observedPods(seen);
-  return { ...message(renderSummary(seen, troubled), parts), ...(pods && { pods }) };
+  const troubled = statuses.flatMap((status) => [...unhealthyWorkloads(status.overview), ...(status.failed ?? [])]);
+  const pods = observedPods(statuses);
+  return { ...message(renderSummary(statuses, troubled), parts), ...(pods && { pods }) };
 }
 
 /** Pods of a healthy rollout may be in these states for minutes. */
-const passingReasons = ["Pending", "ContainerCreating", "PodInitializing", "NotReady", "Terminating"];
+const transientReasons = ["Pending", "ContainerCreating", "PodInitializing", "NotReady", "Terminating"];
 const slowStartMs = 3 * 60_000;
 
-function observedPods([one]: readonly ClusterStatus[]): PodsSeen | undefined {
-  if (one?.scope.kind !== "workload" || one.overview?.live !== true || one.overview.isPartial) return undefined;
-  const [row] = one.overview.workloads;
+function observedPods([status]: readonly ClusterStatus[]): PodsSeen | undefined {
+  if (status?.scope.kind !== "workload" || status.overview?.live !== true || status.overview.isPartial)
+    return undefined;
+  const [row] = status.overview.workloads;
   if (row === undefined) return undefined;
   const { ready, desired, health } = row;
-  const { troubled } = one.overview;
-  const isSlow = (pod: UnhealthyPod) => passingReasons.includes(pod.reason) && pod.sinceMs < slowStartMs;
+  const { troubled } = status.overview;
+  const isSlow = (pod: UnhealthyPod) => transientReasons.includes(pod.reason) && pod.sinceMs < slowStartMs;
   // If the workload is healthy, an unhealthy pod is a leftover that has ended.
   const reason = health === "healthy" ? null : (troubled.find((pod) => !isSlow(pod))?.reason ?? null);
   if (ready === 0 || health === "stuck" || reason !== null) return { ready, desired, reason, state: "failing" };
@@ -91,34 +93,34 @@ function observedPods([one]: readonly ClusterStatus[]): PodsSeen | undefined {
 }
 
 /** Never reports unknown or outdated state as healthy. */
-function renderSummary(seen: readonly ClusterStatus[], troubled: readonly Pick<WorkloadRow, "object">[]): string {
-  const those = (label: string, wanted: (status: ClusterStatus) => boolean): string => {
-    const names = seen.filter(wanted).map((one) => one.cluster);
+function renderSummary(statuses: readonly ClusterStatus[], troubled: readonly Pick<WorkloadRow, "object">[]): string {
+  const listClusters = (label: string, matches: (status: ClusterStatus) => boolean): string => {
+    const names = statuses.filter(matches).map((status) => status.cluster);
     return names.length === 0 ? "" : `${label}: ${names.join(", ")}`;
   };
   const names = troubled.slice(0, 3).map((row) => row.object.name);
   const message = troubled.length === 0 ? "" : `${troubled.length} unhealthy: ${names.join(", ")}`;
-  const unsure = [
-    those("Not up to date", (one) => one.overview?.live === false),
-    those("Still loading", (one) => one.isLoading),
-    those("Not all was read", (one) => (one.unread ?? []).length > 0),
-    those("Unknown", (one) => one.overview === null && !one.isLoading),
-  ].filter((one) => one !== "");
-  if (unsure.length > 0) return [...(message === "" ? [] : [message]), ...unsure].join(". ");
+  const caveats = [
+    listClusters("Not up to date", (status) => status.overview?.live === false),
+    listClusters("Still loading", (status) => status.isLoading),
+    listClusters("Not all was read", (status) => (status.unread ?? []).length > 0),
+    listClusters("Unknown", (status) => status.overview === null && !status.isLoading),
+  ].filter((text) => text !== "");
+  if (caveats.length > 0) return [...(message === "" ? [] : [message]), ...caveats].join(". ");
   if (message !== "") return troubled.length > 3 ? `${message} …` : message;
-  const strays = seen.flatMap((one) => strayPods(one.overview));
+  const strays = statuses.flatMap((status) => strayPods(status.overview));
   if (strays.length > 0) return `${counted(strays.length, "pod is", "pods are")} in trouble.`;
-  const isPartial = seen.some((one) => one.overview?.isPartial === true);
+  const isPartial = statuses.some((status) => status.overview?.isPartial === true);
   if (isPartial) return "No unhealthy workloads among those that you may list.";
-  const hasWorkloads = seen.some((one) => (one.overview?.workloads.length ?? 0) > 0);
+  const hasWorkloads = statuses.some((status) => (status.overview?.workloads.length ?? 0) > 0);
   return hasWorkloads ? "No unhealthy workloads." : "Nothing runs there.";
 }
 
 function unhealthyWorkloads(overview: Overview | null): readonly WorkloadRow[] {
-  return overview === null ? [] : overview.workloads.filter((row) => !isWell(row));
+  return overview === null ? [] : overview.workloads.filter((row) => !isHealthy(row));
 }
 
-const isWell = ({ health }: WorkloadRow): boolean => health === "healthy" || health === "scaled-to-zero";
+const isHealthy = ({ health }: WorkloadRow): boolean => health === "healthy" || health === "scaled-to-zero";
 
 /** Returns the unhealthy pods that no workload row, Job result or Spark run accounts for. */
 const strayPods = (overview: Overview | null): readonly UnhealthyPod[] =>
@@ -133,7 +135,7 @@ function hasProblems(
 ): boolean {
   const { nodes, pods, troubled } = overview;
   const isNodeDown = scope.kind === "cluster" && nodes !== null && nodes.ready < nodes.total;
-  // A pod that has ended may be left over. One that can't start or keeps crashing is trouble now.
+  // A pod that has ended may be a harmless leftover. A pod that can't start or keeps crashing is a current problem.
   const problems = bad.length + failed.length + strayPods(overview).length + Math.max(0, troubled.length - pods.failed);
   return isNodeDown || problems > 0;
 }
@@ -183,7 +185,7 @@ function renderKnown(status: ClusterStatus, overview: Overview, isForProgram: bo
   ];
 }
 
-/** A workload's ready pods are counted against those that it wants, as kubectl does. */
+/** Counts a workload's ready pods against its desired replicas, as kubectl does. */
 function renderCounts(scope: OverviewScope, { pods, nodes, isPartial }: Overview, only: WorkloadRow | undefined): Text {
   const wanted = only?.desired ?? pods.total;
   const ready =
@@ -208,11 +210,11 @@ function otherWorkloads(
 ): readonly Piece[] {
   const { kind } = status.scope;
   const moreBad = bad.slice(maxExplained);
-  const well = bad.length === 0 ? all : all.filter(isWell);
-  const listed = well.slice(0, Math.max(0, listedWhenWell - moreBad.length));
+  const healthy = bad.length === 0 ? all : all.filter(isHealthy);
+  const listed = healthy.slice(0, Math.max(0, maxHealthyRows - moreBad.length));
   const rows = [...moreBad, ...listed].map((row) => renderRow(row, kind));
   // Only unhealthy workloads make the table long enough for pages.
-  const caption = rows.length > listedWhenWell ? { caption: `Workloads of ${formatTitle(status)}` } : {};
+  const caption = rows.length > maxHealthyRows ? { caption: `Workloads of ${formatTitle(status)}` } : {};
   const parts: Piece[] = [];
   if (moreBad.length > 0)
     parts.push({
@@ -220,16 +222,16 @@ function otherWorkloads(
       text: [`and ${counted(moreBad.length, "more unhealthy workload")}. To see why, name one.`],
     });
   if (rows.length > 0) parts.push(phoneTable({ ...caption, columns, rows }, { verdict: ["HEALTH"] }));
-  parts.push(...moreHealthy(well.length - listed.length, kind));
+  parts.push(...moreHealthy(healthy.length - listed.length, kind));
   if (!isUnwell || moreBad.length > 0) return parts;
-  const isAllHealthy = well.every((row) => row.health === "healthy");
-  return foldParts(counted(well.length, isAllHealthy ? "healthy workload" : "other workload"), parts);
+  const isAllHealthy = healthy.every((row) => row.health === "healthy");
+  return foldParts(counted(healthy.length, isAllHealthy ? "healthy workload" : "other workload"), parts);
 }
 
-/** One table for programs: of the workloads, the unhealthy ones first, or of one workload's pods in trouble. */
+/** Renders one table for programs: the workloads, unhealthy ones first, or the unhealthy pods of a single workload. */
 function programTable({ kind }: OverviewScope, overview: Overview, bad: readonly WorkloadRow[]): readonly Piece[] {
   if (kind === "workload") return podTable(overview.troubled);
-  const listed = [...bad, ...overview.workloads.filter(isWell).slice(0, Math.max(0, listedWhenWell - bad.length))];
+  const listed = [...bad, ...overview.workloads.filter(isHealthy).slice(0, Math.max(0, maxHealthyRows - bad.length))];
   if (listed.length === 0) return [];
   const rows = listed.map((row) => renderRow(row, kind));
   return [{ kind: "table", columns, rows }, ...moreHealthy(overview.workloads.length - listed.length, kind)];
@@ -247,7 +249,7 @@ function staleWarningParts({ cluster }: ClusterStatus, { live, asOf }: Overview)
   return [{ kind: "text", icon: "warn", text }];
 }
 
-/** Shown only if the cluster's name does not include it. */
+/** Shows the environment only if it differs from the cluster's name. */
 function formatEnvironment(status: ClusterStatus): string {
   return status.environment === status.cluster ? "" : ` (${status.environment})`;
 }
@@ -263,7 +265,7 @@ function formatTitle(status: ClusterStatus): string {
   }
 }
 
-/** Kept short, so that a phone also shows readiness and health. It uses kubectl's short kinds, and omits a known namespace. */
+/** Keeps the row short, so that a phone also shows readiness and health: it uses short kinds and omits a known namespace. */
 function renderRow(row: WorkloadRow, scope: OverviewScope["kind"]): readonly string[] {
   const kind = row.object.kind.shortNames[0] ?? row.object.kind.singular;
   const name = `${kind}/${row.object.name}`;

@@ -14,7 +14,7 @@ interface Problems {
   readonly bad: readonly WorkloadRow[];
   readonly failed: readonly FailedRun[];
   readonly pods: readonly UnhealthyPod[];
-  /** False where there are only pods that ended and were left over. */
+  /** False if the only unhealthy pods are leftovers that have ended. */
   readonly isUnwell: boolean;
 }
 
@@ -54,7 +54,7 @@ function belongsTo(pod: UnhealthyPod, { kind, namespace, name }: ObjectRef): boo
   return pod.workload === `${kind.kind}/${name}`;
 }
 
-/** `isNamed`: the heading has the workload's name, health, images and count already. */
+/** `isNamed` means that the heading already shows the workload's name, health, images and count. */
 function workloadLine(row: WorkloadRow, pods: readonly UnhealthyPod[], isNamed: boolean): readonly Piece[] {
   const { object, statusText } = row;
   const own = pods.filter((pod) => belongsTo(pod, object));
@@ -68,7 +68,7 @@ function workloadLine(row: WorkloadRow, pods: readonly UnhealthyPod[], isNamed: 
   ].join(" · ");
   if (isNamed) return why === "" ? [] : [warning([why])];
   const kind = object.kind.shortNames[0] ?? object.kind.singular;
-  const facts = [...(why.includes(ready) ? [] : [ready]), formatImages(row)].filter((one) => one !== "");
+  const facts = [...(why.includes(ready) ? [] : [ready]), formatImages(row)].filter((fact) => fact !== "");
   return [
     warning([
       code(`${object.namespace}/${kind}/${object.name}`),
@@ -107,8 +107,8 @@ const button = (label: string, value: string): Button => ({ action: "run-command
 function nextSteps({ cluster, scope, bad, failed, pods }: Problems): Piece {
   const objects = [...bad, ...failed].map(({ object }) => object);
   const [first] = objects;
-  const isOne = first !== undefined && objects.length === 1 && pods.every((pod) => belongsTo(pod, first));
-  const only = scope.kind === "workload" ? scope.object : isOne ? first : null;
+  const isSingle = first !== undefined && objects.length === 1 && pods.every((pod) => belongsTo(pod, first));
+  const only = scope.kind === "workload" ? scope.object : isSingle ? first : null;
   const place = `${cluster}:${scope.kind === "namespace" ? `${scope.namespace}/` : ""}`;
   const why: Button = { ...button("Why?", `diagnose ${only === null ? place : fullName(only)}`), style: "primary" };
   if (only === null) {

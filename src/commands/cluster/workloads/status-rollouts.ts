@@ -11,7 +11,7 @@ import { templateImages } from "../../../kubernetes/history.ts";
 import type { Live } from "../../../kubernetes/live/live.ts";
 import { isDeployment, listReferringRollouts, refersTo } from "../../../kubernetes/live/workload-ref.ts";
 
-/** The rows that may be wrong without their Rollouts. Where no Rollout has pods, there are none. */
+/** Returns the rows that may be wrong without their Rollouts. There are none if no Rollout has pods. */
 export function rowsToCheck({ workloads, rolloutNamespaces }: Overview, scope: OverviewScope): readonly WorkloadRow[] {
   if (rolloutNamespaces === undefined) return [];
   return workloads.filter(
@@ -36,7 +36,7 @@ export async function withRollouts(cluster: Cluster, overview: Overview, scope: 
     const all = await listReferringRollouts(cluster, namespace, cluster.shared);
     if (isRefusal(all)) return [`Rollouts in ${namespace} were not read. They may run pods that are not counted here.`];
     return rows.flatMap((row) => {
-      const rollouts = all.filter((one) => refersTo(one, row.object));
+      const rollouts = all.filter((rollout) => refersTo(rollout, row.object));
       if (rollouts.length > 0) found.set(row, rollouts);
       return rollouts.map(({ ref }) => `${typedName(ref)} runs the pods of Deployment ${row.object.name}.`);
     });
@@ -44,7 +44,7 @@ export async function withRollouts(cluster: Cluster, overview: Overview, scope: 
   const counted = new Set([...found.values()].flat().map(({ ref }) => ref.uid));
   if (found.size === 0) return { overview, counted, notes: notes.flat() };
   const workloads = overview.workloads.map((row) => (found.get(row) ?? []).reduce(addRollout, row));
-  const pods = scope.kind === "workload" ? await withTheirPods(cluster, overview, [...found.values()].flat()) : {};
+  const pods = scope.kind === "workload" ? await withRolloutPods(cluster, overview, [...found.values()].flat()) : {};
   return { overview: { ...overview, workloads, ...pods }, counted, notes: notes.flat() };
 }
 
@@ -94,17 +94,18 @@ function rolloutHealth(rollout: Live, desired: number): WorkloadHealth {
   return replicaCount(rollout, "availableReplicas") < desired ? "degraded" : "healthy";
 }
 
-/** The overview of a namespace or a cluster counts these pods already. */
-async function withTheirPods(
+/** Adds the Rollouts' pods to a workload's overview. The overview of a namespace or a cluster already counts them. */
+async function withRolloutPods(
   cluster: Cluster,
   { pods, troubled }: Overview,
   rollouts: readonly Live[],
 ): Promise<Pick<Overview, "pods" | "troubled">> {
   const all = await Promise.all(rollouts.map(({ ref }) => cluster.loadOverview({ kind: "workload", object: ref })));
-  const seen = all.flatMap((one) => (one === null || isRefusal(one) ? [] : [one]));
-  const sum = (field: keyof typeof pods) => seen.reduce((total, one) => total + one.pods[field], pods[field]);
+  const overviews = all.flatMap((overview) => (overview === null || isRefusal(overview) ? [] : [overview]));
+  const sum = (field: keyof typeof pods) =>
+    overviews.reduce((total, overview) => total + overview.pods[field], pods[field]);
   return {
     pods: { total: sum("total"), ready: sum("ready"), pending: sum("pending"), failed: sum("failed") },
-    troubled: [...troubled, ...seen.flatMap((one) => one.troubled)],
+    troubled: [...troubled, ...overviews.flatMap((overview) => overview.troubled)],
   };
 }

@@ -14,10 +14,10 @@ export interface FailedRun {
 const createdAt = ({ object }: Live): string => textAt(object, "metadata", "creationTimestamp");
 const formatPlace = ({ ref }: Live, name: string): string => `${ref.namespace}/${name}`;
 
-/** Of the runs of one schedule, only the newest that has ended counts. */
-function lastEnded(ended: readonly Live[], scheduleIn: (run: Live) => string): readonly Live[] {
+/** Keeps only the newest ended run of each schedule. */
+function lastEnded(ended: readonly Live[], scheduleOf: (run: Live) => string): readonly Live[] {
   const series = Map.groupBy(ended, (run) =>
-    scheduleIn(run) === "" ? run.ref.uid : formatPlace(run, scheduleIn(run)),
+    scheduleOf(run) === "" ? run.ref.uid : formatPlace(run, scheduleOf(run)),
   );
   return [...series.values()].flatMap((runs) =>
     runs
@@ -36,9 +36,9 @@ export function failedJobs(jobs: readonly Live[], crons: readonly Live[]): reado
   const ended = jobs.filter(({ object }) => jobStatus(object).kind !== "running");
   return lastEnded(ended, owningCronJob).flatMap((job) => {
     const cron = byPlace.get(formatPlace(job, owningCronJob(job)));
-    // A CronJob may keep no Job that succeeded.
-    const isOver = textAt(cron?.object, "status", "lastSuccessfulTime") > createdAt(job);
-    if (jobStatus(job.object).kind !== "failed" || isOver) return [];
+    // The CronJob's status is checked, because its history may keep no successful Job.
+    const hasSucceededSince = textAt(cron?.object, "status", "lastSuccessfulTime") > createdAt(job);
+    if (jobStatus(job.object).kind !== "failed" || hasSucceededSince) return [];
     return [
       cron === undefined
         ? { object: job.ref, statusText: "failed" }

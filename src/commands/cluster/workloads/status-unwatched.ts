@@ -1,4 +1,4 @@
-// Reads for `status` what the watch caches do not hold: Jobs, CronJobs, Spark applications and Rollouts.
+// Reads the kinds that `status` needs and the watch caches do not hold: Jobs, CronJobs, Spark applications and Rollouts.
 
 import type { Cluster, Overview, OverviewScope } from "../../../core/ports/clusters.ts";
 import type { Ports } from "../../../core/ports/index.ts";
@@ -36,16 +36,16 @@ const kinds = {
 } as const;
 
 /** An overview is cached for a second at most, and so is the extra data that was read for each reader. */
-const kept = new WeakMap<Overview, Map<string, CompletedStatus>>();
+const cache = new WeakMap<Overview, Map<string, CompletedStatus>>();
 const readerKey = ({ person, stepOf }: CommandContext): string => JSON.stringify([person, stepOf]);
 
-/** Returns null if that needs a request. */
+/** Returns null if completing the status needs a call to the cluster. */
 export function completeFromCache({ scope, overview, context }: StatusQuery): CompletedStatus | null {
   const isWatched = scope.kind === "workload" && scope.object.kind.kind !== "Rollout";
   const isWhole = !overview.live || (isWatched && rowsToCheck(overview, scope).length === 0);
   return isWhole
     ? { overview, notes: [], failed: [], unread: [] }
-    : (kept.get(overview)?.get(readerKey(context)) ?? null);
+    : (cache.get(overview)?.get(readerKey(context)) ?? null);
 }
 
 export async function completeStatus(
@@ -53,13 +53,13 @@ export async function completeStatus(
   statusQuery: StatusQuery,
 ): Promise<CompletedStatus> {
   const { overview, context } = statusQuery;
-  const known = completeFromCache(statusQuery);
-  if (known !== null) return known;
-  const over = new AbortController();
-  const late = ports.clock.wait(timeoutMs, over.signal).then(() => null);
-  const found = await Promise.race([read(ports, statusQuery), late]).finally(() => over.abort("over"));
+  const cached = completeFromCache(statusQuery);
+  if (cached !== null) return cached;
+  const controller = new AbortController();
+  const timeout = ports.clock.wait(timeoutMs, controller.signal).then(() => null);
+  const found = await Promise.race([read(ports, statusQuery), timeout]).finally(() => controller.abort("over"));
   if (found === null) return { overview, notes: [], failed: [], unread: ["Jobs", "Rollouts"] };
-  kept.set(overview, (kept.get(overview) ?? new Map()).set(readerKey(context), found));
+  cache.set(overview, (cache.get(overview) ?? new Map()).set(readerKey(context), found));
   return found;
 }
 
@@ -74,22 +74,22 @@ async function read(
   const list = await createLister({ ...cluster, list: cluster.shared.list }, namespace);
   if (isRefusal(list)) return null;
   const unread: string[] = [];
-  const all = async (word: keyof typeof kinds) => {
-    if (only !== null && word !== "Rollouts") return [];
+  const listKind = async (label: keyof typeof kinds) => {
+    if (only !== null && label !== "Rollouts") return [];
     const { items, gaps } = await list(
-      kinds[word],
+      kinds[label],
       only === null ? {} : { fieldSelector: `metadata.name=${only.name}` },
     );
-    if (gaps.length > 0) unread.push(word);
+    if (gaps.length > 0) unread.push(label);
     return items;
   };
   const [corrected, jobs, apps, rollouts] = await Promise.all([
     withRollouts(cluster, overview, scope),
-    all("Jobs"),
-    all("Spark applications"),
-    all("Rollouts"),
+    listKind("Jobs"),
+    listKind("Spark applications"),
+    listKind("Rollouts"),
   ]);
-  const crons = failedJobs(jobs, []).length > 0 ? await all("CronJobs") : [];
+  const crons = failedJobs(jobs, []).length > 0 ? await listKind("CronJobs") : [];
   // A rule may hide an object from `status` by its kind or its name.
   const isShown = ({ object }: Pick<FailedRun, "object">) =>
     checks.denies("status", [{ kind: "object", object }]) === null;

@@ -1,4 +1,4 @@
-// Finds the verdict and the rows with a problem in a table of the API server, for any kind.
+// Finds the column that shows health, and the rows with a problem, in the API server's table for any kind.
 import { code, type Piece } from "../../../core/messages/message.ts";
 import type { TableLayout } from "../../../core/messages/phone-table.ts";
 import { counted } from "../../../core/text/plural.ts";
@@ -9,12 +9,12 @@ const fine = /^(?:running|ready|active|bound|available|healthy|synced|true|appro
 const ended = /^(?:completed?|succeeded)$/i;
 
 export function tableLayout(columns: readonly string[]): TableLayout {
-  const verdict = verdicts.filter((one) => columns.includes(one));
-  const indexes = verdict.map((one) => columns.indexOf(one));
+  const verdict = verdicts.filter((column) => columns.includes(column));
+  const indexes = verdict.map((column) => columns.indexOf(column));
   return {
     name: "NAME",
     verdict: verdict.slice(0, 1),
-    ...(isOfPods(columns) ? { shortName: "POD" } : {}),
+    ...(isPodTable(columns) ? { shortName: "POD" } : {}),
     isProblem(row) {
       const cells = indexes.map((index) => row[index] ?? "");
       return !cells.some((cell) => ended.test(cell)) && !cells.every(isFine);
@@ -22,14 +22,14 @@ export function tableLayout(columns: readonly string[]): TableLayout {
   };
 }
 
-const isOfPods = (columns: readonly string[]): boolean =>
-  ["NAME", "STATUS", "READY", "RESTARTS"].every((one) => columns.includes(one));
+const isPodTable = (columns: readonly string[]): boolean =>
+  ["NAME", "STATUS", "READY", "RESTARTS"].every((column) => columns.includes(column));
 
 const maxPodLines = 4;
 
-/** A phone cuts off READY and RESTARTS, so these lines repeat their values. Empty for other kinds. */
+/** Repeats READY and RESTARTS in text, because a phone cuts those columns off. Returns nothing for other kinds than pods. */
 export function podLines(columns: readonly string[], rows: readonly (readonly string[])[]): readonly Piece[] {
-  if (!isOfPods(columns)) return [];
+  if (!isPodTable(columns)) return [];
   const { isProblem } = tableLayout(columns);
   const pods = rows.map((row) => {
     const cell = (column: string): string => row[columns.indexOf(column)] ?? "";

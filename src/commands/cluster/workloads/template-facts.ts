@@ -4,7 +4,7 @@ import type { Draft } from "../../../core/records/plan.ts";
 import { toObservations, type Workload } from "../../../kubernetes/live/neighbours.ts";
 import { ownershipFacts } from "../../../kubernetes/ownership.ts";
 
-/** Facts for a pause. It replaces no pod and is in no manifest, so disruption budgets and kubectl do not matter. */
+/** A pause replaces no pod and is in no manifest, so the risks about disruption budgets and kubectl are left out. */
 export function factsOfPause(live: Workload): Pick<Draft, "risks" | "observations" | "notes"> {
   const facts = templateFacts(live);
   return { ...facts, risks: facts.risks.filter(({ kind }) => kind !== "pdb-blocks" && kind !== "kubectl-owns") };

@@ -37,7 +37,7 @@ export const apiUnavailable: Cause = {
         {
           object: nameOf(api),
           since: available.since,
-          harmed: [...harmed, ...(service === null || isOwnTrouble(snapshot, service) ? [] : [service])],
+          harmed: [...harmed, ...(service === null || hasOwnCause(snapshot, service) ? [] : [service])],
           next,
           message: `The API ${group} does not answer${service === null ? "" : `: its server is ${service.namespace}/${service.name}`}`,
           // The finding is certain, but user-facing services may still work, so their causes rank higher.
@@ -60,8 +60,8 @@ const maxResults = 2;
 
 /** Describes its effect on the target, or else on the first object that it harms. */
 function effectEvidence({ target }: Snapshot, harmed: readonly ObjectName[]): readonly Evidence[] {
-  const asked = harmed.filter((one) => target !== null && objectKey(one) === objectKey(target));
-  return (asked.length > 0 ? asked : harmed).slice(0, maxResults).map(({ kind, name }) => ({
+  const targets = harmed.filter((object) => target !== null && objectKey(object) === objectKey(target));
+  return (targets.length > 0 ? targets : harmed).slice(0, maxResults).map(({ kind, name }) => ({
     message:
       kind === "Namespace"
         ? `${resultPreface}the namespace ${name} stays Terminating: its deletion waits for this API.`
@@ -71,9 +71,9 @@ function effectEvidence({ target }: Snapshot, harmed: readonly ObjectName[]): re
 }
 
 /** A service that does not reach its workload has a cause of its own, which this one must not hide. */
-function isOwnTrouble(snapshot: Snapshot, named: ObjectName): boolean {
+function hasOwnCause(snapshot: Snapshot, service: ObjectName): boolean {
   const causes = [serviceSelectsNothing, ...servicePorts];
-  return causes.some(({ find }) => find(snapshot).some(({ object }) => objectKey(object) === objectKey(named)));
+  return causes.some(({ find }) => find(snapshot).some(({ object }) => objectKey(object) === objectKey(service)));
 }
 
 function backingService(api: KubeObject): ObjectName | null {
@@ -85,11 +85,13 @@ function backingService(api: KubeObject): ObjectName | null {
 function harmedBy(snapshot: Snapshot, group: string): readonly ObjectName[] {
   const scaled = snapshot
     .all("HorizontalPodAutoscaler")
-    .filter((one) => conditionIn(one, "ScalingActive")?.message.includes(group) === true)
+    .filter((autoscaler) => conditionIn(autoscaler, "ScalingActive")?.message.includes(group) === true)
     .map(scaleTarget);
-  const ending = snapshot
+  const terminating = snapshot
     .all("Namespace")
-    .filter((one) => conditionIn(one, "NamespaceDeletionDiscoveryFailure")?.message.includes(group) === true)
+    .filter(
+      (namespace) => conditionIn(namespace, "NamespaceDeletionDiscoveryFailure")?.message.includes(group) === true,
+    )
     .map(nameOf);
-  return [...scaled, ...ending];
+  return [...scaled, ...terminating];
 }

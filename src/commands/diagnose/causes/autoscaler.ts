@@ -1,4 +1,4 @@
-// Finds autoscalers that can't do their work. One at its minimum, or on a workload scaled to 0, is healthy.
+// Finds autoscalers that can't scale. An autoscaler at its minimum, or on a workload scaled to 0, is healthy.
 import { listAt, mapAt, numberAt, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import { nearest } from "../../../core/text/nearest.ts";
@@ -23,20 +23,20 @@ export const scaleTarget = (autoscaler: KubeObject): ObjectName => ({
 /** Source: k8s.io/kubernetes pkg/controller/podautoscaler. */
 const lacksRequest = /missing (?:pod-level )?request for (\S+) in (?:container (\S+) of )?Pod/;
 
-/** Returns the condition that says why it can't compute the replica count; null if it can, or need not. */
+/** Returns the condition that says why the autoscaler can't compute the replica count; null if it can, or need not. */
 function metricsFailure(snapshot: Snapshot, autoscaler: KubeObject) {
   const active = conditionIn(autoscaler, "ScalingActive");
   if (active?.isFalse !== true || active.reason === "ScalingDisabled") return null;
   return active.since !== null && snapshot.at - active.since < settlingMs ? null : active;
 }
 
-const onScaled = (autoscaler: KubeObject, since: number | null) => ({
+const findingFields = (autoscaler: KubeObject, since: number | null) => ({
   object: nameOf(autoscaler),
   since,
   harmed: [scaleTarget(autoscaler)],
 });
 
-const blind: Cause = {
+const lacksMetrics: Cause = {
   slug: "autoscaler-blind",
   layer: "workload",
   means: "An autoscaler gets no metrics, so it neither adds nor removes pods.",
@@ -48,7 +48,7 @@ const blind: Cause = {
       if (active === null || lacksRequest.test(active.message)) return [];
       return [
         {
-          ...onScaled(autoscaler, active.since),
+          ...findingFields(autoscaler, active.since),
           message: `${active.reason === "AmbiguousSelector" ? "Several autoscalers control its pods" : "Its autoscaler gets no metrics"}, so the number of pods stays as it is`,
           // Pods that are not ready have no metrics, and their own cause matters more.
           evidence: [{ message: active.message, weight: /unready|no metrics returned/.test(active.message) ? 55 : 70 }],
@@ -72,7 +72,7 @@ const needsRequests: Cause = {
       const usual = resource === "memory" ? "256Mi" : "100m";
       return [
         {
-          ...onScaled(autoscaler, active.since),
+          ...findingFields(autoscaler, active.since),
           message: `Its autoscaler can't work: ${container === "" ? "the pod" : `container ${container}`} requests no ${resource}`,
           evidence: [{ message: active.message, weight: 70 }],
           next: [
@@ -100,18 +100,18 @@ const atMaximum: Cause = {
       const load = autoscalerLoad(autoscaler);
       if (limited?.isTrue !== true || limited.reason !== "TooManyReplicas" || load === null) return [];
       const max = numberAt(autoscaler, 1, "spec", "maxReplicas");
-      const enough = Math.max(max + 1, Math.ceil(max * load.ratio));
+      const neededPods = Math.max(max + 1, Math.ceil(max * load.ratio));
       const { namespace, name } = nameOf(autoscaler);
       return [
         {
-          ...onScaled(autoscaler, limited.since),
+          ...findingFields(autoscaler, limited.since),
           message: `Its pods are too busy, and its autoscaler may not go beyond ${max}`,
           evidence: [{ message: `${load.name} is at ${load.current}; the target is ${load.target}.`, weight: 55 }],
           next: [
             {
               kind: "edit",
-              message: `This load needs about ${enough} pods:`,
-              paste: `kubectl patch hpa ${name} --namespace ${namespace} --type merge --patch '{"spec":{"maxReplicas":${enough}}}'`,
+              message: `This load needs about ${neededPods} pods:`,
+              paste: `kubectl patch hpa ${name} --namespace ${namespace} --type merge --patch '{"spec":{"maxReplicas":${neededPods}}}'`,
             },
           ],
         },
@@ -146,12 +146,14 @@ const targetMissing: Cause = {
 
 /** Returns a workload without an autoscaler whose name equals this autoscaler's, or is close to that of its target. */
 function guessIntendedWorkload(snapshot: Snapshot, autoscaler: KubeObject): ObjectName | undefined {
-  const scaled = new Set(snapshot.all("HorizontalPodAutoscaler").map((one) => objectKey(scaleTarget(one))));
+  const scaled = new Set(snapshot.all("HorizontalPodAutoscaler").map((other) => objectKey(scaleTarget(other))));
   return [...namespaceWorkloads(snapshot, autoscaler), ...snapshot.all("Rollout")]
     .map(nameOf)
     .filter(
-      (one) =>
-        one.namespace === nameOf(autoscaler).namespace && one.kind !== "DaemonSet" && !scaled.has(objectKey(one)),
+      (workload) =>
+        workload.namespace === nameOf(autoscaler).namespace &&
+        workload.kind !== "DaemonSet" &&
+        !scaled.has(objectKey(workload)),
     )
     .find(
       ({ name }) =>
@@ -166,7 +168,7 @@ const isLeftOver = (snapshot: Snapshot, autoscaler: KubeObject, text: string): b
   (snapshot.target === null || objectKey(snapshot.target) !== objectKey(nameOf(autoscaler))) &&
   guessIntendedWorkload(snapshot, autoscaler) === undefined;
 
-const unable: Cause = {
+const cannotScale: Cause = {
   slug: "autoscaler-cannot-scale",
   layer: "workload",
   comesFrom: ["control plane"],
@@ -176,26 +178,26 @@ const unable: Cause = {
   find: (snapshot) =>
     snapshot.all("HorizontalPodAutoscaler").flatMap((autoscaler) => {
       const able = conditionIn(autoscaler, "AbleToScale");
-      // A conflict with another write is over at the next try.
+      // A conflict with another write clears on the next attempt.
       if (
         able?.isFalse !== true ||
         isLeftOver(snapshot, autoscaler, able.message) ||
         /has been modified/.test(able.message)
       )
         return [];
-      const [on, named] = [nameOf(autoscaler), scaleTarget(autoscaler)];
-      const meant = snapshot.get(named) === undefined ? guessIntendedWorkload(snapshot, autoscaler) : undefined;
+      const [on, target] = [nameOf(autoscaler), scaleTarget(autoscaler)];
+      const intended = snapshot.get(target) === undefined ? guessIntendedWorkload(snapshot, autoscaler) : undefined;
       return [
         {
           object: on,
           since: able.since,
-          harmed: [meant ?? named],
-          message: `The autoscaler ${on.name} can't scale the ${named.kind} ${named.name}`,
+          harmed: [intended ?? target],
+          message: `The autoscaler ${on.name} can't scale the ${target.kind} ${target.name}`,
           evidence: [{ message: able.message, weight: 70 }],
           next: [
             {
               kind: "edit",
-              message: `Check its scaleTargetRef.${meant === undefined ? "" : ` There is a ${meant.kind} ${meant.name}.`}`,
+              message: `Check its scaleTargetRef.${intended === undefined ? "" : ` There is a ${intended.kind} ${intended.name}.`}`,
             },
           ],
         },
@@ -203,16 +205,16 @@ const unable: Cause = {
     }),
 };
 
-export const autoscalerCauses: readonly Cause[] = [blind, needsRequests, atMaximum, unable, targetMissing];
+export const autoscalerCauses: readonly Cause[] = [lacksMetrics, needsRequests, atMaximum, cannotScale, targetMissing];
 
-/** The metric that is furthest above its target; null where all are within the autoscaler's tolerance of 10 %. */
+/** Returns the metric that is furthest above its target; null if all are within the autoscaler's tolerance of 10 %. */
 function autoscalerLoad(autoscaler: KubeObject) {
   const loads = listAt(autoscaler, "spec", "metrics").flatMap((metric, index) => {
     const type = textAt(metric, "type");
     const part = `${type.charAt(0).toLowerCase()}${type.slice(1)}`;
     const target = mapAt(metric, part, "target");
     const current = mapAt(autoscaler, "status", "currentMetrics", index, part, "current");
-    const field = ["averageUtilization", "averageValue", "value"].find((one) => one in target && one in current);
+    const field = ["averageUtilization", "averageValue", "value"].find((key) => key in target && key in current);
     if (field === undefined) return [];
     const [now, wanted] = [amount(current[field]), amount(target[field])];
     const name = textAt(metric, part, "name") || textAt(metric, part, "metric", "name") || part;

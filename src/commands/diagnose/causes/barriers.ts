@@ -2,10 +2,10 @@
 import type { Obstacle } from "../scheduler-message.ts";
 
 interface BarrierFacts {
-  /** `2 of 3 nodes` */
+  /** The affected nodes, such as `2 of 3 nodes`. */
   readonly where: string;
   readonly resource: string;
-  /** `node-2 is cordoned`, or "" where no node was read. */
+  /** For example `node-2 is cordoned`, or "" if no node was read. */
   readonly cordoned: string;
   readonly taint: string;
 }
@@ -18,7 +18,7 @@ export interface Barrier {
   readonly weight: number;
   readonly means: string;
   readonly fix: string;
-  readonly describe: (known: BarrierFacts) => string;
+  readonly describe: (facts: BarrierFacts) => string;
   readonly edit: (resource: string) => string;
 }
 
@@ -33,7 +33,7 @@ const resourceBarrier = (slug: string, resource: string, name: string): Barrier 
   edit: () => `Add a node, or lower resources.requests.${resource}.`,
 });
 
-/** The first that fits counts. */
+/** The first barrier that matches is used. */
 export const barriers: readonly Barrier[] = [
   resourceBarrier("not-enough-cpu", "cpu", "CPU"),
   resourceBarrier("not-enough-memory", "memory", "memory"),

@@ -1,4 +1,4 @@
-// Finds calls that can't arrive: the Service does not exist, lacks the port, or has nobody behind it for the caller.
+// Finds calls that can't arrive: the Service does not exist, lacks the port, or has no pod that the caller can reach.
 import { at, listAt, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import { nearest } from "../../../core/text/nearest.ts";
@@ -25,10 +25,10 @@ const editStep = (message: string): readonly Next[] => [{ kind: "edit", message 
 function missingCallee(snapshot: Snapshot, call: Call): Obstacle | null {
   const { service, isQualified, harm, workload } = call;
   const others = snapshot.all("Service").map(nameOf);
-  const here = others.filter(({ namespace }) => namespace === service.namespace).map(({ name }) => name);
-  const [near] = nearest(service.name, here);
+  const localNames = others.filter(({ namespace }) => namespace === service.namespace).map(({ name }) => name);
+  const [near] = nearest(service.name, localNames);
   const elsewhere = others.find(({ name }) => name === service.name);
-  const meant = near ?? (elsewhere === undefined ? "" : `${elsewhere.name}.${elsewhere.namespace}`);
+  const suggestion = near ?? (elsewhere === undefined ? "" : `${elsewhere.name}.${elsewhere.namespace}`);
   // A short name may also be a host outside the cluster, and a setting may be unused.
   if (harm !== "proven" && near === undefined && !isQualified) return null;
   return {
@@ -36,9 +36,9 @@ function missingCallee(snapshot: Snapshot, call: Call): Obstacle | null {
     message: `but ${service.namespace} has no service ${service.name}`,
     weights: { proven: 90, likely: near === undefined ? 45 : 75, none: 0 },
     next: editStep(
-      meant === ""
+      suggestion === ""
         ? "Correct the address, or create the service."
-        : `Correct the address. There is a service ${meant}.`,
+        : `Correct the address. There is a service ${suggestion}.`,
     ),
   };
 }
@@ -47,7 +47,7 @@ function findObstacle(snapshot: Snapshot, call: Call): Obstacle | null {
   const { callee, port, pods, workload } = call;
   if (callee === undefined) return missingCallee(snapshot, call);
   if (textAt(callee, "spec", "type") === "ExternalName") return null;
-  const ports = listAt(callee, "spec", "ports").map((one) => at(one, "port"));
+  const ports = listAt(callee, "spec", "ports").map((entry) => at(entry, "port"));
   // Callers of a headless service connect to the pods themselves.
   if (port !== null && ports.length > 0 && !ports.includes(port) && textAt(callee, "spec", "clusterIP") !== "None")
     return {
@@ -58,14 +58,14 @@ function findObstacle(snapshot: Snapshot, call: Call): Obstacle | null {
         `Correct the port in ${nameOf(workload).name}, or add ${port} to the service ${nameOf(callee).name}.`,
       ),
     };
-  const behind = podsBehind(snapshot, callee).length > 0 ? [] : workloadsBehind(snapshot, callee);
-  const [off] = behind.every((one) => at(one, "spec", "replicas") === 0) ? behind : [];
-  if (off !== undefined && serviceEndpoints(snapshot, callee)?.length === 0)
+  const backends = podsBehind(snapshot, callee).length > 0 ? [] : workloadsBehind(snapshot, callee);
+  const [scaledDown] = backends.every((backend) => at(backend, "spec", "replicas") === 0) ? backends : [];
+  if (scaledDown !== undefined && serviceEndpoints(snapshot, callee)?.length === 0)
     return {
-      object: off,
-      message: `but ${nameOf(off).name} is scaled to 0`,
+      object: scaledDown,
+      message: `but ${nameOf(scaledDown).name} is scaled to 0`,
       weights: { proven: 90, likely: 80, none: 0 },
-      next: scaleUpSteps(snapshot, off),
+      next: scaleUpSteps(snapshot, scaledDown),
     };
   if (isUnserved(snapshot, callee))
     return {
@@ -74,13 +74,15 @@ function findObstacle(snapshot: Snapshot, call: Call): Obstacle | null {
       weights: { proven: 90, likely: 80, none: 0 },
       next: [{ kind: "run", label: "Describe", verb: "describe", on: nameOf(callee) }],
     };
-  const nodes = (serviceEndpoints(snapshot, callee) ?? []).map((one) => textAt(one, "nodeName"));
-  const alone = pods.map((pod) => textAt(pod, "spec", "nodeName")).find((node) => node !== "" && !nodes.includes(node));
-  if (textAt(callee, "spec", "internalTrafficPolicy") !== "Local" || nodes.length === 0 || alone === undefined)
+  const nodes = (serviceEndpoints(snapshot, callee) ?? []).map((endpoint) => textAt(endpoint, "nodeName"));
+  const unservedNode = pods
+    .map((pod) => textAt(pod, "spec", "nodeName"))
+    .find((node) => node !== "" && !nodes.includes(node));
+  if (textAt(callee, "spec", "internalTrafficPolicy") !== "Local" || nodes.length === 0 || unservedNode === undefined)
     return null;
   return {
     object: callee,
-    message: `but that service leads only to pods on the caller's node, and ${alone} has none`,
+    message: `but that service leads only to pods on the caller's node, and ${unservedNode} has none`,
     weights: { proven: 90, likely: 85, none: 65 },
     next: editStep(`Set internalTrafficPolicy of the service ${nameOf(callee).name} to Cluster.`),
   };

@@ -50,12 +50,12 @@ const commandSymptom: SymptomMatcher = (snapshot, pod, { end, name, waitsBecause
     /exec: \\?"([^"\\]+)|exec (\.?\/\S+):|(?:^|: )([\w./-]+): (?:not found|command not found|permission denied)/i.exec(
       reported,
     );
-  const named = program?.[1] ?? program?.[2] ?? program?.[3] ?? "its command";
+  const command = program?.[1] ?? program?.[2] ?? program?.[3] ?? "its command";
   const what = /exec format/i.test(reported)
-    ? `${named} is built for another kind of processor`
+    ? `${command} is built for another kind of processor`
     : /permission denied|cannot execute/i.test(reported) || (end?.exitCode === 126 && !execErrors.test(reported))
-      ? `${named} may not be executed`
-      : `its image has no ${named === "its command" ? "such command" : `command ${named}`}`;
+      ? `${command} may not be executed`
+      : `its image has no ${command === "its command" ? "such command" : `command ${command}`}`;
   return { reported: brief(reported, 500) || `Exit code ${end?.exitCode}.`, what };
 };
 
@@ -77,11 +77,11 @@ const creationSymptom: SymptomMatcher = (_, __, { waits, waitsBecause }) => {
   return { reported: waitsBecause || waits, what };
 };
 
-const quoted: SymptomMatcher = (_, __, { waits, waitsBecause, lastEnd }) => {
-  const isOfEnd = lastEnd !== null && ["", "CrashLoopBackOff"].includes(waits);
-  const [reason, message] = isOfEnd ? [lastEnd.reason, lastEnd.message] : [waits, waitsBecause];
+const quotedSymptom: SymptomMatcher = (_, __, { waits, waitsBecause, lastEnd }) => {
+  const usesLastEnd = lastEnd !== null && ["", "CrashLoopBackOff"].includes(waits);
+  const [reason, message] = usesLastEnd ? [lastEnd.reason, lastEnd.message] : [waits, waitsBecause];
   return {
-    reported: isOfEnd ? `It ended with exit code ${lastEnd.exitCode}.` : `It waits with the reason ${waits}.`,
+    reported: usesLastEnd ? `It ended with exit code ${lastEnd.exitCode}.` : `It waits with the reason ${waits}.`,
     what: `${reason}${message === "" ? "" : `: ${brief(message, 200)}`}`,
   };
 };
@@ -160,6 +160,6 @@ export const cannotRun: readonly Cause[] = [
       fix: "Correct what the message names, or read the log of the kubelet on the pod's node.",
     },
     "other",
-    quoted,
+    quotedSymptom,
   ),
 ];

@@ -12,18 +12,18 @@ import { ingressServiceNames, type Snapshot } from "../snapshot.ts";
 /** Certificates are usually renewed 30 days before they expire. With less than this left, renewal has failed. */
 const soonMs = 14 * dayMs;
 
-interface Use {
+interface CertificateUse {
   readonly ingress: KubeObject;
   readonly secret: ObjectName;
   readonly hosts: readonly string[];
 }
 
-const certificateUses = (snapshot: Snapshot): readonly Use[] =>
+const certificateUses = (snapshot: Snapshot): readonly CertificateUse[] =>
   snapshot.all("Ingress").flatMap((ingress) =>
-    listAt(ingress, "spec", "tls").flatMap((tls): readonly Use[] => {
+    listAt(ingress, "spec", "tls").flatMap((tls): readonly CertificateUse[] => {
       const name = textAt(tls, "secretName");
       const hosts = listAt(tls, "hosts").filter((host) => typeof host === "string");
-      // Without a name the controller has a certificate of its own.
+      // Without a Secret name, the controller uses a certificate of its own.
       return name === "" ? [] : [{ ingress, hosts, secret: { ...nameOf(ingress), kind: "Secret", name } }];
     }),
   );
@@ -36,23 +36,26 @@ const servicesFor = (ingress: KubeObject, hosts: readonly string[]): readonly st
         .filter((rule) => hosts.includes(textAt(rule, "host")))
         .flatMap((rule) => listAt(rule, "http", "paths").map((path) => textAt(path, "backend", "service", "name")));
 
-const found = (
+const buildFinding = (
   snapshot: Snapshot,
-  { ingress, secret, hosts }: Use,
+  { ingress, secret, hosts }: CertificateUse,
   message: string,
-  shown: string,
+  evidence: string,
   weight: number,
 ) => ({
   object: secret,
   harmed: reachedBy(snapshot, ingress, servicesFor(ingress, hosts)),
   message,
-  evidence: [{ message: shown, weight }],
+  evidence: [{ message: evidence, weight }],
 });
 
 type CertificateFinding = Omit<Finding, "cause" | "next" | "since">;
-const ofCertificates = (
+const judgeCertificates = (
   snapshot: Snapshot,
-  judge: (use: Use, certificate: Certificate) => (CertificateFinding & { readonly since: number | null }) | null,
+  judge: (
+    use: CertificateUse,
+    certificate: Certificate,
+  ) => (CertificateFinding & { readonly since: number | null }) | null,
 ) =>
   certificateUses(snapshot).flatMap((use) => {
     const certificate = snapshot.certificate(use.secret);
@@ -76,7 +79,7 @@ const missing: Cause = {
     certificateUses(snapshot)
       .filter(({ secret }) => snapshot.isAbsent(secret))
       .map((use) => ({
-        ...found(
+        ...buildFinding(
           ...([snapshot, use] as const),
           `The Secret ${use.secret.name} with the certificate of ${formatHosts(use)} does not exist, so browsers may refuse it`,
           ...([`The Secret ${use.secret.name} was looked for in ${use.secret.namespace}.`, 65] as const),
@@ -94,13 +97,13 @@ const expired: Cause = {
   shownBy: "The dates in the certificate.",
   fix: "Renew it, and see why it was not renewed by itself.",
   find: (snapshot) =>
-    ofCertificates(snapshot, (use, { notBefore, notAfter }) => {
+    judgeCertificates(snapshot, (use, { notBefore, notAfter }) => {
       if (notAfter > snapshot.at && notBefore <= snapshot.at) return null;
-      const isOver = notAfter <= snapshot.at;
-      const message = isOver ? "its certificate has expired" : "its certificate is not valid yet";
-      const shown = `Its dates are ${formatDay(notBefore)} to ${formatDay(notAfter)}.`;
-      const since = isOver ? notAfter : null;
-      return { ...found(snapshot, use, `Browsers refuse ${formatHosts(use)}: ${message}`, shown, 95), since };
+      const isExpired = notAfter <= snapshot.at;
+      const message = isExpired ? "its certificate has expired" : "its certificate is not valid yet";
+      const evidence = `Its dates are ${formatDay(notBefore)} to ${formatDay(notAfter)}.`;
+      const since = isExpired ? notAfter : null;
+      return { ...buildFinding(snapshot, use, `Browsers refuse ${formatHosts(use)}: ${message}`, evidence, 95), since };
     }),
 };
 
@@ -112,11 +115,11 @@ const wrongHost: Cause = {
   shownBy: "The names in the certificate.",
   fix: "Renew it with the missing name, or name the right Secret.",
   find: (snapshot) =>
-    ofCertificates(snapshot, (use, { names }) => {
-      const bare = use.hosts.filter((host) => !names.some((name) => coversHost(name, host)));
-      if (bare.length === 0 || names.length === 0) return null;
-      const message = `Browsers refuse ${bare.join(", ")}: the certificate in ${use.secret.name} is for other hosts`;
-      return { ...found(snapshot, use, message, `It is for ${names.slice(0, 5).join(", ")}.`, 70), since: null };
+    judgeCertificates(snapshot, (use, { names }) => {
+      const uncovered = use.hosts.filter((host) => !names.some((name) => coversHost(name, host)));
+      if (uncovered.length === 0 || names.length === 0) return null;
+      const message = `Browsers refuse ${uncovered.join(", ")}: the certificate in ${use.secret.name} is for other hosts`;
+      return { ...buildFinding(snapshot, use, message, `It is for ${names.slice(0, 5).join(", ")}.`, 70), since: null };
     }),
 };
 
@@ -128,19 +131,20 @@ const expiresSoon: Cause = {
   shownBy: "The dates in the certificate.",
   fix: "Renew it.",
   find: (snapshot) =>
-    ofCertificates(snapshot, (use, { notAfter }) => {
+    judgeCertificates(snapshot, (use, { notAfter }) => {
       const left = notAfter - snapshot.at;
       if (left <= 0 || left > soonMs) return null;
       const days = Math.floor(left / dayMs);
       const when = days === 0 ? "today" : days === 1 ? "tomorrow" : `in ${days} days`;
       const message = `The certificate of ${formatHosts(use)} ends ${when}`;
-      return { ...found(snapshot, use, message, `It is valid until ${formatDay(notAfter)}.`, 60), since: null };
+      return { ...buildFinding(snapshot, use, message, `It is valid until ${formatDay(notAfter)}.`, 60), since: null };
     }),
 };
 
 export const certificateCauses: readonly Cause[] = [missing, expired, wrongHost, expiresSoon];
 
-const formatHosts = ({ hosts, ingress }: Use): string => (hosts.length === 0 ? nameOf(ingress).name : hosts.join(", "));
+const formatHosts = ({ hosts, ingress }: CertificateUse): string =>
+  hosts.length === 0 ? nameOf(ingress).name : hosts.join(", ");
 const formatDay = (ms: number): string => new Date(ms).toISOString().slice(0, 10);
 
 /** RFC 6125: a star stands for one whole label. */

@@ -76,7 +76,7 @@ function findUnbound(snapshot: Snapshot, claim: KubeObject): Unbound | null {
     return { why: "deleted", reported, weight: 95, since: deleted };
   }
   if (phase !== "Pending") return null;
-  const unfit = withoutFit(
+  const unfit = checkVolumeFit(
     snapshot,
     claim,
     events.find(({ reason }) => /^(FailedBinding|VolumeMismatch)$/.test(reason))?.message,
@@ -86,7 +86,7 @@ function findUnbound(snapshot: Snapshot, claim: KubeObject): Unbound | null {
   const storageClass: ObjectName = { kind: "StorageClass", namespace: "", name };
   if (name !== "" && snapshot.isAbsent(storageClass))
     return { why: "class", reported: `StorageClass ${name} was looked for and is not there.`, weight: 95 };
-  // The class may have come after the claim.
+  // The class may have been created after the claim, which makes events about a missing class outdated.
   const current =
     snapshot.get(storageClass) === undefined ? events : events.filter(({ message }) => !noClass.test(message));
   // Between two attempts the newest event only says that the claim waits, so a recent failure still counts.
@@ -103,9 +103,13 @@ function findUnbound(snapshot: Snapshot, claim: KubeObject): Unbound | null {
 }
 
 /** Returns undefined for a claim whose volume will be provisioned instead of chosen from existing ones. */
-function withoutFit(snapshot: Snapshot, claim: KubeObject, told: string | undefined): Unbound | null | undefined {
+function checkVolumeFit(
+  snapshot: Snapshot,
+  claim: KubeObject,
+  eventMessage: string | undefined,
+): Unbound | null | undefined {
   const [name, named] = [at(claim, "spec", "storageClassName"), textAt(claim, "spec", "volumeName")];
-  const storageClass: ObjectName = { kind: "StorageClass", namespace: "", name: classIn(claim) };
+  const storageClass: ObjectName = { kind: "StorageClass", namespace: "", name: className(claim) };
   const volumes = candidatesFor(snapshot, claim);
   const isStatic =
     name === "" ||
@@ -118,22 +122,23 @@ function withoutFit(snapshot: Snapshot, claim: KubeObject, told: string | undefi
   if (isYoung || (waitsForPod && claimUsers(snapshot, nameOf(claim)).length === 0)) return null;
   const misfits = volumes.map((volume) => [nameOf(volume).name, describeMisfit(volume, claim)]);
   if (misfits.some(([, why]) => why === "")) return null;
-  const said = misfits.slice(0, 3).map((words) => `PersistentVolume ${words.join(" ")}.`);
-  const asked = named === "" ? `of the class "${storageClass.name}"` : `named ${named}`;
+  const reasons = misfits.slice(0, 3).map((parts) => `PersistentVolume ${parts.join(" ")}.`);
+  const requested = named === "" ? `of the class "${storageClass.name}"` : `named ${named}`;
   return {
     why: "fit",
-    reported: said.join(" ") || `It asks for an existing volume ${asked}${told ? `: ${told}` : ""}.`,
+    reported:
+      reasons.join(" ") || `It asks for an existing volume ${requested}${eventMessage ? `: ${eventMessage}` : ""}.`,
     weight: 90,
   };
 }
 
 const claimCause = (
   why: Unbound["why"],
-  words: Pick<Cause, "slug" | "means" | "fix">,
+  docs: Pick<Cause, "slug" | "means" | "fix">,
   describe: (claim: KubeObject) => string,
   next: (claim: KubeObject) => readonly Next[],
 ): Cause => ({
-  ...words,
+  ...docs,
   layer: "storage",
   shownBy: "The claim's phase, and Kubernetes' events about it.",
   find: (snapshot) =>
@@ -154,8 +159,8 @@ const claimCause = (
     }),
 });
 
-const nameIn = (claim: KubeObject): string => textAt(claim, "metadata", "name");
-const classIn = (claim: KubeObject): string => textAt(claim, "spec", "storageClassName");
+const claimName = (claim: KubeObject): string => textAt(claim, "metadata", "name");
+const className = (claim: KubeObject): string => textAt(claim, "spec", "storageClassName");
 const eventsStep = (claim: KubeObject): readonly Next[] => [
   { kind: "run", label: "Events", verb: "events", on: nameOf(claim) },
 ];
@@ -170,26 +175,28 @@ const missing: Cause = {
     const named = snapshot
       .all("Pod")
       .flatMap((pod) => podClaimNames(pod).map((name) => namedIn(pod, "PersistentVolumeClaim", name)));
-    return [...new Map(named.map((one) => [`${one.namespace}/${one.name}`, one])).values()].flatMap((object) => {
-      const harmed = claimUsers(snapshot, object);
-      const first = harmed.map((pod) => snapshot.get(pod)).find((pod) => pod !== undefined);
-      if (!snapshot.isAbsent(object) || first === undefined) return [];
-      return [
-        {
-          object,
-          harmed,
-          since: momentAt(first, "metadata", "creationTimestamp"),
-          message: `the PersistentVolumeClaim ${object.name} does not exist`,
-          evidence: [{ message: "It was looked for and is not there.", weight: 95 }],
-          next: [
-            {
-              kind: "edit",
-              message: `Create the PersistentVolumeClaim ${object.name}, or correct the name in the pod template.`,
-            },
-          ],
-        },
-      ];
-    });
+    return [...new Map(named.map((claim) => [`${claim.namespace}/${claim.name}`, claim])).values()].flatMap(
+      (object) => {
+        const harmed = claimUsers(snapshot, object);
+        const first = harmed.map((pod) => snapshot.get(pod)).find((pod) => pod !== undefined);
+        if (!snapshot.isAbsent(object) || first === undefined) return [];
+        return [
+          {
+            object,
+            harmed,
+            since: momentAt(first, "metadata", "creationTimestamp"),
+            message: `the PersistentVolumeClaim ${object.name} does not exist`,
+            evidence: [{ message: "It was looked for and is not there.", weight: 95 }],
+            next: [
+              {
+                kind: "edit",
+                message: `Create the PersistentVolumeClaim ${object.name}, or correct the name in the pod template.`,
+              },
+            ],
+          },
+        ];
+      },
+    );
   },
 };
 
@@ -204,16 +211,16 @@ export const claims: readonly Cause[] = [
       fix: "Name one that exists: a claim's class can't be changed, so make the claim again.",
     },
     (claim) =>
-      classIn(claim) === ""
-        ? `the volume ${nameIn(claim)} can't be made: no StorageClass is set`
-        : `the volume ${nameIn(claim)} can't be made: there is no StorageClass ${classIn(claim)}`,
+      className(claim) === ""
+        ? `the volume ${claimName(claim)} can't be made: no StorageClass is set`
+        : `the volume ${claimName(claim)} can't be made: there is no StorageClass ${className(claim)}`,
     (claim) => [
       {
         kind: "edit",
         message:
-          classIn(claim) === ""
-            ? `Mark a StorageClass as the default, or make the claim ${nameIn(claim)} again with one of these:`
-            : `Create the StorageClass ${classIn(claim)}, or make the claim ${nameIn(claim)} again with one of these:`,
+          className(claim) === ""
+            ? `Mark a StorageClass as the default, or make the claim ${claimName(claim)} again with one of these:`
+            : `Create the StorageClass ${className(claim)}, or make the claim ${claimName(claim)} again with one of these:`,
         paste: "kubectl get storageclass",
       },
     ],
@@ -226,11 +233,11 @@ export const claims: readonly Cause[] = [
         "A claim asks for an existing PersistentVolume, and none that is free has its class, size and access modes.",
       fix: "Create a PersistentVolume that fits, or make the claim again to fit one.",
     },
-    (claim) => `the claim ${nameIn(claim)} gets no volume: no existing PersistentVolume fits it`,
+    (claim) => `the claim ${claimName(claim)} gets no volume: no existing PersistentVolume fits it`,
     (claim) => [
       {
         kind: "edit",
-        message: `Provide a PersistentVolume with ${textAt(claim, "spec", "resources", "requests", "storage")} and ${listAt(claim, "spec", "accessModes").join(", ")}, or make the claim ${nameIn(claim)} again to fit one.`,
+        message: `Provide a PersistentVolume with ${textAt(claim, "spec", "resources", "requests", "storage")} and ${listAt(claim, "spec", "accessModes").join(", ")}, or make the claim ${claimName(claim)} again to fit one.`,
       },
     ],
   ),
@@ -242,11 +249,11 @@ export const claims: readonly Cause[] = [
         "A PersistentVolumeClaim is being deleted: new pods can't use it, and it goes with the last one that does.",
       fix: "Set its volume's reclaim policy to Retain before the last pod ends, then make the claim again.",
     },
-    (claim) => `the PersistentVolumeClaim ${nameIn(claim)} is being deleted, so no new pod may use it`,
+    (claim) => `the PersistentVolumeClaim ${claimName(claim)} is being deleted, so no new pod may use it`,
     (claim) => [
       {
         kind: "edit",
-        message: `To keep the data, set persistentVolumeReclaimPolicy of its volume to Retain before the last pod ends. Then make the claim ${nameIn(claim)} again.`,
+        message: `To keep the data, set persistentVolumeReclaimPolicy of its volume to Retain before the last pod ends. Then make the claim ${claimName(claim)} again.`,
       },
     ],
   ),
@@ -257,7 +264,7 @@ export const claims: readonly Cause[] = [
       means: "The storage system does not make a volume that a claim asks for.",
       fix: "Read the storage system's words, and see whether its provisioner runs: often a limit, a right or a zone.",
     },
-    (claim) => `the volume ${nameIn(claim)} is not made by the storage system`,
+    (claim) => `the volume ${claimName(claim)} is not made by the storage system`,
     eventsStep,
   ),
   claimCause(
@@ -267,11 +274,11 @@ export const claims: readonly Cause[] = [
       means: "A claim's PersistentVolume was deleted, and with it perhaps the data.",
       fix: "Look for the disk at the storage provider before anything else; restore from a backup if it is gone.",
     },
-    (claim) => `the volume of ${nameIn(claim)} is lost`,
+    (claim) => `the volume of ${claimName(claim)} is lost`,
     (claim) => [
       {
         kind: "edit",
-        message: `Look for the disk of ${at(claim, "spec", "volumeName") ?? nameIn(claim)} at the storage provider, then restore from a backup.`,
+        message: `Look for the disk of ${at(claim, "spec", "volumeName") ?? claimName(claim)} at the storage provider, then restore from a backup.`,
       },
     ],
   ),

@@ -24,10 +24,10 @@ export const crashes: Cause = {
       const { container, why, pod } = group.sign;
       const release = releaseBehind(snapshot, group);
       const which = containersOf(pod).length > 1 ? `: ${containerText(container)}` : "";
-      const named = release === null ? capitalize(containerText(container)) : `Release ${release.revision}${which}`;
+      const subject = release === null ? capitalize(containerText(container)) : `Release ${release.revision}${which}`;
       return {
         ...onWorkload(group),
-        message: `${named} ends with exit code ${container.end?.exitCode}${why === "" ? "" : `: ${why}`}`,
+        message: `${subject} ends with exit code ${container.end?.exitCode}${why === "" ? "" : `: ${why}`}`,
         evidence: [
           ...crashEvidence(container, formatPodCount(snapshot, group), why),
           ...readyNowEvidence(snapshot, container),
@@ -83,11 +83,11 @@ function findSymptom(snapshot: Snapshot, pod: KubeObject, trouble: "crash" | "cl
   return { key: `${container.name} ${container.end?.exitCode}`, since, container, why, pod };
 }
 
-/** Shows the log of this container, and of the run that ended. */
-export function logStep(pod: KubeObject, { name, restarts, state }: Container, isOfEnd = true): Next {
+/** Returns the step that shows this container's log. By default it is the log of the run that ended. */
+export function logStep(pod: KubeObject, { name, restarts, state }: Container, wantsEndedRun = true): Next {
   const flags = [
     ...(containersOf(pod).length > 1 ? [`--container ${name}`] : []),
-    ...(isOfEnd && restarts > 0 && state !== "terminated" ? ["--previous"] : []),
+    ...(wantsEndedRun && restarts > 0 && state !== "terminated" ? ["--previous"] : []),
   ].join(" ");
   return { kind: "run", label: "Log", verb: "logs", on: nameOf(pod), ...(flags === "" ? {} : { flags }) };
 }
@@ -102,11 +102,11 @@ const signals: Readonly<Record<number, string>> = {
 };
 
 function crashEvidence({ restarts, end, waits }: Container, pods: string, why: string): readonly Evidence[] {
-  const how = restarts > 0 ? "restarted, the last time" : "ended";
+  const outcome = restarts > 0 ? "restarted, the last time" : "ended";
   const signal = signals[end?.exitCode ?? 0];
   return [
     {
-      message: `${capitalize(pods)} ${how} with exit code ${end?.exitCode}${signal === undefined ? "" : `, which is ${signal}`}.`,
+      message: `${capitalize(pods)} ${outcome} with exit code ${end?.exitCode}${signal === undefined ? "" : `, which is ${signal}`}.`,
       weight: why === "" && waits === "CrashLoopBackOff" ? 70 : 60,
     },
     ...(why === "" ? [] : [{ message: `${logPreface}${why}`, weight: 25, isInSummary: true } as const]),

@@ -79,33 +79,33 @@ function warningEvidence(
 const findings =
   (isWanted: (failingResource: FailingResource) => boolean): Cause["find"] =>
   (snapshot) => {
-    const wanted = failingResources(snapshot).filter(isWanted);
-    const known = new Set(
-      (wanted.length === 0 ? [] : deliveryCauses)
+    const matching = failingResources(snapshot).filter(isWanted);
+    const reportedKeys = new Set(
+      (matching.length === 0 ? [] : deliveryCauses)
         .flatMap(({ find }) => find(snapshot))
         .map(({ object }) => objectKey(object)),
     );
-    return wanted
-      .filter(({ object }) => !known.has(objectKey(nameOf(object))))
+    return matching
+      .filter(({ object }) => !reportedKeys.has(objectKey(nameOf(object))))
       .map(({ object, failures, isLasting }) => {
         const [on, [first]] = [nameOf(object), failures];
         const [steered] = steeredBy(object);
-        const what =
+        const summary =
           first?.what === "Ready is False" ? `is not ready${isLasting ? "" : " yet"}` : `fails: ${first?.what}`;
-        // It may still serve, with its last good state.
+        // A resource that is still Ready may be serving its last good state.
         const weight = !isLasting ? 40 : isTrue(object, "Ready") ? 60 : 75;
         return {
           object: on,
           since: earliest(failures.map(({ since }) => since)),
           harmed: [on, ...ownedBy(snapshot, object), ...servedWith(snapshot, object)],
-          message: `${on.kind} ${on.name}${steered === undefined ? "" : `, which controls ${steered.name},`} ${what}`,
+          message: `${on.kind} ${on.name}${steered === undefined ? "" : `, which controls ${steered.name},`} ${summary}`,
           evidence: failures
             .slice(0, 3)
-            .map(({ what: told, reported }, index) => ({
+            .map(({ what: problem, reported }, index) => ({
               message: brief(
                 index === 0 && reported !== ""
                   ? reported
-                  : `Its status says: ${told}${reported === "" ? "" : `: ${reported}`}`,
+                  : `Its status says: ${problem}${reported === "" ? "" : `: ${reported}`}`,
                 300,
               ),
               weight: index === 0 ? weight : 0,
@@ -119,7 +119,7 @@ const findings =
       });
   };
 
-const inRole = (role: Role) =>
+const findByRole = (role: Role) =>
   findings(({ object, isLasting, isAsked }) => (isLasting || isAsked) && resourceRole(object) === role);
 
 const shownBy =
@@ -131,7 +131,7 @@ const notReady: Cause = {
   means: "An operator says that its object fails, and the object is neither suspended nor finished.",
   shownBy,
   fix: "Read the operator's message and the object's events.",
-  find: inRole("other"),
+  find: findByRole("other"),
 };
 
 const steeringFails: Cause = {
@@ -142,7 +142,7 @@ const steeringFails: Cause = {
     "An object that scales, resizes or releases a workload fails, such as KEDA's ScaledObject or a VerticalPodAutoscaler.",
   shownBy,
   fix: "Read the operator's message. It would undo a change of the workload by hand.",
-  find: inRole("steers"),
+  find: findByRole("steers"),
 };
 
 const notServed: Cause = {
@@ -153,7 +153,7 @@ const notServed: Cause = {
     "A Gateway, one of its listeners or a route is not accepted, not programmed, or names what its controller can't use.",
   shownBy,
   fix: "Read the controller's message.",
-  find: inRole("routes"),
+  find: findByRole("routes"),
 };
 
 const settling: Cause = {

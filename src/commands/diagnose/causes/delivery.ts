@@ -19,9 +19,9 @@ function notReady(snapshot: Snapshot, object: KubeObject) {
   return ready?.isFalse !== true || (ready.since !== null && snapshot.at - ready.since < usualMs) ? null : ready;
 }
 
-/** The issuer or store that it names, if that was looked for and does not exist. */
+/** Returns the issuer or store that the object names, if it was looked for and does not exist. */
 const findMissingIssuer = (snapshot: Snapshot, object: KubeObject, kinds: RegExp): ObjectName | undefined =>
-  dependenciesOf(object).find((one) => kinds.test(one.kind) && snapshot.isAbsent(one));
+  dependenciesOf(object).find((dependency) => kinds.test(dependency.kind) && snapshot.isAbsent(dependency));
 
 const formatReason = (missing: ObjectName | undefined): string =>
   missing === undefined ? "" : `: the ${missing.kind} ${missing.name} does not exist`;
@@ -41,27 +41,27 @@ const notIssued: Cause = {
     snapshot.all("Certificate").flatMap((certificate) => {
       const ready = notReady(snapshot, certificate);
       const secret = targetSecret(certificate, textAt(certificate, "spec", "secretName"));
-      const held = snapshot.certificate(secret);
+      const current = snapshot.certificate(secret);
       // Nobody notices while the old certificate is valid.
-      if (ready === null || (held !== undefined && held.notAfter > snapshot.at)) return [];
+      if (ready === null || (current !== undefined && current.notAfter > snapshot.at)) return [];
       const hosts = listAt(certificate, "spec", "dnsNames").slice(0, 3);
       const issuing = conditionIn(certificate, "Issuing");
       const reported = issuing?.reason === "Failed" ? issuing.message : ready.message;
       const { namespace, name } = nameOf(certificate);
-      const what = hosts.length === 0 ? `the Secret ${secret.name}` : hosts.join(", ");
-      const isExpired = held !== undefined || ready.reason === "Expired";
+      const subject = hosts.length === 0 ? `the Secret ${secret.name}` : hosts.join(", ");
+      const isExpired = current !== undefined || ready.reason === "Expired";
       // The issuers of other projects may have the same kind, and were not looked for.
       const isOwnIssuer = ["", "cert-manager.io"].includes(textAt(certificate, "spec", "issuerRef", "group"));
       const issuer = isOwnIssuer ? findMissingIssuer(snapshot, certificate, /^(?:Cluster)?Issuer$/) : undefined;
-      const fails = isExpired
-        ? `The certificate for ${what} has expired, and cert-manager gets no new one`
-        : `cert-manager gets no certificate for ${what}`;
+      const failure = isExpired
+        ? `The certificate for ${subject} has expired, and cert-manager gets no new one`
+        : `cert-manager gets no certificate for ${subject}`;
       return [
         {
           object: nameOf(certificate),
           since: null,
           harmed: [secret],
-          message: `${fails}${formatReason(issuer)}`,
+          message: `${failure}${formatReason(issuer)}`,
           evidence: [{ message: reported, weight: 90 }],
           next: [
             ...creationSteps(issuer, "issuerRef"),
@@ -87,7 +87,7 @@ const notSynced: Cause = {
       const ready = notReady(snapshot, external);
       const secret = targetSecret(external, textAt(external, "spec", "target", "name") || nameOf(external).name);
       if (ready === null || !snapshot.isAbsent(secret)) return [];
-      const [told] = snapshot.events(nameOf(external)).filter(({ type }) => type === "Warning");
+      const [warning] = snapshot.events(nameOf(external)).filter(({ type }) => type === "Warning");
       const store = textAt(external, "spec", "secretStoreRef", "name");
       const missing = findMissingIssuer(snapshot, external, /^(?:Cluster)?SecretStore$/);
       const from = store === "" || missing !== undefined ? "" : ` from the store ${store}`;
@@ -99,7 +99,7 @@ const notSynced: Cause = {
           message: `The Secret ${secret.name} can't be fetched${from}${formatReason(missing)}`,
           evidence: [
             { message: `${objectKey(nameOf(external))}: ${ready.message}`, weight: 90 },
-            ...(told === undefined ? [] : [{ message: textAt(told, "message"), weight: 5 }]),
+            ...(warning === undefined ? [] : [{ message: textAt(warning, "message"), weight: 5 }]),
           ],
           next: [
             ...creationSteps(missing, "secretStoreRef"),

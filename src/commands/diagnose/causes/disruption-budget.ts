@@ -31,17 +31,17 @@ const drainBlocked: Cause = {
   find: (snapshot) =>
     snapshot.all("Node").flatMap((node) => {
       const { name } = nameOf(node);
-      const isKnown = isAsked(snapshot, name) || snapshot.isListed("Pod", null, `spec.nodeName=${name}`);
+      const isKnown = isTargetNode(snapshot, name) || snapshot.isListed("Pod", null, `spec.nodeName=${name}`);
       if (at(node, "spec", "unschedulable") !== true || !isKnown) return [];
-      const left = snapshot.all("Pod").filter((pod) => textAt(pod, "spec", "nodeName") === name && isDrained(pod));
+      const remaining = snapshot.all("Pod").filter((pod) => textAt(pod, "spec", "nodeName") === name && isDrained(pod));
       const budgets = snapshot.all("PodDisruptionBudget");
       // If other pods remain too, nobody is draining the node: it is only cordoned.
-      if (left.some((pod) => blockingBudgets(budgets, pod).length === 0)) return [];
+      if (remaining.some((pod) => blockingBudgets(budgets, pod).length === 0)) return [];
       return budgets.flatMap((budget) => {
-        const held = left.find((pod) => blockingBudgets(budgets, pod)[0] === budget);
-        if (held === undefined) return [];
-        const all = blockingBudgets(budgets, held).map((one) => nameOf(one).name);
-        const workload = nameOf(snapshot.workload(held));
+        const blocked = remaining.find((pod) => blockingBudgets(budgets, pod)[0] === budget);
+        if (blocked === undefined) return [];
+        const all = blockingBudgets(budgets, blocked).map((blocker) => nameOf(blocker).name);
+        const workload = nameOf(snapshot.workload(blocked));
         return [
           {
             object: nameOf(budget),
@@ -65,9 +65,9 @@ const drainBlocked: Cause = {
     }),
 };
 
-const isAsked = ({ target }: Snapshot, node: string): boolean => target?.kind === "Node" && target.name === node;
+const isTargetNode = ({ target }: Snapshot, node: string): boolean => target?.kind === "Node" && target.name === node;
 
-/** The budgets that keep a pod from being evicted. */
+/** Returns the budgets that keep a pod from being evicted. */
 export function blockingBudgets(budgets: readonly KubeObject[], pod: KubeObject): readonly KubeObject[] {
   const covering = budgets.filter((budget) => covers(budget, pod));
   return covering.length > 1 ? covering : covering.filter(allowsNone);
@@ -104,7 +104,7 @@ const tooStrict: Cause = {
       })),
 };
 
-const forNothing: Cause = {
+const selectsNothing: Cause = {
   slug: "budget-for-nothing",
   layer: "workload",
   isRisk: true,
@@ -114,18 +114,18 @@ const forNothing: Cause = {
   find: (snapshot) =>
     snapshot.all("PodDisruptionBudget").flatMap((budget) => {
       // The budget's name suggests the intended workload. Without one, nothing is reported.
-      const meant = ["Deployment", "StatefulSet"]
+      const intended = ["Deployment", "StatefulSet"]
         .map((kind) => snapshot.get({ ...nameOf(budget), kind }))
-        .find((one) => one !== undefined);
-      const isForNone =
+        .find((workload) => workload !== undefined);
+      const selectsNoPods =
         conditionIn(budget, "DisruptionAllowed") !== null && numberAt(budget, 0, "status", "expectedPods") === 0;
-      if (!isForNone || meant === undefined || numberAt(meant, 1, "spec", "replicas") === 0) return [];
-      if (selectorMatches(at(budget, "spec", "selector"), templateLabels(meant))) return [];
+      if (!selectsNoPods || intended === undefined || numberAt(intended, 1, "spec", "replicas") === 0) return [];
+      if (selectorMatches(at(budget, "spec", "selector"), templateLabels(intended))) return [];
       return [
         {
           object: nameOf(budget),
           since: null,
-          harmed: [nameOf(meant)],
+          harmed: [nameOf(intended)],
           next: [],
           message: `The disruption budget ${nameOf(budget).name} protects no pod: its selector matches none`,
           evidence: [{ message: "Its labels are not those of the workload with its name.", weight: 30 }],
@@ -138,10 +138,10 @@ const budgetWorkloads = (snapshot: Snapshot, budget: KubeObject) =>
   ["Deployment", "StatefulSet"]
     .flatMap(snapshot.all)
     .filter(
-      (one) =>
-        nameOf(one).namespace === nameOf(budget).namespace &&
-        selectorMatches(at(budget, "spec", "selector"), templateLabels(one)),
+      (workload) =>
+        nameOf(workload).namespace === nameOf(budget).namespace &&
+        selectorMatches(at(budget, "spec", "selector"), templateLabels(workload)),
     )
     .map(nameOf);
 
-export const budgetCauses: readonly Cause[] = [drainBlocked, tooStrict, forNothing];
+export const budgetCauses: readonly Cause[] = [drainBlocked, tooStrict, selectsNothing];

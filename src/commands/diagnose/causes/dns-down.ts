@@ -10,7 +10,7 @@ import { nameOf } from "../named.ts";
 import { isReady } from "../release.ts";
 import type { Snapshot } from "../snapshot.ts";
 
-/** CoreDNS keeps the label of its predecessor. */
+/** CoreDNS keeps the label of its predecessor, kube-dns. */
 const dnsLabel = { "k8s-app": "kube-dns" } as const;
 const isDns = (pod: KubeObject): boolean =>
   nameOf(pod).namespace === "kube-system" && labelsOf(pod)["k8s-app"] === dnsLabel["k8s-app"] && isWanted(pod);
@@ -25,16 +25,18 @@ export const dnsDown: Cause = {
   fix: "Mend CoreDNS.",
   find: (snapshot) => {
     const pods = dnsPodsOf(snapshot);
-    const off = snapshot.all("Deployment").find((one) => isDns(one) && at(one, "spec", "replicas") === 0);
-    const [first = off] = pods;
+    const scaledDown = snapshot
+      .all("Deployment")
+      .find((deployment) => isDns(deployment) && at(deployment, "spec", "replicas") === 0);
+    const [first = scaledDown] = pods;
     if (first === undefined || pods.some(isReady)) return [];
-    const lost = snapshot.all("Pod").filter((pod) => !isDns(pod) && failedLookupLines(snapshot, pod).length > 0);
+    const affected = snapshot.all("Pod").filter((pod) => !isDns(pod) && failedLookupLines(snapshot, pod).length > 0);
     const workload = nameOf(snapshot.workload(first));
     return [
       {
         object: workload,
         since: changedAt(first, "Ready"),
-        harmed: lost.length === 0 ? [workload] : lost.map(nameOf),
+        harmed: affected.length === 0 ? [workload] : affected.map(nameOf),
         message: "Names can't be resolved: the cluster's DNS is down",
         evidence: [
           {

@@ -1,4 +1,4 @@
-// Finds runs that failed over a day ago. Asked about by name they are failing, so a wider question must not hide them.
+// Finds runs that failed over a day ago. Diagnosing one by name shows the failure, so a wider diagnosis must show it too.
 import { at, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import { changedAt, isTrue } from "../../../kubernetes/health/conditions.ts";
@@ -21,12 +21,12 @@ const oldJobs = (snapshot: Snapshot): readonly KubeObject[] =>
 
 const createdAt = (job: KubeObject): number => momentAt(job, "metadata", "creationTimestamp") ?? 0;
 
-/** The CronJob, if it is meant to run and nothing has run since this Job. */
+/** Returns the Job's CronJob, if it is not suspended and nothing has run since this Job. */
 function waitingCron(snapshot: Snapshot, job: KubeObject): KubeObject | undefined {
   const cron = snapshot.controller(job);
   if (cron?.kind !== "CronJob" || at(cron, "spec", "suspend") === true) return undefined;
   if ((momentAt(cron, "status", "lastSuccessfulTime") ?? 0) > createdAt(job)) return undefined;
-  return snapshot.all("Job").some((one) => snapshot.controller(one) === cron && createdAt(one) > createdAt(job))
+  return snapshot.all("Job").some((other) => snapshot.controller(other) === cron && createdAt(other) > createdAt(job))
     ? undefined
     : cron;
 }
@@ -57,15 +57,17 @@ const lastRunFailed: Cause = {
 
 function leftoverJobs(snapshot: Snapshot): readonly KubeObject[] {
   const current = new Set(failingResources(snapshot).map(({ object }) => object));
-  const isAlone = (pod: KubeObject): boolean =>
+  const isFailedBarePod = (pod: KubeObject): boolean =>
     snapshot.controller(pod) === undefined && textAt(pod, "status", "phase") === "Failed";
   return [
     ...oldJobs(snapshot).filter(
       (job) => snapshot.controller(job)?.kind !== "CronJob" || at(snapshot.controller(job), "spec", "suspend") === true,
     ),
-    ...snapshot.all("Pod").filter((pod) => isAlone(pod) && isWanted(pod) && isOverAndDone(snapshot, pod)),
+    ...snapshot.all("Pod").filter((pod) => isFailedBarePod(pod) && isWanted(pod) && isOverAndDone(snapshot, pod)),
     ...snapshot.all("SparkApplication").filter((app) => hasFailed(app) && !isRelevantRun(snapshot, app)),
-    ...snapshot.custom.filter((one) => !isArgoRollout(one) && failuresOf(one).length > 0 && !current.has(one)),
+    ...snapshot.custom.filter(
+      (resource) => !isArgoRollout(resource) && failuresOf(resource).length > 0 && !current.has(resource),
+    ),
   ];
 }
 

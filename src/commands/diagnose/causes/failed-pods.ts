@@ -20,7 +20,7 @@ interface EndedPod {
 
 /** A pod that failed once and was replaced is no longer a problem. */
 const recentMs = 15 * minuteMs;
-const oftenMs = hourMs;
+const repeatWindowMs = hourMs;
 
 function findEnded(snapshot: Snapshot, pod: KubeObject): EndedPod | null {
   if (textAt(pod, "status", "phase") !== "Failed" || textAt(pod, "metadata", "deletionTimestamp") !== "") return null;
@@ -41,11 +41,11 @@ function isRelevant(snapshot: Snapshot, { workload, pods, sign }: Group<EndedPod
   const kind = textAt(workload, "kind");
   if (!["Deployment", "StatefulSet", "DaemonSet", "ReplicaSet"].includes(kind)) return age < dayMs;
   const repeats = areRepeated(
-    ages.filter((one) => one < oftenMs),
+    ages.filter((ageMs) => ageMs < repeatWindowMs),
     isOverDiskLimit(sign) ? "own-limit" : "node",
   );
   if (repeats && !isShutdown(sign)) return true;
-  return lacksReadyPods(workload) && (age < recentMs || (pods.length >= 3 && age < oftenMs));
+  return lacksReadyPods(workload) && (age < recentMs || (pods.length >= 3 && age < repeatWindowMs));
 }
 
 const isOverDiskLimit = ({ reason, reported }: EndedPod): boolean => reason === "Evicted" && isOverOwnLimit(reported);
@@ -63,8 +63,8 @@ type FailureCause = Pick<Cause, "slug" | "means" | "fix"> & {
   readonly next?: (group: Group<EndedPod>) => readonly Next[];
 };
 
-const defineCause = ({ isIt, describe, next, ...words }: FailureCause): Cause => ({
-  ...words,
+const defineCause = ({ isIt, describe, next, ...docs }: FailureCause): Cause => ({
+  ...docs,
   layer: "pod",
   shownBy: "The reason and the message in the status of failed pods.",
   find: (snapshot) =>
@@ -86,8 +86,8 @@ const defineCause = ({ isIt, describe, next, ...words }: FailureCause): Cause =>
       }),
 });
 
-/** `The node was low on resource: memory. Threshold quantity: …` */
-const low = /low on resource: ([\w-]+(?:\.[\w-]+)*)/;
+/** Matches `The node was low on resource: memory. Threshold quantity: …`. */
+const lowOnResource = /low on resource: ([\w-]+(?:\.[\w-]+)*)/;
 
 export const failedPods: readonly Cause[] = [
   defineCause({
@@ -104,13 +104,14 @@ export const failedPods: readonly Cause[] = [
     slug: "evicted",
     means: "A node was short of memory, disk or process ids, and the kubelet ended pods there.",
     fix: "Set requests to what the pods use, so that they get nodes with room.",
-    isIt: (one) => one.reason === "Evicted" && !isOverDiskLimit(one),
+    isIt: (ended) => ended.reason === "Evicted" && !isOverDiskLimit(ended),
     describe: ({ reported }, node) =>
-      `evicted${node === "" ? "" : ` from ${node}`}, which was low on ${low.exec(reported)?.[1] ?? /\[(\w+)Pressure/.exec(reported)?.[1]?.toLowerCase() ?? "resources"}`,
+      `evicted${node === "" ? "" : ` from ${node}`}, which was low on ${lowOnResource.exec(reported)?.[1] ?? /\[(\w+)Pressure/.exec(reported)?.[1]?.toLowerCase() ?? "resources"}`,
     next: ({ sign }) => {
-      const what =
-        low.exec(sign.reported)?.[1] ?? (sign.reported.includes("DiskPressure") ? "ephemeral-storage" : "memory");
-      return [{ kind: "edit", message: `Set resources.requests.${what} to what the pods use.` }];
+      const resource =
+        lowOnResource.exec(sign.reported)?.[1] ??
+        (sign.reported.includes("DiskPressure") ? "ephemeral-storage" : "memory");
+      return [{ kind: "edit", message: `Set resources.requests.${resource} to what the pods use.` }];
     },
   }),
   defineCause({
@@ -133,14 +134,14 @@ export const failedPods: readonly Cause[] = [
     means:
       "The scheduler sent pods to a node whose kubelet refuses them, such as OutOfcpu or UnexpectedAdmissionError.",
     fix: "Read the kubelet's words: room that something outside Kubernetes uses, a device plugin that restarted, or changed labels.",
-    isIt: (one) => one.reason !== "Evicted" && !isShutdown(one) && isRefused(one),
+    isIt: (ended) => ended.reason !== "Evicted" && !isShutdown(ended) && isRefused(ended),
     describe: ({ reason }, node) => `refused by the kubelet${node === "" ? "" : ` of ${node}`}: ${reason}`,
   }),
   defineCause({
     slug: "pod-failed",
     means: "Pods were ended for a reason that no other cause names, such as a preemption or a drain.",
     fix: "Correct what the message names, and start pods again that no controller looks after.",
-    isIt: (one) => !["Evicted", "DeadlineExceeded"].includes(one.reason) && !isShutdown(one) && !isRefused(one),
+    isIt: (ended) => !["Evicted", "DeadlineExceeded"].includes(ended.reason) && !isShutdown(ended) && !isRefused(ended),
     describe: ({ reason }, node) => `ended${node === "" ? "" : ` on ${node}`}: ${reason}`,
   }),
 ];

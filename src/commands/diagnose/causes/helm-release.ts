@@ -19,9 +19,9 @@ const unfinished =
           harmed: ["Deployment", "StatefulSet", "DaemonSet"]
             .flatMap(snapshot.all)
             .filter(
-              (one) =>
-                nameOf(one).namespace === namespace &&
-                textAt(one, "metadata", "annotations", releaseAnnotation) === name,
+              (workload) =>
+                nameOf(workload).namespace === namespace &&
+                textAt(workload, "metadata", "annotations", releaseAnnotation) === name,
             )
             .map(nameOf),
           message: `Helm's ${isFirst ? "install" : "last upgrade"} of ${name} did not finish`,

@@ -25,7 +25,7 @@ const pullErrors = {
   missing: /not found|manifest unknown|name unknown/i,
 } as const;
 type PullError = keyof typeof pullErrors;
-type Why = PullError | "no secret";
+type PullFailure = PullError | "no secret";
 
 function findSymptom(snapshot: Snapshot, pod: KubeObject) {
   const container = containerWith(snapshot, pod, "image");
@@ -63,32 +63,32 @@ function classifyPullError(text: string, image: string): PullError | null {
  * registry.
  */
 const pullSettings =
-  (image: string, why: Why): DependsOn =>
+  (image: string, why: PullFailure): DependsOn =>
   ({ spec }) => {
-    const source = (one: string): string => (["unreachable", "limited"].includes(why) ? imageRegistry(one) : one);
+    const source = (name: string): string => (["unreachable", "limited"].includes(why) ? imageRegistry(name) : name);
     const containers = listContainers(spec, "init-first");
-    const alike = containers.filter((container) => source(textAt(container, "image")) === source(image));
+    const sameSource = containers.filter((container) => source(textAt(container, "image")) === source(image));
     const signsIn = ["denied", "no secret", "limited"].includes(why);
     return [
-      alike.map((one) => (why === "other" ? textAt(one, "imagePullPolicy") : "")),
+      sameSource.map((container) => (why === "other" ? textAt(container, "imagePullPolicy") : "")),
       signsIn ? [at(spec, "imagePullSecrets") ?? null, textAt(spec, "serviceAccountName")] : null,
     ];
   };
 
-/** "" for Docker Hub. */
+/** Returns the image's registry, or "" for Docker Hub. */
 const imageRegistry = (image: string): string => /^([^/]*[.:][^/]*)\//.exec(image)?.[1] ?? "";
 
-/** `bitnami/redis` and `redis` are different images, and the path may be what is wrong. */
+/** Keeps the whole path, because `bitnami/redis` and `redis` are different images, and the path may be the mistake. */
 const repositoryAndTag = (image: string): string =>
   imageRegistry(image) === "" ? image : image.slice(imageRegistry(image).length + 1);
 
 type ImageCause = Pick<Cause, "slug" | "means" | "fix"> & {
-  readonly why: Why;
+  readonly why: PullFailure;
   readonly describe: (image: string, secret: string, text: string) => string;
 };
 
-const imageCause = ({ why, describe, ...words }: ImageCause): Cause => ({
-  ...words,
+const imageCause = ({ why, describe, ...docs }: ImageCause): Cause => ({
+  ...docs,
   layer: "image",
   shownBy: "The container runtime's own words in the pod's status and events.",
   find: (snapshot) =>
@@ -183,7 +183,7 @@ export const imageCauses: readonly Cause[] = [
   }),
 ];
 
-/** The kubelet's event, which also people who may not read Secrets can see. */
+/** Matches the kubelet's event, which is visible even to people who may not read Secrets. */
 const notRetrieved = /^Unable to retrieve some image pull secrets \(([^)]+)\)/;
 
 interface MissingSecret {
@@ -191,21 +191,24 @@ interface MissingSecret {
   readonly evidence: readonly Evidence[];
 }
 
-/**
- * Null where one of the pod's pull secrets is there, or none is named: then the registry refuses for another reason.
- */
+/** Returns null if the pod names no pull secret or one of them exists: the registry then refuses for another reason. */
 function missingPullSecret(snapshot: Snapshot, pod: KubeObject): MissingSecret | null {
-  const named = listAt(pod, "spec", "imagePullSecrets").map((one) => namedIn(pod, "Secret", textAt(one, "name")));
+  const named = listAt(pod, "spec", "imagePullSecrets").map((reference) =>
+    namedIn(pod, "Secret", textAt(reference, "name")),
+  );
   const eventMessages = snapshot.events(nameOf(pod)).map((event) => textAt(event, "message"));
-  const said = eventMessages.find((text) => notRetrieved.test(text)) ?? "";
-  const missed = notRetrieved.exec(said)?.[1]?.split(/,\s*/) ?? [];
+  const warning = eventMessages.find((text) => notRetrieved.test(text)) ?? "";
+  const missed = notRetrieved.exec(warning)?.[1]?.split(/,\s*/) ?? [];
   const isMissing = (name: ObjectName): boolean =>
     snapshot.isAbsent(name) || (missed.includes(name.name) && snapshot.get(name) === undefined);
   const [object] = named;
   if (object === undefined || !named.every(isMissing)) return null;
-  const looked = { message: `Secret ${object.name} was looked for and is not there.`, weight: 10 };
+  const lookupEvidence = { message: `Secret ${object.name} was looked for and is not there.`, weight: 10 };
   return {
     object,
-    evidence: [...(said === "" ? [] : [{ message: said, weight: 5 }]), ...(snapshot.isAbsent(object) ? [looked] : [])],
+    evidence: [
+      ...(warning === "" ? [] : [{ message: warning, weight: 5 }]),
+      ...(snapshot.isAbsent(object) ? [lookupEvidence] : []),
+    ],
   };
 }

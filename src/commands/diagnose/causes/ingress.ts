@@ -42,8 +42,8 @@ function guessIntendedServices(snapshot: Snapshot, service: ObjectName): readonl
   return ["Deployment", "StatefulSet"]
     .flatMap(snapshot.all)
     .map(nameOf)
-    .filter((one) => one.namespace === service.namespace && !reached.has(objectKey(one)))
-    .filter((one) => nearest(service.name, [one.name]).length > 0);
+    .filter((workload) => workload.namespace === service.namespace && !reached.has(objectKey(workload)))
+    .filter((workload) => nearest(service.name, [workload.name]).length > 0);
 }
 
 const missingPort: Cause = {
@@ -58,16 +58,16 @@ const missingPort: Cause = {
       ingressBackends(ingress).flatMap(({ service, port }) => {
         const found = snapshot.get({ ...nameOf(ingress), kind: "Service", name: service });
         const ports = listAt(found, "spec", "ports");
-        const isThere = ports.some((one) => [at(one, "port"), at(one, "name")].includes(port));
+        const hasPort = ports.some((entry) => [at(entry, "port"), at(entry, "name")].includes(port));
         // A service that points outside the cluster needs no ports.
-        if (found === undefined || port === undefined || isThere || ports.length === 0) return [];
-        const has = ports.map((one) => [at(one, "port"), at(one, "name")].filter((word) => word).join(" "));
+        if (found === undefined || port === undefined || hasPort || ports.length === 0) return [];
+        const available = ports.map((entry) => [at(entry, "port"), at(entry, "name")].filter((word) => word).join(" "));
         return [
           {
             object: nameOf(ingress),
             since: null,
             harmed: reachedBy(snapshot, ingress, [service]),
-            message: `The ingress ${nameOf(ingress).name} leads to port ${port} of ${service}, which has only ${has.join(", ")}`,
+            message: `The ingress ${nameOf(ingress).name} leads to port ${port} of ${service}, which has only ${available.join(", ")}`,
             evidence: [{ message: `The service ${service} has no port ${port}.`, weight: 90 }],
             next: [{ kind: "edit" as const, message: `Correct the port in the ingress ${nameOf(ingress).name}.` }],
           },
@@ -130,7 +130,7 @@ const claimedTwice: Cause = {
       const rival = claims(ingress).flatMap((claim) => {
         const others = claimants(snapshot).get(claim.address) ?? [];
         const older = others
-          .map((one) => one.ingress)
+          .map((entry) => entry.ingress)
           .find((other) => isOlder(other, ingress) && claimsToo(other, claim, ingress));
         return older === undefined ? [] : [{ older, claim }];
       })[0];
@@ -144,7 +144,7 @@ const claimedTwice: Cause = {
           message: `${claim.address} is claimed by two ingresses: ${nameOf(older).name} and ${nameOf(ingress).name}`,
           evidence: [
             {
-              message: `${nameOf(older).name} is older, and leads it to ${serviceIn(older, claim.address)}.`,
+              message: `${nameOf(older).name} is older, and leads it to ${serviceForAddress(older, claim.address)}.`,
               weight: 70,
             },
           ],
@@ -167,19 +167,19 @@ const claimants = memoizeWeak((snapshot: Snapshot) =>
   ),
 );
 
-const serviceIn = (ingress: KubeObject, address: string): string =>
-  textAt(ingressPaths(ingress).find((one) => one.address === address)?.backend, "service", "name");
+const serviceForAddress = (ingress: KubeObject, address: string): string =>
+  textAt(ingressPaths(ingress).find((entry) => entry.address === address)?.backend, "service", "name");
 
 const claimsToo = (other: KubeObject, { address, type, backend }: Claim, ingress: KubeObject): boolean =>
   textAt(other, "spec", "ingressClassName") === textAt(ingress, "spec", "ingressClassName") &&
-  claims(other).some((one) => one.address === address && one.type === type) &&
+  claims(other).some((entry) => entry.address === address && entry.type === type) &&
   (inSameNamespace(other, ingress)
-    ? serviceIn(other, address) !== textAt(backend, "service", "name")
+    ? serviceForAddress(other, address) !== textAt(backend, "service", "name")
     : !address.startsWith("/"));
 
-function isOlder(one: KubeObject, other: KubeObject): boolean {
-  const [a, b] = [one, other].map((ingress) => momentAt(ingress, "metadata", "creationTimestamp") ?? 0);
-  return one !== other && (a === b ? nameOf(one).name < nameOf(other).name : (a ?? 0) < (b ?? 0));
+function isOlder(first: KubeObject, other: KubeObject): boolean {
+  const [a, b] = [first, other].map((ingress) => momentAt(ingress, "metadata", "creationTimestamp") ?? 0);
+  return first !== other && (a === b ? nameOf(first).name < nameOf(other).name : (a ?? 0) < (b ?? 0));
 }
 
 /** Controllers back off to one retry every 17 minutes. */
@@ -199,7 +199,7 @@ const rejected: Cause = {
       const on = nameOf(ingress);
       const warning = snapshot
         .events(on)
-        .find((one) => one.type === "Warning" && snapshot.at - lastSeen(one) < retryMs);
+        .find((event) => event.type === "Warning" && snapshot.at - lastSeen(event) < retryMs);
       if (warning === undefined) return [];
       const hasAddress = listAt(ingress, "status", "loadBalancer", "ingress").length > 0;
       const isKnown = ownCauses.some(({ find }) =>

@@ -18,20 +18,20 @@ const isHelper = ({ name, spec }: Container): boolean =>
   helpers.test(`${name} ${textAt(spec, "image").split("/").at(-1)}`);
 
 /** A sidecar that ends by itself does so soon after the work. Any other container may have work of its own. */
-const helperMs = 2 * minuteMs;
-const otherMs = 10 * minuteMs;
+const helperGraceMs = 2 * minuteMs;
+const otherGraceMs = 10 * minuteMs;
 
 function heldOpen(snapshot: Snapshot, pod: KubeObject) {
   if (!isWanted(pod) || textAt(pod, "metadata", "ownerReferences", 0, "kind") !== "Job") return null;
   const all = containersOf(pod).filter(({ isInit }) => !isInit);
-  const main = all.find((one) => !isHelper(one)) ?? all[0];
+  const main = all.find((container) => !isHelper(container)) ?? all[0];
   const running = all.filter(({ state }) => state === "running");
   const endedAt = main?.state === "terminated" ? (main.lastEnd?.finishedAt ?? null) : null;
   if (main === undefined || endedAt === null || running.length === 0) return null;
-  // The kubelet starts it again.
+  // The kubelet will restart a main container that failed.
   if (main.end !== null && textAt(pod, "spec", "restartPolicy") === "OnFailure") return null;
   const isSure = running.every(isHelper);
-  if (snapshot.at - endedAt <= (isSure ? helperMs : otherMs)) return null;
+  if (snapshot.at - endedAt <= (isSure ? helperGraceMs : otherGraceMs)) return null;
   const names = running.map(({ name }) => name).join(", ");
   const since = earliest([endedAt, changedAt(pod, "Ready")]);
   return { key: names, since, names, main, isSure, job: snapshot.controller(pod) };
@@ -68,7 +68,7 @@ const sidecarHolds: Cause = {
 
 const cronJobRuns = (snapshot: Snapshot, cron: KubeObject): readonly KubeObject[] =>
   snapshot.all("Job").filter((job) => snapshot.controller(job) === cron);
-const isOver = (job: KubeObject): boolean => isTrue(job, "Complete") || isTrue(job, "Failed");
+const isFinished = (job: KubeObject): boolean => isTrue(job, "Complete") || isTrue(job, "Failed");
 const lastSuccessTime = (cron: KubeObject): number => momentAt(cron, "status", "lastSuccessfulTime") ?? 0;
 
 const replaced: Cause = {
@@ -101,7 +101,7 @@ const replaced: Cause = {
     }),
 };
 
-/** Runs may overlap on purpose, but then they also end. */
+/** A few runs may overlap on purpose, but such runs also end. */
 const maxOverlapping = 3;
 
 const pileUp: Cause = {
@@ -113,9 +113,11 @@ const pileUp: Cause = {
   fix: "See why they do not end. Set activeDeadlineSeconds, and concurrencyPolicy to Forbid.",
   find: (snapshot) =>
     snapshot.all("CronJob").flatMap((cron) => {
-      const open = cronJobRuns(snapshot, cron).filter((job) => !isOver(job) && at(job, "spec", "suspend") !== true);
-      const since = earliest(open.map((job) => momentAt(job, "metadata", "creationTimestamp")));
-      if (open.length <= maxOverlapping || lastSuccessTime(cron) > (since ?? 0)) return [];
+      const unfinished = cronJobRuns(snapshot, cron).filter(
+        (job) => !isFinished(job) && at(job, "spec", "suspend") !== true,
+      );
+      const since = earliest(unfinished.map((job) => momentAt(job, "metadata", "creationTimestamp")));
+      if (unfinished.length <= maxOverlapping || lastSuccessTime(cron) > (since ?? 0)) return [];
       const object = nameOf(cron);
       return [
         {
@@ -123,7 +125,7 @@ const pileUp: Cause = {
           since,
           harmed: [object],
           message: `the Jobs of the CronJob ${object.name} pile up: none of them ends`,
-          evidence: [{ message: `${open.length} of its Jobs are unfinished.`, weight: 75 }],
+          evidence: [{ message: `${unfinished.length} of its Jobs are unfinished.`, weight: 75 }],
           next: [
             {
               kind: "edit",

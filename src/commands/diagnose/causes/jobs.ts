@@ -23,13 +23,13 @@ const jobFails: Cause = {
   fix: "Read the log of its last pod, mend the reason, then start the Job again.",
   find: (snapshot) =>
     snapshot.all("Job").flatMap((job) => {
-      // FailureTarget comes first, while pods still end.
+      // FailureTarget is set before Failed, while the pods are still terminating.
       const failed = findCondition(job, "Failed") ?? findCondition(job, "FailureTarget");
       const since = momentAt(failed, "lastTransitionTime") ?? 0;
       const top = nameOf(snapshot.workload(job));
       const harmed = objectKey(top) === objectKey(nameOf(job)) ? [top] : [nameOf(job), top];
       if (textAt(failed, "status") !== "True" || isLongOver(snapshot, job, since)) return [];
-      const pod = snapshot.all("Pod").find((one) => snapshot.controller(one) === job);
+      const pod = snapshot.all("Pod").find((candidate) => snapshot.controller(candidate) === job);
       const next = { kind: "run" as const, verb: pod === undefined ? "events" : "logs", on: nameOf(pod ?? job) };
       return [
         {
@@ -47,7 +47,7 @@ const jobFails: Cause = {
     }),
 };
 
-/** https://pkg.go.dev/k8s.io/api/batch/v1#pkg-constants */
+/** Explains a Job's failure reason (https://pkg.go.dev/k8s.io/api/batch/v1#pkg-constants). */
 function failureReason(job: KubeObject, reason: string): string {
   const failures = numberAt(job, 0, "status", "failed");
   switch (reason) {
@@ -75,13 +75,13 @@ type CronCause = Pick<Cause, "slug" | "means" | "shownBy" | "fix"> & {
 };
 
 /** Builds a cause from the CronJob controller's events: pkg/controller/cronjob/cronjob_controllerv2.go. */
-const cronCause = ({ reasons, atLeast, describe, edit, still, ...words }: CronCause): Cause => ({
-  ...words,
+const cronCause = ({ reasons, atLeast, describe, edit, still, ...docs }: CronCause): Cause => ({
+  ...docs,
   layer: "workload",
   ...(reasons.includes(ACTIVE) && { outlastsCause: true }),
   find: (snapshot) =>
     snapshot.all("CronJob").flatMap((cron) => {
-      const event = snapshot.events(nameOf(cron)).find((one) => reasons.includes(textAt(one, "reason")));
+      const event = snapshot.events(nameOf(cron)).find((candidate) => reasons.includes(textAt(candidate, "reason")));
       if (event === undefined || timesSeen(event) < atLeast || at(cron, "spec", "suspend") === true) return [];
       if (snapshot.at - lastSeen(event) > dayMs || !still(snapshot, cron, event)) return [];
       const active = findActiveJob(snapshot, cron);
@@ -110,7 +110,7 @@ const cronCause = ({ reasons, atLeast, describe, edit, still, ...words }: CronCa
 const findActiveJob = (snapshot: Snapshot, cron: KubeObject): KubeObject | undefined => {
   const namespace = textAt(cron, "metadata", "namespace");
   return listAt(cron, "status", "active")
-    .map((one) => snapshot.get({ kind: "Job", namespace, name: textAt(one, "name") }))
+    .map((reference) => snapshot.get({ kind: "Job", namespace, name: textAt(reference, "name") }))
     .find((job) => job !== undefined && !isTrue(job, "Complete") && !isTrue(job, "Failed"));
 };
 
@@ -122,7 +122,7 @@ const isBlocked = (snapshot: Snapshot, cron: KubeObject): boolean =>
 const isStartedSince = (cron: KubeObject, event: KubeObject): boolean =>
   (momentAt(cron, "status", "lastScheduleTime") ?? 0) > lastSeen(event);
 
-/** Usually intended, but a person who asks why it does not run needs to know. */
+/** A suspension is usually intended, but a person who asks why a Job does not run needs to know about it. */
 const suspended: Cause = {
   slug: "job-suspended",
   layer: "job",

@@ -27,13 +27,20 @@ function parseMissingRight(log: string): Right | null {
   if (!findExitReason(log).includes("is forbidden")) return null;
   const found = [...log.replaceAll('\\"', '"').matchAll(new RegExp(refusal, "g"))].at(-1);
   if (found === undefined) return null;
-  const [, home = "", account = "", verb = "", resource = "", group = "", namespace = ""] = found;
-  return { account: `${home}:${account}`, verb, resource: group === "" ? resource : `${resource}.${group}`, namespace };
+  const [, accountNamespace = "", account = "", verb = "", resource = "", group = "", namespace = ""] = found;
+  return {
+    account: `${accountNamespace}:${account}`,
+    verb,
+    resource: group === "" ? resource : `${resource}.${group}`,
+    namespace,
+  };
 }
 
 function findSymptom(snapshot: Snapshot, pod: KubeObject) {
-  const failing = isWanted(pod) ? containersOf(pod).filter((one) => !one.isReady || isFailing(one, snapshot.at)) : [];
-  const right = failing.map(({ name }) => parseMissingRight(snapshot.log(pod, name))).find((one) => one !== null);
+  const failing = isWanted(pod)
+    ? containersOf(pod).filter((container) => !container.isReady || isFailing(container, snapshot.at))
+    : [];
+  const right = failing.map(({ name }) => parseMissingRight(snapshot.log(pod, name))).find((parsed) => parsed !== null);
   const own = `${nameOf(pod).namespace}:${textAt(pod, "spec", "serviceAccountName") || "default"}`;
   // A log can name any account, so only rights for the pod's own account are suggested.
   if (right?.account !== own) return null;

@@ -18,7 +18,7 @@ const missingKey = /couldn't find key (\S+) in (ConfigMap|Secret) ([^\s/]+)\/(\S
 interface MissingSetting {
   readonly kind: "ConfigMap" | "Secret";
   readonly name: string;
-  /** "" where the whole object is missing. */
+  /** The missing key, or "" if the whole object is missing. */
   readonly entry: string;
 }
 
@@ -37,10 +37,10 @@ function findMissingItem(
   pod: KubeObject | undefined,
   [, volumeName, word, entry = ""]: RegExpExecArray,
 ): MissingSetting | null {
-  const volume = listAt(pod, "spec", "volumes").find((one) => textAt(one, "name") === volumeName);
+  const volume = listAt(pod, "spec", "volumes").find((candidate) => textAt(candidate, "name") === volumeName);
   const source = [volume, ...listAt(volume, "projected", "sources")]
-    .map((one) => at(one, word === "secret" ? "secret" : "configMap"))
-    .find((one) => listAt(one, "items").some((item) => textAt(item, "key") === entry));
+    .map((candidate) => at(candidate, word === "secret" ? "secret" : "configMap"))
+    .find((candidate) => listAt(candidate, "items").some((item) => textAt(item, "key") === entry));
   const name = textAt(source, "name") || textAt(source, "secretName");
   return name === "" ? null : { kind: parseKind(word), name, entry };
 }
@@ -51,20 +51,22 @@ export const isBeforeFirstStart = (pod: KubeObject): boolean =>
     ({ state, lastEnd }) => state !== "running" && (state !== "terminated" || lastEnd?.exitCode !== 0),
   );
 
-/** Whether a template names the object, and the entry where one is missing. */
+/** Tests whether a template names the object, and also the key if only a key is missing. */
 const usesSetting =
   ({ name, entry }: MissingSetting): DependsOn =>
   ({ spec }) => {
     const containers = listContainers(spec, "init-first");
     const sources = [
-      ...listAt(spec, "volumes").map((one) => ({ ...mapAt(one), name: null })),
+      ...listAt(spec, "volumes").map((volume) => ({ ...mapAt(volume), name: null })),
       ...containers.flatMap((container) => [
         ...listAt(container, "envFrom"),
         ...listAt(container, "env").map((v) => at(v, "valueFrom")),
       ]),
-    ].map((one) => JSON.stringify(one ?? null));
-    const words = [name, entry].filter((word) => word !== "").map((word) => JSON.stringify(word));
-    return sources.some((text) => words.every((word) => text.includes(word)) && !text.includes('"optional":true'));
+    ].map((source) => JSON.stringify(source ?? null));
+    const quotedNames = [name, entry].filter((word) => word !== "").map((word) => JSON.stringify(word));
+    return sources.some(
+      (text) => quotedNames.every((word) => text.includes(word)) && !text.includes('"optional":true'),
+    );
   };
 
 const parseKind = (word = ""): MissingSetting["kind"] => (word.toLowerCase() === "secret" ? "Secret" : "ConfigMap");
@@ -82,9 +84,9 @@ function findSymptom(snapshot: Snapshot, pod: KubeObject) {
   for (const reported of [...waits.map(({ waitsBecause }) => waitsBecause), ...eventMessages]) {
     const lacking = parseMissingSetting(reported, pod);
     if (lacking === null) continue;
-    // It may have been created since: then the next attempt succeeds.
-    const there = snapshot.get(namedIn(pod, lacking.kind, lacking.name));
-    if (there !== undefined && (lacking.entry === "" || hasEntry(there, lacking.entry))) continue;
+    // The setting may have been created since the event, and then the kubelet's next attempt succeeds.
+    const existing = snapshot.get(namedIn(pod, lacking.kind, lacking.name));
+    if (existing !== undefined && (lacking.entry === "" || hasEntry(existing, lacking.entry))) continue;
     const since = problemSince(snapshot, pod, ["Failed", "FailedMount"]);
     return { key: `${lacking.kind} ${lacking.name} ${lacking.entry}`, since, said: reported, lacking };
   }
@@ -95,50 +97,50 @@ const hasEntry = (object: KubeObject, entry: string): boolean =>
   ["data", "binaryData"].some((part) => at(object, part, entry) !== undefined);
 
 const settingsCause = (
-  words: Pick<Cause, "slug" | "means" | "fix">,
-  wanted: (missingSetting: MissingSetting) => boolean,
+  docs: Pick<Cause, "slug" | "means" | "fix">,
+  matches: (missingSetting: MissingSetting) => boolean,
 ): Cause => ({
-  ...words,
+  ...docs,
   layer: "configuration",
   shownBy: "The kubelet names what it misses, and it is not in the cluster.",
   find: (snapshot) =>
     groupPodsBySymptom(snapshot, (pod) => {
       const sign = findSymptom(snapshot, pod);
-      return sign !== null && wanted(sign.lacking) ? sign : null;
+      return sign !== null && matches(sign.lacking) ? sign : null;
     }).map((group) => {
       const { lacking, said } = group.sign;
       const object = namedIn(group.workload, lacking.kind, lacking.name);
-      const there = snapshot.get(object);
+      const existing = snapshot.get(object);
       const release = releaseBehind(snapshot, group, usesSetting(lacking));
-      const what = `${lacking.kind} ${lacking.name}`;
+      const title = `${lacking.kind} ${lacking.name}`;
       return {
         ...onWorkload(group),
         object,
         message:
           lacking.entry === ""
-            ? `${formatPodCount(snapshot, group)} can't start: the ${what} does not exist`
-            : `${formatPodCount(snapshot, group)} can't start: the ${what} has no entry ${lacking.entry}`,
+            ? `${formatPodCount(snapshot, group)} can't start: the ${title} does not exist`
+            : `${formatPodCount(snapshot, group)} can't start: the ${title} has no entry ${lacking.entry}`,
         evidence: [
           { message: said, weight: 75 },
-          ...(there === undefined && !snapshot.isAbsent(object)
+          ...(existing === undefined && !snapshot.isAbsent(object)
             ? []
             : [
                 {
                   message:
-                    there === undefined
-                      ? `${what} was looked for and is not there.`
-                      : `${what} is there, without this entry.`,
+                    existing === undefined
+                      ? `${title} was looked for and is not there.`
+                      : `${title} is there, without this entry.`,
                   weight: 20,
                 },
               ]),
-          ...(there === undefined ? [] : recentChangeEvidence(there, group.since)),
+          ...(existing === undefined ? [] : recentChangeEvidence(existing, group.since)),
           ...(release?.evidence ?? []),
         ],
         next: [
           ...rollbackSteps(release, group.workload),
           {
             kind: "edit",
-            message: lacking.entry === "" ? `Create the ${what}.` : `Add ${lacking.entry} to the ${what}.`,
+            message: lacking.entry === "" ? `Create the ${title}.` : `Add ${lacking.entry} to the ${title}.`,
           },
         ],
       };

@@ -11,7 +11,7 @@ import { nameOf } from "../named.ts";
 const usualMs = 5 * minuteMs;
 
 /** Source: k8s.io/kubernetes pkg/controller/namespace/deletion/status_condition_utils.go */
-const signs = [
+const conditionTypes = [
   "NamespaceDeletionDiscoveryFailure",
   "NamespaceDeletionGroupVersionParsingFailure",
   "NamespaceDeletionContentFailure",
@@ -30,19 +30,19 @@ export const namespaceHangs: Cause = {
       const since = momentAt(namespace, "metadata", "deletionTimestamp");
       if (since === null || snapshot.at - since < usualMs) return [];
       const { name } = nameOf(namespace);
-      const told = signs.flatMap((type) => {
-        const sign = conditionIn(namespace, type);
-        return sign?.isTrue === true ? [sign.message] : [];
+      const messages = conditionTypes.flatMap((type) => {
+        const condition = conditionIn(namespace, type);
+        return condition?.isTrue === true ? [condition.message] : [];
       });
-      const evidence = told.map((message, index): Evidence => ({ message, weight: index === 0 ? 90 : 5 }));
-      const inIt = ["Deployment", "StatefulSet", "DaemonSet"]
+      const evidence = messages.map((message, index): Evidence => ({ message, weight: index === 0 ? 90 : 5 }));
+      const workloads = ["Deployment", "StatefulSet", "DaemonSet"]
         .flatMap(snapshot.all)
-        .filter((one) => nameOf(one).namespace === name);
+        .filter((workload) => nameOf(workload).namespace === name);
       return [
         {
           object: nameOf(namespace),
           since,
-          harmed: [nameOf(namespace), ...inIt.map(nameOf)],
+          harmed: [nameOf(namespace), ...workloads.map(nameOf)],
           message: `The namespace ${name} is being deleted and can't end${describeRemaining(namespace)}`,
           evidence: evidence.length > 0 ? evidence : [{ message: "Its deletion began and has not ended.", weight: 70 }],
           next: nextSteps(namespace, name),
@@ -56,7 +56,7 @@ const describeRemaining = (namespace: KubeObject): string => {
   return left.length === 0 ? "" : `: still there: ${left.join(", ")}`;
 };
 
-/** “pods. has 1 resource instances, certificates.cert-manager.io has 2 resource instances”. */
+/** Parses a message such as “pods. has 1 resource instances, certificates.cert-manager.io has 2 resource instances”. */
 const parseRemainingResources = (namespace: KubeObject) =>
   [
     ...(conditionIn(namespace, "NamespaceContentRemaining")?.message ?? "").matchAll(/(\S+?)\.? has (\d+) resource/g),

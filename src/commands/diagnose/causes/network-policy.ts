@@ -29,7 +29,7 @@ import { dnsPodsOf } from "./dns-down.ts";
 const formatPolicyNames = (policies: readonly KubeObject[]): string =>
   policies.map((policy) => nameOf(policy).name).join(", ");
 
-const seeRules = (policy: KubeObject): Next => ({
+const describeStep = (policy: KubeObject): Next => ({
   kind: "edit",
   message: "To see its rules:",
   paste: `kubectl describe networkpolicy ${nameOf(policy).name} --namespace ${nameOf(policy).namespace}`,
@@ -38,7 +38,7 @@ const seeRules = (policy: KubeObject): Next => ({
 const isController = (pod: KubeObject): boolean =>
   /ingress|gateway|traefik|envoy|haproxy|kong|contour/.test(nameOf(pod).name);
 
-/** Returns who new policies block from a service's ports: everybody, or callers that come through its ingress. */
+/** Returns whom new policies block from a service's ports: everybody, or the callers that come through its ingress. */
 function findBlockedCallers(snapshot: Snapshot, service: KubeObject) {
   const pod = podsBehind(snapshot, service).find(isReady);
   // A headless service only provides DNS names.
@@ -46,7 +46,8 @@ function findBlockedCallers(snapshot: Snapshot, service: KubeObject) {
   const policies = policiesOn(snapshot, pod, "Ingress");
   const policy = likeliestPolicy(policies, "Ingress");
   const ports = listAt(service, "spec", "ports").map((port) => targetPort(pod, port));
-  if (policy === undefined || !policies.some((one) => isNew(one, snapshot.at)) || ports.length === 0) return null;
+  if (policy === undefined || !policies.some((candidate) => isNew(candidate, snapshot.at)) || ports.length === 0)
+    return null;
   const closed = { pod, policy, policies, ports };
   if (!ports.some((port) => allows(policies, "Ingress", port, allowsAnyPeer)))
     return { ...closed, entrance: undefined };
@@ -56,7 +57,7 @@ function findBlockedCallers(snapshot: Snapshot, service: KubeObject) {
     ...snapshot
       .all("Pod")
       .filter(isController)
-      .map((one) => thisPod(snapshot, one)),
+      .map((controller) => thisPod(snapshot, controller)),
   ];
   const isOpen = ports.some((port) => peers.some((peer) => allows(policies, "Ingress", port, peer)));
   return entrance === undefined || isOpen ? null : { ...closed, entrance };
@@ -89,28 +90,32 @@ const blocksAll: Cause = {
           evidence: [
             { message: `No rule of ${formatPolicyNames(policies)} ${rule}.`, weight: entrance === undefined ? 80 : 70 },
           ],
-          next: [seeRules(policy)],
+          next: [describeStep(policy)],
         },
       ];
     }),
 };
 
-/** The policies, of the caller or of the callee, that allow the call to no pod of the service. */
+/** Finds the policies, of the caller or of the callee, that block the call to every pod of the service. */
 function findBarrier(snapshot: Snapshot, { callee, pod, port }: Call) {
-  const behind = callee === undefined ? [] : podsBehind(snapshot, callee).slice(0, 10);
-  const [first] = behind;
+  const backends = callee === undefined ? [] : podsBehind(snapshot, callee).slice(0, 10);
+  const [first] = backends;
   const all = listAt(callee, "spec", "ports");
-  const asked = all.filter((one) => at(one, "port") === port);
+  const calledPorts = all.filter((entry) => at(entry, "port") === port);
   if (first === undefined || all.length === 0) return null;
-  const portsOf = (target: KubeObject) => (asked.length > 0 ? asked : all).map((one) => targetPort(target, one));
+  const portsOf = (target: KubeObject) =>
+    (calledPorts.length > 0 ? calledPorts : all).map((entry) => targetPort(target, entry));
   const isClosed = (direction: Direction, target: KubeObject): boolean => {
     const [own, peer] = direction === "Egress" ? [pod, target] : [target, pod];
     const policies = policiesOn(snapshot, own, direction);
     return (
-      policies.length > 0 && !portsOf(target).some((one) => allows(policies, direction, one, thisPod(snapshot, peer)))
+      policies.length > 0 &&
+      !portsOf(target).some((entry) => allows(policies, direction, entry, thisPod(snapshot, peer)))
     );
   };
-  const direction = (["Egress", "Ingress"] as const).find((one) => behind.every((target) => isClosed(one, target)));
+  const direction = (["Egress", "Ingress"] as const).find((candidate) =>
+    backends.every((target) => isClosed(candidate, target)),
+  );
   if (direction === undefined || at(pod, "spec", "hostNetwork") === true || at(first, "spec", "hostNetwork") === true)
     return null;
   const policies = policiesOn(snapshot, direction === "Egress" ? pod : first, direction);
@@ -133,7 +138,7 @@ const blocksCall: Cause = {
       const { callee, harm, workload, pods } = call;
       if (barrier === null || policy === undefined || callee === undefined) return [];
       const { direction, policies, target, port } = barrier;
-      const isRecent = policies.some((one) => isNew(one, snapshot.at)) || isNewCaller(snapshot, call);
+      const isRecent = policies.some((candidate) => isNew(candidate, snapshot.at)) || isNewCaller(snapshot, call);
       const weight = { proven: 90, likely: isRecent ? 85 : 60, none: isRecent ? 65 : 0 }[harm];
       if (
         weight === 0 ||
@@ -161,7 +166,7 @@ const blocksCall: Cause = {
             },
             { message: formatCall(call), weight: 0 },
           ],
-          next: [seeRules(policy)],
+          next: [describeStep(policy)],
         },
       ];
     }),
@@ -170,7 +175,7 @@ const blocksCall: Cause = {
 /** OpenShift's DNS listens on 5353. */
 const dnsPorts = [53, 5353].map((number) => ({ number, name: "dns", protocol: "UDP" }));
 
-function theDns(snapshot: Snapshot): PeerTest {
+function dnsPeerTest(snapshot: Snapshot): PeerTest {
   const [pod] = dnsPodsOf(snapshot);
   // An address may be that of a cache on the node.
   return pod === undefined
@@ -178,7 +183,7 @@ function theDns(snapshot: Snapshot): PeerTest {
     : (peer, policy) => at(peer, "ipBlock") !== undefined || thisPod(snapshot, pod)(peer, policy);
 }
 
-const blocksNames: Cause = {
+const blocksDns: Cause = {
   slug: "network-policy-blocks-dns",
   layer: "configuration",
   means: "Network policies do not let pods send to port 53, by UDP, of the cluster's DNS: no name can be resolved.",
@@ -188,10 +193,10 @@ const blocksNames: Cause = {
     groupPodsBySymptom(snapshot, (pod) => {
       const policies = isWanted(pod) ? policiesOn(snapshot, pod, "Egress") : [];
       const policy = likeliestPolicy(policies, "Egress");
-      if (policy === undefined || dnsPorts.some((port) => allows(policies, "Egress", port, theDns(snapshot))))
+      if (policy === undefined || dnsPorts.some((port) => allows(policies, "Egress", port, dnsPeerTest(snapshot))))
         return null;
       const failedLookup = failedLookupLines(snapshot, pod).at(-1);
-      const isRecent = policies.some((one) => isNew(one, snapshot.at));
+      const isRecent = policies.some((candidate) => isNew(candidate, snapshot.at));
       const call = callsOf(snapshot).find(
         ({ pods, harm, callee }) => pods.includes(pod) && callee !== undefined && (harm !== "none" || isRecent),
       );
@@ -210,15 +215,15 @@ const blocksNames: Cause = {
           { message: `No rule allows port 53 ${hasPort ? "to the cluster's DNS" : "by UDP"}.`, weight: 60 },
           { message: sign, weight: 32 },
         ],
-        next: [{ kind: "edit", message: "Add to its egress rules:", paste: names }],
+        next: [{ kind: "edit", message: "Add to its egress rules:", paste: dnsRuleYaml }],
       };
     }),
 };
 
-const names = `- to:
+const dnsRuleYaml = `- to:
     - namespaceSelector: { matchLabels: { kubernetes.io/metadata.name: kube-system } }
   ports:
     - { port: 53, protocol: UDP }
     - { port: 53, protocol: TCP }`;
 
-export const policyCauses: readonly Cause[] = [blocksNames, blocksCall, blocksAll];
+export const policyCauses: readonly Cause[] = [blocksDns, blocksCall, blocksAll];

@@ -32,7 +32,7 @@ const isComingOrGoing = (snapshot: Snapshot, node: KubeObject): boolean =>
     ["ToBeDeletedByClusterAutoscaler", "karpenter.sh/disrupted"].includes(textAt(taint, "key")),
   );
 
-/** The pods of DaemonSets stay on a drained node, and are the first on a new one. Others may wait for it. */
+/** Tests whether a node joins or leaves as a routine: its only affected pods belong to DaemonSets, are static or have no node. */
 function isRotated(snapshot: Snapshot, node: KubeObject, harmed: readonly ObjectName[]): boolean {
   const isLeftOn = (pod: KubeObject | undefined): boolean =>
     textAt(pod, "spec", "nodeName") !== "" &&
@@ -40,17 +40,17 @@ function isRotated(snapshot: Snapshot, node: KubeObject, harmed: readonly Object
   return isComingOrGoing(snapshot, node) && !harmed.map(snapshot.get).some(isLeftOn);
 }
 
-const conditionCause = ({ type, describe, next, ...words }: NodeCause): Cause => ({
-  ...words,
+const conditionCause = ({ type, describe, next, ...docs }: NodeCause): Cause => ({
+  ...docs,
   layer: "node",
   shownBy: `The condition ${type} in the node's status.`,
   find: (snapshot) =>
     snapshot.all("Node").flatMap((node) => {
       const condition = findCondition(node, type);
       const status = textAt(condition, "status");
-      const isSick = type === "Ready" ? ["False", "Unknown"].includes(status) : status === "True";
-      const since = isSick ? momentAt(condition, "lastTransitionTime") : null;
-      if (!isSick || snapshot.at - (since ?? 0) < settledMs) return [];
+      const isUnhealthy = type === "Ready" ? ["False", "Unknown"].includes(status) : status === "True";
+      const since = isUnhealthy ? momentAt(condition, "lastTransitionTime") : null;
+      if (!isUnhealthy || snapshot.at - (since ?? 0) < settledMs) return [];
       const harmed = harmedBy(snapshot, node, since, ["Ready", "NetworkUnavailable"].includes(type));
       if (isComingOrGoing(snapshot, node) && harmed.length === 0) return [];
       const { name } = nameOf(node);
@@ -96,8 +96,8 @@ const silent: Cause = {
       const { name } = nameOf(node);
       const since = momentAt(snapshot.get({ kind: "Lease", namespace: "kube-node-lease", name }), "spec", "renewTime");
       if (since === null || !isTrue(node, "Ready")) return [];
-      const beat = momentAt(findCondition(node, "Ready"), "lastHeartbeatTime") ?? 0;
-      if (snapshot.at - Math.max(since, beat) <= leaseMs) return [];
+      const heartbeatAt = momentAt(findCondition(node, "Ready"), "lastHeartbeatTime") ?? 0;
+      if (snapshot.at - Math.max(since, heartbeatAt) <= leaseMs) return [];
       return [
         {
           object: nameOf(node),
@@ -122,7 +122,7 @@ function isProblem(condition: Json): boolean {
   return /(?:Ready|Healthy)$/.test(type) && status === "False";
 }
 
-const reported: Cause = {
+const reportsProblem: Cause = {
   slug: "node-reports-problem",
   layer: "node",
   means: "An agent on a node, such as node-problem-detector, reports a fault of its kernel, disk or container runtime.",
@@ -209,5 +209,5 @@ export const nodes: readonly Cause[] = [
     ],
   }),
   silent,
-  reported,
+  reportsProblem,
 ];

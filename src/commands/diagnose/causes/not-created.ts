@@ -20,7 +20,7 @@ import { isBeforeFirstStart, parseMissingSetting } from "./missing-settings.ts";
 /** Volumes are attached and mounted within this time, even if the previous pod has just been deleted. */
 const creatingMs = 2 * minuteMs;
 
-/** The kubelet's and the attach/detach controller's reasons for events. */
+/** The reasons of events from the kubelet and the attach/detach controller. */
 const reasons: Readonly<Record<string, "mount" | "attach" | "sandbox">> = {
   FailedMount: "mount",
   FailedMapVolume: "mount",
@@ -57,7 +57,7 @@ function findHang(snapshot: Snapshot, pod: KubeObject): Hang | null {
   // People know a PersistentVolume by its claim.
   const claim = snapshot
     .all("PersistentVolumeClaim")
-    .find((one) => named !== "" && textAt(one, "spec", "volumeName") === named);
+    .find((candidate) => named !== "" && textAt(candidate, "spec", "volumeName") === named);
   const name = claim === undefined ? named : nameOf(claim).name;
   const isElsewhere = /^Multi-Attach error|^Waiting for detach/.test(reported);
   return {
@@ -79,12 +79,12 @@ const isVague = (event: KubeObject): boolean => textAt(event, "message").startsW
 
 const defineCause = (
   key: string,
-  words: Pick<Cause, "slug" | "means" | "fix"> & { readonly describe: (hangs: Hang) => string },
+  details: Pick<Cause, "slug" | "means" | "fix"> & { readonly describe: (hang: Hang) => string },
   next: (snapshot: Snapshot, group: Group<Hang>) => readonly Next[],
 ): Cause => ({
-  slug: words.slug,
-  means: words.means,
-  fix: words.fix,
+  slug: details.slug,
+  means: details.means,
+  fix: details.fix,
   layer: "pod",
   shownBy: "Kubernetes' events about a pod that stays in ContainerCreating.",
   find: (snapshot) =>
@@ -93,7 +93,7 @@ const defineCause = (
       return found?.key === key ? found : null;
     }).map((group) => ({
       ...onWorkload(group),
-      message: `${formatPodCount(snapshot, group)} can't start: ${words.describe(group.sign)}`,
+      message: `${formatPodCount(snapshot, group)} can't start: ${details.describe(group.sign)}`,
       evidence: [{ message: group.sign.reported, weight: 85 }, ...oneNodeEvidence(snapshot, group)],
       next: next(snapshot, group),
     })),

@@ -64,7 +64,7 @@ const noScheduler: Cause = {
     }),
 };
 
-/** null for pods that have a node, or are too young. */
+/** Returns since when a pod has waited for a node; null if it has a node or was only just created. */
 function waitsSince(snapshot: Snapshot, pod: KubeObject): number | null {
   const since = momentAt(pod, "metadata", "creationTimestamp");
   const waits = isWanted(pod) && textAt(pod, "status", "phase") === "Pending" && textAt(pod, "spec", "nodeName") === "";

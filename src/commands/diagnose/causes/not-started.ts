@@ -42,8 +42,8 @@ const initHangs: Cause = {
       if (container === undefined) return null;
       // If the workload already lacks the pod, the init container is a better answer than "too few pods".
       const workload = snapshot.workload(pod);
-      const isMissed = /^(Deployment|\w+Set)$/.test(String(workload.kind)) && lacksReadyPods(workload);
-      if (snapshot.at - (since ?? 0) <= (isMissed ? startingMs : initMs)) return null;
+      const lacksPods = /^(Deployment|\w+Set)$/.test(String(workload.kind)) && lacksReadyPods(workload);
+      if (snapshot.at - (since ?? 0) <= (lacksPods ? startingMs : initMs)) return null;
       // The failed Job that it waits for is the cause.
       if (snapshot.all("Job").some((job) => isTrue(job, "Failed") && isAwaited(job, pod))) return null;
       return { key: container.name, since, container, pod };
@@ -93,29 +93,33 @@ const startupFails: Cause = {
     }),
 };
 
-/** Warnings of the scheduler are over once the pod has a node. The kubelet starts a pod in spite of the others. */
+/** The scheduler's warnings are outdated once the pod has a node. The kubelet starts a pod in spite of the other warnings. */
 const harmless = /^(FailedScheduling|FailedScaleUp|FailedToRetrieveImagePullSecret|DNSConfigForming|PolicyViolation)$/;
 
 function findNotCreated(snapshot: Snapshot, pod: KubeObject) {
   const node = textAt(pod, "spec", "nodeName");
   if (!isWanted(pod) || node === "" || isTrue(pod, "Ready") || isStarting(snapshot, pod)) return null;
-  // The containers after an init container wait for that one.
-  const open = containersOf(pod).filter((one) => findTrouble(snapshot, pod, one) !== "none");
-  const [container] = open;
-  if (container === undefined || open.some((one) => findTrouble(snapshot, pod, one) !== "creating")) return null;
+  // Containers that only wait for an earlier init container are skipped.
+  const troubled = containersOf(pod).filter((entry) => findTrouble(snapshot, pod, entry) !== "none");
+  const [container] = troubled;
+  if (container === undefined || troubled.some((entry) => findTrouble(snapshot, pod, entry) !== "creating"))
+    return null;
   if (hasOwnCause(snapshot, pod)) return null;
   const since = changedAt(pod, "Ready") ?? podStartTime(pod);
   const warning = snapshot
     .events(nameOf(pod))
     .find((event) => event.type === "Warning" && !harmless.test(textAt(event, "reason")));
   const pull = pullUnderWay(snapshot, pod);
-  const found = (key: string, what: string) => ({ key, since, what, pod, node });
+  const symptom = (key: string, what: string) => ({ key, since, what, pod, node });
   if (warning !== undefined && pull === undefined && container.lastEnd === null)
-    return found(textAt(warning, "reason"), `${textAt(warning, "reason")}: ${brief(textAt(warning, "message"), 200)}`);
+    return symptom(
+      textAt(warning, "reason"),
+      `${textAt(warning, "reason")}: ${brief(textAt(warning, "message"), 200)}`,
+    );
   if (snapshot.at - (since ?? 0) <= slowStartMs) return null;
-  if (pull !== undefined) return found("pull", `the pull does not end: ${brief(textAt(pull, "message"), 200)}`);
-  if (container.state === "unreported") return found("silent", `the kubelet of ${node} reports no container`);
-  return found("waits", `${containerText(container)} stays in ${container.waits || container.state}`);
+  if (pull !== undefined) return symptom("pull", `the pull does not end: ${brief(textAt(pull, "message"), 200)}`);
+  if (container.state === "unreported") return symptom("silent", `the kubelet of ${node} reports no container`);
+  return symptom("waits", `${containerText(container)} stays in ${container.waits || container.state}`);
 }
 
 const notCreated: Cause = {

@@ -25,30 +25,30 @@ export const outOfMemory: Cause = {
       const { container, pod } = group.sign;
       const release = releaseBehind(snapshot, group);
       const limit = textAt(container.resources, "limits", "memory");
-      const asked = textAt(container.spec, "resources", "limits", "memory");
-      const ofPod = textAt(pod, "spec", "resources", "limits", "memory");
-      const [within, fix] =
+      const specLimit = textAt(container.spec, "resources", "limits", "memory");
+      const podLimit = textAt(pod, "spec", "resources", "limits", "memory");
+      const [available, fix] =
         limit !== ""
           ? [`its limit of ${limit}`, `Raise resources.limits.memory of ${containerText(container)}.`]
-          : ofPod !== ""
-            ? [`the pod's limit of ${ofPod}`, "Raise spec.resources.limits.memory of the pod."]
+          : podLimit !== ""
+            ? [`the pod's limit of ${podLimit}`, "Raise spec.resources.limits.memory of the pod."]
             : [
                 `node ${textAt(pod, "spec", "nodeName")} has free, and has no limit`,
                 `Set resources.requests.memory of ${containerText(container)} to what it uses.`,
               ];
-      const resize = `The resize of its limit to ${asked} is not applied yet${pendingResize(pod)?.why ?? ""}.`;
+      const resize = `The resize of its limit to ${specLimit} is not applied yet${pendingResize(pod)?.why ?? ""}.`;
       const heap = findHeapSize(container.spec);
-      const allowed = limit || ofPod;
+      const allowed = limit || podLimit;
       const flag = heap !== null && allowed !== "" && heap.bytes >= parseBytes(allowed) ? heap.flag : null;
       return {
         ...onWorkload(group),
-        message: `${capitalize(containerText(container))} runs out of memory: it needs more than ${within}`,
+        message: `${capitalize(containerText(container))} runs out of memory: it needs more than ${available}`,
         evidence: [
           { message: `OOMKilled in the status of ${formatPodCount(snapshot, group)}.`, weight: 90 },
           ...(flag === null
             ? []
             : [{ message: `${flag} lets the heap alone fill the limit of ${allowed}.`, weight: 0 }]),
-          ...(asked === limit || asked === "" ? [] : [{ message: resize, weight: 0 }]),
+          ...(specLimit === limit || specLimit === "" ? [] : [{ message: resize, weight: 0 }]),
           ...readyNowEvidence(snapshot, container),
           ...(release?.evidence ?? []),
         ],
@@ -65,7 +65,8 @@ export const outOfMemory: Cause = {
               ]),
           {
             kind: "edit",
-            message: asked === limit || asked === "" ? fix : `Replace the pod by one with a limit of ${asked}.`,
+            message:
+              specLimit === limit || specLimit === "" ? fix : `Replace the pod by one with a limit of ${specLimit}.`,
           },
         ],
       };
@@ -73,7 +74,7 @@ export const outOfMemory: Cause = {
 };
 
 function findSymptom(snapshot: Snapshot, pod: KubeObject) {
-  // One kill is not a problem of its container, but counts if other pods were killed too.
+  // A single kill is not a problem by itself, but it counts if other pods of the workload were killed too.
   const killed = workloadSymptoms(snapshot, pod).find(
     ({ kind, level }) => kind === "out-of-memory" && level !== "noted",
   );
@@ -102,7 +103,7 @@ const flags = /(?<![\w-])(?:(?:-Xmx|-XX:MaxHeapSize=)(\d+)([kmgtKMGT]?)|--max[-_
  */
 function findHeapSize(container: Json): Heap | null {
   const texts = [
-    ...listAt(container, "env").map((one) => textAt(one, "value")),
+    ...listAt(container, "env").map((variable) => textAt(variable, "value")),
     ...listAt(container, "command"),
     ...listAt(container, "args"),
   ];

@@ -18,7 +18,7 @@ import { readyNowEvidence } from "../restarts.ts";
 import type { Snapshot } from "../snapshot.ts";
 import { logStep } from "./crashes.ts";
 
-/** One crash is common, such as while a database starts. An out-of-memory kill tends to repeat. */
+/** A single crash is common, for example while a database starts. An out-of-memory kill tends to repeat. */
 function hasRestarted(snapshot: Snapshot, pod: KubeObject, container: Container): boolean {
   const { end, restarts, state } = container;
   if (state !== "running" || end === null || isLost(end) || snapshot.at - (end.finishedAt ?? 0) > hourMs) return false;
@@ -34,7 +34,9 @@ const restarted: Cause = {
   fix: "Read the log of the run that ended.",
   find: (snapshot) =>
     groupPodsBySymptom(snapshot, (pod) => {
-      const container = isWanted(pod) ? containersOf(pod).find((one) => hasRestarted(snapshot, pod, one)) : undefined;
+      const container = isWanted(pod)
+        ? containersOf(pod).find((entry) => hasRestarted(snapshot, pod, entry))
+        : undefined;
       if (container === undefined) return null;
       const { reason, exitCode, finishedAt = null } = container.end ?? {};
       const how = reason === "OOMKilled" ? "was killed for memory" : `ended with exit code ${exitCode}`;
@@ -44,7 +46,7 @@ const restarted: Cause = {
       return {
         ...onWorkload(group),
         message: `${containerText(container)} of ${formatPodCount(snapshot, group)} ${how} within the last hour`,
-        evidence: readyNowEvidence(snapshot, container).map((one) => ({ ...one, weight: 55 })),
+        evidence: readyNowEvidence(snapshot, container).map((entry) => ({ ...entry, weight: 55 })),
         next: [logStep(pod, container)],
       };
     }),
@@ -52,14 +54,14 @@ const restarted: Cause = {
 
 /** Returns an unfinished in-place resize, with the kubelet's message to append to a sentence. */
 export function pendingResize(pod: KubeObject): { readonly since: number | null; readonly why: string } | null {
-  const open = ["PodResizePending", "PodResizeInProgress"]
+  const pending = ["PodResizePending", "PodResizeInProgress"]
     .map((type) => conditionIn(pod, type))
-    .find((one) => one?.isTrue === true);
+    .find((condition) => condition?.isTrue === true);
   // Kubernetes before 1.33 has a field instead of the conditions.
-  const before = textAt(pod, "status", "resize");
-  if (!open && !["Infeasible", "Deferred"].includes(before)) return null;
-  const words = [open?.reason ?? before, open?.message ?? ""].filter((one) => one !== "").join(": ");
-  return { since: open?.since ?? null, why: words === "" ? "" : ` (${words})` };
+  const legacyStatus = textAt(pod, "status", "resize");
+  if (!pending && !["Infeasible", "Deferred"].includes(legacyStatus)) return null;
+  const details = [pending?.reason ?? legacyStatus, pending?.message ?? ""].filter((part) => part !== "").join(": ");
+  return { since: pending?.since ?? null, why: details === "" ? "" : ` (${details})` };
 }
 
 const resizeWaits: Cause = {

@@ -36,10 +36,10 @@ export const preempted: Cause = {
         ];
         const preemptions = events.filter((event) => {
           const pod = textAt(event, "involvedObject", "name");
-          const isOne = parents.includes(pod.slice(0, pod.lastIndexOf("-")));
-          return isOne && textAt(event, "involvedObject", "namespace") === namespace;
+          const isOwnPod = parents.includes(pod.slice(0, pod.lastIndexOf("-")));
+          return isOwnPod && textAt(event, "involvedObject", "namespace") === namespace;
         });
-        const waits = snapshot
+        const pendingPods = snapshot
           .pods(workload)
           .filter(
             (pod) =>
@@ -50,12 +50,12 @@ export const preempted: Cause = {
           );
         const { ready, desired } = workloadState(workload);
         const [event] = preemptions;
-        if (event === undefined || waits.length === 0 || ready >= desired) return [];
+        if (event === undefined || pendingPods.length === 0 || ready >= desired) return [];
         return [
           {
             object: nameOf(workload),
             since: earliest(preemptions.map(firstSeen)),
-            harmed: waits.map(nameOf),
+            harmed: pendingPods.map(nameOf),
             message: `${preemptions.length === 1 ? "a pod" : `${preemptions.length} pods`} had to make room for a higher priority`,
             evidence: [
               { message: `${textAt(event, "message")}.`, weight: 75 },

@@ -22,10 +22,10 @@ export const probeKills: Cause = {
     groupPodsBySymptom(snapshot, (pod) => findSymptom(snapshot, pod)).map((group) => {
       const { kind, said, container, pod } = group.sign;
       const release = releaseBehind(snapshot, group);
-      const patience = patienceMs(at(container.spec, `${kind}Probe`));
-      const limitsStart = patience > 0 && (kind === "startup" || at(container.spec, "startupProbe") === undefined);
-      const longer = kind === "startup" ? "raise its failureThreshold" : "add a startupProbe";
-      const slow = `The probe gives the program about ${formatDuration(patience)} to start. If it needs longer, ${longer}.`;
+      const startBudgetMs = patienceMs(at(container.spec, `${kind}Probe`));
+      const limitsStart = startBudgetMs > 0 && (kind === "startup" || at(container.spec, "startupProbe") === undefined);
+      const advice = kind === "startup" ? "raise its failureThreshold" : "add a startupProbe";
+      const slowStartHint = `The probe gives the program about ${formatDuration(startBudgetMs)} to start. If it needs longer, ${advice}.`;
       return {
         ...onWorkload(group),
         message: `Kubernetes restarts ${formatPodCount(snapshot, group)}: the ${kind} probe fails in ${containerText(container)}`,
@@ -38,7 +38,7 @@ export const probeKills: Cause = {
         next: [
           ...rollbackSteps(release, group.workload),
           logStep(pod, container),
-          ...(limitsStart && !container.isReady ? [{ kind: "edit" as const, message: slow }] : []),
+          ...(limitsStart && !container.isReady ? [{ kind: "edit" as const, message: slowStartHint }] : []),
         ],
       };
     }),

@@ -30,7 +30,7 @@ function unreadySince(snapshot: Snapshot, pod: KubeObject): number | null {
   return since - began > startingMs || !isStarting(snapshot, pod) ? since : null;
 }
 
-/** It has lost its readiness several times lately. `readiness-flaps` reports that. */
+/** Tests whether the pod lost its readiness several times recently. `readiness-flaps` reports such pods. */
 const isFlapping = (snapshot: Snapshot, pod: KubeObject): boolean =>
   workloadSymptoms(snapshot, pod).some(({ kind, level }) => kind === "flapping" && level === "failing");
 
@@ -100,7 +100,9 @@ const wrongPort: Cause = {
       // A program that is starting refuses connections on every port.
       const wrong = containersOf(pod)
         .filter(({ isReady, restarts }) => !isReady && (restarts > 0 || !isStarting(snapshot, pod)))
-        .flatMap((one) => findWrongPort(one.spec, kind).map((port) => ({ ...port, container: containerText(one) })));
+        .flatMap((container) =>
+          findWrongPort(container.spec, kind).map((port) => ({ ...port, container: containerText(container) })),
+        );
       const [port] = wrong;
       const since = problemSince(snapshot, pod, ["Unhealthy"]);
       return port === undefined ? null : { key: `${kind} ${port.asks}`, since, said, kind, ...port };
@@ -124,13 +126,15 @@ const wrongPort: Cause = {
 
 function findWrongPort(container: Json, kind: string): readonly { readonly asks: string; readonly has: string }[] {
   const probe = at(container, `${kind}Probe`);
-  const asked = ["httpGet", "tcpSocket", "grpc"]
-    .map((how) => at(probe, how, "port"))
+  const probePort = ["httpGet", "tcpSocket", "grpc"]
+    .map((handler) => at(probe, handler, "port"))
     .find((port) => port !== undefined);
   const ports = listAt(container, "ports");
   const has = ports.map((port) => String(at(port, "containerPort")));
-  const isKnown = ports.some((port) => at(port, "containerPort") === asked || textAt(port, "name") === asked);
-  return asked === undefined || has.length === 0 || isKnown ? [] : [{ asks: String(asked), has: has.join(", ") }];
+  const isKnown = ports.some((port) => at(port, "containerPort") === probePort || textAt(port, "name") === probePort);
+  return probePort === undefined || has.length === 0 || isKnown
+    ? []
+    : [{ asks: String(probePort), has: has.join(", ") }];
 }
 
 const gates: Cause = {

@@ -3,7 +3,7 @@ import { textAt } from "../../../core/json/json.ts";
 import { cpuMillicores, parseBytes, parseQuantity } from "../../../kubernetes/quantity.ts";
 import type { UncreatedPods } from "../creation.ts";
 
-/** `limits.cpu 10 of 10 used`. */
+/** Formats the use of a quota, such as `limits.cpu 10 of 10`. */
 export function quotaText(used: string, limited: string): string {
   const limits = parseAmounts(limited);
   return [...parseAmounts(used)].map(([name, amount]) => `${name} ${amount} of ${limits.get(name)}`).join(", ");
@@ -12,15 +12,15 @@ export function quotaText(used: string, limited: string): string {
 /** Returns the quota patch that would admit the missing pods. */
 export function quotaPatchCommand(
   [, name = "", requested = "", used = ""]: RegExpExecArray,
-  one: UncreatedPods,
+  uncreated: UncreatedPods,
 ): string {
   const inUse = parseAmounts(used);
-  const hard = [...parseAmounts(requested)].map(([what, more]) => [
-    what,
-    sum(what, inUse.get(what) ?? "0", more, one.missing),
+  const hard = [...parseAmounts(requested)].map(([resource, more]) => [
+    resource,
+    sum(resource, inUse.get(resource) ?? "0", more, uncreated.missing),
   ]);
   const patch = JSON.stringify({ spec: { hard: Object.fromEntries(hard) } });
-  const namespace = textAt(one.workload, "metadata", "namespace");
+  const namespace = textAt(uncreated.workload, "metadata", "namespace");
   return `kubectl patch resourcequota ${name} --namespace ${namespace} --type merge --patch '${patch}'`;
 }
 
@@ -34,8 +34,8 @@ const settings: readonly (readonly [RegExp, string])[] = [
 
 /** Lists only the settings that the API server asks for; "" if no container setting fixes the refusal. */
 export function securityContext(text: string): string {
-  const wanted = settings.filter(([word]) => word.test(text)).map(([, line]) => `  ${line}`);
-  return wanted.length === 0 ? "" : ["securityContext:", ...wanted].join("\n");
+  const lines = settings.filter(([pattern]) => pattern.test(text)).map(([, line]) => `  ${line}`);
+  return lines.length === 0 ? "" : ["securityContext:", ...lines].join("\n");
 }
 
 type Amounts = ReadonlyMap<string, string>;

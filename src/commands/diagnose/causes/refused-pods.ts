@@ -14,12 +14,12 @@ interface RefusalCause extends Pick<Cause, "slug" | "layer" | "means" | "fix"> {
   readonly describe: (match: RegExpExecArray) => string;
   /** The object to fix, if it is not the workload. */
   readonly object?: (match: RegExpExecArray) => Pick<ObjectName, "kind" | "name">;
-  readonly next: (match: RegExpExecArray, one: UncreatedPods) => readonly Next[];
+  readonly next: (match: RegExpExecArray, uncreated: UncreatedPods) => readonly Next[];
 }
 
 const resources = pickTemplateFields(["resources", "priorityClassName"], ["resources"]);
 
-const known: readonly RefusalCause[] = [
+const refusalCauses: readonly RefusalCause[] = [
   // This comes first, because a policy's message may quote any of the others.
   {
     slug: "policy-refuses-pods",
@@ -42,7 +42,9 @@ const known: readonly RefusalCause[] = [
     describe: ([, name = "", requested = "", used = "", limited = ""]) =>
       `the quota ${name} has no room for ${requested}: ${quotaText(used, limited)} used`,
     object: ([, name = ""]) => ({ kind: "ResourceQuota", name }),
-    next: (match, one) => [{ kind: "edit", message: "To make room for them:", paste: quotaPatchCommand(match, one) }],
+    next: (match, uncreated) => [
+      { kind: "edit", message: "To make room for them:", paste: quotaPatchCommand(match, uncreated) },
+    ],
   },
   {
     slug: "quota-needs-requests",
@@ -51,7 +53,7 @@ const known: readonly RefusalCause[] = [
     pattern: /failed quota: (\S+): must specify (.+)/,
     means: "A ResourceQuota counts an amount that the pods don't declare, so none may be created.",
     fix: "Declare it for each container, or give the namespace a LimitRange with defaults.",
-    describe: ([, name = "", what = ""]) => `the quota ${name} wants them to declare ${what}`,
+    describe: ([, name = "", detail = ""]) => `the quota ${name} wants them to declare ${detail}`,
     next: () => [
       { kind: "edit", message: "Add the missing resources to the containers, or defaults as a LimitRange." },
     ],
@@ -64,7 +66,7 @@ const known: readonly RefusalCause[] = [
       /((?:minimum|maximum) \S+ usage per \w+ is [^,.\]]+(?:, but \w+ is [^,\]]+)?|\S+ max limit to request ratio[^\]]+)/,
     means: "A LimitRange of the namespace does not allow what the containers declare.",
     fix: "Change the containers' resources, or the LimitRange.",
-    describe: ([, what = ""]) => `the namespace's LimitRange does not allow their resources: ${what}`,
+    describe: ([, detail = ""]) => `the namespace's LimitRange does not allow their resources: ${detail}`,
     next: () => [{ kind: "edit", message: "Change resources of the containers to stay within the LimitRange." }],
   },
   {
@@ -78,8 +80,8 @@ const known: readonly RefusalCause[] = [
     means: "Pod security admission of the namespace does not allow pods with these settings.",
     fix: "Give the pods the settings that it names, or the namespace another level.",
     describe: ([, level = ""]) => `the namespace's pod security level “${level}” forbids them`,
-    next: ([, , what = ""]) => {
-      const paste = securityContext(what);
+    next: ([, , detail = ""]) => {
+      const paste = securityContext(detail);
       return paste === "" ? [] : [{ kind: "edit", message: "Give each container:", paste }];
     },
   },
@@ -99,34 +101,35 @@ const known: readonly RefusalCause[] = [
 ];
 
 /** Other causes report these: an unreachable webhook, and a namespace that is being deleted. */
-const others = /failed calling webhook|because it is being terminated/;
+const reportedElsewhere = /failed calling webhook|because it is being terminated/;
 
-const defineCause = ({ pattern, describe, object, next, dependsOn, ...words }: RefusalCause): Cause => ({
-  ...words,
+const defineCause = ({ pattern, describe, object, next, dependsOn, ...docs }: RefusalCause): Cause => ({
+  ...docs,
   shownBy: "The API server's own words in the workload's status or events.",
   find: (snapshot) =>
-    findUncreated(snapshot).flatMap((one) => {
-      const match = pattern.exec(one.reported);
-      if (match === null || known.find((other) => other.pattern.test(one.reported))?.pattern !== pattern) return [];
-      const on = nameOf(one.workload);
-      const [named, release] = [object?.(match), one.release(dependsOn)];
+    findUncreated(snapshot).flatMap((uncreated) => {
+      const match = pattern.exec(uncreated.reported);
+      if (match === null || refusalCauses.find((other) => other.pattern.test(uncreated.reported))?.pattern !== pattern)
+        return [];
+      const on = nameOf(uncreated.workload);
+      const [named, release] = [object?.(match), uncreated.release(dependsOn)];
       return [
         {
           object: named === undefined ? on : { ...on, ...named },
-          since: one.since,
+          since: uncreated.since,
           harmed: [on],
           message: `New pods can't be created: ${describe(match)}`,
-          evidence: [{ message: one.reported, weight: 90 }, ...(release?.evidence ?? [])],
-          next: [...rollbackSteps(release, one.workload), ...next(match, one)],
+          evidence: [{ message: uncreated.reported, weight: 90 }, ...(release?.evidence ?? [])],
+          next: [...rollbackSteps(release, uncreated.workload), ...next(match, uncreated)],
         },
       ];
     }),
 });
 
-const classesIn = (text: string): DependsOn | undefined =>
+const classFieldsFor = (text: string): DependsOn | undefined =>
   /PriorityClass|RuntimeClass/.test(text) ? pickTemplateFields(["priorityClassName", "runtimeClassName"]) : undefined;
 
-const unknown: Cause = {
+const otherRefusal: Cause = {
   slug: "pods-not-created",
   layer: "rollout",
   means: "The API server refuses a workload's pods for a reason that no other cause names.",
@@ -134,8 +137,11 @@ const unknown: Cause = {
   fix: "Change what it names.",
   find: (snapshot) =>
     findUncreated(snapshot)
-      .filter(({ reported }) => !others.test(reported) && !known.some((one) => one.pattern.test(reported)))
-      .map((one) => ({ one, release: one.release(classesIn(one.reported)) }))
+      .filter(
+        ({ reported }) =>
+          !reportedElsewhere.test(reported) && !refusalCauses.some((cause) => cause.pattern.test(reported)),
+      )
+      .map((one) => ({ one, release: one.release(classFieldsFor(one.reported)) }))
       .map(({ one, release }) => ({
         object: nameOf(one.workload),
         since: one.since,
@@ -149,6 +155,6 @@ const unknown: Cause = {
       })),
 };
 
-export const refusedPods: readonly Cause[] = [...known.map(defineCause), unknown];
+export const refusedPods: readonly Cause[] = [...refusalCauses.map(defineCause), otherRefusal];
 
 const firstLine = (text: string): string => brief(text.trim().split("\n")[0] ?? "", 160);

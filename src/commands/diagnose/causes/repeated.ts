@@ -1,4 +1,4 @@
-// Finds short episodes that repeat, of which a pod's status shows nothing in between.
+// Finds short failures that repeat. Between two of them, the pod's status looks healthy.
 
 import { textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
@@ -46,7 +46,8 @@ function findFlapping(snapshot: Snapshot, pod: KubeObject) {
   const symptom = symptoms.find(({ kind, level }) => kind === "flapping" && level !== "noted");
   if (symptom === undefined) return null;
   const running = containersOf(pod).filter(({ state }) => state === "running");
-  const container = running.find((one) => readinessFailures(snapshot, pod, one).length > 0) ?? running.at(-1);
+  const container =
+    running.find((candidate) => readinessFailures(snapshot, pod, candidate).length > 0) ?? running.at(-1);
   if (container === undefined) return null;
   const reported = textAt(readinessFailures(snapshot, pod, container)[0], "message");
   return { key: "", since: symptom.since, pod, container, said: reported };
@@ -60,7 +61,9 @@ const evictedAgain: Cause = {
   fix: "Read the events. Raise the disk limit that they name, or set requests to what the pods use.",
   find: (snapshot) => {
     const repeats = (symptom: Symptom): boolean => symptom.kind === "evicted" && symptom.level !== "noted";
-    const evicting = servingWorkloads(snapshot).filter((one) => workloadHealth(snapshot, one).symptoms.some(repeats));
+    const evicting = servingWorkloads(snapshot).filter((workload) =>
+      workloadHealth(snapshot, workload).symptoms.some(repeats),
+    );
     // Evicted pods that still exist are better evidence.
     const evictedFindings =
       evicting.length === 0
@@ -71,7 +74,7 @@ const evictedAgain: Cause = {
       .map((workload) => {
         const evictions = workloadHealth(snapshot, workload).symptoms.filter(repeats);
         const pods = evictions.map((eviction) => workloadPod(workload, eviction));
-        const said = pods.flatMap(snapshot.events).find(({ reason }) => reason === "Evicted");
+        const event = pods.flatMap(snapshot.events).find(({ reason }) => reason === "Evicted");
         return {
           object: nameOf(workload),
           since: earliest(evictions.map(({ since }) => since)),
@@ -79,7 +82,7 @@ const evictedAgain: Cause = {
           message: "its pods are evicted again and again",
           evidence: [
             { message: `${counted(evictions.length, "eviction")} in the last hour.`, weight: 85 },
-            ...(said === undefined ? [] : [{ message: textAt(said, "message"), weight: 0 }]),
+            ...(event === undefined ? [] : [{ message: textAt(event, "message"), weight: 0 }]),
           ],
           next: [{ kind: "run" as const, label: "Events", verb: "events", on: nameOf(workload) }],
         };

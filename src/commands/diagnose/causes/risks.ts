@@ -37,7 +37,7 @@ const nearlyFull: Cause = {
     }),
 };
 
-const onlyOne: Cause = {
+const singleReplica: Cause = {
   slug: "single-replica",
   layer: "workload",
   isRisk: true,
@@ -52,19 +52,19 @@ const onlyOne: Cause = {
         .flatMap((service) => podsBehind(snapshot, service).map(snapshot.workload)),
     );
     return [...new Set(reached)]
-      .filter((one) => one.kind === "Deployment" && numberAt(one, 1, "spec", "replicas") === 1)
-      .map((one) => ({
-        object: nameOf(one),
+      .filter((workload) => workload.kind === "Deployment" && numberAt(workload, 1, "spec", "replicas") === 1)
+      .map((workload) => ({
+        object: nameOf(workload),
         since: null,
-        harmed: [nameOf(one)],
-        message: `${nameOf(one).name} has one pod only, so each restart interrupts it`,
+        harmed: [nameOf(workload)],
+        message: `${nameOf(workload).name} has one pod only, so each restart interrupts it`,
         evidence: [{ message: "An ingress leads to it.", weight: 25 }],
-        next: [{ kind: "run" as const, label: "Scale to 2", verb: "scale", on: nameOf(one), flags: "2" }],
+        next: [{ kind: "run" as const, label: "Scale to 2", verb: "scale", on: nameOf(workload), flags: "2" }],
       }));
   },
 };
 
-const movingTag: Cause = {
+const mutableTag: Cause = {
   slug: "image-tag-latest",
   layer: "image",
   isRisk: true,
@@ -74,16 +74,18 @@ const movingTag: Cause = {
   fix: "Name a version.",
   find: (snapshot) =>
     ["Deployment", "StatefulSet", "DaemonSet"].flatMap(snapshot.all).flatMap((workload) => {
-      const images = listAt(workload, "spec", "template", "spec", "containers").map((one) => textAt(one, "image"));
-      const moving = images.find((image) => image !== "" && !image.includes("@") && isMoving(image));
-      if (moving === undefined || at(workload, "spec", "replicas") === 0) return [];
+      const images = listAt(workload, "spec", "template", "spec", "containers").map((container) =>
+        textAt(container, "image"),
+      );
+      const mutable = images.find((image) => image !== "" && !image.includes("@") && hasMutableTag(image));
+      if (mutable === undefined || at(workload, "spec", "replicas") === 0) return [];
       return [
         {
           object: nameOf(workload),
           since: null,
           harmed: [nameOf(workload)],
           next: [],
-          message: `The image ${shortImage(moving)} of ${nameOf(workload).name} names no version: a restart may bring another`,
+          message: `The image ${shortImage(mutable)} of ${nameOf(workload).name} names no version: a restart may bring another`,
           evidence: [{ message: "Its image names no version.", weight: 20 }],
         },
       ];
@@ -91,7 +93,7 @@ const movingTag: Cause = {
 };
 
 /** The tag follows the last slash. A colon before that slash starts a registry's port. */
-const isMoving = (image: string): boolean => /^[^:]+(?::latest)?$/.test(image.split("/").at(-1) ?? "");
+const hasMutableTag = (image: string): boolean => /^[^:]+(?::latest)?$/.test(image.split("/").at(-1) ?? "");
 
 /** Reported only when the node is the target. Otherwise a cordon matters only if pods wait for the node. */
 const cordoned: Cause = {
@@ -117,7 +119,7 @@ const cordoned: Cause = {
       })),
 };
 
-/** Usually intended, but a person who asks why the workload does not answer needs to know. */
+/** Zero replicas are usually intended, but a person who asks why the workload does not answer needs to know. */
 const atZero: Cause = {
   slug: "scaled-to-zero",
   layer: "workload",
@@ -128,12 +130,12 @@ const atZero: Cause = {
   find: (snapshot) =>
     ["Deployment", "StatefulSet"]
       .flatMap(snapshot.all)
-      .filter((workload) => at(workload, "spec", "replicas") === 0 && isMeant(snapshot, workload))
+      .filter((workload) => at(workload, "spec", "replicas") === 0 && isTargeted(snapshot, workload))
       .map((workload) => ({
         object: nameOf(workload),
         since: null,
         harmed: [nameOf(workload)],
-        message: `${nameOf(workload).name} is scaled to 0${byWhom(findReplicaController(snapshot, workload))}: no pods run`,
+        message: `${nameOf(workload).name} is scaled to 0${formatController(findReplicaController(snapshot, workload))}: no pods run`,
         evidence: [{ message: "It asks for no replicas.", weight: 50 }],
         next: scaleUpSteps(snapshot, workload),
       })),
@@ -141,25 +143,25 @@ const atZero: Cause = {
 
 const findReplicaController = (snapshot: Snapshot, workload: KubeObject): KubeObject | undefined =>
   snapshot.custom.find(
-    (one) =>
-      snapshot.controller(workload) === one ||
+    (resource) =>
+      snapshot.controller(workload) === resource ||
       // A VerticalPodAutoscaler sets no replicas.
-      (one.kind !== "VerticalPodAutoscaler" &&
-        steeredBy(one).some((named) => objectKey(named) === objectKey(nameOf(workload)))),
+      (resource.kind !== "VerticalPodAutoscaler" &&
+        steeredBy(resource).some((named) => objectKey(named) === objectKey(nameOf(workload)))),
   );
 
-const byWhom = (steerer: KubeObject | undefined): string =>
-  steerer === undefined ? "" : ` under ${nameOf(steerer).kind} ${nameOf(steerer).name}`;
+const formatController = (controller: KubeObject | undefined): string =>
+  controller === undefined ? "" : ` under ${nameOf(controller).kind} ${nameOf(controller).name}`;
 
 /** Whatever controls the replicas would revert a manual change. */
 export function scaleUpSteps(snapshot: Snapshot, workload: KubeObject): readonly Next[] {
-  const steerer = findReplicaController(snapshot, workload);
-  return steerer === undefined
+  const controller = findReplicaController(snapshot, workload);
+  return controller === undefined
     ? [{ kind: "run", label: "Scale to 1", verb: "scale", on: nameOf(workload), flags: "1" }]
-    : [{ kind: "run", label: `Describe ${nameOf(steerer).name}`, verb: "describe", on: nameOf(steerer) }];
+    : [{ kind: "run", label: `Describe ${nameOf(controller).name}`, verb: "describe", on: nameOf(controller) }];
 }
 
-function isMeant({ target, get }: Snapshot, workload: KubeObject): boolean {
+function isTargeted({ target, get }: Snapshot, workload: KubeObject): boolean {
   if (target === null || target.namespace !== nameOf(workload).namespace) return false;
   const service = target.kind === "Service" ? get(target) : undefined;
   return (
@@ -168,4 +170,4 @@ function isMeant({ target, get }: Snapshot, workload: KubeObject): boolean {
   );
 }
 
-export const risks: readonly Cause[] = [nearlyFull, onlyOne, movingTag, cordoned, atZero];
+export const risks: readonly Cause[] = [nearlyFull, singleReplica, mutableTag, cordoned, atZero];

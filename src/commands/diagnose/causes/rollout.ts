@@ -98,7 +98,7 @@ const misplaced: Cause = {
     }),
 };
 
-const held: Cause = {
+const updateHeld: Cause = {
   slug: "update-held",
   layer: "rollout",
   isRisk: true,
@@ -112,7 +112,7 @@ const held: Cause = {
     const { updated, desired } = workloadState(workload);
     const partition = numberAt(workload, 0, "spec", "updateStrategy", "rollingUpdate", "partition");
     const isOnDelete = textAt(workload, "spec", "updateStrategy", "type") === "OnDelete";
-    const [current, wanted] = ["currentRevision", "updateRevision"].map((one) => textAt(workload, "status", one));
+    const [current, wanted] = ["currentRevision", "updateRevision"].map((field) => textAt(workload, "status", field));
     if (updated >= desired || (!isOnDelete && partition === 0) || (wanted !== "" && current === wanted)) return [];
     const object = nameOf(workload);
     return [
@@ -129,7 +129,7 @@ const held: Cause = {
 };
 
 /** This is often intended, as for a GPU driver without GPU nodes, so it is reported only to a person who asks about it. */
-const nowhere: Cause = {
+const withoutNodes: Cause = {
   slug: "daemonset-without-nodes",
   layer: "rollout",
   isRisk: true,
@@ -140,13 +140,13 @@ const nowhere: Cause = {
     const workload = target?.kind === "DaemonSet" ? get(target) : undefined;
     if (workload === undefined || at(workload, "status", "observedGeneration") === undefined) return [];
     if (workloadState(workload).desired > 0 || numberAt(workload, 0, "status", "numberMisscheduled") > 0) return [];
-    const [object, asked] = [nameOf(workload), nodeRequirementsText(at(workload, "spec", "template", "spec"))];
+    const [object, requirements] = [nameOf(workload), nodeRequirementsText(at(workload, "spec", "template", "spec"))];
     return [
       {
         object,
         since: null,
         harmed: [object],
-        message: `${object.name} runs on no node: ${asked === "" ? "it tolerates the taints of none" : `none that it tolerates has ${asked}`}`,
+        message: `${object.name} runs on no node: ${requirements === "" ? "it tolerates the taints of none" : `none that it tolerates has ${requirements}`}`,
         evidence: [{ message: "It wants no pods.", weight: 55 }],
         next: [{ kind: "edit", message: "Compare its nodeSelector and tolerations with the nodes." }],
       },
@@ -154,4 +154,4 @@ const nowhere: Cause = {
   },
 };
 
-export const rolloutCauses: readonly Cause[] = [late, paused, held, misplaced, nowhere];
+export const rolloutCauses: readonly Cause[] = [late, paused, updateHeld, misplaced, withoutNodes];

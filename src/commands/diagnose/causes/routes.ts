@@ -15,10 +15,12 @@ function checkSubset(snapshot: Snapshot, service: ObjectName, name: string): str
   const rules = snapshot
     .all("DestinationRule")
     .filter((rule) =>
-      serviceOfHost(rule, textAt(rule, "spec", "host")).some((one) => objectKey(one) === objectKey(service)),
+      serviceOfHost(rule, textAt(rule, "spec", "host")).some((host) => objectKey(host) === objectKey(service)),
     );
   if (rules.length === 0) return null;
-  const subset = rules.flatMap((rule) => listAt(rule, "spec", "subsets")).find((one) => textAt(one, "name") === name);
+  const subset = rules
+    .flatMap((rule) => listAt(rule, "spec", "subsets"))
+    .find((entry) => textAt(entry, "name") === name);
   if (subset === undefined) return "no DestinationRule defines";
   const found = snapshot.get(service);
   const pods = found === undefined || !snapshot.isListed("Pod", service.namespace) ? [] : podsBehind(snapshot, found);
@@ -27,17 +29,17 @@ function checkSubset(snapshot: Snapshot, service: ObjectName, name: string): str
   return isEmpty ? "has no pods" : null;
 }
 
-function missingIn(snapshot: Snapshot, route: KubeObject): string | undefined {
+function findMissingTarget(snapshot: Snapshot, route: KubeObject): string | undefined {
   const gateways = dependenciesOf(route).filter(({ kind }) => kind === "Gateway");
   const [gateway] = gateways.every(snapshot.isAbsent) ? gateways : [];
   if (gateway !== undefined) return `belongs to the Gateway ${gateway.namespace}/${gateway.name}, which does not exist`;
   return routeBackendRefs(route).flatMap(({ port, subset, ...service }) => {
     if (snapshot.isAbsent(service)) return `leads to the service ${service.name}, which does not exist`;
-    const unfit = subset === "" ? null : checkSubset(snapshot, service, subset);
-    if (unfit !== null) return `leads to the subset ${subset} of ${service.name}, which ${unfit}`;
-    const ports = listAt(snapshot.get(service), "spec", "ports").map((one) => at(one, "port"));
-    const isThere = port === undefined || ports.length === 0 || ports.includes(port);
-    return isThere ? [] : `leads to port ${port} of ${service.name}, which has only ${ports.join(", ")}`;
+    const subsetProblem = subset === "" ? null : checkSubset(snapshot, service, subset);
+    if (subsetProblem !== null) return `leads to the subset ${subset} of ${service.name}, which ${subsetProblem}`;
+    const ports = listAt(snapshot.get(service), "spec", "ports").map((entry) => at(entry, "port"));
+    const hasPort = port === undefined || ports.length === 0 || ports.includes(port);
+    return hasPort ? [] : `leads to port ${port} of ${service.name}, which has only ${ports.join(", ")}`;
   })[0];
 }
 
@@ -51,7 +53,7 @@ export const routeTargetMissing: Cause = {
   fix: "Correct the route, or create what it names.",
   find: (snapshot) =>
     snapshot.custom.filter(isRoute).flatMap((route) => {
-      const missing = failuresOf(route).length > 0 ? undefined : missingIn(snapshot, route);
+      const missing = failuresOf(route).length > 0 ? undefined : findMissingTarget(snapshot, route);
       if (missing === undefined) return [];
       const on = nameOf(route);
       return [

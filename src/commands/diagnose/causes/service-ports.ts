@@ -12,20 +12,20 @@ import { isReady } from "../release.ts";
 import type { Snapshot } from "../snapshot.ts";
 import { ingressBackends } from "./ingress.ts";
 
-/** `SERVICE PORT` for each port, by number or name, that an ingress, a route or a caller uses. */
+/** Returns a key `SERVICE PORT` for each port, by number or name, that an ingress, a route or a caller uses. */
 const usedPorts = memoizeWeak(
   (snapshot: Snapshot): ReadonlySet<string> =>
     new Set([
       ...snapshot
         .all("Ingress")
-        .flatMap((one) =>
-          ingressBackends(one).map(
-            ({ service, port }) => `${objectKey({ ...nameOf(one), kind: "Service", name: service })} ${port}`,
+        .flatMap((ingress) =>
+          ingressBackends(ingress).map(
+            ({ service, port }) => `${objectKey({ ...nameOf(ingress), kind: "Service", name: service })} ${port}`,
           ),
         ),
       ...snapshot.custom
         .filter(isRoute)
-        .flatMap((one) => routeBackendRefs(one).map((to) => `${objectKey(to)} ${to.port}`)),
+        .flatMap((route) => routeBackendRefs(route).map((to) => `${objectKey(to)} ${to.port}`)),
       ...callsOf(snapshot).map(({ service, port }) => `${objectKey(service)} ${port}`),
     ]),
 );
@@ -64,14 +64,14 @@ const missingPort: Cause = {
       const names = new Set(pods.flatMap(portsIn).map((port) => textAt(port, "name")));
       const [wrong] = unmatchedPorts(snapshot, service, (port) => ![...names, ""].includes(textAt(port, "targetPort")));
       if (wrong === undefined) return [];
-      const there = [...names].filter((one) => one !== "");
+      const portNames = [...names].filter((portName) => portName !== "");
       return [
         {
           ...onService(snapshot, service, pod),
           message: `The service ${name} leads to the port “${textAt(wrong, "targetPort")}”, which no container has`,
           evidence: [
             {
-              message: there.length === 0 ? "The containers name no port." : `They have: ${there.join(", ")}.`,
+              message: portNames.length === 0 ? "The containers name no port." : `They have: ${portNames.join(", ")}.`,
               weight: 90,
             },
           ],
@@ -88,43 +88,42 @@ const declaredPorts = (pod: KubeObject): readonly number[] =>
 const mayListen = (pod: KubeObject, port: number): boolean =>
   new RegExp(`(?<![\\d.])${port}(?![\\d.])`).test(
     JSON.stringify(
-      listContainers(pod.spec, "app-first").map((one) => [
-        listAt(one, "ports").map((declared) => at(declared, "containerPort")),
-        listAt(one, "env").map((variable) => textAt(variable, "value").replace(/[a-z][\w.-]*:\d+/g, "")),
-        ...["command", "args"].map((field) => at(one, field)),
+      listContainers(pod.spec, "app-first").map((container) => [
+        listAt(container, "ports").map((declared) => at(declared, "containerPort")),
+        listAt(container, "env").map((variable) => textAt(variable, "value").replace(/[a-z][\w.-]*:\d+/g, "")),
+        ...["command", "args"].map((field) => at(container, field)),
         ...["readiness", "liveness", "startup"].flatMap((probe) =>
-          ["httpGet", "tcpSocket", "grpc"].map((how) => at(one, `${probe}Probe`, how, "port")),
+          ["httpGet", "tcpSocket", "grpc"].map((handler) => at(container, `${probe}Probe`, handler, "port")),
         ),
       ]),
     ),
   );
 
-const sidePort = /metric|prom|health|admin|debug|status|stats|monitor|manage|telemetry|jmx|pprof|probe/;
+const monitoringPort = /metric|prom|health|admin|debug|status|stats|monitor|manage|telemetry|jmx|pprof|probe/;
 
-/**
- * `isSure` means that each container declares a port that is not for monitoring, so its author does declare the ports
- * that it serves.
- */
+/** `isSure` means that the main container declares a port that is not for monitoring, so its author does declare its ports. */
 const undeclared =
   (isSure: boolean): Cause["find"] =>
   (snapshot) =>
     withPods(snapshot).flatMap(({ service, pods, pod, name }) => {
       const declared = declaredPorts(pod);
       const isWrong = (port: Json) =>
-        textAt(port, "targetPort") === "" && !pods.some((one) => mayListen(one, targetPort(one, port).number));
-      const wanted =
+        textAt(port, "targetPort") === "" &&
+        !pods.some((backend) => mayListen(backend, targetPort(backend, port).number));
+      const undeclaredPorts =
         declared.length === 0
           ? []
           : unmatchedPorts(snapshot, service, isWrong).map((port) => targetPort(pod, port).number);
       const [main] = listAt(pod, "spec", "containers");
-      const isDeclaring = listAt(main, "ports").some((port) => !sidePort.test(textAt(port, "name")));
+      const isDeclaring = listAt(main, "ports").some((port) => !monitoringPort.test(textAt(port, "name")));
       // Callers of a headless service choose the port themselves.
-      if (wanted.length === 0 || (isDeclaring && textAt(service, "spec", "clusterIP") !== "None") !== isSure) return [];
+      if (undeclaredPorts.length === 0 || (isDeclaring && textAt(service, "spec", "clusterIP") !== "None") !== isSure)
+        return [];
       const probed = at(main, "readinessProbe") !== undefined && isReady(pod);
       return [
         {
           ...onService(snapshot, service, pod),
-          message: `The service ${name} leads to port ${wanted.join(", ")}, and the containers declare ${declared.join(", ")}`,
+          message: `The service ${name} leads to port ${undeclaredPorts.join(", ")}, and the containers declare ${declared.join(", ")}`,
           evidence: [
             { message: "No port, probe, argument or variable of theirs names it.", weight: isSure ? 65 : 50 },
             ...(isSure && probed ? [{ message: "Their readiness probe passes without it.", weight: 10 }] : []),
@@ -176,7 +175,7 @@ const otherProtocol: Cause = {
       const targets = listAt(service, "spec", "ports").map((port) => targetPort(pod, port));
       const protocolsOf = (number: number) =>
         portsIn(pod)
-          .filter((one) => at(one, "containerPort") === number)
+          .filter((entry) => at(entry, "containerPort") === number)
           .map(portProtocol);
       // A service may offer both protocols where the container declares one.
       const wrong = targets.find(
@@ -197,7 +196,7 @@ const otherProtocol: Cause = {
     }),
 };
 
-const strangers: Cause = {
+const selectsTooMuch: Cause = {
   slug: "service-selects-too-much",
   layer: "network",
   comesFrom: [],
@@ -208,10 +207,10 @@ const strangers: Cause = {
   find: (snapshot) =>
     withPods(snapshot).flatMap(({ service, pods, name }) => {
       // Kubernetes leaves out the pods that lack a named port.
-      const [port] = listAt(service, "spec", "ports").filter((one) => textAt(one, "targetPort") === "");
+      const [port] = listAt(service, "spec", "ports").filter((entry) => textAt(entry, "targetPort") === "");
       if (port === undefined || textAt(service, "spec", "clusterIP") === "None") return [];
       const serves = (pod: KubeObject) =>
-        listAt(service, "spec", "ports").some((one) => mayListen(pod, targetPort(pod, one).number));
+        listAt(service, "spec", "ports").some((entry) => mayListen(pod, targetPort(pod, entry).number));
       const right = pods.find((pod) => declaredPorts(pod).includes(targetPort(pod, port).number));
       const wrong =
         right &&
@@ -234,4 +233,4 @@ const strangers: Cause = {
     }),
 };
 
-export const servicePorts: readonly Cause[] = [missingPort, otherPort, unconfirmedPort, otherProtocol, strangers];
+export const servicePorts: readonly Cause[] = [missingPort, otherPort, unconfirmedPort, otherProtocol, selectsTooMuch];

@@ -1,4 +1,4 @@
-// Finds services whose selector matches no pod. One without a selector, or for a workload scaled to 0, is healthy.
+// Finds services whose selector matches no pod. A service without a selector, or for a workload scaled to 0, is healthy.
 import { mapAt, numberAt } from "../../../core/json/json.ts";
 import { endpointsChangedAt, namespaceWorkloads, serviceEndpoints } from "../backends.ts";
 import type { Cause } from "../cause.ts";
@@ -20,11 +20,11 @@ export const serviceSelectsNothing: Cause = {
       const selector = mapAt(service, "spec", "selector");
       const isEmpty = Object.keys(selector).length > 0 && serviceEndpoints(snapshot, service)?.length === 0;
       const workloads = isEmpty ? namespaceWorkloads(snapshot, service) : [];
-      if (!isEmpty || workloads.some((one) => selects(service, templateLabels(one)))) return [];
-      const meant = guessIntendedWorkload(snapshot, service, workloads);
-      if (meant === undefined || numberAt(meant.workload, 1, "spec", "replicas") === 0) return [];
-      const { workload, before } = meant;
-      const since = meant.since ?? endpointsChangedAt(snapshot, service);
+      if (!isEmpty || workloads.some((candidate) => selects(service, templateLabels(candidate)))) return [];
+      const intended = guessIntendedWorkload(snapshot, service, workloads);
+      if (intended === undefined || numberAt(intended.workload, 1, "spec", "replicas") === 0) return [];
+      const { workload, before } = intended;
+      const since = intended.since ?? endpointsChangedAt(snapshot, service);
       const labels = templateLabels(workload);
       const differing = Object.entries(selector).filter(([key, value]) => labels[key] !== value);
       const wants = differing.map(([key, value]) => `${key}=${value}`).join(", ");
@@ -33,7 +33,7 @@ export const serviceSelectsNothing: Cause = {
         spec: { selector: Object.fromEntries(differing.map(([key]) => [key, labels[key] ?? null])) },
       });
       const { namespace, name } = nameOf(service);
-      const back: readonly Next[] =
+      const rollbackSteps: readonly Next[] =
         before === null
           ? []
           : [
@@ -58,7 +58,7 @@ export const serviceSelectsNothing: Cause = {
               : [{ message: `Release ${before} still had them.`, weight: 20 }]),
           ],
           next: [
-            ...back,
+            ...rollbackSteps,
             {
               kind: "edit",
               message: `${before === null ? "Let" : "Or let"} the service look for the pods' labels:`,

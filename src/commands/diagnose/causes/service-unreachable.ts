@@ -54,16 +54,16 @@ const noBalancer: Cause = {
     snapshot.all("Service").flatMap((service) => {
       const isPending = listAt(service, "status", "loadBalancer", "ingress").length === 0;
       if (textAt(service, "spec", "type") !== "LoadBalancer" || !isPending) return [];
-      const [told, ...before] = snapshot
+      const [event, ...earlier] = snapshot
         .events(nameOf(service))
         .filter(({ reason }) => reason === "SyncLoadBalancerFailed");
-      if (told === undefined) return [];
+      if (event === undefined) return [];
       const [pod] = podsBehind(snapshot, service);
-      const reported = textAt(told, "message").replace(
+      const reported = textAt(event, "message").replace(
         /^Error syncing load balancer: (?:failed to ensure load balancer: )?/,
         "",
       );
-      const first = before.at(-1) ?? told;
+      const first = earlier.at(-1) ?? event;
       return [
         {
           object: nameOf(service),
@@ -77,7 +77,7 @@ const noBalancer: Cause = {
     }),
 };
 
-/** `isNeeded`: an ingress or a route leads to it, or it was asked about. Any other may be left over, or wait for a release. */
+/** `isNeeded` means that the service is the target, or an ingress or route leads to it. Others may be unused or await a release. */
 const unserved =
   (isNeeded: boolean): Cause["find"] =>
   (snapshot) =>
@@ -86,8 +86,8 @@ const unserved =
       const on = nameOf(service);
       const [entrance] = findEntrances(snapshot, service);
       const selector = Object.entries(mapAt(service, "spec", "selector")).map(([key, value]) => `${key}=${value}`);
-      const isAsked = snapshot.target !== null && objectKey(snapshot.target) === objectKey(on);
-      if ((entrance !== undefined || isAsked) !== isNeeded) return [];
+      const isTarget = snapshot.target !== null && objectKey(snapshot.target) === objectKey(on);
+      if ((entrance !== undefined || isTarget) !== isNeeded) return [];
       const [alias] = aliasedService(service);
       const why =
         alias !== undefined
@@ -107,7 +107,7 @@ const unserved =
       ];
     });
 
-const nobodyBehind: Cause = {
+const withoutEndpoints: Cause = {
   slug: "service-without-endpoints",
   layer: "network",
   comesFrom: [],
@@ -127,4 +127,4 @@ const leftOver: Cause = {
   find: unserved(false),
 };
 
-export const unreachableServices: readonly Cause[] = [noBalancer, noneReady, nobodyBehind, leftOver];
+export const unreachableServices: readonly Cause[] = [noBalancer, noneReady, withoutEndpoints, leftOver];

@@ -11,10 +11,10 @@ import { formatPodCount, groupPodsBySymptom, namedIn, onWorkload, problemSince }
 import { releaseBehind } from "../release.ts";
 import type { Snapshot } from "../snapshot.ts";
 
-/** Parser errors. A file that is only named next to a connection error is not the cause. */
+/** Matches parser errors. A file that is only named next to a connection error is not the cause. */
 const unreadable =
   /pars(?:e|ing)|syntax|unmarshal|decod|unexpected|did not find|mapping values|\bline:? \d+|:\d+(?::\d+)?(?:\D|$)|unknown (?:directive|field|key|option|section)|(?:invalid|malformed) (?:config|json|yaml|toml|value|character)/i;
-const elsewhere = /dial |connect|timed? ?out|refused|no such host/i;
+const connectionError = /dial |connect|timed? ?out|refused|no such host/i;
 
 export const settingsInvalid: Cause = {
   slug: "settings-invalid",
@@ -28,17 +28,17 @@ export const settingsInvalid: Cause = {
       .map((group) => {
         const { object, file, why } = group.sign;
         const settings = snapshot.get(object);
-        const what = `${object.kind} ${object.name}`;
+        const title = `${object.kind} ${object.name}`;
         return {
           ...onWorkload(group),
           object,
-          // The file is named already.
-          message: `${formatPodCount(snapshot, group)} can't read ${file} of the ${what}: ${why.replace(/^\/\S+:\s+/, "")}`,
+          // The path is cut from the reason, because the message already names the file.
+          message: `${formatPodCount(snapshot, group)} can't read ${file} of the ${title}: ${why.replace(/^\/\S+:\s+/, "")}`,
           evidence: [
             { message: `${logPreface}${why}`, weight: 75, isInSummary: true },
             ...(settings === undefined ? [] : recentChangeEvidence(settings, group.since)),
           ],
-          next: [{ kind: "edit", message: `Correct ${file} in the ${what}, then restart the workload.` }],
+          next: [{ kind: "edit", message: `Correct ${file} in the ${title}, then restart the workload.` }],
         };
       }),
 };
@@ -48,7 +48,7 @@ function findSymptom(snapshot: Snapshot, pod: KubeObject) {
   for (const container of containersOf(pod)) {
     if (findTrouble(snapshot, pod, container) !== "crash") continue;
     const why = findExitReason(snapshot.log(pod, container.name));
-    const found = unreadable.test(why) && !elsewhere.test(why) ? findNamedFile(pod, container, why) : null;
+    const found = unreadable.test(why) && !connectionError.test(why) ? findNamedFile(pod, container, why) : null;
     if (found === null) continue;
     const since = problemSince(snapshot, pod, ["BackOff"]) ?? container.end?.startedAt ?? null;
     return { key: `${found.object.kind} ${found.object.name}`, since, why, ...found };
@@ -64,7 +64,7 @@ function findNamedFile(
 ): { object: ObjectName; file: string } | null {
   for (const mount of listAt(spec, "volumeMounts")) {
     const [path, name] = [textAt(mount, "mountPath").replace(/\/$/, ""), textAt(mount, "name")];
-    const volume = listAt(pod, "spec", "volumes").find((one) => textAt(one, "name") === name);
+    const volume = listAt(pod, "spec", "volumes").find((entry) => textAt(entry, "name") === name);
     const [map, secret] = [textAt(volume, "configMap", "name"), textAt(volume, "secret", "secretName")];
     const file = text
       .split(/[\s"'`(),=]+/)

@@ -13,7 +13,7 @@ import { isReady } from "../release.ts";
 /** Says which container of a pod is not ready, and in which state it is. */
 function stateText(pod: KubeObject): string {
   const { name } = nameOf(pod);
-  const container = containersOf(pod).find((one) => !one.isReady);
+  const container = containersOf(pod).find((entry) => !entry.isReady);
   if (textAt(pod, "spec", "nodeName") === "") return `${name} has no node.`;
   if (container === undefined) return `${name} on node ${textAt(pod, "spec", "nodeName")} is not ready.`;
   const state = container.state === "running" ? "runs and is not ready" : `is ${container.waits || container.state}`;

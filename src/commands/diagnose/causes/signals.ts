@@ -6,8 +6,8 @@ import type { Snapshot } from "../snapshot.ts";
 
 const weights = { alert: 35, symptom: 45 } as const;
 
-const signalCause = (kind: keyof typeof weights, words: Pick<Cause, "slug" | "means" | "shownBy" | "fix">): Cause => ({
-  ...words,
+const signalCause = (kind: keyof typeof weights, docs: Pick<Cause, "slug" | "means" | "shownBy" | "fix">): Cause => ({
+  ...docs,
   layer: "signal",
   find: (snapshot) =>
     snapshot.signals
@@ -37,7 +37,7 @@ const silenceStep = (on: ObjectName, matchers: string): Next => ({
 /** Alerts name a service more often than the workload behind it, which is what people ask about. */
 function backingWorkloads({ target, dependents }: Snapshot, object: ObjectName): readonly ObjectName[] {
   if (target === null || object.kind !== "Service") return [];
-  return dependents(target).some((one) => objectKey(one) === objectKey(object)) ? [target] : [];
+  return dependents(target).some((dependent) => objectKey(dependent) === objectKey(object)) ? [target] : [];
 }
 
 /** A signal that names no object is attributed to the target. */

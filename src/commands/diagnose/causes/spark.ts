@@ -21,11 +21,11 @@ const problems = memoizeWeak((snapshot: Snapshot) =>
 );
 
 /** Each layer comes before that of the general cause for the same pods, because these causes know the fix for Spark. */
-const sparkCause = (words: Omit<Cause, "find">): Cause => ({
-  ...words,
+const sparkCause = (docs: Omit<Cause, "find">): Cause => ({
+  ...docs,
   find: (snapshot) =>
     problems(snapshot)
-      .filter(({ slug }) => slug === words.slug)
+      .filter(({ slug }) => slug === docs.slug)
       .map(({ app, pods, message, evidence, next }) => {
         const schedule = scheduleName(app) === "" ? [] : [namedIn(app, "ScheduledSparkApplication", scheduleName(app))];
         const since =
@@ -71,13 +71,15 @@ const invalidSchedule: Cause = {
   find: (snapshot) =>
     snapshot
       .all("ScheduledSparkApplication")
-      .filter((one) => textAt(one, "status", "scheduleState") === "FailedValidation" && !isSuspended(one))
-      .map((one) => ({
-        object: nameOf(one),
-        harmed: [nameOf(one)],
+      .filter(
+        (schedule) => textAt(schedule, "status", "scheduleState") === "FailedValidation" && !isSuspended(schedule),
+      )
+      .map((schedule) => ({
+        object: nameOf(schedule),
+        harmed: [nameOf(schedule)],
         since: null,
         message: "The Spark Operator refuses the schedule",
-        evidence: [{ message: brief(textAt(one, "status", "reason"), 300), weight: 90 }],
+        evidence: [{ message: brief(textAt(schedule, "status", "reason"), 300), weight: 90 }],
         next: [
           {
             kind: "edit",

@@ -16,7 +16,7 @@ import type { Snapshot } from "../snapshot.ts";
 const isOrdered = (set: KubeObject): boolean => textAt(set, "spec", "podManagementPolicy") !== "Parallel";
 const podOrdinal = (pod: KubeObject): number => Number(/-(\d+)$/.exec(nameOf(pod).name)?.[1] ?? 0);
 
-/** The pod that all others wait for; undefined where none does. */
+/** Returns the pod that all others wait for, or undefined if there is none. */
 function findBlockingPod(snapshot: Snapshot, set: KubeObject): KubeObject | undefined {
   if (!isOrdered(set)) return undefined;
   const broken = snapshot.pods(set).filter((pod) => isWanted(pod) && !isReady(pod));
@@ -33,7 +33,7 @@ const brokenSince = (pod: KubeObject): number | null => {
 
 const podRevision = (pod: KubeObject): string => String(labelsOf(pod)["controller-revision-hash"] ?? "");
 
-const running = pickTemplateFields(
+const runtimeFields = pickTemplateFields(
   ["nodeSelector", "affinity"],
   ["image", "command", "args", "env", "envFrom", "resources"],
 );
@@ -43,10 +43,13 @@ const restartedAt = (template: Json | undefined): string =>
 /** After a plain restart, the pod's replacement would fail in the same way. */
 function isOnlyRestarted(set: KubeObject, pod: KubeObject): boolean {
   const template = mapAt(set, "spec", "template");
-  return restartedAt(template) !== restartedAt(pod) && canonicalJson(running(template)) === canonicalJson(running(pod));
+  return (
+    restartedAt(template) !== restartedAt(pod) &&
+    canonicalJson(runtimeFields(template)) === canonicalJson(runtimeFields(pod))
+  );
 }
 
-/** https://github.com/kubernetes/kubernetes/issues/67250 */
+/** This is a known limit of Kubernetes: https://github.com/kubernetes/kubernetes/issues/67250 */
 const blocksUpdate: Cause = {
   slug: "broken-pod-blocks-update",
   layer: "configuration",
@@ -126,13 +129,13 @@ const missingService: Cause = {
             { message: `The StatefulSet names the service ${name}, and there is none.`, weight: 45 },
             ...(failedLookup === undefined ? [] : [{ message: brief(failedLookup.trim(), 300), weight: 45 }]),
           ],
-          next: [{ kind: "edit", message: "Create it:", paste: headlessServiceName(set, name) }],
+          next: [{ kind: "edit", message: "Create it:", paste: headlessServiceYaml(set, name) }],
         },
       ];
     }),
 };
 
-function headlessServiceName(set: KubeObject, name: string): string {
+function headlessServiceYaml(set: KubeObject, name: string): string {
   const labels = at(set, "spec", "selector", "matchLabels") ?? {};
   const { namespace } = nameOf(set);
   return [

@@ -7,7 +7,7 @@ import { nameOf } from "../named.ts";
 import { groupPodsBySymptom, onWorkload } from "../pod-groups.ts";
 import type { Snapshot } from "../snapshot.ts";
 
-/** The deletion timestamp is when the grace period ends; the kubelet then needs moments. */
+/** The deletion timestamp is the end of the grace period. The kubelet needs a little more time after it. */
 const slackMs = 60_000;
 
 function findSymptom(snapshot: Snapshot, pod: KubeObject) {
@@ -30,22 +30,22 @@ export const terminating: Cause = {
       const [pod = group.workload] = group.pods;
       const { namespace, name } = nameOf(pod);
       const node = textAt(pod, "spec", "nodeName");
-      const held = finalizers.length > 0;
+      const hasFinalizers = finalizers.length > 0;
       const failed = snapshot.events(nameOf(pod)).find(({ reason }) => reason === "FailedKillPod");
-      const silent =
+      const kubeletProblem =
         failed === undefined ? `no word from ${node || "the kubelet"}` : `the kubelet of ${node} fails to stop it`;
-      // A Deployment starts the successor at once, a StatefulSet only when the pod is gone.
+      // A Deployment starts the replacement at once. A StatefulSet starts it only when the pod is gone.
       const blocks = textAt(group.workload, "kind") === "StatefulSet";
       return {
         ...onWorkload(group),
-        message: `${group.pods.length === 1 ? name : `${group.pods.length} pods`} can't end: ${held ? `held by the finalizer ${finalizers.join(", ")}` : silent}`,
+        message: `${group.pods.length === 1 ? name : `${group.pods.length} pods`} can't end: ${hasFinalizers ? `held by the finalizer ${finalizers.join(", ")}` : kubeletProblem}`,
         evidence: [
-          { message: "The grace period is over, and the pod is still there.", weight: held ? 70 : 55 },
+          { message: "The grace period is over, and the pod is still there.", weight: hasFinalizers ? 70 : 55 },
           ...(failed === undefined ? [] : [{ message: textAt(failed, "message"), weight: 25 }]),
           ...(blocks ? [{ message: "A StatefulSet starts no successor before it is gone.", weight: 25 }] : []),
         ],
         next: [
-          held
+          hasFinalizers
             ? {
                 kind: "edit",
                 message:

@@ -1,5 +1,5 @@
 // Finds containers that are throttled at their CPU limit.
-// Many healthy ones are, so it counts as a cause only if something is slow at the same time.
+// Many healthy containers are throttled, so it counts as a cause only if something is slow at the same time.
 import { textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import type { SignalResult } from "../../../core/ports/signals.ts";
@@ -17,7 +17,7 @@ const nearMs = 10 * minuteMs;
 const timedOut = /deadline exceeded|Client\.Timeout|timed out/;
 
 const throttled: Cause = {
-  // Before `container`, so that it explains the probes that fail.
+  // Its layer comes before `container`, so that it explains the probes that fail.
   slug: "cpu-throttled",
   layer: "configuration",
   means: "A container waits at its CPU limit so often that its requests are slow or its probes time out.",
@@ -39,12 +39,12 @@ const tight: Cause = {
 function findings(snapshot: Snapshot): readonly Omit<Finding, "cause">[] {
   return snapshot.signals.flatMap((signal) => {
     const named = signal.kind === "throttling" ? (signal.on ?? snapshot.target) : null;
-    const asked = named === null ? undefined : snapshot.get(named);
-    if (asked === undefined) return [];
-    const pods = (asked.kind === "Pod" ? [asked] : snapshot.pods(asked)).filter(isWanted);
+    const object = named === null ? undefined : snapshot.get(named);
+    if (object === undefined) return [];
+    const pods = (object.kind === "Pod" ? [object] : snapshot.pods(object)).filter(isWanted);
     const late = pods.filter((pod) => missesProbes(snapshot, pod, signal));
-    const slow = snapshot.signals.find((one) => one.isSlow === true && beganTogether(one, signal));
-    const on = nameOf(asked);
+    const slow = snapshot.signals.find((other) => other.isSlow === true && beganTogether(other, signal));
+    const on = nameOf(object);
     return [
       {
         object: on,
@@ -58,7 +58,7 @@ function findings(snapshot: Snapshot): readonly Omit<Finding, "cause">[] {
         ],
         next: [
           { kind: "run", label: "Plot", verb: "metrics throttled", on },
-          raiseLimitStep(snapshot.workload(asked), pods, signal.container ?? ""),
+          raiseLimitStep(snapshot.workload(object), pods, signal.container ?? ""),
         ],
       },
     ];
@@ -70,7 +70,7 @@ const beganTogether = ({ since: a }: SignalResult, { since: b }: SignalResult): 
 
 /** A container that runs out of memory or ends by itself has another cause, whatever its probes say. */
 function missesProbes(snapshot: Snapshot, pod: KubeObject, { container: name }: SignalResult): boolean {
-  const container = containersOf(pod).find((one) => one.name === name);
+  const container = containersOf(pod).find((entry) => entry.name === name);
   if (container === undefined || (container.isReady && !isFailing(container, snapshot.at))) return false;
   const { end } = container;
   if (end !== null && (end.reason === "OOMKilled" || ![0, 137, 143].includes(end.exitCode))) return false;
@@ -83,12 +83,12 @@ function missesProbes(snapshot: Snapshot, pod: KubeObject, { container: name }: 
 
 function raiseLimitStep(workload: KubeObject, pods: readonly KubeObject[], container: string): Next {
   const { kind, namespace, name } = nameOf(workload);
-  const resources = pods.flatMap(containersOf).find((one) => one.name === container)?.resources;
+  const resources = pods.flatMap(containersOf).find((entry) => entry.name === container)?.resources;
   const limit = parseQuantity(textAt(resources, "limits", "cpu"));
   if (limit === null || !["Deployment", "StatefulSet", "DaemonSet"].includes(kind))
     return { kind: "edit", message: `Raise resources.limits.cpu of container ${container}.` };
-  const what = `${kind.toLowerCase()}/${name} --namespace ${namespace} --containers ${container}`;
-  const paste = `kubectl set resources ${what} --limits cpu=${Math.round(limit * 2_000)}m`;
+  const target = `${kind.toLowerCase()}/${name} --namespace ${namespace} --containers ${container}`;
+  const paste = `kubectl set resources ${target} --limits cpu=${Math.round(limit * 2_000)}m`;
   return { kind: "edit", message: "To double its CPU limit:", paste };
 }
 

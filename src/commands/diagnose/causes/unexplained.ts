@@ -13,8 +13,8 @@ import { nameOf, objectKey } from "../named.ts";
 import { formatPodCount, groupPodsBySymptom, onWorkload } from "../pod-groups.ts";
 import type { Snapshot } from "../snapshot.ts";
 
-/** These have causes of their own for too few pods, or pods that are not meant to become ready. */
-const speakForPods = [
+/** These kinds have their own causes for too few pods, or their pods are not meant to become ready. */
+const coveredKinds = [
   "Deployment",
   "StatefulSet",
   "DaemonSet",
@@ -25,15 +25,15 @@ const speakForPods = [
 ];
 
 /** It is unknown what the pod waits for, so it gets more time than a pod with a known cause. */
-const patienceMs = 10 * minuteMs;
+const maxWaitMs = 10 * minuteMs;
 
-function isUnspokenFor(snapshot: Snapshot, pod: KubeObject): boolean {
-  // The checks of Spark know how long a run may wait.
+function isUncovered(snapshot: Snapshot, pod: KubeObject): boolean {
+  // The Spark causes decide how long a run may wait.
   if (labelsOf(pod)[appLabel] !== undefined) return false;
   if (snapshot.target !== null && objectKey(snapshot.target) === objectKey(nameOf(pod))) return true;
   const owner = textAt(pod, "metadata", "ownerReferences", 0, "kind");
   const isRun = textAt(pod, "spec", "restartPolicy") === "Never" && textAt(pod, "status", "phase") === "Running";
-  return !isRun && !speakForPods.includes(owner) && !speakForPods.includes(nameOf(snapshot.workload(pod)).kind);
+  return !isRun && !coveredKinds.includes(owner) && !coveredKinds.includes(nameOf(snapshot.workload(pod)).kind);
 }
 
 const podNotReady: Cause = {
@@ -46,8 +46,8 @@ const podNotReady: Cause = {
   find: (snapshot) =>
     groupPodsBySymptom(snapshot, (pod) => {
       const isUnready = isWanted(pod) && textAt(pod, "status", "phase") !== "Failed" && !isTrue(pod, "Ready");
-      const isLasting = snapshot.at - (changedAt(pod, "Ready") ?? podStartTime(pod) ?? 0) > patienceMs;
-      return isUnready && isLasting && !isStarting(snapshot, pod) && !isPlaceholder(pod) && isUnspokenFor(snapshot, pod)
+      const isLasting = snapshot.at - (changedAt(pod, "Ready") ?? podStartTime(pod) ?? 0) > maxWaitMs;
+      return isUnready && isLasting && !isStarting(snapshot, pod) && !isPlaceholder(pod) && isUncovered(snapshot, pod)
         ? { key: "", since: null }
         : null;
     }).map((group) => ({

@@ -25,23 +25,28 @@ export const unschedulable: readonly Cause[] = barriers.map((barrier) => ({
   find: (snapshot) =>
     groupPodsBySymptom(snapshot, (pod) => {
       const found = findUnscheduled(snapshot, pod);
-      return found !== null && barriers.find((one) => isBehind(one, found)) === barrier ? found : null;
+      return found !== null && barriers.find((candidate) => matchesBarrier(candidate, found)) === barrier
+        ? found
+        : null;
     }).map((group) => buildFinding(snapshot, barrier, group)),
 }));
 
-const isBehind = ({ obstacle, resource }: Barrier, found: UnscheduledPod): boolean =>
+const matchesBarrier = ({ obstacle, resource }: Barrier, found: UnscheduledPod): boolean =>
   (obstacle === null || obstacle === found.obstacle) &&
   (resource === undefined || resource === shortResource(found.exclusion));
 
-const placing = ["nodeSelector", "affinity", "tolerations", "topologySpreadConstraints", "runtimeClassName"];
+const placementFields = ["nodeSelector", "affinity", "tolerations", "topologySpreadConstraints", "runtimeClassName"];
 
-/** The template fields that a release must have changed to be the reason for an obstacle. */
+/** Returns the template fields that a release must have changed to be the reason for an obstacle. */
 function dependsOn(obstacle: Obstacle): DependsOn | undefined {
   if (obstacle === "other") return undefined;
-  if (obstacle === "room") return pickTemplateFields([...placing, "resources", "priorityClassName"], ["resources"]);
-  if (obstacle === "port") return pickTemplateFields([...placing, "hostNetwork"], ["ports"]);
+  if (obstacle === "room")
+    return pickTemplateFields([...placementFields, "resources", "priorityClassName"], ["resources"]);
+  if (obstacle === "port") return pickTemplateFields([...placementFields, "hostNetwork"], ["ports"]);
   return pickTemplateFields(
-    ["attachments", "place", "claim", "exclusive"].includes(obstacle) ? [...placing, "volumes"] : placing,
+    ["attachments", "place", "claim", "exclusive"].includes(obstacle)
+      ? [...placementFields, "volumes"]
+      : placementFields,
   );
 }
 
@@ -52,12 +57,12 @@ function autoscalerEvidence(
 ): { evidence: readonly Evidence[]; next: readonly Next[] } {
   const event = autoscalerEvent(snapshot, pod);
   if (event === undefined) return { evidence: [], next: [] };
-  const who = eventReporter(event) || "The node autoscaler";
+  const reporter = eventReporter(event) || "The node autoscaler";
   const message = ordersNode(event)
-    ? `${who} has ordered a node, and it has not come. See the cloud's quotas and capacity, and its log.`
-    : `${who} adds no node. Lift the limit that it names, or change the pods to fit its node groups.`;
+    ? `${reporter} has ordered a node, and it has not come. See the cloud's quotas and capacity, and its log.`
+    : `${reporter} adds no node. Lift the limit that it names, or change the pods to fit its node groups.`;
   return {
-    evidence: [{ message: `${who} says: ${brief(textAt(event, "message"), 400)}`, weight: 5 }],
+    evidence: [{ message: `${reporter} says: ${brief(textAt(event, "message"), 400)}`, weight: 5 }],
     next: [{ kind: "edit", message }],
   };
 }
@@ -86,7 +91,7 @@ function buildFinding(snapshot: Snapshot, barrier: Barrier, group: Group<Unsched
   const cordoned = cordonedFor(snapshot, pod);
   const taints = taintsFor(snapshot, pod);
   const names = cordoned.map((node) => textAt(node, "metadata", "name"));
-  const what = barrier.describe({
+  const reason = barrier.describe({
     where: pinned.length > 0 ? [...new Set(pinned)].slice(0, 3).join(", ") : formatExcluded(exclusion.nodes, nodes),
     resource: shortResource(exclusion),
     cordoned: names.length === 0 ? "" : `${names.slice(0, 3).join(", ")} ${names.length === 1 ? "is" : "are"} cordoned`,
@@ -97,15 +102,15 @@ function buildFinding(snapshot: Snapshot, barrier: Barrier, group: Group<Unsched
     const on = nameOf(node);
     return { kind: "run", label: `Uncordon ${on.name}`, verb: "uncordon", on };
   });
-  const asked = shortResource(exclusion) === "" ? [] : requestEvidence(snapshot, pod, shortResource(exclusion));
+  const requests = shortResource(exclusion) === "" ? [] : requestEvidence(snapshot, pod, shortResource(exclusion));
   return {
     ...onWorkload(group),
     ...(release === null && ["room", "cordon"].includes(obstacle) && { origin: `nodes ${group.sign.key.trim()}` }),
-    message: `${formatPodCount(snapshot, group)} can't get a node: ${what}${detail === "" ? "" : ` (${brief(detail, 240)})`}`,
+    message: `${formatPodCount(snapshot, group)} can't get a node: ${reason}${detail === "" ? "" : ` (${brief(detail, 240)})`}`,
     evidence: [
       { message: reported, weight: barrier.weight },
       ...scaler.evidence,
-      ...asked,
+      ...requests,
       ...(names.length === 0 || obstacle === "cordon"
         ? []
         : [{ message: `Cordoned, so they take no pods: ${names.join(", ")}.`, weight: 5 }]),
@@ -150,6 +155,8 @@ function tolerationsFor(obstacle: string, taints: ReturnType<typeof taintsFor>):
   const [taint] = taints;
   if (obstacle !== "taint" || taint === undefined || isUnhealthyNodeTaint(taint)) return {};
   const value = textAt(taint, "value");
-  const how = value === "" ? "    operator: Exists" : `    operator: Equal\n    value: ${JSON.stringify(value)}`;
-  return { paste: `tolerations:\n  - key: ${textAt(taint, "key")}\n${how}\n    effect: ${textAt(taint, "effect")}` };
+  const operator = value === "" ? "    operator: Exists" : `    operator: Equal\n    value: ${JSON.stringify(value)}`;
+  return {
+    paste: `tolerations:\n  - key: ${textAt(taint, "key")}\n${operator}\n    effect: ${textAt(taint, "effect")}`,
+  };
 }

@@ -16,7 +16,7 @@ const isFull = /no space left on device|\bENOSPC\b|disk quota exceeded/i;
 /** Returns the claim that a container writes to. If there are several, the path in the log decides. */
 function claimBehind(pod: KubeObject, container: Json, line: string): string {
   const found = listAt(container, "volumeMounts").flatMap((mount) => {
-    const volume = listAt(pod, "spec", "volumes").find((one) => textAt(one, "name") === textAt(mount, "name"));
+    const volume = listAt(pod, "spec", "volumes").find((entry) => textAt(entry, "name") === textAt(mount, "name"));
     const claim = textAt(volume, "persistentVolumeClaim", "claimName");
     return claim === "" ? [] : [{ claim, path: textAt(mount, "mountPath") }];
   });
@@ -26,11 +26,11 @@ function claimBehind(pod: KubeObject, container: Json, line: string): string {
 
 function findSymptom(snapshot: Snapshot, pod: KubeObject) {
   if (!isWanted(pod)) return null;
-  for (const container of containersOf(pod).filter((one) => isFailing(one, snapshot.at))) {
+  for (const container of containersOf(pod).filter((entry) => isFailing(entry, snapshot.at))) {
     const line = snapshot
       .log(pod, container.name)
       .split("\n")
-      .findLast((one) => isFull.test(one));
+      .findLast((text) => isFull.test(text));
     const claim = line === undefined ? "" : claimBehind(pod, container.spec, line);
     if (line !== undefined && claim !== "")
       return { key: claim, since: problemSince(snapshot, pod, ["BackOff"]), claim, said: brief(line.trim(), 300) };
@@ -80,8 +80,8 @@ const resize: Cause = {
       const waits = failed === undefined && isTrue(claim, "FileSystemResizePending");
       const condition = findCondition(claim, failed ?? (waits ? "FileSystemResizePending" : "Resizing"));
       const since = momentAt(condition, "lastTransitionTime");
-      const refused = Object.values(mapAt(claim, "status", "allocatedResourceStatuses")).find((one) =>
-        String(one).endsWith("Infeasible"),
+      const refused = Object.values(mapAt(claim, "status", "allocatedResourceStatuses")).find((status) =>
+        String(status).endsWith("Infeasible"),
       );
       if (
         refused === undefined &&
@@ -111,6 +111,8 @@ const resize: Cause = {
 
 const isUsedBy = (pod: KubeObject, claim: KubeObject): boolean =>
   textAt(pod, "metadata", "namespace") === textAt(claim, "metadata", "namespace") &&
-  listAt(pod, "spec", "volumes").some((one) => at(one, "persistentVolumeClaim", "claimName") === nameOf(claim).name);
+  listAt(pod, "spec", "volumes").some(
+    (entry) => at(entry, "persistentVolumeClaim", "claimName") === nameOf(claim).name,
+  );
 
 export const volumes: readonly Cause[] = [full, resize];

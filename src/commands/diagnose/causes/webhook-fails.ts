@@ -31,15 +31,15 @@ const webhookFails: Cause = {
   shownBy: "Events that say “failed calling webhook”, and the pods behind its service.",
   fix: "Mend the webhook's pods or certificate. Until then its failurePolicy can be set to Ignore.",
   find: (snapshot) => {
-    const failures = findUncreated(snapshot).flatMap((one) => {
-      const match = failedWebhook.exec(one.reported);
-      return match === null ? [] : [{ ...one, name: match[1] ?? "", why: match[2] ?? "" }];
+    const failures = findUncreated(snapshot).flatMap((uncreated) => {
+      const match = failedWebhook.exec(uncreated.reported);
+      return match === null ? [] : [{ ...uncreated, name: match[1] ?? "", why: match[2] ?? "" }];
     });
     return [...Map.groupBy(failures, ({ name }) => name)].flatMap(([name, all]) => {
       const [first] = all;
       if (first === undefined) return [];
       const service = parseService(first.why);
-      const reason = failureReasons.find(([word]) => word.test(first.why))?.[1] ?? "it does not answer";
+      const reason = failureReasons.find(([pattern]) => pattern.test(first.why))?.[1] ?? "it does not answer";
       return [
         {
           object: service ?? nameOf(first.workload),
@@ -64,11 +64,11 @@ const webhookFails: Cause = {
 
 export const webhookKinds = ["MutatingWebhookConfiguration", "ValidatingWebhookConfiguration"] as const;
 
-/** The webhooks that a service in the cluster answers, and without whose answer a change is refused. */
+/** Returns the webhooks that a service in the cluster serves, and whose failure makes the API server refuse a change. */
 export const requiredWebhooks = (configuration: KubeObject): readonly { name: string; service: ObjectName }[] =>
   listAt(configuration, "webhooks").flatMap((webhook) => {
-    const [namespace = "", name = ""] = ["namespace", "name"].map((one) =>
-      textAt(webhook, "clientConfig", "service", one),
+    const [namespace = "", name = ""] = ["namespace", "name"].map((field) =>
+      textAt(webhook, "clientConfig", "service", field),
     );
     const isRequired = textAt(webhook, "failurePolicy") !== "Ignore" && listAt(webhook, "rules").length > 0;
     return isRequired && isName(name) && isName(namespace)
@@ -83,10 +83,10 @@ const unserved: Cause = {
   shownBy: "The webhook's failurePolicy, its service and the pods behind that.",
   fix: "Start its server, or delete the configuration if it is left over.",
   find: (snapshot) => {
-    const told = new Set(findUncreated(snapshot).map(({ reported }) => failedWebhook.exec(reported)?.[1]));
+    const reportedNames = new Set(findUncreated(snapshot).map(({ reported }) => failedWebhook.exec(reported)?.[1]));
     return webhookKinds.flatMap(snapshot.all).flatMap((configuration) =>
       requiredWebhooks(configuration)
-        .filter(({ name, service }) => !told.has(name) && isDown(snapshot, service))
+        .filter(({ name, service }) => !reportedNames.has(name) && isDown(snapshot, service))
         .slice(0, 1)
         .map(({ name, service }) => ({
           object: nameOf(configuration),
@@ -136,9 +136,9 @@ function ignoreFailureSteps(snapshot: Snapshot, name: string): readonly Next[] {
   return webhookKinds.flatMap(snapshot.all).flatMap((configuration: KubeObject) =>
     listAt(configuration, "webhooks").flatMap((webhook, index): readonly Next[] => {
       if (textAt(webhook, "name") !== name) return [];
-      const { kind, name: its } = nameOf(configuration);
+      const { kind, name: configName } = nameOf(configuration);
       const patch = JSON.stringify([{ op: "replace", path: `/webhooks/${index}/failurePolicy`, value: "Ignore" }]);
-      const paste = `kubectl patch ${kind.toLowerCase()} ${its} --type json --patch '${patch}'`;
+      const paste = `kubectl patch ${kind.toLowerCase()} ${configName} --type json --patch '${patch}'`;
       const skipped =
         kind === "MutatingWebhookConfiguration"
           ? "Objects are then admitted without what it adds or changes, such as a sidecar, and stay so until they are replaced"

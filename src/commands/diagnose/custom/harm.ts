@@ -26,7 +26,7 @@ export const failingResources = memoizeWeak((snapshot: Snapshot): readonly Faili
   snapshot.custom.flatMap((object) => {
     const all = isArgoRollout(object) ? [] : failuresOf(object);
     const isAsked = snapshot.target !== null && objectKey(snapshot.target) === objectKey(nameOf(object));
-    if (all.length === 0 || (!isAsked && isHistory(snapshot, object, all))) return [];
+    if (all.length === 0 || (!isAsked && isOutdatedAttempt(snapshot, object, all))) return [];
     const lasting = all.filter(
       ({ since, isError, isOutdated }) =>
         !isOutdated && snapshot.at - (since ?? createdAt(object)) >= usualMs[isError ? "error" : "working"],
@@ -41,13 +41,13 @@ const createdAt = (object: KubeObject): number => momentAt(object, "metadata", "
 const attempts =
   /(?:Run|Backup|Restore|Workflow|Request|Order|Challenge|Job|Experiment|Revision|Snapshot|Report|Migration)(?:\.|$)/;
 
-/** A failed attempt is history after a day, or once a later one of the same series exists. */
-function isHistory(snapshot: Snapshot, object: KubeObject, [first]: readonly Failure[]): boolean {
+/** Tests whether a failed attempt is outdated: it is over a day old, or a later attempt of the same series exists. */
+function isOutdatedAttempt(snapshot: Snapshot, object: KubeObject, [first]: readonly Failure[]): boolean {
   if (!attempts.test(nameOf(object).kind)) return false;
   if (snapshot.at - (first?.since ?? createdAt(object)) > dayMs) return true;
   return snapshot
     .all(nameOf(object).kind)
-    .some((one) => seriesKey(one) === seriesKey(object) && createdAt(one) > createdAt(object));
+    .some((other) => seriesKey(other) === seriesKey(object) && createdAt(other) > createdAt(object));
 }
 
 const seriesKey = (object: KubeObject): string =>
@@ -55,53 +55,55 @@ const seriesKey = (object: KubeObject): string =>
 
 const workloadKinds = ["Deployment", "StatefulSet", "DaemonSet", "CronJob", "Rollout"];
 
-/** The workloads that it owns or deploys, and the pods that it owns directly. */
+/** Returns the workloads that the resource owns or deploys, and the pods that it owns directly. */
 export function ownedBy(snapshot: Snapshot, object: KubeObject): readonly ObjectName[] {
   const on = nameOf(object);
-  const isIt = (app: ObjectName): boolean =>
+  const matches = (app: ObjectName): boolean =>
     app.kind === on.kind && app.name === on.name && ["", on.namespace].includes(app.namespace);
-  const isOwned = (one: KubeObject | undefined, depth = 0): boolean =>
-    one !== undefined &&
+  const isOwned = (child: KubeObject | undefined, depth = 0): boolean =>
+    child !== undefined &&
     depth < 4 &&
-    (snapshot.controller(one) === object || isOwned(snapshot.controller(one), depth + 1));
+    (snapshot.controller(child) === object || isOwned(snapshot.controller(child), depth + 1));
   return [
-    ...workloadKinds.flatMap(snapshot.all).filter((one) => isOwned(one) || deployingApps(one).some(isIt)),
+    ...workloadKinds
+      .flatMap(snapshot.all)
+      .filter((workload) => isOwned(workload) || deployingApps(workload).some(matches)),
     ...snapshot.all("Pod").filter((pod) => snapshot.controller(pod) === object),
   ].map(nameOf);
 }
 
 /**
- * Returns what it serves, up to the workloads, so that their diagnoses show it. Pods are left out, because they have
- * other causes.
+ * Returns the objects that the resource serves, down to the workloads, so that their diagnoses show it. Pods are left out,
+ * because they have other causes.
  */
 export function servedWith(snapshot: Snapshot, object: KubeObject): readonly ObjectName[] {
   const routes = snapshot.custom.filter(
-    (one) => isRoute(one) && dependenciesOf(one).some((to) => objectKey(to) === objectKey(nameOf(object))),
+    (route) => isRoute(route) && dependenciesOf(route).some((to) => objectKey(to) === objectKey(nameOf(object))),
   );
   const served = [...routes.map(nameOf), ...[object, ...routes].flatMap(servedBy)];
-  const behind = (named: ObjectName): readonly KubeObject[] => {
+  const objectsBehind = (named: ObjectName): readonly KubeObject[] => {
     const service = named.kind === "Service" ? snapshot.get(named) : undefined;
     if (service !== undefined) return workloadsBehind(snapshot, service);
     if (named.kind !== "Secret") return [];
-    const isIt = (name: ObjectName): boolean => objectKey(name) === objectKey(named);
+    const matches = (name: ObjectName): boolean => objectKey(name) === objectKey(named);
     const ingresses = snapshot
       .all("Ingress")
-      .filter((one) =>
-        listAt(one, "spec", "tls").some((tls) =>
-          isIt({ ...nameOf(one), kind: "Secret", name: textAt(tls, "secretName") }),
+      .filter((ingress) =>
+        listAt(ingress, "spec", "tls").some((tls) =>
+          matches({ ...nameOf(ingress), kind: "Secret", name: textAt(tls, "secretName") }),
         ),
       );
     return [
       ...snapshot
         .all("Pod")
-        .filter((pod) => podDependencies(pod).some(isIt))
+        .filter((pod) => podDependencies(pod).some(matches))
         .map(snapshot.workload),
       ...ingresses,
       ...ingresses.flatMap((ingress) =>
-        ingressServiceNames(ingress).flatMap((name) => behind({ ...nameOf(ingress), kind: "Service", name })),
+        ingressServiceNames(ingress).flatMap((name) => objectsBehind({ ...nameOf(ingress), kind: "Service", name })),
       ),
     ];
   };
-  const all = [...served.filter(({ kind }) => kind !== "Secret"), ...served.flatMap(behind).map(nameOf)];
-  return [...new Map(all.map((one) => [objectKey(one), one])).values()];
+  const all = [...served.filter(({ kind }) => kind !== "Secret"), ...served.flatMap(objectsBehind).map(nameOf)];
+  return [...new Map(all.map((entry) => [objectKey(entry), entry])).values()];
 }

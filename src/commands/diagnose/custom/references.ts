@@ -12,10 +12,10 @@ export const isRoute = (object: KubeObject): boolean =>
   isVirtualService(object) ||
   (textAt(object, "apiVersion").startsWith(`${gatewayGroup}/`) && textAt(object, "kind").endsWith("Route"));
 
-/** An object's author chooses the names in it, and a name becomes part of a request's path. */
+/** Validates a name, because the object's author chooses it and it becomes part of a request's path. */
 export const isName = (name: string): boolean => /^[a-z0-9](?:[a-z0-9.-]{0,251}[a-z0-9])?$/.test(name);
 
-function named(from: KubeObject, reference: Json | undefined, defaultKind: string): readonly ObjectName[] {
+function resolveReference(from: KubeObject, reference: Json | undefined, defaultKind: string): readonly ObjectName[] {
   const kind = textAt(reference, "kind") || defaultKind;
   const namespace =
     kind.startsWith("Cluster") && kind !== "Cluster" ? "" : textAt(reference, "namespace") || nameOf(from).namespace;
@@ -23,11 +23,11 @@ function named(from: KubeObject, reference: Json | undefined, defaultKind: strin
   return kind !== "" && isName(name) && (namespace === "" || isName(namespace)) ? [{ kind, namespace, name }] : [];
 }
 
-/** The workloads that it scales, resizes or releases. */
+/** Returns the workloads that the resource scales, resizes or releases. */
 export const steeredBy = (object: KubeObject): readonly ObjectName[] => [
-  ...named(object, at(object, "spec", "scaleTargetRef"), "Deployment"),
-  ...["targetRef", "workloadRef"].flatMap((field) => named(object, at(object, "spec", field), "")),
-  ...listAt(object, "spec", "targetRefs").flatMap((one) => named(object, one, "")),
+  ...resolveReference(object, at(object, "spec", "scaleTargetRef"), "Deployment"),
+  ...["targetRef", "workloadRef"].flatMap((field) => resolveReference(object, at(object, "spec", field), "")),
+  ...listAt(object, "spec", "targetRefs").flatMap((reference) => resolveReference(object, reference, "")),
 ];
 
 export interface BackendRef extends ObjectName {
@@ -36,25 +36,29 @@ export interface BackendRef extends ObjectName {
   readonly subset: string;
 }
 
-/** The Service that a host of Istio means. Any other host with a dot is outside the cluster. */
+/** Returns the Service that an Istio host refers to. Any other host with a dot is outside the cluster. */
 export function serviceOfHost(from: KubeObject, host: string): readonly ObjectName[] {
   const [, name = "", namespace = ""] = /^([^.]+)(?:\.([^.]+)\.svc\.cluster\.local)?$/.exec(host) ?? [];
-  return named(from, { name, namespace }, "Service");
+  return resolveReference(from, { name, namespace }, "Service");
 }
 
 /** A backend with weight 0 gets no requests. */
 export function routeBackendRefs(route: KubeObject): readonly BackendRef[] {
   const rules = ["rules", "http", "tcp", "tls"].flatMap((list) => listAt(route, "spec", list));
-  const ofGateway = rules
+  const gatewayRefs = rules
     .flatMap((rule) => listAt(rule, "backendRefs"))
-    .filter((one) => at(one, "weight") !== 0 && textAt(one, "group") === "")
-    .flatMap((one) =>
-      named(route, one, "Service").map((service) => ({ ...service, port: at(one, "port"), subset: "" })),
+    .filter((reference) => at(reference, "weight") !== 0 && textAt(reference, "group") === "")
+    .flatMap((reference) =>
+      resolveReference(route, reference, "Service").map((service) => ({
+        ...service,
+        port: at(reference, "port"),
+        subset: "",
+      })),
     );
-  const ofIstio = rules
+  const istioRefs = rules
     .map((rule) => listAt(rule, "route"))
-    .flatMap((all) => all.filter((one) => all.length === 1 || numberAt(one, 0, "weight") > 0))
-    .map((one) => at(one, "destination"))
+    .flatMap((all) => all.filter((entry) => all.length === 1 || numberAt(entry, 0, "weight") > 0))
+    .map((entry) => at(entry, "destination"))
     .flatMap((to) =>
       serviceOfHost(route, textAt(to, "host")).map((service) => ({
         ...service,
@@ -62,18 +66,18 @@ export function routeBackendRefs(route: KubeObject): readonly BackendRef[] {
         subset: textAt(to, "subset"),
       })),
     );
-  return [...ofGateway, ...ofIstio];
+  return [...gatewayRefs, ...istioRefs];
 }
 
 /** Returns the objects that its failure affects, other than those that it owns. */
 export function servedBy(object: KubeObject): readonly ObjectName[] {
   if (isRoute(object)) return routeBackendRefs(object).map(({ kind, namespace, name }) => ({ kind, namespace, name }));
-  const secret = (name: string) => named(object, { name }, "Secret");
+  const secret = (name: string) => resolveReference(object, { name }, "Secret");
   if (object.kind === "Certificate") return secret(textAt(object, "spec", "secretName"));
   if (object.kind === "ExternalSecret") return secret(textAt(object, "spec", "target", "name") || nameOf(object).name);
   if (object.kind === "SealedSecret") return secret(nameOf(object).name);
   if (object.kind === "Application")
-    return listAt(object, "status", "resources").flatMap((one) => named(object, one, ""));
+    return listAt(object, "status", "resources").flatMap((reference) => resolveReference(object, reference, ""));
   return steeredBy(object);
 }
 
@@ -84,7 +88,7 @@ const defaultKinds: Readonly<Record<string, string>> = {
   secretStoreRef: "SecretStore",
   authenticationRef: "TriggerAuthentication",
 };
-const downward = ["scaleTargetRef", "targetRef", "targetRefs", "workloadRef", "backendRefs"];
+const targetFields = ["scaleTargetRef", "targetRef", "targetRefs", "workloadRef", "backendRefs"];
 const maxDepth = 4;
 
 /**
@@ -93,13 +97,13 @@ const maxDepth = 4;
  */
 export function dependenciesOf(object: KubeObject): readonly ObjectName[] {
   const walk = (value: Json, depth: number): readonly ObjectName[] => {
-    if (Array.isArray(value)) return value.flatMap((one) => walk(one, depth));
+    if (Array.isArray(value)) return value.flatMap((entry) => walk(entry, depth));
     if (!isJsonObject(value) || depth > maxDepth) return [];
     return Object.entries(value).flatMap(([key, inner]) => {
-      if (downward.includes(key)) return [];
+      if (targetFields.includes(key)) return [];
       if (!/Refs?$|^dependsOn$/.test(key)) return walk(inner, depth + 1);
       const kind = key === "dependsOn" ? nameOf(object).kind : (defaultKinds[key] ?? "");
-      return (Array.isArray(inner) ? inner : [inner]).flatMap((one) => named(object, one, kind));
+      return (Array.isArray(inner) ? inner : [inner]).flatMap((reference) => resolveReference(object, reference, kind));
     });
   };
   return walk(mapAt(object, "spec"), 1);

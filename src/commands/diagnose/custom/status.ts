@@ -6,30 +6,30 @@ import { minuteMs } from "../../../core/time/duration.ts";
 import { momentAt } from "../../../kubernetes/health/times.ts";
 
 export interface Failure {
-  /** `Programmed is False`, `its phase is Failed`. */
+  /** For example `Programmed is False` or `its phase is Failed`. */
   readonly what: string;
   /** The operator's reason and message. */
   readonly reported: string;
   readonly since: number | null;
   /** The operator reports an error, not work in progress. */
   readonly isError: boolean;
-  /** It is about an earlier spec. */
+  /** The failure is about an earlier generation of the spec. */
   readonly isOutdated: boolean;
 }
 
-/** False is bad for these, whatever else the object says. */
+/** For these condition types, False is a failure, whatever else the object says. */
 const vital =
   /^(?:Ready|Available|Healthy|Accepted|Programmed|ResolvedRefs|Synced|Reconciled|Admitted|Valid|Succeeded)$/;
-/** False is bad for these, unless the object says that it works: a part may be switched off. */
+/** For these types, False is a failure unless the object reports that it works, because a part may be switched off. */
 const positive = /(?:Ready|Available|Healthy|Synced|Reconciled|Established|Succeeded|Successful|Valid|Provided)$/;
-/** True is bad for these. */
+/** For these types, True is a failure. */
 const negative =
   /Degraded|Fail(?:ed|ure|ing)|Error|Stalled|Conflicted|Invalid|Unhealthy|Unavailable|Unsupported|Denied|Rejected|Not(?:Ready|Available|Healthy)|^Fallback$/;
-/** `UpdateAvailable` and `NoErrors` only look like the others. */
+/** These names, such as `UpdateAvailable` and `NoErrors`, match the patterns above but never mean a failure. */
 const neutral = /^No[A-Z]|(?:Update|Upgrade|Version)s?Available$|Failover/;
 const errorWords =
   /Fail|Error|Invalid|Denied|Forbidden|Refused|NotFound|NotAllowed|NotPermitted|Unauthorized|Exceeded|NoMatching/;
-const resting =
+const inactiveReasons =
   /^(?:Suspended|Paused|Reconcil\w+Paused|ScaledObjectPaused|Stopped|Hibernated|Completed|Succeeded|VMINotExists|Disabled|NoTraffic|Cancelled)$/i;
 const badPhase =
   /^(?:\w*Failed\w*|Failure|Failing|Errored|Error|Degraded|Invalid|Unhealthy|Unavailable|NotReady|Broken|Red)$/i;
@@ -51,12 +51,15 @@ function listConditions(object: KubeObject): readonly { readonly condition: Json
   return [...listAt(object, "status", "conditions").map((condition) => ({ condition, where: "" })), ...nested];
 }
 
-/** It is deliberately not running: switched off or finished. */
+/** Tests whether the object is not running on purpose: it is switched off or finished. */
 const isInactive = (object: KubeObject): boolean =>
   ["suspend", "suspended", "paused"].some((field) => at(object, "spec", field) === true) ||
   textAt(object, "metadata", "deletionTimestamp") !== "" ||
   listAt(object, "status", "conditions").some(
-    (one) => textAt(one, "type") === "Ready" && textAt(one, "status") !== "True" && resting.test(textAt(one, "reason")),
+    (condition) =>
+      textAt(condition, "type") === "Ready" &&
+      textAt(condition, "status") !== "True" &&
+      inactiveReasons.test(textAt(condition, "reason")),
   );
 
 const deletingMs = 10 * minuteMs;
@@ -65,16 +68,16 @@ export const isDeletionHeld = (object: KubeObject, now: number): boolean =>
   listAt(object, "metadata", "finalizers").length > 0 &&
   now - (momentAt(object, "metadata", "deletionTimestamp") ?? now) > deletingMs;
 
-const saysSo = (condition: Json): boolean =>
+const reportsWorking = (condition: Json): boolean =>
   vital.test(textAt(condition, "type")) && textAt(condition, "status") === "True";
 
 export const isWorking = (object: KubeObject): boolean =>
-  listConditions(object).some(({ condition }) => saysSo(condition)) ||
+  listConditions(object).some(({ condition }) => reportsWorking(condition)) ||
   phasePaths.some((path) => goodPhase.test(textAt(object, "status", ...path)));
 
 function isFailing(condition: Json, works: boolean): boolean {
   const [type, status, reason] = [textAt(condition, "type"), textAt(condition, "status"), textAt(condition, "reason")];
-  if (neutral.test(type) || resting.test(reason)) return false;
+  if (neutral.test(type) || inactiveReasons.test(reason)) return false;
   // Argo CD's conditions have no status.
   if (negative.test(type)) return status === "True" || status === "";
   const isError = errorWords.test(reason) && !neutral.test(reason);
@@ -83,11 +86,11 @@ function isFailing(condition: Json, works: boolean): boolean {
   return status === "False" && (vital.test(type) || isError || (positive.test(type) && !works));
 }
 
-/** The most telling first. */
+/** Returns the object's failures, errors first. */
 export const failuresOf = memoizeWeak((object: KubeObject): readonly Failure[] => {
   if (isInactive(object)) return [];
   const [generation, works] = [numberAt(object, 0, "metadata", "generation"), isWorking(object)];
-  const ofConditions = listConditions(object)
+  const conditionFailures = listConditions(object)
     .filter(({ condition }) => isFailing(condition, works))
     .map(({ condition, where }): Failure => {
       const [type, reason] = [textAt(condition, "type"), textAt(condition, "reason")];
@@ -102,7 +105,7 @@ export const failuresOf = memoizeWeak((object: KubeObject): readonly Failure[] =
         isOutdated: numberAt(condition, generation, "observedGeneration") < generation,
       };
     });
-  const ofPhases = phasePaths.flatMap((path): readonly Failure[] => {
+  const phaseFailures = phasePaths.flatMap((path): readonly Failure[] => {
     const [phase, part] = [textAt(object, "status", ...path), at(object, "status", ...path.slice(0, -1))];
     // A sync that failed no longer matters once the app is in sync.
     if (
@@ -122,5 +125,5 @@ export const failuresOf = memoizeWeak((object: KubeObject): readonly Failure[] =
       },
     ];
   });
-  return [...ofConditions, ...ofPhases].toSorted((a, b) => Number(b.isError) - Number(a.isError));
+  return [...conditionFailures, ...phaseFailures].toSorted((a, b) => Number(b.isError) - Number(a.isError));
 });

@@ -19,8 +19,10 @@ export async function gatherBlockers(gathering: Gathering, now: number): Promise
     .all("Pod")
     .filter((pod) => textAt(findCondition(pod, "PodScheduled"), "status") === "False");
   const namespaces = new Set(waiting.map((pod) => textAt(pod, "metadata", "namespace")));
-  const claims = gathering.all("PersistentVolumeClaim").filter((one) => textAt(one, "status", "phase") === "Pending");
-  const crons = gathering.all("CronJob").filter((one) => listAt(one, "status", "active").length > 0);
+  const claims = gathering
+    .all("PersistentVolumeClaim")
+    .filter((claim) => textAt(claim, "status", "phase") === "Pending");
+  const crons = gathering.all("CronJob").filter((cron) => listAt(cron, "status", "active").length > 0);
   await Promise.all([
     gatherAwaitedJobs(gathering, now),
     waiting.length === 0 ? [] : gathering.list({ kind: "Node", namespace: null }),
@@ -32,11 +34,11 @@ export async function gatherBlockers(gathering: Gathering, now: number): Promise
     ...[
       ...gathering.atMost(maxItems, "pending volume claims", claims),
       ...gathering.atMost(maxItems, "running CronJobs", crons),
-    ].map((one) => gatherEvents(gathering, one)),
+    ].map((object) => gatherEvents(gathering, object)),
   ]);
   const silent = gathering.all("Node").filter((node) => {
-    const beat = momentAt(findCondition(node, "Ready"), "lastHeartbeatTime");
-    return isTrue(node, "Ready") && beat !== null && now - beat > silentMs;
+    const heartbeatAt = momentAt(findCondition(node, "Ready"), "lastHeartbeatTime");
+    return isTrue(node, "Ready") && heartbeatAt !== null && now - heartbeatAt > silentMs;
   });
   const leases = gathering
     .atMost(maxItems, "silent nodes", silent)

@@ -15,7 +15,7 @@ import { gatherPodsFor } from "./target-pods.ts";
 
 const maxSettings = 30;
 const maxCallees = 15;
-/** Callers of callers: a front end, its API and their database. */
+/** How many calls in a row are followed, such as from a front end to its API and on to their database. */
 const maxDepth = 3;
 
 export async function gatherCallees(gathering: Gathering, target: ObjectName | null, now: number): Promise<void> {
@@ -25,29 +25,31 @@ export async function gatherCallees(gathering: Gathering, target: ObjectName | n
     const callers = [...all].filter(([key]) => !followed.has(key)).flatMap(([, pods]) => pods.slice(0, 1));
     for (const key of all.keys()) followed.add(key);
     // For a node, and beyond the first step, only failing callers are followed.
-    const asked = depth > 0 || target?.kind === "Node" ? callers.filter((pod) => !isTrue(pod, "Ready")) : callers;
-    await gatherSettings(gathering, asked, now);
-    await follow(gathering, asked, now);
+    const chosen = depth > 0 || target?.kind === "Node" ? callers.filter((pod) => !isTrue(pod, "Ready")) : callers;
+    await gatherSettings(gathering, chosen, now);
+    await follow(gathering, chosen, now);
   }
   const aliases = gathering.all("Service").flatMap(aliasedService);
-  await Promise.all(gathering.atMost(maxCallees, "ExternalName services", aliases).map((one) => gathering.read(one)));
+  await Promise.all(
+    gathering.atMost(maxCallees, "ExternalName services", aliases).map((alias) => gathering.read(alias)),
+  );
   await gatherPeers(gathering, target, now);
 }
 
 const podGroupKey = (pod: KubeObject): string =>
   `${textAt(pod, "metadata", "ownerReferences", 0, "uid") || objectKey(nameOf(pod))} ${isTrue(pod, "Ready")}`;
 
-/** A new policy may cut off a pod that stays ready, whose ConfigMaps were not read. */
+/** Reads callers' ConfigMaps where a policy is new. It may cut off a pod that stays ready, whose ConfigMaps were not read. */
 async function gatherSettings(gathering: Gathering, callers: readonly KubeObject[], now: number): Promise<void> {
   const changed = gathering
     .all("NetworkPolicy")
-    .filter((one) => isNew(one, now))
-    .map((one) => nameOf(one).namespace);
+    .filter((policy) => isNew(policy, now))
+    .map((policy) => nameOf(policy).namespace);
   const maps = callers
     .flatMap(podDependencies)
-    .filter((one) => one.kind === "ConfigMap" && changed.includes(one.namespace) && !gathering.has(one));
-  const unique = [...new Map(maps.map((one) => [objectKey(one), one])).values()];
-  await Promise.all(gathering.atMost(maxSettings, "ConfigMaps", unique).map((one) => gathering.read(one)));
+    .filter((map) => map.kind === "ConfigMap" && changed.includes(map.namespace) && !gathering.has(map));
+  const unique = [...new Map(maps.map((map) => [objectKey(map), map])).values()];
+  await Promise.all(gathering.atMost(maxSettings, "ConfigMaps", unique).map((map) => gathering.read(map)));
 }
 
 async function follow(gathering: Gathering, callers: readonly KubeObject[], now: number): Promise<void> {
@@ -56,12 +58,12 @@ async function follow(gathering: Gathering, callers: readonly KubeObject[], now:
     get: (named) => gathering.get(named),
     log: (pod, container) => logs.get(`${objectKey(nameOf(pod))} ${container}`) ?? "",
   };
-  const outside = callers.flatMap((pod) => podAddresses(sources, pod).map((address) => ({ pod, address })));
+  const candidates = callers.flatMap((pod) => podAddresses(sources, pod).map((address) => ({ pod, address })));
   // Only the existence of a namespace of that name distinguishes `db.data` from `example.com`.
-  const isUnclear = ({ address, pod }: (typeof outside)[number]): boolean =>
+  const isUnclear = ({ address, pod }: (typeof candidates)[number]): boolean =>
     !address.isQualified && address.service.namespace !== nameOf(pod).namespace;
-  const namespaces = outside.some(isUnclear) ? await gathering.namespaces() : [];
-  const named = outside.filter((one) => !isUnclear(one) || namespaces.includes(one.address.service.namespace));
+  const namespaces = candidates.some(isUnclear) ? await gathering.namespaces() : [];
+  const named = candidates.filter((entry) => !isUnclear(entry) || namespaces.includes(entry.address.service.namespace));
   const logged = callers.flatMap(
     (pod) =>
       failedCallLines(sources, pod)
@@ -74,22 +76,22 @@ async function follow(gathering: Gathering, callers: readonly KubeObject[], now:
       .map(({ address }) => address.service),
     ...gathering
       .all("Service")
-      .filter((one) => logged.some((address) => address === textAt(one, "spec", "clusterIP")))
-      .map((one) => ({ ...nameOf(one), kind: "Service" as const })),
+      .filter((service) => logged.some((address) => address === textAt(service, "spec", "clusterIP")))
+      .map((service) => ({ ...nameOf(service), kind: "Service" as const })),
   ];
   const unique = [...new Map(services.map((service) => [objectKey(service), service])).values()];
-  const isFree = (name: ObjectName): boolean =>
+  const needsNoRequest = (name: ObjectName): boolean =>
     gathering.isListed("Service", name.namespace) &&
     (gathering.get(name) === undefined || gathering.isListed("Pod", name.namespace));
   await Promise.all([
-    ...unique.filter(isFree).map((one) => gathering.read(one)),
+    ...unique.filter(needsNoRequest).map((service) => gathering.read(service)),
     ...gathering
       .atMost(
         maxCallees,
         "services that pods call",
-        unique.filter((one) => !isFree(one)),
+        unique.filter((service) => !needsNoRequest(service)),
       )
-      .map((one) => gatherCallee(gathering, one, now)),
+      .map((service) => gatherCallee(gathering, service, now)),
   ]);
 }
 
@@ -129,11 +131,15 @@ async function gatherPeers(gathering: Gathering, target: ObjectName | null, now:
   const [inward = [], outward = []] = (["Ingress", "Egress"] as const).map((direction) => [
     ...new Set(pods.flatMap((pod) => policiesOn({ all: () => policies }, pod, direction).filter(isSuspect(pod)))),
   ]);
-  const isByNamespace = [...inward, ...outward].some((one) => JSON.stringify(one.spec).includes('"namespaceSelector"'));
+  const isByNamespace = [...inward, ...outward].some((policy) =>
+    JSON.stringify(policy.spec).includes('"namespaceSelector"'),
+  );
   const namespace = target?.namespace ?? "";
   // The target's callers are not known yet.
   const kinds =
-    namespace !== "" && inward.some((one) => isNew(one, now)) ? (["Pod", "ReplicaSet", "Deployment"] as const) : [];
+    namespace !== "" && inward.some((policy) => isNew(policy, now))
+      ? (["Pod", "ReplicaSet", "Deployment"] as const)
+      : [];
   await Promise.all([
     isByNamespace ? gathering.list({ kind: "Namespace", namespace: null }) : [],
     ...kinds.map((kind) => gathering.list({ kind, namespace })),

@@ -31,6 +31,6 @@ export function causesForRequests({ causes, risks }: Diagnosis, cluster: string)
 }
 
 function withoutLog({ message, evidence }: RankedFinding): string | null {
-  const logged = evidence.find((one) => one.message.startsWith(logPreface))?.message.slice(logPreface.length);
+  const logged = evidence.find((entry) => entry.message.startsWith(logPreface))?.message.slice(logPreface.length);
   return logged === undefined || !message.includes(`: ${logged}`) ? null : message.replace(`: ${logged}`, "");
 }

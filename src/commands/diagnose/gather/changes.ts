@@ -19,20 +19,20 @@ export async function usedChanges(
   const users = new Map<string, { readonly object: ObjectName; readonly pods: ObjectName[] }>();
   for (const pod of objects.filter(({ kind }) => kind === "Pod"))
     for (const object of settingsUsedBy(pod)) {
-      const known = users.get(objectKey(object));
-      if (known === undefined) users.set(objectKey(object), { object, pods: [nameOf(pod)] });
-      else known.pods.push(nameOf(pod));
+      const entry = users.get(objectKey(object));
+      if (entry === undefined) users.set(objectKey(object), { object, pods: [nameOf(pod)] });
+      else entry.pods.push(nameOf(pod));
     }
   if (users.size === 0) return [];
   const about = [...users.values()].map(({ object }) => object);
-  const over = new AbortController();
+  const controller = new AbortController();
   const seen = await Promise.race([
     cluster.changes({ since: 0, namespace: null, about }),
-    clock.wait(timeoutMs, over.signal).then(() => null),
+    clock.wait(timeoutMs, controller.signal).then(() => null),
   ]);
-  over.abort();
+  controller.abort();
   if (seen === null || isRefusal(seen)) return [];
-  // An object that was made with its pods has not changed. One that was made again shows by its deletion.
+  // An object that was created with its pods has not changed. If it was recreated, its deletion shows that.
   const changes = seen.changes.filter(({ what }) => what !== "created");
   return changes.map((change) => ({
     object: change,

@@ -22,8 +22,8 @@ import { gatherOwners, gatherSurroundings } from "./surroundings.ts";
 import { gatherPodsFor } from "./target-pods.ts";
 
 /** A person is waiting. The answer names every read that did not finish in time. */
-const objectMs = 3_000;
-const scopeMs = 5_000;
+const objectTimeoutMs = 3_000;
+const scopeTimeoutMs = 5_000;
 
 /** The facts without signals from external systems and without recent changes. */
 export type ClusterFacts = Omit<Facts, "signals" | "changes">;
@@ -43,7 +43,7 @@ export function collect(cluster: FactSource, clock: Clock, target: Target): Prom
 async function collectForObject(cluster: FactSource, clock: Clock, named: ObjectRef): Promise<ClusterFacts | Refusal> {
   const now = clock.now();
   if (!isFactKind(named.kind.kind) && isBuiltInGroup(named.kind.group)) return refuseUnsupportedKind(named);
-  const gathering = new Gathering(cluster, clock, objectMs);
+  const gathering = new Gathering(cluster, clock, objectTimeoutMs);
   const found = await gathering.first(findSubject(cluster, gathering, named, now), () => refuseNoAnswer(named));
   if (isRefusal(found)) return found;
   const { ref: object } = found;
@@ -62,7 +62,7 @@ async function collectForObject(cluster: FactSource, clock: Clock, named: Object
   return gathering.facts({ at: now, target });
 }
 
-/** For a Deployment: the Rollout that runs its pods, the worst of several, unless the Deployment's own pods are in trouble. */
+/** Replaces a Deployment by the least healthy Rollout that runs its pods, unless the Deployment's own pods are unhealthy. */
 async function findSubject(
   cluster: FactSource,
   gathering: Gathering,
@@ -70,20 +70,20 @@ async function findSubject(
   now: number,
 ): Promise<Live | Refusal> {
   const [object, all] = await Promise.all([
-    judgeable(cluster, ref, now),
+    readIfJudgeable(cluster, ref, now),
     isDeployment(ref) ? listReferringRollouts({ ...cluster, ...cluster.shared }, ref.namespace) : [],
   ]);
   if (isRefusal(object)) return object;
   // Ask again, so that the answer names what was not read.
   if (isRefusal(all) && !hasOwnPods(object)) await gathering.list({ kind: "Rollout", namespace: ref.namespace });
-  const rollouts = isRefusal(all) ? [] : all.filter((one) => refersTo(one, ref));
+  const rollouts = isRefusal(all) ? [] : all.filter((rollout) => refersTo(rollout, ref));
   const worst = rollouts.find((rollout) => rolloutState(rollout.object).phase !== "Healthy") ?? rollouts[0];
   return worst !== undefined && ["healthy", "scaled-to-zero"].includes(workloadState(object).health)
     ? worst
     : { ref, object };
 }
 
-async function judgeable(cluster: FactSource, object: ObjectRef, now: number): Promise<KubeObject | Refusal> {
+async function readIfJudgeable(cluster: FactSource, object: ObjectRef, now: number): Promise<KubeObject | Refusal> {
   const live = await cluster.shared.read(object);
   if (live === null || isRefusal(live)) return live ?? refuseGone(object);
   if (isFactKind(toFactKind(object.kind)) || isJudgeable(live, now)) return live;
@@ -97,11 +97,11 @@ async function judgeable(cluster: FactSource, object: ObjectRef, now: number): P
 const refuseNoAnswer = (object: ObjectRef): Refusal =>
   refuse(
     "cluster-unreachable",
-    `${object.cluster} did not answer about ${fullName(object)} within ${objectMs / 1_000} seconds.`,
+    `${object.cluster} did not answer about ${fullName(object)} within ${objectTimeoutMs / 1_000} seconds.`,
     `Try again: \`/ops diagnose ${fullName(object)}\``,
   );
 
-/** No causes are known for other kinds, so “looks well” would be a guess. */
+/** No causes are known for other kinds, so calling them healthy would be a guess. */
 const refuseUnsupportedKind = (object: ObjectRef): Refusal =>
   refuse(
     "wrong-kind",
@@ -115,20 +115,20 @@ async function collectForScope(
   scope: OverviewScope,
 ): Promise<ClusterFacts | Refusal> {
   const now = clock.now();
-  const gathering = new Gathering(cluster, clock, scopeMs);
-  const seen = await gathering.first(overview(cluster, clock, scope), () => refuseNotReady(cluster));
-  if (isRefusal(seen)) return seen;
-  await gatherScope(gathering, scope.kind === "namespace" ? scope.namespace : null, seen, now);
+  const gathering = new Gathering(cluster, clock, scopeTimeoutMs);
+  const outline = await gathering.first(awaitOverview(cluster, clock, scope), () => refuseNotReady(cluster));
+  if (isRefusal(outline)) return outline;
+  await gatherScope(gathering, scope.kind === "namespace" ? scope.namespace : null, outline, now);
   const target = scope.kind === "namespace" ? { kind: "Namespace", namespace: "", name: scope.namespace } : null;
   await gatherFurtherFacts(gathering, target, now);
   return gathering.facts({ at: now, target });
 }
 
-/** The caches are warm some seconds after a start. */
-async function overview(cluster: FactSource, clock: Clock, scope: OverviewScope): Promise<Outline | Refusal> {
-  for (const until = clock.now() + scopeMs; ; await clock.wait(100)) {
-    const seen = await cluster.loadOverview(scope);
-    if (seen !== null) return seen;
+/** Waits for the overview, because the caches are warm only some seconds after a start. */
+async function awaitOverview(cluster: FactSource, clock: Clock, scope: OverviewScope): Promise<Outline | Refusal> {
+  for (const until = clock.now() + scopeTimeoutMs; ; await clock.wait(100)) {
+    const outline = await cluster.loadOverview(scope);
+    if (outline !== null) return outline;
     if (clock.now() >= until) return refuseNotReady(cluster);
   }
 }

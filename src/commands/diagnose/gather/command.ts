@@ -9,6 +9,6 @@ export function formatTarget({ kind, namespace, name }: ObjectName, cluster: str
 }
 
 export function formatCommand({ verb, on, words, flags }: Extract<Next, { kind: "run" }>, cluster: string): string {
-  const what = words === undefined ? formatTarget(on, cluster) : `${words} --cluster ${cluster}`;
-  return `${verb} ${what}${flags === undefined ? "" : ` ${flags}`}`;
+  const target = words === undefined ? formatTarget(on, cluster) : `${words} --cluster ${cluster}`;
+  return `${verb} ${target}${flags === undefined ? "" : ` ${flags}`}`;
 }

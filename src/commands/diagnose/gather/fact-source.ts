@@ -1,4 +1,4 @@
-// The part of a cluster's port that the facts of a diagnosis may come from.
+// Defines the part of the cluster port that a diagnosis may read its facts from.
 import type { Cluster, Overview, OverviewScope, UnhealthyPod } from "../../../core/ports/clusters.ts";
 import type { Refusal } from "../../../core/refusal.ts";
 

@@ -7,7 +7,7 @@ import { formatCommand, formatTarget } from "./command.ts";
 export interface Check {
   /** The position of the cause in the list, from 1. */
   readonly number: number;
-  /** A yes speaks for the cause. */
+  /** The answer “yes” supports the cause. */
   readonly question: string;
   readonly command: string;
 }
@@ -56,7 +56,7 @@ function candidateChecks({ cause, next, on: named }: RankedFinding, cluster: str
     ...(isPlace ? ["events", "changes"] : ["describe", "events", "changes"]),
   ];
   return [
-    ...next.flatMap((one) => (one.kind === "run" ? readCheck(one.verb, one.on, formatCommand(one, cluster)) : [])),
+    ...next.flatMap((step) => (step.kind === "run" ? readCheck(step.verb, step.on, formatCommand(step, cluster)) : [])),
     ...usual.flatMap((verb) => readCheck(verb, on, `${verb} ${formatTarget(on, cluster)}`)),
   ];
 }

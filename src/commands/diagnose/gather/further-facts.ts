@@ -30,7 +30,7 @@ export async function gatherFurtherFacts(gathering: Gathering, target: ObjectNam
   const messages = [
     ...gathering.all("Event").map((event) => textAt(event, "message")),
     ...[...gathering.all("ReplicaSet"), ...gathering.all("Deployment")].map(
-      (one) => conditionIn(one, "ReplicaFailure")?.message ?? "",
+      (workload) => conditionIn(workload, "ReplicaFailure")?.message ?? "",
     ),
   ];
   await Promise.all([
@@ -59,32 +59,32 @@ async function gatherWebhooks(
     ...failed.flatMap((text) => parseService(text) ?? []),
     ...(failed.length > 0 && target !== null ? [] : all.flat().flatMap(requiredWebhooks)).map(({ service }) => service),
   ];
-  const services = new Map(named.map((one) => [`${one.namespace} ${one.name}`, one]));
+  const services = new Map(named.map((ref) => [`${ref.namespace} ${ref.name}`, ref]));
   await Promise.all([
-    ...gathering.atMost(maxWebhooks, "services of webhooks", [...services.values()]).map(async (one) => {
-      const service = await gathering.read({ ...one, kind: "Service" });
-      if (service === null || gathering.isListed("Pod", one.namespace)) return;
+    ...gathering.atMost(maxWebhooks, "services of webhooks", [...services.values()]).map(async (ref) => {
+      const service = await gathering.read({ ...ref, kind: "Service" });
+      if (service === null || gathering.isListed("Pod", ref.namespace)) return;
       const selector = at(service, "spec", "selector");
       const labelSelector = isJsonObject(selector) ? selectorText({ matchLabels: selector }) : "";
       if (labelSelector === "") return;
-      const pods = await gathering.list({ kind: "Pod", namespace: one.namespace, labelSelector });
-      if (pods.length === 0) await gathering.list({ kind: "EndpointSlice", namespace: one.namespace });
+      const pods = await gathering.list({ kind: "Pod", namespace: ref.namespace, labelSelector });
+      if (pods.length === 0) await gathering.list({ kind: "EndpointSlice", namespace: ref.namespace });
     }),
   ]);
 }
 
 /** An autoscaler without metrics depends on an aggregated API, and a service without endpoints may be the server of one. */
 async function gatherAggregatedApis(gathering: Gathering, target: ObjectName | null): Promise<void> {
-  const isBlind = gathering
+  const lacksMetrics = gathering
     .all("HorizontalPodAutoscaler")
-    .some((one) => /unable to fetch metrics from/.test(conditionIn(one, "ScalingActive")?.message ?? ""));
+    .some((autoscaler) => /unable to fetch metrics from/.test(conditionIn(autoscaler, "ScalingActive")?.message ?? ""));
   const isServerDown = () =>
     ["Namespace", "Service"].includes(target?.kind ?? "") &&
     gathering
       .all("Service")
-      .some((service) => listAt(service, "spec", "ports").some((one) => at(one, "port") === 443)) &&
+      .some((service) => listAt(service, "spec", "ports").some((port) => at(port, "port") === 443)) &&
     (gathering.all("EndpointSlice").some(isEmpty) || gathering.all("Pod").some((pod) => !isTrue(pod, "Ready")));
-  if (target === null || isBlind || isServerDown()) await gathering.list({ kind: "APIService", namespace: null });
+  if (target === null || lacksMetrics || isServerDown()) await gathering.list({ kind: "APIService", namespace: null });
 }
 
 const isEmpty = (slice: KubeObject): boolean => listAt(slice, "endpoints").length === 0;
@@ -119,7 +119,7 @@ async function gatherDrains(gathering: Gathering, target: ObjectName | null): Pr
   if (cordoned.length === 0) return;
   if (target === null || target.kind === "Node") await gathering.list({ kind: "PodDisruptionBudget", namespace: null });
   const [budgets, pods] = [gathering.all("PodDisruptionBudget"), gathering.all("Pod")];
-  const held = cordoned
+  const blocked = cordoned
     .map((node) => nameOf(node).name)
     .filter(
       (name) =>
@@ -127,16 +127,16 @@ async function gatherDrains(gathering: Gathering, target: ObjectName | null): Pr
         pods.some((pod) => textAt(pod, "spec", "nodeName") === name && blockingBudgets(budgets, pod).length > 0),
     );
   await Promise.all(
-    gathering.atMost(maxItems, "cordoned nodes", held).map(async (name) => {
+    gathering.atMost(maxItems, "cordoned nodes", blocked).map(async (name) => {
       if (gathering.isListed("Pod", null)) return;
-      const [left] = await Promise.all([
+      const [remaining] = await Promise.all([
         gathering.list({ kind: "Pod", namespace: null, fieldSelector: `spec.nodeName=${name}` }),
         gathering.list({ kind: "PodDisruptionBudget", namespace: null }),
       ]);
       const all = gathering.all("PodDisruptionBudget");
       await gatherOwners(
         gathering,
-        left.filter((pod) => blockingBudgets(all, pod).length > 0),
+        remaining.filter((pod) => blockingBudgets(all, pod).length > 0),
       );
     }),
   );
@@ -182,10 +182,11 @@ async function gatherVolumes(gathering: Gathering): Promise<void> {
   const provisioning = gathering
     .all("StorageClass")
     .filter(({ provisioner }) => provisioner !== "kubernetes.io/no-provisioner")
-    .map((one) => textAt(one, "metadata", "name"));
+    .map((storageClass) => textAt(storageClass, "metadata", "name"));
   const needsExisting = gathering.all("PersistentVolumeClaim").some((claim) => {
     const name = at(claim, "spec", "storageClassName");
-    const isProvisioned = textAt(claim, "spec", "volumeName") === "" && provisioning.some((one) => one === name);
+    const isProvisioned =
+      textAt(claim, "spec", "volumeName") === "" && provisioning.some((className) => className === name);
     return textAt(claim, "status", "phase") === "Pending" && name !== undefined && !isProvisioned;
   });
   const isMisplaced = gathering

@@ -126,8 +126,8 @@ export class Gathering {
   }
 
   /** Returns the first `max` items, and says in the answer if there were more. */
-  atMost<T>(max: number, what: string, items: readonly T[]): readonly T[] {
-    if (items.length > max) this.stop(`Only ${max} of ${items.length} ${what} were looked at closely.`);
+  atMost<T>(max: number, label: string, items: readonly T[]): readonly T[] {
+    if (items.length > max) this.stop(`Only ${max} of ${items.length} ${label} were looked at closely.`);
     return items.slice(0, max);
   }
 
@@ -146,7 +146,7 @@ export class Gathering {
 
   /** Checks the cached discovery, because asking for a kind that the cluster lacks would refresh it. */
   async serves(kind: FactKind): Promise<boolean> {
-    return (await this.kinds()).some((one) => one.kind === kind);
+    return (await this.kinds()).some((entry) => entry.kind === kind);
   }
 
   async kinds(): Promise<readonly Kind[]> {
@@ -170,29 +170,38 @@ export class Gathering {
   }
 
   #list(
-    word: string,
-    what: string,
+    factKind: string,
+    label: string,
     served: () => Promise<Kind | Refusal>,
     query: Omit<GatherQuery, "kind">,
     group = "",
   ): Promise<readonly KubeObject[]> {
     const { namespace, labelSelector, fieldSelector } = query;
-    if (labelSelector === undefined && fieldSelector === undefined && group === "" && this.isListed(word, namespace))
-      return Promise.resolve(this.all(word).filter((one) => namespace === null || nameOf(one).namespace === namespace));
+    if (
+      labelSelector === undefined &&
+      fieldSelector === undefined &&
+      group === "" &&
+      this.isListed(factKind, namespace)
+    )
+      return Promise.resolve(
+        this.all(factKind).filter((object) => namespace === null || nameOf(object).namespace === namespace),
+      );
     return once(
       this.#lists,
-      JSON.stringify([word, isFactKind(word) ? "" : group, namespace, labelSelector, fieldSelector]),
+      JSON.stringify([factKind, isFactKind(factKind) ? "" : group, namespace, labelSelector, fieldSelector]),
       async () => {
-        const found = await this.#inTime(what, async () => {
+        const found = await this.#inTime(label, async () => {
           const kind = await served();
           return isRefusal(kind) ? kind : await this.#cluster.shared.list({ ...query, kind, limit: maxPerKind });
         });
         if (found === null) return [];
-        const items = found.items.map((item) => (item.kind === word ? item : { ...item, kind: word }));
+        const items = found.items.map((item) => (item.kind === factKind ? item : { ...item, kind: factKind }));
         this.add(items);
         if (found.remaining > 0)
-          this.stop(`Only the first ${items.length} ${what}${namespace === null ? "" : ` in ${namespace}`} were read.`);
-        else if (labelSelector === undefined) this.#listed.add(listKey(word, namespace, fieldSelector));
+          this.stop(
+            `Only the first ${items.length} ${label}${namespace === null ? "" : ` in ${namespace}`} were read.`,
+          );
+        else if (labelSelector === undefined) this.#listed.add(listKey(factKind, namespace, fieldSelector));
         return items;
       },
     );
@@ -218,9 +227,9 @@ export class Gathering {
     );
   }
 
-  async #read(named: ObjectName, what: string, served: () => Promise<Kind | Refusal>): Promise<KubeObject | null> {
+  async #read(named: ObjectName, label: string, served: () => Promise<Kind | Refusal>): Promise<KubeObject | null> {
     this.#asked.add(objectKey(named));
-    const found = await this.#inTime(what, async () => {
+    const found = await this.#inTime(label, async () => {
       const kind = await served();
       if (isRefusal(kind)) return kind;
       const place = { cluster: this.#cluster.info.name, kind, name: named.name };
@@ -270,8 +279,10 @@ export class Gathering {
   /** Lists only names and table columns, for objects that are large or private. Empty if they may not be listed. */
   async rows({ kind, ...query }: GatherQuery): Promise<KubeTable["rows"]> {
     const found = await this.#inTime("", async () => {
-      const known = await this.#served(kind);
-      return isRefusal(known) ? known : await this.#cluster.shared.table({ ...query, kind: known, limit: maxPerKind });
+      const resolved = await this.#served(kind);
+      return isRefusal(resolved)
+        ? resolved
+        : await this.#cluster.shared.table({ ...query, kind: resolved, limit: maxPerKind });
     });
     return found?.rows ?? [];
   }
@@ -301,18 +312,21 @@ export class Gathering {
     this.#logs.push({ pod, container, text: longer === null ? log.text : withWholeTrace(longer.text, lines) });
   }
 
-  facts(about: Pick<Facts, "at" | "target">): Omit<Facts, "signals" | "changes"> {
+  facts(subject: Pick<Facts, "at" | "target">): Omit<Facts, "signals" | "changes"> {
     this.#over.abort();
-    const [closed, forbidden] = [true, false].map((isGuess) =>
-      [...this.#forbidden].filter((one) => this.#guessed.has(one) === isGuess),
+    const [forbiddenGuesses, forbidden] = [true, false].map((isGuess) =>
+      [...this.#forbidden].filter((label) => this.#guessed.has(label) === isGuess),
     );
-    const stopped = [...[...this.#stopped].sort(), ...sentence("You may not list these custom resources", closed)];
+    const stopped = [
+      ...[...this.#stopped].sort(),
+      ...sentence("You may not list these custom resources", forbiddenGuesses),
+    ];
     return {
-      ...about,
+      ...subject,
       objects: [...this.#objects.values()],
       absent: [...this.#absent.values()],
       // Hide the values of Secrets that were read too, because programs print what they are given.
-      logs: this.#logs.map((one) => ({ ...one, text: this.#cluster.hide(one.text) })),
+      logs: this.#logs.map((entry) => ({ ...entry, text: this.#cluster.hide(entry.text) })),
       certificates: this.certificates,
       helmReleases: this.helmReleases,
       neighbours: this.#neighbours,
@@ -330,25 +344,25 @@ export class Gathering {
   }
 
   async #served(kind: FactKind): Promise<Kind | Refusal> {
-    const known = await this.#cluster.kindOfManifest(apiVersions[kind], kind);
+    const resolved = await this.#cluster.kindOfManifest(apiVersions[kind], kind);
     const before = earlier[kind];
-    return isRefusal(known) && before !== undefined ? await this.#cluster.kindOfManifest(before, kind) : known;
+    return isRefusal(resolved) && before !== undefined ? await this.#cluster.kindOfManifest(before, kind) : resolved;
   }
 
-  /** Returns null for a refused or late read, and records it for the answer unless `what` is empty. */
-  async #inTime<T extends object>(what: string, ask: () => Promise<T | Refusal>): Promise<T | null> {
+  /** Returns null for a refused or late read, and records it for the answer unless `label` is empty. */
+  async #inTime<T extends object>(label: string, ask: () => Promise<T | Refusal>): Promise<T | null> {
     const answer = await Promise.race([ask(), this.#late]);
-    if (what === "") return answer === "late" || isRefusal(answer) ? null : answer;
-    if (answer === "late") this.#silent.add(what);
+    if (label === "") return answer === "late" || isRefusal(answer) ? null : answer;
+    if (answer === "late") this.#silent.add(label);
     else if (!isRefusal(answer)) return answer;
-    else if (answer.code === "cluster-forbids") this.#forbidden.add(what);
+    else if (answer.code === "cluster-forbids") this.#forbidden.add(label);
     // A missing log, or a kind that the cluster lacks, is not worth reporting.
-    else if (what !== "logs" && answer.code !== "no-such-kind") this.#silent.add(what);
+    else if (label !== "logs" && answer.code !== "no-such-kind") this.#silent.add(label);
     return null;
   }
 }
 
-/** A custom kind with the name of another, such as Knative's Service, gets its group so that no check takes it for that. */
+/** Adds the group to a custom kind that shares a known kind's name, such as Knative's Service, so that no check confuses them. */
 export function toFactKind({ kind, group }: Pick<Kind, "kind" | "group">): string {
   const isOther = isFactKind(kind) && (apiVersions[kind].split("/").at(-2) ?? "") !== group;
   return isOther ? `${kind}.${group}` : kind;
@@ -365,7 +379,7 @@ function sentence(start: string, names: readonly string[] = []): readonly string
   return names.length === 0 ? [] : [`${start}: ${names.toSorted().slice(0, maxNamed).join(", ")}${more}.`];
 }
 
-/** “config maps”, as people say it. */
+/** Returns a kind's plural in plain words, such as “config maps”. */
 const plural = (kind: FactKind): string => {
   const words = kind.replaceAll(/(?<=[a-z])(?=[A-Z])/g, " ").toLowerCase();
   return /s$/.test(words) ? `${words}es` : `${words.replace(/cy$/, "cie")}s`;

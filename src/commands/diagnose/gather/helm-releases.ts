@@ -9,13 +9,13 @@ const maxReleases = 10;
 // Source: helm.sh/helm pkg/release/status.go
 const pendingStates = "pending-install,pending-upgrade,pending-rollback";
 
-/** One request for each namespace, or for the cluster, if all releases are well. */
+/** If all releases are healthy, this takes one request for each namespace, or one for the cluster. */
 export async function gatherHelmReleases(gathering: Gathering, target: ObjectName | null): Promise<void> {
   const managed = [...gathering.all("Deployment"), ...gathering.all("StatefulSet"), ...gathering.all("DaemonSet")];
   const releases = managed
-    .map((one) => ({
-      namespace: nameOf(one).namespace,
-      name: textAt(one, "metadata", "annotations", releaseAnnotation),
+    .map((workload) => ({
+      namespace: nameOf(workload).namespace,
+      name: textAt(workload, "metadata", "annotations", releaseAnnotation),
     }))
     .filter(({ name }) => name !== "");
   const namespaces = [...new Set(releases.map(({ namespace }) => namespace))];
@@ -31,13 +31,15 @@ export async function gatherHelmReleases(gathering: Gathering, target: ObjectNam
   const unique = new Map(
     releases.map((release) => [`${release.namespace} sh.helm.release.v1.${release.name}`, release]),
   );
-  const asked = [...unique].filter(([key]) => suspect.has(key)).map(([, one]) => one);
+  const suspects = [...unique].filter(([key]) => suspect.has(key)).map(([, release]) => release);
   await Promise.all(
-    gathering.atMost(maxReleases, "Helm releases", asked).map((one) => helmRelease(gathering, one.namespace, one.name)),
+    gathering
+      .atMost(maxReleases, "Helm releases", suspects)
+      .map((release) => gatherRelease(gathering, release.namespace, release.name)),
   );
 }
 
-async function helmRelease(gathering: Gathering, namespace: string, name: string): Promise<void> {
+async function gatherRelease(gathering: Gathering, namespace: string, name: string): Promise<void> {
   const rows = (more: string) =>
     gathering.rows({ kind: "Secret", namespace, labelSelector: `owner=helm,name=${name}${more}` });
   const [all, failed, pending] = await Promise.all([

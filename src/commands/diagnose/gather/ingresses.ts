@@ -12,24 +12,26 @@ import type { FactKind, Gathering } from "./gathering.ts";
 const maxSecrets = 30;
 
 export async function gatherIngressFacts(gathering: Gathering, target: ObjectName | null, now: number): Promise<void> {
-  const asked = gathering.all("Ingress").filter((ingress) => isAsked(gathering, ingress, target));
-  const named = [...new Map(asked.flatMap(referencedObjects).map((one) => [objectKey(one), one])).values()];
+  const relevant = gathering.all("Ingress").filter((ingress) => isRelevant(gathering, ingress, target));
+  const named = [...new Map(relevant.flatMap(referencedObjects).map((entry) => [objectKey(entry), entry])).values()];
   const secrets = named.filter(({ kind }) => kind === "Secret");
   await Promise.all([
-    ...gathering.atMost(maxSecrets, "certificates of ingresses", secrets).map((one) => gathering.certificate(one)),
+    ...gathering
+      .atMost(maxSecrets, "certificates of ingresses", secrets)
+      .map((secret) => gathering.certificate(secret)),
     // Services cost no request where their namespace was listed.
     ...named
       .filter(
         ({ kind, namespace }) => kind === "IngressClass" || (kind === "Service" && gathering.isListed(kind, namespace)),
       )
-      .map((one) => gathering.read(one)),
+      .map((entry) => gathering.read(entry)),
   ]);
   await gatherSecretSources(gathering, now);
   await gatherDeliveredSecrets(gathering);
 }
 
 /** When the target is a workload, only ingresses that lead to it matter. */
-function isAsked(gathering: Gathering, ingress: KubeObject, target: ObjectName | null): boolean {
+function isRelevant(gathering: Gathering, ingress: KubeObject, target: ObjectName | null): boolean {
   if (target === null || target.kind === "Namespace" || target.kind === "Ingress") return true;
   const { namespace } = nameOf(ingress);
   const backends = ingressServiceNames(ingress);
@@ -60,16 +62,16 @@ function referencedObjects(ingress: KubeObject): readonly (ObjectName & { readon
 
 /** The harm of a failing ExternalSecret depends on whether it left an old Secret or none. */
 async function gatherDeliveredSecrets(gathering: Gathering): Promise<void> {
-  const failing = gathering.all("ExternalSecret").filter((one) => failuresOf(one).length > 0);
+  const failing = gathering.all("ExternalSecret").filter((external) => failuresOf(external).length > 0);
   const secrets = failing.flatMap(servedBy).filter(({ kind }) => kind === "Secret");
   await Promise.all(
     gathering
       .atMost(maxSecrets, "failing ExternalSecrets", secrets)
-      .map((one) => gathering.read({ ...one, kind: "Secret" })),
+      .map((secret) => gathering.read({ ...secret, kind: "Secret" })),
   );
 }
 
-/** cert-manager and External Secrets say why a Secret is not there. */
+/** Lists the resources of cert-manager and External Secrets, which say why a Secret is missing. */
 async function gatherSecretSources(gathering: Gathering, now: number): Promise<void> {
   const missing = gathering.absent.filter(({ kind }) => kind === "Secret").map(({ namespace }) => namespace);
   const expired = gathering.certificates.filter(({ notAfter }) => notAfter < now).map(({ secret }) => secret.namespace);

@@ -6,7 +6,7 @@ export const traceLines = 500;
 
 const splitLines = (log: string): readonly string[] => log.trimEnd().split(/\r?\n/);
 
-function isOfTrace(line: string): boolean {
+function isTraceLine(line: string): boolean {
   const start = line.slice(0, 1_000);
   return noise.test(start) || cause.test(start);
 }
@@ -14,16 +14,16 @@ function isOfTrace(line: string): boolean {
 /** `log` is the answer to a request for its last `count` lines. */
 export function beginsInTrace(log: string, count: number): boolean {
   const lines = splitLines(log);
-  return count < traceLines && log.split("\n").length >= count && lines.slice(0, 2).some(isOfTrace);
+  return count < traceLines && log.split("\n").length >= count && lines.slice(0, 2).some(isTraceLine);
 }
 
 /** Go prints up to this many lines between its panic and the frames. */
 const headLines = 3;
 
-/** The last `count` lines, and the rest of the trace that they begin in. Older lines would bring older errors. */
+/** Returns the last `count` lines, and the start of the trace that they begin in. Older lines would add older errors. */
 export function withWholeTrace(log: string, count: number): string {
   const lines = splitLines(log);
   const above = lines.slice(0, Math.max(0, lines.length - count));
-  const head = above.findLastIndex((line) => !isOfTrace(line));
+  const head = above.findLastIndex((line) => !isTraceLine(line));
   return lines.slice(Math.max(0, head + 1 - headLines)).join("\n");
 }

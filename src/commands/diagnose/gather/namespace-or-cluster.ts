@@ -15,9 +15,9 @@ import { gatherPodFacts } from "./pod-details.ts";
 import { gatherOwners, gatherSurroundings } from "./surroundings.ts";
 import { gatherPodsFor } from "./target-pods.ts";
 
-/** Each costs requests for logs and settings. */
+/** Each owner costs requests for logs and settings. */
 const maxOwners = 60;
-/** Each also costs requests for its pods and its namespace. */
+/** Each workload found in the cache also costs requests for its pods and its namespace. */
 const maxFromCache = 22;
 
 const running = ["Pod", "ReplicaSet", "Deployment", "StatefulSet", "DaemonSet"] as const satisfies readonly FactKind[];
@@ -27,23 +27,23 @@ const unwatched = ["Job", "CronJob", "PersistentVolumeClaim"] as const satisfies
 export async function gatherScope(
   gathering: Gathering,
   namespace: string | null,
-  seen: Outline,
+  outline: Outline,
   now: number,
 ): Promise<void> {
-  gathering.watched = seen.pasts ?? [];
+  gathering.watched = outline.pasts ?? [];
   const isSmall =
-    Math.max(seen.pods.total, seen.workloads.length) <= maxPerKind && !(namespace === null && seen.isPartial);
+    Math.max(outline.pods.total, outline.workloads.length) <= maxPerKind && !(namespace === null && outline.isPartial);
   await Promise.all([
     ...[...(isSmall ? running : []), ...unwatched].map((kind) => gathering.list({ kind, namespace })),
     isSmall || namespace !== null ? gatherSurroundings(gathering, namespace) : [],
-    gathering.serves("Rollout").then((is) => (is ? gathering.list({ kind: "Rollout", namespace }) : [])),
-    namespace === null || seen.pods.total > 0 ? gathering.list({ kind: "Node", namespace: null }) : [],
+    gathering.serves("Rollout").then((isServed) => (isServed ? gathering.list({ kind: "Rollout", namespace }) : [])),
+    namespace === null || outline.pods.total > 0 ? gathering.list({ kind: "Node", namespace: null }) : [],
     namespace === null ? gathering.list({ kind: "Namespace", namespace: null }) : [],
   ]);
-  if (running.every((kind) => gathering.isListed(kind, namespace))) return await gatherUnwellPods(gathering, now);
-  await gatherFromCache(gathering, seen, now);
-  if (!seen.live) gathering.leftOut.push("The bot's view of workloads and pods is out of date.");
-  if (seen.isPartial) gathering.stop("You may list only some workloads and pods.");
+  if (running.every((kind) => gathering.isListed(kind, namespace))) return await gatherUnhealthyPods(gathering, now);
+  await gatherFromCache(gathering, outline, now);
+  if (!outline.live) gathering.leftOut.push("The bot's view of workloads and pods is out of date.");
+  if (outline.isPartial) gathering.stop("You may list only some workloads and pods.");
   if (isSmall) return;
   gathering.stop(
     namespace === null
@@ -56,16 +56,16 @@ const ownerKey = (pod: KubeObject): string =>
   textAt(pod, "metadata", "ownerReferences", 0, "uid") || textAt(pod, "metadata", "uid");
 
 /** Pods that have ended come last: a cluster keeps many that nobody cares about. */
-async function gatherUnwellPods(gathering: Gathering, now: number): Promise<void> {
+async function gatherUnhealthyPods(gathering: Gathering, now: number): Promise<void> {
   const urgency = (pod: KubeObject): number =>
     textAt(pod, "status", "phase") === "Failed" ? 1 : isTrue(pod, "Ready") ? 2 : 0;
-  const unwell = gathering
+  const unhealthy = gathering
     .all("Pod")
     .filter((pod) => textAt(pod, "status", "phase") !== "Succeeded")
-    .filter((pod) => !isTrue(pod, "Ready") || containersOf(pod).some((one) => isRestarted(one, now)))
+    .filter((pod) => !isTrue(pod, "Ready") || containersOf(pod).some((container) => isRestarted(container, now)))
     .toSorted((a, b) => urgency(a) - urgency(b));
   const groups = gathering.atMost(maxOwners, "workloads with unhealthy pods", [
-    ...Map.groupBy(unwell, ownerKey).values(),
+    ...Map.groupBy(unhealthy, ownerKey).values(),
   ]);
   await Promise.all(groups.map((pods) => gatherPodFacts(gathering, pods, now)));
 }
@@ -73,28 +73,28 @@ async function gatherUnwellPods(gathering: Gathering, now: number): Promise<void
 const isRestarted = ({ restarts, end }: Container, now: number): boolean =>
   restarts > 0 && now - (end?.finishedAt ?? now) < dayMs;
 
-async function gatherFromCache(gathering: Gathering, seen: Outline, now: number): Promise<void> {
+async function gatherFromCache(gathering: Gathering, outline: Outline, now: number): Promise<void> {
   const workloads: readonly ObjectName[] = [
-    ...seen.workloads
+    ...outline.workloads
       .filter(({ health }) => !["healthy", "scaled-to-zero", "paused"].includes(health))
       .map(({ object }) => ({ kind: object.kind.kind, namespace: object.namespace ?? "", name: object.name })),
     ...gathering
       .all("Rollout")
-      .filter((one) => rolloutState(one).phase === "Degraded")
+      .filter((rollout) => rolloutState(rollout).phase === "Degraded")
       .map(nameOf),
-    ...[...repeatingIn(seen, now).keys()].map((key) => {
+    ...[...repeatingIn(outline, now).keys()].map((key) => {
       const [namespace = "", kind = "", name = ""] = key.split("/");
       return { namespace, kind, name };
     }),
   ];
   const known = new Set(workloads.map(({ kind, namespace, name }) => `${namespace} ${kind}/${name}`));
-  const others = seen.troubled.filter(({ namespace, workload }) => !known.has(`${namespace} ${workload}`));
+  const others = outline.troubled.filter(({ namespace, workload }) => !known.has(`${namespace} ${workload}`));
   const pods = [...Map.groupBy(others, ({ namespace, workload, name }) => `${namespace} ${workload || name}`).values()];
   const chosen = gathering.atMost(maxFromCache, "unhealthy workloads and pods", [
     ...workloads.map((workload) => [workload]),
     ...pods.map((alike) => alike.slice(0, 3).map(({ namespace, name }) => ({ kind: "Pod", namespace, name }))),
   ]);
-  const named = [...new Map(chosen.flat().map((one) => [objectKey(one), one])).values()];
+  const named = [...new Map(chosen.flat().map((entry) => [objectKey(entry), entry])).values()];
   await Promise.all([
     ...named.map(async ({ kind, ...place }) => {
       const live = isFactKind(kind) ? await gathering.read({ kind, ...place }) : null;
@@ -104,6 +104,8 @@ async function gatherFromCache(gathering: Gathering, seen: Outline, now: number)
         gatherOwners(gathering, [live]),
       ]);
     }),
-    ...[...new Set(named.map(({ namespace }) => namespace))].map((one) => gatherSurroundings(gathering, one)),
+    ...[...new Set(named.map(({ namespace }) => namespace))].map((namespace) =>
+      gatherSurroundings(gathering, namespace),
+    ),
   ]);
 }

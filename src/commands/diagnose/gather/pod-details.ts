@@ -11,26 +11,28 @@ const maxPodsAlike = 3;
 const maxNodes = 10;
 
 export async function gatherPodFacts(gathering: Gathering, pods: readonly KubeObject[], now: number): Promise<void> {
-  const unwell = pods.filter(
-    (pod) => podPhase(pod) !== "Succeeded" && containersOf(pod).some((one) => !one.isReady || isFailing(one, now)),
+  const unhealthy = pods.filter(
+    (pod) =>
+      podPhase(pod) !== "Succeeded" &&
+      containersOf(pod).some((container) => !container.isReady || isFailing(container, now)),
   );
-  const chosen = [...Map.groupBy(unwell, similarityKey).values()].flatMap((alike) => alike.slice(0, maxPodsAlike));
+  const chosen = [...Map.groupBy(unhealthy, similarityKey).values()].flatMap((alike) => alike.slice(0, maxPodsAlike));
   const named = new Map(
-    [...chosen.flatMap(podDependencies), ...chosen.flatMap(podSettings)].map((one) => [objectKey(one), one]),
+    [...chosen.flatMap(podDependencies), ...chosen.flatMap(podSettings)].map((ref) => [objectKey(ref), ref]),
   );
-  const nodes = [...new Set([...unwell, ...pods].map((pod) => textAt(pod, "spec", "nodeName")))].filter(
+  const nodes = [...new Set([...unhealthy, ...pods].map((pod) => textAt(pod, "spec", "nodeName")))].filter(
     (name) => name !== "",
   );
   await Promise.all([
-    ...[...named.values()].map((one) => gathering.read(one)),
+    ...[...named.values()].map((ref) => gathering.read(ref)),
     ...nodes.slice(0, maxNodes).map((name) => gathering.read({ kind: "Node", namespace: "", name })),
     // Normal events say that an image is being pulled, and what a node autoscaler does.
     ...chosen.filter((pod) => podPhase(pod) === "Pending").map((pod) => gatherEvents(gathering, pod)),
-    ...chosen.flatMap((pod) => containersOf(pod).flatMap((one) => gatherLogs(gathering, pod, one, now))),
+    ...chosen.flatMap((pod) => containersOf(pod).flatMap((container) => gatherLogs(gathering, pod, container, now))),
   ]);
 }
 
-/** The log of the run that ended, or else of a container that runs and is not ready. */
+/** Reads the log of the run that ended, or else of a container that runs and is not ready. */
 function gatherLogs(
   gathering: Gathering,
   pod: KubeObject,
@@ -54,7 +56,7 @@ async function gatherEvents(gathering: Gathering, pod: KubeObject): Promise<void
 
 const podPhase = (pod: KubeObject): string => textAt(pod, "status", "phase");
 
-/** The same for pods of one owner in the same state, so that evicted pods don't keep a crashing one from being read. */
+/** Groups pods by owner and state, so that evicted pods don't keep a crashing pod from being read. */
 const similarityKey = (pod: KubeObject): string =>
   [
     textAt(pod, "metadata", "ownerReferences", 0, "uid") || textAt(pod, "spec", "containers", 0, "image"),

@@ -14,12 +14,12 @@ const maxEvidence = 3;
 
 /** Alerts and metrics are left out, because no change in the cluster would tell a watch that they are over. */
 export function problemsForWatches({ causes }: Diagnosis, cluster: string): readonly DiagnosedProblem[] {
-  const placed = ({ kind, namespace, name }: ObjectName) => ({ cluster, kind, namespace, name });
+  const withCluster = ({ kind, namespace, name }: ObjectName) => ({ cluster, kind, namespace, name });
   return causes
     .filter((cause) => cause.workloads.length > 0 && (!ofSignals.includes(cause.cause) || cause.explains.length > 0))
     .map((cause) => ({
       root: cause.origin ?? objectKey(cause.subject),
-      object: placed(cause.subject),
+      object: withCluster(cause.subject),
       slug: cause.cause,
       symptoms: listSymptoms(cause),
       harms: cause.harms.map(({ workload, symptoms, health: { desired, ready, inService } }) => ({
@@ -32,12 +32,12 @@ export function problemsForWatches({ causes }: Diagnosis, cluster: string): read
       says: cause.message,
       since: cause.since,
       waitMs: minDurationMs(cause),
-      workloads: cause.workloads.map(placed),
-      entrances: cause.entrances.map(placed),
+      workloads: cause.workloads.map(withCluster),
+      entrances: cause.entrances.map(withCluster),
       evidence: cause.evidence
-        .filter((one) => one.isInSummary !== true)
+        .filter((entry) => entry.isInSummary !== true)
         .slice(0, maxEvidence)
-        .map((one) => one.message),
+        .map((entry) => entry.message),
       steps: nextStepParts(cause, cluster),
       ...releaseIn(cause),
     }));
@@ -47,16 +47,16 @@ export function problemsForWatches({ causes }: Diagnosis, cluster: string): read
 const sameAs: Readonly<Partial<Record<SymptomKind, SymptomKind>>> = { restarts: "crash-loop", flapping: "not-ready" };
 
 function listSymptoms(cause: RootCause): DiagnosedProblem["symptoms"] {
-  const crash = [cause, ...cause.explains].find((one) => one.cause === "container-crashes");
+  const crash = [cause, ...cause.explains].find((finding) => finding.cause === "container-crashes");
   const [, exitCode, why = ""] = /ends with exit code (\d+)(?:: (.*))?$/s.exec(crash?.message ?? "") ?? [];
-  const ofCrash = exitCode === undefined ? [] : [exitCode, normalizeErrorText(why)].filter((one) => one !== "");
+  const crashDetails = exitCode === undefined ? [] : [exitCode, normalizeErrorText(why)].filter((part) => part !== "");
   const paths = cause.harms
     .flatMap(({ symptoms }) => symptoms)
     .filter(({ level }) => level !== "recovering")
     .map(({ kind, reason }): readonly string[] => {
       const general = sameAs[kind] ?? kind;
       if (general === "cannot-start") return [general, /Image|Registry/.test(reason) ? "image" : "container"];
-      return general === "crash-loop" ? [general, ...ofCrash] : [general];
+      return general === "crash-loop" ? [general, ...crashDetails] : [general];
     });
   return [...new Map(paths.map((path) => [path.join(), path])).values()];
 }
@@ -64,7 +64,7 @@ function listSymptoms(cause: RootCause): DiagnosedProblem["symptoms"] {
 const objectKey = ({ namespace, kind, name }: ObjectName): string => `${namespace}/${kind}/${name}`;
 
 function releaseIn({ evidence }: RootCause): Pick<DiagnosedProblem, "release"> {
-  const release = evidence.find((one) => one.release !== undefined)?.release;
+  const release = evidence.find((entry) => entry.release !== undefined)?.release;
   return release === undefined ? {} : { release: { ...release, workload: objectKey(release.workload) } };
 }
 

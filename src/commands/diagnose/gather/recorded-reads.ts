@@ -8,7 +8,7 @@ type Repeat = (other: FactSource) => Promise<boolean>;
 
 export interface RecordedReads {
   readonly source: FactSource;
-  /** Stops at the first difference, so that nobody asks for an object that only another's answer has named. */
+  /** Stops at the first difference, so that nobody asks for an object that only another person's answer has named. */
   areSameFor(other: FactSource): Promise<boolean>;
 }
 
@@ -21,44 +21,47 @@ export function recordReads(cluster: FactSource): RecordedReads {
     used = (answer: T): unknown => answer,
   ): Promise<T> => {
     const round = answeredRounds;
-    let known: { readonly answer: unknown } | null = null;
+    let recorded: { readonly answer: unknown } | null = null;
     // A denial's text names the person. A diagnosis uses only the fact that it was denied.
-    const compared = (one: T): unknown => (isRefusal(one) && one.code === "cluster-forbids" ? one.code : used(one));
+    const compared = (value: T): unknown =>
+      isRefusal(value) && value.code === "cluster-forbids" ? value.code : used(value);
     rounds[round] ??= [];
-    rounds[round].push(async (other) => known !== null && isDeepStrictEqual(known.answer, compared(await ask(other))));
+    rounds[round].push(
+      async (other) => recorded !== null && isDeepStrictEqual(recorded.answer, compared(await ask(other))),
+    );
     const answer = await ask(cluster);
-    known = { answer: compared(answer) };
+    recorded = { answer: compared(answer) };
     answeredRounds = Math.max(answeredRounds, round + 1);
     return answer;
   };
   return {
     source: {
       info: cluster.info,
-      // It learned the values to hide from the Secrets among the answers.
+      // The cluster has learned which values to hide from the Secrets among the answers.
       hide: cluster.hide,
-      kinds: () => record((of) => of.kinds()),
-      kindOfManifest: (apiVersion, kind) => record((of) => of.kindOfManifest(apiVersion, kind)),
-      namespaces: () => record((of) => of.namespaces()),
+      kinds: () => record((source) => source.kinds()),
+      kindOfManifest: (apiVersion, kind) => record((source) => source.kindOfManifest(apiVersion, kind)),
+      namespaces: () => record((source) => source.namespaces()),
       loadOverview: (scope) =>
         record(
-          (of) => of.loadOverview(scope),
-          (seen) => (seen === null || isRefusal(seen) ? seen : withoutTimes(seen)),
+          (source) => source.loadOverview(scope),
+          (result) => (result === null || isRefusal(result) ? result : withoutTimes(result)),
         ),
-      certificateIn: (secret) => record((of) => of.certificateIn(secret)),
+      certificateIn: (secret) => record((source) => source.certificateIn(secret)),
       changes: (query) =>
         record(
-          (of) => of.changes(query),
-          (seen) => (isRefusal(seen) ? seen : seen.changes),
+          (source) => source.changes(query),
+          (result) => (isRefusal(result) ? result : result.changes),
         ),
       shared: {
-        read: (object) => record((of) => of.shared.read(object)),
+        read: (object) => record((source) => source.shared.read(object)),
         list: (query) =>
           record(
-            (of) => of.shared.list(query),
+            (source) => source.shared.list(query),
             (list) => (isRefusal(list) ? list : { ...list, resourceVersion: "" }),
           ),
-        table: (query) => record((of) => of.shared.table(query)),
-        logs: (query) => record((of) => of.shared.logs(query)),
+        table: (query) => record((source) => source.shared.table(query)),
+        logs: (query) => record((source) => source.shared.logs(query)),
       },
     },
     async areSameFor(other) {

@@ -17,7 +17,7 @@ interface RenderOptions {
   readonly cluster: string;
   /** Shows all evidence. */
   readonly isWhole: boolean;
-  /** With `isWhole`: the weight follows each piece of evidence. */
+  /** Adds the weight after each piece of evidence. It applies only with `isWhole`. */
   readonly withWeights?: boolean;
 }
 
@@ -27,9 +27,9 @@ const maxCausesWithWhy = 10;
 
 export function render(diagnosis: Diagnosis, options: RenderOptions): Message {
   const { causes, since, state, at, isRecovering } = diagnosis;
-  const what = formatTitle(diagnosis, options.cluster);
-  if (causes.length === 0) return renderHealthy(diagnosis, options, what);
-  const failing = failingPart(diagnosis) ?? what;
+  const title = formatTitle(diagnosis, options.cluster);
+  if (causes.length === 0) return renderHealthy(diagnosis, options, title);
+  const failing = failingPart(diagnosis) ?? title;
   const isSure = state === "failing" && !isRecovering;
   const headline = `${failing} ${isRecovering ? "has recovered for now" : isSure ? "is failing" : "may be failing"}`;
   const began = isRecovering ? ". The problem began " : " since ";
@@ -46,7 +46,7 @@ export function render(diagnosis: Diagnosis, options: RenderOptions): Message {
     ...causes
       .slice(0, options.isWhole ? maxCausesWithWhy : maxCausesShown)
       .flatMap((cause, index) => causeParts(cause, index, { ...options, isTold: isNamed(diagnosis, cause) })),
-    ...toTellApart(diagnosis, options),
+    ...renderFollowUpChecks(diagnosis, options),
     ...(options.isWhole ? [] : [{ kind: "buttons" as const, buttons: [evidenceButton(diagnosis, options)] }]),
   ];
   if (causes.length > maxCausesWithWhy && options.isWhole)
@@ -57,13 +57,13 @@ export function render(diagnosis: Diagnosis, options: RenderOptions): Message {
   if (causes.length > maxCausesShown && !options.isWhole)
     parts.push({
       kind: "small",
-      text: [`${causes.length - maxCausesShown} more. All: `, code(`/ops ${policyWhyCommand(diagnosis, options)}`)],
+      text: [`${causes.length - maxCausesShown} more. All: `, code(`/ops ${whyCommand(diagnosis, options)}`)],
     });
   parts.push(...renderOtherCauses(diagnosis, options));
   return message(`${headline}${isRecovering ? ". The diagnosis was" : ""}: ${causes[0]?.message}`, parts);
 }
 
-function toTellApart(diagnosis: Diagnosis, { cluster }: RenderOptions): readonly Part[] {
+function renderFollowUpChecks(diagnosis: Diagnosis, { cluster }: RenderOptions): readonly Part[] {
   const checks = followUpChecks(diagnosis, cluster);
   if (checks.length === 0) return [];
   return [
@@ -85,7 +85,7 @@ function toTellApart(diagnosis: Diagnosis, { cluster }: RenderOptions): readonly
   ];
 }
 
-/** The headline and the cause's own sentence say already what it is about, and in which namespace. */
+/** Tests whether the headline or the cause's own sentence already names the object and its namespace. */
 function isNamed(diagnosis: Diagnosis, { on, message }: RankedFinding): boolean {
   const { target } = diagnosis;
   if (failingPart(diagnosis) !== null || (target !== null && objectKey(target) === objectKey(on))) return true;
@@ -93,7 +93,7 @@ function isNamed(diagnosis: Diagnosis, { on, message }: RankedFinding): boolean 
   return message.includes(on.namespace === namespace ? on.name : shortName(on));
 }
 
-function renderHealthy(diagnosis: Diagnosis, options: RenderOptions, what: string): Message {
+function renderHealthy(diagnosis: Diagnosis, options: RenderOptions, title: string): Message {
   const { rollout, risks, target, state } = diagnosis;
   // A person who asks why it is down must not be told that it looks well.
   const isOff = risks.some(
@@ -105,49 +105,49 @@ function renderHealthy(diagnosis: Diagnosis, options: RenderOptions, what: strin
     rollout === null ? settled : `is rolling out, and nothing is wrong ${isWhole ? "so far" : "in what was read"}`;
   const text = isOff ? "is scaled to 0" : usual;
   const parts: Part[] = [
-    { kind: "heading", icon: isOff || !isWhole ? "warn" : rollout === null ? "ok" : "wait", text: `${what} ${text}` },
+    { kind: "heading", icon: isOff || !isWhole ? "warn" : rollout === null ? "ok" : "wait", text: `${title} ${text}` },
     ...(rollout === null ? [] : [{ kind: "text" as const, text: [`${capitalize(rollout)}.`] }]),
     { kind: "small", text: [`Looked at ${formatChecked(diagnosis)}.`] },
     ...renderOtherCauses(diagnosis, options),
   ];
-  return message(`${what} ${text}.`, parts);
+  return message(`${title} ${text}.`, parts);
 }
 
 function causeParts(
   cause: RankedFinding,
   index: number,
-  { isTold, ...told }: RenderOptions & { readonly isTold: boolean },
+  { isTold, ...options }: RenderOptions & { readonly isTold: boolean },
 ): readonly Part[] {
   const on = isTold ? [] : [bold(shortName(cause.on)), ": "];
   const message: Text = [`${index + 1}. `, ...on, on.length === 0 ? capitalize(cause.message) : cause.message];
-  const evidence = told.isWhole
+  const evidence = options.isWhole
     ? cause.evidence
         .toSorted((a, b) => b.weight - a.weight)
-        .map((one) => (told.withWeights ? `${one.message} (${one.weight})` : one.message))
+        .map((entry) => (options.withWeights ? `${entry.message} (${entry.weight})` : entry.message))
     : cause.evidence
-        .filter((one) => one.isInSummary !== true)
-        .map((one) => one.message)
+        .filter((entry) => entry.isInSummary !== true)
+        .map((entry) => entry.message)
         .slice(0, 3);
-  const harmed = cause.explains.map((one) => one.message);
+  const harmed = cause.explains.map((effect) => effect.message);
   return [
     { kind: "text", text: message },
-    ...evidence.map((one): Part => ({ kind: "small", text: [one] })),
-    ...(told.isWhole && harmed.length > 0
+    ...evidence.map((text): Part => ({ kind: "small", text: [text] })),
+    ...(options.isWhole && harmed.length > 0
       ? [{ kind: "small" as const, text: [`Explains: ${harmed.join("; ")}.`] }]
       : []),
-    ...nextStepParts(cause, told.cluster),
+    ...nextStepParts(cause, options.cluster),
   ];
 }
 
 export function nextStepParts({ next }: RankedFinding, cluster: string): readonly Part[] {
-  const buttons = next.flatMap((one) => renderButton(one, cluster));
+  const buttons = next.flatMap((step) => renderButton(step, cluster));
   return [
-    ...next.flatMap((one): readonly Part[] =>
-      one.kind === "run"
+    ...next.flatMap((step): readonly Part[] =>
+      step.kind === "run"
         ? []
         : [
-            { kind: "text", text: [one.message] },
-            ...(one.paste === undefined ? [] : [{ kind: "code" as const, text: one.paste }]),
+            { kind: "text", text: [step.message] },
+            ...(step.paste === undefined ? [] : [{ kind: "code" as const, text: step.paste }]),
           ],
     ),
     ...(buttons.length === 0 ? [] : [{ kind: "buttons" as const, buttons }]),
@@ -161,17 +161,17 @@ function renderButton(next: Next, cluster: string): readonly Button[] {
 
 function renderOtherCauses(diagnosis: Diagnosis, { isWhole, cluster }: RenderOptions): readonly Part[] {
   const { unaffected, unread } = diagnosis;
-  const told = risksToShow(diagnosis, isWhole);
+  const risks = risksToShow(diagnosis, isWhole);
   return [
     ...(unaffected.length === 0 ? [] : [{ kind: "small" as const, text: [`Not affected: ${unaffected.join(", ")}.`] }]),
-    ...told.flatMap((risk): readonly Part[] => [
+    ...risks.flatMap((risk): readonly Part[] => [
       { kind: "small", text: [`Worth a look: ${risk.message}.`] },
       ...nextStepParts(risk, cluster),
     ]),
     // If no cause was found, it may be in what was not read.
     ...foldParts(
       "What was not read",
-      unread.map((one) => ({ kind: "small", text: [one] })),
+      unread.map((text) => ({ kind: "small", text: [text] })),
       unread.length > 1 && diagnosis.state === "failing",
     ),
   ];
@@ -189,12 +189,12 @@ const countedKinds: readonly (readonly [string, readonly string[]])[] = [
 ];
 
 function formatChecked({ lookedAt: counts, target }: Diagnosis): string {
-  const words = countedKinds.flatMap(([word, kinds]) => {
+  const phrases = countedKinds.flatMap(([word, kinds]) => {
     const count = kinds.reduce((sum, kind) => sum + (counts[kind] ?? 0), 0);
     return count === 0 ? [] : [counted(count, word)];
   });
-  if (target !== null && !isFactKind(target.kind)) return ["its status", ...words].join(", ");
-  return words.length === 0 ? "what runs there, which is nothing" : words.join(", ");
+  if (target !== null && !isFactKind(target.kind)) return ["its status", ...phrases].join(", ");
+  return phrases.length === 0 ? "what runs there, which is nothing" : phrases.join(", ");
 }
 
 /** For a namespace or cluster, names the part that fails. Null if that is the target itself, or several parts. */
@@ -210,7 +210,7 @@ const shortName = ({ namespace, name }: ObjectName): string => (namespace === ""
 const evidenceButton = (diagnosis: Diagnosis, options: RenderOptions): Button => ({
   action: "run-command",
   label: "How I know",
-  value: policyWhyCommand(diagnosis, options),
+  value: whyCommand(diagnosis, options),
 });
 
 const formatTitle = ({ target }: Diagnosis, cluster: string): string =>
@@ -220,7 +220,7 @@ const formatTitle = ({ target }: Diagnosis, cluster: string): string =>
       ? `${target.name} on ${cluster}`
       : `${target.namespace}/${target.name}`;
 
-function policyWhyCommand({ target }: Diagnosis, { cluster }: RenderOptions): string {
+function whyCommand({ target }: Diagnosis, { cluster }: RenderOptions): string {
   return `diagnose ${target === null ? `${cluster}:` : formatTarget(target, cluster)} --why`;
 }
 

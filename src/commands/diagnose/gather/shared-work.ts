@@ -22,20 +22,20 @@ export async function gatherAlone(cluster: FactSource, clock: Clock, target: Tar
   return isRefusal(read) ? read : { ...read, changes: await usedChanges(cluster, clock, read) };
 }
 
-/** As long as the reads themselves are shared. No timeout of a gathering is shorter. */
+/** A diagnosis is shared for as long as the reads themselves are. No timeout of a gathering is shorter. */
 const maxAgeMs = 1_000;
 
-interface Started {
+interface SharedRun {
   readonly at: number;
   readonly reads: RecordedReads;
   readonly facts: Promise<Gathered | Refusal>;
 }
 
-const startedIn = memoizeWeak((_: ClusterInfo) => new Map<string, Started>());
+const runsIn = memoizeWeak((_: ClusterInfo) => new Map<string, SharedRun>());
 
 /** Each person makes every read, with their own rights and under the policy. Only the work derived from the answers is shared. */
 export async function gatherShared(cluster: FactSource, clock: Clock, target: Target): Promise<Gathered | Refusal> {
-  const [started, key, now] = [startedIn(cluster.info), JSON.stringify(target), clock.now()];
+  const [started, key, now] = [runsIn(cluster.info), JSON.stringify(target), clock.now()];
   const earlier = started.get(key);
   if (earlier !== undefined && isRecent(earlier, now)) {
     const same = withTimeout(clock, earlier.at + maxAgeMs - now, factsIfSame(earlier, cluster, clock), () => null);
@@ -48,24 +48,24 @@ export async function gatherShared(cluster: FactSource, clock: Clock, target: Ta
   return await own.facts;
 }
 
-/** False, too, after the clock was put back. */
-const isRecent = ({ at }: Started, now: number): boolean => now >= at && now - at < maxAgeMs;
+/** Also returns false if the clock was set back. */
+const isRecent = ({ at }: SharedRun, now: number): boolean => now >= at && now - at < maxAgeMs;
 
-/** A refusal or a fault is only for the person who got it. */
-async function factsIfSame(earlier: Started, cluster: FactSource, clock: Clock): Promise<Gathered | null> {
+/** A refusal or a fault is never shared with another person. */
+async function factsIfSame(earlier: SharedRun, cluster: FactSource, clock: Clock): Promise<Gathered | null> {
   const facts = await earlier.facts.catch(() => null);
   if (facts === null || isRefusal(facts) || !isRecent(earlier, clock.now())) return null;
   return (await earlier.reads.areSameFor(cluster)) ? facts : null;
 }
 
-const judgedFrom = memoizeWeak((_: Gathered): { told: CollectedSignals; diagnosis: Diagnosis }[] => []);
+const diagnosesOf = memoizeWeak((_: Gathered): { told: CollectedSignals; diagnosis: Diagnosis }[] => []);
 
 /** Diagnoses once for the same facts and signals. Each person still queries the outside systems. */
 export function judge(facts: Gathered, { signals, unread }: CollectedSignals): Diagnosis {
   // Plots differ by the moment of the question, and are no evidence.
   const inputs = { signals: signals.map(({ picture: _, ...signal }) => signal), unread };
-  const judged = judgedFrom(facts);
-  const same = judged.find((one) => isDeepStrictEqual(one.told, inputs));
+  const judged = diagnosesOf(facts);
+  const same = judged.find((entry) => isDeepStrictEqual(entry.told, inputs));
   if (same !== undefined) return same.diagnosis;
   const diagnosis = diagnose({ ...facts, signals: inputs.signals, unread: [...facts.unread, ...unread] });
   judged.push({ told: inputs, diagnosis });

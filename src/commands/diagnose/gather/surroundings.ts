@@ -5,7 +5,7 @@ import { isCustomApi } from "../custom.ts";
 import { nameOf, objectKey } from "../named.ts";
 import { type FactKind, type Gathering, isFactKind } from "./gathering.ts";
 
-const around = [
+const surroundingKinds = [
   "Service",
   "EndpointSlice",
   "Ingress",
@@ -15,13 +15,13 @@ const around = [
   "NetworkPolicy",
 ] as const satisfies readonly FactKind[];
 
-/** A restart by the kubelet is a normal event, and says why. */
+/** `Killing` is a normal event, but it says why the kubelet restarted a container. */
 const events = ["type=Warning", "reason=Killing"];
 
 /** Covers the whole cluster if `namespace` is null. */
 export async function gatherSurroundings(gathering: Gathering, namespace: string | null): Promise<void> {
   await Promise.all([
-    ...around.map((kind) => gathering.list({ kind, namespace })),
+    ...surroundingKinds.map((kind) => gathering.list({ kind, namespace })),
     ...events
       .filter((fieldSelector) => !gathering.isListed("Event", namespace, fieldSelector))
       .map((fieldSelector) => gathering.list({ kind: "Event", namespace, fieldSelector })),
@@ -30,14 +30,14 @@ export async function gatherSurroundings(gathering: Gathering, namespace: string
 
 const maxOwners = 40;
 
-/** Reads the owners of the objects, and theirs, custom resources among them. */
+/** Reads the owners of the objects recursively, including custom resources. */
 export async function gatherOwners(gathering: Gathering, objects: readonly KubeObject[]): Promise<void> {
   const owners = objects.flatMap((object) =>
-    listAt(object, "metadata", "ownerReferences").map((one) => ({
-      apiVersion: textAt(one, "apiVersion"),
-      kind: textAt(one, "kind"),
-      name: textAt(one, "name"),
-      namespace: textAt(one, "kind") === "Node" ? "" : nameOf(object).namespace,
+    listAt(object, "metadata", "ownerReferences").map((reference) => ({
+      apiVersion: textAt(reference, "apiVersion"),
+      kind: textAt(reference, "kind"),
+      name: textAt(reference, "name"),
+      namespace: textAt(reference, "kind") === "Node" ? "" : nameOf(object).namespace,
     })),
   );
   const unknown = new Map(owners.filter((owner) => !gathering.has(owner)).map((owner) => [objectKey(owner), owner]));
@@ -45,12 +45,12 @@ export async function gatherOwners(gathering: Gathering, objects: readonly KubeO
     gathering.atMost(maxOwners, "owners", [...unknown.values()]).map(async ({ apiVersion, kind, namespace, name }) => {
       if (!isCustomApi(apiVersion)) return isFactKind(kind) ? gathering.read({ kind, namespace, name }) : null;
       const served = (await gathering.kinds()).find(
-        (one) => one.kind === kind && apiVersion.startsWith(`${one.group}/`),
+        (candidate) => candidate.kind === kind && apiVersion.startsWith(`${candidate.group}/`),
       );
       return served === undefined ? null : gathering.readCustom(served, namespace, name);
     }),
   );
   // Owners that name each other must not be followed for ever.
-  const found = read.filter((one) => one !== null).filter((one) => unknown.has(objectKey(nameOf(one))));
+  const found = read.filter((owner) => owner !== null).filter((owner) => unknown.has(objectKey(nameOf(owner))));
   if (found.length > 0) await gatherOwners(gathering, found);
 }

@@ -18,7 +18,7 @@ export async function gatherPodsFor(gathering: Gathering, live: KubeObject): Pro
   if (kind === "Ingress")
     return podsBehind(
       gathering,
-      ingressServiceNames(live).map((one) => ({ ...nameOf(live), name: one })),
+      ingressServiceNames(live).map((service) => ({ ...nameOf(live), name: service })),
     );
   if (isRoute(live)) return podsBehind(gathering, servedBy(live));
   if (reportsOwnState(live) && !isArgoRollout(live)) return podsOfCustom(gathering, live);
@@ -41,7 +41,7 @@ const maxServices = 10;
 
 async function podsBehind(gathering: Gathering, backends: readonly ObjectName[]): Promise<readonly KubeObject[]> {
   const named = gathering.atMost(maxServices, "services", backends);
-  const services = await Promise.all(named.map((one) => gathering.read({ ...one, kind: "Service" })));
+  const services = await Promise.all(named.map((backend) => gathering.read({ ...backend, kind: "Service" })));
   const pods = await Promise.all(
     services.map((service) => (service === null ? [] : gatherPodsFor(gathering, service))),
   );
@@ -56,9 +56,11 @@ async function podsOfCustom(gathering: Gathering, custom: KubeObject): Promise<r
   const all = await Promise.all(kinds.map((kind) => gathering.list({ kind, namespace })));
   const owned = all
     .flat()
-    .filter((one) => listAt(one, "metadata", "ownerReferences").some((to) => textAt(to, "uid") === uid));
+    .filter((object) => listAt(object, "metadata", "ownerReferences").some((owner) => textAt(owner, "uid") === uid));
   const [pods, workloads] = [true, false].map((isPod) => owned.filter(({ kind }) => (kind === "Pod") === isPod));
-  const below = gathering.atMost(maxServices, "workloads", workloads ?? []).map((one) => gatherPodsFor(gathering, one));
+  const below = gathering
+    .atMost(maxServices, "workloads", workloads ?? [])
+    .map((workload) => gatherPodsFor(gathering, workload));
   return [...(pods ?? []), ...(await Promise.all(below)).flat()];
 }
 
@@ -67,10 +69,10 @@ const needed: readonly string[] = ["ConfigMap", "Secret", "PersistentVolumeClaim
 /** Only the pods that use such an object show whether it is healthy. */
 async function podsThatNeed(gathering: Gathering, named: ObjectName): Promise<readonly KubeObject[]> {
   const pods = await gathering.list({ kind: "Pod", namespace: named.namespace });
-  return pods.filter((pod) => podDependencies(pod).some((one) => objectKey(one) === objectKey(named)));
+  return pods.filter((pod) => podDependencies(pod).some((dependency) => objectKey(dependency) === objectKey(named)));
 }
 
-/** A CronJob has no selector: of its Jobs the newest count. */
+/** A CronJob has no selector, so this reads the pods of its newest Jobs. */
 async function podsOfCron(gathering: Gathering, cron: KubeObject): Promise<readonly KubeObject[]> {
   const uid = textAt(cron, "metadata", "uid");
   const jobs = await gathering.list({ kind: "Job", namespace: textAt(cron, "metadata", "namespace") });

@@ -38,13 +38,13 @@ export async function withoutDeniedLogs(
   };
 }
 
-/** A pod, its ReplicaSet or Job, their workload, and an operator's resource. */
+/** The longest chain has a pod, its ReplicaSet or Job, their workload, and an operator's resource. */
 const maxOwners = 4;
 
-/** The pod need not be the target's: it may be a callee's, or any on a node. A rule may name it or what owns it. */
+/** A rule may name the pod or any of its owners. The pod need not be the target's: it may be a callee's, or any on a node. */
 async function isPodDenied(cluster: Cluster, { namespace, pod }: LogQuery, isDenied: IsDenied): Promise<boolean> {
   const place = { cluster: cluster.info.name, namespace };
-  // A rule that denies anything in a namespace also denies the whole.
+  // A rule that denies anything in a namespace also denies the namespace as a whole.
   if (!(await isDenied({ kind: "namespace", ...place }))) return false;
   let next = { apiVersion: "v1", kind: "Pod", name: pod };
   for (let count = 0; count < maxOwners && next.name !== ""; count++) {

@@ -8,13 +8,13 @@ import { nameOf, type ObjectName } from "../named.ts";
 import { podDependencies } from "../needs.ts";
 
 export interface Address {
-  /** It need not exist: `host.example` may as well be outside the cluster. */
+  /** The Service need not exist: `host.example` may also be a host outside the cluster. */
   readonly service: ObjectName & { readonly kind: "Service" };
   readonly host: string;
   readonly port: number | null;
   /** It ends in `.svc`, so it can only mean a Service. */
   readonly isQualified: boolean;
-  /** `The variable STOCK_URL`, as the start of a sentence. */
+  /** Where the address was found, as the start of a sentence: `The variable STOCK_URL`. */
   readonly source: string;
   /** The container whose spec names it; "" for a ConfigMap or a log. */
   readonly container: string;
@@ -80,9 +80,9 @@ function containerAddresses(container: Json, namespace: string): readonly Addres
   const from = (source: string) => (found: FoundAddress) => ({ ...found, source, container: name });
   const command = [...listAt(container, "command"), ...listAt(container, "args")].join(" ");
   return [
-    ...listAt(container, "env").flatMap((one) =>
-      findAddresses(textAt(one, "value"), namespace, textAt(one, "name")).map(
-        from(`The variable ${textAt(one, "name")}`),
+    ...listAt(container, "env").flatMap((variable) =>
+      findAddresses(textAt(variable, "value"), namespace, textAt(variable, "name")).map(
+        from(`The variable ${textAt(variable, "name")}`),
       ),
     ),
     ...findAddresses(command, namespace).map(from(`The command of container ${name}`)),
@@ -114,9 +114,9 @@ const failedCall =
 
 /** Returns the last log lines about failed calls. */
 export const failedCallLines = (sources: Sources, pod: KubeObject): readonly string[] =>
-  listContainers(pod.spec, "init-first").flatMap((one) =>
+  listContainers(pod.spec, "init-first").flatMap((container) =>
     sources
-      .log(pod, textAt(one, "name"))
+      .log(pod, textAt(container, "name"))
       .trimEnd()
       .split("\n")
       .slice(-10)

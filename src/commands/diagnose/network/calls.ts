@@ -15,7 +15,7 @@ import { type Address, failedCallLines, logSource, podAddresses } from "./addres
 
 export interface Call extends Address {
   readonly workload: KubeObject;
-  /** Pods of one template that are all ready, or all not. */
+  /** Pods of one template. Either all of them are ready, or none is. */
   readonly pods: readonly KubeObject[];
   readonly pod: KubeObject;
   /** Undefined if it does not exist, or was not read. */
@@ -29,7 +29,7 @@ export interface Call extends Address {
 
 const startingMs = 2 * minuteMs;
 
-/** Its program has run, so it can have called. */
+/** Tests whether the pod fails after its program has run, so that it may have made a call. */
 function isFailingCaller(snapshot: Snapshot, pod: KubeObject): boolean {
   if (isTrue(pod, "Ready") || isTrue(pod, "ContainersReady")) return false;
   const containers = containersOf(pod);
@@ -46,7 +46,7 @@ export const callsOf = memoizeWeak((snapshot: Snapshot): readonly Call[] => {
     (pod) => `${objectKey(nameOf(snapshot.controller(pod) ?? pod))} ${isFailingCaller(snapshot, pod)}`,
   );
   return [...groups.values()].flatMap((alike) => {
-    const pod = alike.find((one) => logLines(snapshot, one).some(Boolean)) ?? alike[0];
+    const pod = alike.find((candidate) => logLines(snapshot, candidate).some(Boolean)) ?? alike[0];
     return pod === undefined ? [] : callsOfPod(snapshot, pod, alike);
   });
 });
@@ -85,16 +85,18 @@ function callsOfPod(snapshot: Snapshot, pod: KubeObject, pods: readonly KubeObje
     if (callee === undefined ? !snapshot.isAbsent(address.service) : selects(callee, labelsOf(pod))) return [];
     const init = textAt(waitingInit(pod), "name");
     const isNamed =
-      words.has(address.service.name) || isLogged(callee) || same.some((one) => init !== "" && one.container === init);
+      words.has(address.service.name) ||
+      isLogged(callee) ||
+      same.some((other) => init !== "" && other.container === init);
     const harm = !isFailing || hasOtherReason ? "none" : isNamed ? "proven" : "likely";
     return [{ ...address, workload: snapshot.workload(pod), pods, pod, callee, harm }];
   });
 }
 
-/** “The variable STOCK_URL of frontage names stock.” */
+/** Example: “The variable STOCK_URL of frontage names stock.” */
 export const formatCall = ({ source, workload, host, port }: Call): string =>
   `${source === logSource ? "The log" : source} of ${nameOf(workload).name} names ${host}${port === null ? "" : `:${port}`}.`;
 
-/** A ready caller with a template older than this is assumed to do without the call. */
+/** A ready caller whose template is over a day old is assumed not to need the call. */
 export const isNewCaller = (snapshot: Snapshot, { pod }: Pick<Call, "pod">): boolean =>
   snapshot.at - (momentAt(snapshot.controller(pod) ?? pod, "metadata", "creationTimestamp") ?? 0) < dayMs;

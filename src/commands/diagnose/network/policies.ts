@@ -34,7 +34,7 @@ export const allows = (policies: readonly KubeObject[], direction: Direction, po
     listAt(policy, "spec", direction.toLowerCase()).some((rule) => {
       const [ports, peers] = [listAt(rule, "ports"), listAt(rule, direction === "Ingress" ? "from" : "to")];
       return (
-        (port === null || ports.length === 0 || ports.some((one) => isPort(one, port))) &&
+        (port === null || ports.length === 0 || ports.some((entry) => isPort(entry, port))) &&
         (peers.length === 0 || peers.some((peer) => isPeer(peer, policy)))
       );
     }),
@@ -55,7 +55,7 @@ function selectsNamespace(snapshot: Snapshot, selector: Json | undefined, name: 
   const namespace = snapshot.get({ kind: "Namespace", namespace: "", name });
   const keys = [
     ...Object.keys(mapAt(selector, "matchLabels")),
-    ...listAt(selector, "matchExpressions").map((one) => textAt(one, "key")),
+    ...listAt(selector, "matchExpressions").map((expression) => textAt(expression, "key")),
   ];
   if (namespace === undefined && keys.some((key) => key !== nameLabel)) return true;
   return selectorMatches(selector, { ...mapAt(namespace, "metadata", "labels"), [nameLabel]: name });
@@ -66,14 +66,14 @@ export const thisPod =
   (peer, policy) => {
     if (at(peer, "ipBlock") !== undefined) return isInBlock(at(peer, "ipBlock"), textAt(pod, "status", "podIP"));
     const [namespaces, pods] = [at(peer, "namespaceSelector"), at(peer, "podSelector")];
-    const isThere =
+    const isInNamespace =
       namespaces === undefined
         ? inSameNamespace(policy, pod)
         : selectsNamespace(snapshot, namespaces, nameOf(pod).namespace);
-    return isThere && (pods === undefined || selectorMatches(pods, labelsOf(pod)));
+    return isInNamespace && (pods === undefined || selectorMatches(pods, labelsOf(pod)));
   };
 
-/** For a peer whose place is not known, such as the cluster's DNS or an ingress controller. */
+/** Matches a peer whose namespace is not known, such as the cluster's DNS or an ingress controller. */
 export const anybodyOutside =
   (snapshot: Snapshot): PeerTest =>
   (peer, policy) => {
@@ -81,11 +81,13 @@ export const anybodyOutside =
     if (selector === undefined) return at(peer, "ipBlock") !== undefined || nameOf(policy).namespace === "kube-system";
     const others = snapshot
       .all("Namespace")
-      .map((one) => nameOf(one).name)
+      .map((namespace) => nameOf(namespace).name)
       .filter((name) => name !== nameOf(policy).namespace);
-    // It is surely wrong only if it spells the name of a namespace that lacks the label, as `name: kube-system` does.
-    const isMeant = Object.values(mapAt(selector, "matchLabels")).some((value) => others.includes(String(value)));
-    return !isMeant || others.some((name) => selectsNamespace(snapshot, selector, name));
+    // The selector is surely wrong only if it names a namespace that lacks the label, as `name: kube-system` does.
+    const namesNamespace = Object.values(mapAt(selector, "matchLabels")).some((value) =>
+      others.includes(String(value)),
+    );
+    return !namesNamespace || others.some((name) => selectsNamespace(snapshot, selector, name));
   };
 
 function isInBlock(block: Json | undefined, address: string): boolean {
@@ -102,7 +104,7 @@ function isInBlock(block: Json | undefined, address: string): boolean {
 export const changedIn = (policy: KubeObject): number =>
   Math.max(
     momentAt(policy, "metadata", "creationTimestamp") ?? 0,
-    ...listAt(policy, "metadata", "managedFields").map((one) => momentAt(one, "time") ?? 0),
+    ...listAt(policy, "metadata", "managedFields").map((entry) => momentAt(entry, "time") ?? 0),
   );
 
 /** While nothing fails, an older policy is assumed to allow what is needed, perhaps through the network plugin's own kinds of rules. */

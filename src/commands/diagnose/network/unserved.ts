@@ -1,4 +1,4 @@
-// Finds Services that nothing is behind, and guesses the workload that a selector was meant for.
+// Finds Services with nothing behind them, and guesses the workload that a selector was meant for.
 import { at, mapAt, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import { nearest } from "../../../core/text/nearest.ts";
@@ -9,21 +9,21 @@ import { revisionNumber } from "../release.ts";
 import { type Snapshot, selects, templateLabels } from "../snapshot.ts";
 import { callsOf } from "./calls.ts";
 
-/** The Service in the cluster that an ExternalName stands for. */
+/** Returns the Service in the cluster that an ExternalName points to. */
 export function aliasedService(service: KubeObject): readonly (ObjectName & { readonly kind: "Service" })[] {
   const [, name, namespace] =
     /^([a-z0-9-]+)\.([a-z0-9-]+)\.svc\.cluster\.local\.?$/.exec(textAt(service, "spec", "externalName")) ?? [];
   return name === undefined || namespace === undefined ? [] : [{ kind: "Service", namespace, name }];
 }
 
-/** The idle half of a blue-green pair: nothing uses it, and the workload is reached by a service with the same port. */
+/** Detects the idle half of a blue-green pair: nothing uses it, and another service with the same port reaches the workload. */
 function isSpare(snapshot: Snapshot, service: KubeObject, workload: KubeObject): boolean {
   const key = objectKey(nameOf(service));
   const isUsed =
     (snapshot.target !== null && objectKey(snapshot.target) === key) ||
     findEntrances(snapshot, service).length > 0 ||
     callsOf(snapshot).some(({ callee }) => callee === service);
-  const portOf = (one: KubeObject | undefined) => at(one, "spec", "ports", 0, "port");
+  const portOf = (object: KubeObject | undefined) => at(object, "spec", "ports", 0, "port");
   return (
     !isUsed &&
     snapshot
@@ -40,7 +40,7 @@ function isSpare(snapshot: Snapshot, service: KubeObject, workload: KubeObject):
   );
 }
 
-/** No endpoints, and no workload that has its labels or nearly so. */
+/** Tests whether a service has no endpoints, and no workload has its labels or similar ones. */
 export function isUnserved(snapshot: Snapshot, service: KubeObject): boolean {
   const { namespace } = nameOf(service);
   const endpoints = serviceEndpoints(snapshot, service);
@@ -73,10 +73,10 @@ export function guessIntendedWorkload(snapshot: Snapshot, service: KubeObject, w
       ([key, value]) => labels[key] === value,
     ).length;
     const isNamed = nameOf(workload).name === nameOf(service).name;
-    // A label that is misspelt, or under another key.
+    // This catches a label that is misspelt, or is under another key.
     const values = Object.values(labels).map(String);
     const isNear = Object.values(mapAt(service, "spec", "selector")).some((value) =>
-      values.some((one) => one === value || (one.length > 3 && nearest(String(value), [one]).length > 0)),
+      values.some((label) => label === value || (label.length > 3 && nearest(String(value), [label]).length > 0)),
     );
     return {
       workload,

@@ -5,7 +5,7 @@ import { containersOf } from "../../../kubernetes/health/containers.ts";
 import type { Exit } from "../../../kubernetes/spark/state.ts";
 import { parseExit } from "../../../kubernetes/spark/state.ts";
 
-/** Spark's own container. A pod template may name it otherwise, and then it is the first. */
+/** Returns Spark's own container. If a pod template gives it another name, it is the first container. */
 export function sparkContainer(pod: KubeObject) {
   const all = containersOf(pod).filter(({ isInit }) => !isInit);
   return all.find(({ name }) => name.startsWith("spark-kubernetes-")) ?? all[0];

@@ -35,13 +35,13 @@ export function findSparkProblem(snapshot: Snapshot, app: KubeObject): SparkProb
     quotaProblem(run) ??
     pendingProblem(snapshot, run) ??
     failedProblem(run) ??
-    unseenProblem(snapshot, run)
+    notSubmittedProblem(snapshot, run)
   );
 }
 
 const runningExecutorCount = (app: KubeObject): number =>
   listExecutors(app).filter(({ state }) => state === "RUNNING").length;
-const formatWho = ({ driver }: Run, pods: readonly KubeObject[]): string =>
+const formatRole = ({ driver }: Run, pods: readonly KubeObject[]): string =>
   pods.some((pod) => pod === driver) ? "driver" : "executors";
 
 /** Suggests a re-run with as many executors as are running, or suspending the run if none is. */
@@ -62,7 +62,7 @@ function imageProblem(run: Run): SparkProblem | null {
   return {
     slug: "spark-image-not-pulled",
     pods,
-    message: `The image ${shortImage(textAt(container.spec, "image"))} of the Spark ${formatWho(run, pods)} can't be pulled`,
+    message: `The image ${shortImage(textAt(container.spec, "image"))} of the Spark ${formatRole(run, pods)} can't be pulled`,
     evidence: [{ message: brief(container.waitsBecause || container.waits, 300), weight: 90 }],
     next: [
       { kind: "edit", message: `If the name is wrong: \`/ops spark rerun ${namespace}/${name} --image IMAGE\`` },
@@ -76,20 +76,20 @@ const quotaError = /exceeded quota: ([\w.-]+), requested: \S+ used: \S+ limited:
 
 function quotaProblem({ app, log, pods }: Run): SparkProblem | null {
   const { min, max } = runSize(runSpecOf(app)).executors;
-  const ofDriver = hasFailed(app) ? quotaError.exec(appError(app)) : null;
+  const driverError = hasFailed(app) ? quotaError.exec(appError(app)) : null;
   // The driver continues with the executors that it has, and only its log shows the refusal.
   const isShort =
     appState(app) === "RUNNING" && runningExecutorCount(app) < (max ?? Math.max(min, runningExecutorCount(app) + 1));
-  const [reported, name] = ofDriver ?? (isShort ? quotaError.exec(log) : null) ?? [];
+  const [reported, name] = driverError ?? (isShort ? quotaError.exec(log) : null) ?? [];
   if (reported === undefined) return null;
   return {
     slug: "spark-quota-exceeded",
     pods,
-    message: `The quota ${name} has no room for ${ofDriver === null ? "more Spark executors" : "the Spark driver"}`,
+    message: `The quota ${name} has no room for ${driverError === null ? "more Spark executors" : "the Spark driver"}`,
     evidence: [{ message: brief(reported, 300), weight: 90 }],
     next: [
       { kind: "edit", message: `Raise the quota ${name}, or wait until other runs end.` },
-      ofDriver === null ? rerunWithinCapacity(app) : sparkStep(app, "Re-run", "rerun"),
+      driverError === null ? rerunWithinCapacity(app) : sparkStep(app, "Re-run", "rerun"),
     ],
   };
 }
@@ -102,7 +102,7 @@ function pendingProblem(snapshot: Snapshot, run: Run): SparkProblem | null {
   return {
     slug: "spark-pending",
     pods,
-    message: `No node has enough ${shortResource(why.exclusion)} for the Spark ${formatWho(run, pods)}`,
+    message: `No node has enough ${shortResource(why.exclusion)} for the Spark ${formatRole(run, pods)}`,
     evidence: [{ message: why.reported, weight: 90 }],
     next: [
       { kind: "edit", message: "Add nodes, or ask for smaller pods." },
@@ -112,11 +112,12 @@ function pendingProblem(snapshot: Snapshot, run: Run): SparkProblem | null {
   };
 }
 
-/** After SIGKILL or SIGTERM, an error in the log is not why it ended. */
+/** After SIGKILL or SIGTERM, an error in the log is not why the driver ended. */
 const isStopped = ({ exitCode }: Exit): boolean => exitCode === 137 || exitCode === 143;
 const noMainClass = 101;
 /** Errors that a partition which is too large can cause. */
-const ofSize = /ExecutorLostFailure|OutOfMemory|MemoryError|No space left|Cannot grow|exited unexpectedly|too large/i;
+const sizeErrors =
+  /ExecutorLostFailure|OutOfMemory|MemoryError|No space left|Cannot grow|exited unexpectedly|too large/i;
 
 const exitMeanings: ReadonlyMap<number, string> = new Map([
   [1, "the program threw an error"],
@@ -148,15 +149,15 @@ function failedProblem({ app, exit, log, driver }: Run): SparkProblem | null {
   }
   const [meaning, reason] = [exitMeanings.get(exit.exitCode), findExitReason(log)];
   const why = isStopped(exit) ? meaning : reason || meaning;
-  const again =
+  const rerunStep =
     exit.exitCode === noMainClass || (why === reason && isLasting(reason))
       ? correctFirst
       : sparkStep(app, "Re-run", "rerun");
-  const lone = ofSize.test(reason) ? loneFailure(log) : null;
+  const lone = sizeErrors.test(reason) ? loneFailure(log) : null;
   return {
     slug: "spark-driver-failed",
     pods,
-    next: [...(lone === null ? [] : [spreadKeys]), sparkStep(app, "Driver log", "logs"), again],
+    next: [...(lone === null ? [] : [spreadKeys]), sparkStep(app, "Driver log", "logs"), rerunStep],
     message: `The Spark driver ended with ${formatExit(exit)}${why === undefined ? "" : `: ${why}`}`,
     evidence: [
       { message: `Its state is ${appState(app)}.`, weight: 75 },
@@ -168,7 +169,7 @@ function failedProblem({ app, exit, log, driver }: Run): SparkProblem | null {
   };
 }
 
-function unseenProblem(snapshot: Snapshot, { app }: Run): SparkProblem | null {
+function notSubmittedProblem(snapshot: Snapshot, { app }: Run): SparkProblem | null {
   if (
     appState(app) !== "NEW" ||
     snapshot.at - (momentAt(app, "metadata", "creationTimestamp") ?? snapshot.at) < submitsWithinMs

@@ -10,13 +10,13 @@ import { type SparkProblem, sparkStep } from "./problem.ts";
 import type { Run } from "./runs.ts";
 import { loneFailure, spreadKeys } from "./skew.ts";
 
-/** SparkExitCode.OOM */
+/** The value of SparkExitCode.OOM. */
 const jvmOutOfMemory = 52;
 /** Metaspace, direct buffers and threads are not part of the heap. */
 const heapFull = /OutOfMemoryError: (?:Java heap space|GC overhead limit|Not enough memory to build and broadcast)/;
 const otherFull = /OutOfMemoryError: (?:Metaspace|Direct buffer|Cannot reserve|unable to create)/;
 /** The driver repeats the errors of its tasks. */
-const ofTask = /Lost task|most recent failure/;
+const taskError = /Lost task|most recent failure/;
 const gaveUp = /ExecutorLostFailure|Max number of executor failures|FetchFailed/;
 
 export function memoryProblem(run: Run): SparkProblem | null {
@@ -32,10 +32,10 @@ export function memoryProblem(run: Run): SparkProblem | null {
       weight: 90,
     });
   const lines = log.split("\n").filter((line) => heapFull.test(line));
-  const own = lines.some((line) => line.startsWith("Exception in thread") && !ofTask.test(line));
-  const ofExecutors = own && hasFailed(app) ? null : executorProblem(run, lines);
-  const isOfDriver = own || (lines.length > 0 && !lines.some((line) => ofTask.test(line)));
-  if (ofExecutors !== null || !hasFailed(app) || !isOfDriver) return ofExecutors;
+  const hasOwnError = lines.some((line) => line.startsWith("Exception in thread") && !taskError.test(line));
+  const executorResult = hasOwnError && hasFailed(app) ? null : executorProblem(run, lines);
+  const isDriverError = hasOwnError || (lines.length > 0 && !lines.some((line) => taskError.test(line)));
+  if (executorResult !== null || !hasFailed(app) || !isDriverError) return executorResult;
   return memoryShortage(run, "driver", "heap", {
     message: "The driver's log has Java's OutOfMemoryError for its heap.",
     weight: 85,
@@ -51,34 +51,38 @@ function executorProblem(run: Run, heapLines: readonly string[]): SparkProblem |
     ? 0
     : exits.filter(({ exitCode }) => exitCode === jvmOutOfMemory).length ||
       log.split(/exited with exit code 52\b/).length - 1 ||
-      Math.min(1, heapLines.filter((line) => ofTask.test(line)).length);
+      Math.min(1, heapLines.filter((line) => taskError.test(line)).length);
   const count = Math.max(killed, full);
   // Spark replaces an executor and tries its tasks again, so a run often survives the loss of one.
   const isBlamed = hasFailed(app)
-    ? log === "" || gaveUp.test(log) || heapLines.some((line) => ofTask.test(line))
+    ? log === "" || gaveUp.test(log) || heapLines.some((line) => taskError.test(line))
     : count > 1;
   if (count === 0 || !isBlamed) return null;
-  const those = count === 1 ? "An executor" : `${count} executors`;
+  const subject = count === 1 ? "An executor" : `${count} executors`;
   return killed >= full
     ? memoryShortage(run, "executor", "overhead", {
-        message: `${those} ${count === 1 ? "was" : "were"} killed by the kernel (OOMKilled).`,
+        message: `${subject} ${count === 1 ? "was" : "were"} killed by the kernel (OOMKilled).`,
         weight: 90,
       })
-    : memoryShortage(run, "executor", "heap", { message: `${those} ended with Java's OutOfMemoryError.`, weight: 90 });
+    : memoryShortage(run, "executor", "heap", {
+        message: `${subject} ended with Java's OutOfMemoryError.`,
+        weight: 90,
+      });
 }
 
 function memoryShortage({ app, pods, log }: Run, role: Role, part: MemoryShortage, evidence: Evidence): SparkProblem {
   const size = runSize(runSpecOf(app))[role];
   const advice = adviceFor(role, part, size);
-  const who = role === "driver" ? "The Spark driver needs" : "Spark executors need";
-  const what =
+  const needs = role === "driver" ? "The Spark driver needs" : "Spark executors need";
+  const amount =
     part === "heap" ? `more than ${sparkAmount(size.heap)} of heap` : "more memory outside the heap (overhead)";
   const lone = role === "executor" ? loneFailure(log) : null;
   return {
     slug: `spark-${role}-${part}`,
     pods,
     short: { role, part },
-    message: lone === null ? `${who} ${what}` : `One Spark task needs ${what}, possibly because the data is skewed`,
+    message:
+      lone === null ? `${needs} ${amount}` : `One Spark task needs ${amount}, possibly because the data is skewed`,
     evidence: [
       evidence,
       ...(lone === null ? [] : [{ message: lone, weight: 0 }]),

@@ -1,4 +1,4 @@
-// The type for a Spark run's problem, and a builder for next steps that run a `spark` command.
+// Defines a Spark run's problem, and builds next steps that run a `spark` command.
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import type { MemoryShortage } from "../../../kubernetes/spark/advice.ts";
 import type { Role } from "../../../kubernetes/spark/application.ts";

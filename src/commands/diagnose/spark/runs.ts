@@ -1,4 +1,4 @@
-// Selects the Spark runs that are worth diagnosing, and collects the pods, log and exits of one.
+// Selects the Spark runs that are worth diagnosing, and collects the pods, log and exits of a run.
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import { labelsOf } from "../../../core/kube/kube.ts";
 import { momentAt } from "../../../kubernetes/health/times.ts";
@@ -59,15 +59,19 @@ export function isRelevantRun(snapshot: Snapshot, app: KubeObject): boolean {
 
 export function collectRun(snapshot: Snapshot, app: KubeObject): Run {
   const { namespace, name } = nameOf(app);
-  const pod = (one: string) => snapshot.get(namedIn(app, "Pod", one));
+  const pod = (podName: string) => snapshot.get(namedIn(app, "Pod", podName));
   const driver = pod(driverPodName(app));
   const failed = listExecutors(app).filter(({ state }) => state === "FAILED");
   return {
     app,
     driver,
-    pods: snapshot.all("Pod").filter((one) => nameOf(one).namespace === namespace && labelsOf(one)[appLabel] === name),
+    pods: snapshot
+      .all("Pod")
+      .filter((candidate) => nameOf(candidate).namespace === namespace && labelsOf(candidate)[appLabel] === name),
     log: driver === undefined ? "" : snapshot.log(driver, sparkContainer(driver)?.name ?? ""),
     exit: podExit(driver) ?? parseExit(appError(app)),
-    exits: failed.flatMap((one) => executorExit(one.pod, pod(one.pod), snapshot.events(nameOf(app))) ?? []),
+    exits: failed.flatMap(
+      (executor) => executorExit(executor.pod, pod(executor.pod), snapshot.events(nameOf(app))) ?? [],
+    ),
   };
 }

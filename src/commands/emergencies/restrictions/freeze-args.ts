@@ -14,34 +14,34 @@ const defaultDurationMs = 4 * hourMs;
 const maxDurationMs = 31 * dayMs;
 
 /** Turns the end into an absolute time, so that later readers need neither `for 2h` nor the requester's time zone. */
-export function settleFreeze(typed: TypedArgs, said: SettleContext): TypedArgs | Refusal {
-  if (said.namespace !== null || said.cluster !== null) return placeAsFlag(typed, said);
+export function settleFreeze(args: TypedArgs, context: SettleContext): TypedArgs | Refusal {
+  if (context.namespace !== null || context.cluster !== null) return refusePlaceFlags(args, context);
   // A missing scope is refused later, with an example that a default end would spoil.
-  if (typed.scope === undefined && typed.until === undefined) return typed;
-  const words = (typed.scope ?? "")
+  if (args.scope === undefined && args.until === undefined) return args;
+  const words = (args.scope ?? "")
     .split(" ")
     .filter((word) => word !== "")
     .map(normalizeEverything);
   const at = words.findIndex((word) => word.toLowerCase() === "for");
   const duration = at === -1 ? null : words.slice(at + 1).join("");
-  if (duration !== null && typed.until !== undefined)
+  if (duration !== null && args.until !== undefined)
     return withFixes(
       [{ until: null }, { scope: words.slice(0, at).join(" ") }],
       refuse("bad-argument", "“for” and --until both set the end of the freeze.", "Leave one of them out."),
     );
   const scope = scopeArg(at === -1 ? words : words.slice(0, at));
-  if (typed.calendar !== undefined) return onCalendar({ ...typed, ...scope }, duration);
-  const until = typed.until === undefined ? endAfter(duration, said) : untilMoment(typed.until, said);
+  if (args.calendar !== undefined) return checkCalendarArgs({ ...args, ...scope }, duration);
+  const until = args.until === undefined ? endAfter(duration, context) : untilMoment(args.until, context);
   if (isRefusal(until)) return until;
-  const wrong = checkFreezeEnd(until, said.now);
-  if (wrong !== null) return wrong;
-  return { ...typed, ...scope, until: new Date(until).toISOString() };
+  const refusal = checkFreezeEnd(until, context.now);
+  if (refusal !== null) return refusal;
+  return { ...args, ...scope, until: new Date(until).toISOString() };
 }
 
-function placeAsFlag({ scope = "" }: TypedArgs, { cluster, namespace }: SettleContext): Refusal {
+function refusePlaceFlags({ scope = "" }: TypedArgs, { cluster, namespace }: SettleContext): Refusal {
   const [places = "", end = ""] = scope.split(/(?=\bfor )/i).map((part) => part.trim());
   const [wide, until] = /^for /i.test(places) ? ["", places] : [places, end];
-  const place = [cluster ?? (/^[\w-]+$/.test(wide) ? wide : "ENVIRONMENT"), namespace].filter((one) => one !== null);
+  const place = [cluster ?? (/^[\w-]+$/.test(wide) ? wide : "ENVIRONMENT"), namespace].filter((part) => part !== null);
   return withFixes(
     [{ scope: `${place.join("/")} ${until}`.trim(), cluster: null, namespace: null }],
     refuse("bad-argument", "freeze does not take --cluster or --namespace.", ""),
@@ -62,14 +62,14 @@ function scopeArg(places: readonly string[]): { readonly scope?: string } {
 }
 
 /** The window is looked up at planning time, from the calendar as it is then. */
-function onCalendar(typed: TypedArgs, duration: string | null): TypedArgs | Refusal {
-  if (duration === null && typed.until === undefined) return typed;
+function checkCalendarArgs(args: TypedArgs, duration: string | null): TypedArgs | Refusal {
+  if (duration === null && args.until === undefined) return args;
   const refusal = refuse(
     "bad-argument",
     "--calendar already sets when the freeze begins and ends.",
     "Leave out --calendar, or “for” and --until.",
   );
-  return withFixes([{ calendar: null }, { scope: typed.scope ?? null, until: null }], refusal);
+  return withFixes([{ calendar: null }, { scope: args.scope ?? null, until: null }], refusal);
 }
 
 /** Returns a refusal if the calendar window starts too far ahead, has ended or is too long, or null. */
@@ -134,7 +134,7 @@ function refuseMoment(text: string): Refusal {
   );
 }
 
-/** `apply,"set image"`: names between commas, with or without quotes. */
+/** Parses a comma-separated list of names, with or without quotes, such as `apply,"set image"`. */
 export function readList(text: string): readonly string[] {
   return text
     .split(",")

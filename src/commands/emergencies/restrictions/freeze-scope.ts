@@ -22,17 +22,17 @@ interface Place {
 export async function readScope(
   clusters: Clusters,
   catalogue: Catalogue,
-  words: FreezeScopeArgs,
+  args: FreezeScopeArgs,
 ): Promise<FreezeScope | Refusal> {
   const places: Place[] = [];
-  for (const word of words.places) {
+  for (const word of args.places) {
     const place = await readPlace(clusters, word);
     if (isRefusal(place)) return place;
     places.push(place);
   }
-  const verbs = readVerbs(catalogue, words.verbs);
+  const verbs = readVerbs(catalogue, args.verbs);
   if (isRefusal(verbs)) return verbs;
-  const kinds = await readKinds(clusters, words.kinds);
+  const kinds = await readKinds(clusters, args.kinds);
   if (isRefusal(kinds)) return kinds;
   const where = joinPlaces(places);
   return isRefusal(where) ? where : { ...where, kinds, verbs };
@@ -40,7 +40,7 @@ export async function readScope(
 
 const everything = ["everything", "all", "*"];
 
-/** `production`, `production/payments` or `production:payments`: an environment or a cluster, and perhaps a namespace of it. */
+/** Parses an environment or a cluster with an optional namespace: `production`, `production/payments`, `production:payments`. */
 async function readPlace(clusters: Clusters, word: string): Promise<Place | Refusal> {
   const [wide = "", namespace = "", ...more] = word.split(/[/:]/).filter((part, index) => part !== "" || index === 0);
   if (more.length > 0)
@@ -64,8 +64,9 @@ async function readPlace(clusters: Clusters, word: string): Promise<Place | Refu
 async function noSuchPlace(clusters: Clusters, wide: string): Promise<Refusal> {
   const names = [...new Set(clusters.all().flatMap((info) => [info.environment, info.name as string]))];
   const message = `Nothing was frozen: no environment or cluster is named “${wide}”.`;
-  const having = await environmentsWith(clusters, wide);
-  const near = having.length > 0 ? having.map((one) => `${one}/${wide}`) : nearest(wide, names);
+  const environments = await environmentsWith(clusters, wide);
+  const near =
+    environments.length > 0 ? environments.map((environment) => `${environment}/${wide}`) : nearest(wide, names);
   const hint = near.length > 0 ? `Did you mean ${near.join(" or ")}?` : `Choose ${names.join(", ")} or everything.`;
   return refuse("no-such-cluster", message, hint);
 }
@@ -74,8 +75,8 @@ async function noSuchPlace(clusters: Clusters, wide: string): Promise<Refusal> {
 async function environmentsWith(clusters: Clusters, namespace: string): Promise<readonly string[]> {
   const found = new Set<string>();
   for (const { name, environment } of clusters.all()) {
-    const known = await clusters.get(name)?.namespaces();
-    if (known !== undefined && !isRefusal(known) && known.includes(namespace)) found.add(environment);
+    const namespaces = await clusters.get(name)?.namespaces();
+    if (namespaces !== undefined && !isRefusal(namespaces) && namespaces.includes(namespace)) found.add(environment);
   }
   return [...found];
 }
@@ -87,14 +88,14 @@ async function environmentsWith(clusters: Clusters, namespace: string): Promise<
 async function checkNamespaceExists(clusters: Clusters, place: Place): Promise<Refusal | null> {
   const { namespace } = place;
   if (namespace === null || namespace.includes("*")) return null;
-  const concerned = clusters
+  const matching = clusters
     .all()
     .filter((info) => info.environment === place.environment || info.name === place.cluster);
   const names: string[] = [];
-  for (const info of concerned) {
-    const known = await clusters.get(info.name)?.namespaces();
-    if (known === undefined || isRefusal(known)) return null;
-    names.push(...known);
+  for (const info of matching) {
+    const namespaces = await clusters.get(info.name)?.namespaces();
+    if (namespaces === undefined || isRefusal(namespaces)) return null;
+    names.push(...namespaces);
   }
   if (names.includes(namespace)) return null;
   const near = nearest(namespace, [...new Set(names)]);
@@ -115,8 +116,8 @@ function joinPlaces(places: readonly Place[]): Pick<FreezeScope, "environments" 
   const clusters = unique(places.map((place) => place.cluster));
   const namespaces = unique(places.map((place) => place.namespace));
   const wide = new Set(places.map((place) => JSON.stringify([place.environment, place.cluster])));
-  const typed = new Set(places.map((place) => JSON.stringify(place)));
-  const isOneShape = typed.size === wide.size * Math.max(namespaces.length, 1);
+  const distinct = new Set(places.map((place) => JSON.stringify(place)));
+  const isOneShape = distinct.size === wide.size * Math.max(namespaces.length, 1);
   const isOneSort = wide.size === Math.max(environments.length, 1) || wide.size === Math.max(clusters.length, 1);
   const mixes = environments.length > 0 && clusters.length > 0;
   if (
@@ -133,10 +134,10 @@ function joinPlaces(places: readonly Place[]): Pick<FreezeScope, "environments" 
   );
 }
 
-function readVerbs(catalogue: Catalogue, typed: readonly string[]): readonly string[] | Refusal {
+function readVerbs(catalogue: Catalogue, names: readonly string[]): readonly string[] | Refusal {
   const changes = catalogue.verbs.filter((verb) => verb.kind === "change").map((verb) => verb.name);
   const verbs: string[] = [];
-  for (const word of typed) {
+  for (const word of names) {
     const verb = changes.find(
       (name) => name === word.toLowerCase() || name.replaceAll(" ", "-") === word.toLowerCase(),
     );
@@ -150,9 +151,9 @@ function readVerbs(catalogue: Catalogue, typed: readonly string[]): readonly str
   return [...new Set(verbs)].sort();
 }
 
-async function readKinds(clusters: Clusters, typed: readonly string[]): Promise<readonly string[] | Refusal> {
+async function readKinds(clusters: Clusters, names: readonly string[]): Promise<readonly string[] | Refusal> {
   const kinds: string[] = [];
-  for (const word of typed) {
+  for (const word of names) {
     const kind = await resolveKind(clusters, word);
     if (isRefusal(kind)) return kind;
     kinds.push(kind);

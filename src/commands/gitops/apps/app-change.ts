@@ -1,4 +1,4 @@
-// Shared code of the verbs that change a GitOps app: the parameter, RBAC rules, patch and suspension.
+// Holds what the verbs that change a GitOps app share: the parameter, RBAC rules, patch and suspension.
 
 import { mergePatch, patchChange } from "../../../changes/drafts/change.ts";
 import { type Json, type JsonObject, mapAt } from "../../../core/json/json.ts";
@@ -81,7 +81,7 @@ export function appPatch(app: App, body: JsonObject, deploys = deployedBy(app.ob
   return { ...change, call, deploys: [...deploys, ...deployedThrough(app.children)] };
 }
 
-/** An automatic sync that is suspended or resumed meanwhile does not change what one sync deploys. */
+/** The automatic sync setting is left out: suspending or resuming it does not change what a single sync deploys. */
 const argoSyncFields = [
   "project",
   "source",
@@ -113,7 +113,7 @@ export const formatApp = ({ object, ref }: Live): string => `${appTitle(object)}
 export const deploysNote = ({ object, children }: App): string =>
   `It deploys to ${formatAppDestination(object)}. ${formatChildren(children)}`.trim();
 
-/** Empty for Flux, which does not say what differs. */
+/** Returns no lines for Flux, which does not say what differs. */
 export function outOfSyncLines({ object }: Live): readonly string[] {
   const differing = isArgo(object) ? formatOutOfSync(object, 8) : "";
   return differing === "" ? [] : [`Out of sync now: ${oneLine(differing, 600)}.`];

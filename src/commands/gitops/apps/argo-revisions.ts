@@ -44,14 +44,14 @@ export function withBadRevision(
 /** A revision was rolled back if the sync after its last one went to a revision deployed before its first one. */
 function rolledBack(app: JsonObject, wanted: string, past: readonly PastChange[]): string | null {
   const synced = syncedRevisions(app);
-  const revision = synced.find((one) => isMeant(one, wanted));
+  const revision = synced.find((candidate) => isMeant(candidate, wanted));
   const next = revision === undefined ? undefined : synced[synced.lastIndexOf(revision) + 1];
   if (revision === undefined || next === undefined || synced.indexOf(next) > synced.indexOf(revision)) return null;
-  const by = past.find(
+  const change = past.find(
     ({ invocation: { args }, plan: { undo } }) =>
       isMeant(next, args.to ?? "") && undo.kind === "command" && undo.invocation.args.to === revision,
   );
-  return `was rolled back${by?.credit ?? ""}`;
+  return `was rolled back${change?.credit ?? ""}`;
 }
 
 function hasFailed(app: JsonObject, to: string): boolean {

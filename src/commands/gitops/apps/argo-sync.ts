@@ -39,7 +39,7 @@ interface SyncRequest {
 
 export function argoDraft(
   app: App & { readonly windows: Windows; readonly suspendable: Suspendable | null },
-  wanted: SyncRequest,
+  request: SyncRequest,
   commandContext: CommandContext,
 ): Draft | Refusal {
   const { object, ref, suspendable } = app;
@@ -53,15 +53,15 @@ export function argoDraft(
       `${appTitle(object)} can't sync. ${formatWindows(app.windows)}`,
       `Try again when the window allows it, or have manualSync set on the window. See: \`/ops apps ${name}\``,
     );
-  const revisions = wanted.to === undefined ? comparedRevisions(app) : chosenRevision(app, wanted.to);
+  const revisions = request.to === undefined ? comparedRevisions(app) : chosenRevision(app, request.to);
   if (isRefusal(revisions)) return revisions;
   const revision = revisions.join();
-  const isOther = wanted.to !== undefined && revision !== comparedRevision(object);
+  const isOther = request.to !== undefined && revision !== comparedRevision(object);
   const mustSuspend = isOther && syncsByItself(object) && !isAhead;
-  const suspends = suspendable !== null && (wanted.for !== undefined || mustSuspend);
-  const end = suspends ? suspendFor(app, suspendable, { afterMs: wanted.for ?? hourMs, isAhead }) : null;
+  const suspends = suspendable !== null && (request.for !== undefined || mustSuspend);
+  const end = suspends ? suspendFor(app, suspendable, { afterMs: request.for ?? hourMs, isAhead }) : null;
   if (isRefusal(end)) return end;
-  if (mustSuspend && wanted.for === undefined) return wouldSyncForward(app, revision);
+  if (mustSuspend && request.for === undefined) return wouldSyncForward(app, revision);
   const token = commandContext.requestId ?? new Date(commandContext.requestedAt).toISOString();
   const body = {
     operation: buildOperation(object, revisions, { token, userId: commandContext.person.account.userId }),
@@ -123,7 +123,7 @@ function stateLines(app: App, isOther: boolean): readonly string[] {
 /** A rule can name a workload by the argument of its rollback. */
 function asRollbacks(app: App): readonly Invocation[] {
   const workloads = [app.object, ...app.children.apps]
-    .flatMap((one) => deployedBy(one))
+    .flatMap((object) => deployedBy(object))
     .filter(({ kind }) => kind.endsWith(".apps") || kind === "rollout.argoproj.io")
     .map(({ namespace, kind, name }) => `${app.ref.cluster}:${namespace}/${kind.replace(".", "s.")}/${name}`);
   return (workloads.length === 0 ? [exactName(app.ref)] : workloads).map((target) => ({
@@ -134,8 +134,8 @@ function asRollbacks(app: App): readonly Invocation[] {
 
 function comparedRevisions({ object, ref }: App): readonly string[] | Refusal {
   const compared = mapAt(object, "status", "sync");
-  const all = (hasSeveralSources(object) ? listAt(compared, "revisions") : [compared.revision]).map((one) =>
-    textAt(one),
+  const all = (hasSeveralSources(object) ? listAt(compared, "revisions") : [compared.revision]).map((revision) =>
+    textAt(revision),
   );
   if (compared.status !== "Unknown" && all.length > 0 && !all.includes("")) return all;
   return refuse(
@@ -146,26 +146,28 @@ function comparedRevisions({ object, ref }: App): readonly string[] | Refusal {
 }
 
 /** Accepts only a commit or an exact chart version, because a branch or a tag could move after the approval. */
-function chosenRevision({ object, ref }: App, typed: string): readonly string[] | Refusal {
-  const [sources, parts] = [argoSources(object.spec), typed.split(",")];
+function chosenRevision({ object, ref }: App, input: string): readonly string[] | Refusal {
+  const [sources, parts] = [argoSources(object.spec), input.split(",")];
   const hint = `See its revisions: \`/ops apps ${fullName(ref)}\``;
   if (parts.length !== sources.length) {
     const needs =
       sources.length === 1
         ? "one revision"
         : `${sources.length} revisions, one for each source, with commas between them`;
-    return refuse("bad-argument", `${appTitle(object)} takes ${needs}. “${typed}” is not that.`, hint);
+    return refuse("bad-argument", `${appTitle(object)} takes ${needs}. “${input}” is not that.`, hint);
   }
-  const known = [...syncedRevisions(object), comparedRevision(object)].map((one) => one.split(","));
+  const known = [...syncedRevisions(object), comparedRevision(object)].map((joined) => joined.split(","));
   const chosen = parts.map((part, index) => {
     const isChart = textAt(sources[index], "chart") !== "";
     if ((isChart ? /^v?\d+\.\d+\.\d+[\w.+-]*$/ : /^(?:[0-9a-f]{40}|(?:sha256:)?[0-9a-f]{64})$/).test(part)) return part;
-    const [only, other] = new Set(known.map((one) => one[index] ?? "").filter((one) => isMeant(one, part)));
+    const [only, other] = new Set(
+      known.map((revision) => revision[index] ?? "").filter((revision) => isMeant(revision, part)),
+    );
     if (only !== undefined && other === undefined && /^[0-9a-f]{7,}$/.test(part)) return only;
     const wanted = isChart ? "an exact chart version" : `a full commit hash or a commit in the history of ${ref.name}`;
     return refuse("bad-argument", `“${part}” is not ${wanted}.`, hint);
   });
-  return chosen.find(isRefusal) ?? chosen.filter((one) => typeof one === "string");
+  return chosen.find(isRefusal) ?? chosen.filter((entry) => typeof entry === "string");
 }
 
 function wouldSyncForward({ object, ref }: App, revision: string): Refusal {

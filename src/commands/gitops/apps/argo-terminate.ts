@@ -66,11 +66,11 @@ export function terminationDraft(
   });
 }
 
-/** Argo CD also gives a `hookPhase` to objects that are no hooks. */
+/** Argo CD also gives a `hookPhase` to objects that are not hooks. */
 const isRunningHook = (result: Json): boolean =>
   textAt(result, "hookType") !== "" && textAt(result, "hookPhase") === "Running";
 
-/** Such a hook may be somebody's migration. The kinds that run, such as Job, Pod and Workflow, have regular plurals. */
+/** Deleting a hook is decided as `delete`, since it may be somebody's migration. Job, Pod and Workflow have regular plurals. */
 function asDelete(hook: Json, { object, ref }: App, environment: string): SameAs {
   const singular = textAt(hook, "kind").toLowerCase();
   const kind = { ...ref.kind, group: textAt(hook, "group"), singular, resource: `${singular}s` };
@@ -84,7 +84,7 @@ function asDelete(hook: Json, { object, ref }: App, environment: string): SameAs
 }
 
 function formatStart(operation: JsonObject, state: JsonObject): string {
-  const by = safeLine(textAt(operation, "initiatedBy", "username")) || "Argo CD";
-  if (state.startedAt === undefined) return `${by} asked for it, and it has not started.`;
-  return `${by} started it at ${textAt(state, "startedAt")}. ${safeLine(textAt(state, "message"))}`.trim();
+  const author = safeLine(textAt(operation, "initiatedBy", "username")) || "Argo CD";
+  if (state.startedAt === undefined) return `${author} asked for it, and it has not started.`;
+  return `${author} started it at ${textAt(state, "startedAt")}. ${safeLine(textAt(state, "message"))}`.trim();
 }
