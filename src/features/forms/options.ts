@@ -24,7 +24,7 @@ import { capitalize } from "./labels.ts";
 import { grantOptions, requestOptions } from "./open-requests.ts";
 import type { Picker } from "./picker.ts";
 
-/** In the field that also offers CronJobs, a runbook has this before its name. */
+/** The prefix of a runbook's name in the field that also offers CronJobs. */
 export const runbookMark = "runbook/";
 
 interface Search {
@@ -33,7 +33,7 @@ interface Search {
   readonly query: string;
 }
 
-/** The best matches first. */
+/** Returns the best matches first. */
 export async function searchOptions(
   commandDeps: CommandDeps,
   person: Person,
@@ -105,7 +105,7 @@ function durationOptions(deps: Deps, { intent }: AnyAction): readonly FieldOptio
     .map(([value, label]) => ({ value, label }));
 }
 
-/** Whether some rule could allow it to the person in some place, if need be after a sign-in. */
+/** Whether any rule could allow the verb for this person anywhere, possibly after a sign-in. */
 export function mayUse(
   policy: Policy,
   { name, kind, system }: Pick<AnyAction, "name" | "kind" | "system">,
@@ -120,7 +120,7 @@ export function roleOptions(deps: Deps, person: Person): readonly FieldOption[] 
   return deps
     .inForce()
     .access.roles.filter(({ name }) => {
-      const rules = policy.rules.flatMap((rule) => aboutRole(rule, name));
+      const rules = policy.rules.flatMap((rule) => rulesForRole(rule, name));
       return mayUse({ ...policy, rules }, { name: "grant", kind: "change" }, person);
     })
     .map(({ name, title, maxForMs }) => ({
@@ -130,8 +130,8 @@ export function roleOptions(deps: Deps, person: Person): readonly FieldOption[] 
     }));
 }
 
-/** The rule without its condition on the role if this role meets that, and nothing if it does not. */
-function aboutRole(rule: Rule, name: string): readonly Rule[] {
+/** Returns the rule without its role condition if this role meets the condition, and an empty list if it does not. */
+function rulesForRole(rule: Rule, name: string): readonly Rule[] {
   const { role, ...args } = rule.match.args;
   return role === undefined || matchesAnyWildcard(role, name) ? [{ ...rule, match: { ...rule.match, args } }] : [];
 }
@@ -155,13 +155,13 @@ export async function revisionOptions(
   const ports = pickPorts(all, action.needs);
   const invoked = await invoke(all.clusters, history, context);
   if (isRefusal(invoked)) return [];
-  const looked = (await action.looksAt?.(ports, invoked.args)) ?? null;
-  if (isRefusal(looked)) return [];
+  const readTargets = (await action.looksAt?.(ports, invoked.args)) ?? null;
+  if (isRefusal(readTargets)) return [];
   const now = deps.clock.now();
-  const question = questionOfRead(deps.clusters, invoked, { person, now, dryRun: false }, looked);
+  const question = questionOfRead(deps.clusters, invoked, { person, now, dryRun: false }, readTargets);
   if (decidePolicy(deps.policy(), question).kind === "deny") return [];
-  const asked: CommandContext = { person, channelId, requestedAt: now, isShared: false };
-  const facts = await action.observe?.(ports, invoked.args, asked);
+  const commandContext: CommandContext = { person, channelId, requestedAt: now, isShared: false };
+  const facts = await action.observe?.(ports, invoked.args, commandContext);
   commandDeps.reads.note(person, action.name, channelId, isRefusal(facts) ? "refused" : "ok");
   return isRefusal(facts) ? [] : (action.revisions?.(facts, now) ?? []);
 }

@@ -12,7 +12,7 @@ import { applications } from "../../kubernetes/spark/application.ts";
 import type { NameKind } from "../guessing/names/known-names.ts";
 
 export type Picker =
-  /** `resources`: empty for any. */
+  /** An empty `resources` accepts any resource. */
   | { readonly kind: "name"; readonly names: readonly NameKind[]; readonly resources: readonly string[] }
   /** `of` is the field that names the object, and `history` the read that lists its revisions. */
   | { readonly kind: "revision"; readonly of: string; readonly history: string }
@@ -39,11 +39,11 @@ const byPlaceholder: ReadonlyMap<string, Picker> = new Map<string, Picker>([
   ["FAULT", choicePicker("service-down", "low-capacity")],
 ]);
 
-/** By verb and parameter, where the placeholder says too little. */
+/** Pickers by verb and parameter, for parameters whose placeholder is not specific enough. */
 const byParam: ReadonlyMap<string, Picker> = new Map<string, Picker>([
   [`${runRunbookVerb}.runbook`, namePicker("runbook")],
   ["run.target", namePicker("runbook", "cronjob")],
-  // Their requests no longer wait.
+  // The request picker lists only waiting requests, and these verbs take requests that have already started.
   ["review.request", { kind: "text" }],
   ["canary stop.id", { kind: "text" }],
   ["watch.until", choicePicker("healthy")],
@@ -65,7 +65,7 @@ export function choosePicker({ name }: AnyAction, key: string, { target, usage }
   return byPlaceholder.get(usage) ?? { kind: "text" };
 }
 
-const listedAs: readonly (readonly [NameKind, readonly string[]])[] = [
+const resourcesByNameKind: readonly (readonly [NameKind, readonly string[]])[] = [
   ["workload", ["deployments.apps", "statefulsets.apps", "daemonsets.apps"]],
   ["rollout", [rolloutResource]],
   ["job", ["jobs.batch"]],
@@ -75,11 +75,11 @@ const listedAs: readonly (readonly [NameKind, readonly string[]])[] = [
   ["node", ["nodes"]],
 ];
 
-/** Nobody lists the names of other kinds, such as Secrets, so those are typed. */
+/** The bot does not list the names of other kinds, such as Secrets, so those get a text field. */
 function targetPicker(spec: TargetSpec): Picker {
   if (spec.scope === "place") return namePicker("namespace", "cluster");
   const resources = spec.kinds.length === 0 ? [] : [...spec.kinds, ...(takesRollouts(spec) ? [rolloutResource] : [])];
-  const kinds = listedAs
+  const kinds = resourcesByNameKind
     .filter(([, all]) => resources.length === 0 || all.some((resource) => resources.includes(resource)))
     .map(([kind]) => kind);
   const scopes = spec.scope === "object" ? [] : (["namespace", "cluster"] as const);

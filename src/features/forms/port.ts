@@ -1,4 +1,4 @@
-// Answers what open forms ask: the list of verbs, a verb's form, and the options of a picker.
+// Serves the data of open forms: the list of verbs, a verb's form, and the options of a picker.
 
 import type { Person } from "../../core/person.ts";
 import type { CommandInput, FieldOption, Forms, OptionGroup, Reply, Suggestion } from "../../core/ports/surface.ts";
@@ -20,24 +20,24 @@ import { mayUse, searchOptions } from "./options.ts";
 import { allQuestions } from "./questions.ts";
 import { cleanValues, toFormValues } from "./values.ts";
 
-/** Slack asks again as a person types. This is apart from the limit on commands, so that searching uses none up. */
+/** Slack sends searches while a person types. They have their own rate limit, so they don't count as commands. */
 export const searchesPerMinute = 120;
 
 export function makeForms(commandDeps: CommandDeps): Forms {
   const { deps } = commandDeps;
   const rate = personRate("searches", searchesPerMinute);
-  const as = <T>(userId: string, work: (person: Person) => Promise<T | Refusal>): Promise<T | Refusal> =>
+  const asPerson = <T>(userId: string, work: (person: Person) => Promise<T | Refusal>): Promise<T | Refusal> =>
     guard(deps, async () => {
       const person = (await rate.take(userId)) ?? (await deps.people.person(userId));
       return isRefusal(person) ? person : work(person);
     });
   const orNone = <T>(found: readonly T[] | Refusal): readonly T[] => (isRefusal(found) ? [] : found);
   return {
-    verbs: async ({ account }) => orNone(await as(account.userId, async (person) => verbsFor(deps, person))),
-    suggest: async ({ account }, wanted) =>
-      orNone(await as(account.userId, (person) => suggest(commandDeps, person, wanted))),
+    verbs: async ({ account }) => orNone(await asPerson(account.userId, async (person) => verbsFor(deps, person))),
+    suggest: async ({ account }, suggestion) =>
+      orNone(await asPerson(account.userId, (person) => suggest(commandDeps, person, suggestion))),
     async open(input) {
-      const reply = await as(input.origin.account.userId, (person) => openForm(commandDeps, person, input));
+      const reply = await asPerson(input.origin.account.userId, (person) => openForm(commandDeps, person, input));
       return isRefusal(reply) ? refusal(reply) : reply;
     },
   };

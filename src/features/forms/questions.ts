@@ -14,7 +14,7 @@ export interface Question {
   readonly isRequired: boolean;
 }
 
-/** Optional to the parser, but these verbs refuse a command that has none of them. */
+/** The parser treats these parameters as optional, but the verb refuses a command that has none of them. */
 const alsoNeeded: ReadonlyMap<string, readonly string[]> = new Map([
   ["grant", ["on"]],
   ["note", ["text"]],
@@ -45,7 +45,7 @@ export function allQuestions(action: AnyAction): readonly Question[] {
   }));
 }
 
-/** The arguments, the flags that people look for, and whatever has a value: nothing is submitted unseen. */
+/** Returns the arguments, the commonly used flags, and every field with a value, so that no hidden value is submitted. */
 export function formQuestions(action: AnyAction, values: FormValues): readonly Question[] {
   return allQuestions(action).filter(({ key, param, picker }) => {
     if (param.place === "field") return false;

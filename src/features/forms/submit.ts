@@ -29,9 +29,9 @@ export async function handleForm(commandDeps: CommandDeps, input: CommandInput):
     if (limited === null) await reportCredential(deps, origin, { command: bare.action.name, refusal: leak });
     return refusalAt(bare, new Map([[key, leak]]), leak);
   }
-  const wrong = checkValues(bare, values);
-  const [first] = wrong.values();
-  if (first !== undefined) return refusalAt(bare, wrong, first);
+  const errors = checkValues(bare, values);
+  const [first] = errors.values();
+  if (first !== undefined) return refusalAt(bare, errors, first);
   const parsed = asRunbook(withValues(bare, withMe(bare, values, origin.account.userId)), deps.verbs);
   const reply = await handle(commandDeps, input, withOwnTarget(parsed));
   if (reply.kind !== "refusal") return reply;
@@ -39,7 +39,7 @@ export async function handleForm(commandDeps: CommandDeps, input: CommandInput):
   return field === undefined ? reply : refusalAt(bare, new Map([[field, reply.refusal]]), reply.refusal);
 }
 
-/** Rules may match `person: me`, and a picker knows only ids. */
+/** Replaces the person's own id with `me`: rules may match `person: me`, and a picker returns only ids. */
 function withMe({ action }: Parsed, values: FormValues, userId: string): FormValues {
   const own = allQuestions(action).filter(
     ({ key, param, picker }) =>
@@ -48,7 +48,7 @@ function withMe({ action }: Parsed, values: FormValues, userId: string): FormVal
   return { ...values, ...Object.fromEntries(own.map(({ key }) => [key, "me"])) };
 }
 
-/** In `search timeout checkout` a last word that names nothing is text. A form has a field for each. */
+/** In `search timeout checkout`, a last word that names no target is search text. A form has separate fields. */
 function withOwnTarget(parsed: Parsed): Parsed {
   const { action } = parsed;
   const { target } = action.params;
@@ -74,7 +74,7 @@ const pickerByCode: ReadonlyMap<RefusalCode, Picker["kind"]> = new Map([
   ["not-a-member", "person"],
 ]);
 
-const aboutNames: readonly RefusalCode[] = [
+const nameRefusalCodes: readonly RefusalCode[] = [
   ...(["no-such-target", "no-such-namespace", "no-such-cluster", "no-such-kind"] as const),
   ...(["ambiguous-target", "wrong-kind", "missing-argument"] as const),
 ];
@@ -90,19 +90,21 @@ function findField(
   const question =
     shown.find(({ key }) => isAboutReason && key === "reason") ??
     shown.find(({ picker }) => picker.kind === pickerByCode.get(code)) ??
-    shown.find(({ picker }) => aboutNames.includes(code) && (picker.kind === "name" || picker.kind === "place")) ??
+    shown.find(
+      ({ picker }) => nameRefusalCodes.includes(code) && (picker.kind === "name" || picker.kind === "place"),
+    ) ??
     shown.find(({ key }) => key !== "reason" && message.includes(`“${values[key]}”`)) ??
     shown.find(({ key, picker }) => code === "already-so" && key in values && picker.kind === "revision") ??
     shown.find(({ picker }) => picker.kind !== "person");
   return question?.key ?? Object.keys(submitted)[0];
 }
 
-function refusalAt({ action }: Parsed, wrong: ReadonlyMap<string, Refusal>, refusal: Refusal): Reply {
-  const atFields = Object.fromEntries([...wrong].map(([key, one]) => [key, errorText(action.name, one)]));
+function refusalAt({ action }: Parsed, errors: ReadonlyMap<string, Refusal>, refusal: Refusal): Reply {
+  const atFields = Object.fromEntries([...errors].map(([key, error]) => [key, errorText(action.name, error)]));
   return { kind: "refusal", refusal: { ...refusal, atFields } };
 }
 
-/** Without the command to retype, since the value is corrected in place. A field has no room for a menu. */
+/** Omits the command to retype, since the value is corrected in place. Lists choices as text: a field has no menu. */
 function errorText(verb: string, { code, message, hint, choices = [] }: Refusal): string {
   if (hint === "Add it to the command.") return "Fill in this field.";
   const advice = hint.replace(/(?:^| )(?:Type|Example:) `\/ops ([^`]*)`(?:\.|$)/g, (whole, command: string) =>

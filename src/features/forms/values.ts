@@ -13,7 +13,7 @@ export function toFormValues({ action, typed, reason }: Parsed): FormValues {
   return { ...split(action.name, typed), ...(reason === null ? {} : { reason }) };
 }
 
-/** The part of the command that has no field: the verb, its switches and where it looks. */
+/** The part of the command that has no field: the verb, its switches, and its cluster and namespace. */
 export function formCommandText(parsed: Parsed): string {
   const { action, typed, dryRun, share } = parsed;
   const kept = Object.entries(action.params).filter(([key, param]) => staysInText(key, param) && key in typed);
@@ -21,7 +21,7 @@ export function formCommandText(parsed: Parsed): string {
   return escapedText(commandText(action, switches, { dryRun, share, place: parsed }));
 }
 
-/** The verb's own fields that are filled in, with the quotes and spaces that a typed command would have. */
+/** Returns the verb's filled-in fields, with quotes and spaces normalized as in a typed command. */
 export function cleanValues({ action }: Parsed, values: FormValues): FormValues {
   return Object.fromEntries(
     allQuestions(action).flatMap(({ key }) => {
@@ -38,16 +38,19 @@ export function checkValues({ action }: Parsed, values: FormValues): ReadonlyMap
       const { key, param } = question;
       const read = param.place === "target" ? null : param.read(toArguments(question, values[key])[key]);
       if (!isRefusal(read)) return [];
-      // A reader names the parameter by its placeholder, which a form does not show.
+      // The error names the parameter by its placeholder, which a form does not show.
       return [[key, { ...read, message: read.message.replace(/^[A-Z]+ must /, "It must ") }] as const];
     }),
   );
 }
 
-/** `parsed` is the form's `text`. */
+/** `parsed` is the parsed `text` of the form. */
 export function withValues(parsed: Parsed, values: FormValues): Parsed {
   const { action } = parsed;
-  const given = Object.assign({}, ...allQuestions(action).map((one) => toArguments(one, values[one.key])));
+  const given = Object.assign(
+    {},
+    ...allQuestions(action).map((question) => toArguments(question, values[question.key])),
+  );
   if (action.kind !== "change") return { ...parsed, typed: { ...parsed.typed, ...joinValues(action.name, given) } };
   const { reason = null, ...args } = given;
   return { ...parsed, typed: { ...parsed.typed, ...joinValues(action.name, args) }, reason };

@@ -35,8 +35,8 @@ export function withoutEmphasis(slackText: string, verbs: Verbs): string | null 
 
 const maxLength = 1_000;
 
-export async function replyWithoutEmphasis(asked: Asked): Promise<Reply | null> {
-  const { input, verbs } = asked;
+export async function replyWithoutEmphasis(context: Asked): Promise<Reply | null> {
+  const { input, verbs } = context;
   const command = input.text.length > maxLength ? null : withoutEmphasis(input.text, verbs);
-  return command === null ? null : replyToGuess(asked, { commands: [command], isSure: true });
+  return command === null ? null : replyToGuess(context, { commands: [command], isSure: true });
 }

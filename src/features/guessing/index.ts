@@ -1,4 +1,4 @@
-// The guessing feature: finds what a line meant that is no exact command.
+// The guessing feature: works out what a person meant by a line that is not an exact command.
 
 import type { Feature } from "../../dispatch/feature.ts";
 import { findTimes } from "../../dispatch/parse/times.ts";
@@ -10,7 +10,7 @@ export const guessingFeature: Feature = {
     reread,
     wouldBeMisread,
     async offerForLater({ parsed, when, note, ...here }) {
-      // Loaded only now, as the phrases are.
+      // This module is loaded on first use, like the phrase modules.
       const { offerParts } = await import("./offer-parts.ts");
       const parts = [[{ parsed, waitsFor: findTimes(when), end: null }]];
       return offerParts({ parts, leftOut: [], notes: [note] }, "bad-argument", here);

@@ -6,7 +6,7 @@ import { findException } from "../../dispatch/parse/extra-words.ts";
 import type { Parsed } from "../../dispatch/parse/parsed.ts";
 import type { Understood } from "./phrases/understand.ts";
 
-/** Nobody puts flags or `KEY=VALUE` into a sentence that begins with a verb. Free text is its verb's own. */
+/** Flags and `KEY=VALUE` mark a command, not a sentence. So does a verb that takes free text. */
 export function isCommandLine({ parsed, code }: Failed, text: string): boolean {
   if (code === "no-such-verb") return false;
   const hasProse = "action" in parsed && Object.values(parsed.action.params).some(({ isProse }) => isProse);
@@ -20,14 +20,14 @@ interface Lines {
   readonly isRefused: boolean;
 }
 
-/** The parser takes them for arguments: `scale up checkout`, `cancel my request`. */
+/** Filler words that the parser mistakes for arguments: `scale up checkout`, `cancel my request`. */
 const stopWordPattern =
   /^(?:(?:a|an|the|my|me|it|this|that|all|any|some|up|down|in|out|on|off|to|for|of|about|from|now|please|pls|plz|request|access|last|first|status|state|list|ls|history|progress|info|today|yesterday|recent|current|active)(?: |$))+$/i;
 
-/** The parser takes the first word after a question for its target. */
+/** Words that begin a time. In a question, the parser mistakes such a word for the target. */
 const beginsTime = /^(?:between|during|before|after|since|over|around|from|last|past|this|until)$/;
 
-/** For a line that the parser could read. */
+/** Whether to prefer the phrase's reading for a line that the parser could also read. */
 export function isMeant({ text, typed, meant, isRefused }: Lines, { isExplained, cues }: Understood): boolean {
   if (meant.action === typed.action) {
     // `status nowhere` and `grant me admin for ages` would lose the very word that is wrong.

@@ -31,21 +31,23 @@ const noEnd = (end: string | null): readonly string[] =>
 export function answerFor({ parsed, waitsFor, end }: Wanted, here: Here): Answer {
   if (waitsFor.length === 0) return { commands: [formatParsed(parsed)], notes: noEnd(end) };
   const texts = waitsFor.map(({ text }) => text);
-  const flags = texts.flatMap((one) => limitFlag(one) ?? []);
-  const moment = texts.filter((one) => limitFlag(one) === null).join(" ");
+  const flags = texts.flatMap((text) => limitFlag(text) ?? []);
+  const moment = texts.filter((text) => limitFlag(text) === null).join(" ");
   const start = waitsFor.every(({ kind }) => kind === "time") ? moment : null;
   const zone = start === null ? null : unknownZone(start, here);
   if (zone !== null) return { commands: [], ...zone };
   const times = start === null ? [] : scheduleTimes(start, here);
   const withEnd = (time: ScheduleTime) => withUntil(time, end, here);
-  const commands = times.flatMap((time) => later(withPlaceholders(parsed), withEnd(time) ?? time, here, flags) ?? []);
+  const commands = times.flatMap(
+    (time) => scheduledCommand(withPlaceholders(parsed), withEnd(time) ?? time, here, flags) ?? [],
+  );
   const [time] = times;
   const ends =
     time !== undefined && withEnd(time) !== undefined && commands[0]?.startsWith("schedule ") ? [] : noEnd(end);
   const now = `\`/ops ${formatParsed(withPlaceholders(parsed))}\``;
   if (time === undefined || commands[0] === undefined) {
     const [example] = start === null ? [] : scheduleTimes("tomorrow", here);
-    const other = example && later(withPlaceholders(parsed), example, here);
+    const other = example && scheduledCommand(withPlaceholders(parsed), example, here);
     const orLater = other ? [`Or name a day and a time to come, as in \`/ops ${other}\`.`] : [];
     return {
       commands: [],
@@ -71,7 +73,7 @@ export function answerFor({ parsed, waitsFor, end }: Wanted, here: Here): Answer
   };
 }
 
-/** A schedule puts back what it found at a time of day. */
+/** Adds the end time to a schedule, which then restores the previous state at that time of day. */
 function withUntil(time: ScheduleTime, end: string | null, here: Here): ScheduleTime | undefined {
   const [, until] = /^(?:until|till?) (.+)$/i.exec(end ?? "") ?? [];
   return until === undefined ? undefined : toScheduleTime(`${time.when} until ${until}`, here);
@@ -83,15 +85,18 @@ function withPlaceholders(parsed: Parsed): Parsed {
   );
   return {
     ...parsed,
-    typed: { ...parsed.typed, ...Object.fromEntries(missing.map(([key, one]) => [key, formatPlaceholder(key, one)])) },
+    typed: {
+      ...parsed.typed,
+      ...Object.fromEntries(missing.map(([key, param]) => [key, formatPlaceholder(key, param)])),
+    },
   };
 }
 
 /** A schedule ends after this many days unless it says otherwise. */
 const defaultDays = 30;
 
-/** null for a verb that can't start later. */
-function later(
+/** Returns the command that starts at the given time, or null for a verb that can't start later. */
+function scheduledCommand(
   parsed: Parsed,
   { when, words, firstAt }: ScheduleTime,
   { now, zone }: Here,
@@ -120,21 +125,21 @@ const zoneExamples: readonly (readonly [RegExp, string])[] = [
   [/^jst/i, "Asia/Tokyo"],
 ];
 
-/** Says so when a time would be understood but for its zone, and how to write one. */
+/** If only its time zone keeps a time from being understood, says so and explains how to write a zone. */
 function unknownZone(time: string, here: Here): { readonly why: string; readonly notes: readonly string[] } | null {
-  const [said] = zoneInTime.exec(time) ?? [];
-  if (said === undefined || /^(?:utc|gmt)$|\/|^(?:some|any|this|next) /i.test(said)) return null;
+  const [zoneText] = zoneInTime.exec(time) ?? [];
+  if (zoneText === undefined || /^(?:utc|gmt)$|\/|^(?:some|any|this|next) /i.test(zoneText)) return null;
   if (scheduleTimes(time, here).length > 0) return null;
-  const city = `/${said
+  const city = `/${zoneText
     .toLowerCase()
     .replaceAll(/^in | time$/g, "")
     .replaceAll(" ", "_")}`;
   const example =
     Intl.supportedValuesOf("timeZone").find((zone) => zone.toLowerCase().endsWith(city)) ??
-    zoneExamples.find(([words]) => words.test(said))?.[1] ??
+    zoneExamples.find(([words]) => words.test(zoneText))?.[1] ??
     "Europe/Berlin";
   return {
-    why: `The bot can't tell which time zone ${quote([said])} is`,
+    why: `The bot can't tell which time zone ${quote([zoneText])} is`,
     notes: [
       `Write the zone as Area/City, such as ${example}, or as UTC. Without one, it is that of your Slack profile.`,
     ],

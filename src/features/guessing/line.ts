@@ -23,10 +23,10 @@ export interface Line {
 export async function readLine(commandDeps: CommandDeps, failed: Failed): Promise<Line | null> {
   const text = typedPhrase(failed);
   const asker = text.length > maxPhraseLength ? null : await askerAt(commandDeps, failed.input.origin);
-  return asker && { asker, text, known: await knownTo(asker, text) };
+  return asker && { asker, text, known: await loadKnown(asker, text) };
 }
 
-async function knownTo(asker: Asker, text: string): Promise<Known> {
+async function loadKnown(asker: Asker, text: string): Promise<Known> {
   const { verbs, systems } = asker.handling.deps;
   // Releases are read from Secrets, which a cluster's audit log should not see for every phrase.
   const kinds = nameKinds.filter(
@@ -44,13 +44,15 @@ async function knownTo(asker: Asker, text: string): Promise<Known> {
   };
 }
 
-/** Only a phrase with a version needs them. */
+/** Loads the workloads' images, which only a phrase with a version needs. */
 async function imagesFor({ handling, person }: Asker, text: string): Promise<ReadonlyMap<string, readonly string[]>> {
   if (!/\bv\d|\d\.\d/i.test(text)) return new Map();
   const clusters = handling.deps.clusters.as({ kind: "person", person, role: null });
-  const seen = await Promise.all(
+  const overviews = await Promise.all(
     clusters.all().map(({ name }) => clusters.get(name)?.loadOverview({ kind: "cluster" })),
   );
-  const rows = seen.flatMap((one) => (one === undefined || one === null || isRefusal(one) ? [] : one.workloads));
+  const rows = overviews.flatMap((overview) =>
+    overview === undefined || overview === null || isRefusal(overview) ? [] : overview.workloads,
+  );
   return new Map(rows.map(({ object, images }) => [fullName(object), images]));
 }

@@ -1,4 +1,4 @@
-// Offers a command for each part of a sentence, and names all that none of them does.
+// Offers a command for each part of a sentence, and lists the words that no command covers.
 
 import type { Refusal } from "../../core/refusal.ts";
 import type { RefusalCode } from "../../core/refusal-codes.ts";
@@ -16,14 +16,16 @@ export interface Offered {
 
 /** Pure. Nothing runs, not even a read: the person chooses the order. */
 export function offerParts({ parts, leftOut, notes }: Offered, code: RefusalCode, here: Here): Refusal {
-  const answers = parts.map((ways) => ways.map((wanted) => answerFor(wanted, here)));
-  const offers = answers.map((ways) => ways.flatMap(({ commands }) => commands)).filter((some) => some.length > 0);
-  const whys = [...new Set(answers.flat().flatMap(({ why }) => why ?? []))];
-  const [why = "No command fits", ...otherWhys] = whys;
+  const answers = parts.map((options) => options.map((command) => answerFor(command, here)));
+  const offers = answers
+    .map((options) => options.flatMap(({ commands }) => commands))
+    .filter((some) => some.length > 0);
+  const reasons = [...new Set(answers.flat().flatMap(({ why }) => why ?? []))];
+  const [why = "No command fits", ...otherReasons] = reasons;
   const hint = [
     ...(offers.length > 1 ? ["Each is a command of its own, with its own button."] : []),
-    ...(offers.length > 0 ? whys : otherWhys).map((one) => `${one}.`),
-    ...answers.flat().flatMap((one) => one.notes),
+    ...(offers.length > 0 ? reasons : otherReasons).map((reason) => `${reason}.`),
+    ...answers.flat().flatMap((answer) => answer.notes),
     leftOutNote(leftOut),
     ...notes,
   ];
@@ -32,7 +34,7 @@ export function offerParts({ parts, leftOut, notes }: Offered, code: RefusalCode
     code,
     message:
       offers.length > 0 ? `Did you mean ${offers.map(orCommands).join(" and ")}?` : `${why}, so nothing was requested.`,
-    hint: [...new Set(hint)].filter((one) => one !== "").join("\n"),
+    hint: [...new Set(hint)].filter((line) => line !== "").join("\n"),
     choices: toChoices([...new Set(offers.flat())]),
     isOffer: true,
   };

@@ -1,4 +1,4 @@
-// Tells one command that its verb refused from a sentence with parts or a time: the verb says best what is wrong.
+// Distinguishes a single refused command, whose verb best explains the error, from a sentence with parts or a time.
 
 import { isRefusal } from "../../core/refusal.ts";
 import type { Failed } from "../../dispatch/handling.ts";
@@ -7,7 +7,7 @@ import type { Parsed } from "../../dispatch/parse/parsed.ts";
 import { findTimes, type Timed } from "../../dispatch/parse/times.ts";
 import { isCommandLine } from "./is-meant.ts";
 
-/** A comma in one of these joins no targets. */
+/** A comma inside one of these values does not separate targets. */
 const values = /"[^"]*"|\S*=\S*[^\s,;]|(?<!\S)--?[a-z][\w-]* \S+,\S+/gi;
 const joiner = /[,;]| (?:and|or|then|plus|also|as well as|&&?|\+) /i;
 
@@ -23,11 +23,11 @@ export function isOneCommand(failed: Failed, text: string): boolean {
   return isCommandLine(failed, text) || takesPairs(parsed) || (times.length > 0 && others.length === 0);
 }
 
-/** In `run grow search`, “search” is a value without its key, and no second runbook. */
+/** In `run grow search`, “search” is a value without its key, not a second runbook. */
 const takesPairs = ({ action, typed }: Parsed): boolean =>
   Object.keys(typed).some((key) => /key=value/i.test(action.params[key]?.usage ?? ""));
 
-/** “nightly” where the name belongs, and “for later” where the duration does. */
+/** Whether a time word is really an argument: “nightly” in place of a name, or “for later” in place of a duration. */
 function isArgument({ kind, text }: Timed, { action, typed }: Parsed): boolean {
   if (kind !== "time") return false;
   const [key = "", first] = Object.entries(typed)[0] ?? [];

@@ -20,15 +20,15 @@ import { quote } from "./reply.ts";
 /** More buttons do not fit a phone's screen. The others are named as left out. */
 const maxParts = 8;
 /** The limit for one name that fits several objects. */
-const maxWays = 3;
+const maxOptions = 3;
 
-/** A verb's free text, and the time of a schedule, are its own. */
+/** Free text and the time of a schedule belong to the verb, so they are not split into parts. */
 const takesAllWords = ({ parsed }: Failed): boolean =>
   !isRefusal(parsed) &&
   (Object.values(parsed.action.params).some(({ isProse }) => isProse) ||
     ("when" in parsed.action.params && /^r-| /.test(parsed.typed.command ?? "r-")));
 
-/** A shorter line needs no names for that. */
+/** A cheap check that needs no names, and rules out short lines. */
 export const mayHaveParts = (failed: Failed): boolean =>
   !takesAllWords(failed) &&
   !isOneCommand(failed, typedPhrase(failed)) &&
@@ -37,7 +37,7 @@ export const mayHaveParts = (failed: Failed): boolean =>
 export async function replyByParts({ asker, text, known }: Line, failed: Failed): Promise<Reply | null> {
   const parts = readParts(text, known);
   const [only, ...others] = parts?.kind === "parts" ? parts.parts : [];
-  // A verb that takes such an end says best what is wrong with it.
+  // If the verb has a parameter for this end time, its own refusal best explains the error.
   const endKey = only?.end?.split(" ")[0]?.toLowerCase() ?? "";
   const isOwnEnd =
     !isRefusal(failed.parsed) &&
@@ -55,7 +55,7 @@ async function replyToParts(asker: Asker, failed: Failed, read: Parts): Promise<
   }
   const resolved = await Promise.all(read.parts.slice(0, maxParts).map((part) => resolve(asker, part)));
   const leftOut = [
-    ...resolved.flatMap((one) => one.leftOut),
+    ...resolved.flatMap((part) => part.leftOut),
     ...read.parts.slice(maxParts).map(({ said }) => said),
     ...read.leftOut,
   ];
@@ -91,7 +91,7 @@ interface Resolved {
 async function resolve(asker: Asker, part: Part): Promise<Resolved> {
   const reading = await exactCommands(asker, escapedText(formatParsed(part.parsed)), "for-button");
   if (isRefusal(reading)) return { ways: [], leftOut: [part.said], note: reading.message };
-  const commands = reading?.commands.slice(0, reading.isSure ? 1 : maxWays) ?? [formatParsed(part.parsed)];
+  const commands = reading?.commands.slice(0, reading.isSure ? 1 : maxOptions) ?? [formatParsed(part.parsed)];
   const ways = commands.flatMap((command) => {
     const parsed = parse(escapedText(command), asker.handling.deps.verbs);
     return isRefusal(parsed) ? [] : [{ ...part, parsed }];

@@ -38,7 +38,7 @@ export async function replyToPhrase({ asker, text, known }: Line, failed: Failed
   const understood = understandFamily(text, verbs) ?? understand(text, known);
   const { commands, isSure, ifTypo, leftOut } = understood;
   const [first, ...others] = commands;
-  if (ifTypo !== null) return isRefusal(parsed) ? refusal(typo(ifTypo, failed)) : null;
+  if (ifTypo !== null) return isRefusal(parsed) ? refusal(refuseTypo(ifTypo, failed)) : null;
   if (first === undefined) {
     const hasNoHint = isRefusal(parsed) && parsed.hint.startsWith("List of commands");
     return hasNoHint && / |^(?:thanks|thx|ok|okay|cool|nvm|yes|no)\W*$/i.test(text)
@@ -57,7 +57,7 @@ export async function replyToPhrase({ asker, text, known }: Line, failed: Failed
   return isTaken ? replyWith(asker, failed, { commands: [first, ...others], isSure, leftOut }) : null;
 }
 
-/** Answers a question as the parser read it, and names the words that it passed over. */
+/** Answers a question as the parser read it, and lists the words that it ignored. */
 export async function replyToQuestion(
   commandDeps: CommandDeps,
   failed: Failed,
@@ -71,8 +71,8 @@ export async function replyToQuestion(
 const notUnderstood = (): Refusal =>
   refuse("no-such-verb", "That asks for no command, so nothing was done.", "To search the commands: `/ops help WORD`");
 
-/** A likeness of spelling gets no button: the person must type the change. */
-const typo = (command: string, { code }: Failed): Refusal =>
+/** A match by similar spelling gets no button: the person must type the change. */
+const refuseTypo = (command: string, { code }: Failed): Refusal =>
   refuse(
     code ?? "bad-argument",
     "That is no command, so nothing was requested.",
@@ -91,13 +91,13 @@ function understandFamily(text: string, verbs: Verbs): Understood | null {
   return family.length < 2 ? null : { ...nothing, commands: [`help ${word}`], isSure: true, isExplained: true };
 }
 
-interface Meant extends Guess {
-  /** For each command. */
+interface PhraseGuess extends Guess {
+  /** The words that each command leaves out. */
   readonly leftOut?: Understood["leftOut"];
 }
 
 /** Commands that leave out different words each get a sentence. */
-function noteOn(commands: readonly (string | undefined)[], leftOut: Understood["leftOut"]): string {
+function formatLeftOut(commands: readonly (string | undefined)[], leftOut: Understood["leftOut"]): string {
   const each = commands.flatMap((command, at) => (command === undefined ? [] : [{ command, said: leftOut[at] ?? [] }]));
   if (new Set(each.map(({ said }) => said.join())).size === 1) return leftOutNote(each[0]?.said ?? []);
   return each
@@ -106,18 +106,22 @@ function noteOn(commands: readonly (string | undefined)[], leftOut: Understood["
 }
 
 /** The resolver chooses each command's verb by the kind of its target, so that a button is what really runs. */
-async function replyWith(asker: Asker, failed: Failed, guess: Meant): Promise<Reply | null> {
+async function replyWith(asker: Asker, failed: Failed, guess: PhraseGuess): Promise<Reply | null> {
   const { verbs } = asker.handling.deps;
-  const wanted = guess.commands.slice(0, guess.isSure ? 1 : 3);
-  const readings = await Promise.all(wanted.map((command) => exactCommands(asker, escapedText(command), "for-button")));
+  const candidates = guess.commands.slice(0, guess.isSure ? 1 : 3);
+  const readings = await Promise.all(
+    candidates.map((command) => exactCommands(asker, escapedText(command), "for-button")),
+  );
   const [best] = readings;
   if (isRefusal(best)) return failed.refused(best);
   const [first, ...others] = new Set(
-    readings.flatMap((reading, at) => (isRefusal(reading) ? [] : (reading?.commands ?? wanted[at] ?? []))),
+    readings.flatMap((reading, at) => (isRefusal(reading) ? [] : (reading?.commands ?? candidates[at] ?? []))),
   );
   if (first === undefined) return null;
-  const shown = readings.map((reading, at) => (isRefusal(reading) ? undefined : (reading?.commands[0] ?? wanted[at])));
-  const note = [noteOn(shown, guess.leftOut ?? []), guess.note, best?.note].filter((one) => one).join(" ");
+  const shown = readings.map((reading, at) =>
+    isRefusal(reading) ? undefined : (reading?.commands[0] ?? candidates[at]),
+  );
+  const note = [formatLeftOut(shown, guess.leftOut ?? []), guess.note, best?.note].filter((text) => text).join(" ");
   const isSure = guess.isSure && best?.isSure !== false;
   return replyToGuess(
     { ...failed, verbs, code: failed.code ?? "bad-argument" },

@@ -56,9 +56,9 @@ function offer(code: RefusalCode, { commands, isSure, note = "" }: Guess): Refus
   };
 }
 
-/** People's words, in quotes. A backtick in them must not make a command of the bot's. */
+/** Quotes people's words. Backticks are replaced, so that the text can't look like a command from the bot. */
 export const quote = (texts: readonly string[]): string =>
-  [...new Set(texts)].map((one) => `“${one.replaceAll("`", "'").replaceAll(/ +/g, " ")}”`).join(", ");
+  [...new Set(texts)].map((text) => `“${text.replaceAll("`", "'").replaceAll(/ +/g, " ")}”`).join(", ");
 
 export const leftOutNote = (texts: readonly string[]): string =>
   texts.length === 0 ? "" : `Left out: ${quote(texts)}.`;
@@ -66,7 +66,7 @@ export const leftOutNote = (texts: readonly string[]): string =>
 /** Slack's limit for a button's value. */
 const maxValueLength = 2_000;
 
-/** No button for a command that would not come back as it is: too long, or with a secret that redaction replaces. */
+/** A command gets no button if it would come back altered: it is too long, or has a secret that redaction replaces. */
 export const toChoices = (commands: readonly string[]): readonly Choice[] =>
   commands
     .map((command) => ({ label: command, command: escapedText(command) }))

@@ -11,32 +11,32 @@ import { findTimes } from "../../dispatch/parse/times.ts";
 import { replyWithoutEmphasis } from "./emphasis.ts";
 import { looksInexact, replyByNames } from "./names/reply.ts";
 
-/** null: the line means nothing else. */
+/** Returns null if the line has no other meaning. */
 export async function reread(commandDeps: CommandDeps, failed: Failed): Promise<Reply | null> {
   const { input, parsed, code } = failed;
   if (!mayGuess(input) || input.isReread === true || input.document !== null) return null;
   // A verb alone is not a phrase. It opens its form, for which Slack allows three seconds.
   const isVerbAlone = !isRefusal(parsed) && input.text.trim().toLowerCase() === parsed.action.name;
-  if (code !== null && (isVerbAlone || !aboutWords.test(code))) return replyByNames(commandDeps, { ...failed, code });
-  // Loaded only now, so that the start does not wait for the index of phrases.
+  if (code !== null && (isVerbAlone || !wordingCodes.test(code))) return replyByNames(commandDeps, { ...failed, code });
+  // These modules are loaded on first use, so that startup does not wait for the index of phrases.
   const [
     { readLine, typedPhrase },
     { isCommandLine },
     { mayHaveParts, replyByParts },
     { replyToPhrase, replyToQuestion, replyToToolLine },
   ] = await Promise.all([import("./line.ts"), import("./is-meant.ts"), import("./parts.ts"), import("./phrase.ts")]);
-  let looked: ReturnType<typeof readLine> | undefined;
+  let cachedLine: ReturnType<typeof readLine> | undefined;
   const withLine = async (reply: typeof replyToPhrase): Promise<Reply | null> => {
-    looked ??= readLine(commandDeps, failed);
-    const line = await looked;
+    cachedLine ??= readLine(commandDeps, failed);
+    const line = await cachedLine;
     return line && reply(line, failed);
   };
   const byParts = async () => (mayHaveParts(failed) ? withLine(replyByParts) : null);
   const byPhrase = async () => (isCommandLine(failed, typedPhrase(failed)) ? null : withLine(replyToPhrase));
   if (code === null) {
-    const passedOver = findSkippedWords(input.text);
-    if (passedOver.length > 0)
-      return (await byParts()) ?? (await byPhrase()) ?? replyToQuestion(commandDeps, failed, passedOver);
+    const skipped = findSkippedWords(input.text);
+    if (skipped.length > 0)
+      return (await byParts()) ?? (await byPhrase()) ?? replyToQuestion(commandDeps, failed, skipped);
     if (!isRefusal(parsed) && hasStopWords(parsed, input)) return (await byParts()) ?? byPhrase();
     return replyByNames(commandDeps, { ...failed, code: "bad-argument" });
   }
@@ -45,27 +45,27 @@ export async function reread(commandDeps: CommandDeps, failed: Failed): Promise<
   const refused = async (refusal: Refusal) =>
     (isVerbAndName ? null : ((await byParts()) ?? (await byPhrase()))) ?? failed.refused(refusal);
   const byNames = () => replyByNames(commandDeps, { ...failed, code, refused });
-  // The resolver of names knows no times: it would make one a name, or a part of a text.
+  // The name resolver does not know times: it would take one as a name, or as part of a text.
   const isTimed = findTimes(typedPhrase(failed).replace(/\bbecause\b.*/is, "")).some(({ kind }) => kind !== "end");
-  const ways = isQuestion(input.text)
+  const strategies = isQuestion(input.text)
     ? [byParts, byPhrase, byNames]
     : isTimed
       ? [byParts, byNames, byPhrase]
       : [byNames, byParts, byPhrase];
-  for (const way of [() => replyToToolLine(commandDeps, failed), ...ways]) {
-    const reply = await way();
+  for (const strategy of [() => replyToToolLine(commandDeps, failed), ...strategies]) {
+    const reply = await strategy();
     if (reply !== null) return reply;
   }
   return replyWithoutEmphasis({ ...failed, code, verbs: commandDeps.deps.verbs });
 }
 
-const aboutWords =
+const wordingCodes =
   /^(?:no-such-.*|missing-argument|bad-argument|unknown-flag|too-many-words|wrong-kind|unclosed-quote)$/;
 
 const stopWordPattern =
   /^(?:for|of|in|on|about|from|with|the|my|this|last|today|now|please|pls|except|firing|log|logs|trail)(?: |$)| (?:the|please|pls|alerts?|in|logs|and|except|last|this|past|since|today|yesterday)(?: |$)|^yesterday$|\?$/i;
 
-/** Such a line is valid, and would not do what it says. */
+/** Whether the line is valid but would not do what it says. */
 export const wouldBeMisread = (parsed: Parsed, input: CommandInput): boolean =>
   looksInexact(parsed) || hasStopWords(parsed, input) || findSkippedWords(input.text).length > 0;
 

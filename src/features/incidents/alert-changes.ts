@@ -13,22 +13,22 @@ export interface BegunAlert extends SentAlert {
   readonly firedIn?: string | undefined;
   /** That incident has counted this start already. */
   readonly isCounted?: boolean;
-  /** It may be a late copy, so it gives no powers. */
+  /** The alert may be a late copy, so it relaxes no rules. */
   readonly isDoubted?: boolean;
   readonly listedBy?: string | undefined;
 }
 
-/** It has an object if a delivery ended it. */
+/** `object` is set if a delivery ended the alert. */
 export type EndedAlert = KnownAlert & Pick<FiredAlert, "object">;
 
 export interface AlertChanges {
   readonly begun: readonly BegunAlert[];
   readonly ended: readonly EndedAlert[];
-  /** These keep their state. */
+  /** The alerts whose state did not change. */
   readonly updated: readonly KnownAlert[];
 }
 
-/** Whether it contradicts what is stored, so that Alertmanager should be asked. */
+/** Whether the delivery contradicts what is stored, so that Alertmanager should be asked. */
 export async function needsCheck(incidents: IncidentReads, delivered: readonly SentAlert[]): Promise<boolean> {
   const sent = new Map(delivered.map(({ key, isFiring }) => [key, isFiring]));
   return (await incidents.alerts([...sent.keys()])).some(({ key, isFiring }) => sent.get(key) !== isFiring);
@@ -36,7 +36,7 @@ export async function needsCheck(incidents: IncidentReads, delivered: readonly S
 
 interface Facts {
   readonly now: number;
-  /** null where Alertmanager was not asked. */
+  /** null if Alertmanager was not asked. */
   readonly listing: AlertListing | null;
   readonly trusted: Readonly<Record<string, unknown>>;
 }
@@ -46,28 +46,31 @@ export async function findAlertChanges(
   delivered: readonly SentAlert[],
   facts: Facts,
 ): Promise<AlertChanges> {
-  const sent = new Map(delivered.map((one) => [one.key, one]));
-  const newest = new Map(delivered.toSorted((a, b) => startOf(a) - startOf(b)).map((one) => [fingerprintOf(one), one]));
-  const known = new Map((await incidents.alerts([...sent.keys()])).map((one) => [one.key, one]));
+  const sent = new Map(delivered.map((alert) => [alert.key, alert]));
+  const newest = new Map(
+    delivered.toSorted((a, b) => startOf(a) - startOf(b)).map((alert) => [fingerprintOf(alert), alert]),
+  );
+  const stored = new Map((await incidents.alerts([...sent.keys()])).map((alert) => [alert.key, alert]));
   const firing = await incidents.firing([...newest.keys()]);
-  const fresh = [...sent.values()].filter(({ key, isFiring }) => isFiring && !known.has(key));
+  const fresh = [...sent.values()].filter(({ key, isFiring }) => isFiring && !stored.has(key));
   const earlier = (await incidents.inOngoing(fresh.map(fingerprintOf))).toSorted((a, b) => startOf(a) - startOf(b));
-  const firedIn = new Map(earlier.map((one) => [fingerprintOf(one), one.incident]));
+  const firedIn = new Map(earlier.map((alert) => [fingerprintOf(alert), alert.incident]));
   const stillFiring = new Set(firing.map(fingerprintOf));
-  const begun = [...sent.values()].flatMap((one): BegunAlert[] => {
-    const before = known.get(one.key);
-    if (!one.isFiring) return [];
-    if (before === undefined) return [{ ...one, firedIn: firedIn.get(fingerprintOf(one)) }];
-    return stillFiring.has(fingerprintOf(one)) ? [] : findRefired(one, before, facts);
+  const begun = [...sent.values()].flatMap((alert): BegunAlert[] => {
+    const before = stored.get(alert.key);
+    if (!alert.isFiring) return [];
+    if (before === undefined) return [{ ...alert, firedIn: firedIn.get(fingerprintOf(alert)) }];
+    return stillFiring.has(fingerprintOf(alert)) ? [] : findRefired(alert, before, facts);
   });
   const ended: EndedAlert[] = [];
   const updated: KnownAlert[] = [];
   for (const before of firing) {
-    const one = newest.get(fingerprintOf(before));
-    if (one === undefined) continue;
-    const heard = { ...before, name: one.alert.name, heardAt: facts.now };
-    if (isOver(before, one, facts)) ended.push({ ...heard, object: one.alert.object ?? null });
-    else if (one.key === before.key && one.isFiring && Object.hasOwn(facts.trusted, heard.name)) updated.push(heard);
+    const latest = newest.get(fingerprintOf(before));
+    if (latest === undefined) continue;
+    const refreshed = { ...before, name: latest.alert.name, heardAt: facts.now };
+    if (isOver(before, latest, facts)) ended.push({ ...refreshed, object: latest.alert.object ?? null });
+    else if (latest.key === before.key && latest.isFiring && Object.hasOwn(facts.trusted, refreshed.name))
+      updated.push(refreshed);
   }
   return { begun, ended, updated };
 }
@@ -80,10 +83,10 @@ function isOver(before: KnownAlert, sent: SentAlert, { listing }: Facts): boolea
 
 /** After a gap in Prometheus's sending, an alert is resolved and then fires with the same start. A late copy looks the same. */
 function findRefired(sent: SentAlert, before: KnownAlert, { now, listing }: Facts): BegunAlert[] {
-  const again = { ...sent, firedIn: before.incident, isCounted: true };
+  const refired = { ...sent, firedIn: before.incident, isCounted: true };
   const listed = listing?.firing.get(fingerprintOf(sent));
-  if (listed !== undefined) return [{ ...again, listedBy: listed.listedBy }];
+  if (listed !== undefined) return [{ ...refired, listedBy: listed.listedBy }];
   if (listing !== null && hasEnded(before, listing)) return [];
   const isLateCopy = listing?.isComplete !== false && now - before.heardAt < lateCopyMs;
-  return isLateCopy ? [] : [{ ...again, isDoubted: true, listedBy: before.listedBy }];
+  return isLateCopy ? [] : [{ ...refired, isDoubted: true, listedBy: before.listedBy }];
 }

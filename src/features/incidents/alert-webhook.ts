@@ -15,7 +15,7 @@ import { readLargeJson } from "../../core/json/read-large-json.ts";
 import type { SentAlert } from "../../core/records/alert.ts";
 
 export interface AlertWebhook {
-  /** null: the webhook is off. */
+  /** Returns null if the webhook is off. */
   token(): string | null;
   /** The servers that an alert may come from. */
   senders(): readonly ClusterScope[];
@@ -33,10 +33,11 @@ export function alertRoute({ token, senders, take }: AlertWebhook): Route {
     path: "/alertmanager",
     maxBodyBytes: 32 * 1024 * 1024,
     refuses(headers) {
-      const wanted = token();
-      if (wanted === null) return plainResponse(404, "the webhook is off: see incidents.alerts in the configuration\n");
+      const expected = token();
+      if (expected === null)
+        return plainResponse(404, "the webhook is off: see incidents.alerts in the configuration\n");
       const given = /^Bearer +(.+)$/i.exec(headers.get("authorization") ?? "")?.[1] ?? "";
-      return timingSafeEqual(hash(given), hash(wanted))
+      return timingSafeEqual(hash(given), hash(expected))
         ? null
         : plainResponse(401, "the bearer token is missing or wrong\n");
     },
@@ -63,13 +64,15 @@ export async function readDelivery(
   if (!Array.isArray(at(delivery, "alerts"))) return "the body has no list “alerts”";
   const all = listAt(delivery, "alerts");
   if (all.length > maxAlerts) return `the body has ${all.length} alerts, and the limit is ${maxAlerts}: set max_alerts`;
-  const read = await mapInSlices(all, (one) => readAlert(one, senders));
-  const wrong = read.findIndex((one) => typeof one === "string");
+  const read = await mapInSlices(all, (alert) => readAlert(alert, senders));
+  const invalidAt = read.findIndex((result) => typeof result === "string");
   const group = {
     key: digestOfText(textAt(delivery, "groupKey")),
     isTruncated: numberAt(delivery, 0, "truncatedAlerts") > 0,
   };
-  return wrong === -1 ? (read as SentAlert[]).map((one) => ({ ...one, group })) : `alerts[${wrong}] ${read[wrong]}`;
+  return invalidAt === -1
+    ? (read as SentAlert[]).map((alert) => ({ ...alert, group }))
+    : `alerts[${invalidAt}] ${read[invalidAt]}`;
 }
 
 function readAlert(alert: Json, senders: readonly ClusterScope[]): SentAlert | string {
@@ -79,13 +82,13 @@ function readAlert(alert: Json, senders: readonly ClusterScope[]): SentAlert | s
   const since = Date.parse(startsAt);
   if (Number.isNaN(since) || !/T.*(Z|[+-]\d\d:\d\d)$/i.test(startsAt))
     return "has no startsAt such as 2026-12-24T14:02:00Z";
-  const crowded = ["labels", "annotations"].find((key) => Object.keys(mapAt(alert, key)).length > maxLabels);
-  if (crowded !== undefined) return `has more than ${maxLabels} ${crowded}`;
+  const oversized = ["labels", "annotations"].find((key) => Object.keys(mapAt(alert, key)).length > maxLabels);
+  if (oversized !== undefined) return `has more than ${maxLabels} ${oversized}`;
   const texts = (key: string) =>
     Object.fromEntries(Object.keys(mapAt(alert, key)).map((name) => [name, textAt(alert, key, name)]));
   const labels = texts("labels");
   const given = textAt(alert, "fingerprint");
-  // Alertmanager before 0.19 sends none.
+  // Alertmanager before 0.19 sends no fingerprint.
   const fingerprint = /^\w{1,64}$/.test(given) ? given : digestOfText(JSON.stringify(Object.entries(labels).sort()));
   return {
     key: `${fingerprint}@${since}`,

@@ -28,9 +28,13 @@ export async function handleChannelEvent(commandDeps: CommandDeps, event: ChatEv
   const incident = await findChannelIncident(deps, channelId, await deps.people.channel(channelId));
   if (incident?.room.channelId !== channelId) return;
   if (event.kind === "left") {
-    const without = (all: readonly string[]) => all.filter((one) => one !== userId);
-    await changeIfSameChannel(deps, incident, (now) => ({
-      incident: { ...now, people: without(now.people), room: { ...now.room, invited: without(now.room.invited) } },
+    const without = (all: readonly string[]) => all.filter((id) => id !== userId);
+    await changeIfSameChannel(deps, incident, (current) => ({
+      incident: {
+        ...current,
+        people: without(current.people),
+        room: { ...current.room, invited: without(current.room.invited) },
+      },
     }));
     return;
   }

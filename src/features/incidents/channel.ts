@@ -15,28 +15,28 @@ import { changeIncident } from "./record/store-step.ts";
 import { postFinalReport } from "./reports/post.ts";
 import type { TaskHandler } from "./task-handler.ts";
 
-/** Archived channels keep their names, and so do those of an earlier installation. */
+/** Several names are tried, since archived channels and those of an earlier installation keep their names. */
 const namesToTry = 10;
 
 export const createIncidentChannel: TaskHandler = async ({ deps }, incident) => {
   if (incident.room.channelId !== null || incident.room.fallback !== null) return undefined;
-  const made = await newChannel(deps, incident);
-  await changeIfSameChannel(deps, incident, async (now, tx) => {
-    if (channelOf(now) !== null) return null;
-    if (now.isPrivate !== incident.isPrivate) throw new TryLater("it was made private", 0);
-    if (!isRefusal(made)) {
-      const housed = { ...now, room: { ...now.room, channelId: made.channelId } };
-      return { incident: housed, says: await moveWork(deps, tx, housed) };
+  const created = await newChannel(deps, incident);
+  await changeIfSameChannel(deps, incident, async (current, tx) => {
+    if (channelOf(current) !== null) return null;
+    if (current.isPrivate !== incident.isPrivate) throw new TryLater("it was made private", 0);
+    if (!isRefusal(created)) {
+      const withChannel = { ...current, room: { ...current.room, channelId: created.channelId } };
+      return { incident: withChannel, says: await moveWork(deps, tx, withChannel) };
     }
-    const fallback = (now.isPrivate ? null : now.announcedIn) ?? now.people[0] ?? now.declaredBy.userId;
-    const next = { ...now, room: { ...now.room, fallback } };
-    const warning = now.isPrivate
+    const fallback = (current.isPrivate ? null : current.announcedIn) ?? current.people[0] ?? current.declaredBy.userId;
+    const next = { ...current, room: { ...current.room, fallback } };
+    const warning = current.isPrivate
       ? " Changes that you request here are not private."
       : " Commands here need their target.";
     return {
       incident: next,
       says: [
-        refusalNotice(`${now.id} has no channel of its own, and goes on here.${warning}`, made),
+        refusalNotice(`${current.id} has no channel of its own, and goes on here.${warning}`, created),
         ...(await moveWork(deps, tx, next)),
       ],
     };
@@ -49,36 +49,38 @@ async function newChannel(
   { room, isPrivate }: Incident,
 ): Promise<{ readonly channelId: string } | Refusal> {
   for (let attempt = 1; attempt <= namesToTry; attempt += 1) {
-    const made = await incidentChannels.create({
+    const created = await incidentChannels.create({
       name: attempt === 1 ? room.name : `${room.name}_${attempt}`,
       isPrivate,
       since: room.wantedAt,
     });
-    if (made !== "taken") return made;
+    if (created !== "taken") return created;
   }
   return refuse("already-so", `The name #${room.name} is taken, and so are ${namesToTry - 1} like it.`, "");
 }
 
-/** Nothing happens where the incident has moved to another channel meanwhile. */
+/** Does nothing if the incident has moved to another channel meanwhile. */
 export function changeIfSameChannel(
   deps: Deps,
   { id, room }: Incident,
   decide: Parameters<typeof changeIncident>[2],
 ): Promise<Incident | Refusal> {
-  return changeIncident(deps, { id, actor: null }, (now, tx) => (now.room.name === room.name ? decide(now, tx) : null));
+  return changeIncident(deps, { id, actor: null }, (current, tx) =>
+    current.room.name === room.name ? decide(current, tx) : null,
+  );
 }
 
 /** Reports in the channel, at most once a day, what the bot can't do there. */
 export async function reportChannelProblem(
   deps: Deps,
   incident: Incident,
-  what: string,
+  attempt: string,
   refusal: Refusal | null,
 ): Promise<undefined> {
   if (refusal === null) return;
-  await changeIfSameChannel(deps, incident, async (now, tx) =>
-    (await isFirst(tx, `lack:${now.room.name}:${what}`, deps.clock))
-      ? { incident: now, says: [refusalNotice("", refusal)] }
+  await changeIfSameChannel(deps, incident, async (current, tx) =>
+    (await isFirst(tx, `lack:${current.room.name}:${attempt}`, deps.clock))
+      ? { incident: current, says: [refusalNotice("", refusal)] }
       : null,
   );
 }
@@ -93,27 +95,32 @@ export const setTopic: TaskHandler = async ({ deps }, incident) => {
     "set the topic",
     await deps.incidentChannels.setTopic(room.channelId, topic),
   );
-  await changeIfSameChannel(deps, incident, (now) => ({ incident: { ...now, room: { ...now.room, topic } } }));
+  await changeIfSameChannel(deps, incident, (current) => ({
+    incident: { ...current, room: { ...current.room, topic } },
+  }));
   return undefined;
 };
 
 export const invitePeople: TaskHandler = async ({ deps }, incident) => {
   const { room, people } = incident;
-  const wanted = people.filter((userId) => !room.invited.includes(userId));
-  if (room.channelId === null || room.isArchived || wanted.length === 0) return undefined;
-  const missed = await deps.incidentChannels.invite(room.channelId, wanted);
+  const invitees = people.filter((userId) => !room.invited.includes(userId));
+  if (room.channelId === null || room.isArchived || invitees.length === 0) return undefined;
+  const missed = await deps.incidentChannels.invite(room.channelId, invitees);
   if (isRefusal(missed)) await reportChannelProblem(deps, incident, "invite people", missed);
-  await changeIfSameChannel(deps, incident, (now) => {
-    const left = isRefusal(missed) ? [] : missed.filter((userId) => !now.room.invited.includes(userId));
+  await changeIfSameChannel(deps, incident, (current) => {
+    const notInvited = isRefusal(missed) ? [] : missed.filter((userId) => !current.room.invited.includes(userId));
     return {
-      incident: { ...now, room: { ...now.room, invited: [...new Set([...now.room.invited, ...wanted])] } },
+      incident: {
+        ...current,
+        room: { ...current.room, invited: [...new Set([...current.room.invited, ...invitees])] },
+      },
       says:
-        left.length === 0
+        notInvited.length === 0
           ? []
           : [
               notice("warn", [
                 "Slack did not let the bot invite",
-                ...left.flatMap((userId) => [" ", personName(userId)]),
+                ...notInvited.flatMap((userId) => [" ", personName(userId)]),
                 ".",
               ]),
             ],
@@ -147,16 +154,16 @@ export const archiveIncidentChannel: TaskHandler = async (commandDeps, incident)
   if (againAt !== null) return { againAt };
   // Slack may not list an archived channel, and the bot may have missed that somebody was removed.
   const members = incident.isPrivate && !room.isArchived ? await deps.incidentChannels.members(room.channelId) : null;
-  const last = isRefusal(members) ? [] : members;
+  const finalMembers = isRefusal(members) ? [] : members;
   // Store this first, so that reopening the incident from now on creates a new channel.
-  const closed = await changeIfSameChannel(deps, incident, (now) =>
-    now.endedAt !== endedAt || now.room.isArchived
+  const closed = await changeIfSameChannel(deps, incident, (current) =>
+    current.endedAt !== endedAt || current.room.isArchived
       ? null
       : {
           incident: {
-            ...now,
-            people: last ?? now.people,
-            room: { ...now.room, invited: last ?? now.room.invited, isArchived: true },
+            ...current,
+            people: finalMembers ?? current.people,
+            room: { ...current.room, invited: finalMembers ?? current.room.invited, isArchived: true },
           },
           happened: [{ kind: "setting", text: "The bot archives the channel." }],
         },

@@ -14,31 +14,32 @@ import { alertCheckJobs, setTruncatedGroups, storeAlertChanges, withAlertTx } fr
 
 const checkEveryMs = 30_000;
 
-/** For incidents whose alerts were stored before an Alertmanager was configured. */
+/** Starts the job for incidents whose alerts were stored before an Alertmanager was configured. */
 export async function startAlertChecks(deps: Deps): Promise<void> {
   for (const job of alertCheckJobs(deps))
-    if ((await withAlerts(deps)).length > 0) await deps.store.transact((tx) => tx.jobs.put(job));
+    if ((await incidentsWithAlerts(deps)).length > 0) await deps.store.transact((tx) => tx.jobs.put(job));
 }
 
-const withAlerts = async ({ store }: Deps) => (await ongoingIncidents(store)).filter(({ alerts }) => alerts.all > 0);
+const incidentsWithAlerts = async ({ store }: Deps) =>
+  (await ongoingIncidents(store)).filter(({ alerts }) => alerts.all > 0);
 
 /** The job continues without open incidents, because one may be reopened. */
 export async function checkAlerts(deps: Deps): Promise<undefined | { readonly againAt: number }> {
   if (deps.inForce().incidents.alerts === undefined || alertSources(deps).length === 0) return undefined;
-  const incidents = await withAlerts(deps);
+  const incidents = await incidentsWithAlerts(deps);
   const listing = incidents.length === 0 ? null : await listAlerts(deps);
   if (listing !== null) for (const incident of incidents) await correctAlerts(deps, incident, listing);
   return { againAt: deps.clock.now() + checkEveryMs };
 }
 
-async function correctAlerts(deps: Deps, seen: Incident, listing: AlertListing): Promise<void> {
-  const { begun, ended, updated } = await findDifferences(deps.store.incidents, seen, listing);
-  const isQuiet = await isQuietAfterTruncation(deps, seen, listing);
+async function correctAlerts(deps: Deps, snapshot: Incident, listing: AlertListing): Promise<void> {
+  const { begun, ended, updated } = await findDifferences(deps.store.incidents, snapshot, listing);
+  const isQuiet = await isQuietAfterTruncation(deps, snapshot, listing);
   if (begun.length + ended.length + updated.length === 0 && !isQuiet) return;
   await withAlertTx(deps, async (alertTx) => {
-    const incident = await alertTx.tx.incidents.get(seen.id);
+    const incident = await alertTx.tx.incidents.get(snapshot.id);
     if (incident === null || !isOngoing(incident)) return;
-    if (isQuiet && incident.revision === seen.revision) await setTruncatedGroups(alertTx, incident.id, []);
+    if (isQuiet && incident.revision === snapshot.revision) await setTruncatedGroups(alertTx, incident.id, []);
     await storeAlertChanges(alertTx, await findDifferences(alertTx.tx.incidents, incident, listing));
   });
   deps.nudge();
@@ -52,29 +53,31 @@ async function findDifferences(
   const all = await incidents.alertsOf(id);
   // Alerts that the webhook delivered since the query are newer than the list.
   const newer = new Set(all.filter(({ heardAt }) => heardAt > listing.askedAt).map(fingerprintOf));
-  const known = all.filter((one) => !newer.has(fingerprintOf(one)));
-  const firing = known.filter(({ isFiring }) => isFiring);
-  const updated = all.flatMap((one) => {
-    const listed = one.isFiring ? listing.firing.get(fingerprintOf(one)) : undefined;
-    const isNews = listed !== undefined && listed.listedBy !== one.listedBy;
-    return isNews ? [{ ...one, name: listed.alert.name, listedBy: listed.listedBy }] : [];
+  const stored = all.filter((alert) => !newer.has(fingerprintOf(alert)));
+  const firing = stored.filter(({ isFiring }) => isFiring);
+  const updated = all.flatMap((alert) => {
+    const listed = alert.isFiring ? listing.firing.get(fingerprintOf(alert)) : undefined;
+    const isChanged = listed !== undefined && listed.listedBy !== alert.listedBy;
+    return isChanged ? [{ ...alert, name: listed.alert.name, listedBy: listed.listedBy }] : [];
   });
-  const ended = firing.filter((one) => hasEnded(one, listing)).map((one) => ({ ...one, heardAt: listing.askedAt }));
+  const ended = firing
+    .filter((alert) => hasEnded(alert, listing))
+    .map((alert) => ({ ...alert, heardAt: listing.askedAt }));
   // A private incident takes no alerts: an outage must not hide in it.
-  const back = known.filter((one) => !isPrivate && !one.isFiring && listing.firing.has(fingerprintOf(one)));
-  const counted = new Set((await incidents.firing(back.map(fingerprintOf))).map(fingerprintOf));
-  const begun = [...Map.groupBy(back, fingerprintOf)].flatMap(([fingerprint, starts]): BegunAlert[] => {
+  const refired = stored.filter((alert) => !isPrivate && !alert.isFiring && listing.firing.has(fingerprintOf(alert)));
+  const counted = new Set((await incidents.firing(refired.map(fingerprintOf))).map(fingerprintOf));
+  const begun = [...Map.groupBy(refired, fingerprintOf)].flatMap(([fingerprint, starts]): BegunAlert[] => {
     const listed = listing.firing.get(fingerprint);
     if (listed === undefined || counted.has(fingerprint)) return [];
-    return [{ ...listed, firedIn: id, isCounted: starts.some((one) => startOf(one) === startOf(listed)) }];
+    return [{ ...listed, firedIn: id, isCounted: starts.some((alert) => startOf(alert) === startOf(listed)) }];
   });
   return { begun, ended, updated };
 }
 
-/** The alerts that were left out are not stored, so nothing about the service may be listed any more. */
+/** Truncated alerts are not stored, so the service is quiet only if Alertmanager lists no alert about it. */
 async function isQuietAfterTruncation(deps: Deps, incident: Incident, listing: AlertListing): Promise<boolean> {
   if ((incident.truncatedGroups ?? []).length === 0 || !listing.isComplete) return false;
   if ([...listing.firing.values()].some(({ alert }) => takesAlert(incident, alert))) return false;
-  const known = await deps.store.incidents.alertsOf(incident.id);
-  return known.some((one) => hasEnded(one, listing));
+  const stored = await deps.store.incidents.alertsOf(incident.id);
+  return stored.some((alert) => hasEnded(alert, listing));
 }

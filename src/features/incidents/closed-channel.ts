@@ -1,5 +1,5 @@
 // Moves an incident out of a channel that a person archived or deleted.
-// Slack sends the app no event for that, so the bot asks.
+// Slack sends the app no event for that, so the bot queries the channel's state.
 
 import { bold } from "../../core/messages/message.ts";
 import { notice } from "../../core/messages/notice.ts";
@@ -23,21 +23,26 @@ export async function leaveClosedChannel(deps: Deps, incident: Incident): Promis
   const closed = `Somebody ${state === "gone" ? "deleted" : "archived"} the channel of ${incident.id}.`;
   await changeIfSameChannel(deps, incident, async (before, tx) => {
     if (before.room.isArchived) return null;
-    const now = isRefusal(members) || members.length === 0 ? before : { ...before, people: members };
-    if (!isOngoing(now))
+    const current = isRefusal(members) || members.length === 0 ? before : { ...before, people: members };
+    if (!isOngoing(current))
       return {
-        incident: { ...now, room: { ...now.room, invited: now.people, isArchived: true } },
+        incident: { ...current, room: { ...current.room, invited: current.people, isArchived: true } },
         happened: [{ kind: "setting", text: closed }],
       };
-    const next = inNewChannel(now, deps.clock.now());
+    const next = inNewChannel(current, deps.clock.now());
     const text = `${closed} It is not resolved, so it goes on in #${next.room.name}.`;
-    const warning = notice("warn", [bold(headline(now)), ` · ${text}`], now.isPrivate ? [] : [joinButton(now)]);
-    for (const to of toNotify(now)) await tx.outbox.put(postTo(to, `${now.id}:closed:${now.revision}:${to}`, warning));
+    const warning = notice(
+      "warn",
+      [bold(headline(current)), ` · ${text}`],
+      current.isPrivate ? [] : [joinButton(current)],
+    );
+    for (const to of recipients(current))
+      await tx.outbox.put(postTo(to, `${current.id}:closed:${current.revision}:${to}`, warning));
     return { incident: next, happened: [{ kind: "setting", text }] };
   });
 }
 
-function toNotify({ roles: { lead }, people, isPrivate, announcedIn }: Incident): readonly string[] {
+function recipients({ roles: { lead }, people, isPrivate, announcedIn }: Incident): readonly string[] {
   if (isPrivate) return people.filter((userId) => userId === lead?.userId);
   return [lead?.userId, announcedIn].flatMap((to) => to ?? []);
 }

@@ -19,12 +19,12 @@ export function actionContext(deps: Deps, by: Person): IncidentActionContext {
 }
 
 /** A channel that the bot can't find must not keep an incident from opening. */
-export async function announcementChannel(deps: Deps, otherwise: string): Promise<string> {
+export async function announcementChannel(deps: Deps, fallback: string): Promise<string> {
   const { channel } = deps.inForce().incidents;
-  const found = channel === undefined ? otherwise : await deps.channelId(channel);
+  const found = channel === undefined ? fallback : await deps.channelId(channel);
   if (!isRefusal(found)) return found;
   deps.log.warn("incidents.channel was not found", { why: found.message });
-  return otherwise;
+  return fallback;
 }
 
 export async function declareIncident(
@@ -38,17 +38,17 @@ export async function declareIncident(
   const isPrivate = declaration.isPrivate || here?.isPrivate === true;
   if (!isNew && here !== undefined && isOngoing(here) && !here.isDrill) return { incident: here, isNew: false };
   const channel = await deps.people.channel(commandContext.channelId);
-  // Nobody else reads a direct message, and the channel of an incident is archived one day.
-  const isSeen = !isRefusal(channel) && !channel.isDirect && channel.isOurs !== true;
+  // Nobody else reads a direct message, and an incident's channel is eventually archived.
+  const canAnnounceHere = !isRefusal(channel) && !channel.isDirect && channel.isOurs !== true;
   const [service, announcedIn] = await Promise.all([
     on === undefined ? serviceInTitle(deps, title, commandContext) : namedService(deps, on, commandContext),
-    isPrivate ? null : announcementChannel(deps, isSeen ? commandContext.channelId : deps.channels.approvals),
+    isPrivate ? null : announcementChannel(deps, canAnnounceHere ? commandContext.channelId : deps.channels.approvals),
   ]);
   if (isRefusal(service)) return service;
-  // Anyone with the bot's token can forge a button, so a severity set by a button gives no powers.
+  // Anyone with the bot's token can forge a button, so a severity set by a button relaxes no rules.
   const severityBy: SeveritySource =
     commandContext.isPressed === true ? { kind: "proposed" } : { kind: "person", person: toPersonRef(actor) };
-  const declared = {
+  const details = {
     title,
     service,
     announcedIn,
@@ -60,7 +60,7 @@ export async function declareIncident(
     const same =
       isNew || isPrivate
         ? undefined
-        : open.find((one) => !one.isPrivate && !one.isDrill && isAboutTheSame(one, declared));
+        : open.find((incident) => !incident.isPrivate && !incident.isDrill && isAboutTheSame(incident, details));
     if (same !== undefined) return { incident: same, isNew: false };
     if (open.length >= maxOngoingIncidents)
       return refuse(
@@ -68,7 +68,7 @@ export async function declareIncident(
         `${open.length} incidents are open, and the limit is ${maxOngoingIncidents}.`,
         `Resolve or merge some, such as the oldest: \`/ops incident show ${open.at(-1)?.id}\``,
       );
-    const step = openIncident(await tx.incidents.nextId(), declared, actionContext(deps, actor));
+    const step = openIncident(await tx.incidents.nextId(), details, actionContext(deps, actor));
     return { incident: await storeIncidentStep(deps, tx, step, { actor, before: null }), isNew: true };
   });
 }

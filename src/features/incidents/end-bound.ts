@@ -14,21 +14,21 @@ import { changeGrant } from "../access/store-grant.ts";
 import { changeIncident } from "./record/store-step.ts";
 import type { TaskHandler } from "./task-handler.ts";
 
-/** A grant that is still there after this is named as a failure. */
+/** A grant that still exists after this time is reported as a failure. */
 const timeoutMs = 30_000;
 const pollIntervalMs = 1_000;
 const retryMs = 15_000;
 
 type Outcome = "gone" | "under-way" | { readonly failed: string };
 
-interface Bound {
+interface BoundRequest {
   readonly incident: string;
   readonly request: Request;
 }
 
 export const endBound: TaskHandler = async ({ deps }, { id }, job) => {
-  const named = parseRequestId(jobIdParts(job.id)[2] ?? "");
-  const request = named === null ? null : await deps.store.requests.get(named);
+  const requestId = parseRequestId(jobIdParts(job.id)[2] ?? "");
+  const request = requestId === null ? null : await deps.store.requests.get(requestId);
   if (request === null) return undefined;
   if (deps.checkAuditWritable() !== null) return { againAt: deps.clock.now() + retryMs };
   const bound = { incident: id, request };
@@ -38,17 +38,17 @@ export const endBound: TaskHandler = async ({ deps }, { id }, job) => {
     await recordOnce(deps, bound, "failed", `has not ended yet. ${outcome.failed} The bot keeps trying.`);
     return { againAt: deps.clock.now() + retryMs };
   }
-  // One that had already expired is not reported.
-  const begun = await Promise.all(
+  // A grant or silence that had already expired is not reported.
+  const entries = await Promise.all(
     (["ending", "failed"] as const).map((stage) => deps.store.incidents.entries(requestKey(request, stage))),
   );
-  if (begun.flat().length > 0)
+  if (entries.flat().length > 0)
     await recordOnce(deps, bound, "ended", `ended with ${id}. The bot checked that it is gone.`);
   return undefined;
 };
 
-/** The grant's own job removes it and reads that back. */
-async function endAccess(deps: Deps, bound: Bound): Promise<Outcome> {
+/** The grant's own job removes the access and verifies the removal. */
+async function endAccess(deps: Deps, bound: BoundRequest): Promise<Outcome> {
   const grant = await deps.store.grants.get(bound.request.id);
   if (grant === null || grant.state === "ended") return "gone";
   if (grant.ending !== null)
@@ -60,7 +60,7 @@ async function endAccess(deps: Deps, bound: Bound): Promise<Outcome> {
   return "under-way";
 }
 
-async function endEffects(deps: Deps, bound: Bound): Promise<Outcome> {
+async function endEffects(deps: Deps, bound: BoundRequest): Promise<Outcome> {
   for (const [index, change] of bound.request.plan.changes.entries()) {
     if (change.kind !== "effect") continue;
     const effect = openEffect(deps, bound.request, { change, index });
@@ -71,7 +71,7 @@ async function endEffects(deps: Deps, bound: Bound): Promise<Outcome> {
   return "gone";
 }
 
-async function endEffect(deps: Deps, bound: Bound, ending: NonNullable<Effect["ending"]>): Promise<Outcome> {
+async function endEffect(deps: Deps, bound: BoundRequest, ending: NonNullable<Effect["ending"]>): Promise<Outcome> {
   const before = await ending.readState();
   if (before !== "undone") return isRefusal(before) ? { failed: before.message } : "gone";
   await recordIntent(deps, bound);
@@ -85,12 +85,17 @@ type Stage = "ending" | "failed" | "ended";
 
 const requestKey = ({ id }: Request, stage: Stage): string => `bound:${id}:${stage}`;
 
-const recordIntent = (deps: Deps, bound: Bound) =>
+const recordIntent = (deps: Deps, bound: BoundRequest) =>
   recordOnce(deps, bound, "ending", `is being ended, because ${bound.incident} was resolved.`);
 
-async function recordOnce(deps: Deps, { incident: id, request }: Bound, stage: Stage, words: string): Promise<void> {
+async function recordOnce(
+  deps: Deps,
+  { incident: id, request }: BoundRequest,
+  stage: Stage,
+  predicate: string,
+): Promise<void> {
   const key = requestKey(request, stage);
-  const text = redact(`“${request.plan.title}” (${request.id}) ${words}`);
+  const text = redact(`“${request.plan.title}” (${request.id}) ${predicate}`);
   await changeIncident(deps, { id, actor: null }, async (incident, tx) => {
     if ((await tx.incidents.entries(key)).length > 0) return null;
     const message = stage === "ending" ? [] : [notice(stage === "ended" ? "ok" : "warn", [text])];
@@ -107,7 +112,7 @@ export const decideRelaxedAgain: TaskHandler = async ({ deps }, { id, room, form
     for (const request of await deps.store.requests.list({ states, askedChannel, limit: 200 })) {
       if (request.incident !== id) continue;
       await recheckIncidentPowers(deps, request);
-      // It can be decided again only once Slack has its card.
+      // A request can be decided again only after its card is posted to Slack.
       isCardUnderWay ||= request.state === "planned" && request.powers?.isUsed === true;
     }
   return isCardUnderWay ? { againAt: deps.clock.now() + 1_000 } : undefined;

@@ -10,14 +10,14 @@ import { withPeople } from "./model/step.ts";
 import { changeIncident } from "./record/store-step.ts";
 import type { TaskHandler } from "./task-handler.ts";
 
-/** Each change of the incident edits these, and Slack rations edits. */
+/** Each change of the incident edits these messages, and Slack rate-limits edits. */
 const maxEarlierCalls = 10;
 
 interface EscalationResult {
-  /** The steps that are taken with this one. */
+  /** The number of steps taken, including this one. */
   readonly steps: number;
   readonly userIds: readonly string[];
-  /** Sentences: who is called, and which schedules had nobody. */
+  /** Sentences that say who is called, and which schedules had nobody. */
   readonly sentences: readonly string[];
 }
 
@@ -33,24 +33,26 @@ export const escalate: TaskHandler = async ({ deps }, incident) => {
     userIds: called,
     sentences,
   } = await nextOnCall(deps, incident.isPrivate ? [] : schedulesFor(incident, config), incident.escalation.steps);
-  await changeIncident(deps, { id: incident.id, actor: null }, (now) => {
-    if (now.escalation.steps !== incident.escalation.steps || escalationDue(now, config) === null) return null;
-    if (now.escalation.at !== incident.escalation.at) throw new TryLater("the escalation began again", 0);
-    if (now.isPrivate !== incident.isPrivate) throw new TryLater("it was made private", 0);
+  await changeIncident(deps, { id: incident.id, actor: null }, (current) => {
+    if (current.escalation.steps !== incident.escalation.steps || escalationDue(current, config) === null) return null;
+    if (current.escalation.at !== incident.escalation.at) throw new TryLater("the escalation began again", 0);
+    if (current.isPrivate !== incident.isPrivate) throw new TryLater("it was made private", 0);
     const at = deps.clock.now();
     const userIds = [...new Set(called)];
-    const next = withPeople({ ...now, escalation: { steps, at } }, userIds);
-    const text = [...(isLate ? [`Nobody leads after ${lengthText(at - now.openedAt)}.`] : []), ...sentences].join(" ");
+    const next = withPeople({ ...current, escalation: { steps, at } }, userIds);
+    const text = [...(isLate ? [`Nobody leads after ${lengthText(at - current.openedAt)}.`] : []), ...sentences].join(
+      " ",
+    );
     if (text === "") return { incident: next };
-    const buttons = now.roles.lead === undefined ? [leadButton(now)] : [];
-    const everybody = now.isPrivate || now.announcedIn === null ? [] : [now.announcedIn];
+    const buttons = current.roles.lead === undefined ? [leadButton(current)] : [];
+    const everybody = current.isPrivate || current.announcedIn === null ? [] : [current.announcedIn];
     const calls = (userIds.length > 0 ? userIds : everybody).map((to) => ({
       to,
-      key: `${now.id}:call:${now.revision}:${to}`,
+      key: `${current.id}:call:${current.revision}:${to}`,
       text,
     }));
     return {
-      incident: { ...next, calls: [...(now.calls ?? []).slice(-maxEarlierCalls), ...calls] },
+      incident: { ...next, calls: [...(current.calls ?? []).slice(-maxEarlierCalls), ...calls] },
       happened: [{ kind: "escalation", text }],
       says: isLate ? [notice("warn", [text], buttons)] : [],
     };
@@ -58,22 +60,23 @@ export const escalate: TaskHandler = async ({ deps }, incident) => {
   return undefined;
 };
 
-/** A schedule costs no response time unless somebody on it can take the lead. */
+/** Moves on to the next schedule at once unless somebody on this one can take the lead. */
 async function nextOnCall(
   { onCall, clock, people }: Deps,
   schedules: readonly string[],
-  taken: number,
+  stepsTaken: number,
 ): Promise<EscalationResult> {
   const sentences: string[] = [];
   const userIds: string[] = [];
-  for (const [index, schedule] of schedules.slice(taken).entries()) {
-    const on = await onCall.onShift(schedule, clock.now());
+  for (const [index, schedule] of schedules.slice(stepsTaken).entries()) {
+    const rota = await onCall.onShift(schedule, clock.now());
     const shifts = await Promise.all(
-      (isRefusal(on) ? [] : on.now).flatMap(({ userId, label }) =>
+      (isRefusal(rota) ? [] : rota.now).flatMap(({ userId, label }) =>
         userId === null ? [] : people.person(userId).then((person) => ({ userId, label, person })),
       ),
     );
-    if (shifts.length === 0) sentences.push(isRefusal(on) ? on.message : `Nobody in Slack is on call for ${schedule}.`);
+    if (shifts.length === 0)
+      sentences.push(isRefusal(rota) ? rota.message : `Nobody in Slack is on call for ${schedule}.`);
     const called = shifts.filter(({ person }) => !(isRefusal(person) && person.isDeactivated === true));
     for (const { label } of shifts.filter((shift) => !called.includes(shift)))
       sentences.push(`${label} is on call for ${schedule}, but their Slack account is deactivated.`);
@@ -83,7 +86,7 @@ async function nextOnCall(
     userIds.push(...called.map(({ userId }) => userId));
     // A guest gets the call, but can't use the bot.
     if (called.some(({ person }) => !isRefusal(person) || person.code !== "not-a-member"))
-      return { steps: taken + index + 1, userIds, sentences };
+      return { steps: stepsTaken + index + 1, userIds, sentences };
   }
-  return { steps: Math.max(taken + 1, schedules.length), userIds, sentences };
+  return { steps: Math.max(stepsTaken + 1, schedules.length), userIds, sentences };
 }

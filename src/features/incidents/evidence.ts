@@ -43,32 +43,33 @@ export const postDiagnosis: TaskHandler = async (commandDeps, incident) => {
   if (service === null && incident.alert?.unknownCluster !== undefined) {
     const { alert } = incident;
     const why = formatUnknownCluster(incident.alert.unknownCluster, "alertmanager or incidents.alerts");
-    await changeOnce(deps, incident, "diagnosis", (now) => withUnknownCluster(now, alert, why));
+    await changeOnce(deps, incident, "diagnosis", (current) => withUnknownCluster(current, alert, why));
     return undefined;
   }
   const targets = diagnosedTargets(incident);
-  const tried = targets ?? [service === null ? "" : serviceText(service)];
-  const read = await firstDiagnosis(commandDeps, incident, tried);
+  const toTry = targets ?? [service === null ? "" : serviceText(service)];
+  const read = await firstDiagnosis(commandDeps, incident, toTry);
   const zone = deps.inForce().incidents.timeZone;
   await changeOnce(deps, incident, "diagnosis", (stored) => {
-    const now = { ...stored, diagnosed: { key: evidenceKey(stored), hasPlot: false, releases: [] } };
-    const question = `Which service is it? Name it, and commands here need no target: \`/ops incident service ${now.id} NAME\``;
-    const which = targets === null ? [notice("info", sentence(question))] : [];
-    if (read === null) return undiagnosedStep(now);
-    if (!isRefusal(read) && isOtherCause(now, read.gist?.cause ?? null)) return otherCauseStep(now, tried[0] ?? "");
-    if (!isRefusal(read)) return diagnosedStep(now, read, { isOwn: targets !== null, more: which, zone });
+    const current = { ...stored, diagnosed: { key: evidenceKey(stored), hasPlot: false, releases: [] } };
+    const question = `Which service is it? Name it, and commands here need no target: \`/ops incident service ${current.id} NAME\``;
+    const serviceQuestion = targets === null ? [notice("info", sentence(question))] : [];
+    if (read === null) return undiagnosedStep(current);
+    if (!isRefusal(read) && isOtherCause(current, read.gist?.cause ?? null))
+      return otherCauseStep(current, toTry[0] ?? "");
+    if (!isRefusal(read)) return diagnosedStep(current, read, { isOwn: targets !== null, more: serviceQuestion, zone });
     const noDiagnosis = refusalNotice("There is no diagnosis.", read);
-    const again = buttonRow([commandButton("Diagnose", `diagnose ${tried[0]}`)]);
+    const retryButton = buttonRow([commandButton("Diagnose", `diagnose ${toTry[0]}`)]);
     return {
-      incident: now,
+      incident: current,
       happened: [{ kind: "evidence", text: `There is no diagnosis. ${read.message}` }],
-      says: [{ ...noDiagnosis, parts: [...noDiagnosis.parts, ...again] }, ...which],
+      says: [{ ...noDiagnosis, parts: [...noDiagnosis.parts, ...retryButton] }, ...serviceQuestion],
     };
   });
   return undefined;
 };
 
-/** Returns null if `diagnose` can examine none of them. */
+/** Returns null if `diagnose` can examine none of the targets. */
 async function firstDiagnosis(
   commandDeps: CommandDeps,
   incident: Incident,
@@ -81,15 +82,18 @@ async function firstDiagnosis(
   return null;
 }
 
-/** Problems elsewhere are only offered. If they were posted here, their cause and fix would seem to be this incident's. */
+/** Problems elsewhere only get a button. If they were posted here, their cause and fix would seem to be this incident's. */
 function undiagnosedStep(incident: Incident): IncidentStep {
   const { id, service, title } = incident;
   const object = incidentObject(incident);
-  const what = object === null ? (service?.name ?? `what ${title} is about`) : formatAlertObject(object);
-  const text = `There is no diagnosis: the bot can't find or can't check ${what}.`;
+  const subject = object === null ? (service?.name ?? `what ${title} is about`) : formatAlertObject(object);
+  const text = `There is no diagnosis: the bot can't find or can't check ${subject}.`;
   const next = [" If you know the workload: ", code(`/ops incident service ${id} NAME`)];
-  const around = service === null ? "" : serviceText({ ...service, name: null });
-  const wider = commandButton(`Diagnose the ${service?.namespace ? "namespace" : "cluster"}`, `diagnose ${around}`);
+  const widerTarget = service === null ? "" : serviceText({ ...service, name: null });
+  const wider = commandButton(
+    `Diagnose the ${service?.namespace ? "namespace" : "cluster"}`,
+    `diagnose ${widerTarget}`,
+  );
   return { incident, happened: [{ kind: "evidence", text }], says: [notice("info", [text, ...next], [wider])] };
 }
 
@@ -117,8 +121,8 @@ function diagnosedStep(
   // A problem somewhere in a namespace or cluster need not belong to this incident. A firing alert is not its own
   // cause.
   const cause = isOwn && !/^Alert .+ fires/.test(found ?? "") ? found : null;
-  const said = withIncidentZone(answer, zone);
-  const pictures = said.attachments.flatMap(({ picture }) => picture ?? []);
+  const message = withIncidentZone(answer, zone);
+  const pictures = message.attachments.flatMap(({ picture }) => picture ?? []);
   const metric = pictures[0]?.metric;
   return {
     incident: {
@@ -135,14 +139,14 @@ function diagnosedStep(
       impact: symptoms.length === 0 ? incident.impact : oneLine(symptoms.join("; "), 300),
     },
     happened: [{ kind: "evidence", text: `Diagnosis: ${answer.summary}`, pictures }],
-    says: [said, ...more],
+    says: [message, ...more],
   };
 }
 
 /** A condition that has lasted more than a day did not start this incident. */
 function withStart(incident: Incident, since: number | null): Incident {
-  const counts = since !== null && since > incident.declaredAt - dayMs;
-  return counts ? { ...incident, startedAt: Math.min(incident.startedAt, since) } : incident;
+  const isRecent = since !== null && since > incident.declaredAt - dayMs;
+  return isRecent ? { ...incident, startedAt: Math.min(incident.startedAt, since) } : incident;
 }
 
 export const postAlert: TaskHandler = async (commandDeps, incident) => {
@@ -157,11 +161,11 @@ export const postAlert: TaskHandler = async (commandDeps, incident) => {
       : await findWorstAlert(deps, systems, { ...service, title: incident.title });
   const alert = found?.alert ?? (incident.alerts.all > 0 ? incident.alert : null);
   if (alert !== null) {
-    const said = alertMessage(alert);
-    await changeOnce(deps, incident, "alert", (now) => {
-      const step = found === null ? { incident: now } : withWorst(now, found, deps.clock.now());
-      const happened = [{ kind: "evidence", text: said.summary } as const, ...(step.happened ?? [])];
-      return { incident: withStart(step.incident, alert.since), happened, says: [said] };
+    const message = alertMessage(alert);
+    await changeOnce(deps, incident, "alert", (current) => {
+      const step = found === null ? { incident: current } : withWorst(current, found, deps.clock.now());
+      const happened = [{ kind: "evidence", text: message.summary } as const, ...(step.happened ?? [])];
+      return { incident: withStart(step.incident, alert.since), happened, says: [message] };
     });
   }
   const links = [...alertBookmarks(alert), ...buildBookmarks(systems, incident)];
@@ -203,11 +207,11 @@ function buildBookmarks(systems: Systems, { service, openedAt }: Incident): read
 export async function changeOnce(
   deps: Deps,
   incident: Incident,
-  what: string,
-  decide: (now: Incident) => IncidentStep,
+  task: string,
+  decide: (current: Incident) => IncidentStep,
 ): Promise<void> {
   const key = evidenceKey(incident);
-  await changeIncident(deps, { id: incident.id, actor: null }, async (now, tx) =>
-    evidenceKey(now) === key && (await isFirst(tx, `${what}:${key}`, deps.clock)) ? decide(now) : null,
+  await changeIncident(deps, { id: incident.id, actor: null }, async (current, tx) =>
+    evidenceKey(current) === key && (await isFirst(tx, `${task}:${key}`, deps.clock)) ? decide(current) : null,
   );
 }

@@ -46,7 +46,7 @@ export const incidentsFeature: Feature = {
   jobs: { incident: incidentJob, "check-alerts": ({ deps }) => checkAlerts(deps) },
   serve({ handling: { deps }, inForce, secrets }) {
     const token = () => webhookToken(inForce(), secrets);
-    // A missing token stops the start, and not the first alert.
+    // Read the token here, so that a missing one fails at startup and not at the first alert.
     token();
     const take = (all: readonly SentAlert[]) => takeAlerts(deps, all).then(() => announceDelivery(deps, all));
     return { routes: [alertRoute({ token, senders: () => alertSenders(deps), take })] };

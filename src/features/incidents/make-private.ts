@@ -33,7 +33,7 @@ export function makePrivate(deps: Deps, { id }: Incident, actor: Person): Promis
   return changeIncident(deps, { id, actor }, async (before, tx) => {
     if (before.isPrivate)
       return refuse("already-so", `${id} is already private.`, `See its channel: \`/ops incident show ${id}\``);
-    // Its request, its undo and the alerts that outlast it are all told in public.
+    // A drill's request, its undo and the alerts that outlast it are all posted in public.
     if (before.isDrill)
       return refuse(
         "bad-argument",
@@ -41,21 +41,22 @@ export function makePrivate(deps: Deps, { id }: Incident, actor: Person): Promis
         "For real trouble, type `/ops incident --private`",
       );
     if (!isOngoing(before)) return refuseEndedIncident(before);
-    const reduce = (channelId: string, key: string, message: Message) =>
+    const replaceMessage = (channelId: string, key: string, message: Message) =>
       tx.outbox.put({ ...postTo(channelId, key, message), living: true });
     for (const { to, key } of livingMessages(before, deps.inForce().incidents))
-      await reduce(to.channelId, key, notice("lock", [`${id} is private.`]));
+      await replaceMessage(to.channelId, key, notice("lock", [`${id} is private.`]));
     for await (const request of incidentRequests(tx, id)) {
       await tx.incidents.putPrivate(request.id, id);
-      if (!isApprovedWithRun(request)) await reduce(request.card.channelId, cardKey(request), idOnly(request.id, id));
+      if (!isApprovedWithRun(request))
+        await replaceMessage(request.card.channelId, cardKey(request), idOnly(request.id, id));
       for (const run of await tx.runs.list({ request: request.id, limit: all }))
-        await reduce(run.channelId, runKey(run), idOnly(run.id, id));
+        await replaceMessage(run.channelId, runKey(run), idOnly(run.id, id));
     }
     const text = `${actor.name} made ${id} private.`;
     const old = channelOf(before);
-    const farewell = notice("lock", [`${text} It does not go on here. ${oldMessagesStay}`]);
-    if (old !== null) await tx.outbox.put(postTo(old, `${id}:private`, farewell));
-    // The first of its people gets its messages where Slack refuses the channel.
+    const movedNotice = notice("lock", [`${text} It does not go on here. ${oldMessagesStay}`]);
+    if (old !== null) await tx.outbox.put(postTo(old, `${id}:private`, movedNotice));
+    // If Slack refuses to create the channel, the incident's messages go to the first of its people.
     const people = [...new Set([actor.account.userId, ...before.people])];
     return {
       incident: inNewChannel({ ...before, isPrivate: true, people }, deps.clock.now()),
@@ -67,7 +68,7 @@ export function makePrivate(deps: Deps, { id }: Incident, actor: Person): Promis
 /** Runs in the transaction that gives a private incident its channel. Votes stay. Returns messages for the channel. */
 export async function moveWork(deps: Deps, tx: Tx, incident: Incident): Promise<readonly Message[]> {
   if (!incident.isPrivate) return [];
-  // The guard of the outbox reads from the store where the incident is.
+  // The outbox's guard reads the incident's channel from the store.
   await tx.incidents.put(incident);
   const now = deps.clock.now();
   for await (const request of incidentRequests(tx, incident.id)) {
@@ -96,7 +97,7 @@ export async function moveWork(deps: Deps, tx: Tx, incident: Incident): Promise<
     : [notice("lock", [`${incident.id} was public before. ${oldMessagesStay}`])];
 }
 
-/** One at a time, since each may hold a large manifest. */
+/** Yields one request at a time, since each may hold a large manifest. */
 async function* incidentRequests(tx: Tx, incident: string): AsyncGenerator<Request> {
   const entries = await tx.incidents.timeline([incident], { kinds: ["request"], limit: all });
   for (const id of new Set(entries.flatMap(({ request }) => request ?? []))) {

@@ -1,4 +1,4 @@
-// Measures the impact of an ongoing incident, keeps its figures present, and announces a recovery or a relapse.
+// Measures the impact of an ongoing incident, keeps its figures up to date, and announces a recovery or a relapse.
 // It polls, because a fix may come from outside the bot. It never changes the incident's state, which decides rules and
 // grants.
 
@@ -25,29 +25,29 @@ import { changeIncident } from "./record/store-step.ts";
 import { reportFacts } from "./reports/gather.ts";
 import type { TaskHandler } from "./task-handler.ts";
 
-const lookEveryMs = minuteMs;
+const checkEveryMs = minuteMs;
 /** Used just after a change, and while a recovery or a relapse is not confirmed yet. */
 const frequentCheckMs = 15_000;
-/** When nothing has happened in the incident for `quietAfterMs`. */
+/** Used when nothing has happened in the incident for `quietAfterMs`. */
 const rareCheckMs = 5 * minuteMs;
 const quietAfterMs = 6 * hourMs;
 /** The period before the incident provides the baseline. */
 const baselineMs = 30 * minuteMs;
-/** `metrics` then still gives a value every 45 seconds. */
+/** Up to this length, `metrics` still gives a value every 45 seconds. */
 const maxPlotMs = 3 * hourMs;
 
 export const measureImpact: TaskHandler = async (commandDeps, incident, job) => {
   const { deps } = commandDeps;
   if (!isOngoing(incident) || job.id !== measureJobId(incident)) return undefined;
   // Keep the job, because a new one that is stored while this one ends would be lost.
-  if (!isMeasurable(incident)) return { againAt: deps.clock.now() + lookEveryMs };
-  const { picture, ...look } = await measure(commandDeps, incident);
-  const judged = judgeSample(incident.measured, look);
-  if (!isDeepStrictEqual(judged.measured, incident.measured)) await store(deps, incident, judged, picture);
+  if (!isMeasurable(incident)) return { againAt: deps.clock.now() + checkEveryMs };
+  const { picture, ...sample } = await measure(commandDeps, incident);
+  const judged = judgeSample(incident.measured, sample);
+  if (!isDeepStrictEqual(judged.measured, incident.measured)) await storeMeasurement(deps, incident, judged, picture);
   const now = deps.clock.now();
   const quietMs = now - Math.max(incident.changedAt, incident.openedAt);
   const isClose = (judged.dueAt !== undefined && judged.dueAt < now + 2 * minuteMs) || quietMs < minuteMs;
-  return { againAt: now + (isClose ? frequentCheckMs : quietMs < quietAfterMs ? lookEveryMs : rareCheckMs) };
+  return { againAt: now + (isClose ? frequentCheckMs : quietMs < quietAfterMs ? checkEveryMs : rareCheckMs) };
 };
 
 /** A refusal counts as missing data. */
@@ -74,10 +74,10 @@ async function measureMetric(
   commandDeps: CommandDeps,
   incident: Incident,
 ): Promise<{ readonly reading: MetricReading | null; readonly picture?: Picture }> {
-  const known = incident.measured?.metric ?? null;
-  if (known !== null) {
-    const picture = await buildPlot(commandDeps, incident, known.query);
-    return { reading: readMetric(known, picture, incident), ...(picture && { picture }) };
+  const tracked = incident.measured?.metric ?? null;
+  if (tracked !== null) {
+    const picture = await buildPlot(commandDeps, incident, tracked.query);
+    return { reading: readMetric(tracked, picture, incident), ...(picture && { picture }) };
   }
   // After a recovery of the pods, a metric without a clear present value would add nothing.
   const recoveredAt = incident.measured?.recoveredAt ?? null;
@@ -102,20 +102,20 @@ async function buildPlot(commandDeps: CommandDeps, incident: Incident, query: st
   return read === null || isPartial ? undefined : findPicture(read);
 }
 
-async function store(
+async function storeMeasurement(
   deps: Deps,
-  seen: Incident,
+  snapshot: Incident,
   { measured, news }: Judgement,
   read: Picture | undefined,
 ): Promise<void> {
   if (measured === undefined) return;
   const picture =
-    news === undefined || read === undefined ? null : await withMarkers(deps, { ...seen, measured }, read);
-  await changeIncident(deps, { id: seen.id, actor: null }, (stored): IncidentStep | null => {
+    news === undefined || read === undefined ? null : await withMarkers(deps, { ...snapshot, measured }, read);
+  await changeIncident(deps, { id: snapshot.id, actor: null }, (stored): IncidentStep | null => {
     // Meanwhile the incident may have ended, moved or changed its service, or another replica may have stored a
     // measurement.
-    if (!isOngoing(stored) || evidenceKey(stored) !== evidenceKey(seen)) return null;
-    if (!isDeepStrictEqual(stored.measured, seen.measured)) return null;
+    if (!isOngoing(stored) || evidenceKey(stored) !== evidenceKey(snapshot)) return null;
+    if (!isDeepStrictEqual(stored.measured, snapshot.measured)) return null;
     const incident = { ...stored, measured };
     if (news === undefined) return { incident };
     const { recoveredAt } = measured;
@@ -125,7 +125,7 @@ async function store(
     return {
       incident: { ...incident, changedAt: deps.clock.now() },
       happened: [{ kind: "evidence", text: update.summary, pictures }],
-      says: [{ ...update, attachments: pictures.map((one) => plotFile(one, plotText(one, one.zone))) }],
+      says: [{ ...update, attachments: pictures.map((plot) => plotFile(plot, plotText(plot, plot.zone))) }],
     };
   });
 }

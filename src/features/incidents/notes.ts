@@ -25,15 +25,17 @@ const noteText = (text: string): string =>
 export async function addNote(
   deps: Deps,
   { id }: Incident,
-  what: { readonly text: string } | { readonly ts: string },
+  content: { readonly text: string } | { readonly ts: string },
   commandContext: Pick<CommandContext, "person" | "channelId" | "message">,
 ): Promise<Incident | Refusal> {
   const entry =
-    "ts" in what ? await pinnedEntry(deps, what.ts, commandContext) : noteEntry(what.text, commandContext.message);
+    "ts" in content
+      ? await pinnedEntry(deps, content.ts, commandContext)
+      : noteEntry(content.text, commandContext.message);
   if (isRefusal(entry)) return entry;
   return changeIncident(deps, { id, actor: commandContext.person }, async (incident, tx) => {
-    const known = entry.key === undefined ? [] : await tx.incidents.entries(entry.key);
-    if (known.some((entry) => entry.incident === id)) return null;
+    const existing = entry.key === undefined ? [] : await tx.incidents.entries(entry.key);
+    if (existing.some((entry) => entry.incident === id)) return null;
     // Nobody else has seen what was typed as a slash command.
     const message =
       entry.message === undefined ? [notice("info", [`Note by ${commandContext.person.name}: ${entry.text}`])] : [];

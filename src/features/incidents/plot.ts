@@ -1,4 +1,4 @@
-// Posts the plot of an incident's alert, where the diagnosis brought no plot.
+// Posts the plot of an incident's alert if the diagnosis had no plot.
 
 import { bold, message } from "../../core/messages/message.ts";
 import { notice } from "../../core/messages/notice.ts";
@@ -21,16 +21,17 @@ export const postAlertPlot: TaskHandler = async (commandDeps, incident) => {
   const metric = plottedQuery(query).query;
   const read = await readForIncident(commandDeps, incident, `metrics ${metric} --since 1h`);
   const zone = deps.inForce().incidents.timeZone;
-  await changeOnce(deps, incident, "plot", (now) => {
-    if (isRefusal(read)) return { incident: now, says: [notice("info", [`The alert has no plot: ${read.message}`])] };
+  await changeOnce(deps, incident, "plot", (current) => {
+    if (isRefusal(read))
+      return { incident: current, says: [notice("info", [`The alert has no plot: ${read.message}`])] };
     const found = findPicture(read);
-    if (found === undefined) return { incident: now };
-    const picture = incidentPicture(found, now, { metric, zone });
+    if (found === undefined) return { incident: current };
+    const picture = incidentPicture(found, current, { metric, zone });
     const text = `Plot of ${picture.title}`;
     const warnings = read.parts.filter((part) => part.kind === "text" && part.icon === "warn");
     const parts = [{ kind: "small", text: ["Plot of ", bold(picture.title)] } as const, ...warnings];
     return {
-      incident: now,
+      incident: current,
       happened: [{ kind: "evidence", text, pictures: [picture] }],
       says: [message(text, parts, [plotFile(picture, plotText(picture, zone))])],
     };

@@ -19,8 +19,8 @@ import { namedService } from "./service.ts";
 import { sendUpdate } from "./updates.ts";
 
 export function incidentsPort(deps: Deps): Incidents {
-  /** Does the work on the incident that the person may change from here. */
-  const on = async <T>(
+  /** Finds the incident that the person may change from this channel, and runs `work` on it. */
+  const withIncident = async <T>(
     id: string | undefined,
     commandContext: CommandContext,
     work: (incident: Incident) => Promise<T>,
@@ -42,12 +42,12 @@ export function incidentsPort(deps: Deps): Incidents {
       );
     },
     makePrivate: (id, commandContext) =>
-      on(id, commandContext, (incident) => makePrivate(deps, incident, commandContext.person)),
+      withIncident(id, commandContext, (incident) => makePrivate(deps, incident, commandContext.person)),
     merge: (id, into, commandContext) => merge(deps, { id, into }, commandContext),
-    note: (id, what, commandContext) =>
-      on(id, commandContext, (incident) => addNote(deps, incident, what, commandContext)),
+    note: (id, content, commandContext) =>
+      withIncident(id, commandContext, (incident) => addNote(deps, incident, content, commandContext)),
     sendUpdate: (id, text, commandContext) =>
-      on(id, commandContext, (incident) => sendUpdate(deps, incident, text, commandContext.person)),
+      withIncident(id, commandContext, (incident) => sendUpdate(deps, incident, text, commandContext.person)),
     timeline: ({ id, merged }, limit) => deps.store.incidents.timeline([id, ...merged], { limit }),
   };
 }
@@ -59,18 +59,18 @@ function ignoreOutage(error: unknown): void {
 
 async function merge(
   deps: Deps,
-  typed: { readonly id: string | undefined; readonly into: string },
+  ids: { readonly id: string | undefined; readonly into: string },
   commandContext: CommandContext,
 ): Promise<Incident | Refusal> {
-  const [one, other] = await Promise.all([
-    findIncident(deps, typed.id, commandContext),
-    findIncident(deps, typed.into, commandContext),
+  const [source, target] = await Promise.all([
+    findIncident(deps, ids.id, commandContext),
+    findIncident(deps, ids.into, commandContext),
   ]);
-  if (isRefusal(one)) return one;
-  if (isRefusal(other)) return other;
+  if (isRefusal(source)) return source;
+  if (isRefusal(target)) return target;
   const actor = commandContext.person;
-  return changeIncident(deps, { id: other.id, actor }, async (into, tx) => {
-    const from = (await tx.incidents.get(one.id)) ?? one;
+  return changeIncident(deps, { id: target.id, actor }, async (into, tx) => {
+    const from = (await tx.incidents.get(source.id)) ?? source;
     const steps = mergeSteps(from, into, actionContext(deps, actor));
     if (isRefusal(steps)) return steps;
     await storeIncidentStep(deps, tx, steps[0], { actor, before: from });

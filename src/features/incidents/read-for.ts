@@ -24,18 +24,18 @@ export async function findReader(deps: Deps, { readAs: userId }: Incident): Prom
   );
 }
 
-/** A fault becomes a refusal: people wait for this answer, and its job would fail again without a word. */
+/** Turns a fault into a refusal: people are waiting for this answer, and a retried job would only fail again silently. */
 export async function readForIncident(
   commandDeps: CommandDeps,
   incident: Incident,
   command: string,
-  how: Pick<UnattendedRead, "isRoutine"> = {},
+  options: Pick<UnattendedRead, "isRoutine"> = {},
 ): Promise<Message | Refusal> {
   try {
     const person = await findReader(commandDeps.deps, incident);
     if (isRefusal(person)) return person;
     const place = { channelId: channelOf(incident) ?? "", cluster: incident.service?.cluster ?? null };
-    return await readUnattended(commandDeps, { person, ...place, ...how }, command);
+    return await readUnattended(commandDeps, { person, ...place, ...options }, command);
   } catch (error) {
     if (error instanceof StoreUnavailable) throw error;
     commandDeps.deps.log.error("evidence was not read", {

@@ -22,7 +22,7 @@ export function readableIncidents(
 ): IncidentPorts {
   const isDenied = ({ service, otherNamespaces = [] }: Incident): boolean => {
     const others = otherNamespaces.map((namespace) => service && { ...service, namespace });
-    const places = [service, ...others].flatMap((one) => resolvePlaces(deps.clusters, serviceScope(one)));
+    const places = [service, ...others].flatMap((item) => resolvePlaces(deps.clusters, serviceScope(item)));
     const reads = ["diagnose", "logs"].map((verb) => ({ verb, args: {}, places }));
     return deniedRead(deps, person, reads) !== null;
   };
@@ -60,7 +60,7 @@ export function readableIncidents(
   };
 }
 
-/** The bot may diagnose all of the namespace. */
+/** The scope is the whole namespace, since the bot may diagnose all of it. */
 function serviceScope(service: Incident["service"]): Target {
   if (service === null) return { kind: "everything" };
   const { cluster, namespace } = service;

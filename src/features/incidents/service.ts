@@ -14,7 +14,7 @@ import type { DefaultScope } from "../../dispatch/parse/target-query.ts";
 import { candidateNames } from "./model/open.ts";
 
 const timeoutMs = 1_500;
-/** More words of a title are not looked up. */
+/** Only this many words of a title are looked up. */
 const maxTitleWords = 12;
 
 function defaultCluster({ clusters }: Pick<Deps, "clusters">): string | null {
@@ -22,22 +22,22 @@ function defaultCluster({ clusters }: Pick<Deps, "clusters">): string | null {
   return (all.length === 1 ? all[0] : all.find(({ isDefault }) => isDefault))?.name ?? null;
 }
 
-/** The first word that names a workload, else a namespace or cluster, else the channel's own place. */
+/** Returns the first workload that the title names, else a namespace or cluster, else the channel's default. */
 export async function serviceInTitle(
   deps: Deps,
   title: string,
   commandContext: CommandContext,
 ): Promise<Service | null> {
   const words = candidateNames(title).slice(0, maxTitleWords);
-  const usual = await defaultScope(deps, commandContext);
+  const defaults = await defaultScope(deps, commandContext);
   const named = words.find((word) => deps.clusters.get(word) !== null);
-  const place = named === undefined || named === usual.cluster ? usual : { cluster: named, namespace: null };
+  const place = named === undefined || named === defaults.cluster ? defaults : { cluster: named, namespace: null };
   const answers = await Promise.all(words.map((word) => lookUp(deps, word, { commandContext, place })));
   const found = answers.flatMap((answer) => (answer === null || isRefusal(answer) ? [] : [answer]));
   const { cluster, namespace } = place;
   return (
     found.find(({ name }) => name !== null) ??
-    found.find((one) => one.namespace !== null) ??
+    found.find((service) => service.namespace !== null) ??
     (cluster === null ? null : { cluster, namespace, name: null })
   );
 }
@@ -79,7 +79,7 @@ async function lookUp(
   { commandContext: { person }, place }: { readonly commandContext: CommandContext; readonly place: Where },
 ): Promise<Service | Refusal | null> {
   if (checkEverAllowed(deps, { name: "status", kind: "read" }, person) !== null) return null;
-  const over = new AbortController();
+  const done = new AbortController();
   const target = await Promise.race([
     resolveTarget(deps.clusters.as({ kind: "person", person, role: null }), {
       verb: "incident",
@@ -90,8 +90,8 @@ async function lookUp(
       context: { objects: [], ...place },
       commandWith: (other) => `incident service ${other}`,
     }),
-    deps.clock.wait(timeoutMs, over.signal).then(() => null),
-  ]).finally(() => over.abort());
+    deps.clock.wait(timeoutMs, done.signal).then(() => null),
+  ]).finally(() => done.abort());
   if (target === null || isRefusal(target)) return target;
   if (target.kind === "everything") return null;
   const {

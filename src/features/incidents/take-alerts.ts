@@ -78,7 +78,7 @@ async function confirmTest({ deps, tx, announcedIn }: AlertTx, delivered: readon
   await tx.outbox.put(postTo(announcedIn, `test-alert:${test.key}`, confirmation));
 }
 
-/** One job for all incidents; none where there is no Alertmanager to ask. */
+/** Returns one job for all incidents, or none if there is no Alertmanager to ask. */
 export function alertCheckJobs(deps: Deps): readonly Job[] {
   const job = { id: "check-alerts", kind: "check-alerts", request: noRequest, dueAt: deps.clock.now() } as const;
   return alertSources(deps).length === 0 ? [] : [job];
@@ -92,7 +92,7 @@ export async function withAlertTx(deps: Deps, work: (alertTx: AlertTx) => Promis
   const actor = accountPerson(account, config.timeZone);
   const announcedIn = await announcementChannel(deps, deps.channels.approvals);
   await deps.store.transact(async (tx) => {
-    const open = new Map((await ongoingIncidents(tx)).map((one) => [one.id, one]));
+    const open = new Map((await ongoingIncidents(tx)).map((incident) => [incident.id, incident]));
     await work({ deps, tx, actor, announcedIn, open });
   });
 }
@@ -101,17 +101,17 @@ export async function storeAlertChanges(alertTx: AlertTx, { begun, ended, update
   const homes = Map.groupBy(begun, ({ firedIn = "" }) =>
     alertTx.open.get(firedIn)?.isPrivate === false ? firedIn : null,
   );
-  for (const [id, some] of homes) await (id === null ? begin(alertTx, some) : join(alertTx, id, some));
-  await alertTx.tx.incidents.putAlerts([...updated, ...ended.map((one) => ({ ...one, isFiring: false }))]);
-  for (const [id, some] of Map.groupBy(ended, ({ incident }) => incident)) await end(alertTx, id, some);
+  for (const [id, some] of homes) await (id === null ? routeAlerts(alertTx, some) : addAlerts(alertTx, id, some));
+  await alertTx.tx.incidents.putAlerts([...updated, ...ended.map((alert) => ({ ...alert, isFiring: false }))]);
+  for (const [id, some] of Map.groupBy(ended, ({ incident }) => incident)) await endAlerts(alertTx, id, some);
 }
 
 /** Alertmanager leaves out what is over `max_alerts`, and sends it once the group is small enough. */
 async function noteTruncation(alertTx: AlertTx, delivered: readonly SentAlert[]): Promise<void> {
   const group = delivered[0]?.group;
   if (group === undefined) return;
-  const known = group.isTruncated ? await alertTx.tx.incidents.alerts(delivered.map(({ key }) => key)) : [];
-  const touched = new Set(known.map(({ incident }) => incident));
+  const stored = group.isTruncated ? await alertTx.tx.incidents.alerts(delivered.map(({ key }) => key)) : [];
+  const touched = new Set(stored.map(({ incident }) => incident));
   for (const { id, truncatedGroups: groups = [] } of [...alertTx.open.values()]) {
     if (touched.has(id) && !groups.includes(group.key)) await setTruncatedGroups(alertTx, id, [...groups, group.key]);
     if (!group.isTruncated && groups.includes(group.key))
@@ -131,10 +131,10 @@ export async function setTruncatedGroups(
   const before = alertTx.open.get(id);
   if (before === undefined) return;
   const incident = { ...before, truncatedGroups };
-  await store(alertTx, { incident, says: allClear(incident) }, before);
+  await storeStep(alertTx, { incident, says: allClear(incident) }, before);
 }
 
-async function begin(alertTx: AlertTx, fresh: readonly BegunAlert[]): Promise<void> {
+async function routeAlerts(alertTx: AlertTx, fresh: readonly BegunAlert[]): Promise<void> {
   const { deps, tx, open } = alertTx;
   const config = deps.inForce().incidents;
   // A private incident takes no alerts: an outage must not hide in it.
@@ -164,7 +164,7 @@ async function begin(alertTx: AlertTx, fresh: readonly BegunAlert[]): Promise<vo
     if (!joining.has(id)) joining.set(id, []);
     joining.get(id)?.push(group);
   }
-  for (const [id, groups] of joining) await join(alertTx, id, groups.flat());
+  for (const [id, groups] of joining) await addAlerts(alertTx, id, groups.flat());
 }
 
 async function openForAlerts(alertTx: AlertTx, subject: AlertHome & Partial<RatedAlert>): Promise<string> {
@@ -178,19 +178,23 @@ async function openForAlerts(alertTx: AlertTx, subject: AlertHome & Partial<Rate
     .filter(({ service }) => service?.cluster === subject.service?.cluster)
     .slice(0, maxLinks);
   const id = await tx.incidents.nextId();
-  await store(alertTx, openIncident(id, { ...subject, announcedIn, linked: near.map((one) => one.id) }, context), null);
+  await storeStep(
+    alertTx,
+    openIncident(id, { ...subject, announcedIn, linked: near.map((other) => other.id) }, context),
+    null,
+  );
   for (const other of near.filter(({ linked }) => linked.length < maxLinks))
-    await store(alertTx, { incident: { ...other, linked: [...other.linked, id] } }, other);
+    await storeStep(alertTx, { incident: { ...other, linked: [...other.linked, id] } }, other);
   return id;
 }
 
-async function join(alertTx: AlertTx, id: string, sent: readonly BegunAlert[]): Promise<void> {
+async function addAlerts(alertTx: AlertTx, id: string, sent: readonly BegunAlert[]): Promise<void> {
   const { deps, tx, open } = alertTx;
   const before = open.get(id);
   if (before === undefined) throw new Error(`${id} is not open`);
   const { config, now } = actionContext(deps, alertTx.actor);
   const alerts = sent.map(({ alert }) => alert);
-  // An alert gives powers over its own service only.
+  // An alert relaxes rules only for its own service.
   const isOwn = (alert: FiredAlert) =>
     before.service !== null && isDeepStrictEqual(incidentSubject(alert).service, before.service);
   const worst = worstAlert(alerts, config, alerts.every(isOwn) ? (config.alerts?.trusted ?? {}) : {});
@@ -211,15 +215,15 @@ async function join(alertTx: AlertTx, id: string, sent: readonly BegunAlert[]): 
     text: `${alertNames(alerts)} began to fire${alertObjects(alerts)}.`,
   };
   const joining = sent.map(({ alert, firedIn }) => ({ alert, isBack: firedIn === id }));
-  const news = buildAlertUpdate(before, joining, { now, first: incident.alert });
+  const update = buildAlertUpdate(before, joining, { now, first: incident.alert });
   // A trusted alert that flaps sets the same severity each time.
-  const messages = news.isRepeat && incident.severity === before.severity ? [] : happened;
-  await store(
+  const messages = update.isRepeat && incident.severity === before.severity ? [] : happened;
+  await storeStep(
     alertTx,
     {
       incident: {
         ...withSettingAlerts(before, incident, alerts.filter(isOwn)),
-        ...news.remembered,
+        ...update.remembered,
         alerts: {
           all: all + sent.filter(({ firedIn, isCounted }) => !isCounted || firedIn !== id).length,
           firing: firing + sent.length,
@@ -227,14 +231,14 @@ async function join(alertTx: AlertTx, id: string, sent: readonly BegunAlert[]): 
         ...(firing === 0 ? { changedAt: now } : {}),
       },
       happened: [began, ...happened],
-      says: [...news.messages, ...messages.map(({ text }) => notice("warn", [text]))],
+      says: [...update.messages, ...messages.map(({ text }) => notice("warn", [text]))],
     },
     before,
   );
 }
 
-/** Only a person ends the incident. */
-async function end(alertTx: AlertTx, id: string, alerts: readonly EndedAlert[]): Promise<void> {
+/** Records that alerts ended. The incident stays open, since only a person ends it. */
+async function endAlerts(alertTx: AlertTx, id: string, alerts: readonly EndedAlert[]): Promise<void> {
   const before = await alertTx.tx.incidents.get(id);
   if (before === null) return;
   const firing = before.alerts.firing - alerts.length;
@@ -243,7 +247,7 @@ async function end(alertTx: AlertTx, id: string, alerts: readonly EndedAlert[]):
   const flapping = flappingAfterEnd(before, alerts, now);
   const next = { ...incident, alerts: { ...before.alerts, firing }, ...(flapping && { flapping }) };
   const clear = allClear(next);
-  await store(
+  await storeStep(
     alertTx,
     {
       incident: clear.length === 0 ? next : { ...next, changedAt: now },
@@ -254,6 +258,10 @@ async function end(alertTx: AlertTx, id: string, alerts: readonly EndedAlert[]):
   );
 }
 
-async function store({ deps, tx, actor, open }: AlertTx, step: IncidentStep, before: Incident | null): Promise<void> {
+async function storeStep(
+  { deps, tx, actor, open }: AlertTx,
+  step: IncidentStep,
+  before: Incident | null,
+): Promise<void> {
   open.set(step.incident.id, await storeIncidentStep(deps, tx, step, { actor, before }));
 }

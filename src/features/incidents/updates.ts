@@ -27,10 +27,10 @@ export async function sendUpdate(deps: Deps, { id }: Incident, text: string, act
   const { updatesChannel } = deps.inForce().incidents;
   const configured = updatesChannel === undefined ? null : await deps.channelId(updatesChannel);
   if (isRefusal(configured)) return configured;
-  const readers = (incident: Incident) =>
+  const destination = (incident: Incident) =>
     incident.isPrivate ? channelOf(incident) : (configured ?? incident.announcedIn);
   const sent = await changeIncident(deps, { id, actor }, async (incident, tx) => {
-    const channelId = readers(incident);
+    const channelId = destination(incident);
     if (incident.state === "merged") return refuseEndedIncident(incident);
     if (channelId === null)
       return refuse(
@@ -51,7 +51,7 @@ export async function sendUpdate(deps: Deps, { id }: Incident, text: string, act
       says: [updateMessage],
     };
   });
-  return isRefusal(sent) ? sent : (readers(sent) ?? "");
+  return isRefusal(sent) ? sent : (destination(sent) ?? "");
 }
 
 export const remindOfUpdate: TaskHandler = async ({ deps }, incident) => {
@@ -63,7 +63,7 @@ export const remindOfUpdate: TaskHandler = async ({ deps }, incident) => {
   await changeIncident(deps, { id: incident.id, actor: null }, (stored) => {
     if (reminderDue(stored, config) !== due) return null;
     const { id, roles, update, openedAt, changedAt, remindedAt } = stored;
-    const who = roles.communications ?? roles.lead;
+    const responsible = roles.communications ?? roles.lead;
     const isForgotten = remindedAt !== null && changedAt <= remindedAt;
     const text = isForgotten
       ? `Nothing has changed in ${id} for ${lengthText(now - changedAt)}. Is it over?`
@@ -72,8 +72,12 @@ export const remindOfUpdate: TaskHandler = async ({ deps }, incident) => {
       updateButton(stored),
       ...(isForgotten ? [commandButton("Resolve", `incident resolve ${id}`)] : []),
     ];
-    const said = notice("wait", [...(who === undefined ? [] : [person(who.userId), " "]), text], buttons);
-    return { incident: { ...stored, remindedAt: now }, says: [{ ...said, summary: text }] };
+    const reminder = notice(
+      "wait",
+      [...(responsible === undefined ? [] : [person(responsible.userId), " "]), text],
+      buttons,
+    );
+    return { incident: { ...stored, remindedAt: now }, says: [{ ...reminder, summary: text }] };
   });
   return undefined;
 };

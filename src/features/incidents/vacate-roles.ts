@@ -12,20 +12,20 @@ export const vacateRoles: TaskHandler = async ({ deps }, { id, roles }) => {
   for (const role of incidentRoles) {
     const holder = roles[role];
     if (holder === undefined || !(await isDeactivated(deps.people, holder.userId))) continue;
-    await changeIncident(deps, { id, actor: null }, (now) => {
-      const { [role]: held, ...others } = now.roles;
-      if (!isOngoing(now) || held?.userId !== holder.userId) return null;
+    await changeIncident(deps, { id, actor: null }, (current) => {
+      const { [role]: held, ...others } = current.roles;
+      if (!isOngoing(current) || held?.userId !== holder.userId) return null;
       const isLead = role === "lead";
       const text = `The role ${role} is free: the Slack account of ${holder.name} is deactivated.`;
       return {
         incident: {
-          ...now,
+          ...current,
           roles: others,
-          people: now.people.filter((userId) => userId !== holder.userId),
-          escalation: isLead ? { steps: 0, at: deps.clock.now() } : now.escalation,
+          people: current.people.filter((userId) => userId !== holder.userId),
+          escalation: isLead ? { steps: 0, at: deps.clock.now() } : current.escalation,
         },
         happened: [{ kind: "role", text }],
-        says: [notice("warn", [text], isLead ? [leadButton(now)] : [])],
+        says: [notice("warn", [text], isLead ? [leadButton(current)] : [])],
       };
     });
   }

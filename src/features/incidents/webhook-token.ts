@@ -4,7 +4,7 @@ import type { ServeContext } from "../../dispatch/feature.ts";
 
 const minTokenLength = 16;
 
-/** null where there is no webhook. Throws where the token is missing or can be guessed. */
+/** Returns null if no webhook is configured. Throws if the token is missing or short enough to guess. */
 export function webhookToken(
   { incidents: { alerts } }: Pick<Config, "incidents">,
   { named }: ServeContext["secrets"],

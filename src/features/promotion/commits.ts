@@ -18,7 +18,7 @@ type Reader = Pick<Deps, "systems" | "verbs" | "clusters" | "policy" | "clock" |
 type Versions = Parameters<Promotions["commitLines"]>[1];
 
 const commitsShown = 10;
-/** The list only informs, so a slow host does not hold up the request. */
+/** The list is only informative, so a slow host must not delay the request. */
 const listWithinMs = 8_000;
 const notListed = "The commits between the two versions could not be read.";
 
@@ -39,8 +39,8 @@ async function commitLines(
     findOrigin(deps, workload, versions.to),
   ]);
   if (from === null || to === null || from.revision === to.revision) return [];
-  // The destination must name it too. Otherwise whoever deploys to staging could read any configured repository.
-  const repository = deps.systems.repositories().find((one) => one.matches(from.source) && one.matches(to.source));
+  // Both images must name the repository. Otherwise whoever deploys to staging could read any configured repository.
+  const repository = deps.systems.repositories().find((repo) => repo.matches(from.source) && repo.matches(to.source));
   if (repository === undefined) return [];
   const [system = ""] = repository.system.split("/");
   const place = {
@@ -55,8 +55,8 @@ async function commitLines(
     repository.commitsBetween(to.revision, from.revision),
   ]);
   if (isRefusal(gained) || isRefusal(lost)) return [notListed];
-  const by = from.isOfImage && to.isOfImage ? "" : ", by the workloads' annotations";
-  const where = `of ${repository.settings.name}${by}`;
+  const basis = from.isOfImage && to.isOfImage ? "" : ", by the workloads' annotations";
+  const where = `of ${repository.settings.name}${basis}`;
   return [...formatCommits("It brings", where, gained), ...formatCommits("It takes away", where, lost)];
 }
 
@@ -83,12 +83,12 @@ function parseOrigin(labels: Build["annotations"]): Omit<Origin, "isOfImage"> | 
   return source !== undefined && /^[0-9a-f]{40,64}$/.test(revision) ? { source, revision } : null;
 }
 
-function formatCommits(does: string, where: string, { commits, isComplete }: CommitList): readonly string[] {
+function formatCommits(lead: string, where: string, { commits, isComplete }: CommitList): readonly string[] {
   if (commits.length === 0) return [];
   const lines = commits.slice(0, commitsShown).map(({ id, message, author }) => {
     const [subject = ""] = redact(message).split("\n");
     return `• ${id.slice(0, 7)} ${oneLine(subject, 80)} (${oneLine(redact(author), 40)})`;
   });
   const count = `${isComplete ? "" : "more than "}${counted(commits.length, "commit")}`;
-  return [`${does} ${count} ${where}${commits.length > commitsShown ? ", the newest first" : ""}:`, ...lines];
+  return [`${lead} ${count} ${where}${commits.length > commitsShown ? ", the newest first" : ""}:`, ...lines];
 }

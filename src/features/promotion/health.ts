@@ -23,20 +23,21 @@ export async function withHealth(deps: Reader, question: Question): Promise<Ques
   const person = needed.length === 0 ? null : await deps.people.person(question.who.userId);
   if (person === null || isRefusal(person)) return question;
   const clusters = deps.clusters.as({ kind: "person", person, role: null });
-  const imagesSetBy = (one: Question) => expandQuestion(deps.policy(), one).filter(({ verb }) => verb === "set image");
+  const imagesSetBy = (part: Question) =>
+    expandQuestion(deps.policy(), part).filter(({ verb }) => verb === "set image");
   const { steps = [] } = question;
-  const asked = imagesSetBy({ ...question, steps: steps.filter(({ sideEffect }) => sideEffect === undefined) });
+  const requested = imagesSetBy({ ...question, steps: steps.filter(({ sideEffect }) => sideEffect === undefined) });
   const isCommit = question.repository !== undefined;
   const read = (parts: readonly Question[]) => readHealth(deps, clusters, { parts, needed, isCommit });
   const withOwn = async (step: StepQuestion): Promise<StepQuestion> => {
     if (step.sideEffect === undefined) return step;
     const own = stepQuestions({ ...question, steps: [step] }).flatMap(imagesSetBy);
     const hasNoWorkload = own.length > 0 && workloadImages(own, { isCommit }).length === 0;
-    return { ...step, healthyMs: await read(hasNoWorkload ? [...own, ...asked] : own) };
+    return { ...step, healthyMs: await read(hasNoWorkload ? [...own, ...requested] : own) };
   };
   return {
     ...question,
-    healthyMs: await read(asked),
+    healthyMs: await read(requested),
     ...(steps.length > 0 && { steps: await mapConcurrently(steps, 4, withOwn) }),
   };
 }
@@ -54,19 +55,19 @@ async function readHealth(
   clusters: Clusters,
   { parts, needed, isCommit }: HealthQuery,
 ): Promise<Readonly<Record<string, number>>> {
-  const known = needed.map(async (environment) => {
+  const results = needed.map(async (environment) => {
     const elsewhere = parts.filter(({ places }) => places.some((place) => place.environment !== environment));
-    const wanted = workloadImages(elsewhere, { isCommit });
+    const needHealth = workloadImages(elsewhere, { isCommit });
     const least = Math.min(
-      ...(await Promise.all(wanted.map((one) => healthyMs(deps, clusters, { ...one, environment })))),
+      ...(await Promise.all(needHealth.map((images) => healthyMs(deps, clusters, { ...images, environment })))),
     );
     return Number.isFinite(least) ? [[environment, least] as const] : [];
   });
-  return Object.fromEntries((await Promise.all(known)).flat());
+  return Object.fromEntries((await Promise.all(results)).flat());
 }
 
 interface NewImages extends Pick<SourceQuery, "workload"> {
-  /** Container or `*`, and image. */
+  /** Pairs of a container name (or `*`) and an image. */
   readonly pairs: readonly (readonly string[])[];
 }
 
@@ -74,8 +75,8 @@ const workloads = /^(?:(?:deployments|statefulsets|daemonsets)\.apps|rollouts\.a
 const apps = /^applications\.argoproj\.io$|\.toolkit\.fluxcd\.io$/;
 
 /**
- * Only workloads have a health, so a CronJob may get an image only together with a workload. A commit's apps are left out,
- * since what they render is asked about. Empty if an image is not covered.
+ * Only workloads have health, so a CronJob may get an image only together with a workload. A commit's apps are skipped,
+ * since the objects that they render are checked instead. Returns an empty list if an image is not covered.
  */
 export function workloadImages(
   parts: readonly Pick<Question, "args">[],
@@ -108,8 +109,8 @@ async function healthyMs(
   const source = await readSource(clusters, { order: deps.inForce().promotion, workload, environment });
   if (isRefusal(source)) return source.code === "not-promotable" ? 0 : Number.NaN;
   const runsThere = ([container = "", image = ""]: readonly string[]): boolean => {
-    const there = container === "*" ? [...source.images.values()] : [source.images.get(container) ?? ""];
-    return there.every((one) => isSameImage(one, image));
+    const sourceImages = container === "*" ? [...source.images.values()] : [source.images.get(container) ?? ""];
+    return sourceImages.every((running) => isSameImage(running, image));
   };
   return pairs.every(runsThere) ? Math.max(0, deps.clock.now() - (source.healthySince ?? Number.NaN)) : 0;
 }

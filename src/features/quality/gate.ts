@@ -49,7 +49,7 @@ export async function withGates(deps: GateReader, question: Question): Promise<Q
       return [[dataset, gate.state === "passed" ? "passed" : "not-passed"]];
     }),
   );
-  // Where two readers saw different moments, the closed gate counts.
+  // If two readers got different results, the closed gate wins.
   const closedLast = results.flat().sort(([, a], [, b]) => Number(a !== "passed") - Number(b !== "passed"));
   return { ...question, gates: Object.fromEntries(closedLast) };
 }

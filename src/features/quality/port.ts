@@ -18,7 +18,7 @@ import { checkMayReadLogs, type LogRules, logRulesOf } from "./rights.ts";
 
 export type Reader = Pick<Deps, "verbs" | "clusters" | "policy" | "clock" | "store" | "log">;
 
-/** The limit for one dataset in one answer. */
+/** The most logs that are read for one dataset in one answer. */
 const maxLogs = 10;
 
 export function datasetsPort(deps: Reader, person: Person, rules: LogRules = logRulesOf(deps, person)): Datasets {
@@ -52,10 +52,10 @@ async function readValidations(deps: Reader, dataset: Dataset, context: ReadCont
   const logs = [...stored, ...jobs.map(({ ref }) => ({ job: ref.name, pod: null }))];
   const refusal = await checkMayReadLogs(cluster, { ...context, dataset: dataset.ref }, logs);
   if (refusal !== null) return refusal;
-  const over = jobs.filter(({ object }) => jobStatus(object).kind !== "running");
+  const finished = jobs.filter(({ object }) => jobStatus(object).kind !== "running");
   // A failed Job may stay for months, long after its result has left the history.
   const oldest = stored[maxValidations - 1]?.at ?? 0;
-  const unread = over
+  const unread = finished
     .slice(0, maxLogs)
     .filter(({ object }) => createdAt(object) >= oldest)
     .filter(({ ref }) => !stored.some(({ jobUid }) => jobUid === ref.uid));
@@ -64,16 +64,16 @@ async function readValidations(deps: Reader, dataset: Dataset, context: ReadCont
   for (const job of unread) {
     const read = await readJob({ cluster, format, checkAllowed: rules }, job);
     if (!isRefusal(read)) fresh.push(read);
-    // An older one only leaves a gap in the trend.
+    // An older Job that can't be read only leaves a gap in the trend.
     else if (![...fresh, ...stored].some(({ at }) => at > createdAt(job.object))) missed ??= read;
   }
   await storeValidations(deps, dataset.ref, fresh);
   const ended = mergeValidations(stored, fresh);
-  const running = jobs.find((job) => !over.includes(job) && createdAt(job.object) >= (ended[0]?.at ?? 0));
+  const running = jobs.find((job) => !finished.includes(job) && createdAt(job.object) >= (ended[0]?.at ?? 0));
   return missed ?? { ended, running: running?.ref.name ?? null };
 }
 
-/** Newest first. Jobs do not inherit their CronJob's labels, so all of the namespace are listed. */
+/** Newest first. Jobs do not inherit their CronJob's labels, so all Jobs of the namespace are listed. */
 async function listJobs(cluster: Cluster, { ref }: Dataset): Promise<Listed["items"] | Refusal> {
   const list = await createLister(cluster, ref.namespace);
   if (isRefusal(list)) return list;
@@ -85,16 +85,18 @@ async function listJobs(cluster: Cluster, { ref }: Dataset): Promise<Listed["ite
       `To see them: \`/ops get jobs -n ${ref.namespace}\``,
     );
   return items
-    .filter(({ object }) => listAt(object, "metadata", "ownerReferences").some((one) => textAt(one, "uid") === ref.uid))
+    .filter(({ object }) =>
+      listAt(object, "metadata", "ownerReferences").some((owner) => textAt(owner, "uid") === ref.uid),
+    )
     .toSorted((a, b) => createdAt(b.object) - createdAt(a.object));
 }
 
 /** The id uses the uid, so that a new CronJob with the same name does not inherit earlier results. */
 const historyId = ({ cluster, uid }: ObjectRef): string => `dataset ${cluster} ${uid}`;
 
-/** Newest first. Kubernetes counts in seconds: of two from the same second, the one that did not pass counts. */
+/** Newest first. Kubernetes times are in seconds: of two from the same second, the one that did not pass comes first. */
 export function mergeValidations(stored: readonly Validation[], fresh: readonly Validation[]): readonly Validation[] {
-  return [...new Map([...fresh, ...stored].map((one) => [one.jobUid, one])).values()]
+  return [...new Map([...fresh, ...stored].map((entry) => [entry.jobUid, entry])).values()]
     .sort((a, b) => b.at - a.at || Number(hasPassed(a)) - Number(hasPassed(b)))
     .slice(0, maxValidations);
 }

@@ -38,9 +38,9 @@ export async function checkMayReadLogs(
   }
   const { namespace } = dataset;
   const access = { verb: "get", group: "", resource: "pods", subresource: "log", namespace };
-  const may = await cluster.canI({ kind: "person", person, role: null }, access);
-  if (isRefusal(may)) return may;
-  if (may.allowed) return null;
+  const answer = await cluster.canI({ kind: "person", person, role: null }, access);
+  if (isRefusal(answer)) return answer;
+  if (answer.allowed) return null;
   return refuse(
     "cluster-forbids",
     `The results of ${shortName(dataset)} are read from logs. ${person.runsAs?.user ?? "You"} may not read logs in ${namespace}.`,

@@ -22,14 +22,11 @@ interface ValidationWatch {
 const retryDelayMs = 2_000;
 const maxTries = 30;
 
-export async function watchValidationResult(
-  execution: ExecutionContext,
-  following: ValidationWatch,
-): Promise<GoalOutcome> {
-  const { job, dataset, ended, signal } = following;
+export async function watchValidationResult(execution: ExecutionContext, watch: ValidationWatch): Promise<GoalOutcome> {
+  const { job, dataset, ended, signal } = watch;
   if (ended.kind === "aborted") return ended;
   for (let tries = 1; ; tries++) {
-    const result = await readValidation(execution, following);
+    const result = await readValidation(execution, watch);
     if (result !== undefined && !isRefusal(result)) {
       const isPassed = hasPassed(result) && ended.kind === "reached";
       const name = shortName({ ...job, name: dataset });
@@ -56,5 +53,5 @@ async function readValidation(
   const ref = await datasetNamed(deps, `${job.cluster}:${job.namespace}/${dataset}`);
   const live = isRefusal(ref) ? ref : await readDataset(clusters, ref);
   const validations = isRefusal(live) ? live : await datasetsPort(deps, requester).validations(live);
-  return isRefusal(validations) ? validations : validations.ended.find((one) => one.job === job.name);
+  return isRefusal(validations) ? validations : validations.ended.find((validation) => validation.job === job.name);
 }

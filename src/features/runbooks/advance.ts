@@ -1,4 +1,4 @@
-// The job that advances a runbook run as far as it can. All its state is stored, so it may die at any await.
+// The job that advances a runbook run as far as it can. All its state is stored, so it can safely crash at any await.
 
 import type { Job, Tx } from "../../core/ports/store.ts";
 import type { Run } from "../../core/records/run.ts";
@@ -37,7 +37,7 @@ export async function advanceRun(
     const now = deps.clock.now();
     if (until <= now) continue;
     if (job.id === mainJob(run, now).id) return { againAt: Math.min(until, now + pollIntervalMs) };
-    // The run's regular job is early enough for anything later.
+    // Anything later is covered by the run's regular job.
     return until < now + pollIntervalMs && job.dueAt < run.turn.since + pollIntervalMs ? { againAt: until } : undefined;
   }
   return { againAt: deps.clock.now() };
@@ -56,11 +56,11 @@ async function move(commandDeps: CommandDeps, run: Run): Promise<RunProgress> {
   const now = deps.clock.now();
   if (run.state === "queued")
     return { run, until: await deps.store.transact((tx) => leaveQueue(deps, tx, { ...approval, run, now })) };
-  const at = atTurn({ handling: commandDeps, ...approval }, run);
-  return follow(at, await runCurrentStep(at));
+  const context = currentStepContext({ handling: commandDeps, ...approval }, run);
+  return applyMove(context, await runCurrentStep(context));
 }
 
-function atTurn(
+function currentStepContext(
   { handling, approved, procedure }: Pick<StepContext, "handling" | "approved" | "procedure">,
   run: Run,
 ): StepContext {
@@ -69,15 +69,15 @@ function atTurn(
   return { handling, approved, procedure, run, step, now: handling.deps.clock.now() };
 }
 
-async function follow(at: StepContext, moved: StepMove): Promise<RunProgress> {
-  const { handling, run } = at;
+async function applyMove(context: StepContext, moved: StepMove): Promise<RunProgress> {
+  const { handling, run } = context;
   const { deps } = handling;
   if (moved.kind === "again") return { run, until: 0 };
-  if (moved.kind === "end") return follow(at, await endStep(at, moved));
+  if (moved.kind === "end") return applyMove(context, await endStep(context, moved));
   if (moved.kind === "requested") {
-    // Nothing is read again: the request's end wakes the run, and so does whoever stops it.
-    const waiting = atTurn(at, moved.run);
-    return follow(waiting, await watchRequest(waiting, moved.request));
+    // The run is not read again: it is woken when the request ends or somebody stops it.
+    const waiting = currentStepContext(context, moved.run);
+    return applyMove(waiting, await watchRequest(waiting, moved.request));
   }
   const turn = { ...run.turn, needsTakeover: undefined, ...moved.turn };
   const next = { ...run, turn, ...(moved.takeover === undefined ? {} : { takeover: moved.takeover }) };
@@ -85,34 +85,34 @@ async function follow(at: StepContext, moved: StepMove): Promise<RunProgress> {
   return { run, until: isSame || (await deps.store.transact((tx) => storeRun(deps, tx, next))) ? moved.until : 0 };
 }
 
-async function runCurrentStep(at: StepContext): Promise<StepMove> {
-  const { handling, run, step } = at;
+async function runCurrentStep(context: StepContext): Promise<StepMove> {
+  const { handling, run, step } = context;
   const { work } = step;
-  if (run.turn.request !== undefined) return watchStepRequest(at, run.turn.request);
-  if (isCalledOff(at)) return stepFailed("The run was stopped.");
-  const gated = step.gate === undefined ? null : await checkStepGate(at, step.gate);
+  if (run.turn.request !== undefined) return watchStepRequest(context, run.turn.request);
+  if (isCalledOff(context)) return stepFailed("The run was stopped.");
+  const gated = step.gate === undefined ? null : await checkStepGate(context, step.gate);
   if (gated !== null) return gated;
   switch (work.kind) {
     case "command": {
       const isRead = handling.deps.verbs.get(work.command.verb)?.kind === "read";
-      return (isRead ? runReadStep : runChangeStep)(at, fillPlaceholders(work.command, runValues(at)));
+      return (isRead ? runReadStep : runChangeStep)(context, fillPlaceholders(work.command, runValues(context)));
     }
     case "undo-of":
-      return runUndoStep(at, work.position);
+      return runUndoStep(context, work.position);
     case "wait":
-      return runWaitStep(at, run.turn.since + work.forMs);
+      return runWaitStep(context, run.turn.since + work.forMs);
     case "until-back":
-      return runWaitStep(at, run.backAt ?? 0);
+      return runWaitStep(context, run.backAt ?? 0);
     case "metric":
-      return runMetricStep(at, work);
+      return runMetricStep(context, work);
     case "confirm":
-      return runConfirmStep(at, fillPlaceholders(work.question, runValues(at)));
+      return runConfirmStep(context, fillPlaceholders(work.question, runValues(context)));
     case "approval":
-      return runApprovalStep(at, work);
+      return runApprovalStep(context, work);
   }
 }
 
-/** Runs on one target go in the order in which they were started. */
+/** Runs on the same target proceed in the order in which they were started. */
 async function leaveQueue(
   deps: Deps,
   tx: Tx,
@@ -120,7 +120,9 @@ async function leaveQueue(
 ): Promise<number> {
   const active = await tx.runs.list({ states: activeRunStates, limit: 10_000 });
   const own = active.findIndex(({ id }) => id === run.id);
-  const ahead = active.find((one, at) => at !== own && (at > own || one.state === "running") && sharesTarget(one, run));
+  const ahead = active.find(
+    (other, at) => at !== own && (at > own || other.state === "running") && sharesTarget(other, run),
+  );
   const deadline = { at: run.startedAt + queuedForMs, next: "Then the run fails." };
   if (run.trouble !== null || now >= deadline.at) {
     const message = `${run.trouble?.says ?? `It could not start within ${formatDuration(queuedForMs)}.`} Nothing was changed.`;

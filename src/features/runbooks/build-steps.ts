@@ -37,9 +37,9 @@ export function buildSteps(context: FillContext): readonly Step[] | Refusal {
   const positions = new Map(declared.flatMap(({ name, role }, at) => (role === "undo" ? [] : [[name, at] as const])));
   const steps: Step[] = [];
   for (const { task, undo: _, permit, ...step } of declared) {
-    const made = buildWork(task, { ...context, positions, position: steps.length, timeoutMs: step.timeoutMs });
-    if (isRefusal(made)) return stepRefusal(step, made);
-    steps.push({ ...step, ...made, says: withGate(made, step.gate), risks: permit });
+    const built = buildWork(task, { ...context, positions, position: steps.length, timeoutMs: step.timeoutMs });
+    if (isRefusal(built)) return stepRefusal(step, built);
+    steps.push({ ...step, ...built, says: withGate(built, step.gate), risks: permit });
   }
   return steps;
 }
@@ -49,7 +49,7 @@ export function stepRefusal(step: Pick<Step, "name" | "role">, { code, message, 
   return refuse(code === "missing-argument" ? "bad-argument" : code, `Step “${stepTitle(step)}”: ${message}`, hint);
 }
 
-interface Here extends FillContext {
+interface StepFillContext extends FillContext {
   readonly positions: ReadonlyMap<string, number>;
   readonly position: number;
   readonly timeoutMs: number;
@@ -57,18 +57,18 @@ interface Here extends FillContext {
 
 type BuiltWork = Pick<Step, "work" | "says">;
 
-function buildWork(declared: Task, here: Here): BuiltWork | Refusal {
-  const { values, runbook } = here;
+function buildWork(declared: Task, context: StepFillContext): BuiltWork | Refusal {
+  const { values, runbook } = context;
   const place = fillPlaceholders({ cluster: runbook.cluster, namespace: runbook.namespace }, values);
   const command = (verb: string, typed: Command["typed"]): Work => ({
     kind: "command",
     command: { verb, typed, ...place },
   });
-  if (declared.kind === "command") return typedWork(declared, here, place);
+  if (declared.kind === "command") return commandWork(declared, context, place);
   const task = fillPlaceholders(declared, values);
   switch (task.kind) {
     case "create": {
-      const object = withDefaults(task.object, here);
+      const object = withDefaults(task.object, context);
       const message = `create ${textAt(object, "kind")} ${textAt(object, "metadata", "name").replace("{{run}}", "RUN")}`;
       return { work: command(createStep.name, { manifest: JSON.stringify(object) }), says: message };
     }
@@ -80,7 +80,7 @@ function buildWork(declared: Task, here: Here): BuiltWork | Refusal {
     }
     case "undo-of":
       return {
-        work: { kind: "undo-of", position: here.positions.get(task.step) ?? -1 },
+        work: { kind: "undo-of", position: context.positions.get(task.step) ?? -1 },
         says: `take “${task.step}” back`,
       };
     default:
@@ -88,34 +88,34 @@ function buildWork(declared: Task, here: Here): BuiltWork | Refusal {
   }
 }
 
-/** Parsed before it is filled in, so that no value becomes a flag or another word. */
-function typedWork(
+/** Parses the command before its placeholders are filled, so that no value becomes a flag or an extra word. */
+function commandWork(
   { command: text, manifest }: Extract<Task, { kind: "command" }>,
-  { verbs, values }: Here,
+  { verbs, values }: StepFillContext,
   place: Pick<Command, "cluster" | "namespace">,
 ): BuiltWork | Refusal {
   const parsed = stepCommand(text, verbs);
   if (isRefusal(parsed)) return parsed;
-  const said = fillPlaceholders(
+  const filled = fillPlaceholders(
     { typed: { ...parsed.typed }, cluster: parsed.cluster, namespace: parsed.namespace },
     values,
   );
   // A freeze has its own syntax for naming a place.
-  const usual = parsed.action.name === "freeze" ? said : place;
+  const defaults = parsed.action.name === "freeze" ? filled : place;
   const command = {
     verb: parsed.action.name,
     typed: {
-      ...said.typed,
+      ...filled.typed,
       ...(manifest === null ? {} : { manifest: JSON.stringify(fillPlaceholders(manifest, values)) }),
     },
-    cluster: said.cluster ?? usual.cluster,
-    namespace: said.namespace ?? usual.namespace,
+    cluster: filled.cluster ?? defaults.cluster,
+    namespace: filled.namespace ?? defaults.namespace,
   };
   return { work: { kind: "command", command }, says: fillPlaceholders(text, values) };
 }
 
-/** A Job gets the step's deadline, so that the cluster ends it also while the bot is down. */
-function withDefaults(object: JsonObject, { runbook, position, timeoutMs }: Here): JsonObject {
+/** A Job gets the step's deadline, so that the cluster ends it even while the bot is down. */
+function withDefaults(object: JsonObject, { runbook, position, timeoutMs }: StepFillContext): JsonObject {
   const labels = { ...mapAt(object, "metadata", "labels"), [runLabel]: "{{run}}" };
   const metadata = { name: `${runbook.name}-{{run}}-s${position + 1}`, ...mapAt(object, "metadata"), labels };
   if (object.kind !== "Job" || object.apiVersion !== "batch/v1") return { ...object, metadata };

@@ -24,16 +24,16 @@ interface ControlInput {
 export async function confirmRun(
   deps: Deps,
   tx: Tx,
-  { step, ...steering }: ControlInput & { readonly step: number | null },
+  { step, ...input }: ControlInput & { readonly step: number | null },
 ): Promise<Run | Refusal> {
-  const waiting = await tx.runs.get(steering.id);
+  const waiting = await tx.runs.get(input.id);
   if (waiting !== null && needsTakeover(waiting) && (step === null || step === waiting.turn.position + 1))
-    return takeOver(deps, tx, waiting, steering.by);
-  const run = await activeRun(tx, steering);
+    return takeOver(deps, tx, waiting, input.by);
+  const run = await activeRun(tx, input);
   if (isRefusal(run)) return run;
   const { turn } = run;
-  const isAsked = turn.confirmedBy === null && deps.clock.now() < (turn.deadline?.at ?? 0);
-  if (!isAsked || (step !== null && step !== turn.position + 1))
+  const isWaiting = turn.confirmedBy === null && deps.clock.now() < (turn.deadline?.at ?? 0);
+  if (!isWaiting || (step !== null && step !== turn.position + 1))
     return refuse(
       "already-so",
       `Run ${run.id} waits for no confirmation${step === null ? "" : ` of step ${step}`}.`,
@@ -41,41 +41,41 @@ export async function confirmRun(
     );
   await recordOfRun(deps, tx, run, {
     code: "run.confirmed",
-    actor: steering.by,
+    actor: input.by,
     details: { step: stepTitle(turn), says: turn.says },
   });
-  return wakeRun(deps, tx, { ...run, turn: { ...turn, confirmedBy: steering.by.name } });
+  return wakeRun(deps, tx, { ...run, turn: { ...turn, confirmedBy: input.by.name } });
 }
 
 /** Anybody may take over, because the policy decides each further step for them, and approvers vote on it. */
-async function takeOver(deps: Deps, tx: Tx, run: Run, by: Person): Promise<Run> {
+async function takeOver(deps: Deps, tx: Tx, run: Run, actor: Person): Promise<Run> {
   const now = deps.clock.now();
-  const message = `${by.name} takes over the cleanup from ${run.requester.name}.`;
+  const message = `${actor.name} takes over the cleanup from ${run.requester.name}.`;
   await recordOfRun(deps, tx, run, {
     code: "run.confirmed",
-    actor: by,
+    actor,
     details: { step: stepTitle(run.turn), says: message },
   });
   return wakeRun(deps, tx, {
     ...run,
-    takeover: { until: run.takeover?.until ?? now, by: toPersonRef(by) },
+    takeover: { until: run.takeover?.until ?? now, by: toPersonRef(actor) },
     turn: { ...run.turn, says: message, since: now, tries: 0, deadline: undefined, needsTakeover: undefined },
   });
 }
 
-export async function stopRun(deps: Deps, tx: Tx, steering: ControlInput): Promise<Run | Refusal> {
-  const run = await activeRun(tx, steering);
+export async function stopRun(deps: Deps, tx: Tx, input: ControlInput): Promise<Run | Refusal> {
+  const run = await activeRun(tx, input);
   if (isRefusal(run)) return run;
   if (needsTakeover(run)) {
-    await recordOfRun(deps, tx, run, { code: "run.stopped", actor: steering.by });
+    await recordOfRun(deps, tx, run, { code: "run.stopped", actor: input.by });
     return wakeRun(deps, tx, { ...run, takeover: { until: deps.clock.now(), by: run.takeover?.by ?? null } });
   }
   if (run.trouble !== null || run.turn.role !== "step")
     return refuse("already-so", `Run ${run.id} is already cleaning up.`, details(run));
-  await recordOfRun(deps, tx, run, { code: "run.stopped", actor: steering.by });
+  await recordOfRun(deps, tx, run, { code: "run.stopped", actor: input.by });
   return wakeRun(deps, tx, {
     ...run,
-    trouble: { end: "stopped", says: `${steering.by.name} stopped it.`, undoes: true },
+    trouble: { end: "stopped", says: `${input.by.name} stopped it.`, undoes: true },
   });
 }
 
@@ -102,11 +102,11 @@ async function activeRun(tx: Tx, { id, by }: ControlInput): Promise<Run | Refusa
 export async function checkRequesterOrApprover(
   tx: Tx,
   { id, request, requester }: Pick<Run, "id" | "request" | "requester">,
-  by: Person,
+  actor: Person,
 ): Promise<Refusal | null> {
-  if (isHuman(by, requester.human)) return null;
+  if (isHuman(actor, requester.human)) return null;
   const requirement = (await tx.requests.get(request))?.requirement ?? null;
-  if (requirement !== null && mayStop(requirement, by.groups)) return null;
+  if (requirement !== null && mayStop(requirement, actor.groups)) return null;
   return refuse(
     "not-yours",
     `Only ${requester.name} (who requested it) or its approvers can do that to ${id}.`,

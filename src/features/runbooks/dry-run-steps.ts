@@ -55,9 +55,9 @@ interface DryRunContext extends RouteContext {
 interface StepDryRun {
   readonly step: ApprovedStep;
   readonly risks: readonly RiskFact[];
-  /** null where it changes nothing, or can't be planned before its turn. */
+  /** null if the step changes nothing, or can't be planned before its turn. */
   readonly plan: Outline | null;
-  /** Absent where it changes nothing. */
+  /** Absent if the step changes nothing. */
   readonly route?: StepRoute;
   readonly found?: StepInvoked;
 }
@@ -96,11 +96,11 @@ export async function dryRunSteps(
   };
   const { earlier, touched } = context;
   for (const step of steps) {
-    const seen = await dryRunStep(context, step);
-    if (isRefusal(seen)) return stepRefusal(step, seen);
-    earlier.push(seen);
-    for (const { object } of objectChanges(seen.plan?.changes ?? [])) touched.set(fullName(object), seen.risks);
-    noteSuspensions(context, seen.step, seen.plan);
+    const result = await dryRunStep(context, step);
+    if (isRefusal(result)) return stepRefusal(step, result);
+    earlier.push(result);
+    for (const { object } of objectChanges(result.plan?.changes ?? [])) touched.set(fullName(object), result.risks);
+    noteSuspensions(context, result.step, result.plan);
   }
   const risks = earlier.flatMap(({ risks, route }) => routeRisks(risks, route));
   return { steps: earlier.map(({ step }) => step), risks };
@@ -112,7 +112,7 @@ function withSharedReads({ deps, portsFor }: Planner): Planner {
   return {
     deps,
     portsFor(person, action) {
-      // A verb's ports may hide what another's show.
+      // Each verb has its own cache, because one verb's ports may hide what another's show.
       const reads = readsOf(person).get(action.name) ?? new ReadsOnce();
       readsOf(person).set(action.name, reads);
       return reads.through(portsFor(person, action));
@@ -149,10 +149,10 @@ async function dryRunCommand(context: DryRunContext, declared: Step, command: Co
     builtInRunValues(commandContext.requestId ?? "run", commandContext.requestedAt),
   );
   // Nothing is approved yet, so the account may only resolve targets that the requester sees too.
-  const seen = await invokeStep(planner, filled, { ...commandContext, person: context.requester });
-  const found = isRefusal(seen)
-    ? seen
-    : await invokeStep(planner, withExactTargets(filled, seen.invoked), commandContext);
+  const asRequester = await invokeStep(planner, filled, { ...commandContext, person: context.requester });
+  const found = isRefusal(asRequester)
+    ? asRequester
+    : await invokeStep(planner, withExactTargets(filled, asRequester.invoked), commandContext);
   if (isRefusal(found)) return found;
   const { invoked } = found;
   const step: Step = { ...declared, work: { kind: "command", command: withExactTargets(command, invoked) } };
@@ -163,16 +163,21 @@ async function dryRunCommand(context: DryRunContext, declared: Step, command: Co
     : withUnknownSize(planned, context.touched);
   const reach = await affectedTargets(found, isRefusal(plan) ? [] : plan.changes);
   if (isRefusal(reach)) return reach;
-  const asked = { verb: invoked.action.name, args: withoutDocuments(invoked) };
+  const invocation = { verb: invoked.action.name, args: withoutDocuments(invoked) };
   if (!isRefusal(plan)) {
     const route = await findRoute(context, found, plan);
-    const seen = dryRunChangingStep(context, { ...step, reach, today: route.today }, plan, plan.decidedAs ?? asked);
-    return { ...seen, plan, route, found };
+    const result = dryRunChangingStep(
+      context,
+      { ...step, reach, today: route.today },
+      plan,
+      plan.decidedAs ?? invocation,
+    );
+    return { ...result, plan, route, found };
   }
-  const later = await asTheyAre(context, found, plan);
-  if (isRefusal(later)) return later;
-  const route = await findRouteWithoutPlan(context, found, { message: `nothing. ${plan.message}`, like: later });
-  return { ...dryRunChangingStep(context, { ...step, reach, today: route.today }, later, asked), route };
+  const standIn = await planUnchanged(context, found, plan);
+  if (isRefusal(standIn)) return standIn;
+  const route = await findRouteWithoutPlan(context, found, { message: `nothing. ${plan.message}`, like: standIn });
+  return { ...dryRunChangingStep(context, { ...step, reach, today: route.today }, standIn, invocation), route };
 }
 
 async function dryRunRead(
@@ -180,10 +185,10 @@ async function dryRunRead(
   step: Step,
   { invoked, ports }: StepInvoked,
 ): Promise<StepDryRun | Refusal> {
-  const looked = (await invoked.action.looksAt?.(ports, invoked.args)) ?? null;
-  if (isRefusal(looked)) return looked;
-  const asked = { person: commandContext.person, now: commandContext.requestedAt, dryRun: false };
-  const { verb, verbKind, args, places } = questionOfRead(ports.clusters, invoked, asked, looked);
+  const readTargets = (await invoked.action.looksAt?.(ports, invoked.args)) ?? null;
+  if (isRefusal(readTargets)) return readTargets;
+  const readContext = { person: commandContext.person, now: commandContext.requestedAt, dryRun: false };
+  const { verb, verbKind, args, places } = questionOfRead(ports.clusters, invoked, readContext, readTargets);
   return dryRunReadOnlyStep(step, "", { step: stepTitle(step), verb, verbKind, args, places, risks: [] });
 }
 
@@ -195,26 +200,26 @@ async function inNewNamespace(
   const { action, args } = invoked;
   if (action.name !== createStep.name) return null;
   const facts = await action.observe?.(ports, args, commandContext);
-  const made = isRefusal(facts) ? undefined : action.decide?.(facts, args, commandContext);
-  if (made === undefined || isRefusal(made)) return null;
-  const changes = objectChanges(made.changes).map((change) => ({ ...change, after: mapAt(change.call.body) }));
+  const draft = isRefusal(facts) ? undefined : action.decide?.(facts, args, commandContext);
+  if (draft === undefined || isRefusal(draft)) return null;
+  const changes = objectChanges(draft.changes).map((change) => ({ ...change, after: mapAt(change.call.body) }));
   const isNew = changes.every(({ object }) => touched.has(`${object.cluster}:namespace/${object.namespace}`));
-  return isNew ? { ...made, changes, risks: riskFactsOf(changes), sensitive: false } : null;
+  return isNew ? { ...draft, changes, risks: riskFactsOf(changes), sensitive: false } : null;
 }
 
 /** Refusals that an earlier step can fix. */
 const fixableCodes: ReadonlySet<RefusalCode> = new Set(["no-history", "no-such-revision", "paused"]);
 
-/** `resume` after `pause` has no plan today: the policy is asked about its targets as they are. */
-async function asTheyAre(
+/** `resume` after `pause` has no plan today, so the policy is asked about its targets in their current state. */
+async function planUnchanged(
   { touched }: DryRunContext,
   { invoked, ports }: StepInvoked,
-  why: Refusal,
+  refusal: Refusal,
 ): Promise<ChangingStep | Refusal> {
   const [object] = targetObjects(invoked);
-  if (object === undefined) return why;
+  if (object === undefined) return refusal;
   const risks = touched.get(fullName(object));
-  if (why.code !== "already-so" && (risks === undefined || !fixableCodes.has(why.code))) return why;
+  if (refusal.code !== "already-so" && (risks === undefined || !fixableCodes.has(refusal.code))) return refusal;
   const live = await readLive(ports.clusters, object);
   if (isRefusal(live)) return live;
   const call: Call = {
@@ -295,7 +300,7 @@ function dryRunChangingStep(
   });
   const risks = [...plan.risks, ...permitted];
   const where = placeContext(planner.deps);
-  const about = aboutPlan({ changes: plan.changes, risks }, where);
+  const planFacts = aboutPlan({ changes: plan.changes, risks }, where);
   const action = findVerb(planner.deps, verb) ?? { name: verb, kind: "change", params: {}, intent: "other" };
   const implied = impliedByPlan(plan, { verb, args, intent: action.intent }, where.environmentOf);
   const asks: StepQuestion = {
@@ -304,17 +309,17 @@ function dryRunChangingStep(
     verbKind: "change",
     ...(plan.typedAs && { typed: plan.typedAs.verb }),
     args,
-    ...about,
+    ...planFacts,
     ...(implied.length === 0 ? {} : { implied }),
   };
-  const others = alsoAsked({ action, invocation: { verb, args } }, plan, about);
+  const others = alsoAsked({ action, invocation: { verb, args } }, plan, planFacts);
   const typed = plan.typedAs?.verb ?? verb;
   const alsoAsks = [
-    ...[others, plan.typedAs ?? []].flat().map((one) => ({ ...one, typed })),
+    ...[others, plan.typedAs ?? []].flat().map((question) => ({ ...question, typed })),
     ...asTypedUpgrade(plan, [asks, ...others]),
-  ].map((one) => ({ ...one, step: asks.step }));
+  ].map((question) => ({ ...question, step: asks.step }));
   return {
-    step: { ...step, risks: about.risks.toSorted(), asks, ...(alsoAsks.length === 0 ? {} : { alsoAsks }) },
+    step: { ...step, risks: planFacts.risks.toSorted(), asks, ...(alsoAsks.length === 0 ? {} : { alsoAsks }) },
     risks,
     plan: null,
   };

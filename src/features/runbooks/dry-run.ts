@@ -30,12 +30,14 @@ export async function dryRunRunbook(
 ): Promise<RunbookDryRun | Refusal> {
   const { name, version, digest, account, objectives } = runbook;
   const steps = buildSteps({ runbook, values, verbs: planner.deps.verbs });
-  const seen = isRefusal(steps) ? steps : await dryRunSteps(planner, { steps, account, runbook: name }, commandContext);
-  if (isRefusal(seen)) return seen;
+  const result = isRefusal(steps)
+    ? steps
+    : await dryRunSteps(planner, { steps, account, runbook: name }, commandContext);
+  if (isRefusal(result)) return result;
   const named = { title: fillPlaceholders(runbook.title, values), runbook: { name, version, digest } };
   return {
-    change: { kind: "procedure", ...named, values, account, objectives, steps: seen.steps, repeat: null },
-    risks: seen.risks,
+    change: { kind: "procedure", ...named, values, account, objectives, steps: result.steps, repeat: null },
+    risks: result.risks,
   };
 }
 
@@ -48,10 +50,10 @@ export async function dryRunSchedule(
   // For workloads other than a query engine's, `resize` means `scale`, and older policies may know only that verb.
   const workers = listEngines(deps.systems).map(({ engine }) => engine.workers.name);
   const command = spelledOut(deps, repeat.command) ?? repeat.command;
-  const text = command.replace(/^(resize|scale) (\S+) to (?:(\d+)|zero)\b/i, (_, verb, it, to = 0) =>
-    verb.toLowerCase() === "resize" && workers.includes(it.split(/[:/]/).at(-1))
-      ? `resize ${it} to ${to}`
-      : `scale ${it} ${to}`,
+  const text = command.replace(/^(resize|scale) (\S+) to (?:(\d+)|zero)\b/i, (_, verb, target, to = 0) =>
+    verb.toLowerCase() === "resize" && workers.includes(target.split(/[:/]/).at(-1))
+      ? `resize ${target} to ${to}`
+      : `scale ${target} ${to}`,
   );
   const parsed = parse(text, deps.verbs);
   if (isRefusal(parsed) || parsed.action.name !== runRunbookVerb || parsed.dryRun)
@@ -63,8 +65,8 @@ export async function dryRunSchedule(
       "Leave out “until”, and schedule a second runbook for the way back.",
     );
   const chosen = checkNoScopeFlags(parsed) ?? chosenRunbook(deps.inForce().runbooks, parsed.typed);
-  const seen = isRefusal(chosen) ? chosen : await dryRunRunbook(planner, chosen, commandContext);
-  return isRefusal(seen) ? seen : { ...seen, change: { ...seen.change, repeat } };
+  const result = isRefusal(chosen) ? chosen : await dryRunRunbook(planner, chosen, commandContext);
+  return isRefusal(result) ? result : { ...result, change: { ...result.change, repeat } };
 }
 
 /** These commands have no runbook name, so no rule that relaxes reviewed runbooks applies to them. */
@@ -82,7 +84,7 @@ export async function dryRunCommands(
     );
   const steps: Step[] = [];
   for (const { command, cluster, ...step } of typed) {
-    const own = await asThePerson(planner, `${command} --cluster ${cluster}`, commandContext);
+    const own = await tryAsRequester(planner, `${command} --cluster ${cluster}`, commandContext);
     if (isRefusal(own)) return own;
     steps.push({
       ...step,
@@ -92,10 +94,10 @@ export async function dryRunCommands(
       says: command,
     });
   }
-  const seen = await dryRunSteps(planner, { steps, account }, commandContext);
-  if (isRefusal(seen)) return seen;
+  const result = await dryRunSteps(planner, { steps, account }, commandContext);
+  if (isRefusal(result)) return result;
   const plain = { runbook: null, values: {}, objectives: {}, repeat: null };
-  return { change: { kind: "procedure", title, account, steps: seen.steps, ...plain }, risks: seen.risks };
+  return { change: { kind: "procedure", title, account, steps: result.steps, ...plain }, risks: result.risks };
 }
 
 /** The same timeout with which the verbs themselves follow a Job. */
@@ -113,27 +115,33 @@ async function dryRunScheduledCommand(
       "Schedules have no account to run as.",
       "The bot's admin must name one under schedules.account.",
     );
-  const own = await asThePerson(planner, repeat.command, commandContext);
+  const own = await tryAsRequester(planner, repeat.command, commandContext);
   if (isRefusal(own)) return own;
   const { command, text } = own;
-  const usual = { role: "step", timeoutMs, onFailure: "stop", risks: [] } as const;
+  const defaults = { role: "step", timeoutMs, onFailure: "stop", risks: [] } as const;
   const back: readonly Step[] = [
-    { ...usual, name: "wait", work: { kind: "until-back" }, says: "wait until it is time to go back" },
-    { ...usual, role: "finally", name: "back", work: { kind: "undo-of", position: 0 }, says: "put back what it found" },
+    { ...defaults, name: "wait", work: { kind: "until-back" }, says: "wait until it is time to go back" },
+    {
+      ...defaults,
+      role: "finally",
+      name: "back",
+      work: { kind: "undo-of", position: 0 },
+      says: "put back what it found",
+    },
   ];
-  const first: Step = { ...usual, name: command.verb, work: { kind: "command", command }, says: text };
+  const first: Step = { ...defaults, name: command.verb, work: { kind: "command", command }, says: text };
   const steps = [first, ...(repeat.timing.backAtMinute === null ? [] : back)];
-  const seen = await dryRunSteps(planner, { steps, account }, commandContext);
-  if (isRefusal(seen)) return seen;
+  const result = await dryRunSteps(planner, { steps, account }, commandContext);
+  if (isRefusal(result)) return result;
   const plain = { kind: "procedure", runbook: null, values: {}, objectives: {} } as const;
   return {
-    change: { ...plain, title: text, account, steps: seen.steps, repeat: { ...repeat, command: text } },
-    risks: seen.risks,
+    change: { ...plain, title: text, account, steps: result.steps, repeat: { ...repeat, command: text } },
+    risks: result.risks,
   };
 }
 
 /** Tries the command as the person, so that nobody schedules what the cluster refuses them. */
-async function asThePerson(
+async function tryAsRequester(
   planner: Planner,
   text: string,
   commandContext: CommandContext,
@@ -154,13 +162,13 @@ async function asThePerson(
   };
   const found = await invokeStep(planner, typedCommand, commandContext);
   if (isRefusal(found)) return found;
-  const tried = await (action.kind === "read"
+  const trial = await (action.kind === "read"
     ? action.observe?.(found.ports, found.invoked.args, commandContext)
     : planStep(deps, found, { commandContext: contextAhead(commandContext), digestKey: "rehearsal" }));
-  if (isRefusal(tried)) return tried;
+  if (isRefusal(trial)) return trial;
   const command = withExactTargets(typedCommand, found.invoked);
-  const named = Object.entries(found.invoked.targets).flatMap(([key, one]) =>
-    one.kind === "object" ? [[key, fullName(one.object)]] : [],
+  const named = Object.entries(found.invoked.targets).flatMap(([key, target]) =>
+    target.kind === "object" ? [[key, fullName(target.object)]] : [],
   );
   return { command, text: commandText(action, { ...command.typed, ...Object.fromEntries(named) }) };
 }

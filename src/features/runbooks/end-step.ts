@@ -13,8 +13,8 @@ import { postInThread, recordOfRun, storeRun } from "./store-run.ts";
 
 type Next = Extract<StepMove, { kind: "requested" | "again" }>;
 
-export async function endStep(at: StepContext, ended: Extract<StepMove, { kind: "end" }>): Promise<Next> {
-  const { handling, procedure, run } = at;
+export async function endStep(context: StepContext, ended: Extract<StepMove, { kind: "end" }>): Promise<Next> {
+  const { handling, procedure, run } = context;
   const { deps } = handling;
   const { position, name, role } = run.turn;
   const result = { ...ended.result, position, name, role, says: redact(ended.result.says) };
@@ -30,7 +30,7 @@ export async function endStep(at: StepContext, ended: Extract<StepMove, { kind: 
   try {
     // A failure or an answer is reported at once, however long the next step takes to plan.
     if (result.outcome === "done" && ended.answer === undefined)
-      requested = await requestNext({ ...at, run: next, now, storeResult });
+      requested = await requestNext({ ...context, run: next, now, storeResult });
   } finally {
     // Store it even if planning threw, because the next step's timeout starts with this result.
     if (requested === null)
@@ -45,13 +45,13 @@ export async function endStep(at: StepContext, ended: Extract<StepMove, { kind: 
   return requested ?? { kind: "again" };
 }
 
-/** null where nothing was requested. The step then gets its turn after the result is stored. */
+/** Returns null if nothing was requested. The step then gets its turn after the result is stored. */
 async function requestNext(before: StepContext): Promise<Next | null> {
   const { handling, procedure, run } = before;
   const step = isActive(run) ? procedure.steps[run.turn.position] : undefined;
   if (step?.role !== "step" || step.gate !== undefined || step.work.kind !== "command") return null;
   if (handling.deps.verbs.get(step.work.command.verb)?.kind === "read") return null;
-  const at = { ...before, step };
-  const moved = await runChangeStep(at, fillPlaceholders(step.work.command, runValues(at)));
+  const context = { ...before, step };
+  const moved = await runChangeStep(context, fillPlaceholders(step.work.command, runValues(context)));
   return moved.kind === "requested" ? moved : null;
 }

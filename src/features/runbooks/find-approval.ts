@@ -15,15 +15,15 @@ export interface Approval {
 }
 
 const maxCached = 32;
-const knownOf = memoizeWeak((_: Store) => new BoundedMap<RequestId, Approval>(maxCached, "clear"));
+const cacheOf = memoizeWeak((_: Store) => new BoundedMap<RequestId, Approval>(maxCached, "clear"));
 
 export async function findApproval(store: Store, id: RequestId): Promise<Approval> {
-  const known = knownOf(store);
-  const before = known.get(id);
-  if (before !== undefined) return before;
+  const cache = cacheOf(store);
+  const cached = cache.get(id);
+  if (cached !== undefined) return cached;
   const approved = await store.requests.get(id);
   const procedure = approved === null ? undefined : findRunbookChange(approved.plan);
   if (approved === null || procedure === undefined) throw new Error(`${id} approved no procedure`);
-  known.set(id, { approved, procedure });
+  cache.set(id, { approved, procedure });
   return { approved, procedure };
 }

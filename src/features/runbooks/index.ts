@@ -15,8 +15,8 @@ import { startRunbook, watchRunbook } from "./start.ts";
 import { wakeJob } from "./store-run.ts";
 import { scheduleThings } from "./store-schedule.ts";
 
-const jobRunId = ({ id }: { readonly id: string }): string => id;
-const jobRequestId = ({ request }: { readonly request: string }): string => request;
+const ownId = ({ id }: { readonly id: string }): string => id;
+const requestIdOf = ({ request }: { readonly request: string }): string => request;
 
 export const runbooksFeature: Feature = {
   name: "runbooks",
@@ -30,15 +30,15 @@ export const runbooksFeature: Feature = {
       return {
         ...runbookService,
         runs: {
-          get: async (id) => one(await runs.get(id), jobRequestId),
-          list: async (filter) => some(await runs.list(filter), jobRequestId),
+          get: async (id) => one(await runs.get(id), requestIdOf),
+          list: async (filter) => some(await runs.list(filter), requestIdOf),
         },
         results: async (id, person) =>
-          (await one(await runs.get(id), jobRequestId)) === null ? [] : runbookService.results(id, person),
+          (await one(await runs.get(id), requestIdOf)) === null ? [] : runbookService.results(id, person),
         schedules: {
           ...schedules,
-          get: async (id) => one(await schedules.get(id), jobRunId),
-          active: async (limit) => some(await schedules.active(limit), jobRunId),
+          get: async (id) => one(await schedules.get(id), ownId),
+          active: async (limit) => some(await schedules.active(limit), ownId),
         },
       };
     },

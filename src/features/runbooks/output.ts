@@ -23,16 +23,16 @@ import { personOfStep } from "./step-context.ts";
 
 const logLimits = { tailLines: 100, limitBytes: 16_000 };
 
-/** null where the step ran no Job, or the policy does not let the requester read logs there. */
-export async function readOutput(at: StepContext, plan: Plan): Promise<Output | null> {
-  const { deps } = at.handling;
+/** Returns null if the step ran no Job, or the policy does not let the requester read logs there. */
+export async function readOutput(context: StepContext, plan: Plan): Promise<Output | null> {
+  const { deps } = context.handling;
   const job = objectChanges(plan.changes).find(
-    (one) => one.operation === "create" && isJobKind(one.object.kind),
+    (change) => change.operation === "create" && isJobKind(change.object.kind),
   )?.object;
   if (job === undefined) return null;
   const place = { cluster: job.cluster, namespace: job.namespace ?? "" };
-  const person = await personOfStep(at);
-  if (isRefusal(person) || !policyLets(deps, person, place)) return null;
+  const person = await personOfStep(context);
+  if (isRefusal(person) || !policyAllowsLogs(deps, person, place)) return null;
   const cluster = requireCluster(deps.clusters.as({ kind: "person", person, role: null }), job.cluster);
   const text = isRefusal(cluster) ? cluster : await newestLog(cluster, place.namespace, job.name);
   return { ...place, text: isRefusal(text) ? `(The log was not kept: ${text.message})` : redact(withoutColours(text)) };
@@ -58,30 +58,30 @@ async function newestLog(cluster: Cluster, namespace: string, job: string): Prom
   return isRefusal(log) ? log : `${log.more ? "(Only the end of the log was kept.)\n" : ""}${log.text}`;
 }
 
-function policyLets(deps: Deps, person: Person, { cluster, namespace }: Omit<Output, "text">): boolean {
+function policyAllowsLogs(deps: Deps, person: Person, { cluster, namespace }: Omit<Output, "text">): boolean {
   const places = resolvePlaces(deps.clusters, { kind: "namespace", cluster, namespace });
-  const about = { args: {}, places, risks: [], dryRun: false, now: deps.clock.now() };
+  const question = { args: {}, places, risks: [], dryRun: false, now: deps.clock.now() };
   return (
-    decidePolicy(deps.policy(), { verb: "logs", verbKind: "read", who: toPolicyRequester(person), ...about }).kind ===
-    "allow"
+    decidePolicy(deps.policy(), { verb: "logs", verbKind: "read", who: toPolicyRequester(person), ...question })
+      .kind === "allow"
   );
 }
 
 async function maySee(deps: Deps, person: Person, output: Output): Promise<boolean> {
-  if (!policyLets(deps, person, output)) return false;
+  if (!policyAllowsLogs(deps, person, output)) return false;
   const access = { verb: "get", group: "", resource: "pods", subresource: "log", namespace: output.namespace };
   const answer = await deps.clusters.get(output.cluster)?.canI({ kind: "person", person, role: null }, access);
   return answer !== undefined && !isRefusal(answer) && answer.allowed;
 }
 
 export async function resultsFor(deps: Deps, run: string, person: Person): Promise<readonly StepResult[]> {
-  const asked = new Map<string, Promise<boolean>>();
+  const allowedByPlace = new Map<string, Promise<boolean>>();
   return mapConcurrently(await deps.store.runs.results(run), 4, async (result) => {
     const { output } = result;
     if (output === undefined) return result;
     const place = `${output.cluster}:${output.namespace}`;
-    if (!asked.has(place)) asked.set(place, maySee(deps, person, output));
-    return (await asked.get(place))
+    if (!allowedByPlace.has(place)) allowedByPlace.set(place, maySee(deps, person, output));
+    return (await allowedByPlace.get(place))
       ? result
       : { ...result, output: { ...output, text: `(You can't read logs in ${place}.)` } };
   });

@@ -29,13 +29,16 @@ const pollIntervalMs = 10_000;
 /** After a longer gap between readings, the metric's hold time starts again. */
 const maxGapMs = 60_000;
 
-export async function runMetricStep(at: StepContext, metric: Extract<Pause, { kind: "metric" }>): Promise<StepMove> {
-  const { handling, run, step, now } = at;
-  const person = await personOfStep(at);
+export async function runMetricStep(
+  context: StepContext,
+  metric: Extract<Pause, { kind: "metric" }>,
+): Promise<StepMove> {
+  const { handling, run, step, now } = context;
+  const person = await personOfStep(context);
   const read = isRefusal(person)
     ? person
-    : await readMetric(handling.deps, fillPlaceholders(metric, runValues(at)), person);
-  if (isRefusal(read)) return afterRefusal(at, read);
+    : await readMetric(handling.deps, fillPlaceholders(metric, runValues(context)), person);
+  if (isRefusal(read)) return afterRefusal(context, read);
   const { holds } = run.turn;
   const since = holds !== undefined && now - holds.seenAt <= maxGapMs ? holds.since : now;
   if (read.holds && now - since >= metric.forMs) return stepDone(read.message);
@@ -49,26 +52,26 @@ export async function runMetricStep(at: StepContext, metric: Extract<Pause, { ki
   };
 }
 
-/** null: the gate is open, and the step's own work begins. */
-export async function checkStepGate(at: StepContext, dataset: string): Promise<StepMove | null> {
-  const person = await personOfStep(at);
-  const closed = isRefusal(person) ? person : await checkGateOpen(at.handling.deps, person, dataset);
-  if (closed !== null) return afterRefusal(at, closed);
-  return at.step.work.kind === "wait" ? stepDone(`The gate of ${dataset} is open.`) : null;
+/** Returns null if the gate is open and the step's own work can begin. */
+export async function checkStepGate(context: StepContext, dataset: string): Promise<StepMove | null> {
+  const person = await personOfStep(context);
+  const closed = isRefusal(person) ? person : await checkGateOpen(context.handling.deps, person, dataset);
+  if (closed !== null) return afterRefusal(context, closed);
+  return context.step.work.kind === "wait" ? stepDone(`The gate of ${dataset} is open.`) : null;
 }
 
-export async function runReadStep(at: StepContext, command: Command): Promise<StepMove> {
-  const { handling, run, now } = at;
-  const person = await personOfStep(at);
-  if (isRefusal(person)) return afterRefusal(at, person);
-  const stepOf = at.procedure.repeat === null ? "runbook" : "schedule";
-  const channelId = (await findPrivateIncident(handling.deps.store, at.approved))?.room.channelId ?? run.channelId;
+export async function runReadStep(context: StepContext, command: Command): Promise<StepMove> {
+  const { handling, run, now } = context;
+  const person = await personOfStep(context);
+  if (isRefusal(person)) return afterRefusal(context, person);
+  const stepOf = context.procedure.repeat === null ? "runbook" : "schedule";
+  const channelId = (await findPrivateIncident(handling.deps.store, context.approved))?.room.channelId ?? run.channelId;
   const commandContext = { person, requestedAt: now, channelId, stepOf, isShared: true } as const;
-  // A channel may have been shared with another company since.
+  // The channel may have been shared with another company since the approval.
   const channel = await handling.deps.people.channel(channelId);
   const found = isRefusal(channel) ? channel : await invokeStep(handling, command, commandContext);
   const answer = isRefusal(found) ? found : await readAs(handling, { ...found, person, commandContext });
-  if (isRefusal(answer)) return afterRefusal(at, answer);
+  if (isRefusal(answer)) return afterRefusal(context, answer);
   // Anyone who may list runs sees the results, but only this channel sees the answer.
   return { kind: "end", result: { outcome: "done", says: "Its answer is in the thread." }, answer };
 }

@@ -38,8 +38,8 @@ export async function invokeStep(
   const action = findVerb(deps, verb);
   if (action === undefined)
     return refuse("no-such-verb", `The command “${verb}” no longer exists.`, "List of commands: `/ops help`");
-  const said = { now: commandContext.requestedAt, zone: commandContext.person.zone, cluster, namespace };
-  const typed = action.settle?.(command.typed, said) ?? command.typed;
+  const settleContext = { now: commandContext.requestedAt, zone: commandContext.person.zone, cluster, namespace };
+  const typed = action.settle?.(command.typed, settleContext) ?? command.typed;
   if (isRefusal(typed)) return typed;
   const ports = portsFor(commandContext.person, action);
   // A channel's namespace is only a hint. A step's namespace is binding, unless the target names its own.
@@ -97,7 +97,7 @@ export async function affectedTargets(
   const reach = effectChanges(changes).map(
     ({ system, identity = "" }) => `${system} (${shortDigest(digestOfText(identity))})`,
   );
-  // It names the commit of a workflow, so a branch that has moved needs new approvals.
+  // `foundBy` names a workflow's commit, so a branch that has moved needs new approvals.
   reach.push(...effectChanges(changes).flatMap(({ foundBy }) => foundBy ?? []));
   const release = releaseIn(changes);
   if (release !== undefined) {

@@ -51,40 +51,40 @@ interface PlannedStep extends StepInvoked {
   readonly incident: string | undefined;
 }
 
-/** The object that was to be removed is already gone. */
-const gone: ReadonlySet<string> = new Set([
+/** These refusals mean that the object to remove is already gone. */
+const alreadyGone: ReadonlySet<string> = new Set([
   "delete: no-such-target",
   "unsilence: no-such-target",
   "unfreeze: no-such-freeze",
 ]);
 
 /** `undone` lists what was changed by the step that this one undoes. */
-export async function runChangeStep(at: StepContext, command: Command, undone?: StepChanges): Promise<StepMove> {
-  const { handling, run, step, now } = at;
+export async function runChangeStep(context: StepContext, command: Command, undone?: StepChanges): Promise<StepMove> {
+  const { handling, run, step, now } = context;
   const { deps } = handling;
   if (step.role === "step" && now >= Math.min(run.turn.since + step.timeoutMs, run.backAt ?? Infinity))
     return stepFailed(`It could not start in time. ${run.turn.says === step.says ? "" : run.turn.says}`.trim());
-  const halted = await haltFor(deps.store, currentRequester(at));
-  const planned = halted === null ? await planNow(at, command) : haltedRefusal(haltSetting(halted));
+  const halted = await haltFor(deps.store, currentRequester(context));
+  const planned = halted === null ? await planNow(context, command) : haltedRefusal(haltSetting(halted));
   if (isRefusal(planned)) {
-    const isGone = undone !== undefined && gone.has(`${command.verb}: ${planned.code}`);
-    return planned.code === "already-so" || isGone ? stepDone(planned.message) : afterRefusal(at, planned);
+    const isGone = undone !== undefined && alreadyGone.has(`${command.verb}: ${planned.code}`);
+    return planned.code === "already-so" || isGone ? stepDone(planned.message) : afterRefusal(context, planned);
   }
   const decision = await decideNow(deps, planned.question);
-  if (isRefusal(decision)) return afterRefusal(at, decision);
-  if (decision.kind === "deny") return afterRefusal(at, refuseDenied(decision, { verb: planned.question.verb }));
-  const beyond = await beyondApproval(at, planned, undone);
-  if (isRefusal(beyond)) return afterRefusal(at, beyond);
-  const met = at.approved.requirement;
-  const asked = decision.kind === "approvals" ? decision.requirement : null;
+  if (isRefusal(decision)) return afterRefusal(context, decision);
+  if (decision.kind === "deny") return afterRefusal(context, refuseDenied(decision, { verb: planned.question.verb }));
+  const beyond = await beyondApproval(context, planned, undone);
+  if (isRefusal(beyond)) return afterRefusal(context, beyond);
+  const met = context.approved.requirement;
+  const needed = decision.kind === "approvals" ? decision.requirement : null;
   const why =
     beyond ??
-    checkNotTakenOver(at, met ?? asked) ??
+    checkNotTakenOver(context, met ?? needed) ??
     (isEnough(met, decision) ? null : "The policy now asks for more approvals.");
-  if (why === null) return open(at, planned, { ...decision, kind: "allow" }, null);
-  const requirement = met !== null && asked !== null ? requireEach(met, asked) : (met ?? asked);
+  if (why === null) return openStepRequest(context, planned, { ...decision, kind: "allow" }, null);
+  const requirement = met !== null && needed !== null ? requireEach(met, needed) : (met ?? needed);
   if (requirement === null) return stepFailed(`${why} Request the run again to accept that.`);
-  return open(at, planned, { ...decision, kind: "approvals", requirement }, why);
+  return openStepRequest(context, planned, { ...decision, kind: "approvals", requirement }, why);
 }
 
 /** Whoever takes over may be the one who approved the run, so those votes don't cover their steps. */
@@ -93,23 +93,23 @@ function checkNotTakenOver({ run }: StepContext, requirement: Requirement | null
   return by === null || requirement === null ? null : `${by.name} took it over from ${run.requester.name}.`;
 }
 
-export async function runUndoStep(at: StepContext, position: number): Promise<StepMove> {
-  const [result] = await at.handling.deps.store.runs.results(at.run.id, position);
-  if (result?.changed === undefined || !at.run.standing.includes(position))
+export async function runUndoStep(context: StepContext, position: number): Promise<StepMove> {
+  const [result] = await context.handling.deps.store.runs.results(context.run.id, position);
+  if (result?.changed === undefined || !context.run.standing.includes(position))
     return stepDone("There is nothing to take back.");
   const { undo } = result.changed;
   if (undo === null) return stepFailed(`The bot knows no way to take “${result.name}” back.`);
-  return runChangeStep(at, { verb: undo.verb, typed: undo.args, cluster: null, namespace: null }, result.changed);
+  return runChangeStep(context, { verb: undo.verb, typed: undo.args, cluster: null, namespace: null }, result.changed);
 }
 
 export async function runApprovalStep(
-  at: StepContext,
+  context: StepContext,
   { count, from }: Extract<Pause, { kind: "approval" }>,
 ): Promise<StepMove> {
-  const { handling, run, step, approved } = at;
+  const { handling, run, step, approved } = context;
   const typed = { title: `Go on with “${run.title}” at step “${stepTitle(step)}”` };
-  const planned = await planNow(at, { verb: approvalStep.name, typed, cluster: null, namespace: null });
-  if (isRefusal(planned)) return afterRefusal(at, planned);
+  const planned = await planNow(context, { verb: approvalStep.name, typed, cluster: null, namespace: null });
+  if (isRefusal(planned)) return afterRefusal(context, planned);
   const { defaults, digest: policy } = handling.deps.policy();
   const requirement: Requirement = {
     ...defaults,
@@ -117,19 +117,19 @@ export async function runApprovalStep(
     tell: [],
     reasonToAsk: { kind: "optional" },
     reasonToApprove: { kind: "optional" },
-    // Votes are cast as they were for the run itself.
+    // The voting rules are the same as for the run itself.
     ...(approved.requirement ?? (handling.deps.config.identity === null ? {} : { assurance: "linked" })),
     need: { kind: "votes", count, groups: from },
     expiresInMs: step.timeoutMs,
   };
   const decision = { kind: "approvals", requirement, rules: [], because: [], policy } as const;
-  return open(at, planned, decision, "The runbook asks for an approval here.");
+  return openStepRequest(context, planned, decision, "The runbook asks for an approval here.");
 }
 
-async function planNow(at: StepContext, command: Command): Promise<PlannedStep | Refusal> {
-  const { handling, approved, procedure, run, now } = at;
+async function planNow(context: StepContext, command: Command): Promise<PlannedStep | Refusal> {
+  const { handling, approved, procedure, run, now } = context;
   const { deps } = handling;
-  const person = await personOfStep(at);
+  const person = await personOfStep(context);
   if (isRefusal(person)) return person;
   const { reason } = approved;
   const commandContext = {
@@ -146,11 +146,11 @@ async function planNow(at: StepContext, command: Command): Promise<PlannedStep |
   const reading = { ...found, ports: reads.through(found.ports) };
   const plan = await planStep(deps, reading, { commandContext, digestKey, runbook: procedure.runbook?.name });
   if (isRefusal(plan)) return plan;
-  const asked = { person, now, dryRun: false, reason, runbook: procedure.runbook?.name };
+  const questionInput = { person, now, dryRun: false, reason, runbook: procedure.runbook?.name };
   // A schedule outlasts the incident in whose channel it was made.
   const incident = procedure.repeat === null ? approved.incident : undefined;
   const origin = { ...requestedIn(approved), incident, verb: command.verb };
-  const question = await withIncidents(deps, await buildQuestion(deps, found.invoked, plan, asked), origin);
+  const question = await withIncidents(deps, await buildQuestion(deps, found.invoked, plan, questionInput), origin);
   return isRefusal(question) ? question : { ...found, plan, commandContext, digestKey, reads, question, incident };
 }
 
@@ -174,7 +174,7 @@ async function beyondApproval(
           )
           .map(({ object }) => fullName(object));
   if (isRefusal(reach)) return reach;
-  const other = reach.find((one) => !step.reach.includes(one));
+  const other = reach.find((target) => !step.reach.includes(target));
   if (other !== undefined) return `It would change ${other}, which is not the one that was approved.`;
   const isBackAfterHours = run.backAt !== null && !risks.some(({ kind }) => kind === "autoscaler-owns");
   const targets = targetObjects(planned.invoked).map(fullName);
@@ -195,13 +195,13 @@ async function beyondApproval(
 }
 
 /** The request and the run's reference to it are stored in one transaction, so no step is requested twice. */
-async function open(
-  at: StepContext,
+async function openStepRequest(
+  context: StepContext,
   planned: PlannedStep,
   decision: NewRequest["decision"],
   why: string | null,
 ): Promise<StepMove> {
-  const { handling, approved, procedure, run, step, now } = at;
+  const { handling, approved, procedure, run, step, now } = context;
   const { deps } = handling;
   const under: ParentRun = {
     request: approved.id,
@@ -219,7 +219,7 @@ async function open(
     return { ...run, turn: { ...turn, givenUpAt: undefined, needsTakeover: undefined } };
   };
   if (decision.kind === "allow") await noteJustPlanned(deps, planned.commandContext.requestId, { ...planned, at: now });
-  const asked = await createRequest(deps, {
+  const created = await createRequest(deps, {
     ...planned,
     decision,
     reason: approved.reason,
@@ -231,12 +231,12 @@ async function open(
       under,
       async claim(tx, request) {
         const isStored = await storeRun(deps, tx, waitingFor(request));
-        if (isStored) await at.storeResult?.(tx);
+        if (isStored) await context.storeResult?.(tx);
         return isStored;
       },
     },
   });
-  if (isRefusal(asked)) return afterRefusal(at, asked);
-  if ("kind" in asked) return { kind: "again" };
-  return { kind: "requested", request: asked, run: { ...waitingFor(asked), revision: run.revision + 1 } };
+  if (isRefusal(created)) return afterRefusal(context, created);
+  if ("kind" in created) return { kind: "again" };
+  return { kind: "requested", request: created, run: { ...waitingFor(created), revision: run.revision + 1 } };
 }

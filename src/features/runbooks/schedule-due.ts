@@ -26,7 +26,7 @@ import { personOfStep } from "./step-context.ts";
 import { beginRun } from "./store-run.ts";
 import { endSchedule, nextOrEnd, reportSchedule } from "./store-schedule.ts";
 
-/** A restart or a busy minute is no outage. */
+/** A run may start this late, so that a restart or a busy minute does not count as an outage. */
 const lateMs = 5 * minuteMs;
 const retryMs = 5_000;
 
@@ -43,11 +43,11 @@ export async function scheduleDue(
   if (deps.checkChangesAllowed() !== null) return { againAt: now + retryMs };
   const approval = await findApproval(deps.store, id);
   const due = latestTime(timing, nextAt, now);
-  const why =
+  const skipReason =
     now >= endsAt
       ? null
       : (skipReasonOfTime(deps, schedule, { due, now }) ?? (await skipReasonOfState(commandDeps, schedule, approval)));
-  if (isRefusal(why) && now - due <= lateMs - retryMs) return { againAt: now + retryMs };
+  if (isRefusal(skipReason) && now - due <= lateMs - retryMs) return { againAt: now + retryMs };
   const againAt = nextOrEnd(schedule, now);
   await deps.store.transact(async (tx) => {
     if ((await tx.schedules.get(id))?.nextAt !== nextAt) return;
@@ -63,9 +63,9 @@ export async function scheduleDue(
     };
     if (due > nextAt)
       await skip(nextAt, `The bot missed every time from then to before ${momentText(due, timing.zone)}.`);
-    const count = schedule.count + (why === null ? 1 : 0);
+    const count = schedule.count + (skipReason === null ? 1 : 0);
     await tx.schedules.put({ ...schedule, count, nextAt: againAt });
-    if (why !== null) return skip(due, isRefusal(why) ? why.message : why);
+    if (skipReason !== null) return skip(due, isRefusal(skipReason) ? skipReason.message : skipReason);
     await beginRun(deps, tx, { ...approval, id: `${id}-${count}`, backAt: undoTime(timing, due) });
   });
   deps.nudge();
@@ -94,8 +94,8 @@ function skipReasonOfTime(
 }
 
 /**
- * Returns why the run is skipped, such as a step that is known to be denied. A refusal means that it can't be known
- * now.
+ * Returns why the run is skipped, such as a step that is known to be denied. A refusal means that the bot can't tell
+ * right now.
  */
 async function skipReasonOfState(
   commandDeps: CommandDeps,
@@ -109,7 +109,7 @@ async function skipReasonOfState(
     return `The runbook ${runbook.name} is no longer the one that was approved. To ask again: /ops reschedule ${id}`;
   const before = await deps.store.runs.get(`${id}-${count}`);
   if (before !== null && isActive(before)) return `Its run ${before.id} has not ended.`;
-  // Without its first times, because these questions are about now.
+  // Leave out the schedule's first run times, because these questions are about the present.
   const steps = stepQuestions({ ...procedure, repeat: procedure.repeat && { ...procedure.repeat, times: [] } });
   if (steps.some(({ verbKind }) => verbKind === "change") && (await haltNow(deps)) !== null)
     return haltedRefusal("halted").message;

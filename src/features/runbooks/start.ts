@@ -16,14 +16,14 @@ import { transition } from "../../dispatch/request/transition.ts";
 import { beginRun } from "./store-run.ts";
 import { beginSchedule } from "./store-schedule.ts";
 
-type StepContext = { readonly kind: "stepped"; readonly request: Request } | CutShort;
+type StartResult = { readonly kind: "stepped"; readonly request: Request } | CutShort;
 
 export async function startRunbook(
   { deps }: ExecutionDeps,
   approved: Request,
-  one: ChangeStep<RunbookChange>,
-): Promise<StepContext> {
-  const { index, change: procedure, holder } = one;
+  changeStep: ChangeStep<RunbookChange>,
+): Promise<StartResult> {
+  const { index, change: procedure, holder } = changeStep;
   const { title, repeat } = procedure;
   const object = changeView(procedure).name;
   const step: StepRecord = { index, object, state: "written", says: "started", resourceVersion: null, auditId: null };
@@ -32,10 +32,10 @@ export async function startRunbook(
     await beginRun(deps, tx, { id: approved.id, backAt: null, approved, procedure });
     return null;
   };
-  const begun = await transition(deps, approved.id, { kind: "step-recorded", ...holder, step }, { also });
-  if (!isRefusal(begun)) return { kind: "stepped", request: begun };
-  if (begun.code !== "no-such-schedule") return lostOrHalted(begun);
-  return { kind: "stopped", outcome: "failed", message: `${begun.message} Nothing was changed.` };
+  const started = await transition(deps, approved.id, { kind: "step-recorded", ...holder, step }, { also });
+  if (!isRefusal(started)) return { kind: "stepped", request: started };
+  if (started.code !== "no-such-schedule") return lostOrHalted(started);
+  return { kind: "stopped", outcome: "failed", message: `${started.message} Nothing was changed.` };
 }
 
 const intervalMs = 500;

@@ -15,7 +15,7 @@ export function afterResult(procedure: Procedure, run: Run, result: StepResult, 
   const step = procedure.steps[position];
   const hasFailed = outcome === "failed";
   const takenBack = step?.work.kind === "undo-of" ? step.work.position : step?.of;
-  const notUndone = run.standing.filter((one) => hasFailed || one !== takenBack);
+  const notUndone = run.standing.filter((stepAt) => hasFailed || stepAt !== takenBack);
   const stays = result.changed !== undefined && takenBack === undefined;
   const trouble: RunInterruption = {
     end: "failed",
@@ -51,7 +51,7 @@ export function moveTo(procedure: Procedure, run: Run, from: number, now: number
   return { ...run, state: "running", upcoming, turn: { position, name, role, says, since: now, tries: 0 } };
 }
 
-/** Once a run has left its own steps, the names stay as they were. */
+/** Once a run is interrupted, the list of upcoming steps stays as it was. */
 function upcomingSteps({ steps }: Procedure, { trouble, upcoming = [] }: Run, position: number): readonly string[] {
   if (trouble !== null) return upcoming;
   const later = position < 0 ? [] : steps.slice(position + 1).filter(({ role }) => role === "step");

@@ -23,7 +23,7 @@ export interface StepContext {
   readonly run: Run;
   readonly step: ApprovedStep;
   readonly now: number;
-  /** Stores the result of the step before, which `run` already holds. It goes with this step's request. */
+  /** Stores the previous step's result, which `run` already holds, in the same transaction as this step's request. */
   readonly storeResult?: (tx: Tx) => Promise<void>;
 }
 
@@ -61,12 +61,12 @@ export const isCalledOff = ({ run, step }: StepContext): boolean => run.trouble 
 const retryMs = 5_000;
 
 /** A transient refusal is retried until the step's deadline. A `finally` step retries for as long as it takes. */
-export function afterRefusal(at: StepContext, refusal: Refusal): StepMove {
-  const { run, step, now } = at;
+export function afterRefusal(context: StepContext, refusal: Refusal): StepMove {
+  const { run, step, now } = context;
   const message = refusal.message;
-  if (step.role !== "step" && aboutThePerson.has(refusal.code)) return awaitTakeover(at, refusal);
+  if (step.role !== "step" && personalCodes.has(refusal.code)) return awaitTakeover(context, refusal);
   if (!isTransient(refusal) && refusal.code !== "target-unreachable") return stepFailed(message);
-  // A gate may never open.
+  // A gate may never open, so waiting for one always has a deadline.
   const deadline =
     step.role === "finally" && isTransient(refusal) && refusal.code !== "gate-closed"
       ? undefined
@@ -76,8 +76,8 @@ export function afterRefusal(at: StepContext, refusal: Refusal): StepMove {
   return { kind: "wait", until: now + retryMs, turn: { says: message, deadline } };
 }
 
-/** Refusals that somebody else might not get. */
-const aboutThePerson: ReadonlySet<RefusalCode> = new Set([
+/** Refusals that depend on the person, so somebody else might not get them. */
+const personalCodes: ReadonlySet<RefusalCode> = new Set([
   "not-a-member",
   "not-linked",
   "denied-by-policy",
@@ -86,25 +86,27 @@ const aboutThePerson: ReadonlySet<RefusalCode> = new Set([
   "unreachable-quorum",
 ] as const);
 const takeoverMs = 7 * dayMs;
-/** The step goes on by itself when the person gets their rights back. */
+/** The step is rechecked this often, so it continues when the person gets their rights back. */
 const recheckMs = 30_000;
 
 /** A service must not stay down because its requester has left. */
-function awaitTakeover(at: StepContext, { message }: Refusal): StepMove {
-  const { run, now } = at;
+function awaitTakeover(context: StepContext, { message }: Refusal): StepMove {
+  const { run, now } = context;
   const takeover = run.takeover ?? { until: now + takeoverMs, by: null };
-  const refused = `The bot can't do this for ${currentRequester(at).name}: ${message}`;
+  const refused = `The bot can't do this for ${currentRequester(context).name}: ${message}`;
   if (now >= takeover.until) return stepFailed(`${refused} Nobody took it over.`);
   const text = `${refused} Somebody else must take it over.`;
-  const deadline = stepDeadline(at.step, takeover.until);
+  const deadline = stepDeadline(context.step, takeover.until);
   return { kind: "wait", until: now + recheckMs, turn: { says: text, deadline, needsTakeover: true }, takeover };
 }
 
-type OfRun = Pick<StepContext, "approved"> & Partial<Pick<StepContext, "run">>;
+type RunContext = Pick<StepContext, "approved"> & Partial<Pick<StepContext, "run">>;
 
 /** Returns the person for whom the run currently acts. */
-export const currentRequester = ({ approved, run }: OfRun): PersonRef => run?.takeover?.by ?? approved.requester;
+export const currentRequester = ({ approved, run }: RunContext): PersonRef => run?.takeover?.by ?? approved.requester;
 
-export function personOfStep(at: OfRun & Pick<StepContext, "handling" | "procedure">): Promise<Person | Refusal> {
-  return lookUpRequester(at.handling.deps, { requester: currentRequester(at), under: at.procedure });
+export function personOfStep(
+  context: RunContext & Pick<StepContext, "handling" | "procedure">,
+): Promise<Person | Refusal> {
+  return lookUpRequester(context.handling.deps, { requester: currentRequester(context), under: context.procedure });
 }

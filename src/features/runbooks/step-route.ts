@@ -15,7 +15,7 @@ import { type Planner, planStep, type StepInvoked } from "./plan-step.ts";
 export interface StepRoute {
   /** What the step would do now. */
   readonly today: string;
-  /** It does not change the cluster directly, so no owner reverts it. */
+  /** The step does not change the cluster directly, so no GitOps owner reverts it. */
   readonly isThroughGit: boolean;
   /** No commit can be made. */
   readonly isBlocked?: true;
@@ -31,7 +31,7 @@ export interface RouteContext {
 type RouteDescription = Pick<Plan, "title" | "highlights" | "notRestored">;
 
 const describeToday = ({ title, notRestored = [], highlights = [] }: RouteDescription): string =>
-  [title, ...notRestored, ...highlights].reduce((all, one) => `${all.replace(/\.$/, "")}. ${one}`);
+  [title, ...notRestored, ...highlights].reduce((all, sentence) => `${all.replace(/\.$/, "")}. ${sentence}`);
 
 const askedAgain = "If the run needs approvals, this commit asks for them again.";
 const deliveries: Readonly<Record<Delivery, string>> = { commit: "commit", pullRequest: "pull request" };
@@ -66,7 +66,7 @@ export async function findRoute(
 
 type ChangingStep = Pick<Plan, "changes" | "risks">;
 
-/** For a step that has no plan today, such as an undo. `like` changes the same object. */
+/** Finds the route of a step that has no plan today, such as an undo. `like` is a step that changes the same object. */
 export async function findRouteWithoutPlan(
   context: RouteContext,
   found: StepInvoked,
@@ -77,13 +77,13 @@ export async function findRouteWithoutPlan(
   return { today: `${message.replace(/\.$/, "")}. A change is made by ${deliveries[delivery]}.`, isThroughGit: true };
 }
 
-/** Asks about a change that changes nothing, which takes no call to the Git host. */
+/** Looks up the delivery with a no-op change, which needs no call to the Git host. */
 async function findDelivery(
   context: RouteContext,
   { invoked, ports }: StepInvoked,
   { changes: planned, risks }: ChangingStep,
 ) {
-  const [change, more] = objectChanges(planned).map((one) => ({ ...one, after: one.before }));
+  const [change, more] = objectChanges(planned).map((item) => ({ ...item, after: item.before }));
   const { edits: path } = invoked.action;
   if (path === undefined || change === undefined || more !== undefined) return undefined;
   if (startsWith(path, replicasPath) && risks.some(({ kind }) => kind === "autoscaler-owns")) return undefined;
@@ -103,10 +103,10 @@ async function findDelivery(
   return !routed || isRefusal(routed) ? undefined : routed.draft.byCommit;
 }
 
-export const routeRisks = (risks: readonly RiskFact[], way: StepRoute | undefined): readonly RiskFact[] =>
-  way?.isThroughGit === true ? risks.filter(({ kind }) => !ownerRisks.includes(kind)) : risks;
+export const routeRisks = (risks: readonly RiskFact[], route: StepRoute | undefined): readonly RiskFact[] =>
+  route?.isThroughGit === true ? risks.filter(({ kind }) => !ownerRisks.includes(kind)) : risks;
 
-/** An undo has no plan, and names its app in full. */
+/** Tracks which apps the steps suspend. An undo has no plan, and names its app in full. */
 export function noteSuspensions(
   { suspended }: RouteContext,
   { asks }: ApprovedStep,

@@ -23,7 +23,7 @@ type StoreContext = Pick<Deps, "clock" | "channels">;
 
 export const runKey = ({ id }: Pick<Run, "id">): string => `run:${id}`;
 
-/** The job that stays for as long as the run does. */
+/** The job that exists for as long as the run is active. */
 export const mainJob = (run: Pick<Run, "id" | "request">, dueAt: number): Job => ({
   id: runKey(run),
   kind: "run",
@@ -71,7 +71,7 @@ async function afterEnd(deps: StoreContext, tx: Tx, run: Run): Promise<void> {
     outcome: state === "done" ? "ok" : "failed",
     details: { state, says },
   });
-  // For a run that somebody typed, its request notifies them.
+  // If somebody typed the run, its own request notifies them.
   if (state === "failed" && run.id !== run.request)
     await tx.outbox.put({ ...threadMessage(run, "end", runNotice(run, says)), notifyApprovers: true });
   if (state === "failed" && run.takeover !== undefined) await notifyOfFailedCleanup(deps, tx, run);
@@ -79,7 +79,7 @@ async function afterEnd(deps: StoreContext, tx: Tx, run: Run): Promise<void> {
     if (sharesTarget(waiting, run)) await tx.jobs.put(wakeJob(waiting, run.id, deps.clock.now()));
 }
 
-export const sharesTarget = (one: Run, other: Run): boolean => one.keys.some((key) => other.keys.includes(key));
+export const sharesTarget = (run: Run, other: Run): boolean => run.keys.some((key) => other.keys.includes(key));
 
 export function runNotice({ requester, title }: Pick<Run, "requester" | "title">, text: string): Message {
   return message(`${title}: ${text}`, [
@@ -96,13 +96,13 @@ function threadMessage(run: Run, name: string, message: Message): OutboxMessage 
   return { key: `${runKey(run)}:${name}`, living: false, to, message, request: run.request, lane: "story" };
 }
 
-type OfRun = Partial<Recorded> & { readonly code: AuditCode };
+type RunEvent = Partial<Recorded> & { readonly code: AuditCode };
 
 export async function recordOfRun(
   deps: StoreContext,
   tx: Tx,
   run: Run,
-  { code, details, ...more }: OfRun,
+  { code, details, ...more }: RunEvent,
 ): Promise<void> {
   const event = plainEvent(code, { actor: null, ...more, details: { run: run.id, ...details } });
   await appendAudit(tx, { ...event, request: run.request }, deps.channels.audit);
@@ -154,7 +154,7 @@ function runKeys({ runbook, title, steps, values }: RunbookChange): readonly str
     [cluster, namespace, ...(operation === "create" ? [] : [kind, name])].join("/"),
   );
   // Keep this short, because the run is stored again at each step.
-  return [...new Set([...targets, canonicalJson(values)])].map((one) =>
-    shortDigest(digestOf([runbook?.name ?? title, one])),
+  return [...new Set([...targets, canonicalJson(values)])].map((key) =>
+    shortDigest(digestOf([runbook?.name ?? title, key])),
   );
 }

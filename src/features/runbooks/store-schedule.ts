@@ -15,7 +15,7 @@ import type { Deps } from "../../dispatch/deps.ts";
 import { noSuchSchedule } from "./model/args.ts";
 import { runNotice } from "./store-run.ts";
 
-/** Refuses, before it writes anything, where the schedule that it replaces has ended since. */
+/** Refuses before it writes anything if the schedule that it replaces has ended meanwhile. */
 export async function beginSchedule(
   deps: Deps,
   tx: Tx,

@@ -17,7 +17,7 @@ export function withUnknownSize(plan: Plan, touched: ReadonlyMap<string, unknown
   const [from = 0, to = 0] =
     change === undefined
       ? [inRelease?.before, inRelease?.after]
-      : [change.before, change.after].map((one) => numberAt(one, 0, "spec", "replicas"));
+      : [change.before, change.after].map((state) => numberAt(state, 0, "spec", "replicas"));
   const object = fullName(scaled);
   if (from > to || (from < to && !touched.has(object))) return plan;
   const down: RiskFact = { kind: "scale-down", level: "low", says: `${object} may lose replicas.`, object };

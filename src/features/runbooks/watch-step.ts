@@ -18,31 +18,31 @@ import { setsReplicas } from "./unknown-size.ts";
 const graceMs = 30_000;
 const maxTries = 5;
 
-export async function watchStepRequest(at: StepContext, id: RequestId): Promise<StepMove> {
-  const request = await at.handling.deps.store.requests.get(id);
-  return request === null ? stepFailed(`Its request ${id} is no longer stored.`) : watchRequest(at, request);
+export async function watchStepRequest(context: StepContext, id: RequestId): Promise<StepMove> {
+  const request = await context.handling.deps.store.requests.get(id);
+  return request === null ? stepFailed(`Its request ${id} is no longer stored.`) : watchRequest(context, request);
 }
 
-export async function watchRequest(at: StepContext, request: Request): Promise<StepMove> {
-  const { run, step, now } = at;
+export async function watchRequest(context: StepContext, request: Request): Promise<StepMove> {
+  const { run, step, now } = context;
   const { id } = request;
-  if (isOver(request)) return afterRequest(at, request);
+  if (isOver(request)) return afterRequest(context, request);
   // A write in progress ends by itself, and nothing more is sent for a step that was stopped or given up.
   const isWriting = request.state === "executing";
-  if (isWriting && (isCalledOff(at) || now >= (run.turn.givenUpAt ?? Infinity)))
+  if (isWriting && (isCalledOff(context) || now >= (run.turn.givenUpAt ?? Infinity)))
     return { kind: "wait", until: now + 1_000 };
   // An undo must not run at the same time as the Job that it undoes.
   const isJobRunning = request.state === "verifying" && hasJob(request);
-  if (isCalledOff(at) && !isJobRunning) return callOffStep(at, id, "The run was stopped.");
+  if (isCalledOff(context) && !isJobRunning) return callOffStep(context, id, "The run was stopped.");
   // A schedule starts nothing outside its hours.
   const startBy = step.role === "step" && request.execution === null ? (run.backAt ?? Infinity) : Infinity;
-  if (now >= startBy) return callOffStep(at, id, "It had not started when it was time to go back.");
-  // Votes have the request's own deadline.
+  if (now >= startBy) return callOffStep(context, id, "It had not started when it was time to go back.");
+  // While the request waits for votes, its own deadline applies.
   const until = (request.quorumAt ?? Infinity) + step.timeoutMs;
   if (now < until) return { kind: "wait", until: Math.min(until, startBy) };
   const { givenUpAt = now + graceMs } = run.turn;
   if (now < givenUpAt) return { kind: "wait", until: givenUpAt, turn: { givenUpAt } };
-  return callOffStep(at, id, `It did not end within ${formatDuration(step.timeoutMs)}.`);
+  return callOffStep(context, id, `It did not end within ${formatDuration(step.timeoutMs)}.`);
 }
 
 const hasJob = ({ plan }: Request): boolean => plan.goals.some(({ kind }) => kind === "complete");
@@ -53,21 +53,23 @@ async function callOffStep({ handling }: StepContext, id: RequestId, message: st
   return { kind: "again" };
 }
 
-async function afterRequest(at: StepContext, request: Request): Promise<StepMove> {
+async function afterRequest(context: StepContext, request: Request): Promise<StepMove> {
   const { id, plan, state, execution } = request;
-  const writes = (execution?.steps ?? []).filter((one) => !["refused", "not-started", "proposed"].includes(one.state));
-  if (writes.length === 0 && isWorthAnotherTry(at, request))
-    return { kind: "wait", until: at.now, turn: { request: undefined } };
+  const writes = (execution?.steps ?? []).filter(
+    (write) => !["refused", "not-started", "proposed"].includes(write.state),
+  );
+  if (writes.length === 0 && isWorthAnotherTry(context, request))
+    return { kind: "wait", until: context.now, turn: { request: undefined } };
   const undo = plan.undo.kind === "command" && !plan.sensitive ? plan.undo.invocation : null;
   const uids = objectChanges(plan.changes).map(({ object }) => object.uid);
   const size = setsReplicas(plan) ? { replicas: Number(request.invocation.args.replicas) } : {};
-  const output = writes.length === 0 ? null : await readOutput(at, plan);
+  const output = writes.length === 0 ? null : await readOutput(context, plan);
   const resultLines = [...(output?.text ?? "").matchAll(/^result: *(.{1,300})/gm)].at(-1)?.[1];
   const answers = effectChanges(plan.changes).length > 0 ? writes.map(({ says }) => says) : [];
   const hasRun = state === "done" && request.alreadyDone === undefined;
   const end = hasRun ? [...(resultLines === undefined ? [plan.title] : []), ...answers] : [request.says];
   const message = [...end, ...(resultLines === undefined ? [] : [resultLines])]
-    .map((one) => one.replace(/[^.!?]$/u, "$&."))
+    .map((sentence) => sentence.replace(/[^.!?]$/u, "$&."))
     .join(" ");
   const result: StepEnd = {
     outcome: state === "done" ? "done" : "failed",
@@ -82,7 +84,7 @@ async function afterRequest(at: StepContext, request: Request): Promise<StepMove
   return { kind: "end", result };
 }
 
-/** For a request that wrote nothing. It is never retried if a person refused it. */
+/** Decides whether to retry a request that wrote nothing. It is never retried if a person refused it. */
 function isWorthAnotherTry({ run, step }: StepContext, { state, says, requirement }: Request): boolean {
   if (state === "done" || run.turn.tries >= maxTries) return false;
   // An undo is requested again if its card expired, or its requester has left meanwhile.

@@ -24,7 +24,7 @@ import { countdownMessage, timeLeft, type WindowReport, windowReportMessage, win
 import { storedWindow, storeWindow, type UpgradeWindow } from "./stored.ts";
 
 const maxWrites = 2_000;
-/** A reading that is later than this is named in the report. */
+/** The report mentions a reading that is later than this. */
 const lateMs = 120_000;
 
 export async function advanceWindow(
@@ -32,29 +32,31 @@ export async function advanceWindow(
   job: Job,
 ): Promise<undefined | { readonly againAt: number }> {
   const { deps } = commandDeps;
-  const seen = await storedWindow(deps.store, jobIdParts(job.id)[0] ?? "");
-  if (seen === null) return undefined;
-  const { name, channelId } = seen;
+  const window = await storedWindow(deps.store, jobIdParts(job.id)[0] ?? "");
+  if (window === null) return undefined;
+  const { name, channelId } = window;
   const now = deps.clock.now();
-  const report = now >= seen.until ? await buildReport(commandDeps, seen) : null;
+  const report = now >= window.until ? await buildReport(commandDeps, window) : null;
   const before =
-    report === null && now >= seen.from && seen.before === null ? await readWindowVersions(commandDeps, seen) : null;
+    report === null && now >= window.from && window.before === null
+      ? await readWindowVersions(commandDeps, window)
+      : null;
   const post = (tx: Tx, part: string, message: Message) =>
     tx.outbox.put({
       ...postTo(channelId, `window:${name}:${part}`, message),
       living: part === "countdown",
-      request: seen.request,
+      request: window.request,
     });
   await deps.store.transact(async (tx) => {
-    // It was closed while the clusters were read. The job of that request reports.
-    if ((await storedWindow(tx, name))?.until !== seen.until) return;
-    await post(tx, "countdown", countdownMessage(seen, now));
-    if (before !== null) await storeWindow(tx, name, { ...seen, before });
+    // The window was closed while the clusters were read. The closing request's job writes the report.
+    if ((await storedWindow(tx, name))?.until !== window.until) return;
+    await post(tx, "countdown", countdownMessage(window, now));
+    if (before !== null) await storeWindow(tx, name, { ...window, before });
     // An edit notifies nobody, and the announcement may be days old.
-    if (before !== null && seen.isPlanned)
-      await post(tx, "begun", notice("run", [`${windowTitle(seen)} begins now. Everything else is frozen.`]));
+    if (before !== null && window.isPlanned)
+      await post(tx, "begun", notice("run", [`${windowTitle(window)} begins now. Everything else is frozen.`]));
     if (report === null) return;
-    const reportMessage = windowReportMessage(seen, report);
+    const reportMessage = windowReportMessage(window, report);
     const details = {
       freeze: name,
       moved: report.moved.slice(0, 100).map(([what, from, to]) => `${what}: ${from} → ${to}`),
@@ -65,12 +67,12 @@ export async function advanceWindow(
       outcome: report.gaps.length > 0 ? "failed" : "ok",
       details,
     });
-    await appendAudit(tx, { ...event, request: seen.request }, deps.channels.audit);
-    if (seen.until > seen.from) await post(tx, "report", reportMessage);
+    await appendAudit(tx, { ...event, request: window.request }, deps.channels.audit);
+    if (window.until > window.from) await post(tx, "report", reportMessage);
     await storeWindow(tx, name, null);
   });
   deps.nudge();
-  return report === null ? { againAt: timeLeft(seen, now).againAt } : undefined;
+  return report === null ? { againAt: timeLeft(window, now).againAt } : undefined;
 }
 
 async function readWindowVersions(
@@ -104,14 +106,14 @@ async function buildReport(commandDeps: CommandDeps, window: UpgradeWindow): Pro
       gaps: [...gaps, "The versions are left out: they could show what a private request changed."],
     };
   const after = await readWindowVersions(commandDeps, window);
-  const flaws = (when: string, read: VersionsRead, due: number): string[] => [
+  const gapsAt = (when: string, read: VersionsRead, due: number): string[] => [
     ...read.gaps.map((gap) => `At the ${when}: ${gap}`),
     ...(read.at - due > lateMs ? [`The versions of the ${when} were read late, at ${plainTime(read.at)}.`] : []),
   ];
   return {
     changes,
     moved: movedVersions(before, after),
-    gaps: [...gaps, ...flaws("start", before, from), ...flaws("end", after, until)],
+    gaps: [...gaps, ...gapsAt("start", before, from), ...gapsAt("end", after, until)],
   };
 }
 

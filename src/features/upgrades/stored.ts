@@ -19,7 +19,7 @@ export interface UpgradeWindow {
   /** It was announced before its start. */
   readonly isPlanned: boolean;
   readonly from: number;
-  /** Closing it early moves this. */
+  /** Closing the window early moves this time. */
   readonly until: number;
   readonly reason: string;
   readonly by: PersonRef;
@@ -41,7 +41,7 @@ export async function storeWindow({ settings }: Tx, name: string, window: Upgrad
 
 export async function renameWindows(tx: Tx, rename: Rename): Promise<void> {
   for (const window of listAt(await tx.settings.get("upgrade-windows")) as unknown as readonly UpgradeWindow[]) {
-    const running = window.before?.running.map((one) => ({ ...one, cluster: rename(one.cluster) })) ?? [];
+    const running = window.before?.running.map((version) => ({ ...version, cluster: rename(version.cluster) })) ?? [];
     const before = window.before && { ...window.before, running };
     await storeWindow(tx, window.name, { ...window, place: renamedScope(window.place, rename), before });
   }

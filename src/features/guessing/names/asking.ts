@@ -1,4 +1,4 @@
-// Defines who asks for a name and where, and what the resolver answers.
+// Defines the input and the result of name resolution: who asks and where, and the commands that were found.
 
 import type { Person } from "../../../core/person.ts";
 import type { Origin } from "../../../core/ports/surface.ts";
@@ -37,24 +37,24 @@ export async function askerAt(commandDeps: Asker["handling"], origin: Origin): P
 }
 
 export interface Reading extends Guess {
-  /** The one command says no more than the line did, so a change may be requested without a button. */
+  /** The only command adds nothing to the line, so a change may be requested without a confirmation button. */
   readonly isExact: boolean;
   /** The commands are about different targets. */
   readonly isMenu?: true;
 }
 
-/** The command was acknowledged, so nothing else bounds the wait. */
+/** The command is already acknowledged, so no Slack deadline limits the wait. */
 const waitMs = 10_000;
 
 export const lookUp = (
   { handling, person }: Asker,
-  wanted: { readonly kinds: readonly AnyKind[]; readonly prefix: string; readonly kindAliases?: readonly string[] },
-): ReturnType<typeof lookUpNames> => lookUpNames(handling, person, { ...wanted, waitMs });
+  query: { readonly kinds: readonly AnyKind[]; readonly prefix: string; readonly kindAliases?: readonly string[] },
+): ReturnType<typeof lookUpNames> => lookUpNames(handling, person, { ...query, waitMs });
 
 export const formatParsed = (parsed: Parsed): string =>
   commandText(parsed.action, parsed.typed, { ...parsed, place: parsed });
 
-/** null where there is no command. */
+/** Returns null if there is no command. */
 export function toReading(all: readonly Parsed[], more: Partial<Omit<Reading, "commands">> = {}): Reading | null {
   const [first, ...others] = new Set(all.map(formatParsed));
   if (first === undefined) return null;
@@ -62,6 +62,6 @@ export function toReading(all: readonly Parsed[], more: Partial<Omit<Reading, "c
   return { isSure, ...more, commands: [first, ...others], isExact: isSure && more.isExact === true };
 }
 
-/** Shorter beginnings, kinds and everyday words match by chance. */
+/** Shorter prefixes, kind names and everyday words would match by chance. */
 export const mayBePrefix = (word: string): boolean =>
   word.length >= 3 && !isBuiltInKind(word) && !/^(all|any|the|this|that|now|app|apps|everything)$/i.test(word);

@@ -1,4 +1,4 @@
-// The table that says which verb does an intent for each kind of target. The docs' table is made from it.
+// Maps a typed verb and a kind of target to the verb that runs. The table in the docs is generated from this file.
 // People say “stop” about a rollout, a schedule or an alert, and zero replicas would be an outage.
 
 import type { AnyKind } from "./name.ts";
@@ -7,13 +7,13 @@ export interface VerbChoice {
   readonly kinds: readonly AnyKind[];
   /** The verb that really runs, and that the policy, the card and the audit log see. */
   readonly verb: string;
-  /** The same intent beyond doubt: with an exact name, a change is requested without a button. */
+  /** The verb clearly means the same as the typed one: with an exact name, a change is requested without a button. */
   readonly isSame?: true;
   /** The target that the verb gets instead of the named thing. */
   readonly of?: "newest Job" | "CronJob" | "active runs" | "nothing";
   /** A switch that the verb gets. */
   readonly adds?: string;
-  /** The way holds only if this parameter was given. */
+  /** The choice applies only if this parameter was given. */
   readonly needs?: string;
   /** Shown with the button. */
   readonly note?: string;
@@ -67,10 +67,11 @@ const run: readonly VerbChoice[] = [
   { kinds: ["resource"], verb: "resource rerun" },
 ];
 
-const rerun = run.map((way): VerbChoice => (way.verb.endsWith(" rerun") ? { ...way, isSame: true } : way));
+const rerun = run.map((choice): VerbChoice => (choice.verb.endsWith(" rerun") ? { ...choice, isSame: true } : choice));
 
-/** For a verb that is only near to the intent of these ways. */
-const inDoubt = (ways: readonly VerbChoice[]): readonly VerbChoice[] => ways.map(({ isSame: _, ...way }) => way);
+/** Drops `isSame`, for a typed verb that only comes close to the meaning of these choices. */
+const asUncertain = (choices: readonly VerbChoice[]): readonly VerbChoice[] =>
+  choices.map(({ isSame: _, ...choice }) => choice);
 
 const rollback: readonly VerbChoice[] = [
   { kinds: workloads, verb: "rollback", isSame: true },
@@ -99,11 +100,11 @@ const resume: readonly VerbChoice[] = [
   { kinds: ["node"], verb: "uncordon" },
 ];
 
-/** Never `scale`, `delete` or `spark kill`, and never without a button. */
+/** `stop` never maps to `scale`, `delete` or `spark kill`, and always needs a button. */
 const stop: readonly VerbChoice[] = [
   { kinds: ["rollout"], verb: "abort" },
   { kinds: ["app"], verb: "sync", adds: "terminate" },
-  ...inDoubt(pause),
+  ...asUncertain(pause),
   { kinds: ["runbook"], verb: "stop run", of: "active runs", note: "The run undoes its steps." },
   { kinds: ["run"], verb: "stop run", note: "The run undoes its steps." },
   { kinds: ["schedule"], verb: "unschedule" },
@@ -117,27 +118,33 @@ export const waysByVerb: ReadonlyMap<string, readonly VerbChoice[]> = new Map([
   ["status", status],
   ["logs", logs],
   ["history", history],
-  ["restart", [{ kinds: workloads, verb: "restart" }, ...inDoubt(run.filter(({ verb }) => verb !== "run runbook"))]],
+  [
+    "restart",
+    [{ kinds: workloads, verb: "restart" }, ...asUncertain(run.filter(({ verb }) => verb !== "run runbook"))],
+  ],
   ["scale", [{ kinds: workloads, verb: "scale" }]],
   ["rollback", rollback],
-  ["undo", [{ kinds: ["rollout"], verb: "undo" }, ...inDoubt(rollback)]],
+  ["undo", [{ kinds: ["rollout"], verb: "undo" }, ...asUncertain(rollback)]],
   ["run", run],
   ["rerun", [...rerun, { kinds: ["rollout"], verb: "retry" }]],
-  ["retry", [{ kinds: ["rollout"], verb: "retry" }, ...inDoubt(run)]],
+  ["retry", [{ kinds: ["rollout"], verb: "retry" }, ...asUncertain(run)]],
   ["pause", pause],
-  ["suspend", pause.map((way): VerbChoice => (way.verb === "spark suspend" ? { ...way, isSame: true } : way))],
+  [
+    "suspend",
+    pause.map((choice): VerbChoice => (choice.verb === "spark suspend" ? { ...choice, isSame: true } : choice)),
+  ],
   ["resume", resume],
   ["unsuspend", resume],
   ["stop", stop],
 ]);
 
 /** For the reads that take any object, a thing that is not a cluster object gets its status. */
-const ofOtherThings = status.filter(({ kinds }) =>
+const nonObjectStatus = status.filter(({ kinds }) =>
   kinds.some((kind) => ["release", "runbook", "resource", "request", "run", "schedule", "cluster"].includes(kind)),
 );
 
 export const verbChoices = (verb: string): readonly VerbChoice[] | undefined =>
-  waysByVerb.get(verb) ?? (["diagnose", "describe", "events", "changes"].includes(verb) ? ofOtherThings : undefined);
+  waysByVerb.get(verb) ?? (["diagnose", "describe", "events", "changes"].includes(verb) ? nonObjectStatus : undefined);
 
 export const kindTitles: Readonly<Record<AnyKind, string>> = {
   workload: "workload",

@@ -12,7 +12,7 @@ import type { Named } from "./name.ts";
 import { relatedTo } from "./related.ts";
 import { findSlot, takes, withName } from "./slots.ts";
 
-/** A way, and the line as its verb reads it; null if it can't. */
+/** A verb choice, and the line as that verb parses it. `parsed` is null if the verb can't parse the line. */
 export interface Option {
   readonly way: VerbChoice;
   readonly action: AnyAction;
@@ -21,12 +21,12 @@ export interface Option {
   readonly isOwn: boolean;
 }
 
-interface Chosen extends Option {
+interface Candidate extends Option {
   readonly named: Named;
   readonly command: Parsed;
 }
 
-/** A refusal says that the name is known, and the verb makes no sense for it. */
+/** Returns a refusal if the name is known but the verb makes no sense for it. */
 export async function chooseVerb(
   asker: Asker,
   { verb, options }: { readonly verb: string; readonly options: readonly Option[] },
@@ -35,18 +35,18 @@ export async function chooseVerb(
   const fitting = found.names.flatMap((named) =>
     options.filter((option) => fits(option, named)).map((option) => ({ ...option, named })),
   );
-  const all = (await Promise.all(fitting.map((one) => candidateCommands(asker, one)))).flat();
+  const all = (await Promise.all(fitting.map((option) => candidateCommands(asker, option)))).flat();
   const { deps } = asker.handling;
-  const preferredOnes = preferred(all);
-  const allowed = preferredOnes.filter(({ action }) => checkEverAllowed(deps, action, asker.person) === null);
+  const candidates = keepPreferred(all);
+  const allowed = candidates.filter(({ action }) => checkEverAllowed(deps, action, asker.person) === null);
   const [first] = allowed;
   if (first === undefined) {
-    const [denied] = preferredOnes;
+    const [denied] = candidates;
     if (denied !== undefined) return checkEverAllowed(deps, denied.action, asker.person);
-    const isWordsFault = fitting.some(({ parsed, way }) => parsed === null || way.of === undefined);
-    return isWordsFault ? null : refuseNoVerb(verb, found.names, fitting[0]?.way);
+    const hasBadArguments = fitting.some(({ parsed, way }) => parsed === null || way.of === undefined);
+    return hasBadArguments ? null : refuseNoVerb(verb, found.names, fitting[0]?.way);
   }
-  const things = new Set(
+  const targets = new Set(
     found.names.map(({ kind, typed }) => (kind === "dataset" ? `cronjob ${typed}` : `${kind} ${typed}`)),
   );
   const isMenu = new Set(allowed.map(({ named }) => named.typed)).size > 1;
@@ -54,7 +54,7 @@ export async function chooseVerb(
   return toReading(
     allowed.map(({ command }) => command),
     {
-      isExact: found.isExact && things.size === 1 && first.way.isSame === true,
+      isExact: found.isExact && targets.size === 1 && first.way.isSame === true,
       ...(isMenu ? { isMenu } : {}),
       ...(note === "" ? {} : { note }),
     },
@@ -66,7 +66,10 @@ function fits({ way, action }: Option, named: Named): boolean {
   return way.kinds.includes(named.kind) && (way.of !== undefined || slot === null || takes(slot, named));
 }
 
-async function candidateCommands(asker: Asker, option: Option & { readonly named: Named }): Promise<readonly Chosen[]> {
+async function candidateCommands(
+  asker: Asker,
+  option: Option & { readonly named: Named },
+): Promise<readonly Candidate[]> {
   const { way, action, parsed, named, isOwn } = option;
   if (parsed === null || (way.needs !== undefined && parsed.typed[way.needs] === undefined)) return [];
   const key = nameParam(action);
@@ -75,9 +78,9 @@ async function candidateCommands(asker: Asker, option: Option & { readonly named
   const commands =
     way.of === "nothing"
       ? [{ ...parsed, typed: others }]
-      : (await relatedTo(asker, named, way.of)).map((one) => withName(added, key, one));
+      : (await relatedTo(asker, named, way.of)).map((related) => withName(added, key, related));
   // The verb's own form or refusal asks for what is missing.
-  const given = Object.entries(action.params).filter(([one]) => !isOwn || parsed.typed[one] !== undefined);
+  const given = Object.entries(action.params).filter(([name]) => !isOwn || parsed.typed[name] !== undefined);
   return commands
     .filter(({ typed }) => hasValidArgs({ ...action, params: Object.fromEntries(given) }, typed))
     .map((command) => ({ ...option, command }));
@@ -86,18 +89,18 @@ async function candidateCommands(asker: Asker, option: Option & { readonly named
 /** The verbs on requests and runs take the id as their first word. */
 export const nameParam = (action: AnyAction): string => findSlot(action)?.key ?? Object.keys(action.params)[0] ?? "";
 
-/** For each name: what the typed verb takes itself, as for an exact name. For each object: the first of its kinds. */
-function preferred(all: readonly Chosen[]): readonly Chosen[] {
-  const rank = ({ isOwn, named }: Chosen): number => (!isOwn ? 2 : named.kind === "object" ? 1 : 0);
+/** For each name, prefers what the typed verb takes itself. An object with two kinds keeps only the first. */
+function keepPreferred(all: readonly Candidate[]): readonly Candidate[] {
+  const rank = ({ isOwn, named }: Candidate): number => (!isOwn ? 2 : named.kind === "object" ? 1 : 0);
   const best = all.filter(
-    (one) => !all.some((other) => other.named.name === one.named.name && rank(other) < rank(one)),
+    (candidate) => !all.some((other) => other.named.name === candidate.named.name && rank(other) < rank(candidate)),
   );
-  const isDataset = ({ named }: Chosen): boolean =>
-    best.some((one) => one.named.kind === "dataset" && one.named.typed === named.typed);
-  return best.filter((one) => one.named.kind !== "cronjob" || !isDataset(one));
+  const isDataset = ({ named }: Candidate): boolean =>
+    best.some((candidate) => candidate.named.kind === "dataset" && candidate.named.typed === named.typed);
+  return best.filter((candidate) => candidate.named.kind !== "cronjob" || !isDataset(candidate));
 }
 
-function notesOn(verb: string, chosen: readonly Chosen[]): string {
+function notesOn(verb: string, chosen: readonly Candidate[]): string {
   const notes = chosen.flatMap(({ way, named, action }) =>
     named.object !== undefined && findSlot(action)?.spec?.scope === "place"
       ? `${named.name} is a workload. Access is given to all of its namespace, ${named.namespace}.`

@@ -1,4 +1,4 @@
-// Turns a line with a generic verb, an inexact name or small words into the exact commands that it means.
+// Turns a line with a generic verb, an inexact name or filler words into the exact commands that it means.
 
 import { typedName } from "../../../core/kube/kube.ts";
 import { isRefusal, type Refusal } from "../../../core/refusal.ts";
@@ -26,15 +26,15 @@ interface Line {
   /** The verb as typed. It need not be a real verb, like `stop`. */
   readonly verb: string;
   readonly action: AnyAction | undefined;
-  /** The line as the given verb reads it. */
+  /** Parses the line as arguments of the given verb. */
   readonly as: (action: AnyAction) => Parsed | null;
-  /** Nothing was rewritten but small words. */
+  /** Nothing was rewritten except filler words. */
   readonly isExact: boolean;
 }
 
 /**
- * Runs nothing. `text` is as Slack sends it. A line that is exact gives itself, and one that can't be understood gives null.
- * A refusal says that the name is known, and why the verb can't be used on it.
+ * Runs nothing. `text` is as Slack sends it. Returns an exact line unchanged, and null for one that can't be understood.
+ * Returns a refusal if the name is known but the verb can't be used on it.
  */
 export async function exactCommands(asker: Asker, text: string, use?: "for-button"): Promise<Reading | Refusal | null> {
   const typed = await readLine(asker, text);
@@ -44,7 +44,7 @@ export async function exactCommands(asker: Asker, text: string, use?: "for-butto
   const line = needsName ? { ...typed, isExact: false } : typed;
   const { verbs } = asker.handling.deps;
   const actions = [line.action, ...(verbChoices(line.verb) ?? []).map(({ verb }) => verbs.get(verb))];
-  // The first verb that can read the line tells its name and its flags.
+  // The name and the flags come from the first verb that can parse the line.
   const first = actions.map((action) => action && line.as(action)).find((parsed) => parsed);
   if (!first) return null;
   const placed = await withExactPlaces(asker, first);
@@ -56,7 +56,7 @@ export async function exactCommands(asker: Asker, text: string, use?: "for-butto
   );
   const [best, ...others] = readings.filter((reading): reading is Reading => reading !== null && !isRefusal(reading));
   if (best === undefined || others.length === 0) return best ?? readings[0] ?? null;
-  const commands = others.flatMap((one) => one.commands);
+  const commands = others.flatMap((reading) => reading.commands);
   return { commands: [...best.commands, ...commands], isSure: false, isExact: false, isMenu: true };
 }
 
@@ -73,24 +73,24 @@ async function readLine(asker: Asker, slackText: string): Promise<Line | null> {
   const isOtherSyntax = action === undefined || asTypedParam(action) !== null || proseParam(action) !== null;
   if (!isRefusal(parsed) && (isOtherSyntax || action !== parsed.action)) {
     const own = proseParam(parsed.action) === null ? parsed : parse(slackText, verbs);
-    const as = (one: AnyAction) => (one === parsed.action && !isRefusal(own) ? own : null);
+    const as = (candidate: AnyAction) => (candidate === parsed.action && !isRefusal(own) ? own : null);
     return { verb: parsed.action.name, action: parsed.action, as, isExact: true };
   }
   if (action === undefined ? !waysByVerb.has(verb) : isOtherSyntax) return null;
   const takesPlaceWords = Object.values(action?.params ?? {}).every(
     ({ after, place }) => after !== "on" && place !== "rest",
   );
-  const said = takesPlaceWords || verb === "run" ? await withPlaceFlags(asker, rest) : rest;
-  const as = (one: AnyAction): Parsed | null => {
-    const flagged = withFlags(one, said);
-    if (!isRefusal(parsed) && one === parsed.action && flagged.join(" ") === rest.join(" ")) return parsed;
-    const read = parseArguments(one, flagged);
+  const argWords = takesPlaceWords || verb === "run" ? await withPlaceFlags(asker, rest) : rest;
+  const as = (candidate: AnyAction): Parsed | null => {
+    const flagged = withFlags(candidate, argWords);
+    if (!isRefusal(parsed) && candidate === parsed.action && flagged.join(" ") === rest.join(" ")) return parsed;
+    const read = parseArguments(candidate, flagged);
     return isRefusal(read) ? null : read;
   };
-  return { verb, action, as, isExact: said === rest };
+  return { verb, action, as, isExact: argWords === rest };
 }
 
-/** The verb with which a line begins. It need not be one that exists, as `rerun`. */
+/** Returns the verb that a line begins with. It need not be a real verb, like `rerun`. */
 export function typedVerbIn(slackText: string, verbs: Verbs): string {
   const tokens = tokenize(commandLine(slackText, verbs));
   return splitVerb(isRefusal(tokens) ? [] : withoutProgram(tokens), verbs).verb;
@@ -101,7 +101,7 @@ function splitVerb(
   verbs: Verbs,
 ): { readonly verb: string; readonly rest: readonly string[] } {
   const start = (length: number): string => words.slice(0, length).join(" ").toLowerCase();
-  const length = [3, 2].find((one) => words.length >= one && verbs.has(start(one))) ?? 1;
+  const length = [3, 2].find((count) => words.length >= count && verbs.has(start(count))) ?? 1;
   return { verb: start(length), rest: words.slice(length) };
 }
 
@@ -118,7 +118,7 @@ function inSamePlace(parsed: Parsed | null, placed: Parsed): Parsed | null {
 }
 
 async function readNames(asker: Asker, line: Line, first: Parsed): Promise<Reading | Refusal | null> {
-  // Who may never use the verb must not learn from it what exists.
+  // A person who may never use the verb must not learn from it what exists.
   const isOwn =
     first.action === line.action && checkEverAllowed(asker.handling.deps, first.action, asker.person) === null;
   const asIs = isOwn ? toReading([first], { isExact: line.isExact }) : null;
@@ -137,13 +137,13 @@ async function readNames(asker: Asker, line: Line, first: Parsed): Promise<Readi
     const isExact = found.isExact && word === typed;
     const chosen = await chooseVerb(asker, { verb: line.verb, options }, { names, isExact: isExact && line.isExact });
     if (chosen === null) continue;
-    // A plain word that was right, in the place that was typed.
+    // The name is a plain word that was already correct, in the place that was typed.
     const isRight = isOwn && isExact && slot?.spec === undefined && isInPlace(first, asker);
     return isRight && !isRefusal(chosen) && chosen.commands[0].startsWith(first.action.name) ? asIs : chosen;
   }
   if (!isOwn) return null;
   const other = line.verb === "metrics" ? await metricsReading(asker, first) : tracesOfService(asker, first);
-  // No button for a target that is not there.
+  // No button is offered for a target that does not exist.
   return other ?? (line.isExact || first.action.kind === "read" ? asIs : null);
 }
 
@@ -156,7 +156,7 @@ function serviceNames({ context: { service } }: Asker, parsed: Parsed): readonly
   return slot.isPath || action.params[slot.key]?.optional ? [] : [service, service.replace(/:.*\//, ":")];
 }
 
-/** A name that is exactly that of another kind is not the beginning of this one's. */
+/** All kinds are searched, so that the exact name of another kind is not taken as a prefix for this kind. */
 const everyKind = [...nameKinds, "resource", "request"] as const;
 
 function isInPlace(parsed: Parsed, { context }: Asker): boolean {
@@ -165,8 +165,8 @@ function isInPlace(parsed: Parsed, { context }: Asker): boolean {
 }
 
 /**
- * The command with its targets in full, if the verb takes it as it is; else null. A button is pressed outside the thread
- * that may have given the target.
+ * Returns the command with full target names if the verb accepts it as it is, else null. A button is pressed outside the
+ * thread that may have given the target.
  */
 async function resolvedAsIs({ handling, person, context }: Asker, parsed: Parsed): Promise<Parsed | null> {
   const { action, typed } = parsed;
@@ -175,10 +175,10 @@ async function resolvedAsIs({ handling, person, context }: Asker, parsed: Parsed
   const { runbooks } = handling.deps.inForce();
   if (slot.kinds.includes("runbook")) return runbooks.some(({ name }) => name === typed[slot.key]) ? parsed : null;
   if (slot.spec === undefined) return null;
-  // The other arguments may be missing or wrong; only the target is asked about.
-  const params = Object.entries(action.params).map(([key, one]) => [
+  // The other arguments may be missing or wrong; only the target is checked.
+  const params = Object.entries(action.params).map(([key, param]) => [
     key,
-    one.target ? one : { ...one, read: () => null },
+    param.target ? param : { ...param, read: () => null },
   ]);
   const alone = { ...parsed, action: { ...action, params: Object.fromEntries(params) } };
   const invoked = await invoke(handling.portsFor(person, action).clusters, alone, context);
@@ -208,11 +208,11 @@ function listOptions(asker: Asker, line: Line, { word, first }: { word: string; 
   const { action } = line;
   const kinds = action && findSlot(action, first.typed)?.kinds;
   if (action === undefined || kinds === undefined) return others;
-  const same = others.filter((one) => one.action === action && one.way.of === undefined);
+  const same = others.filter((option) => option.action === action && option.way.of === undefined);
   const rest = kinds.filter((kind) => !same.some(({ way }) => way.kinds.includes(kind)));
   const own = { way: { kinds: rest, verb: action.name }, action, parsed: as(action), isOwn: true };
-  // `run` is as much the CronJob's verb as the runbook's.
+  // `run` is the own verb of both CronJobs and runbooks.
   const isOwn = (option: Option): boolean =>
     same.includes(option) || (line.verb === "run" && option.way.isSame === true);
-  return [own, ...others.map((one) => ({ ...one, isOwn: isOwn(one) }))];
+  return [own, ...others.map((option) => ({ ...option, isOwn: isOwn(option) }))];
 }

@@ -17,7 +17,7 @@ interface NameQuery {
   readonly word: string;
   readonly kinds: readonly AnyKind[];
   readonly kindAliases: readonly string[];
-  /** Has the flags. */
+  /** The parsed command, for its flags. */
   readonly parsed: Parsed;
 }
 
@@ -40,37 +40,37 @@ export async function findNamed(asker: Asker, { word, kinds, kindAliases, parsed
   );
   const hasKind = middle !== undefined && (parts.length === 3 || isBuiltInKind(middle) || ofKind.length > 0);
   const typedName = hasKind ? `${cluster}${parts.toSpliced(-2, 1).join("/")}` : lower;
-  // Against all names, since `prod:` and `shop/` must mean the same whatever else matches.
+  // Match against all names, since `prod:` and `shop/` must mean the same whatever else matches.
   const matches = matchNames(inPlace(hasKind ? ofKind : all, parsed, asker, typedName), typedName);
   const isWhole = ({ kind, name }: Named): boolean => kind === "cluster" || name.toLowerCase() === prefix;
   const meant = matches.filter((match) => mayBePrefix(prefix) || isWhole(match));
   const names = nearest(withoutGenerated(meant), asker);
-  const isSpelledOut = (one: Named): boolean =>
-    one.name === prefix &&
-    [cluster, ""].includes(cluster && `${one.cluster}:`) &&
-    (parts.length === (hasKind ? 2 : 1) || parts[0] === one.namespace);
+  const isSpelledOut = (named: Named): boolean =>
+    named.name === prefix &&
+    [cluster, ""].includes(cluster && `${named.cluster}:`) &&
+    (parts.length === (hasKind ? 2 : 1) || parts[0] === named.namespace);
   return { names, isExact: isComplete && word === lower && names.every(isSpelledOut) };
 }
 
-/** As for an exact name, a typed place binds, and so does the channel's cluster unless the word may name another. */
+/** Keeps the names in the typed place, and in the channel's cluster unless the word may name another cluster. */
 function inPlace(all: readonly Named[], parsed: Parsed, { context }: Asker, word: string): readonly Named[] {
   const cluster = placeIn(parsed, "cluster") ?? (/[:/]/.test(word) ? null : context.cluster);
   const namespace = placeIn(parsed, "namespace");
   const { workspace } = parsed.typed;
   return all.filter(
-    (one) =>
-      one.kind === "cluster" ||
-      (one.cluster === null
-        ? namespace === null && (workspace === undefined || one.args?.workspace === workspace)
-        : one.cluster === (cluster ?? one.cluster) && one.namespace === (namespace ?? one.namespace)),
+    (named) =>
+      named.kind === "cluster" ||
+      (named.cluster === null
+        ? namespace === null && (workspace === undefined || named.args?.workspace === workspace)
+        : named.cluster === (cluster ?? named.cluster) && named.namespace === (namespace ?? named.namespace)),
   );
 }
 
-/** The Jobs and pods of `checkout` all begin as it does. */
+/** Drops generated names: the Jobs and pods of `checkout` all begin with `checkout-`. */
 function withoutGenerated(names: readonly Named[]): readonly Named[] {
   const own = names.filter(({ object }) => !["Job", "Pod", "ReplicaSet"].includes(object?.kind.kind ?? ""));
-  const isOfOwn = (one: Named): boolean => own.some(({ name }) => one.name.startsWith(`${name}-`));
-  return names.filter((name) => own.includes(name) || !isOfOwn(name));
+  const hasOwnerPrefix = (named: Named): boolean => own.some(({ name }) => named.name.startsWith(`${name}-`));
+  return names.filter((name) => own.includes(name) || !hasOwnerPrefix(name));
 }
 
 /** Prefers the names in the channel's namespace, if there are any. */

@@ -13,16 +13,16 @@ import { type AnyKind, isKindWord, type KnownName, type Named, type NameKind, na
 
 export { type KnownName, matchNames, type NameKind } from "./name.ts";
 
-type Handling = { readonly deps: ReadContext & Pick<Deps, "manifests" | "inForce" | "systems"> };
+type LookupDeps = { readonly deps: ReadContext & Pick<Deps, "manifests" | "inForce" | "systems"> };
 
 /** Slack gives a picker three seconds. */
 const pickerWaitMs = 2_000;
-/** Who may not list Secrets everywhere needs one call for each namespace. */
+/** A person who may not list Secrets cluster-wide needs one call for each namespace. */
 const maxNamespaces = 30;
 
-/** All at once. A cluster that is slow, down or forbids the list adds nothing. */
+/** Loads all lists in parallel. A cluster that is slow, down or forbids the list adds nothing. */
 export async function knownNames(
-  commandDeps: Handling,
+  commandDeps: LookupDeps,
   asker: Person,
   kinds: readonly NameKind[] = nameKinds,
 ): Promise<KnownName[]> {
@@ -30,11 +30,11 @@ export async function knownNames(
   return names.filter((name): name is KnownName => kinds.some((kind) => kind === name.kind));
 }
 
-interface Wanted {
+interface NameQuery {
   readonly kinds: readonly AnyKind[];
-  /** For the kind `object`: as kubectl takes them. */
+  /** The kinds to list for `object`, spelled as kubectl takes them. */
   readonly kindAliases?: readonly string[];
-  /** In lower case. Clusters are listed whatever it is, since they have short forms. */
+  /** The name prefix, in lower case. Clusters are listed regardless of it, since they have short forms. */
   readonly prefix: string;
   readonly waitMs: number;
 }
@@ -43,21 +43,21 @@ type Names = readonly Named[] | Refusal;
 
 /** `isComplete` is false if a list took too long, or failed for another reason than the person's rights. */
 export async function lookUpNames(
-  { deps }: Handling,
+  { deps }: LookupDeps,
   asker: Person,
-  { kinds, kindAliases = [], prefix, waitMs }: Wanted,
+  { kinds, kindAliases = [], prefix, waitMs }: NameQuery,
 ): Promise<{ readonly names: readonly Named[]; readonly isComplete: boolean }> {
   const clusters = deps.clusters.as({ kind: "person", person: asker, role: null });
   const all = clusters.all().flatMap(({ name }) => clusters.get(name) ?? []);
-  const looking = { deps, asker, prefix, kindAliases };
+  const context = { deps, asker, prefix, kindAliases };
   const lists = [...new Set(kinds)].flatMap((kind): readonly Promise<Names>[] => {
-    if (kind === "runbook") return [Promise.resolve(runbookNames(looking))];
-    return kind === "resource" ? resourceNames(looking) : all.map((cluster) => listNames(cluster, kind, looking));
+    if (kind === "runbook") return [Promise.resolve(runbookNames(context))];
+    return kind === "resource" ? resourceNames(context) : all.map((cluster) => listNames(cluster, kind, context));
   });
   const done = new AbortController();
-  const late = deps.clock.wait(waitMs, done.signal).then(() => null);
+  const timeout = deps.clock.wait(waitMs, done.signal).then(() => null);
   try {
-    const found = await Promise.all(lists.map((list) => Promise.race([list, late])));
+    const found = await Promise.all(lists.map((list) => Promise.race([list, timeout])));
     return {
       names: found.flatMap((names) => (names === null || isRefusal(names) ? [] : names)),
       isComplete: found.every((names) => names !== null && (!isRefusal(names) || names.code === "cluster-forbids")),
@@ -67,8 +67,8 @@ export async function lookUpNames(
   }
 }
 
-interface LookupContext extends Required<Pick<Wanted, "prefix" | "kindAliases">> {
-  readonly deps: Handling["deps"];
+interface LookupContext extends Required<Pick<NameQuery, "prefix" | "kindAliases">> {
+  readonly deps: LookupDeps["deps"];
   readonly asker: Person;
 }
 
@@ -98,22 +98,22 @@ function resourceNames({ deps, asker, prefix }: LookupContext): readonly Promise
   });
 }
 
-async function listNames(on: Cluster, kind: AnyKind, context: LookupContext): Promise<Names> {
+async function listNames(client: Cluster, kind: AnyKind, context: LookupContext): Promise<Names> {
   const { deps, asker, prefix } = context;
-  const { name: cluster, environment } = on.info;
+  const { name: cluster, environment } = client.info;
   const here = { kind, cluster, environment, namespace: null };
   // The clusters' names are the bot's configuration: refusals show them to everybody.
   if (kind === "cluster") return [{ ...here, name: cluster, typed: `${cluster}:` }];
-  if (kind === "release") return releaseNames(on, context);
+  if (kind === "release") return releaseNames(client, context);
   if (kind === "namespace") {
-    const all = await on.namespaces();
+    const all = await client.namespaces();
     if (isRefusal(all)) return all;
     return all
       .filter((name) => name.startsWith(prefix) && mayShow(deps, asker, { kind, cluster, namespace: name }))
       .map((name) => ({ ...here, name, typed: `${cluster}:${name}/` }));
   }
   if (kind !== "object" && !isObjectKind(kind)) return [];
-  const found = await objects(on, kind, context);
+  const found = await listObjects(client, kind, context);
   if (isRefusal(found)) return found;
   const isShown = (object: ObjectRef): boolean =>
     kind === "dataset"
@@ -126,37 +126,37 @@ async function listNames(on: Cluster, kind: AnyKind, context: LookupContext): Pr
 
 const isObjectKind = (kind: AnyKind): kind is ObjectKind => Object.hasOwn(objectKinds, kind);
 
-async function objects(
-  on: Cluster,
+async function listObjects(
+  client: Cluster,
   kind: ObjectKind | "object",
   { prefix, kindAliases }: LookupContext,
 ): Promise<readonly ObjectRef[] | Refusal> {
-  const cached = kind === "workload" ? await on.loadOverview({ kind: "cluster" }) : null;
+  const cached = kind === "workload" ? await client.loadOverview({ kind: "cluster" }) : null;
   if (cached !== null) return isRefusal(cached) ? cached : cached.workloads.map(({ object }) => object);
-  const served = await on.kinds();
+  const served = await client.kinds();
   if (isRefusal(served)) return served;
   const words: readonly string[] = kind === "object" ? kindAliases : objectKinds[kind].resources;
   const kinds = words.flatMap((word) => {
     // `nodes` is also a resource of the metrics API.
-    const exact = served.filter((one) => resourceName({ kind: one }) === word);
-    return exact.length > 0 ? exact : served.filter((one) => isKindWord(one, word));
+    const exact = served.filter((servedKind) => resourceName({ kind: servedKind }) === word);
+    return exact.length > 0 ? exact : served.filter((servedKind) => isKindWord(servedKind, word));
   });
   if (kinds.length === 0) return [];
-  // `find` asks for names only, but knows no labels and stops at fifty.
+  // `find` fetches only names, but it can't filter by label and stops at fifty.
   if (prefix !== "" && kind !== "dataset")
-    return on.find({ name: prefix }, [...new Set(kinds.map((one) => resourceName({ kind: one })))]);
-  const list = await createLister({ ...on, list: on.shared.list }, null);
+    return client.find({ name: prefix }, [...new Set(kinds.map((servedKind) => resourceName({ kind: servedKind })))]);
+  const list = await createLister({ ...client, list: client.shared.list }, null);
   if (isRefusal(list)) return list;
   const only = { keep: () => ({}), ...(kind === "dataset" ? { labelSelector: qualityLabel } : {}) };
-  const wanted = new Set(kinds.map(({ resource, group }) => `${resource}.${group}`));
-  const lists = await Promise.all([...wanted].map((resource) => list(resource, only)));
+  const resources = new Set(kinds.map(({ resource, group }) => `${resource}.${group}`));
+  const lists = await Promise.all([...resources].map((resource) => list(resource, only)));
   return lists.flatMap(({ items }) => items.map(({ ref }) => ref));
 }
 
 /** Releases are read from Secrets, so the rules on Secrets apply as they do to `helm list`. */
-async function releaseNames(on: Cluster, { deps, asker, prefix }: LookupContext): Promise<Names> {
-  const { name: cluster, environment } = on.info;
-  const [helm, secrets] = await Promise.all([on.helm(deps.manifests), on.kindOfManifest("v1", "Secret")]);
+async function releaseNames(client: Cluster, { deps, asker, prefix }: LookupContext): Promise<Names> {
+  const { name: cluster, environment } = client.info;
+  const [helm, secrets] = await Promise.all([client.helm(deps.manifests), client.kindOfManifest("v1", "Secret")]);
   if (isRefusal(secrets)) return secrets;
   const mayList = (namespace: string): boolean => {
     const places = [{ kind: "namespace", cluster, namespace }] as const;
@@ -165,14 +165,14 @@ async function releaseNames(on: Cluster, { deps, asker, prefix }: LookupContext)
       mayRead(deps, asker, { verb: "get", places, args: { kind: "secrets" } })
     );
   };
-  // A forbidden list of Secrets raises alarms in many clusters, so the right is asked for first.
+  // A forbidden list of Secrets raises alarms in many clusters, so the permission is checked first.
   const list = async (namespace: string | null) =>
-    (await on.mayRead({ verb: "list", group: "", resource: "secrets", namespace })) === false
+    (await client.mayRead({ verb: "list", group: "", resource: "secrets", namespace })) === false
       ? null
       : helm.releases(namespace);
   const everywhere = await list(null);
   if (isRefusal(everywhere) && everywhere.code !== "cluster-forbids") return everywhere;
-  const namespaces = everywhere === null || isRefusal(everywhere) ? await on.namespaces() : [];
+  const namespaces = everywhere === null || isRefusal(everywhere) ? await client.namespaces() : [];
   const each = (isRefusal(namespaces) ? [] : namespaces).filter(mayList).slice(0, maxNamespaces);
   return [everywhere, ...(await Promise.all(each.map(list)))]
     .flatMap((heads) => (heads === null || isRefusal(heads) ? [] : heads))

@@ -10,13 +10,13 @@ export const nameKinds = [
 export type NameKind = (typeof nameKinds)[number];
 
 export interface KnownName {
-  /** A dataset's CronJob is there twice, once as each. */
+  /** A dataset's CronJob is listed twice, as a dataset and as a CronJob. */
   readonly kind: NameKind;
   readonly name: string;
   readonly cluster: string | null;
   /** null for a namespace itself. */
   readonly namespace: string | null;
-  /** The exact spelling for a command. That of a release is several words: `blog -n web --cluster production`. */
+  /** The exact spelling for a command. A release needs several words: `blog -n web --cluster production`. */
   readonly typed: string;
   /** The environment of its cluster. */
   readonly environment?: string;
@@ -46,38 +46,42 @@ const shortForms: ReadonlyMap<string, string> = new Map([
 const longForm = (word: string): string => shortForms.get(word.toLowerCase()) ?? word.toLowerCase();
 
 /**
- * The names that a word can mean, in any letter case: those that are spelled so; else the clusters for which it is the
- * usual short form or the environment; else those that begin so. The word may say where: `prod:shop/check`.
+ * Returns the names that a word can mean, ignoring case: exact matches; else clusters with that usual short form or
+ * environment; else names with that prefix. The word may include a place: `prod:shop/check`.
  */
 export function matchNames<N extends Matchable>(names: readonly N[], word: string): readonly N[] {
   const [, cluster, first, last = ""] = /^(?:([^:/]+):)?(?:([^/]+)\/)?(.*)$/s.exec(word.toLowerCase()) ?? [];
   if (last === "" && first !== undefined)
-    return best(within(names, cluster, "cluster"), first, ({ kind }) => kind === "namespace");
-  if (last === "" && cluster !== undefined) return best(names, cluster, ({ kind }) => kind === "cluster");
+    return bestMatches(within(names, cluster, "cluster"), first, ({ kind }) => kind === "namespace");
+  if (last === "" && cluster !== undefined) return bestMatches(names, cluster, ({ kind }) => kind === "cluster");
   const inCluster = within(names, cluster, "cluster");
   const inNamespace = within(inCluster, first, "namespace");
-  // `prod/checkout`
-  const there = inNamespace.length === 0 && cluster === undefined ? within(names, first, "cluster") : inNamespace;
-  return best(there, last, ({ kind }) => kind !== "cluster" || word === "" || last === word.toLowerCase());
+  // The first part may also be a cluster, as in `prod/checkout`.
+  const inPlace = inNamespace.length === 0 && cluster === undefined ? within(names, first, "cluster") : inNamespace;
+  return bestMatches(inPlace, last, ({ kind }) => kind !== "cluster" || word === "" || last === word.toLowerCase());
 }
 
 function within<N extends Matchable>(all: readonly N[], word: string | undefined, key: "cluster" | "namespace") {
   if (word === undefined) return all;
-  const places = new Map(all.map((one) => [one[key], { ...one, kind: key, name: one[key] ?? "" }]));
-  const meant = new Set(best([...places.values()], word, () => true).map(({ name }) => name));
-  return all.filter((one) => meant.has(one[key] ?? ""));
+  const places = new Map(all.map((entry) => [entry[key], { ...entry, kind: key, name: entry[key] ?? "" }]));
+  const meant = new Set(bestMatches([...places.values()], word, () => true).map(({ name }) => name));
+  return all.filter((entry) => meant.has(entry[key] ?? ""));
 }
 
-function best<N extends Matchable>(all: readonly N[], word: string, counts: (name: N) => boolean): readonly N[] {
-  const names = all.filter(counts);
+function bestMatches<N extends Matchable>(
+  all: readonly N[],
+  word: string,
+  isCandidate: (name: N) => boolean,
+): readonly N[] {
+  const names = all.filter(isCandidate);
   const long = longForm(word);
-  const readings: readonly ((one: N) => boolean)[] = [
+  const matchers: readonly ((entry: N) => boolean)[] = [
     ({ name }) => name.toLowerCase() === word,
     ({ kind, name }) => kind === "cluster" && longForm(name) === long,
     ({ kind, environment }) => kind === "cluster" && environment !== undefined && longForm(environment) === long,
     ({ name }) => name.toLowerCase().startsWith(word),
   ];
-  for (const fits of readings) {
+  for (const fits of matchers) {
     const found = names.filter(fits);
     if (found.length > 0) return found;
   }

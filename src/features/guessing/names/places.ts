@@ -17,28 +17,28 @@ export async function withExactPlaces(asker: Asker, parsed: Parsed): Promise<rea
   const cluster = placeIn(parsed, "cluster");
   const isKnown = cluster === null || asker.handling.deps.clusters.get(cluster) !== null;
   const clusters = isKnown ? [] : matchNames((await lookUp(asker, { kinds: ["cluster"], prefix: "" })).names, cluster);
-  const each = clusters.length === 0 ? [parsed] : clusters.map(({ name }) => withPlace(parsed, "cluster", name));
-  return (await Promise.all(each.map((one) => withExactNamespace(asker, one)))).flat();
+  const commands = clusters.length === 0 ? [parsed] : clusters.map(({ name }) => withPlace(parsed, "cluster", name));
+  return (await Promise.all(commands.map((command) => withExactNamespace(asker, command)))).flat();
 }
 
 async function withExactNamespace(asker: Asker, parsed: Parsed): Promise<readonly Parsed[]> {
   const [word, cluster] = [placeIn(parsed, "namespace"), placeIn(parsed, "cluster") ?? asker.context.cluster];
   if (word === null || (await exists(asker, word))) return [parsed];
   const { names } = await lookUp(asker, { kinds: ["namespace"], prefix: word.toLowerCase() });
-  const there = names.filter((name) => name.cluster === (cluster ?? name.cluster));
-  const meant = matchNames(there, word).filter(({ name }) => name === word.toLowerCase() || mayBePrefix(word));
+  const inCluster = names.filter((name) => name.cluster === (cluster ?? name.cluster));
+  const meant = matchNames(inCluster, word).filter(({ name }) => name === word.toLowerCase() || mayBePrefix(word));
   const all = [...new Set(meant.map(({ name }) => name))];
   return all.length === 0 ? [parsed] : all.map((name) => withPlace(parsed, "namespace", name));
 }
 
-/** With the bot's rights: a namespace that the person may not see must not be taken for the beginning of another. */
+/** Uses the bot's rights: a namespace that the person may not see must not be taken as a prefix of another. */
 async function exists({ handling }: Asker, namespace: string): Promise<boolean> {
   const clusters = handling.deps.clusters.as({ kind: "bot" });
   const lists = await Promise.all(clusters.all().map(({ name }) => clusters.get(name)?.namespaces()));
   return lists.some((names) => names !== undefined && !isRefusal(names) && names.includes(namespace));
 }
 
-/** `in shop` and `on prod` as flags, where the word is a place. The same words if there is none. */
+/** Rewrites `in shop` and `on prod` as flags if the word names a place. Returns the same array if none does. */
 export async function withPlaceFlags(asker: Asker, words: readonly string[]): Promise<readonly string[]> {
   const remaining = [...words];
   for (let at = 0; at < remaining.length - 1 && remaining[at]?.toLowerCase() !== "because"; at += 1) {

@@ -68,7 +68,7 @@ async function newestJob(asker: Asker, cronJob: ObjectRef): Promise<readonly Nam
   const createdAt = ({ object }: (typeof items)[number]): string => textAt(object, "metadata", "creationTimestamp");
   return items
     .filter(({ object }) =>
-      listAt(object, "metadata", "ownerReferences").some((one) => textAt(one, "uid") === cronJob.uid),
+      listAt(object, "metadata", "ownerReferences").some((ownerRef) => textAt(ownerRef, "uid") === cronJob.uid),
     )
     .toSorted((a, b) => createdAt(b).localeCompare(createdAt(a)))
     .slice(0, 1)
@@ -79,7 +79,7 @@ async function newestJob(asker: Asker, cronJob: ObjectRef): Promise<readonly Nam
 async function findCronJob(asker: Asker, job: ObjectRef): Promise<readonly Named[]> {
   const live = (await findCluster(asker, job)?.read(job)) ?? null;
   const owners = live === null || isRefusal(live) ? [] : listAt(live, "metadata", "ownerReferences");
-  const owner = owners.find((one) => textAt(one, "kind") === "CronJob");
+  const owner = owners.find((ownerRef) => textAt(ownerRef, "kind") === "CronJob");
   if (owner === undefined) return [];
   const { names } = await lookUp(asker, { kinds: ["cronjob"], prefix: textAt(owner, "name") });
   return names.filter(({ object }) => object?.uid === textAt(owner, "uid") && object.cluster === job.cluster);

@@ -1,4 +1,4 @@
-// Replies to a line that could not be taken as typed, if its names and small words can be understood.
+// Replies to a line that could not be taken as typed, if its names and filler words can be understood.
 
 import type { CommandInput, Reply } from "../../../core/ports/surface.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
@@ -17,7 +17,7 @@ import { withExactDurations } from "./small-words.ts";
 import { mayBeName } from "./workload-readings.ts";
 
 /**
- * The refusals that a wrong name or small word can cause. A name in the wrong place is often one that the person may
+ * The refusals that a wrong name or filler word can cause. A name in the wrong place is often one that the person may
  * not read.
  */
 const codes: ReadonlySet<RefusalCode> = new Set([
@@ -28,9 +28,9 @@ const codes: ReadonlySet<RefusalCode> = new Set([
 
 const maxChoices = 20;
 
-/** These would be taken as typed, and then do nothing. No namespace has capitals. */
+/** Finds commands that would be accepted as typed and then do nothing. For example, no namespace has capitals. */
 export function looksInexact(parsed: Parsed): boolean {
-  // It reads its length only while it runs, and a delivery runs once.
+  // `delegate` parses its duration only while it runs, and a delivery runs only once.
   if (parsed.action.name === "delegate")
     return withExactDurations(parsed.typed.terms ?? "") !== (parsed.typed.terms ?? "");
   if (parsed.action.name === "silence" && mayBeName(parsed.typed.matchers)) return true;
@@ -43,7 +43,7 @@ interface Failed {
   readonly code: RefusalCode;
   /** Handles a command without reading it again. */
   readonly run: (input: CommandInput, parsed: Parsed) => Promise<Reply>;
-  /** Gives and records a refusal in place of the first one. */
+  /** Returns and records a refusal in place of the first one. */
   readonly refused: (refusal: Refusal) => Promise<Reply>;
 }
 
@@ -70,10 +70,10 @@ export async function replyByNames(commandDeps: CommandDeps, failed: Failed): Pr
     const reply = await run({ ...input, text }, { ...meant, typedWord: typedVerbIn(input.text, verbs) });
     return reply.kind === "message" ? { ...reply, ran: command } : reply;
   }
-  const asked = { verbs, input, code, run };
-  const reply = await replyToGuess(asked, reading);
+  const context = { verbs, input, code, run };
+  const reply = await replyToGuess(context, reading);
   const hasNothing = reply.kind === "refusal" && reply.refusal.code === "no-metrics";
-  return hasNothing && fallback !== undefined ? replyToGuess(asked, { commands: [fallback], isSure: true }) : reply;
+  return hasNothing && fallback !== undefined ? replyToGuess(context, { commands: [fallback], isSure: true }) : reply;
 }
 
 function hasValidWords({ action, typed }: Parsed): boolean {

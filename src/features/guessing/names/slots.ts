@@ -11,7 +11,7 @@ import type { AnyKind, Named } from "./name.ts";
 export interface Slot {
   readonly key: string;
   readonly kinds: readonly AnyKind[];
-  /** For the kind `object`. */
+  /** The kinds to list for `object`, spelled as kubectl takes them. */
   readonly kindAliases: readonly string[];
   /** Absent where the name is a plain word. */
   readonly spec?: TargetSpec;
@@ -34,11 +34,12 @@ const plainWords: readonly (readonly [verbs: RegExp, key: string, kinds: readonl
   [/^(freeze|window open)$/, "scope", places],
 ];
 
-/** null for a verb that takes no name. */
+/** Returns null for a verb that takes no name. */
 export function findSlot(action: AnyAction, typed: Parsed["typed"] = {}): Slot | null {
   for (const [key, { target: spec }] of Object.entries(action.params))
     if (spec !== undefined) return spec.endsText === undefined ? targetSlot(action, key, spec) : null;
-  const [, key, kinds] = plainWords.find(([verbs, one]) => verbs.test(action.name) && one in action.params) ?? [];
+  const [, key, kinds] =
+    plainWords.find(([verbs, paramKey]) => verbs.test(action.name) && paramKey in action.params) ?? [];
   if (key === undefined || kinds === undefined) return null;
   const kindAliases = typed.kind === undefined ? [] : [typed.kind];
   return { key, kinds, kindAliases, ...(kinds === places ? { isPath: true } : {}) };
@@ -48,8 +49,8 @@ function targetSlot({ name }: AnyAction, key: string, spec: TargetSpec): Slot {
   // Access is given in a namespace, but people think of the workload.
   if (spec.scope === "place") return { key, spec, kinds: [...places, ...running], kindAliases: [] };
   const resources = [...spec.kinds, ...(spec.otherwise ?? []), ...(takesRollouts(spec) ? [rolloutResource] : [])];
-  const isOfDatasets = ["quality", "validate", "quarantine", "unquarantine"].includes(name);
-  const own = isOfDatasets ? ["dataset" as const] : resources.flatMap((resource) => kindOfResource(resource) ?? []);
+  const isDatasetVerb = ["quality", "validate", "quarantine", "unquarantine"].includes(name);
+  const own = isDatasetVerb ? ["dataset" as const] : resources.flatMap((resource) => kindOfResource(resource) ?? []);
   const kindAliases = resources.filter((resource) => kindOfResource(resource) === undefined);
   const kinds = [...(spec.kinds.length === 0 ? anyObject : own), ...(spec.scope === "object" ? [] : places)];
   return { key, spec, kindAliases, kinds: [...kinds, "object"] };
@@ -69,7 +70,7 @@ export function withName(parsed: Parsed, key: string, named: Named): Parsed {
   const isPlace = slot?.spec?.scope === "place" && named.object !== undefined;
   if (slot?.spec !== undefined) {
     const text = isPlace ? `${cluster}:${namespace}/` : named.typed;
-    // A cluster's name does not say the namespace that `-n` gave.
+    // A cluster's name does not include the namespace, so the one from `-n` is kept.
     const kept = named.kind === "cluster" ? parsed.namespace : null;
     return { ...parsed, cluster: null, namespace: kept, typed: { ...parsed.typed, [key]: text } };
   }
@@ -79,7 +80,7 @@ export function withName(parsed: Parsed, key: string, named: Named): Parsed {
   }
   if (parsed.action.name === "incident service")
     return { ...parsed, typed: { ...parsed.typed, [key]: `${cluster}:${namespace}/${name}` } };
-  // A trace system has its own idea of where a service runs.
+  // A trace system has its own names for where a service runs.
   const where = key === "service" ? {} : { cluster, namespace, ...named.args };
   const flags = Object.entries(where).flatMap(([flag, value]) => (value && flag in params ? [[flag, value]] : []));
   const { allNamespaces: _, ...typed } = parsed.typed;

@@ -1,4 +1,4 @@
-// Rewrites the small words that people put into any command: `to 5`, `to revision 41`, `for an hour`, `since 30 minutes`.
+// Rewrites the filler words that people put into any command: `to 5`, `to revision 41`, `for an hour`, `since 30 minutes`.
 
 import { readSpokenDuration, readSpokenNumber } from "../../../core/time/spoken.ts";
 import type { AnyAction } from "../../../core/verbs/action.ts";
@@ -19,9 +19,9 @@ export function withExactDurations(text: string): string {
   return isChanged ? words.join(" ") : text;
 }
 
-const counted = /^(replicas?|pods?|workers?|instances?)$/i;
+const replicaNoun = /^(replicas?|pods?|workers?|instances?)$/i;
 
-/** Returns the words after the verb, with each small word replaced by the flag that it means for this verb. */
+/** Returns the words after the verb, with each filler word replaced by the flag that it means for this verb. */
 export function withFlags({ params }: AnyAction, words: readonly string[]): readonly string[] {
   if (Object.values(params).some(({ place }) => place === "rest")) return words;
   const isOpen = (key: string): boolean => ["flag", "word"].includes(params[key]?.place ?? "");
@@ -41,13 +41,13 @@ export function withFlags({ params }: AnyAction, words: readonly string[]): read
       const number = readSpokenNumber(rest.slice(skipped));
       const length = skipped + (number?.length ?? 1);
       collected.push(`--${to}`, String(number?.value ?? rest[skipped]));
-      at += length + (to === "replicas" && counted.test(rest[length] ?? "") ? 1 : 0);
+      at += length + (to === "replicas" && replicaNoun.test(rest[length] ?? "") ? 1 : 0);
     } else if (["for", "every", "from", "until"].includes(word) && isOpen(word) && !isOwn(word) && rest.length > 0) {
       collected.push(`--${word}`);
     } else {
       const number = to === "replicas" && at > 0 ? readSpokenNumber(words.slice(at)) : null;
       collected.push(String(number?.value ?? words[at]));
-      if (number !== null) at += number.length - (counted.test(words[at + number.length] ?? "") ? 0 : 1);
+      if (number !== null) at += number.length - (replicaNoun.test(words[at + number.length] ?? "") ? 0 : 1);
     }
   }
   return collected;
@@ -61,6 +61,6 @@ function parseSince(words: readonly string[]): { readonly value: string; readonl
   const rest = words.slice(length);
   const spoken = readSpokenDuration(rest);
   if (spoken !== null) return { value: spoken.value, length: length + spoken.length };
-  const one = readSpokenDuration(["a", ...rest.slice(0, 1)]);
-  return one === null ? null : { value: one.value, length: length + 1 };
+  const singleUnit = readSpokenDuration(["a", ...rest.slice(0, 1)]);
+  return singleUnit === null ? null : { value: singleUnit.value, length: length + 1 };
 }

@@ -1,4 +1,4 @@
-// Reads a workload's name where a verb expects another language: `silence checkout`, `metrics checkout`.
+// Reads a workload's name where a verb expects matchers or a query: `silence checkout`, `metrics checkout`.
 
 import type { ObjectRef } from "../../../core/kube/kube.ts";
 import type { Signal } from "../../../core/ports/signals.ts";
@@ -14,7 +14,12 @@ import type { AnyKind, Named } from "./name.ts";
 export const mayBeName = (text: string | undefined): text is string =>
   /^(?:[A-Za-z][a-z0-9.:/-]*|[A-Z0-9.:/-]+)$/.test(text ?? "");
 
-async function named(asker: Asker, parsed: Parsed, word: string, more: readonly AnyKind[]): Promise<readonly Named[]> {
+async function findWorkloads(
+  asker: Asker,
+  parsed: Parsed,
+  word: string,
+  more: readonly AnyKind[],
+): Promise<readonly Named[]> {
   const kinds: readonly AnyKind[] = ["workload", "rollout", "cronjob", ...more];
   const { names } = await findNamed(asker, { word, kinds, kindAliases: [], parsed });
   return names.filter(({ kind }) => kind !== "cluster");
@@ -30,32 +35,32 @@ export function tracesOfService({ context: { service } }: Asker, parsed: Parsed)
 export async function metricsReading(asker: Asker, parsed: Parsed): Promise<Reading | null> {
   const { service } = asker.context;
   const { query = service, target } = parsed.typed;
-  // A name of a query is in lower case, and may hold an underscore.
+  // A query's name is in lower case, and may contain an underscore.
   const isOfService = service !== undefined && target === undefined && /^[a-z][\w-]*$/.test(query ?? "");
-  const all = mayBeName(query) ? await named(asker, parsed, query, ["namespace"]) : [];
+  const all = mayBeName(query) ? await findWorkloads(asker, parsed, query, ["namespace"]) : [];
   if (isOfService && !all.some(({ name }) => name === query))
     return toReading([{ ...parsed, typed: { ...parsed.typed, target: service } }]);
-  const commandFor = (name: string, one: Named): Parsed => ({
+  const commandFor = (name: string, workload: Named): Parsed => ({
     ...parsed,
-    typed: { ...parsed.typed, query: name, target: one.typed },
+    typed: { ...parsed.typed, query: name, target: workload.typed },
   });
   const [only, other] = all;
   if (other !== undefined || target !== undefined)
     return toReading(
-      all.map((one) => commandFor(target ?? "errors", one)),
+      all.map((workload) => commandFor(target ?? "errors", workload)),
       other === undefined ? {} : { isMenu: true },
     );
   // Not everything serves requests, but everything uses CPU.
   return only === undefined ? null : toReading([commandFor("errors", only), commandFor("cpu", only)], { isSure: true });
 }
 
-/** null where the word is the name of an alert that fires, or of no workload. */
+/** Returns null if the word names a firing alert, or names no workload. */
 export async function silencesReading(asker: Asker, parsed: Parsed): Promise<Reading | null> {
   const { matchers: word = asker.context.service } = parsed.typed;
   if (!mayBeName(word)) return null;
   // `Disk` is more likely an alert than the beginning of a workload's name.
   const isMeant = ({ name }: Named): boolean => word === word.toLowerCase() || word.toLowerCase().endsWith(name);
-  const objects = (await named(asker, parsed, word, [])).filter(isMeant).flatMap(({ object }) => object ?? []);
+  const objects = (await findWorkloads(asker, parsed, word, [])).filter(isMeant).flatMap(({ object }) => object ?? []);
   const { deps } = asker.handling;
   const servers = readableSystems(deps, asker.person, { name: "alerts", kind: "read" })
     .signals()
@@ -63,13 +68,13 @@ export async function silencesReading(asker: Asker, parsed: Parsed): Promise<Rea
   if (objects.length === 0) return null;
   const namesakes = await Promise.all(servers.map(({ signals }) => signals.source?.firing([], word)));
   if (namesakes.some((alerts) => alerts !== undefined && !isRefusal(alerts) && alerts.length > 0)) return null;
-  const each = await Promise.all(
+  const commands = await Promise.all(
     objects.map(async (object) => {
       const now = deps.clock.now();
       const { cluster, namespace, name: workload } = object;
       const place = { cluster, namespace, workload, pods: null, fromMs: now, untilMs: now, zone: asker.person.zone };
-      const there = servers.filter(({ clusters }) => clusters.length === 0 || clusters.includes(cluster));
-      const firing = await Promise.all(there.map(({ signals }) => signals.about(place)));
+      const clusterServers = servers.filter(({ clusters }) => clusters.length === 0 || clusters.includes(cluster));
+      const firing = await Promise.all(clusterServers.map(({ signals }) => signals.about(place)));
       const where = deps.clusters.all().length > 1 ? { cluster } : {};
       return matchersFor(
         object,
@@ -77,9 +82,11 @@ export async function silencesReading(asker: Asker, parsed: Parsed): Promise<Rea
       ).map((matchers) => ({ ...parsed, typed: { ...parsed.typed, ...where, matchers } }));
     }),
   );
-  if (objects.length > 1) return toReading(each.flat(), { isMenu: true });
-  const ofAlert = /^\w+$/.test(word) ? ` For an alert of that name, write alertname=${word}.` : "";
-  return toReading(each.flat(), { note: `${objects[0]?.name} is a workload, so this hides its alerts.${ofAlert}` });
+  if (objects.length > 1) return toReading(commands.flat(), { isMenu: true });
+  const alertHint = /^\w+$/.test(word) ? ` For an alert of that name, write alertname=${word}.` : "";
+  return toReading(commands.flat(), {
+    note: `${objects[0]?.name} is a workload, so this hides its alerts.${alertHint}`,
+  });
 }
 
 /** Matchers have no “or”, so each label by which its firing alerts name the workload needs a silence of its own. */
@@ -95,7 +102,7 @@ function matchersFor(object: ObjectRef, firing: readonly Signal[]): readonly str
         if (value === name || value === namespace) return `${label}=${value}`;
         return /pod/.test(label) && new RegExp(`^${pods}$`).test(value) ? `${label}=~"${pods}"` : [];
       });
-      // With the namespace alone it would hide the alerts of others.
+      // A silence that matched only the namespace would hide the alerts of other workloads.
       return kept.length >= 2 ? kept.join(" ") : [];
     });
   return found.length > 0 ? [...new Set(found)] : [`namespace=${namespace} service=${name}`];

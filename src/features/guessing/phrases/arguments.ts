@@ -1,4 +1,4 @@
-// Gives a verb's parameters the values of a phrase, by what each parameter's usage says that it takes.
+// Fills a verb's parameters with the values of a phrase, according to each parameter's usage text.
 
 import { isRefusal } from "../../../core/refusal.ts";
 import type { Param } from "../../../core/verbs/params.ts";
@@ -17,127 +17,127 @@ interface PhraseInput {
 }
 
 /** The text for a parameter, and the words that it explains. */
-type Taken = readonly [text: string, ...words: Word[]];
-type Reader = (phraseInput: PhraseInput) => Taken | undefined;
+type Argument = readonly [text: string, ...words: Word[]];
+type Reader = (phraseInput: PhraseInput) => Argument | undefined;
 
 const wordsOfKind = ({ words }: PhraseInput, ...kinds: ValueKind[]): readonly Word[] =>
   words.filter(({ value }) => value !== null && kinds.includes(value.kind));
-const taken = (word: Word | undefined): Taken | undefined => word && [word.value?.text ?? word.text, word];
+const toArgument = (word: Word | undefined): Argument | undefined => word && [word.value?.text ?? word.text, word];
 const first =
   (...kinds: ValueKind[]): Reader =>
-  (said) =>
-    taken(wordsOfKind(said, ...kinds)[0]);
+  (input) =>
+    toArgument(wordsOfKind(input, ...kinds)[0]);
 const has = ({ words }: PhraseInput, pattern: RegExp): boolean => words.some(({ text }) => pattern.test(text));
 const before = ({ words }: PhraseInput, word: Word): string => words[words.indexOf(word) - 1]?.text ?? "";
 const after = ({ words }: PhraseInput, word: Word): string => words[words.indexOf(word) + 1]?.text ?? "";
 
 /** “by 2” and “2 more” depend on a number that may change before the command runs, so the form asks for the total. */
-const readTotal: Reader = (said) => {
-  const numbers = wordsOfKind(said, "NUMBER", "STEP");
+const readTotal: Reader = (input) => {
+  const numbers = wordsOfKind(input, "NUMBER", "STEP");
   // The number after “from” is the present one.
-  const [wanted, ...others] = numbers.filter((word) => before(said, word) !== "from");
+  const [chosen, ...others] = numbers.filter((word) => before(input, word) !== "from");
   if (numbers.length === 0) return undefined;
-  const isAfterTo = wanted !== undefined && /^(?:to|too|at)$/.test(before(said, wanted));
-  const isTotal = wanted?.value?.kind === "NUMBER" && others.length === 0 && (isAfterTo || !has(said, relative));
-  return [isTotal ? wanted.value.text : "", ...numbers];
+  const isAfterTo = chosen !== undefined && /^(?:to|too|at)$/.test(before(input, chosen));
+  const isTotal = chosen?.value?.kind === "NUMBER" && others.length === 0 && (isAfterTo || !has(input, relative));
+  return [isTotal ? chosen.value.text : "", ...numbers];
 };
 
 const relative =
   /^(?:by|up|down|in|out|more|extra|another|additional|add|less|fewer|remove|double|times|plus|minus|from)$/;
 
-/** Tests the nearest preposition before the word. In “revert revision 42” and “from v2”, it is what to leave. */
+/** Tests the nearest preposition before the word. In “revert revision 42” and “from v2”, the value is the old one. */
 const isAfter = ({ words }: PhraseInput, word: Word, prepositions: RegExp): boolean =>
   prepositions.test(
     words.slice(0, words.indexOf(word)).findLast(({ text }) => /^(?:to|from|by|of|off)$/.test(text))?.text ?? "",
   );
 
-const readRevision: Reader = (said) => {
-  const all = wordsOfKind(said, "NUMBER", "ID");
-  const wanted = taken(all.findLast((word) => isAfter(said, word, /^to$/) && !/^\w+s$/.test(after(said, word))));
-  return wanted && [...wanted, ...all.filter((word) => before(said, word) === "from")];
+const readRevision: Reader = (input) => {
+  const all = wordsOfKind(input, "NUMBER", "ID");
+  const chosen = toArgument(all.findLast((word) => isAfter(input, word, /^to$/) && !/^\w+s$/.test(after(input, word))));
+  return chosen && [...chosen, ...all.filter((word) => before(input, word) === "from")];
 };
 
-const readVersion: Reader = (said) =>
-  taken(wordsOfKind(said, "VERSION").findLast((word) => !isAfter(said, word, /^(?:from|off)$/)));
+const readVersion: Reader = (input) =>
+  toArgument(wordsOfKind(input, "VERSION").findLast((word) => !isAfter(input, word, /^(?:from|off)$/)));
 
-/** “in 10 minutes” and “10 minutes ago” are moments. */
-const readSpan: Reader = (said) =>
-  taken(
-    wordsOfKind(said, "DURATION").find(
-      (word) => !/^(?:in|after|every)$/.test(before(said, word)) && after(said, word) !== "ago",
+/** Reads a length of time. “in 10 minutes” and “10 minutes ago” are points in time, and are skipped. */
+const readSpan: Reader = (input) =>
+  toArgument(
+    wordsOfKind(input, "DURATION").find(
+      (word) => !/^(?:in|after|every)$/.test(before(input, word)) && after(input, word) !== "ago",
     ),
   );
 
-const readPairs: Reader = (said) => {
-  const words = wordsOfKind(said, "PAIR");
+const readPairs: Reader = (input) => {
+  const words = wordsOfKind(input, "PAIR");
   return words.length === 0 ? undefined : [words.map(({ value }) => value?.text).join(" "), ...words];
 };
 
 /** “the istio container”, “container istio”. */
-const readContainer: Reader = (said) => {
+const readContainer: Reader = (input) => {
   const isName = ({ text, stem }: Word): boolean =>
     text !== "" && !fillers.has(stem) && !/^(?:logs?|previous|crashed|init|main|sidecar)$/.test(text);
-  const beside = [after, before].flatMap((side) => said.words.filter((word) => side(said, word) === "container"));
-  return taken(beside.find(isName));
+  const beside = [after, before].flatMap((side) => input.words.filter((word) => side(input, word) === "container"));
+  return toArgument(beside.find(isName));
 };
 
-const deeds = /^(?:restart|scale|rollback|drain|cordon|delete|pause|resume|promote|abort|sync|silence)/;
+const changeVerbs = /^(?:restart|scale|rollback|drain|cordon|delete|pause|resume|promote|abort|sync|silence)/;
 
 /** `audit` takes the person, the target and the verb in one filter. */
-function withDoer(filter: string | undefined, phraseInput: PhraseInput): Taken | undefined {
+function readAuditFilter(filter: string | undefined, phraseInput: PhraseInput): Argument | undefined {
   const [who, word] = first("PERSON")(phraseInput) ?? [];
-  const action = phraseInput.words.flatMap(({ text }) => deeds.exec(text)?.[0] ?? []).slice(0, 1);
+  const action = phraseInput.words.flatMap(({ text }) => changeVerbs.exec(text)?.[0] ?? []).slice(0, 1);
   const isRollback = action.length === 0 && has(phraseInput, /^roll/) && has(phraseInput, /^back$/);
   return word && [[who, filter ?? [], action, isRollback ? "rollback" : []].flat().join(" "), word];
 }
 
-const readBranch: Reader = ({ words }) => taken(words.find(({ text }) => /^(?:main|master)$/.test(text)));
+const readBranch: Reader = ({ words }) => toArgument(words.find(({ text }) => /^(?:main|master)$/.test(text)));
 
-const readPerson: Reader = (said) => first("PERSON")(said) ?? (has(said, /^(?:i|me|my|mine)$/) ? ["me"] : undefined);
+const readPerson: Reader = (input) => first("PERSON")(input) ?? (has(input, /^(?:i|me|my|mine)$/) ? ["me"] : undefined);
 
 const size =
-  (...about: RegExp[]): Reader =>
-  (said) =>
-    about.every((pattern) => has(said, pattern)) ? first("SIZE")(said) : undefined;
+  (...patterns: RegExp[]): Reader =>
+  (input) =>
+    patterns.every((pattern) => has(input, pattern)) ? first("SIZE")(input) : undefined;
 
-const readScope: Reader = (said) => {
-  const { named } = said;
+const readScope: Reader = (input) => {
+  const { named } = input;
   const [cluster, namespace] = ["cluster", "namespace"].map((kind) =>
     named.mentions.flatMap(({ names }) => names).find((name) => name.kind === kind),
   );
   const wide = cluster?.name ?? named.mentions.find(({ names }) => names.length === 0)?.literal ?? namespace?.cluster;
-  const place = [wide ?? (has(said, /^(?:all|every(?:thing|where))$/) ? "everything" : undefined), namespace?.name];
+  const place = [wide ?? (has(input, /^(?:all|every(?:thing|where))$/) ? "everything" : undefined), namespace?.name];
   return place[0] === undefined ? undefined : [place.filter((part) => part !== undefined).join("/")];
 };
 
 /** The environment of the cluster that is named after “to”. */
-const readDestination: Reader = (said) => {
-  const named = said.named.mentions.find(
-    ({ words: [word] }) => said.words.findLast(({ to }) => word !== undefined && to <= word.from)?.text === "to",
+const readDestination: Reader = (input) => {
+  const named = input.named.mentions.find(
+    ({ words: [word] }) => input.words.findLast(({ to }) => word !== undefined && to <= word.from)?.text === "to",
   );
   const environment = named?.names.find(({ kind }) => kind === "cluster")?.environment;
   return environment === undefined ? undefined : [environment];
 };
 
-/** By `KEY USAGE`, or else by `USAGE`. */
+/** Readers are looked up by `KEY USAGE`, or else by `USAGE`. */
 const readers: Readonly<Record<string, Reader>> = {
   N: () => undefined,
   "replicas N": readTotal,
   "item N": first("NUMBER"),
-  "tail N": (said) => (has(said, /^(?:lines?|last|tail)$/) ? first("NUMBER")(said) : undefined),
-  "executors N": (said) => taken(wordsOfKind(said, "NUMBER").find((word) => after(said, word) === "executors")),
-  "executor ID": (said) => taken(wordsOfKind(said, "NUMBER").find((word) => before(said, word) === "executor")),
-  "executorMemory MEMORY": (said) => (has(said, /^(?:driver|overhead)$/) ? undefined : size()(said)),
-  "executorOverhead MEMORY": (said) => (has(said, /^driver$/) ? undefined : size(/^overhead$/)(said)),
-  "driverMemory MEMORY": (said) => (has(said, /^overhead$/) ? undefined : size(/^driver$/)(said)),
+  "tail N": (input) => (has(input, /^(?:lines?|last|tail)$/) ? first("NUMBER")(input) : undefined),
+  "executors N": (input) => toArgument(wordsOfKind(input, "NUMBER").find((word) => after(input, word) === "executors")),
+  "executor ID": (input) => toArgument(wordsOfKind(input, "NUMBER").find((word) => before(input, word) === "executor")),
+  "executorMemory MEMORY": (input) => (has(input, /^(?:driver|overhead)$/) ? undefined : size()(input)),
+  "executorOverhead MEMORY": (input) => (has(input, /^driver$/) ? undefined : size(/^overhead$/)(input)),
+  "driverMemory MEMORY": (input) => (has(input, /^overhead$/) ? undefined : size(/^driver$/)(input)),
   "driverOverhead MEMORY": size(/^driver$/, /^overhead$/),
   REVISION: readRevision,
-  FROM: (said) => (wordsOfKind(said, "NUMBER").length > 1 ? first("NUMBER")(said) : undefined),
-  TO: (said) => (has(said, /^(?:last|previous)$/) ? undefined : first("NUMBER")(said)),
-  "since DURATION": (said) =>
-    taken(
-      wordsOfKind(said, "DURATION", "SINCE").find(
-        (word) => !/^(?:before|until|till|than|not|except)$/.test(before(said, word)),
+  FROM: (input) => (wordsOfKind(input, "NUMBER").length > 1 ? first("NUMBER")(input) : undefined),
+  TO: (input) => (has(input, /^(?:last|previous)$/) ? undefined : first("NUMBER")(input)),
+  "since DURATION": (input) =>
+    toArgument(
+      wordsOfKind(input, "DURATION", "SINCE").find(
+        (word) => !/^(?:before|until|till|than|not|except)$/.test(before(input, word)),
       ),
     ),
   CONTAINER: readContainer,
@@ -145,22 +145,24 @@ const readers: Readonly<Record<string, Reader>> = {
   "for DURATION": readSpan,
   "to DURATION": readSpan,
   "to ENVIRONMENT": readDestination,
-  "until TIME": (said) => taken(wordsOfKind(said, "TIME").find((word) => /^(?:until|till?)$/.test(before(said, word)))),
+  "until TIME": (input) =>
+    toArgument(wordsOfKind(input, "TIME").find((word) => /^(?:until|till?)$/.test(before(input, word)))),
   REQUEST: first("REQUEST"),
   GRANT: first("REQUEST"),
   SCHEDULE: first("REQUEST"),
   RUN: first("REQUEST", "NUMBER"),
-  DATE: ({ words }) => taken(words.find(({ text }) => /^(?:tomorrow|[a-z]{3,6}day)$/.test(text))),
+  DATE: ({ words }) => toArgument(words.find(({ text }) => /^(?:tomorrow|[a-z]{3,6}day)$/.test(text))),
   DELEGATION: first("ID"),
   ITEM: first("ID"),
   "name NAME": first("ID"),
   ID: first("FOLLOWUP", "ID"),
   "incident ID": first("INCIDENT"),
-  "into ID": (said) => taken(wordsOfKind(said, "INCIDENT").at(-1)),
+  "into ID": (input) => toArgument(wordsOfKind(input, "INCIDENT").at(-1)),
   "P0..P3": first("SEVERITY"),
   PERSON: readPerson,
   "@PERSON": first("PERSON"),
-  ROLE: (said) => taken(said.words.find(({ text }) => /^[a-z]+(?:-[a-z]+)+$/.test(text) && text !== "read-only")),
+  ROLE: (input) =>
+    toArgument(input.words.find(({ text }) => /^[a-z]+(?:-[a-z]+)+$/.test(text) && text !== "read-only")),
   FILE: first("FILE"),
   BRANCH: readBranch,
   REF: readBranch,
@@ -171,17 +173,17 @@ const readers: Readonly<Record<string, Reader>> = {
   "KEY=VALUE": readPairs,
   "KEY=VALUE…": readPairs,
   "LABEL=VALUE": readPairs,
-  MATCHERS: (said) => {
-    const [name, ...words] = alertName(said) ?? [];
-    return readPairs(said) ?? (name === undefined ? undefined : [`alertname=${name}`, ...words]);
+  MATCHERS: (input) => {
+    const [name, ...words] = alertName(input) ?? [];
+    return readPairs(input) ?? (name === undefined ? undefined : [`alertname=${name}`, ...words]);
   },
-  "CONTAINER=IMAGE": (said) => {
-    const [image, ...words] = first("IMAGE")(said) ?? readRetag(said) ?? [];
-    return readPairs(said) ?? (image === undefined ? undefined : [image && `*=${image}`, ...words]);
+  "CONTAINER=IMAGE": (input) => {
+    const [image, ...words] = first("IMAGE")(input) ?? readRetag(input) ?? [];
+    return readPairs(input) ?? (image === undefined ? undefined : [image && `*=${image}`, ...words]);
   },
-  "KIND[/NAME]": (said) => taken(said.words.findLast(isListable)),
-  "[GROUPS] for DURATION because REASON": (said) => {
-    const [length, word] = readSpan(said) ?? [];
+  "KIND[/NAME]": (input) => toArgument(input.words.findLast(isListable)),
+  "[GROUPS] for DURATION because REASON": (input) => {
+    const [length, word] = readSpan(input) ?? [];
     return word && [`for ${length}`, word];
   },
   SCOPE: readScope,
@@ -189,13 +191,13 @@ const readers: Readonly<Record<string, Reader>> = {
 };
 
 /** With several images, a version alone does not say which one is meant. */
-function readRetag(phraseInput: PhraseInput): Taken | undefined {
+function readRetag(phraseInput: PhraseInput): Argument | undefined {
   const [tag, word] = readVersion(phraseInput) ?? [];
-  const [image, ...others] = new Set(phraseInput.images.map((one) => one.replace(/(?::[^/:@]+)?(?:@.*)?$/, "")));
+  const [image, ...others] = new Set(phraseInput.images.map((ref) => ref.replace(/(?::[^/:@]+)?(?:@.*)?$/, "")));
   return word && [image === undefined || others.length > 0 ? "" : `${image}:${tag}`, word];
 }
 
-function alertName({ words }: PhraseInput): Taken | undefined {
+function alertName({ words }: PhraseInput): Argument | undefined {
   const word = words.find(isAlertName);
   return word && [word.typed, word];
 }
@@ -213,7 +215,7 @@ export function readArguments({ parsed }: Intent, phraseInput: PhraseInput): Arg
     const isFilter = param.usage === "FILTER" && parsed.typed[key] === undefined;
     if (typed[key] !== undefined && !isFilter) continue;
     const reader: Reader | undefined = isFilter
-      ? (rest) => withDoer(typed[key], rest)
+      ? (rest) => readAuditFilter(typed[key], rest)
       : (readers[`${key} ${param.usage}`] ?? readers[param.usage]);
     const [text, ...words] =
       reader?.({ ...phraseInput, words: phraseInput.words.filter((word) => !used.includes(word)) }) ?? [];

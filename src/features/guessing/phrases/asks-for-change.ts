@@ -37,7 +37,7 @@ export function askedBy({ cues, isStatement, isInflected }: Match, { words, ment
     return "nothing";
   if (isStatement) return has(clause, pastMarkers) ? "nothing" : "change";
   if (
-    reports(
+    isReport(
       mood.words.filter((word) => !(isProse && word.from >= end)),
       cues,
     )
@@ -54,7 +54,7 @@ const pastMarkers: ReadonlySet<string> = new Set(
   [...reportMarkers].filter((word) => !/^(?:is|are|am|has|will|done|finished|looks|seems)$/.test(word)),
 );
 
-/** “restart checkout. no, wait” */
+/** Whether later words retract the command, as in “restart checkout. no, wait”. */
 export function isTakenBack(later: readonly Word[]): boolean {
   const text = later.map((word) => `${word.text || "#"}${word.mark === "" ? "" : " ."}`).join(" ");
   return /(?:^|\. |actually |but )(?:no|nope|not|do not|never mind|nevermind|nvm|jk)(?: \.|$| actually| wait| yet| now| really)|\b(?:no|mean|meant|or|rather|sorry|actually|make that)(?: \.)? #|kidding|scratch that|bad idea/.test(
@@ -63,7 +63,7 @@ export function isTakenBack(later: readonly Word[]): boolean {
 }
 
 /** “checkout restart failed” and “rollback stuck on checkout” are reports; “restart the stuck pods” is an order. */
-function reports(words: readonly Word[], cues: readonly Word[]): boolean {
+function isReport(words: readonly Word[], cues: readonly Word[]): boolean {
   return words.some((word, at) => {
     const isState = ["BROKEN", "WELL"].some((name) => wordClasses.get(name)?.has(word.stem));
     const isAttribute =

@@ -1,4 +1,4 @@
-// Defines a phrase as it was taken apart, and one way to read it.
+// Defines a parsed phrase, and one candidate reading of it.
 
 import type { Verbs } from "../../../dispatch/parse/parsed.ts";
 import type { KnownName } from "../names/name.ts";

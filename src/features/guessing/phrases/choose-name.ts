@@ -54,7 +54,9 @@ export function chooseNames(intent: Intent, mentions: readonly Mention[]): reado
     );
     const names = fitting(target).filter((name) => !isPlace(name));
     const here = names.filter(({ namespace }) => namespace === place.namespace);
-    const distinct = [...new Map((here.length > 0 ? here : names).toReversed().map((one) => [one.name, one])).values()];
+    const distinct = [
+      ...new Map((here.length > 0 ? here : names).toReversed().map((name) => [name.name, name])).values(),
+    ];
     return (distinct.length === 0 ? [null] : distinct.toReversed()).map((known) => ({
       ...(param?.target !== undefined || "namespace" in intent.parsed.action.params ? place : noPlace),
       ...(known?.kind === "release" ? { namespace: place.namespace ?? known.namespace } : {}),
@@ -104,7 +106,7 @@ function placeIn(mentions: readonly Mention[], target: Mention | null) {
   return {
     cluster: withKind("cluster", inCluster) ?? inCluster?.literal ?? null,
     namespace: withKind("namespace", inNamespace) ?? null,
-    mentions: [inCluster, inNamespace].filter((one) => one !== undefined),
+    mentions: [inCluster, inNamespace].filter((mention) => mention !== undefined),
   };
 }
 
@@ -129,6 +131,6 @@ function placeAlone(intent: Intent, mentions: readonly Mention[]): Named {
   return {
     ...named,
     ...(isAboutCluster ? { cluster } : {}),
-    mentions: used.filter((one) => one.names[0]?.kind !== "namespace"),
+    mentions: used.filter((mention) => mention.names[0]?.kind !== "namespace"),
   };
 }

@@ -8,13 +8,13 @@ import type { Word } from "./sentence.ts";
 export interface FreeText {
   readonly typed: Readonly<Record<string, string>>;
   readonly words: readonly Word[];
-  /** It was taken only because nothing else explains it. */
+  /** The text was chosen only because nothing else explains its words. */
   readonly isGuessed: boolean;
 }
 
 const none: FreeText = { typed: {}, words: [], isGuessed: false };
 
-const looksFor = /^(?:any|for|with|about|grep|search|find|(?:mention|contain|match|say)\w*)$/;
+const searchWords = /^(?:any|for|with|about|grep|search|find|(?:mention|contain|match|say)\w*)$/;
 
 export function freeText(candidate: Candidate, explained: readonly Word[]): FreeText {
   const { match, phrase, named } = candidate;
@@ -28,17 +28,17 @@ export function freeText(candidate: Candidate, explained: readonly Word[]): Free
   if (quoted !== undefined) return { typed: { [key]: quoted.typed }, words: [quoted], isGuessed: false };
   if (isName && named.target?.names.length === 0) return none;
   // In capitals, a word such as OOM is what to look for.
-  const shouted = phrase.words.filter(
+  const upperCase = phrase.words.filter(
     (word) => !isName && /^[A-Z]{3,}$/.test(word.typed) && !explained.includes(word) && /[a-z]/.test(phrase.text),
   );
-  const left = (shouted.length === 1 ? shouted : leftOver(candidate, explained)).filter(
+  const left = (upperCase.length === 1 ? upperCase : leftOver(candidate, explained)).filter(
     (word) => isName || !phrase.mentions.some(({ words, names }) => names.length > 0 && words.includes(word)),
   );
   const [first, last] = [left[0], left.at(-1)];
   if (first === undefined || last === undefined || first.clause !== last.clause || left.length > (isName ? 1 : 4))
     return none;
   const lead = phrase.words.filter(({ from, clause }) => clause === first.clause && from < first.from);
-  if (!isName && !lead.some(({ text }) => looksFor.test(text))) return none;
+  if (!isName && !lead.some(({ text }) => searchWords.test(text))) return none;
   const place = isName && named.target !== null ? `${named.target.literal}/` : "";
   const text = isName ? first.text : phrase.text.slice(first.from, last.to).replace(/[?!.,]+$/, "");
   // Logs say “timeout”, and people ask for “timeouts”.
@@ -52,7 +52,7 @@ export function freeText(candidate: Candidate, explained: readonly Word[]): Free
 const joiners =
   /^(?:so|in|for|that|about|because|as|on|to|with|saying|please|now|the|an?|this|it|is|and|called|titled|inc|incident)$/;
 
-/** Returns the text after the order, or else the text before it: “checkout is down, open an incident”. */
+/** Returns the text after the command, or else the text before it: “checkout is down, open an incident”. */
 function findFreeText({ match, phrase }: Candidate, key: string, explained: readonly Word[]): FreeText {
   const { words, text, reason } = phrase;
   const end = Math.max(...match.cues.map(({ to }) => to));
@@ -62,10 +62,10 @@ function findFreeText({ match, phrase }: Candidate, key: string, explained: read
   const earlier = words.filter(({ clause }) => isTitle && clause < (match.cues[0]?.clause ?? 0));
   const whole =
     match.isStatement && isTitle && rest.length === 0 ? words.filter((word) => word.value?.kind !== "SEVERITY") : [];
-  const [said = []] = [rest, earlier, whole].filter((some) => some.length > 0);
+  const [titleWords = []] = [rest, earlier, whole].filter((some) => some.length > 0);
   const title = text
-    .slice(said[0]?.from ?? 0, said === rest ? undefined : (said.at(-1)?.to ?? 0))
+    .slice(titleWords[0]?.from ?? 0, titleWords === rest ? undefined : (titleWords.at(-1)?.to ?? 0))
     .replace(/[,;:.]$/, "");
-  const chosen = said.length === 0 ? reason : title.trim();
+  const chosen = titleWords.length === 0 ? reason : title.trim();
   return { typed: chosen ? { [key]: chosen } : {}, words: [...rest, ...earlier, ...whole], isGuessed: false };
 }

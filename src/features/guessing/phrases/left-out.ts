@@ -1,5 +1,5 @@
-// Finds what a phrase says and its command does not, in the person's own words.
-// Names and values are looked for in the finished command, so that none is lost on the way to it.
+// Finds the parts of a phrase that its command leaves out, in the person's own words.
+// Names and values are looked up in the finished command, so that none is dropped unnoticed while it is built.
 
 import type { Candidate } from "./candidate.ts";
 import { isExcepted, type Mention } from "./mentions.ts";
@@ -7,11 +7,11 @@ import { withClasses } from "./samples.ts";
 import type { Word } from "./sentence.ts";
 import { fillers } from "./vocabulary.ts";
 
-interface Read {
+interface WordUsage {
   readonly command: string;
   /** The words that gave the command's values. */
   readonly values: readonly Word[];
-  /** The words that it carries as free text. */
+  /** The words that the command carries as free text. */
   readonly text: readonly Word[];
   /** The words that no sample explains. */
   readonly left: readonly Word[];
@@ -20,12 +20,12 @@ interface Read {
 /** `metrics latency` is the 95th percentile. */
 const otherStatistic = /^(?:p(?!95$)\d[\d.]+|(?!95th)\d[\d.]+th|median|average|avg|mean)$/;
 
-/** They belong to what follows them: “except in the shop”. */
+/** These words belong to what follows them: “except in the shop”. */
 const leadIn =
   /^(?:the|an?|in|on|at|to|of|for|from|by|up|down|with|without|since|before|after|until|last|past|this|not|no|but|except|excluding|other|than|apart|besides|instead|rather|only|over|under|more|less|namespace|ns|cluster|container)$/;
 const follows = /^(?:container|namespace|cluster|ago|more|percentile|only)$/;
 
-export function leftOut(candidate: Candidate, read: Read): readonly string[] {
+export function leftOut(candidate: Candidate, read: WordUsage): readonly string[] {
   const { words, text, reason, mentions } = candidate.phrase;
   if (read.command.startsWith("help")) return [];
   const lost = new Set(words.filter((word) => isLost(word, candidate, read)));
@@ -39,12 +39,12 @@ export function leftOut(candidate: Candidate, read: Read): readonly string[] {
     if (before === undefined || isUsed(before) || before.clause !== word.clause) runs.push([]);
     if (!isUsed(word)) runs.at(-1)?.push(word);
   }
-  const said = runs.flatMap((run) => {
+  const phrases = runs.flatMap((run) => {
     const isClause = run.length === words.filter(({ clause }) => clause === run[0]?.clause).length;
     const some = run.some((word) => lost.has(word)) ? (isClause ? run : trimmed(run, lost)) : [];
     return some.length === 0 ? [] : text.slice(some[0]?.from, some.at(-1)?.to).replace(/[,;:.!?]+$/, "");
   });
-  return reason === null || read.command.includes(reason) ? said : [...said, `because ${reason}`];
+  return reason === null || read.command.includes(reason) ? phrases : [...phrases, `because ${reason}`];
 }
 
 function trimmed(run: readonly Word[], lost: ReadonlySet<Word>): readonly Word[] {
@@ -54,7 +54,7 @@ function trimmed(run: readonly Word[], lost: ReadonlySet<Word>): readonly Word[]
   return run.slice(from, follows.test(run[to]?.text ?? "") ? to + 1 : to);
 }
 
-function isLost(word: Word, { phrase, match, asked }: Candidate, { command, values, text, left }: Read): boolean {
+function isLost(word: Word, { phrase, match, asked }: Candidate, { command, values, text, left }: WordUsage): boolean {
   if (text.includes(word)) return false;
   if (otherStatistic.test(word.text)) return match.intent.parsed.action.name === "metrics" || left.includes(word);
   const mention = phrase.mentions.find(({ words }) => words.includes(word));
@@ -77,9 +77,9 @@ function isLost(word: Word, { phrase, match, asked }: Candidate, { command, valu
     word.clause === match.cues[0]?.clause &&
     !/^(?:down|ok|okay|good|well|working|done)$/.test(word.text) &&
     !/^(?:diagnose|status|watch)\b|--(?:previous|failed)/.test(command);
-  // The state of a target is offered whatever is said about it.
-  const isDeed = match.cues.length === 0 && withClasses(word.stem).includes("CHANGED");
-  return isFilter || isDeed || (isTime && !leadIn.test(word.text));
+  // With no cue, the target's status is offered, so a word for a change is left out.
+  const isChangeWord = match.cues.length === 0 && withClasses(word.stem).includes("CHANGED");
+  return isFilter || isChangeWord || (isTime && !leadIn.test(word.text));
 }
 
 const isAfterNot = (word: Word, words: readonly Word[]): boolean =>
@@ -91,7 +91,7 @@ const hasValue = (command: string, value: string): boolean =>
 function isIn(command: string, { names, literal }: Mention): boolean {
   const parts = command.split(/[\s/:=",]+/);
   const isNamed = names.some(({ name, environment, kind }) =>
-    [name, kind === "cluster" ? environment : name].some((one) => one !== undefined && parts.includes(one)),
+    [name, kind === "cluster" ? environment : name].some((text) => text !== undefined && parts.includes(text)),
   );
   return isNamed || (/[/:]/.test(literal) ? command.toLowerCase().includes(literal) : parts.includes(literal));
 }

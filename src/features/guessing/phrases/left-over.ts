@@ -9,7 +9,7 @@ import { withClasses } from "./samples.ts";
 import type { Word } from "./sentence.ts";
 import { fillers, imperativeStarts } from "./vocabulary.ts";
 
-/** Of these classes, a word describes the target or asks to see it. */
+/** A word of these classes only describes the target or asks to see it. */
 const harmless = /^(?:BROKEN|WELL|SHOW|POD|PREVIOUS|MY)$/;
 
 /** The words that people use for each kind: “the invoices cronjob”. */
@@ -40,20 +40,20 @@ export function leftOver({ phrase, named, match, asked }: Candidate, explained: 
       fillers.has(word.stem) ||
       imperativeStarts.has(word.text) ||
       withClasses(word.stem).some((name) => harmless.test(name));
-    const isOfSamples = match.intent.stems.has(word.stem) && (asked === "read" || !/(?:ed|ing)$/.test(word.text));
+    const isInSamples = match.intent.stems.has(word.stem) && (asked === "read" || !/(?:ed|ing)$/.test(word.text));
     const asksForState =
       asked === "read" &&
       /^(?:status|state|history|progress|active|ls|top|describe)$/.test(word.text) &&
       match.cues.length > 0 &&
       named.target === null;
-    return !(isFiller || asksForState || isOfSamples || isKindOfTarget || expected.has(word.stem));
+    return !(isFiller || asksForState || isInSamples || isKindOfTarget || expected.has(word.stem));
   });
 }
 
-/** With these, an order is about something else than the one name that it has. */
+/** These words make a command refer to something other than the one name in it. */
 const otherThings = /^(?:other|others|else|rest|every|each|half|some)$/;
 
-/** After a verb they make it a noun: “restart count”, “rollback plan”. */
+/** These words turn the verb before them into a noun: “restart count”, “rollback plan”. */
 const aboutChanges = new Set(
   `status state history log event count counter time progress option plan policy button command request procedure
   reason result window limit loop metric alert note frequency rate docs guide process strategy notification`
@@ -62,8 +62,8 @@ const aboutChanges = new Set(
 );
 
 /**
- * A word that no sample explains may be the real target, as in “restart the checkout database”, or make the order
- * something else, as in “rollback history”. So only a remark in another clause may be left, or a few words away from a clear target.
+ * An unexplained word may be the real target (“restart the checkout database”) or change the meaning (“rollback history”).
+ * So the only words that may be left over are a remark in another clause, or a few that are not next to a clear target.
  */
 export function leavesDoubt(candidate: Candidate, left: readonly Word[]): boolean {
   const { phrase, named, match } = candidate;
@@ -74,13 +74,13 @@ export function leavesDoubt(candidate: Candidate, left: readonly Word[]): boolea
   if (proseKey(match.intent) !== undefined) return near.length > 1;
   if (left.some((word) => isPlace(word, phrase.words))) return true;
   if (clause.some((word) => otherThings.test(word.text) && !match.cues.includes(word))) return true;
-  const isAbout = ({ text, value }: Word): boolean =>
+  const asksForInfo = ({ text, value }: Word): boolean =>
     /^(?:list|help|info|information|know|see|show|check)$/.test(text) ||
     (value?.kind === "SINCE" && !match.intent.context?.includes("SINCE"));
   if (
     clause.some(
       (word) =>
-        isAbout(word) &&
+        asksForInfo(word) &&
         !match.cues.includes(word) &&
         !named.target?.words.includes(word) &&
         !match.intent.stems.has(word.stem),
@@ -95,11 +95,11 @@ export function leavesDoubt(candidate: Candidate, left: readonly Word[]): boolea
     )
   )
     return true;
-  // In “scale billing-v2 to 3 like payments”, the number is that of the word before it.
+  // In “scale billing-v2 to 3 like payments”, the number belongs to the word before it.
   const isBeforeTarget = ({ value, from }: Word): boolean =>
     value !== null && from < (named.target?.words[0]?.from ?? 0);
-  if (near.some((word) => clause.some((one) => one.from > word.from && isBeforeTarget(one)))) return true;
-  // “kill that giant query”: the verb's form asks which one.
+  if (near.some((word) => clause.some((other) => other.from > word.from && isBeforeTarget(other)))) return true;
+  // For “kill that giant query”, the verb's form asks which query is meant.
   const [, param] = nameParam(match.intent) ?? [];
   if (
     param === undefined ||
@@ -117,21 +117,21 @@ export function leavesDoubt(candidate: Candidate, left: readonly Word[]): boolea
   return near.length > 2 || near.some((word) => isBeside(word, target, clause));
 }
 
-/** A place that the command leaves out, in whichever clause: “on eu-west, roll it back”, “cluster europe”. */
+/** Whether the word is a place that the command leaves out, in any clause: “on eu-west, roll it back”, “cluster europe”. */
 function isPlace(word: Word, words: readonly Word[]): boolean {
   const clause = words.filter(({ clause, text }) => clause === word.clause && !/^(?:the|our)$/.test(text));
   const at = clause.indexOf(word);
-  const isNamed = [clause[at - 1], clause[at + 1]].some((one) =>
-    /^(?:cluster|namespace|ns|env|environment|region|zone)$/.test(one?.text ?? ""),
+  const isNamed = [clause[at - 1], clause[at + 1]].some((neighbor) =>
+    /^(?:cluster|namespace|ns|env|environment|region|zone)$/.test(neighbor?.text ?? ""),
   );
   return isNamed || (clause.length === 2 && /^(?:in|on|for)$/.test(clause[0]?.text ?? ""));
 }
 
-/** A verb that is no everyday word means the same whatever follows. */
+/** A verb that is not an everyday word means the same whatever follows. */
 const isUnmistakable = ({ cues }: Candidate["match"]): boolean =>
   cues.some(({ text }) => /^un|^breakglass$|^kubeconfig$/.test(text));
 
-/** It is a part of the target or its place: “the checkout cache”, “the cache of checkout”, “checkout in europe”. */
+/** Whether the word is part of the target or its place: “the checkout cache”, “cache of checkout”, “checkout in europe”. */
 function isBeside(word: Word, target: readonly Word[], clause: readonly Word[]): boolean {
   const content = clause.filter(({ text }) => !/^(?:the|a|an|our|my)$/.test(text));
   const at = content.indexOf(word);

@@ -9,7 +9,7 @@ import { splitDryRun } from "./sentence.ts";
 import type { Known } from "./understand.ts";
 
 export interface Line {
-  /** With spaces in place of `waits`. */
+  /** The text, with spaces in place of `waits`. */
   readonly text: string;
   readonly waits: readonly Timed[];
   readonly reason: string | null;
@@ -27,7 +27,7 @@ export function splitLine(phrase: string, known: Known): Line {
   const line = timed === null ? start : `${start}, ${timed.when}`;
   const waits = withLimits(withDaysOfRanges(findTimes(line), line), line)
     .filter(({ kind, from }) => kind === "time" || kind === "condition" || from > start.length)
-    .map((one) => beforeOrder(one, line, known));
+    .map((wait) => trimCondition(wait, line, known));
   return {
     text: withoutTimes(line, waits),
     waits,
@@ -37,7 +37,7 @@ export function splitLine(phrase: string, known: Known): Line {
   };
 }
 
-/** `a,b`, `a & b` and `a -> 3` as words say them, but not in a flag. `schedule` without quotes only announces the time. */
+/** Spells out `a,b`, `a & b` and `a -> 3`, except in a flag. Drops a leading `schedule` that has no quoted command. */
 const withPlainLists = (text: string): string =>
   text
     .replace(/^(?:please )?schedule (?:an? )?(?!["'])/i, "")
@@ -46,8 +46,8 @@ const withPlainLists = (text: string): string =>
       (found) => (/["=]|^--?[a-z]/i.test(found) ? found : found === "," ? ", " : /[>→]/.test(found) ? "to" : "and"),
     );
 
-/** Without a comma, a condition at the start ends where the order begins: “once it is green promote ranking”. */
-function beforeOrder(timed: Timed, line: string, known: Known): Timed {
+/** Without a comma, a condition at the start ends where the command begins: “once it is green promote ranking”. */
+function trimCondition(timed: Timed, line: string, known: Known): Timed {
   if (
     timed.kind !== "condition" ||
     /\w/.test(withoutTimes(line, [timed]).replace(/\b(?:ok|so|please|pls|hey)\b/gi, ""))

@@ -11,11 +11,11 @@ export interface Item {
   readonly after: readonly Word[];
   /** The segment in which it appeared. */
   readonly segment: Segment;
-  /** The segment whose values and time it has, if that is another. */
+  /** The other segment whose values and time this item shares, if any. */
   readonly sharedWith?: Segment;
 }
 
-/** `segments` are one with a verb and the items after it. null if it is not clear whose each value is. */
+/** `segments` are a segment with a verb and the items after it. Returns null if a value's target is unclear. */
 export function listItems(segments: readonly Segment[]): readonly Item[] | null {
   const [first] = segments;
   if (first === undefined) return [];
@@ -30,22 +30,22 @@ export function listItems(segments: readonly Segment[]): readonly Item[] | null 
       : { head, before: words.slice(0, at), target, after: words.slice(at + target.length), segment };
   });
   if (segments.length === 1) return items;
-  // “scale: cart to 3”
-  if (first.target.length === 0) return first.values.length > 0 ? null : paired(items.slice(1));
-  return paired(items);
+  // The first segment may hold only the verb, as in “scale: cart to 3”.
+  if (first.target.length === 0) return first.values.length > 0 ? null : pairValues(items.slice(1));
+  return pairValues(items);
 }
 
 const hasValue = ({ value }: Word): boolean => value !== null;
 const isBare = ({ after, segment }: Item): boolean => segment.values.length === 0 && after.length === 0;
 
-function paired(all: readonly Item[]): readonly Item[] | null {
+function pairValues(all: readonly Item[]): readonly Item[] | null {
   const done: Item[] = [];
   const hasObject = all.some(({ segment }) => segment.target.length > 0 && !segment.isPlace);
   for (let at = 0; at < all.length; ) {
     const isNamed = ({ segment }: Item): boolean => segment.target.length > 0 && !(hasObject && segment.isPlace);
     const named = takeWhile(all.slice(at), isNamed);
     const loose = takeWhile(all.slice(at + named.length), (item) => !isNamed(item));
-    const items = loose.length === 0 ? shared(named) : withLoose(named, loose);
+    const items = loose.length === 0 ? shareValues(named) : withLoose(named, loose);
     if (items === null) return null;
     done.push(...items);
     at += named.length + loose.length;
@@ -61,20 +61,20 @@ function takeWhile(items: readonly Item[], fits: (item: Item) => boolean): reado
   return end === -1 ? items : items.slice(0, end);
 }
 
-/** “a and b to 3” and “3 pods for a and b”. A name between two values gets neither. */
-function shared(items: readonly Item[]): readonly Item[] {
+/** Shares a value between names: “a and b to 3”, “3 pods for a and b”. A name between two values gets neither. */
+function shareValues(items: readonly Item[]): readonly Item[] {
   return items.map((item, at) => {
     if (!isBare(item)) return item;
     const [earlier, later] = [
-      items.slice(0, at).findLast((one) => !isBare(one)),
-      items.slice(at).find((one) => !isBare(one)),
+      items.slice(0, at).findLast((other) => !isBare(other)),
+      items.slice(at).find((other) => !isBare(other)),
     ];
     const leads = earlier?.before.some(hasValue) ? earlier : undefined;
     const endsList = earlier !== undefined && item.segment.joiner === "and" && items[at + 1]?.segment.joiner === ",";
     const trails = later?.before.some(hasValue) || endsList ? undefined : later;
-    const giver = leads && trails ? undefined : (leads ?? trails);
-    if (giver === undefined) return item;
-    return { ...item, before: leads?.before ?? item.before, after: giver.after, sharedWith: giver.segment };
+    const source = leads && trails ? undefined : (leads ?? trails);
+    if (source === undefined) return item;
+    return { ...item, before: leads?.before ?? item.before, after: source.after, sharedWith: source.segment };
   });
 }
 
@@ -82,8 +82,8 @@ function shared(items: readonly Item[]): readonly Item[] {
 function withLoose(named: readonly Item[], loose: readonly Item[]): readonly Item[] | null {
   const last = named.at(-1);
   if (last === undefined) return null;
-  const list = named.slice(named.slice(0, -1).findLastIndex((one) => !isBare(one)) + 1);
-  const earlier = shared(named.slice(0, -list.length));
+  const list = named.slice(named.slice(0, -1).findLastIndex((item) => !isBare(item)) + 1);
+  const earlier = shareValues(named.slice(0, -list.length));
   const own = ({ before, target, after }: Item): readonly Word[] => [...before, ...target, ...after];
   if (loose.every(({ segment }) => segment.isPlace && segment.values.length === 0)) {
     // “in staging and production”: the place is the word after the last “in”.
@@ -94,14 +94,18 @@ function withLoose(named: readonly Item[], loose: readonly Item[]): readonly Ite
       segment,
     });
     return at === -1
-      ? [...shared(named), ...loose]
-      : [...earlier, ...shared(list).flatMap((item) => [item, ...loose.map((place) => moved(item, place))])];
+      ? [...shareValues(named), ...loose]
+      : [...earlier, ...shareValues(list).flatMap((item) => [item, ...loose.map((place) => moved(item, place))])];
   }
   const [value, ...more] = last.segment.values;
   if (value === undefined && loose.length === 1)
-    return shared([...named.slice(0, -1), { ...last, after: [...last.after, ...loose.flatMap(own)] }]);
+    return shareValues([...named.slice(0, -1), { ...last, after: [...last.after, ...loose.flatMap(own)] }]);
   if (list.length === 1 && value !== undefined)
-    return [...earlier, last, ...loose.map((one) => ({ ...last, before: [], after: own(one), segment: one.segment }))];
+    return [
+      ...earlier,
+      last,
+      ...loose.map((item) => ({ ...last, before: [], after: own(item), segment: item.segment })),
+    ];
   const values = [value, ...loose.flatMap(({ segment }) => segment.values)];
   const isEach = more.length === 0 && values.length === list.length && loose.length === list.length - 1;
   if (value === undefined || !isEach || !last.after.includes(value)) return null;

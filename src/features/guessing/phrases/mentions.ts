@@ -8,18 +8,18 @@ import { wordClasses } from "./vocabulary.ts";
 
 export interface Mention {
   readonly words: readonly Word[];
-  /** Empty for what only looks like a name, such as that of a pod. */
+  /** Empty for a word that only looks like a name, such as a pod's name. */
   readonly names: readonly KnownName[];
   /** The text that a command takes if no name is known. */
   readonly literal: string;
   /** The word is also ordinary English, so it need not be meant as a name. */
   readonly isAlsoWord: boolean;
   readonly isMisspelled: boolean;
-  /** It is named as what is not meant: “all but cart”. */
+  /** The phrase names it as an exception: “all but cart”. */
   readonly isExcluded?: boolean;
 }
 
-/** They stay in the command where no cluster has that name, so that it is refused and does not run somewhere else. */
+/** These stay in the command even if no cluster has that name, so that it is refused and does not run somewhere else. */
 const environments = /^(?:prod|production|stag(?:e|ing)|stg|dev|development|qa|uat|test|testing|preprod|sandbox)$/;
 
 export const isEnvironment = ({ literal }: Mention): boolean => environments.test(literal);
@@ -32,7 +32,7 @@ export function findMentions(
   const mentions: Mention[] = [];
   for (let at = 0; at < words.length; at += 1) {
     if (mentions.length > 0 && isSearchedFor(words, at)) continue;
-    const found = severalWords(words.slice(at), names) ?? oneWord(words, at, { names, isKnownWord });
+    const found = findMultiWordName(words.slice(at), names) ?? findSingleWordName(words, at, { names, isKnownWord });
     if (found === null) continue;
     mentions.push({ ...found, isExcluded: isExcluded(words.slice(0, at), mentions.at(-1)) });
     at += found.words.length - 1;
@@ -65,32 +65,36 @@ function isExcluded(before: readonly Word[], last: Mention | undefined): boolean
   );
 }
 
-const squeezed = (text: string): string => text.replaceAll(/[-_]/g, "");
+const withoutSeparators = (text: string): string => text.replaceAll(/[-_]/g, "");
 const plain = { isAlsoWord: false, isMisspelled: false };
 
-/** `nightly load`, `node 2` and `check out`. */
-function severalWords(words: readonly Word[], all: readonly KnownName[]): Mention | null {
+/** Finds a name that is typed as several words: `nightly load`, `node 2`, `check out`. */
+function findMultiWordName(words: readonly Word[], all: readonly KnownName[]): Mention | null {
   for (const length of [4, 3, 2]) {
     const leading = words.slice(0, length);
     if (leading.length < length || leading[0]?.clause !== leading.at(-1)?.clause) continue;
     const literal = leading.map(({ text, value }) => value?.text.toLowerCase() ?? text).join("-");
-    const names = all.filter(({ name }) => squeezed(name) === squeezed(literal));
+    const names = all.filter(({ name }) => withoutSeparators(name) === withoutSeparators(literal));
     if (names.length > 0) return { ...plain, words: leading, names, literal };
   }
   return null;
 }
 
-interface Known {
+interface Vocabulary {
   readonly names: readonly KnownName[];
   readonly isKnownWord: (word: Word) => boolean;
 }
 
-function oneWord(words: readonly Word[], at: number, { names: all, isKnownWord }: Known): Mention | null {
+function findSingleWordName(
+  words: readonly Word[],
+  at: number,
+  { names: all, isKnownWord }: Vocabulary,
+): Mention | null {
   const [before, word] = [words[at - 1], words[at]];
   if (word === undefined || (word.value !== null && word.value.kind !== "QUOTED")) return null;
   const literal = word.value?.text ?? word.text;
   const mention = { ...plain, words: [word], literal, names: [] };
-  const exact = all.filter(({ name }) => squeezed(name) === squeezed(literal));
+  const exact = all.filter(({ name }) => withoutSeparators(name) === withoutSeparators(literal));
   const isPlaced =
     /^(?:in|namespace|ns)$/.test(before?.text ?? "") || /^(?:namespace|ns)$/.test(words[at + 1]?.text ?? "");
   // In “scale search to 3” and “logs of search”, only a name fits that position.
@@ -115,16 +119,16 @@ function oneWord(words: readonly Word[], at: number, { names: all, isKnownWord }
     return { ...mention, names: matchNames(all, literal).filter(({ kind }) => kind === "cluster") };
   if (isKnownWord(word) || literal.length < 3) return null;
   if (/[/:]/.test(literal)) return { ...mention, names: literal.includes("/") ? [] : matchNames(all, literal) };
-  const begun = literal.length < 4 ? [] : matchNames(all, literal);
+  const byPrefix = literal.length < 4 ? [] : matchNames(all, literal);
   const parts = all.filter(({ name }) => name.split("-").includes(literal) || `${name}s` === literal);
-  const inexact = begun.length > 0 ? begun : parts;
+  const inexact = byPrefix.length > 0 ? byPrefix : parts;
   // A CronJob's Jobs begin with its name.
   const names = inexact.some(({ kind }) => kind !== "job") ? inexact.filter(({ kind }) => kind !== "job") : inexact;
   if (names.length > 0) return { ...mention, names };
   const similar = literal.length < 5 ? [] : all.filter(({ name }) => isOneEditApart(literal, name));
-  // `node-4` is another node, and no typo of `node-1`.
+  // `node-4` is another node, not a typo of `node-1`.
   if (similar.length > 0 && !/\d/.test(literal)) return { ...mention, names: similar, isMisspelled: true };
-  const kind = [before, words[at + 1]].find((one) => one !== undefined && isSingularKind(one.text));
+  const kind = [before, words[at + 1]].find((neighbor) => neighbor !== undefined && isSingularKind(neighbor.text));
   if (kind === undefined)
     return /^[a-z0-9]+(?:-[a-z0-9]+)+$/.test(literal) && !/-(?:off|up|in|out|back|down|to)$/.test(literal)
       ? mention

@@ -6,9 +6,9 @@ import { interrogatives } from "./vocabulary.ts";
 export interface Mood {
   /** `plain` is an order if it begins with the verb, and else a statement. */
   readonly kind: "plain" | "wish" | "question" | "permission" | "how-to";
-  /** Without the greeting and the polite words at its start. */
+  /** The clause without its leading greeting and polite words. */
   readonly words: readonly Word[];
-  /** The same without who wishes it: “finance needs”. */
+  /** `words` without the subject of a wish, such as “finance” in “finance needs”. */
   readonly order: readonly Word[];
 }
 

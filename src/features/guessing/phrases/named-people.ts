@@ -1,14 +1,14 @@
-// Reads the sentences in which people need more than one command, or a mention: a list of them, and access for another.
+// Reads sentences that name people without a mention: a list of people to audit, or access for somebody else.
 
 import { type Part, readPart } from "./read-part.ts";
 import type { Scanned, Segment } from "./segments.ts";
 import type { Word } from "./sentence.ts";
 import { type Known, understand } from "./understand.ts";
 
-const isThing = (word: Word, { mentions }: Scanned): boolean =>
+const isKnownName = (word: Word, { mentions }: Scanned): boolean =>
   mentions.some(({ words, names }) => names.length > 0 && words.includes(word));
 
-/** “what did ben and finn change”: one `audit` for each. Empty for any other sentence. */
+/** Returns one `audit` for each person in “what did ben and finn change”. Empty for any other sentence. */
 export function auditOfEach(scanned: Scanned, known: Known): readonly Part[] {
   const { words, text } = scanned;
   const lead = words.findIndex((word) => /^(?:did|has|have|had|by|audit)$/.test(word.text));
@@ -19,7 +19,7 @@ export function auditOfEach(scanned: Scanned, known: Known): readonly Part[] {
     if (listed.length > 0 && before?.mark !== "," && !/^(?:and|or)$/.test(before?.text ?? "")) break;
     listed.push(word);
   }
-  if (listed.length < 2 || listed.length > maxPeople || listed.some((word) => isThing(word, scanned))) return [];
+  if (listed.length < 2 || listed.length > maxPeople || listed.some((word) => isKnownName(word, scanned))) return [];
   const [start, end] = [text.slice(0, listed[0]?.from), text.slice(listed.at(-1)?.to)];
   const parts = listed.flatMap(({ from, to }) => {
     const phraseText = `${start}${text.slice(from, to).replace(/,$/, "")}${end}`;
@@ -34,12 +34,12 @@ const maxPeople = 12;
 const noName =
   /^(?:me|my|myself|i|a|an|the|some|to|in|on|for|into|access|permissions?|rights|temporary|read|write|admin|full|logs?|debug|kubectl|\w+-[\w-]+|)$/;
 
-/** The name in “give ben access”, if the sentence asks for a grant. Without a mention, it would be the asker's own. */
+/** Returns the name in “give ben access”. Without a mention, the grant would go to the person who typed it. */
 export function plainGrantee(scanned: Scanned, segments: readonly Segment[], known: Known): string | null {
   const { words, text } = scanned;
   const isOwn = /\b(?:give|grant|let) me\b|\bgimme\b/i.test(text);
   const names = words.filter((word, at) => {
-    if (noName.test(word.text) || isThing(word, scanned)) return false;
+    if (noName.test(word.text) || isKnownName(word, scanned)) return false;
     const [before = "", after = ""] = [words[at - 1]?.text, words[at + 1]?.text];
     const lead = /^(?:the|our|my)$/.test(before) ? (words[at - 2]?.text ?? "") : before;
     const isUnknown = !scanned.isKnownWord(word) && !word.text.endsWith("ing");
@@ -52,8 +52,8 @@ export function plainGrantee(scanned: Scanned, segments: readonly Segment[], kno
   const name = names.slice(0, 3).find((word) => {
     const own = segments.find((segment) => segment.words.includes(word))?.words ?? words;
     const asMention = (from = 0, to = text.length) => `${text.slice(from, word.from)}@U000${text.slice(word.to, to)}`;
-    return [asMention(), asMention(own[0]?.from, own.at(-1)?.to)].some((said) =>
-      understand(said, known).commands[0]?.startsWith("grant "),
+    return [asMention(), asMention(own[0]?.from, own.at(-1)?.to)].some((sentence) =>
+      understand(sentence, known).commands[0]?.startsWith("grant "),
     );
   });
   return name?.typed ?? null;

@@ -26,15 +26,15 @@ export type Parts =
     }
   /** Numbers and targets don't pair up. */
   | { readonly kind: "unpaired" }
-  /** A change of everything but something. */
+  /** A change to everything except something. */
   | { readonly kind: "exception"; readonly said: string }
   /** Access for somebody who is named without a mention. */
   | { readonly kind: "plain-name"; readonly said: string };
 
-/** Each is read several times. A longer sentence is read once, and the rest of it is named as left out. */
+/** Each segment is read several times. A longer sentence is read once, and the rest of it is reported as left out. */
 const maxSegments = 20;
 
-/** null for a sentence that is one command for now, or none. */
+/** Returns null for a sentence that is a single immediate command, or no command. */
 export function readParts(phrase: string, known: Known): Parts | null {
   if (phrase.startsWith(">")) return null;
   const undo = splitUndo(phrase);
@@ -44,7 +44,7 @@ export function readParts(phrase: string, known: Known): Parts | null {
     : splitPhrase(phrase, known, false);
 }
 
-/** With `isOneEnough`, also a sentence that is one command for now has parts. */
+/** With `isOneEnough`, even a single immediate command is returned as parts. */
 function splitPhrase(phrase: string, known: Known, isOneEnough: boolean): Parts | null {
   const split = splitLine(phrase, known);
   const { text, waits } = split;
@@ -54,7 +54,7 @@ function splitPhrase(phrase: string, known: Known, isOneEnough: boolean): Parts 
   const segments = splitSegments(scanned);
   const grantee = plainGrantee(scanned, segments, known);
   if (grantee !== null) return { kind: "plain-name", said: grantee };
-  // The times stay in the text, as the period of each.
+  // The times stay in the text, as the period of each audit.
   const audits = auditOfEach(waits.length === 0 ? scanned : scanAll(phrase, known), known);
   if (audits.length > 0) return { kind: "parts", parts: audits, leftOut: [], isOrdered: false };
   const isSimple = segments.length < 2 && waits.length + scanned.times.length === 0;
@@ -63,23 +63,28 @@ function splitPhrase(phrase: string, known: Known, isOneEnough: boolean): Parts 
   const lists = simpleSentences(segments, scanned, known);
   if (lists === null)
     return isChange(readPart(joinWords(segments[0]?.words ?? [], scanned), known)) ? { kind: "unpaired" } : null;
-  const asked = findRequests(lists);
-  const waitsOf = timesOfEach(waits, segments, asked);
-  const parts = distinct(asked.flatMap((simple) => toParts(simple, waitsOf(simple), known)));
-  const isList = lists.some((list) => list.length > 1 && list.some((one) => asked.includes(one)));
-  const isPutOff = parts.some((part) => part.waitsFor.length > 0 || part.end !== null);
-  // Read as a whole, “and keep cart at 3” has a number too many.
+  const requests = findRequests(lists);
+  const waitsOf = timesOfEach(waits, segments, requests);
+  const parts = distinct(requests.flatMap((simple) => toParts(simple, waitsOf(simple), known)));
+  const isList = lists.some((list) => list.length > 1 && list.some((simple) => requests.includes(simple)));
+  const isDelayed = parts.some((part) => part.waitsFor.length > 0 || part.end !== null);
+  // If the sentence were read as a whole, “and keep cart at 3” would add one number too many.
   const keepsOther =
     parts.length > 0 && segments.some(({ words: [first] }) => /^(?:keep|leave)$/.test(first?.text ?? ""));
-  const isOne = parts.length < 2 && !isList && !isOneEnough && !(keepsOther && waits.length > 0 && !isPutOff);
-  if (isOne && (!isPutOff || (!split.isReasonTimed && takesItsTime(phrase, known)))) return null;
-  const unused = waits.filter((one) => !asked.some((simple) => waitsOf(simple).some(({ from }) => from === one.from)));
+  const isOne = parts.length < 2 && !isList && !isOneEnough && !(keepsOther && waits.length > 0 && !isDelayed);
+  if (isOne && (!isDelayed || (!split.isReasonTimed && usesTimeAsArgument(phrase, known)))) return null;
+  const unused = waits.filter(
+    (wait) => !requests.some((simple) => waitsOf(simple).some(({ from }) => from === wait.from)),
+  );
   const unread = lists
     .flat()
-    .filter((one) => !asked.includes(one) && saysSomething(one.item.segment) && !isUsedPlace(one.item.segment, parts));
+    .filter(
+      (simple) =>
+        !requests.includes(simple) && saysSomething(simple.item.segment) && !isUsedPlace(simple.item.segment, parts),
+    );
   const leftOut = [
     ...unread.map(({ item }) => joinWords(item.segment.words, scanned)),
-    ...unused.map((one) => one.text),
+    ...unused.map((wait) => wait.text),
   ];
   return {
     kind: "parts",
@@ -120,60 +125,66 @@ function withReason(all: readonly Part[], { reason, isDryRun }: Line, leftOut: r
 }
 
 function exceptionOfAll(text: string, known: Known): string | null {
-  const said = findException(text);
-  const order = said === undefined ? "" : text.slice(0, text.indexOf(said));
-  const ofOne = order.replace(
+  const exception = findException(text);
+  const order = exception === undefined ? "" : text.slice(0, text.indexOf(exception));
+  const withoutAll = order.replace(
     /\b(?:all|every|each|any)(?:thing|where|one)?\b(?: (?:the |of the )?(?:\w+s|service|pod|node|deployment)\b)?/gi,
     "",
   );
-  return said !== undefined && ofOne !== order && isChange(readPart(ofOne, known)) ? said.trim() : null;
+  return exception !== undefined && withoutAll !== order && isChange(readPart(withoutAll, known))
+    ? exception.trim()
+    : null;
 }
 
 /** A read does not wait: its time is a period, or is left out. */
 function toParts({ command, text }: Simple, waitsFor: readonly Timed[], known: Known): readonly Part[] {
   if (command === null) return [];
   if (isChange(command) || waitsFor.length === 0) return [{ ...command, said: text, waitsFor }];
-  const times = waitsFor.map((one) => one.text);
-  const again = readPart(`${text} ${times.join(" ")}`, known);
+  const times = waitsFor.map((wait) => wait.text);
+  const withTimes = readPart(`${text} ${times.join(" ")}`, known);
   const isUsed =
-    again?.parsed.action === command.parsed.action && again.leftOut.length === 0 && "since" in again.parsed.typed;
-  return [{ ...(isUsed ? again : { ...command, leftOut: [...command.leftOut, ...times] }), said: text, waitsFor: [] }];
+    withTimes?.parsed.action === command.parsed.action &&
+    withTimes.leftOut.length === 0 &&
+    "since" in withTimes.parsed.typed;
+  return [
+    { ...(isUsed ? withTimes : { ...command, leftOut: [...command.leftOut, ...times] }), said: text, waitsFor: [] },
+  ];
 }
 
-/** “in staging, restart a and b” */
+/** Whether the segment is a place that every part uses, as in “in staging, restart a and b”. */
 const isUsedPlace = ({ words, isPlace }: Segment, parts: readonly Part[]): boolean =>
   isPlace && words.length <= 2 && parts.every(({ said }) => said.toLowerCase().includes(` in ${words.at(-1)?.text}`));
 
 const saysSomething = ({ words }: Segment): boolean =>
   words.some(({ stem, text }) => !fillers.has(stem) && !/^(?:well|respectively)$/.test(text));
 
-/** Such as “postpone it to Monday”. A title or a note that is only a time does not count. */
-function takesItsTime(phrase: string, known: Known): boolean {
+/** Whether the time is an argument, as in “postpone it to Monday”. A title or a note that is only a time does not count. */
+function usesTimeAsArgument(phrase: string, known: Known): boolean {
   const { isChange: isWhole, commands, leftOut } = understand(phrase, known);
   const [, text = ""] = /^incident (?:resolve |mitigate |reopen )?(.*)/.exec(commands[0] ?? "") ?? [];
   return isWhole && leftOut[0]?.length === 0 && !isOnlyTimeOrCondition(text);
 }
 
 /**
- * Tells the parts of a sentence that ask for something from its remarks. `lists` has one list for each verb. Empty if
+ * Separates the parts of a sentence that ask for something from mere remarks. `lists` has one list for each verb. Empty if
  * the sentence must be read as a whole.
  */
 function findRequests(lists: readonly (readonly Simple[])[]): readonly Simple[] {
   const isAsked = (list: readonly Simple[]): boolean =>
     (lists.length === 1 && list.length > 1) || list.some(({ command }) => command?.isAsked);
-  const asked = lists.filter(isAsked).flatMap((list) => list.filter(({ command }) => command !== null));
-  const { action, typed = {} } = asked[0]?.command?.parsed ?? {};
+  const requests = lists.filter(isAsked).flatMap((list) => list.filter(({ command }) => command !== null));
+  const { action, typed = {} } = requests[0]?.command?.parsed ?? {};
   // A note or a title extends to the end of the line, and a watch itself waits for something.
   const hasText = Object.entries(action?.params ?? {}).some(
     ([key, { isProse }]) => isProse && (key in typed || lists.length > 1),
   );
-  const isWatch = action?.name === "watch" && asked.length === 1;
-  return hasText || isWatch || lists.some((list, at) => continuesReport(list, lists[at - 1] ?? [])) ? [] : asked;
+  const isWatch = action?.name === "watch" && requests.length === 1;
+  return hasText || isWatch || lists.some((list, at) => continuesReport(list, lists[at - 1] ?? [])) ? [] : requests;
 }
 
 const isChangeWord = ({ stem }: Word): boolean => withClasses(stem).includes("CHANGED");
 
-/** In “I will restart a and drain b”, the second verb is no more an order than the first. */
+/** In “I will restart a and drain b”, the second verb is a report too, like the first. */
 function continuesReport([first]: readonly Simple[], before: readonly Simple[]): boolean {
   const head = before[0]?.item.head ?? [];
   const isReport = head.findIndex(isChangeWord) > 0 && !before.some(({ command }) => isChange(command));

@@ -5,32 +5,32 @@ import { withClasses } from "./samples.ts";
 import type { Word } from "./sentence.ts";
 import { fillers } from "./vocabulary.ts";
 
-interface Known {
+interface Vocabulary {
   readonly mentions: readonly Mention[];
   readonly isKnownWord: (word: Word) => boolean;
 }
 
-const isDeed = (word: Word | undefined): boolean =>
+const isActionWord = (word: Word | undefined): boolean =>
   word !== undefined &&
   (withClasses(word.stem).includes("CHANGED") ||
     /^(?:do|did|done|made|been|run|(?:approv|request|silenc|den[iy])\w*|actions|activity)$/.test(word.text));
 
-/** “Mark” is written with a capital, and “finn” has only its stem in common with “fine”. */
+/** “Mark” has a capital, and “finn” only shares its stem with “fine”, so both are names. */
 const looksLikeName = ({ typed, text, stem }: Word): boolean =>
   /^\p{Lu}\p{Ll}+$/u.test(typed) ? !fillers.has(stem) : /([nmtb])\1$/.test(text);
 
-export function withPeople(words: readonly Word[], { mentions, isKnownWord }: Known): readonly Word[] {
+export function withPeople(words: readonly Word[], { mentions, isKnownWord }: Vocabulary): readonly Word[] {
   return words.map((word, at) => {
     const [before, after] = [words[at - 1], words[at + 1]];
-    const isAsked = /^(?:did|has|have|had|what|everything|anything)$/.test(before?.text ?? "") && isDeed(after);
+    const isAsked = /^(?:did|has|have|had|what|everything|anything)$/.test(before?.text ?? "") && isActionWord(after);
     if (word.text === "i" && isAsked && words[0]?.text === "what") return asPerson(word, "me");
     const isOther =
       !/^(?!hand$|mistake$|accident$)\p{L}[\p{L}.]+$/u.test(word.text) ||
       (isKnownWord(word) && !looksLikeName(word)) ||
       mentions.some((mention) => mention.words.includes(word) && mention.names.length > 0);
-    const isDoer = before?.text === "by" && words.slice(0, at).some(isDeed);
-    const isOwner = word.typed === word.text && word.to - word.from === word.text.length + 2 && isDeed(after);
-    const isPerson = isAsked || isDoer || isOwner || before?.text === "audit";
+    const isActor = before?.text === "by" && words.slice(0, at).some(isActionWord);
+    const isOwner = word.typed === word.text && word.to - word.from === word.text.length + 2 && isActionWord(after);
+    const isPerson = isAsked || isActor || isOwner || before?.text === "audit";
     return !isOther && isPerson ? asPerson(word, word.text) : word;
   });
 }

@@ -8,7 +8,7 @@ const clock = String.raw`(?:\d\d?(?::\d\d)? ?[ap]m|\d\d?:\d\d|noon|midday|midnig
 const range = new RegExp(String.raw`\b(${clock})(?: to | through | ?[-–] ?)(?=${clock}\b)`, "gi");
 const shortRange = new RegExp(String.raw`\bfrom (\d\d?)(?: to | until | till? | ?[-–] ?)(?=${clock}\b)`, "gi");
 
-/** “18:00 to 22:00”, “18:00-22:00” and “from 6 to 10pm” with the word that `schedule` takes. */
+/** Rewrites “18:00 to 22:00”, “18:00-22:00” and “from 6 to 10pm” with “until”, which `schedule` takes. */
 export const withUntil = (text: string): string => text.replace(range, "$1 until ").replace(shortRange, "at $1 until ");
 
 const startAlone = new RegExp(String.raw`^(?:(?:starting|from|at) )*(${clock}|\d\d?)(?: (?:utc|gmt|\w+/\S+))?$`, "i");
@@ -20,17 +20,17 @@ export function parseHour(text: string): number {
   return half === undefined ? Number(hour) : (Number(hour) % 12) + (/p/i.test(half) ? 12 : 0);
 }
 
-/** In “from 18:00 until 22:00 on Friday”, the day is also that of the start. */
+/** In “from 18:00 until 22:00 on Friday”, the day also applies to the start. */
 export function withDaysOfRanges(times: readonly Timed[], line: string): readonly Timed[] {
   return times.flatMap((end, at): readonly Timed[] => {
     const start = times[at - 1];
     const [, first] = (start?.kind === "time" ? startAlone.exec(start.text) : null) ?? [];
     const [, until = "", last = "", day] = endWithDay.exec(end.text) ?? [];
     if (first === undefined || day === undefined) return [end];
-    // Over midnight, one day may be that of either end. Taken as one time, it is not understood, and gets no offer.
-    const isOpen =
+    // Across midnight, the day could belong to either end. The range then stays one time, which gets no offer.
+    const isAmbiguous =
       parseHour(last) < parseHour(first) && !repeats.test(day) && !/^(?:tonight|utc|gmt|\w+\/\S+)$/i.test(day);
-    const from = isOpen ? end.from : end.from + until.length;
+    const from = isAmbiguous ? end.from : end.from + until.length;
     return [{ kind: "time", text: line.slice(from, end.to), from, to: end.to }];
   });
 }
@@ -50,14 +50,15 @@ export function limitFlag(text: string): string | null {
   return (parseDuration(read.value.text) ?? 0) >= minMs ? `--ends ${read.value.text}` : null;
 }
 
-/** The limits of a time that repeats count as parts of it. */
+/** Treats the limits of a repeating time, such as “except holidays”, as parts of that time. */
 export function withLimits(times: readonly Timed[], line: string): readonly Timed[] {
   if (!times.some(({ kind, text }) => kind === "time" && repeats.test(text))) return times;
   const found = holidays.exec(line);
   const except: readonly Timed[] =
     found === null ? [] : [{ kind: "time", text: found[0], from: found.index, to: found.index + found[0].length }];
   const ends = times.map(
-    (one): Timed => (one.kind === "end" && limitFlag(one.text)?.startsWith("--ends") ? { ...one, kind: "time" } : one),
+    (time): Timed =>
+      time.kind === "end" && limitFlag(time.text)?.startsWith("--ends") ? { ...time, kind: "time" } : time,
   );
   return [...ends, ...except].toSorted((a, b) => a.from - b.from);
 }

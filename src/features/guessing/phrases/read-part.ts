@@ -13,16 +13,16 @@ import { type Known, understand } from "./understand.ts";
 export interface Command {
   readonly parsed: Parsed;
   readonly leftOut: readonly string[];
-  /** “until 06:00” or “for an hour”, where the command can't take it. */
+  /** An end that the command can't take, such as “until 06:00” or “for an hour”. */
   readonly end: string | null;
-  /** A read that was asked for, and no remark such as “checkout is down”. Every change is. */
+  /** True for every change, and for a read that was asked for. False for a remark such as “checkout is down”. */
   readonly isAsked: boolean;
 }
 
 export interface Part extends Command {
   /** The words that it was read from. */
   readonly said: string;
-  /** The times and conditions that put it off. Empty if it is for now. */
+  /** The times and conditions that delay it. Empty if it is meant to run at once. */
   readonly waitsFor: readonly Timed[];
 }
 
@@ -33,16 +33,17 @@ export function readPart(text: string, known: Known): Command | null {
   const without = commandFor(withoutTimes(text, ends), known);
   if (without === null || !isChange(without)) return whole;
   const lost = ends.filter(
-    ({ text: said }) => !isChange(whole) || whole?.leftOut.some((one) => said.includes(one) || one.includes(said)),
+    ({ text: endText }) =>
+      !isChange(whole) || whole?.leftOut.some((phrase) => endText.includes(phrase) || phrase.includes(endText)),
   );
-  return lost.length === 0 ? whole : { ...without, end: ends.map((one) => one.text).join(" ") };
+  return lost.length === 0 ? whole : { ...without, end: ends.map((end) => end.text).join(" ") };
 }
 
 export const isChange = (command: Command | null): boolean => command !== null && command.parsed.action.kind !== "read";
 
 function commandFor(spaced: string, known: Known): Command | null {
   const text = spaced.replaceAll(/ +/g, " ").trim();
-  const exact = exactly(text, known);
+  const exact = parseExact(text, known);
   // Nobody puts flags or `KEY=VALUE` into a phrase that begins with a verb.
   if (exact !== null && /=|(?<!\S)--?[a-z]/i.test(text.replace(" --dry-run", ""))) return exact;
   const { commands, leftOut, isAsked, ifTypo } = understand(text, known);
@@ -54,7 +55,7 @@ function commandFor(spaced: string, known: Known): Command | null {
   return isBetter ? exact : meant;
 }
 
-function exactly(text: string, { verbs, names }: Known): Command | null {
+function parseExact(text: string, { verbs, names }: Known): Command | null {
   const words = tokenize(text);
   const translated = isRefusal(words) ? null : translate(words, verbs);
   // Another tool's line counts only if nothing of it is lost.

@@ -30,7 +30,7 @@ export interface Reading {
   readonly isExplained: boolean;
   /** The parts of the phrase that the command does not cover. */
   readonly leftOut: readonly string[];
-  /** It is an order or a question, and no remark. */
+  /** The phrase is an order or a question, not a remark. */
   readonly isAsked: boolean;
   readonly cues: readonly string[];
   /** It has all required arguments, so it opens no form. */
@@ -56,8 +56,8 @@ export function listReadings(match: Match, phrase: Phrase): readonly Reading[] {
     (mention) =>
       !isExcluded(mention) && (mention.words.length > 1 || !mention.words.some((word) => match.cues.includes(word))),
   );
-  const mentions = isProse ? [] : [...free.filter(isNear), ...free.filter((one) => !isNear(one))];
-  return chooseNames(match.intent, mentions).flatMap((named) => reading({ match, phrase, named, asked }) ?? []);
+  const mentions = isProse ? [] : [...free.filter(isNear), ...free.filter((mention) => !isNear(mention))];
+  return chooseNames(match.intent, mentions).flatMap((named) => toReading({ match, phrase, named, asked }) ?? []);
 }
 
 /** In “logs of search”, the workload is meant, and not the verb that has its name. */
@@ -69,7 +69,7 @@ function isOnlyName(verb: string, { words, mentions }: Phrase): boolean {
   return verbWords.length > 0 && verbWords.every(isWorkload);
 }
 
-function reading(candidate: Candidate): Reading | null {
+function toReading(candidate: Candidate): Reading | null {
   const { match, phrase, named, asked } = candidate;
   const { intent, cues } = match;
   const { action } = intent.parsed;
@@ -87,18 +87,18 @@ function reading(candidate: Candidate): Reading | null {
   const command = formatCommand(candidate, typed);
   if (command === null) return null;
   const [key = "", param] = nameParam(intent) ?? [];
-  const lacks = Object.entries(action.params).filter(
+  const missing = Object.entries(action.params).filter(
     ([name, { optional, place }]) =>
       !optional && typed[name] === undefined && place !== "document" && place !== "field",
   );
   const hasName = typed[key] !== undefined && param !== undefined;
   const isMisspelled = match.isMisspelled || named.mentions.some((mention) => mention.isMisspelled);
-  // Beside an order, other clauses are remarks.
+  // When a phrase asks for a change, its other clauses are only remarks.
   const counted = asked === "change" ? left.filter(({ clause }) => clause === cues[0]?.clause) : left;
   const cost = counted.reduce((sum, word) => sum + wordCost(word, phrase), 0);
   const bonus =
     (hasName ? (named.known === null ? 0.3 : 0.4) : 0) + 0.2 * values.words.length + (asked === "read" ? 0 : 1);
-  const score = match.weight + bonus - cost - (lacks.length > 0 ? 0.2 : 0) - (match.isMisspelled ? 0.3 : 0);
+  const score = match.weight + bonus - cost - (missing.length > 0 ? 0.2 : 0) - (match.isMisspelled ? 0.3 : 0);
   // Whatever else somebody says about a service, its status is useful.
   const isLastResort = action.name === "status" && named.known !== null;
   return {
@@ -114,12 +114,12 @@ function reading(candidate: Candidate): Reading | null {
     leftOut: leftOut(candidate, { command, values: values.words, text: text.words, left }),
     isAsked: asked !== "read" || asksToSee(candidate),
     cues: cues.map(({ text }) => text),
-    isComplete: lacks.length === 0,
+    isComplete: missing.length === 0,
     isMisspelled,
   };
 }
 
-/** “show the logs” and “is cart up?” do, and “cart is down” does not. */
+/** True for “show the logs” and “is cart up?”, false for “cart is down”. */
 function asksToSee({ phrase, match, named }: Candidate): boolean {
   const { kind, words } = detectMood(phrase.words);
   const isStatement = words.some(({ text }) => reportMarkers.has(text) || negations.has(text));
@@ -147,21 +147,21 @@ const isTopic = (word: Word, { isKnownWord, mentions }: Phrase): boolean =>
   isKnownWord(word) ||
   mentions.some(({ words, names }) => names.length > 0 && words.includes(word));
 
-/** A change takes numbers and times from its own clause only: in “31 errors, scale up checkout”, 31 is no size. */
+/** A change takes numbers and times only from its own clause: in “31 errors, scale up checkout”, 31 is not a size. */
 function argumentTokens({ match, phrase, asked, named }: Candidate): readonly Word[] {
   const isAlone = (word: Word): boolean =>
     phrase.words.every((other) => other === word || other.clause !== word.clause);
   const isOwn = (word: Word): boolean =>
     word.clause === match.cues[0]?.clause || isId(word) || (word.value !== null && isAlone(word));
-  // Nor those of another thing that follows “and”.
+  // It also ignores the values of another target that follows “and”.
   const and = phrase.words.find(
     ({ text, from }) => text === "and" && from > (named.target?.words[0]?.from ?? Infinity),
   );
-  const isThing = (word: Word): boolean =>
+  const isTarget = (word: Word): boolean =>
     (word.value === null && !phrase.isKnownWord(word)) || phrase.mentions.some(({ words }) => words.includes(word));
   const hasOther =
     and !== undefined &&
-    phrase.words.some((word) => word.clause === and.clause && word.from > and.from && isThing(word));
+    phrase.words.some((word) => word.clause === and.clause && word.from > and.from && isTarget(word));
   return asked === "read"
     ? phrase.words
     : phrase.words.filter((word) => isOwn(word) && !(hasOther && word.from > and.from));
@@ -184,7 +184,10 @@ function formatCommand(
     "allNamespaces" in action.params && named.namespace === null && !/-n\b|--namespace|-A\b/.test(phrase.flags);
   const isClusterWide =
     isBuiltInKind(typed.kind ?? typed.what ?? "") && /^(?:nodes?|namespaces?|ns)$/.test(typed.kind ?? typed.what ?? "");
-  const all = { ...inOrder(action.params, typed), ...(isEverywhere && !isClusterWide ? { allNamespaces: "" } : {}) };
+  const all = {
+    ...dropAfterGap(action.params, typed),
+    ...(isEverywhere && !isClusterWide ? { allNamespaces: "" } : {}),
+  };
   const takesReason = action.kind === "change" || Object.values(action.params).some(({ usage }) => usage === "REASON");
   const reason = takesReason && phrase.reason !== null ? ` because ${phrase.reason}` : "";
   const command = `${commandText(action, all, { place: named })} ${phrase.flags}`.trim() + reason;
@@ -192,8 +195,8 @@ function formatCommand(
   return isRefusal(parsed) || parsed.action.name !== action.name ? null : command;
 }
 
-/** After a word that is missing, the next one would be taken for it. */
-function inOrder(params: Match["intent"]["parsed"]["action"]["params"], typed: Readonly<Record<string, string>>) {
+/** Drops the positional arguments after a missing one, since the next would be taken in its place. */
+function dropAfterGap(params: Match["intent"]["parsed"]["action"]["params"], typed: Readonly<Record<string, string>>) {
   const positional = Object.entries(params).filter(
     ([, { place, after }]) => /word|target|rest/.test(place) && after === undefined,
   );

@@ -36,7 +36,7 @@ export interface Match {
   readonly isInflected: boolean;
   readonly isMisspelled: boolean;
   readonly weight: number;
-  /** By BM25. It decides between matches of the same weight. */
+  /** The BM25 score, which decides between matches of the same weight. */
   readonly rank: number;
 }
 
@@ -46,7 +46,7 @@ export interface SampleIndex {
 }
 
 const isCapitals = (term: string): boolean => /^[A-Z]+$/.test(term);
-/** A sample that says `restarting` or `silenced` means that form alone. */
+/** A sample word such as `restarting` or `silenced` matches only that form. */
 const termOf = (word: string): string => (isCapitals(word) || /(?:ing|ed)$/.test(word) ? word : stem(word));
 
 export function indexSamples(verbs: Verbs): SampleIndex {
@@ -73,8 +73,13 @@ export function indexSamples(verbs: Verbs): SampleIndex {
       const terms = words.map((word) => {
         const isUnknown =
           !isKnownWord(word) && !mentions.some((mention) => mention.words.includes(word) && mention.names.length);
-        const meant = isUnknown && word.text.length > 3 ? [...spellings].filter((one) => isTypo(word.text, one)) : [];
-        return { word, sure: termsOf(word, mentions), meant: meant.flatMap((one) => [one, ...withClasses(stem(one))]) };
+        const meant =
+          isUnknown && word.text.length > 3 ? [...spellings].filter((spelling) => isTypo(word.text, spelling)) : [];
+        return {
+          word,
+          sure: termsOf(word, mentions),
+          meant: meant.flatMap((spelling) => [spelling, ...withClasses(stem(spelling))]),
+        };
       });
       const query = terms.flatMap(({ sure, meant }) => [...sure, ...meant]).join(" ");
       return index.search(query).flatMap(({ id, score }) => {
@@ -136,7 +141,7 @@ export const isListable = ({ text }: Word): boolean => isBuiltInKind(text) && !/
 interface Terms {
   readonly word: Word;
   readonly sure: readonly string[];
-  /** If the word is a typo. */
+  /** The terms that the word may stand for if it is a typo. */
   readonly meant: readonly string[];
 }
 
@@ -165,14 +170,14 @@ function matchOf(
   const used: (Terms & { readonly term: string })[] = [];
   let weight = isStatement ? -0.3 : 0;
   for (const group of groups) {
-    const free = (one: Terms | undefined): one is Terms =>
-      one !== undefined && !used.some(({ word }) => word === one.word);
+    const isFree = (entry: Terms | undefined): entry is Terms =>
+      entry !== undefined && !used.some(({ word }) => word === entry.word);
     const found = group
       .flatMap((choice) =>
         terms.flatMap((_, at) => {
           const run = choice.flatMap((term, offset) => {
-            const one = terms[at + offset];
-            return free(one) && [...one.sure, ...one.meant].includes(termOf(term)) ? [{ ...one, term }] : [];
+            const entry = terms[at + offset];
+            return isFree(entry) && [...entry.sure, ...entry.meant].includes(termOf(term)) ? [{ ...entry, term }] : [];
           });
           return run.length === choice.length ? [run] : [];
         }),
@@ -193,23 +198,23 @@ function matchOf(
   };
 }
 
-type Used = Terms & { readonly term: string };
+type MatchedTerm = Terms & { readonly term: string };
 
-const isMisspelled = ({ sure, term }: Used): boolean => !sure.includes(termOf(term));
+const isMisspelled = ({ sure, term }: MatchedTerm): boolean => !sure.includes(termOf(term));
 
-/** In the plural they ask for a list: “open incidents”. */
-const listed =
+/** These plurals ask for a list: “open incidents”. */
+const listNouns =
   /^(?:incidents|outages|items|followups|follow-ups|todos|silences|freezes|grants|backups|drills|schedules|restarts|rollbacks)$/;
 
-/** Nouns may be plural in an order, so of the classes only those of verbs count. */
-function isInflected(used: Used): boolean {
+/** Nouns may be plural in a command, so only the word classes of verbs count as inflected. */
+function isInflected(used: MatchedTerm): boolean {
   const { term, word } = used;
   if (isMisspelled(used)) return false;
   if (isCapitals(term)) return /^(?:START|STOP|REMOVE)$/.test(term) && /(?:ed|ing|s)$/.test(word.text);
   const isOtherNumber =
-    word.from > 0 && (term === `${word.text}s` || (word.text === `${term}s` && !listed.test(word.text)));
+    word.from > 0 && (term === `${word.text}s` || (word.text === `${term}s` && !listNouns.test(word.text)));
   return word.value === null && word.text !== term && !isOtherNumber;
 }
 
-const quality = (run: readonly Used[]): number =>
+const quality = (run: readonly MatchedTerm[]): number =>
   run.length - (run.some(isMisspelled) ? 0.6 : 0) - (run.some(isInflected) ? 0.3 : 0);

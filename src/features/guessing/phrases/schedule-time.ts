@@ -24,7 +24,7 @@ export interface ScheduleTime {
   readonly isExample: boolean;
 }
 
-/** Two if the hour may be of the morning or of the evening. None if a word is not understood, or the time has passed. */
+/** Returns two times if the hour may be a.m. or p.m., and none if a word is not understood or the time has passed. */
 export function scheduleTimes(text: string, here: Here): readonly ScheduleTime[] {
   const { spelled, isExample } = spell(text, here);
   return spelled
@@ -33,7 +33,7 @@ export function scheduleTimes(text: string, here: Here): readonly ScheduleTime[]
     .toSorted((a, b) => a.firstAt - b.firstAt);
 }
 
-/** Asks the reader of `schedule` itself, so that no offer is refused for its time. */
+/** Uses the parser of `schedule` itself, so that no offer is refused for its time. */
 export function toScheduleTime(when: string, here: Here): ScheduleTime | undefined {
   const timing = readTiming(when, here);
   const firstAt = isRefusal(timing) ? null : nextTime(timing, here.now);
@@ -69,7 +69,7 @@ function spell(text: string, here: Here): { readonly spelled: readonly string[];
     rest = rest.replace(all, " ");
     return groups;
   };
-  const repeated = take(patterns.repeated).find((one) => one !== undefined);
+  const repeated = take(patterns.repeated).find((group) => group !== undefined);
   const [day, date, [isToday, dayPart], clock] = [
     take(patterns.day),
     take(patterns.date),
@@ -81,8 +81,8 @@ function spell(text: string, here: Here): { readonly spelled: readonly string[];
   )
     return none;
   const zone = named === undefined ? "" : ` ${/\//.test(named) ? named : named.toUpperCase()}`;
-  const hasDay = [...day, ...date, isToday].some((one) => one !== undefined);
-  const hasClock = clock.some((one) => one !== undefined);
+  const hasDay = [...day, ...date, isToday].some((group) => group !== undefined);
+  const hasClock = clock.some((group) => group !== undefined);
   if (repeated !== undefined && /^(?:\d|hour)/.test(repeated))
     return hasDay || hasClock || dayPart
       ? none
@@ -109,7 +109,7 @@ function parseMinutes(
 ): readonly number[] {
   if (word !== undefined) return [word === "midnight" ? 0 : 12 * 60];
   const hour = Number(hours);
-  const at = (one: number): number => one * 60 + Number(minutes ?? 0);
+  const at = (hourOfDay: number): number => hourOfDay * 60 + Number(minutes ?? 0);
   if (hour > 23 || (half !== undefined && hour > 12)) return [];
   if (half !== undefined) return [at((hour % 12) + (half === "p" ? 12 : 0))];
   if (hour > 12 || hours.startsWith("0")) return [at(hour)];
@@ -123,7 +123,7 @@ const dateText = (wall: number): string => new Date(wall).toISOString().slice(0,
 
 type Groups = readonly (string | undefined)[];
 
-/** Without a day, the next one on which clocks show that minute. */
+/** If no day is named, returns the next day on which that time of day occurs. */
 function parseDay(
   { day, date }: { readonly day: Groups; readonly date: Groups },
   wall: number,
@@ -148,7 +148,7 @@ function parseDay(
   return dateText(today + (ahead === 0 && (isNext !== undefined || !isAhead) ? 7 : ahead) * dayMs);
 }
 
-/** “in 10 minutes”, rounded up to a whole minute. Whole days name no time of day, and keep the present one. */
+/** Reads “in 10 minutes”, rounded up to a whole minute. A delay of whole days keeps the current time of day. */
 function afterDelay(text: string, { now, zone }: Here): string | null {
   const [, ahead, behind] =
     /^(?:(?:in|after|wait(?: for)?) (?:about |like )?(.+)|(.+) (?:from now|later))$/.exec(text) ?? [];
@@ -157,8 +157,8 @@ function afterDelay(text: string, { now, zone }: Here): string | null {
   const ms = spoken?.length === words.length ? parseDuration(spoken.value) : null;
   if (ms === null || ms > 365 * dayMs) return null;
   const at = Math.ceil((now + ms) / minuteMs) * minuteMs;
-  // While clocks are set back, a local time comes twice.
-  const isPlain = wallTimeAt(at, zone) - at === wallTimeAt(at - 120 * minuteMs, zone) - (at - 120 * minuteMs);
-  const wall = isPlain ? wallTimeAt(at, zone) : at;
-  return `${dateText(wall)} at ${clockText(wall)}${isPlain ? "" : " UTC"}`;
+  // When clocks are set back, a local time occurs twice.
+  const isUnambiguous = wallTimeAt(at, zone) - at === wallTimeAt(at - 120 * minuteMs, zone) - (at - 120 * minuteMs);
+  const wall = isUnambiguous ? wallTimeAt(at, zone) : at;
+  return `${dateText(wall)} at ${clockText(wall)}${isUnambiguous ? "" : " UTC"}`;
 }

@@ -12,7 +12,7 @@ export interface Segment {
   readonly joiner: string;
   /** Where it begins, with its conjunction. */
   readonly from: number;
-  /** Empty if it names none. */
+  /** Empty if the segment names no target. */
   readonly target: readonly Word[];
   /** The target is a namespace or a cluster. */
   readonly isPlace: boolean;
@@ -47,7 +47,7 @@ export function splitSegments(scanned: Scanned): readonly Segment[] {
     } else pieces.at(-1)?.words.push(word);
   }
   const segments = pieces.flatMap((piece) =>
-    atEachTarget(piece.words, scanned).map((words, at) => toSegment(words, at === 0 ? piece.joiner : "and", scanned)),
+    splitAtTargets(piece.words, scanned).map((words, at) => toSegment(words, at === 0 ? piece.joiner : "and", scanned)),
   );
   return segments.map((segment, at) => ({
     ...segment,
@@ -59,18 +59,18 @@ export function splitSegments(scanned: Scanned): readonly Segment[] {
 const endsList = ({ words, target, joiner }: Segment, before: Segment | undefined, { isKnownWord }: Scanned): boolean =>
   /^(?:and|or)$/.test(joiner) &&
   words[0] === target[0] &&
-  // A name that is also a verb begins a new order in “and search for errors”.
-  (!target.every(isKnownWord) || words.slice(target.length).every(describes)) &&
+  // A name that is also a verb begins a new command in “and search for errors”.
+  (!target.every(isKnownWord) || words.slice(target.length).every(isDescription)) &&
   before?.words.at(-1) === before?.target.at(-1) &&
   !words.some(({ text }) => reportMarkers.has(text) || /^(?:needs?|should|can)$/.test(text));
 
-const describes = ({ stem, text }: Word): boolean =>
+const isDescription = ({ stem, text }: Word): boolean =>
   /^(?:back|logs?|status|not)$/.test(text) || withClasses(stem).some((name) => name === "BROKEN" || name === "WELL");
 
 const isFlag = (word: Word | undefined, { text }: Scanned): boolean =>
   word !== undefined && /^--?[a-z]/i.test(text.slice(word.from));
 
-/** A flag, its value, or a word of “until payments is back”. */
+/** Whether the word is a flag, a flag's value, or part of a time such as “until payments is back”. */
 function isAside(word: Word, scanned: Scanned): boolean {
   const before = scanned.words[scanned.words.indexOf(word) - 1];
   const isValue = isFlag(before, scanned) && !/^(?:force|now|full|previous|p|f|yaml)$/.test(before?.text ?? "");
@@ -87,13 +87,13 @@ const findNames = (words: readonly Word[], scanned: Scanned): readonly Mention[]
     ({ words: [word], isExcluded }) => word && words.includes(word) && !isExcluded && !isAside(word, scanned),
   );
 
-/** “cart 3 payments 5” has no conjunction. */
-function atEachTarget(words: readonly Word[], scanned: Scanned): readonly (readonly Word[])[] {
+/** Splits a list that has no conjunction, such as “cart 3 payments 5”. */
+function splitAtTargets(words: readonly Word[], scanned: Scanned): readonly (readonly Word[])[] {
   const targets = findNames(words, scanned).filter(
-    (one) =>
-      !isPlace(one) &&
-      (one.names.length > 0 || one.literal.includes("/")) &&
-      (!one.isAlsoWord || one.words[0] !== words[0] || words[1]?.value),
+    (mention) =>
+      !isPlace(mention) &&
+      (mention.names.length > 0 || mention.literal.includes("/")) &&
+      (!mention.isAlsoWord || mention.words[0] !== words[0] || words[1]?.value),
   );
   const cuts = targets.slice(1).flatMap((target, at) => {
     const from = words.findIndex(({ from }) => from === targets[at]?.words.at(-1)?.from) + 1;
@@ -115,20 +115,20 @@ function atEachTarget(words: readonly Word[], scanned: Scanned): readonly (reado
 const isValue = ({ value }: Word): boolean => value !== null && !/^(?:PERSON|SINCE|REQUEST)$/.test(value.kind);
 
 /** The only words that a list item may have other than its target and its values. */
-const smallWords: ReadonlySet<string> = new Set(
+const fillerWords: ReadonlySet<string> = new Set(
   `the a an our my to too at in on of for from by with up down out back off only just maybe please thanks now asap again
   immediately first last next as well both each more less fewer extra respectively revision version tag image worker workers
   pod pods replica replicas instance instances node cronjob job deployment statefulset service app namespace ns cluster
   same one other`.split(/\s+/),
 );
 
-const isSmall = ({ text }: Word): boolean => smallWords.has(text);
+const isFiller = ({ text }: Word): boolean => fillerWords.has(text);
 
 function toSegment(words: readonly Word[], joiner: string, scanned: Scanned): Segment {
   const names = findNames(words, scanned);
   const named = names.flatMap((name) => name.words);
   const others = words.filter(
-    (word) => !named.includes(word) && !isAside(word, scanned) && !word.value && !isSmall(word),
+    (word) => !named.includes(word) && !isAside(word, scanned) && !word.value && !isFiller(word),
   );
   const objects = names.filter((name) => !isPlace(name));
   const mention = objects.find(({ isAlsoWord, names }) => !isAlsoWord && names.length > 0) ?? objects.at(-1);

@@ -6,9 +6,9 @@ import { readValue, type Value } from "./values.ts";
 import { endings, expansions } from "./vocabulary.ts";
 
 export interface Word {
-  /** As typed, without punctuation. */
+  /** The word as typed, without punctuation. */
   readonly typed: string;
-  /** In lower case, with contractions written out. "" for a value. */
+  /** The word in lower case, with contractions written out. "" for a value. */
   readonly text: string;
   readonly stem: string;
   readonly value: Value | null;
@@ -21,7 +21,7 @@ export interface Word {
 }
 
 export interface Sentence {
-  /** Without its flags. */
+  /** The sentence without its flags. */
   readonly text: string;
   readonly words: readonly Word[];
   readonly times: readonly Timed[];
@@ -29,7 +29,7 @@ export interface Sentence {
   readonly reason: string | null;
 }
 
-/** As Prometheus's rules are named: `DiskFilling`. */
+/** Prometheus's alerting rules are named in this style: `DiskFilling`. */
 export const isAlertName = ({ typed }: Word): boolean =>
   /^[A-Z]\w*$/.test(typed) &&
   /[a-z][A-Z]/.test(typed) &&
@@ -69,7 +69,7 @@ export function readSentence(phrase: string): Sentence {
   };
 }
 
-/** Without the words or the flag that ask for a dry run. */
+/** Removes the words or the flag that ask for a dry run. */
 export function splitDryRun(text: string): { readonly rest: string; readonly isDryRun: boolean } {
   const rest = text.replace(/(?<!\S)--dry-run(?!\S)/i, "").replace(dryRun, "");
   return { rest, isDryRun: rest !== text };
@@ -77,12 +77,12 @@ export function splitDryRun(text: string): { readonly rest: string; readonly isD
 
 export function readWords(text: string): readonly Word[] {
   const times = findTimes(text).filter(({ kind }) => kind === "time" || kind === "other");
-  // The 5 of “at 5” and “on May 5” counts nothing.
+  // The 5 in “at 5” and “on May 5” is a time, not a count.
   const asTime = (word: Word): Word =>
     word.value?.kind === "NUMBER" && times.some(({ from, to }) => word.from >= from && word.from < to)
       ? { ...word, value: { kind: "TIME", text: word.value.text } }
       : word;
-  return inClauses(withValues([...text.matchAll(tokenPattern)].flatMap(splitWords)).map(asTime));
+  return numberClauses(withValues([...text.matchAll(tokenPattern)].flatMap(splitWords)).map(asTime));
 }
 
 function splitWords({ 0: token, 2: quoted, index: from, input }: RegExpExecArray): readonly Word[] {
@@ -123,13 +123,13 @@ function withValues(words: readonly Word[]): readonly Word[] {
   return joined;
 }
 
-/** As in “the previous one”. */
+/** Whether “one” is a pronoun, as in “the previous one”. */
 const isPronoun = (words: readonly Word[], at: number): boolean =>
   words[at]?.text === "one" &&
   !/^(?:hour|minute|day|week)$/.test(words[at + 1]?.text ?? "") &&
   /^(?:the|that|this|which|last|previous|old|new|good|no|any)$/.test(words[at - 1]?.text ?? "");
 
-function inClauses(words: readonly Word[]): readonly Word[] {
+function numberClauses(words: readonly Word[]): readonly Word[] {
   let clause = 0;
   return words.flatMap((word, at) => {
     const ahead = words.slice(at, at + 3).map(({ text }) => text);

@@ -24,22 +24,22 @@ export const joinWords = (words: readonly Word[], { text }: Pick<Scanned, "text"
     .map(({ from, to }) => text.slice(from, to).replace(/[,;:.!?]+$/, ""))
     .join(" ");
 
-/** One list for each verb. null if it is not clear whose each value is. */
+/** Returns one list for each verb, or null if a value's target is unclear. */
 export function simpleSentences(segments: readonly Segment[], scanned: Scanned, known: Known): Simple[][] | null {
   const starts = segments.flatMap(({ isItem }, at) => (isItem ? [] : [at]));
   const lists = starts.map((from, at) => listItems(segments.slice(from, starts[at + 1])));
   if (!lists.every((items) => items !== null)) return null;
-  const read: Simple[][] = [];
+  const sentences: Simple[][] = [];
   for (const [at, items] of lists.entries()) {
     // A polite question that has asked for one change asks for the others too.
-    const isOrder = read.flat().some(({ command }) => isChange(command));
+    const isOrder = sentences.flat().some(({ command }) => isChange(command));
     const isAsked =
       /\?\s*$/.test(scanned.text) && !isOrder && starts.slice(at + 1).every((next) => segments[next]?.joiner !== ",");
     const neighbour = [...lists.slice(0, at).toReversed(), lists[at + 1] ?? []].find((some) => some.some(hasTarget));
     const reader = { scanned, known, mark: isAsked ? "?" : "" };
-    read.push(withInheritedTargets(items, neighbour ?? [], reader) ?? readItems(items, reader));
+    sentences.push(withInheritedTargets(items, neighbour ?? [], reader) ?? readItems(items, reader));
   }
-  return read;
+  return sentences;
 }
 
 const hasTarget = ({ target }: Item): boolean => target.length > 0;
@@ -51,14 +51,14 @@ interface Reader {
 }
 
 function readItems(items: readonly Item[], reader: Reader): Simple[] {
-  const read: Simple[] = [];
+  const sentences: Simple[] = [];
   for (const item of items) {
     const own = [...item.before, ...item.target, ...item.after];
-    const [first] = read;
+    const [first] = sentences;
     const simple = readWords(item, [...item.head, ...own], reader);
-    const wanted = first?.command?.parsed.action;
-    if (first === undefined || wanted === undefined || simple.command?.parsed.action === wanted) {
-      read.push(simple);
+    const firstAction = first?.command?.parsed.action;
+    if (first === undefined || firstAction === undefined || simple.command?.parsed.action === firstAction) {
+      sentences.push(simple);
       continue;
     }
     // The verb came after the first name: “roll a back to 40 and b to 12”, “a logs and b”.
@@ -68,23 +68,23 @@ function readItems(items: readonly Item[], reader: Reader): Simple[] {
     const rest = start === -1 ? first.item.after : first.item.after.slice(0, start);
     const tries = [
       readWords(item, [...item.head, ...item.before, ...item.target, ...rest, ...item.after], reader),
-      readWords(item, own, reader, verbWord(wanted.name)),
-      // A name that is also a verb is a name in a list.
+      readWords(item, own, reader, verbWord(firstAction.name)),
+      // In a list, a name that is also a verb is read as a name.
       readWords(item, [...item.head, ...own], {
         ...reader,
-        known: { ...reader.known, isOffered: (verb) => verb === wanted.name },
+        known: { ...reader.known, isOffered: (verb) => verb === firstAction.name },
       }),
     ];
-    const same = tries.find(({ command }) => command?.parsed.action === wanted && command.leftOut.length === 0);
+    const same = tries.find(({ command }) => command?.parsed.action === firstAction && command.leftOut.length === 0);
     const isAlike = isChange(simple.command) === isChange(first.command);
-    read.push(
+    sentences.push(
       isAlike && isChange(simple.command) ? simple : (same ?? (isAlike ? simple : { ...simple, command: null })),
     );
   }
-  return read;
+  return sentences;
 }
 
-/** “cordon and drain node-1”, “roll back cart, then scale it to 3”. null if the verb needs no other's target. */
+/** Reuses a neighbour's target: “cordon and drain node-1”, “roll back cart, then scale it”. null if none is needed. */
 function withInheritedTargets(
   [item, ...others]: readonly Item[],
   neighbours: readonly Item[],
@@ -97,34 +97,34 @@ function withInheritedTargets(
   const pronoun = words.findIndex(({ text }) => /^(?:it|its|them|their|both)$/.test(text));
   const at =
     pronoun === -1 ? item.head.length - (/^(?:to|for|by)$/.test(item.head.at(-1)?.text ?? "") ? 1 : 0) : pronoun;
-  const read = neighbours.filter(hasTarget).map(({ target }) => {
+  const sentences = neighbours.filter(hasTarget).map(({ target }) => {
     const rewritten = words.toSpliced(at, pronoun === -1 ? 0 : 1, ...target);
     return readWords({ ...item, target }, rewritten, reader);
   });
   const lacksTarget = alone === undefined || !hasValidArgs(alone.action, alone.typed);
-  // “cpu and memory of cart”
+  // A short read shares the next one's target, as in “cpu and memory of cart”.
   const isShort = alone?.action.kind === "read" && words.length <= 2;
   const isMeant = ({ command }: Simple): boolean =>
-    command?.leftOut.every((said) => leftOut.includes(said)) === true &&
+    command?.leftOut.every((phrase) => leftOut.includes(phrase)) === true &&
     (alone === undefined
       ? isChange(command)
       : command.parsed.action === alone.action || (isShort && !isChange(command)));
-  return (pronoun !== -1 || lacksTarget || isShort) && read.every(isMeant) ? read : null;
+  return (pronoun !== -1 || lacksTarget || isShort) && sentences.every(isMeant) ? sentences : null;
 }
 
 function readWords(item: Item, words: readonly Word[], { scanned, known, mark }: Reader, verb = ""): Simple {
-  // The one cluster that a sentence names is that of all its commands: none may run in another by default.
+  // If a sentence names one cluster, all its commands use it: none may run in another by default.
   const clusters = scanned.mentions.filter(
     (mention) =>
       !mention.isExcluded && (isEnvironment(mention) || mention.names.some(({ kind }) => kind === "cluster")),
   );
   const [only] = new Set(clusters.map(({ literal }) => literal)).size === 1 ? clusters : [];
-  const lacksIt =
+  const lacksCluster =
     only !== undefined &&
     hasTarget(item) &&
     !clusters.some((cluster) => cluster.words.some((word) => words.includes(word)));
-  const said = `${verb} ${joinWords(words, scanned)}`.trim();
-  const text = lacksIt ? said.replace(/(?= --?[a-z])|$/i, ` in ${only.literal}`) : said;
+  const phrase = `${verb} ${joinWords(words, scanned)}`.trim();
+  const text = lacksCluster ? phrase.replace(/(?= --?[a-z])|$/i, ` in ${only.literal}`) : phrase;
   const command = readPart(text + mark, known);
   return { item, text, command };
 }

@@ -8,39 +8,39 @@ import type { Simple } from "./simple-sentences.ts";
 import { reportMarkers } from "./vocabulary.ts";
 
 /**
- * A condition holds for all of them. A command without a time of its own has that of the one before it, or else of the
- * next, unless it says “now” or the next follows “then”: nothing that was meant for later is offered for now.
+ * A condition applies to all commands. A command without its own time takes the previous command's, or else the next one's,
+ * unless it says “now” or the next follows “then”. So nothing that was meant for later is offered to run at once.
  */
 export function timesOfEach(
   waits: readonly Timed[],
   segments: readonly Segment[],
-  asked: readonly Simple[],
+  requests: readonly Simple[],
 ): (simple: Simple) => readonly Timed[] {
   const conditions = waits.filter(({ kind }) => kind !== "time");
-  const ordered = segments.filter((segment) => asked.some(({ item }) => item.segment === segment));
+  const ordered = segments.filter((segment) => requests.some(({ item }) => item.segment === segment));
   const placed = waits.flatMap((time) =>
     time.kind === "time" ? { time, at: findOwnerIndex(time, segments, ordered) } : [],
   );
   const stepOf = (at: number): number =>
     segments.filter(({ joiner, from }) => joiner === "then" && from <= (ordered[at]?.from ?? 0)).length;
   const own = ordered.map((_, at) => {
-    const times = placed.filter((one) => one.at === at).map(({ time }) => time);
-    const isAfterTimed = placed.some((one) => one.at !== -1 && stepOf(one.at) < stepOf(at));
+    const times = placed.filter((entry) => entry.at === at).map(({ time }) => time);
+    const isAfterTimed = placed.some((entry) => entry.at !== -1 && stepOf(entry.at) < stepOf(at));
     const followsOther = ({ text }: Timed): boolean =>
       (at > 0 && delay.test(text)) ||
       (stepOf(at) > 0 && /^after /i.test(text)) ||
       (isAfterTimed && /^in \S+ /i.test(text));
-    // It counts from another change, and nobody knows when that is approved.
+    // The delay counts from another change, and nobody knows when that will be approved.
     return times.map((time): Timed => (followsOther(time) ? { ...time, kind: "condition" } : time));
   });
   return ({ item }) => {
     const at = ordered.indexOf(item.segment);
     const before = own.slice(0, at).toReversed();
     const after = own.filter((some, next) => next > at && stepOf(next) === stepOf(at) && some[0]?.kind === "time");
-    const mine = own[at] ?? [];
-    // “a at 18:00 and b at 19:00 on Friday”, but not “a at 18:00 and b at 9:00 tomorrow”.
-    const trailing = after.filter((times) => startHour(times) >= startHour(mine));
-    if (mine.length > 0) return [...conditions, ...withInheritedDay([...before, ...trailing], mine)];
+    const ownTimes = own[at] ?? [];
+    // A trailing day applies to both in “a at 18:00 and b at 19:00 on Friday”, not in “a at 18:00 and b at 9:00 tomorrow”.
+    const trailing = after.filter((times) => startHour(times) >= startHour(ownTimes));
+    if (ownTimes.length > 0) return [...conditions, ...withInheritedDay([...before, ...trailing], ownTimes)];
     if (item.segment.words.some(({ text }) => /^(?:now|immediately|asap)$/.test(text))) return conditions;
     const [earlier, later] = [before.find((some) => some.length > 0), after[0]];
     const isListed = item.segment.words.at(-1) === item.segment.target.at(-1) && ordered[at + 1]?.isItem === true;
@@ -50,7 +50,7 @@ export function timesOfEach(
 
 const delay = /^wait |\b(?:s|secs?|seconds?|m|mins?|minutes?|h|hrs?|hours?|days?|weeks?|half|\d+[smhd]) later\b/i;
 
-/** The index in `ordered` of the command whose time it is, or -1. */
+/** The index in `ordered` of the command that the time belongs to, or -1. */
 function findOwnerIndex(time: Timed, segments: readonly Segment[], ordered: readonly Segment[]): number {
   const segment = segments.findLast(({ from }) => from < time.from) ?? segments[0];
   if (segment === undefined) return -1;
@@ -58,22 +58,22 @@ function findOwnerIndex(time: Timed, segments: readonly Segment[], ordered: read
   const isBehind = (last?.to ?? 0) <= time.from;
   const isOwnClause = isBehind && /[,;.]/.test(last?.mark ?? "");
   const next = ordered.findIndex(({ from }) => from > time.from);
-  // “restart a, wait 10 minutes, then restart b”
+  // In “restart a, wait 10 minutes, then restart b”, the delay belongs to the next command.
   if (next !== -1 && ((isBehind && /^wait /i.test(time.text)) || (isOwnClause && delay.test(time.text)))) return next;
   if (ordered.includes(segment)) return ordered.indexOf(segment);
   const verb = segments.findLast(({ from, isItem }) => from <= segment.from && !isItem) ?? segment;
   const isCount = /^at \w+$/i.test(time.text) && !/\d[ap]m|noon|night/i.test(time.text) && time.from > segment.from;
-  if (!isOwnClause && (reports(segment) || (isCount && keeps(verb)))) return -1;
+  if (!isOwnClause && (isReport(segment) || (isCount && keepsValue(verb)))) return -1;
   const owner = ordered.findLastIndex(({ from }) => from < segment.from);
   return Math.max(owner, 0);
 }
 
 /** In “leave cart at 3”, the number counts pods. */
-const keeps = ({ words }: Segment): boolean =>
+const keepsValue = ({ words }: Segment): boolean =>
   words.some(({ text }) => /^(?:leav(?:e|ing)|keep(?:ing)?|hold|(?:stay|remain|sit)s?|is|are)$/.test(text));
 
-/** In “it crashed at 22:00, roll it back”, the time is that of the crash. */
-const reports = ({ words }: Segment): boolean =>
+/** In “it crashed at 22:00, roll it back”, the time belongs to the crash. */
+const isReport = ({ words }: Segment): boolean =>
   words.some(
     ({ text, stem }) =>
       (reportMarkers.has(text) && !/^(?:is|would|will|works)$/.test(text)) ||
@@ -83,7 +83,7 @@ const reports = ({ words }: Segment): boolean =>
 
 const clockAlone = /^(?:at |around |from )?\d[\d:.]*(?: ?[ap]m)?$/i;
 
-/** NaN unless they begin with a time of day. */
+/** Returns NaN unless the times begin with a time of day. */
 function startHour([time]: readonly Timed[]): number {
   const [, clock] = /^(?:at |from |around )?(\d\d?(?![\d-]).*)/i.exec(time?.text ?? "") ?? [];
   return clock === undefined ? Number.NaN : parseHour(clock);
@@ -97,10 +97,10 @@ const findDay = (times: readonly Timed[]): string =>
     .join(" ")
     .trim();
 
-/** “a tomorrow at 9:00 and b at 10:00”. `others` come in the order in which they are preferred. */
-function withInheritedDay(others: readonly (readonly Timed[])[], mine: readonly Timed[]): readonly Timed[] {
-  const day = others.map(findDay).find((one) => one !== "" && !/^in /i.test(one) && !delay.test(one));
-  const [time, ...more] = mine;
+/** Shares the day in “a tomorrow at 9:00 and b at 10:00”. `others` are in order of preference. */
+function withInheritedDay(others: readonly (readonly Timed[])[], ownTimes: readonly Timed[]): readonly Timed[] {
+  const day = others.map(findDay).find((text) => text !== "" && !/^in /i.test(text) && !delay.test(text));
+  const [time, ...more] = ownTimes;
   const isShort = time !== undefined && more.length === 0 && clockAlone.test(time.text) && day !== undefined;
-  return isShort ? [{ ...time, text: `${day} ${time.text}` }] : mine;
+  return isShort ? [{ ...time, text: `${day} ${time.text}` }] : ownTimes;
 }

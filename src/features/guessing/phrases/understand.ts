@@ -17,13 +17,13 @@ export interface Understood {
   readonly isSure: boolean;
   /** The first command is a change, not a read. */
   readonly isChange: boolean;
-  /** The phrase is an order or a question, and no remark. */
+  /** The phrase is an order or a question, not a remark. */
   readonly isAsked: boolean;
   /** The first command explains every word. */
   readonly isExplained: boolean;
   /** The words for which it was chosen, other than names and values. */
   readonly cues: readonly string[];
-  /** A change that the phrase would be without its typo. It is named, and never offered. */
+  /** The change that the phrase would mean without its typo. It is shown, but never offered as a button. */
   readonly ifTypo: string | null;
 }
 
@@ -35,8 +35,8 @@ const maxBehind = 0.5;
 /** A command that scores this much more than the next one is taken to be meant. */
 const clearLead = 0.15;
 
-/** It asks for no read either. */
-const forbids =
+/** A phrase that begins with a prohibition does not ask for a read either. */
+const prohibition =
   /^\W*(?:(?:please|pls|ok|no),? )?(?:do not|don'?t|never|no need|let'?s not|hold off)\b(?! (?:know|understand|see|get|think))/i;
 
 const indexes = new WeakMap<Verbs, SampleIndex>();
@@ -103,7 +103,7 @@ export function scan(
   return { words, mentions: isSame ? mentions : findMentions(words, names, isKnownWord), isKnownWord };
 }
 
-/** The best first, and each command once. */
+/** Returns the readings, best first, with each command once. */
 function readingsFor(text: string, known: Known): readonly Reading[] {
   const { verbs, imagesOf, isOffered } = known;
   const sentence = readSentence(text);
@@ -118,10 +118,10 @@ function readingsFor(text: string, known: Known): readonly Reading[] {
     .flatMap((match) => listReadings(match, phrase))
     .filter(
       ({ score, isRead }) =>
-        score >= minScore && !(isRead && forbids.test(text) && !/\b(?:just|only|instead)\b/.test(text)),
+        score >= minScore && !(isRead && prohibition.test(text) && !/\b(?:just|only|instead)\b/.test(text)),
     )
     .toSorted((a, b) => Math.round((b.score - a.score) * 100) || b.rank - a.rank);
-  return all.filter((one, at) => all.findIndex(({ command }) => command === one.command) === at);
+  return all.filter((reading, at) => all.findIndex(({ command }) => command === reading.command) === at);
 }
 
 const isTypoOfChange = ({ isRead, isMisspelled }: Reading): boolean => isMisspelled && !isRead;

@@ -9,7 +9,7 @@ const pattern = new RegExp(
   "i",
 );
 
-/** null if the phrase does not ask for it. An undo that names a target is a command of its own. */
+/** Returns null if the phrase asks for no undo. An undo that names a target is a command of its own. */
 export function splitUndo(phrase: string): { readonly rest: string; readonly said: string } | null {
   const [, said] = pattern.exec(phrase) ?? [];
   return said === undefined ? null : { rest: phrase.replace(pattern, ""), said };

@@ -44,7 +44,7 @@ export function readValue(words: readonly string[]): Spoken<Value> | null {
   const found = (kind: ValueKind, text: string, length = 1): Spoken<Value> => ({ value: { kind, text }, length });
   const [severity, level] = /^(?:p|sev[- ]?|severity |priority )([0-3])(?= |$)/.exec(lower) ?? [];
   if (severity !== undefined) return found("SEVERITY", `P${level}`, severity.split(" ").length);
-  // Only two days reach back to the start of yesterday.
+  // It takes 48 hours to always reach back to the start of yesterday.
   const [day] = daysBack.exec(lower) ?? [];
   if (day !== undefined) return found("SINCE", day === "yesterday" ? "48h" : "24h", day.split(" ").length);
   const period = /^(?:last|past|this) /.test(lower) ? periods.get(second.toLowerCase()) : undefined;
@@ -58,7 +58,7 @@ export function readValue(words: readonly string[]): Spoken<Value> | null {
   const longer = /^(?:more|extra)$/i.test(second) ? readSpokenDuration([first, ...words.slice(2)]) : null;
   if (longer !== null) return found("DURATION", longer.value, longer.length + 1);
   const number = readSpokenNumber([first.replace(/^#(?=\d)/, ""), second]);
-  // Too large to say in words, so that a form asks for it.
+  // Such a number is not read, so that a form asks for it.
   if (number !== null && /^(?:hundred|thousand|dozen|k)$/i.test(words[number.length] ?? ""))
     return found("STEP", first, number.length + 1);
   if (number !== null) return found("NUMBER", String(number.value), number.length);

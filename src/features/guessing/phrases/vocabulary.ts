@@ -5,7 +5,7 @@ import { stem } from "../../../core/text/stem.ts";
 const wordSet = (text: string): ReadonlySet<string> => new Set(text.trim().split(/\s+/));
 const stems = (text: string): ReadonlySet<string> => new Set([...wordSet(text)].map(stem));
 
-/** Each counts less than a word for a topic, so that “are the backups ok” is about backups. */
+/** A class word weighs less than a topic word, so that “are the backups ok” is about backups. */
 export const wordClasses: ReadonlyMap<string, ReadonlySet<string>> = new Map(
   Object.entries({
     BROKEN: `broken broke break fail failure down crash crashloop crashloopbackoff crash-looping loop die dying died dead
@@ -28,7 +28,7 @@ export const wordClasses: ReadonlyMap<string, ReadonlySet<string>> = new Map(
   }).map(([name, words]) => [name, stems(words)]),
 );
 
-/** They join a sentence or make it polite. They count little in a sample, and nothing where they are left over. */
+/** Words that join a sentence or make it polite. They weigh little in a sample, and nothing when they are left over. */
 export const fillers: ReadonlySet<string> = stems(`
   a an the this that these those it its them they their there here he she his her we us our i me my mine you your
   someone somebody anyone anybody everyone people one some any all every each both everything anything something
@@ -56,7 +56,7 @@ export const negations = wordSet(
   "not no never nobody none without avoid except instead neither nor rather refrain alone",
 );
 
-/** With one of these, a change is not asked for now. */
+/** A phrase with one of these words does not ask for an immediate change. */
 export const conditions = wordSet(`if unless when whenever once after afterwards later tomorrow tonight might
   perhaps eventually todo sometime suppose assuming monday tuesday wednesday thursday friday saturday sunday midnight noon
   overnight whether wait`);
@@ -69,7 +69,7 @@ export const imperativeStarts =
   wordSet(`do make put get give take set go run start kick trigger perform initiate execute
   force turn bring move mark request emergency quick rolling full hard create open code spin add bump throw hit send let`);
 
-/** Spellings of chat, and contractions. */
+/** Chat abbreviations and contractions. */
 export const expansions: ReadonlyMap<string, string> = new Map(
   `pls:please plz:please plse:please thx:thanks u:you ur:your r:are w:with w/:with y:why rn:now atm:now b4:before
   wanna:want+to gonna:will gotta:need+to gimme:give+me lemme:let+me wat:what wht:what wut:what teh:the hte:the agian:again plase:please pleas:please pelase:please plaese:please oncal:on+call thru:through ya:you nvm:never+mind temp:temporary perms:permissions re-trigger:rerun retrigger:rerun relaunch:rerun shoe:show hlep:help abt:about

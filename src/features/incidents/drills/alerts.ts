@@ -11,7 +11,7 @@ import { findRealIncident, settleMs } from "../model/drill.ts";
 import { openIncident } from "../model/open.ts";
 import { changeIncident, storeIncidentStep } from "../record/store-step.ts";
 
-/** True when no alert of the ended drill fires any more. */
+/** Returns true when no alert of the ended drill fires any more. */
 export async function handOverAlerts(
   deps: Deps,
   { id, endedAt, alerts }: Incident,

@@ -1,4 +1,4 @@
-// Opens a drill's incident once its fault is injected, and ends each of the two when the other ends.
+// Opens a drill's incident once its fault is injected, and ends the fault or the incident when the other ends.
 
 import { numberAt } from "../../../core/json/json.ts";
 import type { Tx } from "../../../core/ports/store.ts";
@@ -25,7 +25,7 @@ export async function endDrillFaultIfNeeded(deps: Deps, tx: Tx, temporary: Tempo
     await endEarly(deps, tx, temporary, "A real incident is open on the service.");
 }
 
-/** True when no drill needs the temporary change any more. */
+/** Returns true when no drill needs the temporary change any more. */
 export async function advanceDrill(deps: Deps, temporary: TemporaryChange): Promise<boolean> {
   const { incident: id } = temporary;
   if (id === undefined) return !(await openDrill(deps, temporary));
@@ -45,8 +45,8 @@ async function openDrill(deps: Deps, { id, drill, write, ending, channelId }: Te
     if (temporary === null || temporary.incident !== undefined) return;
     const actor = temporary.as.person;
     const context = actionContext(deps, actor);
-    const declared = { title: drill.title, service: serviceOfObject(temporary.object), announcedIn, isDrill: true };
-    const step = openIncident(await tx.incidents.nextId(), declared, context);
+    const details = { title: drill.title, service: serviceOfObject(temporary.object), announcedIn, isDrill: true };
+    const step = openIncident(await tx.incidents.nextId(), details, context);
     const incident: Incident = {
       ...step.incident,
       drill: {
@@ -66,9 +66,9 @@ async function openDrill(deps: Deps, { id, drill, write, ending, channelId }: Te
 }
 
 async function hasRecovered(deps: Deps, temporary: TemporaryChange): Promise<boolean> {
-  const seen = await readTemporaryTarget(deps, temporary);
-  if (isRefusal(seen)) return false;
-  const count = (...path: string[]) => numberAt(seen.live, 0, ...path);
+  const target = await readTemporaryTarget(deps, temporary);
+  if (isRefusal(target)) return false;
+  const count = (...path: string[]) => numberAt(target.live, 0, ...path);
   const isCurrent = count("status", "observedGeneration") >= count("metadata", "generation");
   return isCurrent && count("status", "readyReplicas") >= Math.max(1, count("spec", "replicas"));
 }

@@ -29,8 +29,8 @@ export function drillsPort(deps: Deps): Drills {
         real.isPrivate ? "Choose another service, or try again later." : `See it: \`/ops incident show ${real.id}\``,
       );
     },
-    async stop(typed, commandContext) {
-      const found = await drillMeant(deps, typed, commandContext);
+    async stop(typedId, commandContext) {
+      const found = await findDrill(deps, typedId, commandContext);
       if (isRefusal(found)) return found;
       const { id } = found;
       if (!found.isDrill) return refuse("bad-argument", `${id} is a real incident.`, "List the drills: `/ops drills`");
@@ -46,13 +46,13 @@ export function drillsPort(deps: Deps): Drills {
 
 const isPublicDrill = ({ isDrill, isPrivate }: Incident): boolean => isDrill && !isPrivate;
 
-async function drillMeant(
+async function findDrill(
   deps: Deps,
-  typed: string | undefined,
+  typedId: string | undefined,
   commandContext: CommandContext,
 ): Promise<Incident | Refusal> {
-  if (typed !== undefined || commandContext.incident?.isDrill === true)
-    return findToChange(deps, typed, commandContext);
+  if (typedId !== undefined || commandContext.incident?.isDrill === true)
+    return findToChange(deps, typedId, commandContext);
   const running = (await ongoingIncidents(deps.store)).filter(isPublicDrill);
   const [first] = running;
   if (first === undefined) return refuse("no-such-incident", "No drill is running.", "List past drills: `/ops drills`");

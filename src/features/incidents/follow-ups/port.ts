@@ -19,27 +19,25 @@ const maxIncidents = 500;
 
 export function followUpsPort(deps: Deps): FollowUps {
   return {
-    async add(id, wanted, commandContext) {
-      const found = await forOwner(deps, await findToChange(deps, id, commandContext), wanted.owner);
+    async add(id, newFollowUp, commandContext) {
+      const found = await checkOwnerAccess(deps, await findToChange(deps, id, commandContext), newFollowUp.owner);
       if (isRefusal(found)) return found;
       const stored = await changeIncident(deps, { id: found.id, actor: commandContext.person }, (incident, tx) => {
-        const step = addFollowUpStep(incident, wanted, actionContext(deps, commandContext.person));
+        const step = addFollowUpStep(incident, newFollowUp, actionContext(deps, commandContext.person));
         return isRefusal(step) ? step : asIncidentStep(deps, tx, incident, step);
       });
       return isRefusal(stored) ? stored : followUpIn(stored, stored.followUps?.length ?? 0);
     },
     async act({ incident: id, number }, act, commandContext) {
-      const found = await forOwner(
+      const found = await checkOwnerAccess(
         deps,
         await findIncident(deps, id, commandContext),
         act.kind === "assign" ? act.owner : null,
       );
       if (isRefusal(found)) return found;
       const stored = await changeIncident(deps, { id: found.id, actor: commandContext.person }, (incident, tx) => {
-        const placed = followUpIn(incident, number);
-        const step = isRefusal(placed)
-          ? placed
-          : actOnFollowUp(placed, act, actionContext(deps, commandContext.person));
+        const entry = followUpIn(incident, number);
+        const step = isRefusal(entry) ? entry : actOnFollowUp(entry, act, actionContext(deps, commandContext.person));
         return isRefusal(step) ? step : asIncidentStep(deps, tx, incident, step);
       });
       return isRefusal(stored) ? stored : followUpIn(stored, number);
@@ -49,7 +47,11 @@ export function followUpsPort(deps: Deps): FollowUps {
 }
 
 /** An owner must be able to read the follow-up. */
-async function forOwner(deps: Deps, found: Incident | Refusal, owner: PersonRef | null): Promise<Incident | Refusal> {
+async function checkOwnerAccess(
+  deps: Deps,
+  found: Incident | Refusal,
+  owner: PersonRef | null,
+): Promise<Incident | Refusal> {
   if (isRefusal(found) || !found.isPrivate || owner === null || (await isMember(deps, found, owner.userId)))
     return found;
   return refuse(
@@ -61,8 +63,8 @@ async function forOwner(deps: Deps, found: Incident | Refusal, owner: PersonRef 
 
 async function list(deps: Deps, which: string, commandContext: CommandContext): Promise<FollowUpList | Refusal> {
   const owner = which === "mine" ? commandContext.person.account.userId : null;
-  const isOfOne = which !== "mine" && which !== "open";
-  const incidents = isOfOne
+  const isOneIncident = which !== "mine" && which !== "open";
+  const incidents = isOneIncident
     ? await withMerged(deps, which, commandContext)
     : await deps.store.incidents.withOpenFollowUps(owner, maxIncidents);
   if (isRefusal(incidents)) return incidents;
@@ -70,12 +72,15 @@ async function list(deps: Deps, which: string, commandContext: CommandContext): 
   const hidden: string[] = [];
   for (const incident of incidents) {
     const followUps = (incident.followUps ?? [])
-      .filter((one) => (isOfOne || one.doneAt === null) && (owner === null || one.owner.userId === owner))
+      .filter(
+        (followUp) =>
+          (isOneIncident || followUp.doneAt === null) && (owner === null || followUp.owner.userId === owner),
+      )
       .map((followUp) => ({ incident, followUp }));
     // Listing all follow-ups makes no membership call to Slack, so it stays fast.
     if (which === "open" ? !incident.isPrivate : await mayKnow(deps, incident, commandContext))
       shown.push(...followUps);
-    // Others must not learn whose they are.
+    // Other people must not learn who owns the hidden follow-ups.
     else if (owner === null || commandContext.isShared !== true) hidden.push(...followUps.map(followUpId));
   }
   shown.sort(({ followUp: a }, { followUp: b }) => (a.doneAt ?? 0) - (b.doneAt ?? 0) || a.dueAt - b.dueAt);
@@ -89,6 +94,6 @@ async function withMerged(
 ): Promise<readonly Incident[] | Refusal> {
   const found = await findIncident(deps, id, commandContext);
   if (isRefusal(found)) return found;
-  const merged = await Promise.all(found.merged.map((one) => deps.store.incidents.get(one)));
-  return [found, ...merged.filter((one) => one !== null)];
+  const merged = await Promise.all(found.merged.map((mergedId) => deps.store.incidents.get(mergedId)));
+  return [found, ...merged.filter((incident) => incident !== null)];
 }

@@ -16,7 +16,7 @@ export const remindOwner: TaskHandler = async ({ deps }, before, job) => {
   const { id } = before;
   const { number } = parseFollowUpJob(job);
   const owner = before.followUps?.[number - 1]?.owner;
-  const instead =
+  const substitute =
     owner !== undefined && (await isDeactivated(deps.people, owner.userId))
       ? await fallbackRecipient(deps, before)
       : null;
@@ -25,23 +25,23 @@ export const remindOwner: TaskHandler = async ({ deps }, before, job) => {
     const { followUps = [], revision } = incident;
     const userId = followUps[number - 1]?.owner.userId;
     const due = followUps.filter(
-      (one) => one.owner.userId === userId && (nextReminder(one, config) ?? Number.POSITIVE_INFINITY) <= now,
+      (item) => item.owner.userId === userId && (nextReminder(item, config) ?? Number.POSITIVE_INFINITY) <= now,
     );
     if (userId === undefined || due.length === 0) return null;
     const heading = due.length === 1 ? "A follow-up is due" : `${due.length} follow-ups are due`;
-    const placed = due.map((followUp) => ({ incident, followUp }));
-    const reminder = ownerMessage(heading, placed, { now, config });
+    const entries = due.map((followUp) => ({ incident, followUp }));
+    const reminder = ownerMessage(heading, entries, { now, config });
     const key = `${id}:owner:${revision}`;
-    if (instead === null || userId !== owner?.userId) await tx.outbox.put(postTo(userId, key, reminder));
+    if (substitute === null || userId !== owner?.userId) await tx.outbox.put(postTo(userId, key, reminder));
     else {
       const message = `The owner's Slack account is deactivated. To name another: \`/ops followup assign ${id}.${number} to @PERSON\``;
       const parts = [...reminder.parts, { kind: "text", icon: "warn", text: sentence(message) } as const];
-      await tx.outbox.put(postTo(instead, key, { ...reminder, parts }));
+      await tx.outbox.put(postTo(substitute, key, { ...reminder, parts }));
     }
     return {
       incident: {
         ...incident,
-        followUps: followUps.map((one) => (due.includes(one) ? { ...one, remindedAt: now } : one)),
+        followUps: followUps.map((item) => (due.includes(item) ? { ...item, remindedAt: now } : item)),
       },
     };
   });

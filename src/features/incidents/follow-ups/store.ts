@@ -15,7 +15,7 @@ import type { FollowUpStep } from "../model/follow-ups/lifecycle.ts";
 import type { IncidentStep } from "../model/step.ts";
 
 export function followUpIn(incident: Incident, number: number): IncidentFollowUp | Refusal {
-  const followUp = incident.followUps?.find((one) => one.number === number);
+  const followUp = incident.followUps?.find((item) => item.number === number);
   return followUp === undefined
     ? refuse(
         "bad-argument",
@@ -31,7 +31,7 @@ export function parseFollowUpJob({ id }: Job): { readonly number: number; readon
   return { number, round };
 }
 
-/** For `changeIncident`, in its transaction. */
+/** Call this inside the transaction of `changeIncident`. */
 export async function asIncidentStep(
   deps: Deps,
   tx: Tx,

@@ -21,11 +21,11 @@ interface Work extends IncidentFollowUp {
   readonly deps: Deps;
   readonly filing: TicketFiling;
   readonly server: TrackerServer;
-  /** Address and project. In another project, a ticket's number means another ticket. */
+  /** The tracker's address and project. In another project, the same number means another ticket. */
   readonly to: string;
 }
 
-/** One job at a time calls a tracker, so that one that hangs holds up no escalation. */
+/** Only one job at a time calls a tracker, so that a hanging tracker does not block escalations. */
 const busy = new WeakSet<Tracker>();
 const pausedUntil = new WeakMap<Tracker, number>();
 
@@ -83,16 +83,16 @@ async function send(work: Work): Promise<number> {
   });
   if (claimed === null) return minuteMs;
   const sending = { ...work, ...claimed, filing };
-  const made = await server.tracker.create(ticketDraft(claimed, deps.inForce().incidents));
-  if (made === "unknown") {
-    // One lost answer usually resolves itself. If not, the owner is notified, even if they were before.
+  const created = await server.tracker.create(ticketDraft(claimed, deps.inForce().incidents));
+  if (created === "unknown") {
+    // One lost answer usually resolves itself. If not, the owner is notified, even if they were notified before.
     if (work.filing.sent === null)
       await update(sending, ({ followUp }) => ({ followUp: { ...followUp, filing: { ...filing, trouble: null } } }));
     return work.filing.sent === null
       ? minuteMs
       : recordProblem(sending, `${server.title} did not confirm the ticket. The bot keeps trying.`);
   }
-  return isRefusal(made) ? handleRefusal(sending, made, work.filing.sent) : recordFiled(sending, made);
+  return isRefusal(created) ? handleRefusal(sending, created, work.filing.sent) : recordFiled(sending, created);
 }
 
 async function recordFiled(work: Work, ticket: Ticket): Promise<number> {
@@ -135,11 +135,11 @@ async function recordProblem(work: Work, message: string, sent = work.filing.sen
   const { deps, filing, server } = work;
   const now = deps.clock.now();
   const since = filing.trouble?.since ?? now;
-  const isNews = filing.trouble === null && work.followUp.ticket === null;
+  const isNewProblem = filing.trouble === null && work.followUp.ticket === null;
   if (message !== filing.trouble?.says || sent !== filing.sent)
     await update(work, ({ followUp }) => ({
       followUp: { ...followUp, filing: { ...filing, sent, trouble: { since, says: message } } },
-      ...(isNews
+      ...(isNewProblem
         ? {
             says: `Follow-up ${followUpId(work)} has no ticket yet. ${message}`,
             toOwner: `Your follow-up has no ticket in ${server.title} yet`,
@@ -149,10 +149,10 @@ async function recordProblem(work: Work, message: string, sent = work.filing.sen
   return Math.min(hourMs, Math.max(minuteMs, now - since));
 }
 
-/** Compare-and-set on the filing, since another replica may have taken the job over. null: nothing was stored. */
+/** Compare-and-set on the filing, since another replica may have taken over the job. Returns null if nothing was stored. */
 async function update(
   { deps, incident: { id }, followUp: { number }, filing }: Work,
-  decide: (placed: IncidentFollowUp, tx: Tx) => FollowUpStep | null | Promise<FollowUpStep | null>,
+  decide: (entry: IncidentFollowUp, tx: Tx) => FollowUpStep | null | Promise<FollowUpStep | null>,
 ): Promise<IncidentFollowUp | null> {
   let stored: IncidentFollowUp | null = null;
   await changeIncident(deps, { id, actor: null }, async (incident, tx) => {

@@ -13,8 +13,8 @@ export type AlertHome = Pick<Incident, "title" | "service"> & Partial<Pick<Incid
 /** Alerts with the same key go to the same incident. */
 export function homeKey(alert: FiredAlert): string {
   const { cluster, unknownCluster, namespace, exporterNamespace = "", workload, name, object } = alert;
-  const about = workload ?? (object?.kind === "Address" ? object.name : name);
-  return `${cluster ?? `?${unknownCluster?.value}`}:${namespace}/${about} ${exporterNamespace}`;
+  const subject = workload ?? (object?.kind === "Address" ? object.name : name);
+  return `${cluster ?? `?${unknownCluster?.value}`}:${namespace}/${subject} ${exporterNamespace}`;
 }
 
 /** Alerts of machines have no namespace, but their exporters may be those of different teams. Each team must be called. */
@@ -24,8 +24,10 @@ export function callsTheSame(
   config: IncidentsConfig,
 ): boolean {
   if (!first || service?.namespace !== null) return true;
-  const [called, wanted] = [first, alert].map((one) => schedulesFor({ service, alert: one }, config).join());
-  return called === wanted;
+  const [firstSchedules, newSchedules] = [first, alert].map((fired) =>
+    schedulesFor({ service, alert: fired }, config).join(),
+  );
+  return firstSchedules === newSchedules;
 }
 
 export function takesAlert(home: AlertHome, alert: FiredAlert): boolean {
@@ -34,18 +36,18 @@ export function takesAlert(home: AlertHome, alert: FiredAlert): boolean {
   if (a === null || b === null) return a === b && home.title === own.title;
   if (a.cluster !== b.cluster) return false;
   if (a.name !== null) return a.name === b.name && isAboutTheSame(home, own);
-  if (isOfOlderVersion(home, alert)) return true;
+  if (matchesOldGrouping(home, alert)) return true;
   const isSameTitle = home.title === oneLine(own.title, maxIncidentTitleLength);
   return b.name === null && a.namespace === b.namespace && (isSameTitle || fitsTitle(home.title, alert));
 }
 
 /** Older versions grouped by the alert's name and the `namespace` label if they knew no workload. */
-function isOfOlderVersion({ alert: first, title, service }: AlertHome, alert: FiredAlert): boolean {
+function matchesOldGrouping({ alert: first, title, service }: AlertHome, alert: FiredAlert): boolean {
   if (!first || first.object !== undefined || title !== alert.name) return false;
   return service?.namespace === (alert.exporterNamespace ?? alert.namespace);
 }
 
-/** Ten nodes that fail alike are one incident, and so are the alerts of one node. Two sites have little in common. */
+/** Ten nodes that fail alike are one incident, and so are the alerts of one node. Two probed addresses stay separate. */
 function fitsTitle(title: string, { name, object }: FiredAlert): boolean {
   if (object && title.endsWith(`: ${formatAlertObject(object)}`)) return true;
   return object?.kind !== "Address" && (title === name || title.startsWith(`${name}: `));

@@ -1,4 +1,4 @@
-// Decides what an incident's channel is told about its alerts: a new one once, and one that flaps in a single message.
+// Decides what an incident's channel is told about its alerts: a new alert once, and flapping alerts in a single message.
 
 import { formatAlert } from "../../../core/alerts/fired-alert.ts";
 import type { Message } from "../../../core/messages/message.ts";
@@ -14,7 +14,7 @@ import { commandButton } from "./message-parts.ts";
 
 /** After this long without a change, the next change is announced again. */
 const calmAfterMs = hourMs;
-const maxTold = 100;
+const maxReported = 100;
 const maxFlapping = 20;
 
 export interface JoiningAlert {
@@ -39,29 +39,29 @@ export function buildAlertUpdate(
   const reported = new Set(before.toldAlerts);
   const isQuiet = before.alerts.firing === 0;
   // When an exporter restarts, the same alert comes with other labels.
-  const back = joining.filter(({ alert, isBack }) => isBack || (isQuiet && reported.has(formatAlert(alert))));
+  const refired = joining.filter(({ alert, isBack }) => isBack || (isQuiet && reported.has(formatAlert(alert))));
   const unseen = joining.filter(({ alert, isBack }) => !isBack && !reported.has(formatAlert(alert)));
   const fresh = new Map(unseen.map(({ alert }) => [formatAlert(alert), alert]));
-  const toldAlerts = [...reported, ...fresh.keys()].slice(-maxTold);
+  const toldAlerts = [...reported, ...fresh.keys()].slice(-maxReported);
   if (before.alerts.all === 0 && first !== null) fresh.delete(formatAlert(first));
   return {
-    remembered: { toldAlerts, ...(back.length === 0 ? {} : { flapping: withReturns(before, back, now) }) },
+    remembered: { toldAlerts, ...(refired.length === 0 ? {} : { flapping: countRefires(before, refired, now) }) },
     messages: joinedMessage(fresh),
     isRepeat: unseen.length === 0,
   };
 }
 
 function joinedMessage(fresh: ReadonlyMap<string, FiredAlert>): readonly Message[] {
-  const [one, second] = fresh.values();
-  if (one === undefined) return [];
-  if (second === undefined) return [alertMessage(one)];
+  const [first, second] = fresh.values();
+  if (first === undefined) return [];
+  if (second === undefined) return [alertMessage(first)];
   return [notice("warn", [`${fresh.size} more alerts began to fire: ${formatFirst([...fresh.keys()])}.`])];
 }
 
-function withReturns({ flapping }: Incident, back: readonly JoiningAlert[], now: number): Flapping {
+function countRefires({ flapping }: Incident, refired: readonly JoiningAlert[], now: number): Flapping {
   const { since, alerts } = isRecent(flapping, now) ? flapping : { since: now, alerts: [] };
   const byName = new Map(alerts.map((alert) => [alert.name, alert]));
-  for (const [name, some] of Map.groupBy(back, ({ alert }) => alert.name)) {
+  for (const [name, some] of Map.groupBy(refired, ({ alert }) => alert.name)) {
     const earlier = byName.get(name);
     const [message = name, other] = new Set(
       [...some.map(({ alert }) => formatAlert(alert)), earlier?.says ?? []].flat(),

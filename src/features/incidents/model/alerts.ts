@@ -18,7 +18,7 @@ import type { IncidentStep } from "./step.ts";
 
 function proposedSeverity({ severity: label }: FiredAlert, { severityLabels }: IncidentsConfig): Severity {
   const configured = Object.entries(severityLabels).find(([value]) => value.toLowerCase() === label)?.[1];
-  return configured ?? severities.find((one) => one.toLowerCase() === label) ?? "P2";
+  return configured ?? severities.find((severity) => severity.toLowerCase() === label) ?? "P2";
 }
 
 /** An alert that reports no trouble opens an incident only where the configuration gives it a severity. */
@@ -28,14 +28,14 @@ export function opensIncident(alert: FiredAlert, { alerts, severityLabels }: Inc
   return alert.severity !== "none" || Object.keys(severityLabels).some((value) => value.toLowerCase() === "none");
 }
 
-/** An alert of an unknown cluster has no service: its incident restricts everywhere, and gives no powers. */
+/** An alert of an unknown cluster has no service: its incident restricts everywhere, and relaxes no rules. */
 export function incidentSubject(alert: FiredAlert): Pick<Incident, "title" | "service"> {
   const { cluster, unknownCluster, namespace, workload, name } = alert;
   if (cluster !== null) return { title: alertTitle(alert), service: { cluster, namespace, name: workload } };
   // Such alerts are grouped by this title, so it holds nothing that differs between them.
-  const what = `${workload ?? name}${namespace === null ? "" : ` in ${namespace}`}`;
+  const subject = `${workload ?? name}${namespace === null ? "" : ` in ${namespace}`}`;
   const value = unknownCluster?.value ? ` (${unknownCluster.value})` : "";
-  return { title: oneLine(`${what}, cluster unknown${value}`, maxIncidentTitleLength), service: null };
+  return { title: oneLine(`${subject}, cluster unknown${value}`, maxIncidentTitleLength), service: null };
 }
 
 /** Returns the alert's query, or null if it would run in a cluster other than the alert's. */
@@ -74,8 +74,8 @@ const severityRank = ({ severity, severityBy }: Omit<RatedAlert, "alert">): numb
   2 * severities.indexOf(severity) + Number(settingAlert(severityBy) === null && severityBy.kind !== "person");
 
 /** The name of the firing alert that set the severity, or null. */
-const settingAlert = (by: SeveritySource): string | null =>
-  by.kind === "alert" && by.hasStopped !== true ? by.name : null;
+const settingAlert = (source: SeveritySource): string | null =>
+  source.kind === "alert" && source.hasStopped !== true ? source.name : null;
 
 /** An alert raises the severity. It never lowers it, and never overrules a person. */
 export function withWorst(incident: Incident, worst: RatedAlert, now: number): IncidentStep {
@@ -93,7 +93,7 @@ export function withSettingAlerts(before: Incident, after: Incident, own: readon
   const name = settingAlert(after.severityBy);
   if (name === null) return after;
   const earlier = name === settingAlert(before.severityBy) ? (before.settingAlerts ?? 0) : 0;
-  return { ...after, settingAlerts: earlier + own.filter((one) => one.name === name).length };
+  return { ...after, settingAlerts: earlier + own.filter((alert) => alert.name === name).length };
 }
 
 /**
@@ -103,7 +103,7 @@ export function withSettingAlerts(before: Incident, after: Incident, own: readon
 export function withoutAlerts(incident: Incident, ended: readonly Pick<FiredAlert, "name">[]): IncidentStep {
   const { severityBy, severity, id } = incident;
   const name = settingAlert(severityBy);
-  const count = ended.filter((one) => one.name === name).length;
+  const count = ended.filter((alert) => alert.name === name).length;
   if (name === null || count === 0 || !isOngoing(incident)) return { incident };
   const settingAlerts = Math.max(0, (incident.settingAlerts ?? 0) - count);
   if (settingAlerts > 0) return { incident: { ...incident, settingAlerts } };
@@ -111,12 +111,12 @@ export function withoutAlerts(incident: Incident, ended: readonly Pick<FiredAler
   return {
     incident: { ...incident, settingAlerts, severityBy: { kind: "alert", name, hasStopped: true } },
     happened: [{ kind: "setting", text }],
-    // A severity counts only where it is typed, so there is no button.
+    // A severity counts only if it is typed, so there is no button.
     says: [notice("info", [`${text} To confirm: `, code(`/ops incident severity ${id} ${severity}`)])],
   };
 }
 
-/** `Alerts HighErrorRate (3), PodDown` */
+/** Formats alerts as `Alerts HighErrorRate (3), PodDown`. */
 export function alertNames(alerts: readonly Pick<FiredAlert, "name">[]): string {
   const names = [...Map.groupBy(alerts, ({ name }) => name)].map(([name, { length }]) =>
     length === 1 ? name : `${name} (${length})`,
@@ -124,7 +124,7 @@ export function alertNames(alerts: readonly Pick<FiredAlert, "name">[]): string 
   return `${plural(alerts.length, "Alert")} ${formatFirst(names)}`;
 }
 
-/** ` for node a, node b`. Empty where the alerts name only a service, as the incident does. */
+/** Returns ` for node a, node b`. Empty if the alerts name only a service, which the incident already names. */
 export function alertObjects(alerts: readonly Pick<FiredAlert, "object">[]): string {
   const named = alerts.flatMap(({ object }) =>
     object && !["Service", "Workload"].includes(object.kind) ? [formatAlertObject(object)] : [],

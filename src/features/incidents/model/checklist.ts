@@ -18,8 +18,8 @@ export function withChecklist(
   typed: string,
   { by, config }: IncidentActionContext,
 ): IncidentStep | Refusal {
-  const wanted = typed.toLowerCase().replaceAll(/\s+/g, "-");
-  const found = config.checklists.find(({ name }) => name.toLowerCase() === wanted);
+  const normalized = typed.toLowerCase().replaceAll(/\s+/g, "-");
+  const found = config.checklists.find(({ name }) => name.toLowerCase() === normalized);
   if (found === undefined) {
     const commands = config.checklists.map(({ name }) => `incident checklist ${incident.id} ${name}`);
     return refuse(
@@ -29,7 +29,8 @@ export function withChecklist(
     );
   }
   const items = found.items.map(
-    (item) => incident.checklist?.items.find((one) => one.title === item.title && one.command === item.command) ?? item,
+    (item) =>
+      incident.checklist?.items.find((other) => other.title === item.title && other.command === item.command) ?? item,
   );
   return {
     incident: { ...incident, checklist: { name: found.name, items } },
@@ -37,10 +38,10 @@ export function withChecklist(
   };
 }
 
-export function withTicks(incident: Incident, isIt: (item: ChecklistItem) => boolean, by: PersonRef): Incident {
+export function withTicks(incident: Incident, matches: (item: ChecklistItem) => boolean, by: PersonRef): Incident {
   const { checklist } = incident;
   if (checklist === null) return incident;
-  const items = checklist.items.map((item) => (isIt(item) ? { tickedBy: by.name, ...item } : item));
+  const items = checklist.items.map((item) => (matches(item) ? { tickedBy: by.name, ...item } : item));
   return { ...incident, checklist: { ...checklist, items } };
 }
 
@@ -51,7 +52,7 @@ export function tickManually(incident: Incident, number: number, by: PersonRef):
   if (item.tickedBy !== undefined)
     return refuse("already-so", `${item.tickedBy} has already ticked “${item.title}”.`, hint);
   return {
-    incident: withTicks(incident, (one) => one === item, by),
+    incident: withTicks(incident, (other) => other === item, by),
     happened: [{ kind: "setting", text: `${by.name} ticked “${item.title}”.` }],
   };
 }

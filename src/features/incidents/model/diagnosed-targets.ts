@@ -16,7 +16,7 @@ export function incidentObject(incident: Incident): AlertObject | null {
   return isOfOwnAlert(incident) ? (incident.alert?.object ?? null) : null;
 }
 
-/** The diagnosis of a node also has the faults of the pods on it. A fault of the node names the node. */
+/** A node's diagnosis also includes the faults of its pods. A fault of the node itself contains the node's name. */
 export function isOtherCause(incident: Incident, cause: string | null): boolean {
   const object = incidentObject(incident);
   return (
@@ -26,7 +26,7 @@ export function isOtherCause(incident: Incident, cause: string | null): boolean 
   );
 }
 
-/** Targets of `diagnose`, to try in this order. null: the incident is about a whole namespace or cluster. */
+/** The targets of `diagnose`, in the order to try them. null if the incident is about a whole namespace or cluster. */
 export function diagnosedTargets(incident: Incident): readonly string[] | null {
   const { service } = incident;
   const object = incidentObject(incident);

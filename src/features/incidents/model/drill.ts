@@ -18,15 +18,15 @@ export const settleMs = 10 * minuteMs;
 export const serviceOfObject = ({ cluster, namespace, name }: ObjectRef): Service => ({ cluster, namespace, name });
 
 export function findRealIncident(open: readonly Incident[], object: ObjectRef): Incident | undefined {
-  return open.find((one) => !one.isDrill && isAboutTheSame(one, { title: "", service: serviceOfObject(object) }));
+  return open.find((item) => !item.isDrill && isAboutTheSame(item, { title: "", service: serviceOfObject(object) }));
 }
 
 /** The bot's own diagnosis is instant and shows nothing about the team, so the team's first proposed change counts instead. */
 export function withProposal(incident: Incident, { plan, createdAt }: Request): Incident {
   const { drill, service } = incident;
   if (drill?.diagnosedAt !== null || service === null || !isOngoing(incident)) return incident;
-  const isAboutIt = changedObjects(plan.changes).some((object) => serviceText(object) === serviceText(service));
-  return isAboutIt ? { ...incident, drill: { ...drill, diagnosedAt: createdAt } } : incident;
+  const changesService = changedObjects(plan.changes).some((object) => serviceText(object) === serviceText(service));
+  return changesService ? { ...incident, drill: { ...drill, diagnosedAt: createdAt } } : incident;
 }
 
 export function endDrillStep(incident: Incident, why: string, now: number): IncidentStep {
@@ -40,7 +40,7 @@ export function endDrillStep(incident: Incident, why: string, now: number): Inci
 
 type Fault = Pick<TemporaryChange, "ending" | "outcome"> & { readonly isReady: boolean };
 
-/** null when there is nothing new. */
+/** Returns null if nothing has changed. */
 export function drillStep(stored: Incident, { ending, outcome, isReady }: Fault, now: number): IncidentStep | null {
   const { drill: before } = stored;
   if (before?.result !== null) return null;

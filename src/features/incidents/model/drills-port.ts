@@ -10,7 +10,7 @@ export interface Drills {
   config(): DrillsConfig;
   /** Why this request can't start a drill on the object now, or null. */
   checkAllowed(object: ObjectRef, request: string | undefined): Promise<Refusal | null>;
-  /** Without an id: the drill of the channel, or else the only one that runs. */
+  /** Without an id, stops the channel's drill, or else the only running drill. */
   stop(id: string | undefined, commandContext: CommandContext): Promise<Incident | Refusal>;
   /** Newest first, without private ones. */
   recent(): Promise<readonly Incident[]>;

@@ -42,7 +42,7 @@ export function updateDue({ update, openedAt, severity }: Incident, config: Inci
   return Math.max(update?.at ?? 0, openedAt) + config.severities[severity].updateEveryMs;
 }
 
-/** Once when an update is overdue. Again only after a change, or after a day, so that nobody forgets to close it. */
+/** Reminds once when an update is overdue, and again only after a change or a day, so that nobody forgets to close it. */
 export function reminderDue(incident: Incident, config: IncidentsConfig): number | null {
   const { remindedAt, changedAt, severity } = incident;
   if (!isOngoing(incident)) return null;

@@ -14,7 +14,7 @@ export interface Times {
 }
 
 export interface Figure extends Times {
-  /** `2026-12` */
+  /** Such as `2026-12`. */
   readonly month: string;
   readonly service: string;
 }
@@ -35,7 +35,7 @@ export function responseTimes(incidents: readonly Incident[]): Times {
   return { count: incidents.length, acknowledgeMs: until("acknowledgedAt"), resolveMs: until("endedAt") };
 }
 
-/** The newest month first, and in it the service with the most incidents. */
+/** Sorts the newest month first, and within a month the service with the most incidents. */
 export function monthlyFigures(incidents: readonly Incident[], zone: string): readonly Figure[] {
   const isOneCluster = new Set(incidents.flatMap(({ service }) => service?.cluster ?? [])).size === 1;
   const nameOf = ({ service }: Incident): string =>
@@ -53,30 +53,30 @@ const halfMonthMs = 14 * dayMs;
 /** The middle of a month is in that month in every zone. */
 const monthMidpoint = (month: string): number => Date.parse(`${month}-15T12:00Z`);
 
-/** A line for each service, the slowest first. null: there is no value. */
+/** Plots a line for each service, the slowest first. Returns null if there is no value. */
 export function figuresPicture(
   figures: readonly Figure[],
-  what: "acknowledge" | "resolve",
+  stage: "acknowledge" | "resolve",
   zone: string,
 ): Picture | null {
-  const msOf = (figure: Figure | undefined) => figure?.[`${what}Ms`] ?? null;
-  const known = figures.filter((one) => msOf(one) !== null).sort((a, b) => (msOf(b) ?? 0) - (msOf(a) ?? 0));
-  if (known.length === 0) return null;
+  const msOf = (figure: Figure | undefined) => figure?.[`${stage}Ms`] ?? null;
+  const measured = figures.filter((figure) => msOf(figure) !== null).sort((a, b) => (msOf(b) ?? 0) - (msOf(a) ?? 0));
+  if (measured.length === 0) return null;
   const middles = figures.map(({ month }) => monthMidpoint(month));
   const [first, last] = [Math.min(...middles), Math.max(...middles)];
   const months: number[] = [];
   for (const day = new Date(first); day.getTime() <= last; day.setUTCMonth(day.getUTCMonth() + 1))
     months.push(day.getTime());
   const [unit, unitMs] =
-    (msOf(known[0]) ?? 0) > 5 * hourMs ? (["hours", hourMs] as const) : (["minutes", 60_000] as const);
-  const series = [...Map.groupBy(known, ({ service }) => service)].map(([name, own]) => ({
+    (msOf(measured[0]) ?? 0) > 5 * hourMs ? (["hours", hourMs] as const) : (["minutes", 60_000] as const);
+  const series = [...Map.groupBy(measured, ({ service }) => service)].map(([name, own]) => ({
     name,
     points: months.map((at) => {
       const ms = msOf(own.find(({ month }) => monthMidpoint(month) === at));
       return [at, ms === null ? null : ms / unitMs] as const;
     }),
   }));
-  const title = `Median ${unit} to ${what}${series.length === 1 ? `: ${series[0]?.name}` : ""}`;
+  const title = `Median ${unit} to ${stage}${series.length === 1 ? `: ${series[0]?.name}` : ""}`;
   return {
     title,
     unit: "",

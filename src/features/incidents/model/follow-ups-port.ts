@@ -28,7 +28,7 @@ export interface FollowUpList {
 export interface FollowUps {
   add(
     incident: string | undefined,
-    wanted: NewFollowUp,
+    followUp: NewFollowUp,
     commandContext: CommandContext,
   ): Promise<IncidentFollowUp | Refusal>;
   act(id: FollowUpId, act: FollowUpAct, commandContext: CommandContext): Promise<IncidentFollowUp | Refusal>;

@@ -99,8 +99,8 @@ export function refuseEndedIncident({ id, mergedInto }: Incident): Refusal {
       );
 }
 
-const withComment = (sentence: string, words: string): string =>
-  words === "" ? `${sentence}.` : `${sentence}: ${words}`;
+const withComment = (sentence: string, comment: string): string =>
+  comment === "" ? `${sentence}.` : `${sentence}: ${comment}`;
 
 /** Builds a step that stakeholders should hear about, so its notice has a button to write an update. */
 function stakeholderUpdate(incident: Incident, entry: NewTimelineEntry, icon: Icon): IncidentStep {
@@ -133,10 +133,10 @@ function withRole(
   };
 }
 
-function resolveStep(incident: Incident, words: string, { by, now, config }: IncidentActionContext): IncidentStep {
+function resolveStep(incident: Incident, comment: string, { by, now, config }: IncidentActionContext): IncidentStep {
   const next: Incident = { ...incident, state: "resolved", endedAt: now, changedAt: now };
-  const text = withComment(`${by.name} resolved it after ${lengthText(now - incident.startedAt)}`, words);
-  const said = notice("ok", [text], [updateButton(next)]);
+  const text = withComment(`${by.name} resolved it after ${lengthText(now - incident.startedAt)}`, comment);
+  const resolved = notice("ok", [text], [updateButton(next)]);
   const { firing } = incident.alerts;
   const more: Text = [
     firing === 0
@@ -151,17 +151,17 @@ function resolveStep(incident: Incident, words: string, { by, now, config }: Inc
   return {
     incident: next,
     happened: [{ kind: "state", text }],
-    says: [{ ...said, parts: [...said.parts, { kind: "small", text: more }] }],
+    says: [{ ...resolved, parts: [...resolved.parts, { kind: "small", text: more }] }],
   };
 }
 
 /** Reopening restores neither the roles nor the severity's relaxed rules: those who held them may be asleep. */
-function reopenStep(incident: Incident, words: string, { by, now }: IncidentActionContext): IncidentStep | Refusal {
+function reopenStep(incident: Incident, comment: string, { by, now }: IncidentActionContext): IncidentStep | Refusal {
   if (incident.state === "merged") return refuseEndedIncident(incident);
   if (incident.state === "open")
     return refuse("already-so", `${incident.id} is open.`, `See it: \`/ops incident show ${incident.id}\``);
   const open: Incident = { ...withPeople(incident, [by.userId]), state: "open", mitigatedAt: null, changedAt: now };
-  const entry = { kind: "state", text: withComment(`${by.name} reopened it`, words) } as const;
+  const entry = { kind: "state", text: withComment(`${by.name} reopened it`, comment) } as const;
   if (incident.state === "mitigated") return stakeholderUpdate(open, entry, "stop");
   const next: Incident = {
     ...(incident.room.isArchived ? inNewChannel(open, now) : open),

@@ -16,7 +16,7 @@ export function mergeSteps(
   into: Incident,
   { by, now }: IncidentActionContext,
 ): readonly [IncidentStep, IncidentStep] | Refusal {
-  const ended = [from, into].find((one) => !isOngoing(one));
+  const ended = [from, into].find((incident) => !isOngoing(incident));
   if (ended !== undefined) return refuseEndedIncident(ended);
   const why = mergeBlocker(from, into);
   if (why !== null)
@@ -26,11 +26,11 @@ export function mergeSteps(
       `To end it instead: \`/ops incident resolve ${from.id}\``,
     );
   const text = `${by.name} merged ${from.id} into ${into.id}.`;
-  const passed = from.bound === undefined ? "" : ` Its grants and silences now end with ${into.id}.`;
+  const boundNote = from.bound === undefined ? "" : ` Its grants and silences now end with ${into.id}.`;
   const times = [from.acknowledgedAt, into.acknowledgedAt].filter((at) => at !== null);
   const next: Incident = {
     ...withPeople(into, from.people),
-    // A severity that was set for another incident gives no powers in this one.
+    // A severity that was set for another incident relaxes no rules in this one.
     ...(isWorse(from.severity, into.severity) ? { severity: from.severity, severityBy: { kind: "proposed" } } : {}),
     roles: { ...from.roles, ...into.roles },
     acknowledgedAt: times.length === 0 ? null : Math.max(into.declaredAt, Math.min(...times)),
@@ -50,7 +50,7 @@ export function mergeSteps(
     {
       incident: next,
       happened: [{ kind: "state", text }],
-      says: [notice("info", [text, ` It was “${from.title}”, in `, incidentChannelSpan(from), ".", passed])],
+      says: [notice("info", [text, ` It was “${from.title}”, in `, incidentChannelSpan(from), ".", boundNote])],
     },
   ];
 }

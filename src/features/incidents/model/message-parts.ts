@@ -57,7 +57,7 @@ export function entryText({ kind, by, text, editedAt, isDeleted }: TimelineEntry
   return kind === "note" ? `${name}: ${text}${editedAt === undefined ? "" : " (edited)"}` : text;
 }
 
-/** `2026-12-24 14:02 Europe/Berlin` */
+/** Formats a time as `2026-12-24 14:02 Europe/Berlin`. */
 export const zonedText = (ms: number, zone: string): string => `${momentText(ms, zone)} ${zone}`;
 
 export const leadName = (incident: Incident): string =>

@@ -81,8 +81,8 @@ function channelFor(
   // An alert of an unknown cluster gives no service, but still names a workload.
   const workload =
     incident.service === null && incident.alert?.unknownCluster !== undefined ? incident.alert.workload : null;
-  const about = incident.isPrivate ? "private" : (incident.service?.name ?? workload ?? incident.title).slice(0, 40);
-  const words = [incident.id, incident.isDrill ? "drill" : "", about, count === 1 ? "" : count].join(" ");
+  const subject = incident.isPrivate ? "private" : (incident.service?.name ?? workload ?? incident.title).slice(0, 40);
+  const words = [incident.id, incident.isDrill ? "drill" : "", subject, count === 1 ? "" : count].join(" ");
   const plain = words.normalize("NFKD").replaceAll(/\p{M}/gu, "").toLowerCase();
   const name = (plain.match(/[a-z0-9]+/g) ?? []).join("-").slice(0, 70);
   return { wantedAt: now, name, channelId: null, fallback: null, topic: "", invited: [], isArchived: false };
@@ -90,16 +90,18 @@ function channelFor(
 
 /** Compares the services, and falls back on the titles if a service is not known. */
 export function isAboutTheSame(
-  one: Pick<Incident, "title" | "service">,
-  other: Pick<Incident, "title" | "service">,
+  first: Pick<Incident, "title" | "service">,
+  second: Pick<Incident, "title" | "service">,
 ): boolean {
-  const [a, b] = [one.service, other.service];
+  const [a, b] = [first.service, second.service];
   if (a !== null && b !== null) {
     if (a.cluster !== b.cluster || (a.namespace ?? b.namespace) !== (b.namespace ?? a.namespace)) return false;
     if (a.name !== null && b.name !== null) return a.name === b.name;
   }
   const mentions = (title: string, service: Service | null) => candidateNames(title).includes(service?.name ?? "");
-  return one.title.toLowerCase() === other.title.toLowerCase() || mentions(one.title, b) || mentions(other.title, a);
+  return (
+    first.title.toLowerCase() === second.title.toLowerCase() || mentions(first.title, b) || mentions(second.title, a)
+  );
 }
 
 /** Returns the words of a title that could name a target. */

@@ -24,7 +24,7 @@ function alertPlotTitle({ name, namespace, workload }: FiredAlert): string {
   const words = name
     .replaceAll(/(?<=[a-z\d])(?=[A-Z])|(?<=[A-Z])(?=[A-Z][a-z])|_/g, " ")
     .replaceAll(/\b[A-Z](?=[a-z])/g, (letter) => letter.toLowerCase());
-  const place = [namespace, workload].filter((one) => one !== null).join("/");
+  const place = [namespace, workload].filter((part) => part !== null).join("/");
   return place === "" ? `Alert: ${words}` : `${place}: ${words}`;
 }
 

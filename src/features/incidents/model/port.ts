@@ -8,7 +8,7 @@ import type { CommandContext } from "../../../core/verbs/context.ts";
 
 export interface Declaration {
   readonly title: string;
-  /** A target as it was typed. Absent: a word of the title may name one. */
+  /** The target as it was typed. If it is absent, a word of the title may name one. */
   readonly on: string | undefined;
   readonly severity: Severity | undefined;
   readonly isPrivate: boolean;
@@ -43,7 +43,7 @@ export interface Incidents {
   /** Adds the person's words, or the message of this channel with that `ts`, to the timeline. */
   note(
     id: string | undefined,
-    what: { readonly text: string } | { readonly ts: string },
+    content: { readonly text: string } | { readonly ts: string },
     commandContext: CommandContext,
   ): Promise<Incident | Refusal>;
   /** Returns the channel that the update is sent to. */

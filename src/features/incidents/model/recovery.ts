@@ -14,24 +14,24 @@ const minUsualValues = 3;
 export function findRecovery({ series, bounds }: Picture, startedAt: number): Recovery {
   const all = series.map((line) => lineRecovery(line, startedAt, bounds[0]?.value));
   if (all.includes("not-yet")) return "not-yet";
-  const times = all.flatMap((one) => (typeof one === "string" ? [] : [one.at]));
+  const times = all.flatMap((recovery) => (typeof recovery === "string" ? [] : [recovery.at]));
   return times.length === 0 ? "unseen" : { at: Math.max(...times) };
 }
 
-/** A gap is no recovery: a service that is down may report nothing. */
+/** A gap is not a recovery: a service that is down may report nothing. */
 function lineRecovery({ points }: Line, startedAt: number, threshold: number | undefined): Recovery {
-  const known = points.flatMap(([at, value]) => (value === null ? [] : [{ at, value }]));
-  const during = known.filter(({ at }) => at >= startedAt);
-  const before = known.filter(({ at }) => at < startedAt).map(({ value }) => value);
+  const samples = points.flatMap(([at, value]) => (value === null ? [] : [{ at, value }]));
+  const during = samples.filter(({ at }) => at >= startedAt);
+  const before = samples.filter(({ at }) => at < startedAt).map(({ value }) => value);
   // An alert fires a few minutes after the problem began, so the earlier half is the baseline.
-  const calm = before.slice(0, Math.ceil(before.length / 2)).toSorted((a, b) => a - b);
-  const usual = calm[Math.floor(calm.length / 2)];
-  if (usual === undefined || calm.length < minUsualValues) return "unseen";
-  const off = (value: number): number => Math.abs(value - usual);
-  const worst = Math.max(0, ...during.map(({ value }) => off(value)));
-  const isClear = worst > timesNoise * Math.max(...calm.map(off)) && worst > Math.abs(usual) * 0.9;
+  const baseline = before.slice(0, Math.ceil(before.length / 2)).toSorted((a, b) => a - b);
+  const usual = baseline[Math.floor(baseline.length / 2)];
+  if (usual === undefined || baseline.length < minUsualValues) return "unseen";
+  const deviation = (value: number): number => Math.abs(value - usual);
+  const worst = Math.max(0, ...during.map(({ value }) => deviation(value)));
+  const isClear = worst > timesNoise * Math.max(...baseline.map(deviation)) && worst > Math.abs(usual) * 0.9;
   const isBad = (value: number): boolean =>
-    threshold === undefined ? isClear && off(value) > worst * partLeft : value > threshold !== usual > threshold;
+    threshold === undefined ? isClear && deviation(value) > worst * partLeft : value > threshold !== usual > threshold;
   const last = during.findLastIndex(({ value }) => isBad(value));
   if (last === -1) return "unseen";
   const next = during[last + 1];

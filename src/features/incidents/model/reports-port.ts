@@ -13,7 +13,7 @@ export interface ShownReport {
   readonly warning: string;
 }
 
-/** `id` is what the person typed. All refuse a private incident to those outside it, and first save edits of the canvas. */
+/** `id` is what the person typed. Every method refuses a private incident to non-members, and first saves canvas edits. */
 export interface IncidentReports {
   /**
    * Without a version, returns the newest. It is drafted again if nobody has edited it and the incident's record has

@@ -77,7 +77,7 @@ const withoutFigures = (text: string): string => text.toLowerCase().replaceAll(/
 function isInTitle(title: string, impact: string | null): boolean {
   if (impact === null || !withoutFigures(title).includes(withoutFigures(impact))) return false;
   const figures = (text: string) => (text.match(/\d+(?:\.\d+)?/g) ?? []).map(Number);
-  return figures(impact).every((one) => figures(title).some((other) => Math.abs(one - other) <= one / 10));
+  return figures(impact).every((figure) => figures(title).some((other) => Math.abs(figure - other) <= figure / 10));
 }
 
 function impactLines(incident: Incident): readonly Part[] {
@@ -119,7 +119,7 @@ function summaryButtons(incident: Incident): readonly Button[] {
 function footer({
   id,
   service,
-  severityBy: by,
+  severityBy: source,
   isPrivate,
   linked,
   merged,
@@ -129,9 +129,9 @@ function footer({
   const facts = [
     `${id}${isPrivate ? ", private" : ""}`,
     service === null ? "" : serviceText(service).replace(/[:/]$/, ""),
-    by.kind === "proposed"
+    source.kind === "proposed"
       ? "The severity is a proposal"
-      : `${by.kind === "person" ? by.person.name : `Alert ${by.name}`} set the severity`,
+      : `${source.kind === "person" ? source.person.name : `Alert ${source.name}`} set the severity`,
     linked.length === 0 ? "" : `Linked: ${linked.join(", ")}`,
     merged.length === 0 ? "" : `Includes ${merged.join(", ")}`,
     mergedInto === null ? "" : `Merged into ${mergedInto}`,
@@ -219,6 +219,6 @@ export function stateUpdate(incident: Incident): Message {
   const ended = `It is resolved after ${lengthText((endedAt ?? startedAt) - startedAt)}.`;
   const message = endedAt === null ? "It is open again." : mergedInto === null ? ended : `It goes on in ${mergedInto}.`;
   const icon = mergedInto === null ? incidentIcon(incident) : "info";
-  const said = notice(icon, [bold(headline(incident)), " · ", incidentChannelSpan(incident), ` · ${message}`]);
-  return { ...said, summary: `${id}: ${headline(incident)}. ${message}` };
+  const update = notice(icon, [bold(headline(incident)), " · ", incidentChannelSpan(incident), ` · ${message}`]);
+  return { ...update, summary: `${id}: ${headline(incident)}. ${message}` };
 }

@@ -29,12 +29,12 @@ export type IncidentTask =
   | "archive"
   | "archive-public";
 
-/** A task is due whenever its `reason` changes. null: there is nothing to do. */
+/** A task is due whenever its `reason` changes. null means that there is nothing to do. */
 type Need = { readonly reason: string; readonly at?: number } | null;
 
 function taskNeeds(incident: Incident, config: IncidentsConfig): Readonly<Record<IncidentTask, Need>> {
   const { room, endedAt, people } = incident;
-  const when = (isSo: boolean, reason = ""): Need => (isSo ? { reason: `${room.name} ${reason}` } : null);
+  const when = (isNeeded: boolean, reason = ""): Need => (isNeeded ? { reason: `${room.name} ${reason}` } : null);
   const at = (due: number | null, reason = ""): Need => (due === null ? null : { reason: `${due} ${reason}`, at: due });
   const hasChannel = room.channelId !== null && !room.isArchived;
   const canPost = channelOf(incident) !== null && isOngoing(incident);
@@ -53,7 +53,7 @@ function taskNeeds(incident: Incident, config: IncidentsConfig): Readonly<Record
       `${evidenceKey(incident)} ${incident.changedAt} ${incident.alerts.firing > 0}`,
     ),
     escalate: at(escalationDue(incident, config), String(incident.escalation.steps)),
-    // Due whenever the people with a role are needed: after a change, an alert or a reminder.
+    // The task is due whenever the people with a role are needed: after a change, an alert or a reminder.
     roles: when(
       isOngoing(incident) && Object.keys(incident.roles).length > 0,
       `${incident.changedAt} ${incident.alerts.all} ${incident.remindedAt}`,
@@ -78,7 +78,7 @@ export const isMeasurable = (incident: Incident): boolean =>
   incident.diagnosed?.key === evidenceKey(incident) &&
   (measuredTarget(incident) !== null || metricCandidates(incident).length > 0);
 
-/** One job for each time that the incident is open. */
+/** The incident gets a new job each time it is opened. */
 export const measureJobId = ({ id, openedAt }: Incident): string => `incident:${id}:measure:${openedAt}`;
 
 const hasLeftPublic = ({ isPrivate, announcedIn, formerChannels }: Incident): boolean =>

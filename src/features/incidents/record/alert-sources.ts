@@ -1,4 +1,4 @@
-// Asks the configured Alertmanagers which alerts fire, and tells whether a trusted alert still gives powers.
+// Asks the configured Alertmanagers which alerts fire, and decides whether a stored alert has ended.
 
 import type { KnownAlert } from "../../../core/ports/incidents.ts";
 import { fingerprintOf, type SentAlert } from "../../../core/records/alert.ts";
@@ -13,7 +13,7 @@ export const warmUpMs = 5 * minuteMs;
 export interface AlertListing {
   /** When the bot began the query. */
   readonly askedAt: number;
-  /** By fingerprint. Silenced and inhibited alerts fire too. */
+  /** The firing alerts by fingerprint, including silenced and inhibited ones. */
   readonly firing: ReadonlyMap<string, SentAlert & Pick<KnownAlert, "listedBy">>;
   /** Server → when its process started, for those that answered. */
   readonly startedAt: ReadonlyMap<string, number>;
@@ -43,9 +43,9 @@ export async function listAlerts(
 }
 
 /** Only the Alertmanager that listed an alert can confirm its end, because the webhook may have other senders. */
-export function hasEnded(known: KnownAlert, { firing, startedAt, askedAt }: AlertListing): boolean {
-  const [server = "", then] = known.listedBy.split(" ");
+export function hasEnded(alert: KnownAlert, { firing, startedAt, askedAt }: AlertListing): boolean {
+  const [server = "", listedSince] = alert.listedBy.split(" ");
   const since = startedAt.get(server);
-  if (since === undefined || firing.has(fingerprintOf(known))) return false;
-  return String(since) === then || askedAt - since >= warmUpMs;
+  if (since === undefined || firing.has(fingerprintOf(alert))) return false;
+  return String(since) === listedSince || askedAt - since >= warmUpMs;
 }

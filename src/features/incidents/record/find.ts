@@ -27,13 +27,13 @@ export async function findChannelIncident(
 
 export async function findIncident(
   deps: Deps,
-  typed: string | undefined,
+  typedId: string | undefined,
   commandContext: CommandContext,
 ): Promise<Incident | Refusal> {
   const here =
-    typed === undefined && !commandContext.incident ? await fallbackIncidents(deps, commandContext.channelId) : [];
-  const id = typed ?? commandContext.incident?.id ?? (here.length === 1 ? here[0]?.id : undefined);
-  if (id === undefined) return whichIncident(deps, commandContext, here.length > 1);
+    typedId === undefined && !commandContext.incident ? await fallbackIncidents(deps, commandContext.channelId) : [];
+  const id = typedId ?? commandContext.incident?.id ?? (here.length === 1 ? here[0]?.id : undefined);
+  if (id === undefined) return askWhichIncident(deps, commandContext, here.length > 1);
   const incident = await deps.store.incidents.get(id);
   if (incident === null) return noSuchIncident(id);
   if (await mayKnow(deps, incident, commandContext)) return incident;
@@ -43,24 +43,25 @@ export async function findIncident(
 /** Finds an incident to change. Refuses in another incident's channel, so that text never lands in the wrong one. */
 export async function findToChange(
   deps: Deps,
-  typed: string | undefined,
+  typedId: string | undefined,
   commandContext: CommandContext,
 ): Promise<Incident | Refusal> {
   const here = commandContext.incident?.id;
-  if (typed === undefined || here === undefined || typed === here) return findIncident(deps, typed, commandContext);
+  if (typedId === undefined || here === undefined || typedId === here)
+    return findIncident(deps, typedId, commandContext);
   return refuse(
     "bad-argument",
-    `This is the channel of ${here}, not of ${typed}.`,
-    `Type it in another channel. If “${typed}” is part of your text, put the text in quotes.`,
+    `This is the channel of ${here}, not of ${typedId}.`,
+    `Type it in another channel. If “${typedId}” is part of your text, put the text in quotes.`,
   );
 }
 
-async function whichIncident(deps: Deps, { withIncident }: CommandContext, isShared: boolean): Promise<Refusal> {
+async function askWhichIncident(deps: Deps, { withIncident }: CommandContext, isShared: boolean): Promise<Refusal> {
   const open = (await ongoingIncidents(deps.store)).filter(({ isPrivate }) => !isPrivate).slice(0, 10);
   const choices =
     withIncident === undefined
       ? []
-      : open.map((one) => ({ label: oneLine(`${one.id} ${headline(one)}`, 70), command: withIncident(one.id) }));
+      : open.map((item) => ({ label: oneLine(`${item.id} ${headline(item)}`, 70), command: withIncident(item.id) }));
   return refuse(
     "no-such-incident",
     isShared ? "Several incidents go on in this channel." : "This channel belongs to no incident.",

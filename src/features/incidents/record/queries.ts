@@ -37,20 +37,20 @@ export function noteQuery(
 ): void {
   if (incident === undefined || !isOngoing(incident)) return;
   const isPersonal = !isAnsweredToAll(parsed.action.name);
-  const textOf = (one: Parsed | Refusal) =>
-    isRefusal(one) ? null : commandText(one.action, one.typed, { place: one });
+  const textOf = (line: Parsed | Refusal) =>
+    isRefusal(line) ? null : commandText(line.action, line.typed, { place: line });
   const command = textOf(parsed);
   const entry: NewTimelineEntry = {
     kind: "query",
     text: oneLine(`${person.name} ran “${command}”${isPersonal ? "." : `: ${answer.summary}`}`, 400),
     ...(typedIn === undefined ? {} : { message: { channelId: typedIn.channelId, ts: typedIn.ts } }),
   };
-  const isIt = (item: ChecklistItem) =>
+  const matches = (item: ChecklistItem) =>
     item.command !== undefined && textOf(parse(escapedText(item.command), deps.verbs)) === command;
   // A personal query is noted only where the checklist asks for it, and never with its answer.
-  if (isPersonal && !incident.checklist?.items.some((item) => item.tickedBy === undefined && isIt(item))) return;
-  changeIncident(deps, { id: incident.id, actor: person }, (now) => ({
-    incident: withTicks(now, isIt, toPersonRef(person)),
+  if (isPersonal && !incident.checklist?.items.some((item) => item.tickedBy === undefined && matches(item))) return;
+  changeIncident(deps, { id: incident.id, actor: person }, (current) => ({
+    incident: withTicks(current, matches, toPersonRef(person)),
     happened: [entry],
   })).catch((error: unknown) =>
     deps.log.warn("a query is missing in the timeline", {

@@ -71,13 +71,13 @@ export async function storeIncidentStep(
       text: redact(entry.text),
     });
   }
-  const shown = new Set(before === null ? [] : livingMessages(before, config).map((one) => JSON.stringify(one)));
-  for (const one of livingMessages(incident, config)) if (!shown.has(JSON.stringify(one))) await tx.outbox.put(one);
+  const shown = new Set(before === null ? [] : livingMessages(before, config).map((post) => JSON.stringify(post)));
+  for (const post of livingMessages(incident, config)) if (!shown.has(JSON.stringify(post))) await tx.outbox.put(post);
   const channelId = channelOf(incident);
   if (channelId !== null)
-    for (const [index, said] of (step.says ?? []).entries())
-      await tx.outbox.put(postTo(channelId, `${incident.id}:${incident.revision}:${index}`, said));
-  for (const one of stateUpdates(before, incident)) await tx.outbox.put(one);
+    for (const [index, message] of (step.says ?? []).entries())
+      await tx.outbox.put(postTo(channelId, `${incident.id}:${incident.revision}:${index}`, message));
+  for (const post of stateUpdates(before, incident)) await tx.outbox.put(post);
   await callIfRaised(deps, tx, before, incident);
   for (const job of boundJobs(deps, before, incident)) await tx.jobs.put(job);
   for (const job of jobsAfter(before, incident, { config, now: deps.clock.now() })) await tx.jobs.put(job);
@@ -126,7 +126,7 @@ export function livingMessages(incident: Incident, config: IncidentsConfig): rea
   const all = [
     announcedIn === null ? [] : postTo(announcedIn, `announcement:${id}:${incident.openedAt}`, announcement(incident)),
     channelId === null ? [] : postTo(channelId, summaryKey(incident), summaryMessage(incident, config)),
-    // Its commands take their target from the incident's own channel.
+    // The checklist's commands take their target from the incident's own channel, so it needs one.
     channelId === null || room.channelId === null || checklist === null
       ? []
       : postTo(channelId, `checklist:${room.name}`, checklistMessage(incident, checklist)),
@@ -136,5 +136,5 @@ export function livingMessages(incident: Incident, config: IncidentsConfig): rea
     // The people who were called may not be members of the incident, which is now private.
     (incident.isPrivate ? [] : calls).map(({ to, key, text }) => postTo(to, key, callMessage(incident, text))),
   ];
-  return all.flat().map((one) => ({ ...one, living: true }));
+  return all.flat().map((post) => ({ ...post, living: true }));
 }

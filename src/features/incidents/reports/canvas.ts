@@ -16,7 +16,7 @@ const incidentCanvas = ({ report, room }: Incident) =>
 /** Compares only letters, because Slack returns Markdown in its own spelling. */
 const lettersOnly = (markdown: string): string => visible(markdown).replaceAll(/[^\p{L}\p{N}]/gu, "");
 
-/** The version that the bot wrote since it last read the canvas, also if it died right after writing. */
+/** Finds a version that the bot itself wrote since it last read the canvas, even if it crashed right after writing. */
 async function writtenVersion(tx: Tx, incident: Incident, text: string): Promise<number | null> {
   for (let version = newestVersion(incident); version > (incidentCanvas(incident)?.version ?? 0); version -= 1) {
     const report = await tx.incidents.report(incident.id, version);
@@ -33,29 +33,29 @@ async function saveCanvas(deps: Deps, incident: Incident): Promise<Incident | Re
   const text = (await deps.incidentChannels.readCanvas(channelId)) ?? "";
   if (isRefusal(text)) return text;
   const digest = hash("sha256", text);
-  return changeIncident(deps, { id, actor: null }, async (now, tx) => {
-    const known = incidentCanvas(now);
-    if (now.room.channelId !== channelId) throw new TryLater("the incident has moved", 0);
-    if (known?.digest === digest) return null;
-    if (!isDeepStrictEqual(known, incidentCanvas(incident))) throw new TryLater("the canvas was read meanwhile", 0);
-    const seen = (next: Incident, version: number) => ({
+  return changeIncident(deps, { id, actor: null }, async (current, tx) => {
+    const stored = incidentCanvas(current);
+    if (current.room.channelId !== channelId) throw new TryLater("the incident has moved", 0);
+    if (stored?.digest === digest) return null;
+    if (!isDeepStrictEqual(stored, incidentCanvas(incident))) throw new TryLater("the canvas was read meanwhile", 0);
+    const markSynced = (next: Incident, version: number) => ({
       incident: withReport(next, { canvas: { channelId, version, digest } }),
     });
-    if (text.trim() === "") return seen(now, 0);
-    if (known === undefined)
+    if (text.trim() === "") return markSynced(current, 0);
+    if (stored === undefined)
       return refuse(
         "already-so",
         "The channel's canvas holds other text, which stays as it is.",
         `Get the report as a file: \`/ops incident report ${id}\``,
       );
-    const written = await writtenVersion(tx, now, text);
-    if (written !== null) return seen(now, written);
-    const next = await addVersion(deps, tx, { incident: now, actor: null, source: "canvas", markdown: text });
-    return seen(next, newestVersion(next));
+    const written = await writtenVersion(tx, current, text);
+    if (written !== null) return markSynced(current, written);
+    const next = await addVersion(deps, tx, { incident: current, actor: null, source: "canvas", markdown: text });
+    return markSynced(next, newestVersion(next));
   });
 }
 
-/** Puts the newest version there. If people have just edited the canvas, theirs is the newest. */
+/** Writes the newest version to the canvas. If people have just edited the canvas, their version is the newest. */
 export async function fillCanvas(deps: Deps, before: Incident): Promise<Refusal | null> {
   const incident = await saveCanvas(deps, before);
   if (isRefusal(incident)) return incident;

@@ -22,7 +22,7 @@ async function readStored({ store }: Deps, before: Incident) {
   return { incident, report: await newestReport(store, incident) };
 }
 
-/** `actor` asks for a new draft even though people have edited the report. */
+/** With an `actor`, a new draft is made even if people have edited the report. */
 export async function currentReport(
   commandDeps: CommandDeps,
   before: Incident,
@@ -45,20 +45,20 @@ async function redraft(commandDeps: CommandDeps, before: Incident, actor: Person
   const facts = await reportFacts(deps, incident);
   const earlier = report?.plots.find(({ source }) => "metric" in source) ?? null;
   if (actor === null && draftWith(facts, earlier).markdown === report?.markdown) return true;
-  const isKept = earlier !== null && isWhole(earlier, incident, deps.clock.now());
+  const isKept = earlier !== null && isPlotComplete(earlier, incident, deps.clock.now());
   const draft = draftWith(facts, (isKept ? null : await wholePlot(commandDeps, incident)) ?? earlier);
   let isNext = true;
-  await changeIncident(deps, { id: incident.id, actor }, async (now, tx) => {
-    isNext = newestVersion(now) === newestVersion(incident);
+  await changeIncident(deps, { id: incident.id, actor }, async (current, tx) => {
+    isNext = newestVersion(current) === newestVersion(incident);
     return isNext
-      ? { incident: await addVersion(deps, tx, { ...draft, incident: now, actor, source: "draft" }) }
+      ? { incident: await addVersion(deps, tx, { ...draft, incident: current, actor, source: "draft" }) }
       : null;
   });
   return isNext;
 }
 
 /** Soon after the end, a plot without the recovery is read again. Read days later, it would have fewer points. */
-function isWhole({ picture }: Plot, { endedAt }: Incident, now: number): boolean {
+function isPlotComplete({ picture }: Plot, { endedAt }: Incident, now: number): boolean {
   if (endedAt === null || picture.untilMs < endedAt) return false;
   return now > endedAt + 2 * hourMs || picture.moments.some(({ says }) => says === recoveredMark);
 }

@@ -28,7 +28,7 @@ export async function reportFacts(deps: Deps, incident: Incident): Promise<Repor
   const { incidents } = deps.store;
   const ids = [incident.id, ...incident.merged];
   const newest = await incidents.timeline(ids, { limit });
-  // A flood of alerts or queries must not push the beginning out.
+  // A flood of alerts or queries must not push the first entries over the limit.
   const kinds = [
     "declared",
     "state",
@@ -42,14 +42,14 @@ export async function reportFacts(deps: Deps, incident: Incident): Promise<Repor
   ] as const;
   const entries = newest.length < limit ? newest : await incidents.timeline(ids, { kinds, limit });
   const merged = await Promise.all(incident.merged.map((id) => incidents.get(id)));
-  // For a report whose metrics can't be read: the plot that the channel saw last.
+  // If the metrics can't be read, the report uses the last plot that the channel saw.
   const plots = entries
     .filter((entry) => entry.incident === incident.id)
     .flatMap(({ pictures = [], seq }) => pictures.map((picture) => ({ picture, source: { record: seq } })));
   return {
     incident,
     entries,
-    merged: merged.filter((one) => one !== null),
+    merged: merged.filter((other) => other !== null),
     deeds: await gatherRequests(deps, incident, entries),
     plots: plots.slice(-1),
     zone: deps.inForce().incidents.timeZone,
@@ -72,16 +72,16 @@ async function gatherRequests(
       at,
       ...(request === null || isHidden
         ? { url: null, summary: text }
-        : { url: linkTo(request.card), summary: formatDeed(request), ...reportedChange(request, reported) }),
+        : { url: linkTo(request.card), summary: formatRequestSummary(request), ...reportedChange(request, reported) }),
     });
   }
   return requests.sort((a, b) => a.at - b.at);
 }
 
-function formatDeed(request: Request): string {
-  const voted = (choice: string, did: string) => {
+function formatRequestSummary(request: Request): string {
+  const voted = (choice: string, verb: string) => {
     const names = activeVotes(request).flatMap((vote) => (vote.choice === choice ? [vote.voter.name] : []));
-    return names.length === 0 ? "" : ` ${new Intl.ListFormat("en").format(names)} ${did} it.`;
+    return names.length === 0 ? "" : ` ${new Intl.ListFormat("en").format(names)} ${verb} it.`;
   };
   const breakGlass = activeBreakGlassUse(request);
   const unvoted = isApprovedWithRun(request)
@@ -108,7 +108,7 @@ function reportedChange(request: Request, { service, drill }: Incident): Pick<Re
   };
 }
 
-/** The plot of the whole incident; null where no metric can be read. */
+/** Returns the plot of the whole incident, or null if no metric can be read. */
 export async function wholePlot(commandDeps: CommandDeps, incident: Incident): Promise<Plot | null> {
   const { systems, clock } = commandDeps.deps;
   if (systems.gauges().length === 0) return null;

@@ -109,19 +109,19 @@ async function save(
 ): Promise<ShownReport | Refusal> {
   const { id } = found;
   let warning = await trySaveCanvas(deps, found);
-  const saved = await changeIncident(deps, { id, actor }, async (now, tx) => {
-    const before = await newestReport(tx, now);
+  const saved = await changeIncident(deps, { id, actor }, async (current, tx) => {
+    const before = await newestReport(tx, current);
     if (before?.markdown === storedText(markdown))
       return refuse(
         "already-so",
         `This is the same text as version ${before.version}.`,
         `Save your edits to the file, then type \`/ops incident report save ${id}\``,
       );
-    const full = checkVersionLimit(now);
-    if (full !== null) return full;
+    const overLimit = checkVersionLimit(current);
+    if (overLimit !== null) return overLimit;
     if (before !== null && before.source !== "draft" && before.by?.userId !== actor.account.userId)
       warning ||= `Version ${before.version} was edited too, and is kept. Check that your file has its changes.`;
-    const incident = await addVersion(deps, tx, { incident: now, actor, source: "file", markdown });
+    const incident = await addVersion(deps, tx, { incident: current, actor, source: "file", markdown });
     const text = `${actor.name} saved version ${newestVersion(incident)} of the report.`;
     return { incident, says: [notice("info", [text], [commandButton("Report", `incident report ${id}`)])] };
   });

@@ -32,15 +32,18 @@ async function tryReport(commandDeps: CommandDeps, incident: Incident): Promise<
 }
 
 function resolvedMessages({ id }: Incident, shown: ShownReport | null): readonly Message[] {
-  const again = code(`/ops incident report draft ${id}`);
+  const draftCommand = code(`/ops incident report draft ${id}`);
   if (shown === null)
     return [
       notice("warn", [
         `${id} is resolved, but the bot could not draft its report. Its log says why. To try again: `,
-        again,
+        draftCommand,
       ]),
     ];
-  const kept = notice("info", ["People have edited the report, so the bot left it as it is. For a new draft: ", again]);
+  const kept = notice("info", [
+    "People have edited the report, so the bot left it as it is. For a new draft: ",
+    draftCommand,
+  ]);
   return [reportMessage(shown), ...(shown.report.source === "draft" ? [] : [kept])];
 }
 
@@ -49,11 +52,11 @@ export async function postReport(commandDeps: CommandDeps, incident: Incident): 
   const { id, endedAt } = incident;
   if (incident.state !== "resolved") return;
   const message = resolvedMessages(incident, await tryReport(commandDeps, incident));
-  await changeIncident(deps, { id, actor: null }, async (now, tx) =>
-    now.endedAt === endedAt &&
-    channelOf(now) !== null &&
-    (await isFirst(tx, `report:${now.room.name}:${endedAt}`, deps.clock))
-      ? { incident: now, says: message }
+  await changeIncident(deps, { id, actor: null }, async (current, tx) =>
+    current.endedAt === endedAt &&
+    channelOf(current) !== null &&
+    (await isFirst(tx, `report:${current.room.name}:${endedAt}`, deps.clock))
+      ? { incident: current, says: message }
       : null,
   );
 }
@@ -80,10 +83,11 @@ export async function postFinalReport(commandDeps: CommandDeps, incident: Incide
   const warning = shown?.warning ?? "";
   const key = `report:${room.name}:${endedAt}:${report.version}`;
   if (key === posted) return warning === "" ? null : againAt;
-  await changeIncident(deps, { id, actor: null }, async (now, tx) => {
-    if (now.endedAt !== endedAt || now.room.channelId !== channelId || now.report?.closing?.key === key) return null;
-    await tx.outbox.put(postTo(channelId, key, reportMessage({ incident: now, report, warning }, "Final report")));
-    return { incident: withReport(now, { closing: { endedAt, since, key } }) };
+  await changeIncident(deps, { id, actor: null }, async (current, tx) => {
+    if (current.endedAt !== endedAt || current.room.channelId !== channelId || current.report?.closing?.key === key)
+      return null;
+    await tx.outbox.put(postTo(channelId, key, reportMessage({ incident: current, report, warning }, "Final report")));
+    return { incident: withReport(current, { closing: { endedAt, since, key } }) };
   });
   return againAt;
 }

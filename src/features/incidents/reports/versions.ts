@@ -38,7 +38,7 @@ export function checkVersionLimit(incident: Incident): Refusal | null {
 type AddedVersion = Pick<Report, "source" | "markdown"> &
   Partial<Pick<Report, "plots" | "summary">> & { readonly incident: Incident; readonly actor: Person | null };
 
-/** Answers the incident that the caller must store. An edit keeps the plots of the version before. */
+/** Returns the incident that the caller must store. An edit keeps the plots of the previous version. */
 export async function addVersion(deps: Deps, tx: Tx, added: AddedVersion): Promise<Incident> {
   const { incident, actor, source } = added;
   const version = newestVersion(incident) + 1;
@@ -48,7 +48,7 @@ export async function addVersion(deps: Deps, tx: Tx, added: AddedVersion): Promi
   const text = `Version ${version} of the report was ${originText({ source, by })} (sha256:${hash("sha256", markdown)}).`;
   // This is not added to the timeline, because each draft would then make itself outdated.
   const { at } = await recordHappening(deps, tx, { kind: "evidence", text }, { incident, actor });
-  const summary = added.summary?.map((one) => ({ label: one.label, text: redact(one.text) }));
+  const summary = added.summary?.map((line) => ({ label: line.label, text: redact(line.text) }));
   const report = { incident: incident.id, version, at, source, by, markdown, plots };
   await tx.incidents.addReport(summary === undefined ? report : { ...report, summary });
   return withReport(incident, { newest: { version, at } });

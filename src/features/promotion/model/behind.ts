@@ -6,7 +6,7 @@ import { formatVersion, parseImage } from "../../../kubernetes/images.ts";
 import { isOneVersion, type RunningVersion } from "../../../kubernetes/versions.ts";
 
 export interface Behind {
-  /** `production:shop/deployment/checkout` */
+  /** Such as `production:shop/deployment/checkout`. */
   readonly target: string;
   readonly name: string;
   readonly environment: string;
@@ -24,12 +24,12 @@ export function workloadsBehind(
   order: PromotionConfig,
   clusters: readonly ClusterInfo[],
 ): readonly Behind[] {
-  const containers = running.flatMap((one) => {
-    const [, namespace = "", kind, name = "", container = name] = workloadPattern.exec(one.what) ?? [];
-    const environment = clusters.find((info) => info.name === one.cluster)?.environment ?? "";
-    const target = `${one.cluster}:${namespace}/${kind}/${name}`;
+  const containers = running.flatMap((entry) => {
+    const [, namespace = "", kind, name = "", container = name] = workloadPattern.exec(entry.what) ?? [];
+    const environment = clusters.find((info) => info.name === entry.cluster)?.environment ?? "";
+    const target = `${entry.cluster}:${namespace}/${kind}/${name}`;
     const key = `${kind === "rollout" ? "deployment" : kind}/${name} ${container}`;
-    return kind === undefined ? [] : [{ ...one, namespace, name, environment, target, key }];
+    return kind === undefined ? [] : [{ ...entry, namespace, name, environment, target, key }];
   });
   const byPlace = Map.groupBy(containers, ({ environment, namespace, key }) => `${environment} ${namespace} ${key}`);
   const moved = containers.flatMap((container) => {
@@ -55,7 +55,7 @@ export function workloadsBehind(
 const workloadPattern = /^([^/]+)\/(deployment|statefulset|daemonset|rollout)\/(\S+)(?: (\S+))?$/;
 
 function isBehind(image: string, next: string): boolean {
-  const [here = "", there = ""] = [image, next].map((one) => /^v?(\d+(?:\.\d+)+)$/.exec(parseImage(one).tag)?.[1]);
+  const [here = "", there = ""] = [image, next].map((ref) => /^v?(\d+(?:\.\d+)+)$/.exec(parseImage(ref).tag)?.[1]);
   const isAhead = here !== "" && there !== "" && here.localeCompare(there, "en", { numeric: true }) > 0;
   return !isAhead && !isOneVersion([image, next]);
 }

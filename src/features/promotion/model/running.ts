@@ -47,19 +47,21 @@ interface ObservedWorkload {
 
 export function runningImages({ holder, runner, pods: selected }: ObservedWorkload): RunningImages | Refusal {
   const name = fullName(runner.ref);
-  const no = (message: string) => refuse("not-promotable", `${name} ${message}.`, `Its state: \`/ops status ${name}\``);
+  const notPromotable = (message: string) =>
+    refuse("not-promotable", `${name} ${message}.`, `Its state: \`/ops status ${name}\``);
   // A selector may also match the pods of a Job, or one that somebody started by hand.
   const pods = selected.filter((pod) => isRunBy(runner, pod));
-  if (!isRolledOut(runner)) return no("is in the middle of a rollout, or not all of its pods are available");
-  if (pods.length === 0) return no("runs no pods");
-  if (pods.some((pod) => textAt(readyCondition(pod), "status") !== "True")) return no("has a pod that is not ready");
+  if (!isRolledOut(runner)) return notPromotable("is in the middle of a rollout, or not all of its pods are available");
+  if (pods.length === 0) return notPromotable("runs no pods");
+  if (pods.some((pod) => textAt(readyCondition(pod), "status") !== "True"))
+    return notPromotable("has a pod that is not ready");
   const images = new Map<string, string>();
   for (const [container, image] of imagesOfWorkload(holder.object)) {
     if (!pods.every((pod) => runsAsWritten(pod, container, image)))
-      return no(`has a pod that does not run ${shortImage(image)} yet`);
+      return notPromotable(`has a pod that does not run ${shortImage(image)} yet`);
     const [digest = "", ...others] = new Set(pods.map((pod) => podImageDigest(pod, container, image)).filter(Boolean));
     const isPinned = parseImage(image).digest !== "";
-    if (others.length > 0 && !isPinned) return no(`has pods with different digests of ${shortImage(image)}`);
+    if (others.length > 0 && !isPinned) return notPromotable(`has pods with different digests of ${shortImage(image)}`);
     images.set(container, isPinned || digest === "" ? image : `${image}@${digest}`);
   }
   const since = Math.max(...pods.flatMap(readyTimes));
@@ -87,8 +89,8 @@ function isRolledOut({ ref, object }: Live): boolean {
 
 /** An admission webhook may have changed the pod's registry, or added a digest. */
 function runsAsWritten(pod: KubeObject, container: string, image: string): boolean {
-  const [written, runs] = [image, imagesOfPodSpec(pod.spec).get(container) ?? ""].map((one) =>
-    parseImage(shortImage(one)),
+  const [written, runs] = [image, imagesOfPodSpec(pod.spec).get(container) ?? ""].map((ref) =>
+    parseImage(shortImage(ref)),
   );
   if (written === undefined || written.repository !== runs?.repository) return false;
   return written.digest === "" ? (written.tag || "latest") === (runs.tag || "latest") : written.digest === runs.digest;
@@ -99,17 +101,19 @@ function runsAsWritten(pod: KubeObject, container: string, image: string): boole
  * repository.
  */
 function podImageDigest(pod: KubeObject, container: string, image: string): string {
-  const status = containerStatuses(pod, "app-first").find((one) => textAt(one, "name") === container);
+  const status = containerStatuses(pod, "app-first").find((entry) => textAt(entry, "name") === container);
   const id = textAt(status, "imageID").replace(/^docker-pullable:\/\//, "");
   const pulledFrom = [image, imagesOfPodSpec(pod.spec).get(container) ?? image].map(fullRepository);
   return /@sha256:[0-9a-f]{64}$/.test(id) && pulledFrom.includes(fullRepository(id)) ? parseImage(id).digest : "";
 }
 
 const readyCondition = ({ status }: KubeObject): Json | undefined =>
-  listAt(status, "conditions").find((one) => textAt(one, "type") === "Ready");
+  listAt(status, "conditions").find((entry) => textAt(entry, "type") === "Ready");
 
 /** A container can restart between two reports of its pod's readiness. */
 function readyTimes(pod: KubeObject): readonly number[] {
-  const starts = containerStatuses(pod, "app-first").map((one) => textAt(mapAt(one, "state", "running"), "startedAt"));
+  const starts = containerStatuses(pod, "app-first").map((entry) =>
+    textAt(mapAt(entry, "state", "running"), "startedAt"),
+  );
   return [textAt(readyCondition(pod), "lastTransitionTime"), ...starts.filter(Boolean)].map((time) => Date.parse(time));
 }

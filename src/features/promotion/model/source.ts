@@ -24,16 +24,18 @@ export interface Source extends RunningImages {
 }
 
 /** A service is often a Rollout in production and a Deployment before it. */
-const alike = ["deployments.apps", rolloutResource];
+const interchangeable = ["deployments.apps", rolloutResource];
 
 /** Refuses if any cluster can't be read, because it may run something else. */
 export async function readSource(clusters: Clusters, query: SourceQuery): Promise<Source | Refusal> {
   const { order, workload, environment } = query;
   const of = clusters.get(workload.cluster)?.info.environment ?? "";
   const namespace = translateNamespace(order, environment, { namespace: workload.namespace ?? "", of });
-  const there = clusters.all().flatMap((info) => (info.environment === environment && clusters.get(info.name)) || []);
-  const read = await Promise.all(there.map((cluster) => readIn(clusters, cluster, { ...query, namespace })));
-  const found = read.filter((one): one is RunningImages => one !== null && !isRefusal(one));
+  const candidates = clusters
+    .all()
+    .flatMap((info) => (info.environment === environment && clusters.get(info.name)) || []);
+  const read = await Promise.all(candidates.map((cluster) => readIn(clusters, cluster, { ...query, namespace })));
+  const found = read.filter((result): result is RunningImages => result !== null && !isRefusal(result));
   const missing = `There is no workload ${namespace}/${workload.name} in ${environment}.`;
   const hint = `What runs where: \`/ops versions ${workload.name}\``;
   const [first] = found;
@@ -51,13 +53,13 @@ async function readIn(
   cluster: Cluster,
   { workload: { resource, name }, namespace, checkReadable }: SourceQuery & { readonly namespace: string },
 ): Promise<RunningImages | null | Refusal> {
-  // A different cluster that answers under this name proves nothing.
+  // Check the identity, since a different cluster that answers under this name would prove nothing.
   const identity = await cluster.identity("fresh");
   if (isRefusal(identity)) return identity;
   const kinds = await cluster.kinds();
   if (isRefusal(kinds)) return kinds;
-  for (const wanted of new Set([resource, ...(alike.includes(resource) ? alike : [])])) {
-    const kind = kinds.find((one) => resourceName({ kind: one }) === wanted);
+  for (const candidate of new Set([resource, ...(interchangeable.includes(resource) ? interchangeable : [])])) {
+    const kind = kinds.find((served) => resourceName({ kind: served }) === candidate);
     if (kind === undefined) continue;
     const ref = { cluster: cluster.info.name, kind, namespace, name, uid: "" };
     const live = checkReadable?.(ref) ?? (await readWithRollouts(clusters, ref));
@@ -68,5 +70,7 @@ async function readIn(
 }
 
 function runsTheSame({ images }: RunningImages, { images: others }: RunningImages): boolean {
-  return images.size === others.size && [...images].every(([name, one]) => isSameImage(one, others.get(name) ?? ""));
+  return (
+    images.size === others.size && [...images].every(([name, image]) => isSameImage(image, others.get(name) ?? ""))
+  );
 }

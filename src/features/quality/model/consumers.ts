@@ -31,22 +31,25 @@ export async function readConsumers(clusters: Clusters, dataset: Dataset): Promi
   if (isRefusal(list)) return list;
   const label = consumerLabel(ref);
   const { items, gaps, whole } = await list("cronjobs.batch", { labelSelector: label });
-  const again = `To see them: \`/ops get cronjobs -n ${ref.namespace}\``;
+  const hint = `To see them: \`/ops get cronjobs -n ${ref.namespace}\``;
   if (whole.length === 0)
-    return refuse("cluster-unreachable", `The consumers of ${shortName(ref)} could not be listed. ${gaps[0]}`, again);
+    return refuse("cluster-unreachable", `The consumers of ${shortName(ref)} could not be listed. ${gaps[0]}`, hint);
   const labelOf = ({ object }: Live) => textAt(object, "metadata", "labels", label);
-  const isOurs = (one: Live) =>
-    (["", "true"].includes(labelOf(one)) ? one.ref.namespace : labelOf(one)) === ref.namespace;
+  const isOurs = (cronJob: Live) =>
+    (["", "true"].includes(labelOf(cronJob)) ? cronJob.ref.namespace : labelOf(cronJob)) === ref.namespace;
   const labelled = items.filter((item) => item.ref.uid !== ref.uid);
   const consumers = labelled.filter(isOurs);
   if (consumers.length > maxConsumers) {
     const message = `${shortName(ref)} has ${consumers.length} consumers. A quarantine holds at most ${maxConsumers}.`;
-    return refuse("bad-argument", message, again);
+    return refuse("bad-argument", message, hint);
   }
   const others = labelled
-    .filter((one) => !isOurs(one))
+    .filter((cronJob) => !isOurs(cronJob))
     .slice(0, 5)
-    .map((one) => `${shortName(one.ref)} is not held: its label says ${quoted(labelOf(one))}, not “${ref.namespace}”.`);
+    .map(
+      (cronJob) =>
+        `${shortName(cronJob.ref)} is not held: its label says ${quoted(labelOf(cronJob))}, not “${ref.namespace}”.`,
+    );
   return { dataset, consumers, notes: [...gaps.map((gap) => `Consumers may be missing. Not read: ${gap}`), ...others] };
 }
 
@@ -68,5 +71,5 @@ export async function readHeld(clusters: Clusters, dataset: Dataset): Promise<re
       ? []
       : [{ object, ref: { ...dataset.ref, namespace, name, uid: textAt(object, "metadata", "uid") } }];
   });
-  return read.find(isRefusal) ?? read.flatMap((one) => (isRefusal(one) ? [] : one));
+  return read.find(isRefusal) ?? read.flatMap((result) => (isRefusal(result) ? [] : result));
 }

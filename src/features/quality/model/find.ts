@@ -27,7 +27,7 @@ export interface FoundDatasets {
 type ReadContext = Pick<Ports, "clusters" | "datasets" | "clock">;
 
 const maxDatasets = 100;
-const atOnce = 4;
+const concurrency = 4;
 
 export async function readDatasetStatus(
   { datasets, clock }: Omit<ReadContext, "clusters">,
@@ -57,7 +57,9 @@ export async function findDatasets(ports: ReadContext, target: Target): Promise<
     }),
   );
   const all = lists.flatMap(({ items }) => items);
-  const statuses = await mapConcurrently(all.slice(0, maxDatasets), atOnce, (one) => readDatasetStatus(ports, one));
+  const statuses = await mapConcurrently(all.slice(0, maxDatasets), concurrency, (item) =>
+    readDatasetStatus(ports, item),
+  );
   const over = all.length > maxDatasets ? [`${all.length - maxDatasets} datasets after the first ${maxDatasets}.`] : [];
   return { statuses: statuses.toSorted(worstFirst), gaps: [...lists.flatMap(({ gaps }) => gaps), ...over] };
 }

@@ -53,10 +53,10 @@ export function evaluateGate(dataset: Dataset, validations: Validations | Refusa
   return checkFreshness(dataset, last, now) ?? { state: "passed", message: formatValidationResult(last) };
 }
 
-/** The controller and the API server have a clock each. Two starts are at least a minute apart. */
+/** The clocks of the controller and the API server may differ. Two starts are at least a minute apart. */
 const skewMs = 30_000;
 
-/** The CronJob remembers its last start, also once that Job is gone. */
+/** The CronJob records its last start, even after that Job is deleted. */
 const hasLostRun = ({ object }: Dataset, last: Validation): boolean =>
   Date.parse(textAt(object, "status", "lastScheduleTime")) > last.at + skewMs;
 

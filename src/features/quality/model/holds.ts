@@ -26,8 +26,8 @@ const plainName = /^[a-z0-9][a-z0-9-]{0,62}\/[a-z0-9][a-z0-9.-]{0,62}$/;
 const parseNames = (live: Live, key: string): readonly string[] =>
   datasetAnnotation(live, key)
     .split(",")
-    .map((one) => one.trim())
-    .filter((one) => plainName.test(one));
+    .map((name) => name.trim())
+    .filter((name) => plainName.test(name));
 
 export const heldNames = (dataset: Live): readonly string[] => parseNames(dataset, holdsAnnotation);
 export const holdingDatasets = (consumer: Live): readonly string[] => parseNames(consumer, heldByAnnotation);
@@ -50,13 +50,13 @@ export function editsDraft(edits: readonly Edit[]): Pick<Draft, "changes" | "goa
     });
     return suspend === false ? boundTo(change, "spec.jobTemplate", "spec.schedule") : change;
   };
-  const alone = { autoscalers: [], disruptionBudgets: [] };
+  const noRelated = { autoscalers: [], disruptionBudgets: [] };
   return {
     changes: edits.map(changeOf),
     goals: edits.map(({ live }) => ({ kind: "present", object: live.ref })),
     // Helm and kubectl leave alone what their manifests don't name.
     risks: edits
-      .flatMap(({ live }) => ownershipFacts(live.object, fullName(live.ref), alone))
+      .flatMap(({ live }) => ownershipFacts(live.object, fullName(live.ref), noRelated))
       .filter(({ kind }) => kind === "gitops-owns"),
   };
 }

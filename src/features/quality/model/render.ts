@@ -32,16 +32,16 @@ export interface Shown extends FoundDatasets {
 const maxGaps = 10;
 const maxRows = 10;
 
-export function render(shown: Shown): Message {
-  const { statuses, gaps, isOne, now } = shown;
-  const summary = renderSummary(shown);
+export function render(view: Shown): Message {
+  const { statuses, gaps, isOne, now } = view;
+  const summary = renderSummary(view);
   const closed = statuses.filter(({ gate }) => gate.state !== "passed");
-  const isWell = statuses.length > 0 && closed.length + gaps.length === 0;
+  const isAllPassed = statuses.length > 0 && closed.length + gaps.length === 0;
   const rows = (isOne ? statuses : closed).map(renderDetails);
   const toSee = "To see them, name a namespace: `/ops quality NAMESPACE`";
   const list: Part[] = rows.length === 0 ? [] : [{ kind: "list", rows, toSee }];
   const parts: Part[] = [
-    { kind: "heading", icon: isWell ? "ok" : "warn", text: summary },
+    { kind: "heading", icon: isAllPassed ? "ok" : "warn", text: summary },
     ...gapParts(gaps.slice(0, maxGaps)),
     ...(isOne
       ? [...list, ...renderHistory(statuses[0]?.ended ?? [], now)]
@@ -53,7 +53,7 @@ export function render(shown: Shown): Message {
       kind: "text",
       text: ["A CronJob is listed once it has a label like ", code(`${qualityLabel}: dbt`), "."],
     });
-  return message(summary, parts, buildPlot(statuses, shown));
+  return message(summary, parts, buildPlot(statuses, view));
 }
 
 function renderSummary({ statuses, gaps, isOne }: Shown): string {
@@ -87,16 +87,17 @@ function renderTable(statuses: readonly DatasetStatus[], now: number): readonly 
 function renderHistory(ended: readonly Validation[], now: number): readonly Part[] {
   const rows = ended
     .slice(0, maxRows)
-    .map((one, at) => [
-      formatAge(one, now),
-      hasPassed(one) ? "passed" : one.tally === null ? "no result" : "failed",
-      `${scoreText(one)} ${formatTrend(ended.slice(at))}`.trim(),
+    .map((validation, at) => [
+      formatAge(validation, now),
+      hasPassed(validation) ? "passed" : validation.tally === null ? "no result" : "failed",
+      `${scoreText(validation)} ${formatTrend(ended.slice(at))}`.trim(),
     ]);
   return rows.length === 0 ? [] : [{ kind: "table", columns: ["AGE", "RESULT", "SCORE"], rows }];
 }
 
 const formatAge = ({ at }: Validation, now: number): string => formatKubectlAge(Math.max(0, now - at));
-const scoreText = (one: Validation | undefined): string => (one?.tally ? `${passedPercent(one.tally)}%` : "-");
+const scoreText = (validation: Validation | undefined): string =>
+  validation?.tally ? `${passedPercent(validation.tally)}%` : "-";
 
 /** The change since the previous score, in percentage points. */
 function formatTrend([last, ...earlier]: readonly Validation[]): string {

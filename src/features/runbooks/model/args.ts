@@ -16,24 +16,24 @@ interface RunbookArgs {
 
 export function runbookNamed(runbooks: readonly Runbook[], typed: string): Runbook | Refusal {
   const name = typed.toLowerCase();
-  const found = runbooks.find((one) => one.name === name);
+  const found = runbooks.find((runbook) => runbook.name === name);
   if (found !== undefined) return found;
   const near = nearest(
     name,
-    runbooks.map((one) => one.name),
+    runbooks.map((runbook) => runbook.name),
   );
   const cronJob = /^[a-z0-9][a-z0-9.-]*$/.test(name) ? `If it is a CronJob: \`/ops run cronjob/${name}\`. ` : "";
-  const hint = near.length > 0 ? `Did you mean ${orCommands(near.map((one) => `run ${one}`))}? ` : "";
+  const hint = near.length > 0 ? `Did you mean ${orCommands(near.map((candidate) => `run ${candidate}`))}? ` : "";
   return refuse("no-such-target", `There is no runbook “${typed}”.`, `${hint}${cronJob}Runbooks: \`/ops runbooks\``);
 }
 
 export function chosenRunbook(
   runbooks: readonly Runbook[],
-  words: RunbookArgs,
+  args: RunbookArgs,
 ): { runbook: Runbook; values: Readonly<Record<string, string>> } | Refusal {
-  const runbook = runbookNamed(runbooks, words.runbook ?? "");
+  const runbook = runbookNamed(runbooks, args.runbook ?? "");
   if (isRefusal(runbook)) return runbook;
-  const given = parsePairs(words.values ?? "", runbook);
+  const given = parsePairs(args.values ?? "", runbook);
   const values = isRefusal(given) ? given : readValues(runbook, Object.fromEntries(given));
   return isRefusal(values) ? values : { runbook, values };
 }

@@ -17,8 +17,8 @@ export function readValues(
   typed: Readonly<Record<string, string>>,
 ): Record<string, string> | Refusal {
   const given: Given = new Map(Object.entries(typed));
-  const stranger = [...given.keys()].find((key) => !runbook.parameters.some(({ name }) => name === key));
-  if (stranger !== undefined) return unknownKey(runbook, given, stranger);
+  const unknown = [...given.keys()].find((key) => !runbook.parameters.some(({ name }) => name === key));
+  if (unknown !== undefined) return unknownKey(runbook, given, unknown);
   const values: Record<string, string> = {};
   for (const parameter of runbook.parameters) {
     const text = given.get(parameter.name) ?? parameter.default?.toString();
@@ -44,8 +44,8 @@ function unknownKey(runbook: DeclaredParameters, given: Given, key: string): Ref
   const [near] = nearest(key, names, 1);
   if (near === undefined)
     return refuse("bad-argument", message, `It takes ${names.join(", ") || "none"}. ${hint(runbook, given)}`);
-  const meant = new Map([[near, given.get(key) ?? ""], ...given]);
-  return refuse("bad-argument", message, `Did you mean ${near}? ${hint(runbook, meant)}`);
+  const corrected = new Map([[near, given.get(key) ?? ""], ...given]);
+  return refuse("bad-argument", message, `Did you mean ${near}? ${hint(runbook, corrected)}`);
 }
 
 /** Suggests the whole command, with the valid values kept and an example for each wrong or missing one. */
@@ -65,7 +65,7 @@ function example(parameter: Parameter, typed: string): string {
   const usual = parameter.type === "string" ? [] : [1, parameter.minimum, parameter.maximum, false];
   const all = [...nearest(typed, choices, 1), parameter.default, ...choices, ...usual];
   return String(
-    all.find((one) => one !== undefined && checkParameterValue(parameter, String(one)) === null) ?? "VALUE",
+    all.find((value) => value !== undefined && checkParameterValue(parameter, String(value)) === null) ?? "VALUE",
   );
 }
 

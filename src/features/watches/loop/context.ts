@@ -51,8 +51,8 @@ async function readLabels(
   object: CoveredObject,
 ): Promise<NonNullable<CoveredObject["labels"]> | null> {
   const kind = await cluster.kindOf(object.kind);
-  const at = { cluster: cluster.info.name, namespace: object.namespace || null, name: object.name };
-  const found = isRefusal(kind) ? kind : await cluster.shared.read({ ...at, kind });
+  const locator = { cluster: cluster.info.name, namespace: object.namespace || null, name: object.name };
+  const found = isRefusal(kind) ? kind : await cluster.shared.read({ ...locator, kind });
   // Without an answer the check fails and is retried, because “not covered” could wrongly end a notice.
   if (isRefusal(found) && found.code === "cluster-unreachable") throw new Error(found.message);
   return found === null || isRefusal(found) ? null : mapAt(found, "metadata", "labels");

@@ -7,7 +7,7 @@ import type { CommandDeps } from "../../../dispatch/handling.ts";
 import { hasWatches } from "../subscriptions/any.ts";
 import { storeWakeup } from "../wake.ts";
 
-/** After a replica has died, another one watches within this time and one poll. */
+/** After a replica dies, another one takes over within this time plus one poll. */
 const leaseMs = 12_000;
 const pollMs = 4_000;
 

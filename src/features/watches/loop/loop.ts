@@ -16,7 +16,7 @@ import { Triggers } from "./triggers.ts";
 /** A task is checked at most this often, so a burst of changes is one check. */
 const minGapMs = 1_000;
 const maxWaitMs = 5_000;
-/** For each cluster, so that one which hangs delays no other. */
+/** The limit is per cluster, so that a hanging cluster does not delay the others. */
 const maxChecksAtOnce = 4;
 const retryBackoff = { firstMs: 2_000, maxMs: minuteMs };
 
@@ -108,7 +108,7 @@ class Checks {
     return nextAt;
   }
 
-  /** It asks Slack and the cluster for rights, so the loop does not wait for it. Never rejects. */
+  /** This asks Slack and the cluster for rights, so the loop does not wait for it. Never rejects. */
   async follow(task: Task): Promise<void> {
     const { handling, signal } = this.#loop;
     const { notices, tasks } = this.#parts;
@@ -143,10 +143,10 @@ class Checks {
     const changed = task.changed === null ? null : [...task.changed.values()];
     task.changed = new Map();
     task.dueAt = Number.POSITIVE_INFINITY;
-    const asked = task.watches;
-    const watches = asked.filter(({ isPaused }) => !isPaused);
-    const ofAccount = clusters.as({ kind: "person", person: task.account, role: null });
-    const cluster = limitedClusters(handling.deps, ofAccount, task.account).get(task.cluster);
+    const allWatches = task.watches;
+    const watches = allWatches.filter(({ isPaused }) => !isPaused);
+    const accountClusters = clusters.as({ kind: "person", person: task.account, role: null });
+    const cluster = limitedClusters(handling.deps, accountClusters, task.account).get(task.cluster);
     if (watches.length === 0 || cluster === null) {
       // Failures from before a pause don't count after it.
       task.failures = 0;
@@ -160,7 +160,7 @@ class Checks {
         task.dueAt = clock.now() + retryBackoff.firstMs;
         return;
       }
-      await notices.apply(task, result, () => !signal.aborted && tasks.get(task.id)?.watches === asked);
+      await notices.apply(task, result, () => !signal.aborted && tasks.get(task.id)?.watches === allWatches);
       task.failures = 0;
       task.dueAt = Math.min(task.dueAt, result.againAt ?? Number.POSITIVE_INFINITY);
     } catch (error) {

@@ -42,13 +42,13 @@ export class Tasks {
     this.#byPlace = new Map();
     for (const topic of topics) {
       const ofTopic = watches.filter((watch) => watch.topics.includes(topic.name));
-      for (const [id, own] of Map.groupBy(ofTopic, (one) => taskId(one, topic)))
+      for (const [id, own] of Map.groupBy(ofTopic, (watch) => taskId(watch, topic)))
         this.#add(id, topic, own, before.get(id));
     }
     return true;
   }
 
-  /** `namespace` null: all tasks of the topic in the cluster. */
+  /** With a null `namespace`, returns all tasks of the topic in the cluster. */
   at(cluster: string, topic: Topic, namespace: string | null): readonly Task[] {
     const places = this.#byPlace.get(`${cluster} ${topic.name}`);
     if (places === undefined) return [];
@@ -56,12 +56,12 @@ export class Tasks {
     return [...new Set(sets.flatMap((tasks) => [...(tasks ?? [])]))];
   }
 
-  #add(id: string, topic: Topic, watches: readonly ActiveWatch[], known: Task | undefined): void {
+  #add(id: string, topic: Topic, watches: readonly ActiveWatch[], existing: Task | undefined): void {
     const [first] = watches;
     if (first === undefined) return;
     const { channelId, account, scope } = first;
     const { cluster } = scope;
-    const task = known ?? { id, channelId, cluster, topic, account, watches, changed: null, dueAt: 0, failures: 0 };
+    const task = existing ?? { id, channelId, cluster, topic, account, watches, changed: null, dueAt: 0, failures: 0 };
     if (JSON.stringify(task.watches) !== JSON.stringify(watches)) {
       markChanged(task, null);
       task.account = account;
@@ -80,12 +80,12 @@ export class Tasks {
 const taskId = ({ channelId, account, scope }: ActiveWatch, topic: Topic): string =>
   `${channelId} ${account.human} ${scope.cluster} ${topic.name}`;
 
-/** A task that is failing keeps to its back-off. While its retry runs it has none, and may have read already. */
+/** A failing task keeps its back-off, unless its retry is running: that retry may already have read the old state. */
 export function markDue(task: Task): void {
   if (task.failures === 0 || task.dueAt === Number.POSITIVE_INFINITY) task.dueAt = 0;
 }
 
-/** null: anything may have changed. */
+/** A null `change` means that anything may have changed. */
 export function markChanged(task: Task, change: Change | null): void {
   markDue(task);
   if (change === null || (task.changed?.size ?? 0) >= maxChanges) task.changed = null;

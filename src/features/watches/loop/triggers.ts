@@ -41,19 +41,19 @@ export class Triggers {
     const wanted = new Map<string, { cluster: string; resource: string; topics: Set<Topic> }>();
     for (const { cluster, topic } of this.#tasks.all())
       for (const resource of topicResources(topic)) {
-        const one = wanted.get(`${cluster} ${resource}`) ?? { cluster, resource, topics: new Set<Topic>() };
-        wanted.set(`${cluster} ${resource}`, one);
-        one.topics.add(topic);
+        const entry = wanted.get(`${cluster} ${resource}`) ?? { cluster, resource, topics: new Set<Topic>() };
+        wanted.set(`${cluster} ${resource}`, entry);
+        entry.topics.add(topic);
       }
     for (const [key, { stop }] of this.#subscriptions)
       if (!wanted.has(key)) {
         stop.abort();
         this.#subscriptions.delete(key);
       }
-    for (const [key, one] of wanted) {
-      const known = this.#subscriptions.get(key);
-      if (known === undefined) this.#subscribe(key, { ...one, stop: new AbortController(), isForbidden: false });
-      else known.topics = one.topics;
+    for (const [key, entry] of wanted) {
+      const existing = this.#subscriptions.get(key);
+      if (existing === undefined) this.#subscribe(key, { ...entry, stop: new AbortController(), isForbidden: false });
+      else existing.topics = entry.topics;
     }
   }
 
@@ -62,7 +62,7 @@ export class Triggers {
     const now = this.#deps.clock.now();
     if (now - this.#polledAt < pollMs) return;
     this.#polledAt = now;
-    for (const one of this.#subscriptions.values()) if (one.isForbidden) this.#markAll(one);
+    for (const subscription of this.#subscriptions.values()) if (subscription.isForbidden) this.#markAll(subscription);
   }
 
   stop(): void {

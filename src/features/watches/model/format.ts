@@ -2,7 +2,7 @@
 import type { WatchScope, WatchTopic } from "../../../core/records/watch.ts";
 import { selectorText } from "../../../kubernetes/selector.ts";
 
-/** As a command takes it: `production:`, `production:shop/` or `production:shop/deployment/checkout`. */
+/** Formats the scope as a command's target: `production:`, `production:shop/` or `production:shop/deployment/checkout`. */
 export function formatTarget({ cluster, namespace, workload }: WatchScope): string {
   const object = workload === undefined ? "" : `${workload.kind.toLowerCase()}/${workload.name}`;
   return `${cluster}:${namespace === null ? "" : `${namespace}/`}${object}`;

@@ -7,7 +7,7 @@ export interface WantedWatch {
   readonly channelId: string;
   /** One for each cluster. */
   readonly scopes: readonly WatchScope[];
-  /** null: all that the channel's account may read. */
+  /** null means all topics that the channel's account may read. */
   readonly topics: readonly WatchTopic[] | null;
   readonly forMs: number | null;
 }
@@ -26,7 +26,7 @@ export interface Watches {
   /** The person gets one direct message for each scope. */
   untilHealthy(scopes: readonly WatchScope[], forMs: number): Promise<Message | Refusal>;
   list(channelId: string): Promise<WatchList>;
-  /** The channel's messages that can be muted, or are, and that are about an object or a namespace of this name. */
+  /** The channel's mutable or muted messages about an object or a namespace of this name. */
   messagesAbout(channelId: string, name: string): Promise<readonly Notice[]>;
   /** Ends the watches that a command started, and notifies their channel. */
   end(watches: readonly Watch[]): Promise<Message | Refusal>;

@@ -13,7 +13,7 @@ interface TopicReads {
   readonly system?: string;
   /** Without these the topic can show nothing. */
   readonly needs: Reads;
-  /** It shows these where the account may read them. All else is checked read by read, and left out if need be. */
+  /** The topic shows these if the account may read them. Every other read is checked on its own, and left out if denied. */
   readonly shows: Reads;
 }
 

@@ -17,7 +17,7 @@ export type Access =
   | "denied"
   /** The reader may read it, but the channel is shared externally or has another account. */
   | "wrong-channel"
-  /** It has no channel yet, its reader's sign-in has expired, or Slack or the cluster did not answer. */
+  /** The incident has no channel yet, its reader's sign-in has expired, or Slack or the cluster did not answer. */
   | "unknown";
 
 /** The same test as for a `watch` in the incident's channel. */

@@ -10,7 +10,7 @@ import type { Access } from "./access.ts";
 import type { Draft } from "./next.ts";
 
 export interface Audience {
-  /** `unknown` for an incident that has begun or changed since. */
+  /** Returns `unknown` for an incident that began or changed after the check. */
   accessFor(incident: Incident, draft: Draft): Access;
   /** The channels that other organisations may read. */
   readonly shared: ReadonlySet<string>;
@@ -22,14 +22,14 @@ export interface Question {
   readonly incidents: readonly Incident[];
 }
 
-/** The ongoing incidents, and the ended ones in which these are still shown. */
+/** Returns the ongoing incidents, and the ended ones in which these notices are still shown. */
 export async function incidentsFor(
   { incidents }: Pick<Store, "incidents">,
   notices: readonly Pick<Draft, "place">[],
 ): Promise<readonly Incident[]> {
   const all = [...(await incidents.list({ states: ongoingStates, limit: maxOngoingIncidents }))];
   for (const id of new Set(notices.flatMap(({ place }) => (place?.kind === "incident" ? place.incident : [])))) {
-    const ended = all.some((one) => one.id === id) ? null : await incidents.get(id);
+    const ended = all.some((incident) => incident.id === id) ? null : await incidents.get(id);
     if (ended !== null) all.push(ended);
   }
   return all;
@@ -46,7 +46,7 @@ export async function askAudience(
     place?.kind === "incident" ? place.channelId : state === "unwatched" ? channelId : "",
   ]);
   const refused = new Map<string, Access>();
-  for (const id of new Set(channelIds.filter((one) => one !== ""))) {
+  for (const id of new Set(channelIds.filter((channelId) => channelId !== ""))) {
     const channel = await people.channel(id);
     if (isRefusal(channel)) refused.set(id, channel.code === "shared-channel" ? "wrong-channel" : "unknown");
   }

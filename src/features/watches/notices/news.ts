@@ -4,11 +4,11 @@ import type { CausePath, Notice, NotifiedState } from "../../../core/records/wat
 import { hourMs, minuteMs } from "../../../core/time/duration.ts";
 import type { Impact } from "../topic.ts";
 
-/** Pods that began together fail some seconds apart. */
+/** Pods that started together fail a few seconds apart. */
 const atOnceMs = 15_000;
 /** A fault takes a while to show its full effect, and people are already reading its message. */
 const unfoldsWithinMs = 3 * minuteMs;
-/** So that a job that fails every night is posted every night. */
+/** This is less than a day, so that a job that fails every night is posted every night. */
 const remindAfterMs = 20 * hourMs;
 /** A program that fails with a different message each time must not flood the channel. */
 const maxVariants = 3;
@@ -30,7 +30,7 @@ export const firstNotified = (
   count,
 });
 
-/** For an open observation of a notice that has a message. */
+/** Judges an open observation of a notice that already has a message. */
 export function judgeNews(before: Notice, impact: Impact, now: number): NewsVerdict {
   const fresh = firstNotified(impact, now);
   const isOpen = before.state === "open";
@@ -41,7 +41,7 @@ export function judgeNews(before: Notice, impact: Impact, now: number): NewsVerd
     return { isNews: false, notified: { ...notified, level: 0, expectedLevel: 0, at: 0 } };
   const unknown = fresh.causes.filter((cause) => !isKnown(notified.causes, cause));
   const refines = (cause: CausePath): boolean =>
-    isOpen && (impact.isRefined === true || notified.causes.some((one) => startsWith(cause, one)));
+    isOpen && (impact.isRefined === true || notified.causes.some((path) => startsWith(cause, path)));
   const causes = leafCauses([...notified.causes, ...unknown]);
   const { level, count } = acceptedImpact(notified, fresh, isOpen ? now - notified.at : Number.POSITIVE_INFINITY);
   const isLarger = fresh.level > level || fresh.count >= Math.max(3 * count, count + 3);
@@ -53,30 +53,32 @@ export function judgeNews(before: Notice, impact: Impact, now: number): NewsVerd
 
 /** Returns the impact that a message of this age already covers. Its readers expect a new fault to grow. */
 function acceptedImpact(
-  told: NotifiedState,
+  notified: NotifiedState,
   fresh: NotifiedState,
   ageMs: number,
 ): Pick<NotifiedState, "level" | "count"> {
   const isUnfolding = ageMs < unfoldsWithinMs;
-  const isExpected = ageMs < atOnceMs || (isUnfolding && fresh.level <= told.expectedLevel);
+  const isExpected = ageMs < atOnceMs || (isUnfolding && fresh.level <= notified.expectedLevel);
   return {
-    level: Math.max(told.level, isExpected ? fresh.level : 0),
-    count: Math.max(told.count, isUnfolding || told.count === 0 ? fresh.count : 0),
+    level: Math.max(notified.level, isExpected ? fresh.level : 0),
+    count: Math.max(notified.count, isUnfolding || notified.count === 0 ? fresh.count : 0),
   };
 }
 
-/** A cause may quote a log, and only whether it is the same matters. */
+/** Only a hash is kept, because a cause may quote a log and only equality matters. */
 const digestOfStep = (step: string): string => createHash("sha256").update(step).digest("hex").slice(0, 8);
 
 function leafCauses(causes: readonly CausePath[]): readonly CausePath[] {
   const distinct = [...new Map(causes.map((cause) => [cause.join(), cause])).values()];
-  return distinct.filter((one) => !distinct.some((other) => other !== one && startsWith(other, one))).slice(-maxCauses);
+  return distinct
+    .filter((path) => !distinct.some((other) => other !== path && startsWith(other, path)))
+    .slice(-maxCauses);
 }
 
-const startsWith = (path: CausePath, start: CausePath): boolean => start.every((one, index) => path[index] === one);
+const startsWith = (path: CausePath, start: CausePath): boolean => start.every((step, index) => path[index] === step);
 
-function isKnown(told: readonly CausePath[], cause: CausePath): boolean {
-  if (told.some((one) => startsWith(one, cause))) return true;
+function isKnown(notified: readonly CausePath[], cause: CausePath): boolean {
+  if (notified.some((path) => startsWith(path, cause))) return true;
   const general = cause.slice(0, -1);
-  return general.length > 0 && told.filter((one) => startsWith(one, general)).length >= maxVariants;
+  return general.length > 0 && notified.filter((path) => startsWith(path, general)).length >= maxVariants;
 }

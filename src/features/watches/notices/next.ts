@@ -29,48 +29,48 @@ export const noticeId = (task: string, key: string): string =>
 export const isMuted = ({ muted }: Pick<Notice, "muted">, now: number): boolean => muted !== null && muted.until > now;
 
 /** Returns null if nothing changes. */
-export function nextNotice(task: Task, before: Notice | null, seen: Observation, now: number): Draft | null {
-  const isOpen = seen.state === "open";
-  const message = seen.message === undefined ? null : mapMessage(seen.message, redact);
-  if (isOpen && message === null) throw new Error(`the open observation ${seen.key} has no message`);
-  const about = seen.about.slice(0, maxAbout);
+export function nextNotice(task: Task, before: Notice | null, observation: Observation, now: number): Draft | null {
+  const isOpen = observation.state === "open";
+  const message = observation.message === undefined ? null : mapMessage(observation.message, redact);
+  if (isOpen && message === null) throw new Error(`the open observation ${observation.key} has no message`);
+  const about = observation.about.slice(0, maxAbout);
   const content = {
-    title: oneLine(seen.title, maxTitleLength),
+    title: oneLine(observation.title, maxTitleLength),
     about,
     message,
     watches: matchingWatches(task, about),
-    data: seen.data === undefined ? (before?.data ?? null) : redactJson(seen.data),
-    ...(seen.impact?.isIntermittent !== undefined && { isIntermittent: seen.impact.isIntermittent }),
+    data: observation.data === undefined ? (before?.data ?? null) : redactJson(observation.data),
+    ...(observation.impact?.isIntermittent !== undefined && { isIntermittent: observation.impact.isIntermittent }),
   };
-  const endedAt = isOpen ? null : (seen.endedAt ?? now);
+  const endedAt = isOpen ? null : (observation.endedAt ?? now);
   if (before === null || (isOpen && isPast(before, now))) {
     if (message === null) return null;
     const { id, channelId, cluster, topic } = task;
-    const { key, state, since } = seen;
+    const { key, state, since } = observation;
     const place = { id: noticeId(id, key), task: id, channelId, cluster, topic: topic.name, key, place: null };
-    const notified = isOpen && seen.impact !== undefined && { notified: firstNotified(seen.impact, now) };
+    const notified = isOpen && observation.impact !== undefined && { notified: firstNotified(observation.impact, now) };
     return { ...place, ...content, ...notified, state, since, firstSince: since, endedAt, times: 1, muted: null };
   }
   if (before.state === "unwatched") return null;
   if (!isOpen && before.state === "open") return { ...before, ...content, state: "over", endedAt };
   const shown = isOpen || message !== null ? { ...before, ...content } : { ...before, data: content.data };
-  const next = isOpen ? stillOrAgain(shown, seen, now) : shown;
+  const next = isOpen ? updateOrReopen(shown, observation, now) : shown;
   return JSON.stringify(next) === JSON.stringify(before) ? null : next;
 }
 
-/** For an open observation of a notice that is open, or that has ended lately. */
-function stillOrAgain(notice: Notice, seen: Observation, now: number): Draft {
-  const weighed = seen.impact === undefined ? null : judgeNews(notice, seen.impact, now);
-  const kept = { ...notice, ...(weighed && { notified: weighed.notified }) };
+/** Applies an open observation to a notice that is open, or that ended recently. */
+function updateOrReopen(notice: Notice, observation: Observation, now: number): Draft {
+  const verdict = observation.impact === undefined ? null : judgeNews(notice, observation.impact, now);
+  const kept = { ...notice, ...(verdict && { notified: verdict.notified }) };
   // A mute applies only to what its message reported.
-  const next = weighed?.isNews === true ? { ...kept, muted: null, isNews: true as const } : kept;
+  const next = verdict?.isNews === true ? { ...kept, muted: null, isNews: true as const } : kept;
   if (notice.state === "open") return next;
-  const since = Math.max(seen.since, notice.endedAt ?? 0);
-  const count = weighed?.isNews === true ? { times: 1, firstSince: since } : { times: notice.times + 1 };
+  const since = Math.max(observation.since, notice.endedAt ?? 0);
+  const count = verdict?.isNews === true ? { times: 1, firstSince: since } : { times: notice.times + 1 };
   return { ...next, ...count, state: "open", since, endedAt: null };
 }
 
-/** It ended too long ago for anybody to see its message change. */
+/** Whether the notice ended too long ago for anybody to see its message change. */
 function isPast(notice: Notice, now: number): boolean {
   if (notice.state === "unwatched") return true;
   return notice.endedAt !== null && now - notice.endedAt > reopenWithinMs && !isMuted(notice, now);
@@ -79,7 +79,7 @@ function isPast(notice: Notice, now: number): boolean {
 /** Returns all of the task's watches if none names the notice's objects more specifically. */
 function matchingWatches({ watches }: Task, about: Notice["about"]): readonly string[] {
   const covering = watches.filter(({ scope: { namespace, workload } }) =>
-    about.some((one) => (namespace ?? one.namespace) === one.namespace && (workload?.name ?? one.name) === one.name),
+    about.some((ref) => (namespace ?? ref.namespace) === ref.namespace && (workload?.name ?? ref.name) === ref.name),
   );
   return [...new Set((covering.length > 0 ? covering : watches).map(({ id }) => id))];
 }

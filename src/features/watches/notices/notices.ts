@@ -18,7 +18,7 @@ import { putLiving, putNotice, putShared } from "./show.ts";
 import { keptNotice, noticesToRemove } from "./upkeep.ts";
 
 const upkeepEveryMs = 15_000;
-/** A mute is stored by the replica that got the command. This one needs it only to notice its end. */
+/** A mute is stored by the replica that got the command. This replica rereads it only to notice when it ends. */
 const rereadEveryMs = 5 * minuteMs;
 const auditedForMs = 3 * dayMs;
 
@@ -63,8 +63,10 @@ export class Notices {
     const paused = new Set(task.watches.filter(({ isPaused }) => isPaused).map(({ id }) => id));
     const all = [...this.#in(task.channelId).values()].filter(({ state }) => state !== "unwatched");
     return {
-      notices: all.filter((one) => one.task === task.id && !one.watches.every((id) => paused.has(id))),
-      otherNotices: all.filter((one) => one.task !== task.id && one.cluster === task.cluster && one.state === "open"),
+      notices: all.filter((notice) => notice.task === task.id && !notice.watches.every((id) => paused.has(id))),
+      otherNotices: all.filter(
+        (notice) => notice.task !== task.id && notice.cluster === task.cluster && notice.state === "open",
+      ),
       state: this.#states.get(task.id) ?? null,
     };
   }
@@ -73,16 +75,18 @@ export class Notices {
   async apply(task: Task, { observations, state }: TopicResult, isCurrent: () => boolean): Promise<void> {
     const { clock, channels } = this.#deps;
     const { channelId } = task;
-    // After a failed write the notices are being read again.
+    // Wait for pending writes, since the notices are read again after a failed one.
     await this.#writing;
     const now = clock.now();
     const changed = [
       ...new Map(observations.map((observation) => [noticeId(task.id, observation.key), observation])),
-    ].filter(([id, one]) => nextNotice(task, this.#in(channelId).get(id) ?? null, one, now) !== null);
+    ].filter(([id, observation]) => nextNotice(task, this.#in(channelId).get(id) ?? null, observation, now) !== null);
     const isNewState =
       state !== undefined && JSON.stringify(state) !== JSON.stringify(this.#states.get(task.id) ?? null);
     if ((changed.length === 0 && !isNewState) || !isCurrent()) return;
-    const edits = changed.map(([id, one]): Edit => ({ id, channelId, next: (was) => nextNotice(task, was, one, now) }));
+    const edits = changed.map(
+      ([id, observation]): Edit => ({ id, channelId, next: (was) => nextNotice(task, was, observation, now) }),
+    );
     const { audience } = await this.#ask(task, edits);
     await this.#inTurn(async () => {
       if (!isCurrent()) return;
@@ -109,7 +113,7 @@ export class Notices {
       const all = this.#all();
       const next: Edit["next"] = (before) => before && { ...before, state: "unwatched", endedAt: now };
       const edits = all
-        .filter((one) => isOpen(one) && taskWatches(tasks.get(one.task), one).length === 0)
+        .filter((notice) => isOpen(notice) && taskWatches(tasks.get(notice.task), notice).length === 0)
         .map(({ id, channelId }) => ({ id, channelId, next }));
       if (edits.length > 0) await this.#write(edits, (await this.#ask(null, edits)).audience);
       await this.#remove(
@@ -117,18 +121,18 @@ export class Notices {
         [...this.#states.keys()].filter((id) => tasks.get(id) === undefined),
       );
     });
-    const open = this.#all().filter((one) => isFollowed(tasks.get(one.task), one));
+    const open = this.#all().filter((notice) => isFollowed(tasks.get(notice.task), notice));
     const incidents = open.length === 0 ? [] : await incidentsFor(this.#deps.store, []);
-    const due = open.filter((one) => keptNotice(one, incidents, now) !== null);
-    return [...new Set(due.flatMap((one) => tasks.get(one.task) ?? []))];
+    const due = open.filter((notice) => keptNotice(notice, incidents, now) !== null);
+    return [...new Set(due.flatMap((notice) => tasks.get(notice.task) ?? []))];
   }
 
-  /** Follows incidents, mutes and time. That may post, so it needs the same rights as an observation. */
+  /** Updates notices as incidents, mutes and time change. That may post, so it needs the same rights as an observation. */
   async follow(task: Task, isCurrent: () => boolean): Promise<void> {
     const now = this.#deps.clock.now();
     const next: Edit["next"] = (before, incidents) => before && keptNotice(before, incidents, now);
     const edits = [...this.#in(task.channelId).values()]
-      .filter((one) => one.task === task.id && isFollowed(task, one))
+      .filter((notice) => notice.task === task.id && isFollowed(task, notice))
       .map(({ id, channelId }) => ({ id, channelId, next }));
     const { audience, incidents, drafts } = await this.#ask(task, edits);
     const placing = { incidents, audience, others: [], limit: 1, now };
@@ -142,7 +146,7 @@ export class Notices {
     });
   }
 
-  /** For when nothing is watched any more. */
+  /** Removes all notices, once nothing is watched any more. */
   clear(): Promise<void> {
     return this.#inTurn(() => this.#remove(this.#all(), [...this.#states.keys()]));
   }
@@ -186,10 +190,10 @@ export class Notices {
 
   /** `task` is null if its watches have ended. Nothing then goes to an incident. */
   async #ask(task: Task | null, edits: readonly Edit[]) {
-    const known = edits.map((edit) => ({ edit, before: this.#in(edit.channelId).get(edit.id) ?? null }));
-    const stored = known.flatMap(({ before }) => before ?? []);
+    const existing = edits.map((edit) => ({ edit, before: this.#in(edit.channelId).get(edit.id) ?? null }));
+    const stored = existing.flatMap(({ before }) => before ?? []);
     const incidents = edits.length === 0 ? [] : await incidentsFor(this.#deps.store, stored);
-    const drafts = known.flatMap(({ edit, before }) => {
+    const drafts = existing.flatMap(({ edit, before }) => {
       const draft = edit.next(before, incidents);
       return draft === null ? [] : [{ draft, before, incidents: candidatesFor(draft, before, incidents) }];
     });
@@ -203,8 +207,8 @@ export class Notices {
     const { clock, nudge, inForce } = this.#deps;
     const now = clock.now();
     const written = await this.#transact(async (tx) => {
-      const known = edits.flatMap(({ id, channelId }) => this.#in(channelId).get(id) ?? []);
-      const incidents = edits.length === 0 ? [] : await incidentsFor(tx, known);
+      const existing = edits.flatMap(({ id, channelId }) => this.#in(channelId).get(id) ?? []);
+      const incidents = edits.length === 0 ? [] : await incidentsFor(tx, existing);
       const placing = { incidents, audience, limit: inForce().watches.limit, now };
       const channels = new Map<string, Map<string, Notice>>();
       /** The messages that several notices share: their channel by their key. */

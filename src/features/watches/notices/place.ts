@@ -32,17 +32,17 @@ export function candidatesFor(
 ): readonly Incident[] {
   const { place, state } = draft;
   if (state === "unwatched") return [];
-  const about = relatedIncidents(draft, incidents);
-  if (place === null) return about;
+  const related = relatedIncidents(draft, incidents);
+  if (place === null) return related;
   // A message links to a public incident about the same thing. A private incident can't be linked, so a returning
   // notice moves into it.
-  const taking = state === "open" && before?.state === "over" ? about.filter(({ isPrivate }) => isPrivate) : [];
-  if (place.kind !== "incident") return taking;
+  const privateOnes = state === "open" && before?.state === "over" ? related.filter(({ isPrivate }) => isPrivate) : [];
+  if (place.kind !== "incident") return privateOnes;
   const own = incidents.filter(({ id }) => id === place.incident);
-  return state === "over" ? own : [...new Set([...taking, ...own.filter(isOngoing), ...about])];
+  return state === "over" ? own : [...new Set([...privateOnes, ...own.filter(isOngoing), ...related])];
 }
 
-/** The notice in its place. */
+/** Returns the notice with the place that was chosen for it. */
 export function placeNotice(
   draft: Draft,
   before: Notice | null,
@@ -66,7 +66,7 @@ export function choosePlace(draft: Draft, before: Notice | null, context: Placem
   for (const incident of candidatesFor(draft, before, context.incidents)) {
     const access = context.audience.accessFor(incident, draft);
     if (access === "allowed") return inIncident(draft, incident);
-    // A missing answer moves nothing out of its incident.
+    // If access is unknown, the notice stays in its incident.
     const stays = access === "unknown" && incident.id === current?.incident;
     if (stays || (incident.isPrivate && access !== "denied")) return { ...inIncident(draft, incident), isHeld: true };
   }
@@ -74,7 +74,7 @@ export function choosePlace(draft: Draft, before: Notice | null, context: Placem
   return place === null || current !== null || draft.isNews === true ? inChannel(draft, context) : place;
 }
 
-/** All channels that watch the object share this message, and the next one if they see the same change. */
+/** All channels that watch the object share this message, and share the next one too if they see the same change. */
 function inIncident(draft: Draft, incident: Incident): Extract<NoticePlace, { kind: "incident" }> {
   const { cluster, topic, key, place, notified, isNews } = draft;
   const channelId = channelOf(incident) ?? "";
@@ -88,15 +88,15 @@ function inIncident(draft: Draft, incident: Incident): Extract<NoticePlace, { ki
 function inChannel(draft: Draft, { others, limit, now }: PlacementContext): NoticePlace {
   const recent = others
     .map(({ place }) => place)
-    .filter((one) => one.kind !== "incident")
-    .filter((one) => one.at > now - limitWindowMs);
+    .filter((place) => place.kind !== "incident")
+    .filter((place) => place.at > now - limitWindowMs);
   const own = routineTopics.includes(draft.topic) && !isBad(draft) ? Math.ceil((limit * 2) / 3) : limit;
-  // With the key of its earlier message it would be an edit, so the key must differ even if the clock has not moved.
+  // Reusing the earlier message's key would make this an edit, so the key must differ even if the clock has not moved.
   const at = draft.place?.kind === "channel" ? Math.max(now, draft.place.at + 1) : now;
   if (recent.filter(({ kind }) => kind === "channel").length < own)
     return { kind: "channel", key: `watch:${draft.id}:${at}`, at };
   const digest = recent
-    .filter((one) => one.kind === "digest" && (!isBad(draft) || one.at > now - digestOpenMs))
+    .filter((place) => place.kind === "digest" && (!isBad(draft) || place.at > now - digestOpenMs))
     .sort((a, b) => b.at - a.at)[0];
   return digest ?? { kind: "digest", key: `watch-digest:${draft.channelId}:${now}`, at: now };
 }

@@ -17,7 +17,7 @@ export async function putNotice(tx: Tx, notice: Notice, before: Notice | null, n
   const rendered = noticeMessage(notice, now);
   const isSame =
     before?.place.key === place.key && JSON.stringify(noticeMessage(before, now)) === JSON.stringify(rendered);
-  // A mute that has run out reads as no mute, but Slack still shows it.
+  // An expired mute renders like no mute, but Slack's copy of the message still shows it.
   if (isSame && before.muted?.until === notice.muted?.until) return;
   await putLiving(tx, notice.channelId, place.key, rendered);
 }
@@ -32,14 +32,14 @@ export interface Shared {
 
 /** Posts or edits the one message that the notices of several channels have in an incident. */
 export async function putShared(tx: Tx, { key, channelId, before, after }: Shared, now: number): Promise<void> {
-  const [was, is] = [sharedNotice(key, before), sharedNotice(key, after)];
-  if (is !== undefined) {
-    const said = noticeMessage(is, now);
-    const isSame = was !== undefined && JSON.stringify(noticeMessage(was, now)) === JSON.stringify(said);
-    if (!isSame) await putLiving(tx, channelId, key, said);
-  } else if (was?.state === "open") {
-    const isInChannel = after.some(({ id, place }) => id === was.id && place.kind !== "incident");
-    await putLiving(tx, channelId, key, leftMessage(was, isInChannel));
+  const [previous, current] = [sharedNotice(key, before), sharedNotice(key, after)];
+  if (current !== undefined) {
+    const message = noticeMessage(current, now);
+    const isSame = previous !== undefined && JSON.stringify(noticeMessage(previous, now)) === JSON.stringify(message);
+    if (!isSame) await putLiving(tx, channelId, key, message);
+  } else if (previous?.state === "open") {
+    const isInChannel = after.some(({ id, place }) => id === previous.id && place.kind !== "incident");
+    await putLiving(tx, channelId, key, leftMessage(previous, isInChannel));
   }
 }
 

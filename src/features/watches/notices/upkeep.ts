@@ -7,7 +7,7 @@ import { lastingMs } from "../topic.ts";
 import { type Draft, isMuted } from "./next.ts";
 import { digestOpenMs, limitWindowMs, relatedIncidents } from "./place.ts";
 
-/** Longer than the bot remembers changes, so that none of them is posted again. */
+/** Notices are kept longer than the bot remembers changes, so that no change is posted twice. */
 const keptMs = 2 * dayMs;
 /**
  * An edit notifies nobody, so a problem that has returned and persists is posted again. Repeating episodes are already
@@ -15,8 +15,8 @@ const keptMs = 2 * dayMs;
  */
 const lasting = { forMs: lastingMs, intermittentAgeMs: hourMs };
 /**
- * These make a new notice for each event, and need only the latest of an object to know what they have posted.
- * Without the older ones, a failed release that is deployed once more is called a rollback.
+ * These topics make a new notice for each event, and need only an object's latest notice to know what they have posted.
+ * Without the older notices, a failed release that is deployed again is called a rollback.
  */
 const eventTopics: readonly WatchTopic[] = ["releases", "outside-changes"];
 /** The limit for all channels together. A notice takes about 3 kB. */
@@ -27,7 +27,7 @@ const settledMs = limitWindowMs;
 /** Returns the notices that ended two days ago, and the oldest superseded ones if there are too many. */
 export function noticesToRemove(notices: readonly Notice[], now: number): readonly Notice[] {
   const expired = notices.filter((notice) => isExpired(notice, now));
-  const superseded = supersededAmong(notices).filter((one) => endTime(one) < now - settledMs);
+  const superseded = supersededAmong(notices).filter((notice) => endTime(notice) < now - settledMs);
   return superseded.length > maxSuperseded
     ? [...new Set([...expired, ...superseded.sort(latestFirst).slice(maxSuperseded)])]
     : expired;
@@ -36,7 +36,7 @@ export function noticesToRemove(notices: readonly Notice[], now: number): readon
 const isExpired = (notice: Notice, now: number): boolean =>
   notice.endedAt !== null && now - notice.endedAt > keptMs && !isMuted(notice, now);
 
-/** The ended events that were followed by another of the same subject and objects. */
+/** Returns the ended events that were followed by another with the same subject and objects. */
 function supersededAmong(notices: readonly Notice[]): readonly Notice[] {
   const ended = notices.filter(({ topic, state }) => state !== "open" && eventTopics.includes(topic));
   // A digest is rebuilt from its notices whenever an open one changes, so removing the others would drop their rows.
@@ -65,13 +65,13 @@ export function keptNotice(notice: Notice, incidents: readonly Incident[], now: 
     return isThere && !place.isHeld ? null : notice;
   }
   if (notice.muted !== null) return isMuted(notice, now) ? null : { ...notice, muted: null };
-  const about = relatedIncidents(notice, incidents);
+  const related = relatedIncidents(notice, incidents);
   const isOld = notice.isIntermittent !== true || now - place.at >= lasting.intermittentAgeMs;
   const hasLasted = notice.times > 1 && place.at < notice.since && now - notice.since >= lasting.forMs && isOld;
-  const isUnheard = notice.isUnannounced === true && now - place.at >= digestOpenMs;
+  const needsOwnMessage = notice.isUnannounced === true && now - place.at >= digestOpenMs;
   // If there is an incident, people already know. A message that moved there would also point to a private incident.
-  if ((hasLasted || isUnheard) && about.length === 0) return { ...rest, place: null };
-  const incident = about.find(({ isPrivate }) => !isPrivate);
+  if ((hasLasted || needsOwnMessage) && related.length === 0) return { ...rest, place: null };
+  const incident = related.find(({ isPrivate }) => !isPrivate);
   const channelId = incident === undefined ? null : channelOf(incident);
   if ((linked?.channelId ?? null) === channelId) return null;
   return { ...rest, place, ...(incident && channelId !== null && { incident: { id: incident.id, channelId } }) };

@@ -9,7 +9,7 @@ import { readRule } from "../model/setup.ts";
 
 export function accountNamed({ inForce }: Deps, name: string | undefined): Person | null {
   const { accounts, incidents } = inForce();
-  const account = accounts.find((one) => one.name === name);
+  const account = accounts.find((entry) => entry.name === name);
   return account === undefined ? null : accountPerson(account, incidents.timeZone);
 }
 
@@ -24,11 +24,11 @@ export async function findChannel({ channelId }: Deps, name: string): Promise<st
 }
 
 /**
- * `before` is the account that a watch has had. It stays while a configured channel of that account can't be found, so that
+ * `before` is the watch's previous account. It is kept while a configured channel of that account can't be found, so that
  * renaming a channel does not give it the default account, which may read more.
  */
 export async function accountOfChannel(deps: Deps, channelId: string, before?: string): Promise<string | Refusal> {
-  const { account: usual, channels } = deps.inForce().watches;
+  const { account: defaultAccount, channels } = deps.inForce().watches;
   let kept: string | undefined;
   for (const { channel, account } of channels) {
     if (account === undefined) continue;
@@ -37,7 +37,7 @@ export async function accountOfChannel(deps: Deps, channelId: string, before?: s
     if (id === channelId) return account;
     if (id === null && account === before) kept = account;
   }
-  return kept ?? usual ?? noAccount(deps);
+  return kept ?? defaultAccount ?? noAccount(deps);
 }
 
 const noAccount = ({ config }: Deps): Refusal => ({

@@ -46,13 +46,13 @@ export class Annotations {
     for (const source of this.#sources) this.#follow(source);
   }
 
-  /** Both parts describe the same moment. A list that ends later must not make a missing annotation look removed. */
+  /** Both fields describe the same moment. A list that ends later must not make a missing annotation look removed. */
   snapshot(): Snapshot {
     const unlisted = this.#sources.filter(({ found }) => found === null);
     return {
       annotated: this.#sources.flatMap(({ found }) => [...(found?.values() ?? [])]),
       knows: ({ cluster, workload }) =>
-        !unlisted.some((one) => one.cluster === cluster && one.kind === (workload?.kind ?? "Namespace")),
+        !unlisted.some((source) => source.cluster === cluster && source.kind === (workload?.kind ?? "Namespace")),
     };
   }
 
@@ -62,7 +62,7 @@ export class Annotations {
     const listener = (event: ObjectEvent): void => {
       const isListed = source.found === found;
       if (event.type === "put" || event.type === "removed") {
-        if (keep(found, source, event) && isListed) this.#changed();
+        if (applyEvent(found, source, event) && isListed) this.#changed();
       } else if (event.type === "listed" && isListed && found.size > 0) {
         // The watch was lost. Only a list into an empty map shows what was deleted meanwhile.
         stop.abort();
@@ -82,8 +82,8 @@ export class Annotations {
   }
 }
 
-/** Returns whether anything differs now. */
-function keep(
+/** Applies the event to `found`, and returns whether anything changed. */
+function applyEvent(
   found: Map<string, AnnotatedObject>,
   { cluster, kind }: Source,
   { type, object }: Extract<ObjectEvent, { readonly object: unknown }>,

@@ -39,9 +39,15 @@ export async function beginWatches(deps: Deps, creator: Person, wanted: WantedWa
     if (isRefusal(hides)) return hides;
     if (hides && (await hasRollouts(deps, scope)))
       notes.add(`${creator.name} may not read Argo Rollouts, so their releases and changes are left out.`);
-    const made = { source: "command", createdBy: toPersonRef(creator), createdAt: now, account: name, policy } as const;
+    const common = {
+      source: "command",
+      createdBy: toPersonRef(creator),
+      createdAt: now,
+      account: name,
+      policy,
+    } as const;
     const optional = { ...(forMs !== null && { expiresAt: now + forMs }), ...(hides && { hidesRollouts: hides }) };
-    watches.push({ id: watchId("command", channelId, scope), channelId, scope, topics, ...made, ...optional });
+    watches.push({ id: watchId("command", channelId, scope), channelId, scope, topics, ...common, ...optional });
   }
   const announcement = await deps.store.transact(async (tx) => {
     const before = await tx.watches.all();
@@ -61,8 +67,8 @@ export async function beginWatches(deps: Deps, creator: Person, wanted: WantedWa
 }
 
 async function mayReadNodes({ clusters }: Deps, person: Person, { cluster }: WatchScope): Promise<boolean> {
-  const theirs = clusters.as({ kind: "person", person, role: null }).get(cluster);
-  return (await theirs?.mayRead(accessTo("nodes", null))) !== false;
+  const personCluster = clusters.as({ kind: "person", person, role: null }).get(cluster);
+  return (await personCluster?.mayRead(accessTo("nodes", null))) !== false;
 }
 
 async function hasRollouts({ clusters }: Deps, { cluster }: WatchScope): Promise<boolean> {
@@ -90,7 +96,7 @@ async function checkChannel({ people }: Deps, channelId: string): Promise<Refusa
   );
 }
 
-interface Chosen {
+interface ChosenTopics {
   readonly topics: readonly WatchTopic[];
   readonly leftOut: readonly string[];
 }
@@ -104,7 +110,7 @@ async function chooseTopics(
   readers: Readers,
   scope: WatchScope,
   wanted: readonly WatchTopic[] | null,
-): Promise<Chosen | Refusal> {
+): Promise<ChosenTopics | Refusal> {
   const refusalsOf = async (topics: readonly WatchTopic[], check: (topic: WatchTopic) => Promise<Refusal | null>) => {
     const all = await Promise.all(topics.map(check));
     return { passed: topics.filter((_, index) => all[index] === null), refusals: all.filter(isRefusal) };
@@ -118,8 +124,8 @@ async function chooseTopics(
   const { passed, refusals } = await refusalsOf(shown.passed, (topic) => checkCreator(deps, readers, scope, topic));
   const refusal = refusals.find(isUnanswered) ?? refusals[0];
   if (refusal === undefined) {
-    const told = shown.refusals.filter(({ code }) => code !== "no-such-system");
-    return { topics: passed, leftOut: told.map((one) => `Left out: ${one.message}`) };
+    const reported = shown.refusals.filter(({ code }) => code !== "no-such-system");
+    return { topics: passed, leftOut: reported.map((refused) => `Left out: ${refused.message}`) };
   }
   if (isUnanswered(refusal)) return refusal;
   if (scope.namespace === null)
@@ -128,9 +134,9 @@ async function chooseTopics(
   return { ...refusal, hint: `You may watch less: \`/ops watch ${formatArguments(scope)} --topics ${passed.join()}\`` };
 }
 
-function describe(watches: readonly Watch[], does: string, notes: ReadonlySet<string>): Message {
+function describe(watches: readonly Watch[], verbPhrase: string, notes: ReadonlySet<string>): Message {
   const lines = watches.map(({ scope, topics, expiresAt }) => [
-    `This channel ${does} `,
+    `This channel ${verbPhrase} `,
     bold(formatScope(scope)),
     ...(expiresAt === undefined ? [] : [" until ", time(expiresAt)]),
     `: ${formatTopics(topics)}.`,

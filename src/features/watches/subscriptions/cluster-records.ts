@@ -1,4 +1,4 @@
-// Keeps the watches that people began with their cluster when it is renamed. The configuration decides about the others.
+// Moves the watches that people began when their cluster is renamed. The configuration decides about the others.
 import { isOrMayBeConfigured } from "../../../core/records/known-clusters.ts";
 import { parseKnownClusters } from "../../../core/records/stored-clusters.ts";
 import type { Watch } from "../../../core/records/watch.ts";
@@ -7,16 +7,18 @@ import type { Deps } from "../../../dispatch/deps.ts";
 import type { ClusterRecordHooks } from "../../../dispatch/feature.ts";
 import { putWatch, removeWatch, watchesChanged, watchId } from "./stored.ts";
 
-const isTyped = ({ source }: Watch): boolean => source === "command";
+const isFromCommand = ({ source }: Watch): boolean => source === "command";
 
 export const watchRecords: ClusterRecordHooks = {
   async list({ store }, cluster) {
-    const { length } = (await store.watches.all()).filter((one) => isTyped(one) && one.scope.cluster === cluster);
+    const { length } = (await store.watches.all()).filter(
+      (watch) => isFromCommand(watch) && watch.scope.cluster === cluster,
+    );
     return length === 0 ? [] : [{ what: counted(length, "watch"), onRename: "follows" }];
   },
   async rename(deps, tx, rename) {
     const moving = (await tx.watches.all()).filter(
-      (one) => isTyped(one) && rename(one.scope.cluster) !== one.scope.cluster,
+      (watch) => isFromCommand(watch) && rename(watch.scope.cluster) !== watch.scope.cluster,
     );
     // Remove all of them first, because if two names swap, one watch's new id can be another's old id.
     for (const watch of moving)

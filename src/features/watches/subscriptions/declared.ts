@@ -40,11 +40,11 @@ export function declaredWatches(given: Declarations): {
   const add = (entry: WatchChannelConfig, wanted: Pick<DeclaredWatch, "source" | "scope" | "topics">): void => {
     const id = watchId(wanted.source, entry.channel, wanted.scope);
     const channelId = channelIds.get(entry.channel);
-    const topics = watchTopics.filter((one) => wanted.topics.includes(one) || byId.get(id)?.topics.includes(one));
-    const lacks = channelId === null ? { suspended: `The bot can't find the channel ${entry.channel}.` } : {};
+    const topics = watchTopics.filter((topic) => wanted.topics.includes(topic) || byId.get(id)?.topics.includes(topic));
+    const suspension = channelId === null ? { suspended: `The bot can't find the channel ${entry.channel}.` } : {};
     const account = entry.account ?? config.account ?? "";
     if (channelId === undefined) undecided.add(id);
-    else byId.set(id, { ...wanted, id, channelId: channelId ?? "", topics, account, ...lacks });
+    else byId.set(id, { ...wanted, id, channelId: channelId ?? "", topics, account, ...suspension });
   };
   for (const entry of config.channels)
     for (const watch of entry.watch)

@@ -15,7 +15,7 @@ export type Health =
 const overviewScope = ({ namespace }: WatchScope): OverviewScope =>
   namespace === null ? { kind: "cluster" } : { kind: "namespace", namespace };
 
-/** null for a Rollout, which no cache holds. */
+/** Returns null for a Rollout, since Rollouts are not cached. */
 export function cachedHealth(cluster: Cluster, scope: WatchScope, now: number): Health | null {
   return scope.workload?.kind === "Rollout" ? null : healthIn(cluster.overview(overviewScope(scope)), scope, now);
 }
@@ -35,19 +35,19 @@ const isReady = ({ health, ready, desired }: WorkloadRow): boolean =>
 function healthIn(overview: Overview | null, { namespace, workload }: WatchScope, now: number): Health {
   if (overview === null || !overview.live) return { kind: "unknown" };
   const { workloads, troubled, pods } = overview;
-  // Between two episodes all pods are ready.
+  // A repeating problem counts as unhealthy, even though all pods are ready between two episodes.
   const repeating = repeatingIn(overview, now);
   if (workload === undefined) {
     if (workloads.length + pods.total === 0) return { kind: "gone" };
     // The pods of a failed Job stay until somebody deletes them.
     const hasTrouble = repeating.size > 0 || troubled.some((pod) => !/^(?:Cron)?Job\//.test(pod.workload));
-    const isWell = !hasTrouble && workloads.every((row) => isReady(row) || row.health === "scaled-to-zero");
-    return isWell ? { kind: "healthy", message: `${counted(pods.ready, "pod")} ready` } : { kind: "unhealthy" };
+    const isHealthy = !hasTrouble && workloads.every((row) => isReady(row) || row.health === "scaled-to-zero");
+    return isHealthy ? { kind: "healthy", message: `${counted(pods.ready, "pod")} ready` } : { kind: "unhealthy" };
   }
   const row = workloads.find(({ object }) => object.kind.kind === workload.kind && object.name === workload.name);
   if (row === undefined) return { kind: "gone" };
-  const isWell = isReady(row) && !repeating.has(`${namespace}/${workload.kind}/${workload.name}`);
-  return isWell ? { kind: "healthy", message: row.statusText } : { kind: "unhealthy" };
+  const isHealthy = isReady(row) && !repeating.has(`${namespace}/${workload.kind}/${workload.name}`);
+  return isHealthy ? { kind: "healthy", message: row.statusText } : { kind: "unhealthy" };
 }
 
 async function rolloutHealth(cluster: Cluster, namespace: string | null, name: string): Promise<Health | Refusal> {
@@ -57,6 +57,6 @@ async function rolloutHealth(cluster: Cluster, namespace: string | null, name: s
   if (rollout === null) return { kind: "gone" };
   const { isSeen, phase } = rolloutState(rollout);
   const [ready, desired] = [numberAt(rollout, 0, "status", "readyReplicas"), numberAt(rollout, 1, "spec", "replicas")];
-  const isWell = isSeen && phase === "Healthy" && ready >= desired && desired > 0;
-  return isWell ? { kind: "healthy", message: `${ready} of ${desired} ready` } : { kind: "unhealthy" };
+  const isHealthy = isSeen && phase === "Healthy" && ready >= desired && desired > 0;
+  return isHealthy ? { kind: "healthy", message: `${ready} of ${desired} ready` } : { kind: "unhealthy" };
 }

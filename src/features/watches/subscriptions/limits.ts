@@ -3,21 +3,21 @@ import type { Watch } from "../../../core/records/watch.ts";
 import { type Refusal, refuse } from "../../../core/refusal.ts";
 
 export const maxTyped = 2_000;
-/** Also for one person's watches `until healthy`. */
+/** This limit also applies to one person's watches `until healthy`. */
 export const maxInChannel = 200;
 export const maxAnnotated = 2_000;
 /** At most this many ineffective annotations are kept for `watches` to show. */
 export const maxIgnored = 100;
 
 export function checkLimits(stored: readonly Watch[], wanted: readonly Watch[]): Refusal | null {
-  const typed = stored.filter(({ source }) => source === "command");
-  const added = wanted.filter(({ id }) => !typed.some((one) => one.id === id));
-  const here = typed.filter(({ channelId }) => channelId === wanted[0]?.channelId);
+  const fromCommands = stored.filter(({ source }) => source === "command");
+  const added = wanted.filter(({ id }) => !fromCommands.some((watch) => watch.id === id));
+  const here = fromCommands.filter(({ channelId }) => channelId === wanted[0]?.channelId);
   const hint = "Watch a namespace or a label in place of many workloads. To see what can end: `/ops watches`";
   if (added.length === 0) return null;
   if (here.length + added.length > maxInChannel)
     return refuse("too-many-watches", `A channel or a person can have at most ${maxInChannel} watches.`, hint);
-  if (typed.length + added.length > maxTyped)
+  if (fromCommands.length + added.length > maxTyped)
     return refuse("too-many-watches", `Commands can begin at most ${maxTyped} watches in all.`, hint);
   return null;
 }

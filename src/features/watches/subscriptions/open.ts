@@ -11,7 +11,7 @@ import { stopWatch } from "./stop.ts";
 import { isUnchanged, watchesChanged, watchesRevision } from "./stored.ts";
 import { HealthWaits } from "./until-healthy.ts";
 
-/** A watch that another replica began or ended counts within this time. */
+/** A watch that another replica began or ended takes effect within this time. */
 const reloadMs = 4_000;
 const healthMs = 2_000;
 const retryMs = 5_000;
@@ -47,7 +47,7 @@ export class Subscriptions {
     const groups = Map.groupBy(active, ({ channelId, scope }) => `${channelId} ${scope.cluster}`);
     this.#active = [...groups.values()].flatMap((group) => {
       const userIds = group.map(({ id }) => creators.get(id));
-      return group.map((one) => ({ ...one, account: buildReader(one.account, userIds) }));
+      return group.map((watch) => ({ ...watch, account: buildReader(watch.account, userIds) }));
     });
     this.#wakeup.wake();
     return this.#active;
@@ -105,13 +105,13 @@ export class Subscriptions {
     }
   }
 
-  /** Returns when the next one expires. */
+  /** Stops the expired watches, and returns when the next one expires. */
   async #expire(watches: readonly Watch[]): Promise<number> {
     const { handling, transact } = this.#loop;
     const { deps } = handling;
     const now = deps.clock.now();
     const endOf = ({ expiresAt }: Watch): number => expiresAt ?? Number.POSITIVE_INFINITY;
-    for (const watch of watches.filter((one) => endOf(one) <= now)) {
+    for (const watch of watches.filter((item) => endOf(item) <= now)) {
       await transact(async (tx) => {
         if (await isUnchanged(tx, watch))
           await stopWatch(deps, tx, watch, { cause: "expiry", message: "Its time is over." });
@@ -124,15 +124,15 @@ export class Subscriptions {
 
 /** A channel's watches of one cluster read together. If a command began each, they read no more than their creators may. */
 function buildReader(account: Person, creators: readonly (string | undefined)[]): Person {
-  const userIds = creators.filter((one) => one !== undefined);
+  const userIds = creators.filter((userId) => userId !== undefined);
   if (account.runsAs === undefined || userIds.length < creators.length) return account;
   return { ...account, runsAs: { ...account.runsAs, readsFor: [...new Set(userIds)].sort() } };
 }
 
 function isNews({ key, state, title, message, impact }: Observation, notices: readonly Notice[], now: number): boolean {
-  const known = notices.find((notice) => notice.key === key);
-  if (known === undefined) return state === "open" || message !== undefined;
-  if (state === "open" && impact !== undefined && judgeNews(known, impact, now).isNews) return true;
-  const isSameText = message === undefined || JSON.stringify(message) === JSON.stringify(known.message);
-  return known.state !== state || known.title !== title || !isSameText;
+  const existing = notices.find((notice) => notice.key === key);
+  if (existing === undefined) return state === "open" || message !== undefined;
+  if (state === "open" && impact !== undefined && judgeNews(existing, impact, now).isNews) return true;
+  const isSameText = message === undefined || JSON.stringify(message) === JSON.stringify(existing.message);
+  return existing.state !== state || existing.title !== title || !isSameText;
 }

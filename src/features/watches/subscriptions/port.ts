@@ -22,11 +22,11 @@ export function watchesPort(deps: Deps, person: Person): Watches {
     untilHealthy: (scopes, forMs) => beginUntilHealthy(deps, person, scopes, forMs),
     async list(channelId) {
       const all = await deps.store.watches.all();
-      const inChannel = (id: string) => all.filter((one) => one.channelId === id);
+      const inChannel = (id: string) => all.filter((watch) => watch.channelId === id);
       const ignored = inChannel("");
-      const shown = await Promise.all(ignored.map((one) => maySee(deps, person, one)));
+      const shown = await Promise.all(ignored.map((watch) => maySee(deps, person, watch)));
       return {
-        ofChannel: inChannel(channelId).map((one) => withPossibleTopics(deps, one)),
+        ofChannel: inChannel(channelId).map((watch) => withPossibleTopics(deps, watch)),
         own: inChannel(person.account.userId),
         ignored: ignored.filter((_, index) => shown[index]),
       };
@@ -35,14 +35,15 @@ export function watchesPort(deps: Deps, person: Person): Watches {
       const isNamed = ({ kind, namespace, name: own }: NamedObject): boolean =>
         [own, namespace, `${namespace}/${own}`, `${kind.toLowerCase()}/${own}`].includes(name);
       return (await deps.store.watchNotices.all()).filter(
-        (one) => one.channelId === channelId && one.state !== "unwatched" && canMute(one) && one.about.some(isNamed),
+        (item) =>
+          item.channelId === channelId && item.state !== "unwatched" && canMute(item) && item.about.some(isNamed),
       );
     },
     end: (watches) => endWatches(deps, person, watches),
   };
 }
 
-/** A configured watch has all topics by default, also one whose outside system is not configured. */
+/** A configured watch has all topics by default, so this drops those whose outside system is not configured. */
 function withPossibleTopics({ systems }: Deps, watch: Watch): Watch {
   const topics = watch.topics.filter((topic) => {
     const { system } = topicReads[topic];

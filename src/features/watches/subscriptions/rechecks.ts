@@ -22,7 +22,7 @@ const maxFreshChecks = 10;
 
 interface CheckRecord {
   readonly at: number;
-  /** The record that was checked, and the policy of then. */
+  /** The watch record that was checked, and the policy at that time. */
   readonly of: string;
   readonly verdict: Verdict;
 }
@@ -64,10 +64,10 @@ export class Rechecks {
     const lastAt = ({ id }: Watch): number => this.#checked.get(id)?.at ?? 0;
     const idle = watches.filter(({ id }) => !this.#running.has(id)).sort((a, b) => lastAt(a) - lastAt(b));
     const { digest } = policy();
-    const urgent = idle.find((one) =>
-      this.isPaused(one)
-        ? Math.abs(now - lastAt(one)) >= retryMs
-        : one.policy !== digest && this.#checked.get(one.id)?.of !== this.#keyOf(one),
+    const urgent = idle.find((watch) =>
+      this.isPaused(watch)
+        ? Math.abs(now - lastAt(watch)) >= retryMs
+        : watch.policy !== digest && this.#checked.get(watch.id)?.of !== this.#keyOf(watch),
     );
     if (urgent !== undefined) void this.#check(urgent);
     if (urgent !== undefined || this.#running.size > 0) return now + paceMs;
@@ -80,7 +80,7 @@ export class Rechecks {
       if (next !== undefined) void this.#check(next);
     }
     const nextTurn = Math.min(this.#turnAt.active, this.#turnAt.suspended) + everyMs;
-    return idle.some((one) => this.isPaused(one)) ? Math.min(nextTurn, now + retryMs) : nextTurn;
+    return idle.some((watch) => this.isPaused(watch)) ? Math.min(nextTurn, now + retryMs) : nextTurn;
   }
 
   #keyOf(watch: Watch): string {
@@ -132,18 +132,18 @@ export class Rechecks {
   async #apply(watch: Watch, verdict: Verdict, policy: NonNullable<Watch["policy"]>): Promise<void> {
     const { handling, transact } = this.#loop;
     const { deps } = handling;
-    const { suspended, hidesRollouts: _, ...going } = watch;
+    const { suspended, hidesRollouts: _, ...rest } = watch;
     if (verdict.kind === "unknown") return;
-    const isKnown =
+    const isAlreadyStored =
       verdict.kind === "holds"
         ? suspended === undefined && holdsAsStored(verdict, watch) && watch.policy === policy
         : suspended === verdict.message;
-    if (isKnown) return;
+    if (isAlreadyStored) return;
     await transact(async (tx) => {
       if (!(await isUnchanged(tx, watch))) return;
       if (verdict.kind === "stops") return stopWatch(deps, tx, watch, verdict);
       const { account, hidesRollouts } = verdict;
-      await tx.watches.put({ ...going, account, policy, ...(hidesRollouts && { hidesRollouts }) });
+      await tx.watches.put({ ...rest, account, policy, ...(hidesRollouts && { hidesRollouts }) });
       const goesOn = notice("ok", ["The watch of ", bold(formatScope(watch.scope)), " goes on."]);
       if (suspended !== undefined) await notify(deps, tx, watch.channelId, goesOn);
     });

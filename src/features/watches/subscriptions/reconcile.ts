@@ -11,7 +11,7 @@ import { putWatch, removeWatch, watchesChanged } from "./stored.ts";
 
 const retryMs = 15_000;
 /** Looking for a channel that does not exist lists all channels of the workspace. */
-const lookAgainMs = 10 * minuteMs;
+const lookupAgainMs = 10 * minuteMs;
 /** The limit for one transaction, which blocks all others while it runs. */
 const maxWrites = 50;
 
@@ -35,10 +35,10 @@ export class Reconciler {
     const { clock, policy, log } = this.#loop.handling.deps;
     const { digest } = policy();
     if (this.#isRunning) return Number.POSITIVE_INFINITY;
-    const looks = digest !== this.#policy || clock.now() >= this.#lookAt;
-    if (!looks && !this.#isDue) return this.#lookAt;
+    const needsLookup = digest !== this.#policy || clock.now() >= this.#lookAt;
+    if (!needsLookup && !this.#isDue) return this.#lookAt;
     [this.#policy, this.#isDue, this.#isRunning] = [digest, false, true];
-    this.#run(looks)
+    this.#run(needsLookup)
       .catch((error) => {
         if (!this.#loop.signal.aborted)
           log.warn("declared watches were not stored: retrying", { error: String(error) });
@@ -51,30 +51,30 @@ export class Reconciler {
     return Number.POSITIVE_INFINITY;
   }
 
-  async #run(looks: boolean): Promise<void> {
+  async #run(needsLookup: boolean): Promise<void> {
     const { handling, transact, signal } = this.#loop;
     const { deps } = handling;
     const config = deps.inForce().watches;
     const annotations = this.#follow(config.channels.length > 0);
-    if (looks) await this.#findChannels(config.channels.map(({ channel }) => channel));
+    if (needsLookup) await this.#findChannels(config.channels.map(({ channel }) => channel));
     const clusters = deps.clusters.all().map(({ name }) => name);
-    const seen = annotations?.snapshot();
-    const annotated = seen?.annotated ?? [];
+    const snapshot = annotations?.snapshot();
+    const annotated = snapshot?.annotated ?? [];
     const { watches, undecided } = declaredWatches({ config, clusters, channelIds: this.#channelIds, annotated });
     const wanted = new Set(watches.map(({ id }) => id));
     // While a cluster is unreachable, a channel that was removed from the configuration still loses its watches.
     const mayStay = ({ id, source, scope, channelId, account }: Watch): boolean =>
       undecided.has(id) ||
       (source === "annotation" &&
-        seen?.knows(scope) === false &&
+        snapshot?.knows(scope) === false &&
         config.channels.some(
           (channel) =>
             [channelId, undefined].includes(this.#channelIds.get(channel.channel) ?? undefined) &&
             (channel.account ?? config.account) === account,
         ));
     const differences = (stored: readonly Watch[]) => {
-      const byId = new Map(stored.map((one) => [one.id, one]));
-      const ended = stored.filter((one) => one.source !== "command" && !wanted.has(one.id) && !mayStay(one));
+      const byId = new Map(stored.map((watch) => [watch.id, watch]));
+      const ended = stored.filter((watch) => watch.source !== "command" && !wanted.has(watch.id) && !mayStay(watch));
       const begun = watches.filter((watch) => !isStored(watch, byId.get(watch.id)));
       return { byId, ended, begun, count: ended.length + begun.length };
     };
@@ -93,7 +93,7 @@ export class Reconciler {
     watchesChanged(deps);
   }
 
-  /** Without a channel to choose, nobody follows annotations. */
+  /** Annotations are followed only if the configuration lists a channel that they can name. */
   #follow(isWanted: boolean): Annotations | null {
     if (!isWanted) {
       this.#following?.stop.abort();
@@ -119,7 +119,7 @@ export class Reconciler {
       ids.set(name, id);
     }
     const isOneMissing = [...ids.values()].includes(null);
-    const inMs = ids.size < names.length ? retryMs : isOneMissing ? lookAgainMs : Number.POSITIVE_INFINITY;
+    const inMs = ids.size < names.length ? retryMs : isOneMissing ? lookupAgainMs : Number.POSITIVE_INFINITY;
     this.#channelIds = ids;
     this.#lookAt = deps.clock.now() + inMs;
   }

@@ -42,8 +42,17 @@ export function checkMayWatch(
     ...(isUntilHealthy ? { until: "healthy" } : { topics: topics.join() }),
   };
   const places = resolvePlaces(deps.clusters, scopeTarget(scope)).map((place) => ({ ...place, ...object }));
-  const asked = { who: toPolicyRequester(person), beneficiary: null, now: deps.clock.now(), dryRun: false, risks: [] };
-  const decision = decidePolicy(deps.policy(), toQuestion({ verb: "watch", verbKind: "own", args, places, ...asked }));
+  const question = {
+    who: toPolicyRequester(person),
+    beneficiary: null,
+    now: deps.clock.now(),
+    dryRun: false,
+    risks: [],
+  };
+  const decision = decidePolicy(
+    deps.policy(),
+    toQuestion({ verb: "watch", verbKind: "own", args, places, ...question }),
+  );
   return decision.kind === "deny" ? refuseDenied(decision, { verb: "watch" }) : null;
 }
 
@@ -71,12 +80,12 @@ async function forbiddenResources(
   return answers.find(isRefusal) ?? resources.filter((_, index) => answers[index] !== true);
 }
 
-/** It makes no call. */
+/** Checks only the policy, so it makes no network call. */
 function checkAccountPolicy(deps: Deps, account: Person, scope: WatchScope, topic: WatchTopic): Refusal | null {
   const { system, needs } = topicReads[topic];
   if (system !== undefined && deps.systems.instances(system).length === 0)
     return refuse("no-such-system", `The topic ${topic} needs ${system}, which is not configured.`, "Leave it out.");
-  const verb = needs.verbs.find((one) => !allows(deps, account, scope, { verb: one, system }));
+  const verb = needs.verbs.find((name) => !allows(deps, account, scope, { verb: name, system }));
   if (verb === undefined) return null;
   const rule = readRule(account.account.userId.replace("account:", ""), system);
   return forAdmin(
@@ -93,7 +102,7 @@ export async function checkAccount(
   topic: WatchTopic,
 ): Promise<Refusal | null> {
   const byPolicy = checkAccountPolicy(deps, account, scope, topic);
-  // An account that is bound in some namespaces shows those.
+  // A cluster-wide watch is not checked against RBAC: an account that is bound in only some namespaces shows those.
   if (byPolicy !== null || scope.namespace === null) return byPolicy;
   const missing = await forbiddenResources(deps, account, scope, topicReads[topic].needs.resources);
   const user = account.runsAs?.user;
@@ -111,7 +120,7 @@ export async function checkAccount(
   );
 }
 
-const forAdmin = (...said: Parameters<typeof refuse>): Refusal => ({ ...refuse(...said), byOthers: true });
+const forAdmin = (...args: Parameters<typeof refuse>): Refusal => ({ ...refuse(...args), byOthers: true });
 
 export interface Readers {
   readonly creator: Person;
@@ -127,30 +136,32 @@ export async function checkCreator(
 ): Promise<Refusal | null> {
   const { system, needs, shows } = topicReads[topic];
   const place = formatScope({ cluster: scope.cluster, namespace: scope.namespace });
-  const lacks = (code: Refusal["code"], what: string, hint: string) =>
+  const refuseMissingRight = (code: Refusal["code"], what: string, hint: string) =>
     refuse(code, `${creator.name} may not ${what}, which the topic ${topic} shows.`, hint);
   const verbs = [...needs.verbs, ...shows.verbs];
   // Diagnoses and alerts come with figures and plots.
   const signals = system !== undefined || verbs.includes("diagnose") ? deps.systems.signals() : [];
   const reads: readonly Read[] = [
     ...verbs.map((verb) => ({ verb, system })),
-    ...signals.map((one) => ({ verb: "diagnose", system: one.system })),
+    ...signals.map((signal) => ({ verb: "diagnose", system: signal.system })),
   ];
-  const read = reads.find((one) => !allows(deps, creator, scope, one) && allows(deps, account, scope, one));
+  const read = reads.find(
+    (candidate) => !allows(deps, creator, scope, candidate) && allows(deps, account, scope, candidate),
+  );
   if (read !== undefined) {
     const what = read.system === undefined ? `use “${read.verb}” on ${place}` : `read ${read.system}`;
-    return lacks("denied-by-policy", what, `Details: \`/ops can-i ${read.verb.replace(" ", "-")}\``);
+    return refuseMissingRight("denied-by-policy", what, `Details: \`/ops can-i ${read.verb.replace(" ", "-")}\``);
   }
   const named = scope.workload?.kind === "Rollout" ? [rolloutResource] : [];
   const missing = await forbiddenResources(deps, creator, scope, [...needs.resources, ...shows.resources, ...named]);
   if (isRefusal(missing)) return missing;
-  const optional = missing.filter((one) => !needs.resources.includes(one));
-  const unseen = await forbiddenResources(deps, account, scope, optional);
-  if (isRefusal(unseen)) return unseen;
-  const shown = missing.filter((one) => !unseen.includes(one));
+  const optional = missing.filter((resource) => !needs.resources.includes(resource));
+  const deniedToAccount = await forbiddenResources(deps, account, scope, optional);
+  if (isRefusal(deniedToAccount)) return deniedToAccount;
+  const shown = missing.filter((resource) => !deniedToAccount.includes(resource));
   if (shown.length === 0) return null;
   const hint = "Ask somebody who may, or the bot's admin to configure the watch.";
-  return { ...lacks("cluster-forbids", `read ${shown.join(", ")} in ${place}`, hint), byOthers: true };
+  return { ...refuseMissingRight("cluster-forbids", `read ${shown.join(", ")} in ${place}`, hint), byOthers: true };
 }
 
 /** Kubernetes' role `view` lacks Rollouts, and most clusters have none. So they are left out, and no watch is refused for them. */

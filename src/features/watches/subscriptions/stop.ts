@@ -14,7 +14,7 @@ export interface Stop {
   readonly cause: "channel" | "rights" | "sign-in" | "expiry";
 }
 
-/** A watch from the configuration or an annotation is only suspended: it would begin again at once. */
+/** A watch from the configuration or an annotation is only suspended, since it would otherwise begin again at once. */
 export async function stopWatch(deps: Deps, tx: Tx, watch: Watch, { message, cause }: Stop): Promise<void> {
   const ends = watch.source === "command" && cause !== "sign-in";
   if (ends) await removeWatch(deps, tx, watch, { actor: null, message });

@@ -21,7 +21,7 @@ export function readDue(
   from = now,
 ): number | Refusal {
   const today = toUtcDay(now, config);
-  const day = dayNamed(typed.toLowerCase(), today, toUtcDay(from, config));
+  const day = parseDay(typed.toLowerCase(), today, toUtcDay(from, config));
   if (day >= today && day <= today + 366 * dayMs) return firstMomentAt(day + dayMs - 60_000, config.timeZone);
   const why = Number.isNaN(day) ? "not a date" : day < today ? "in the past" : "more than a year from now";
   return refuse(
@@ -31,7 +31,7 @@ export function readDue(
   );
 }
 
-function dayNamed(word: string, today: number, from: number): number {
+function parseDay(word: string, today: number, from: number): number {
   const [, count, unit] = /^(\d{1,4})([dw])$/.exec(word) ?? [];
   if (count !== undefined) return from + Number(count) * (unit === "w" ? 7 : 1) * dayMs;
   if (word === "today") return today;
@@ -42,13 +42,13 @@ function dayNamed(word: string, today: number, from: number): number {
   return new Date(word).toJSON()?.slice(0, 10) === word ? Date.parse(word) : Number.NaN;
 }
 
-/** On the morning of the due date and then weekly, on business days only. null once it is done. */
+/** Reminders come on the morning of the due date and then weekly, on business days only. null once it is done. */
 export function nextReminder({ dueAt, doneAt, remindedAt = null }: FollowUp, config: IncidentsConfig): number | null {
   if (doneAt !== null) return null;
   const { days, fromMinute } = config.businessDays;
   const first = remindedAt === null ? toUtcDay(dueAt, config) : toUtcDay(remindedAt, config) + 7 * dayMs;
   const day = weekdays
     .map((_, index) => first + index * dayMs)
-    .find((one) => days.includes(new Date(one).getUTCDay() || 7));
+    .find((midnight) => days.includes(new Date(midnight).getUTCDay() || 7));
   return firstMomentAt((day ?? first) + fromMinute * minuteMs, config.timeZone);
 }

@@ -15,14 +15,14 @@ export const followUpId = ({ incident, followUp }: IncidentFollowUp): string => 
 const drillMark = ({ isDrill }: Incident): string => (isDrill ? "Drill: " : "");
 
 /** Show this only to people who may see its incident. */
-export function followUpLine(placed: IncidentFollowUp, { now, config }: Omit<IncidentActionContext, "by">): Text {
-  const { text, owner, dueAt, doneAt, ticket, filing } = placed.followUp;
+export function followUpLine(entry: IncidentFollowUp, { now, config }: Omit<IncidentActionContext, "by">): Text {
+  const { text, owner, dueAt, doneAt, ticket, filing } = entry.followUp;
   const state = doneAt === null ? `${dueAt < now ? "overdue since" : "due"} ${dueText(dueAt, config)}` : "done";
   const link: Text = ticket === null ? [] : [" · ", { kind: "link", url: ticket.url, text: ticket.id }];
   const trouble = doneAt === null && filing?.trouble ? sentence(` · ${filing.trouble.says}`) : [];
   return [
-    bold(followUpId(placed)),
-    ` ${drillMark(placed.incident)}${text} · ${owner.name} · ${state}`,
+    bold(followUpId(entry)),
+    ` ${drillMark(entry.incident)}${text} · ${owner.name} · ${state}`,
     ...link,
     ...trouble,
   ];
@@ -34,14 +34,14 @@ export function ownerMessage(
   all: readonly IncidentFollowUp[],
   context: Omit<IncidentActionContext, "by">,
 ): Message {
-  const parts = all.slice(0, 10).flatMap((placed): Part[] => {
-    const id = followUpId(placed);
+  const parts = all.slice(0, 10).flatMap((entry): Part[] => {
+    const id = followUpId(entry);
     return [
       {
         kind: "text",
-        text: placed.incident.isPrivate
+        text: entry.incident.isPrivate
           ? sentence(`${id} is private. To read it: \`/ops followups\``)
-          : followUpLine(placed, context),
+          : followUpLine(entry, context),
       },
       ...buttonRow([
         commandButton("Done", `followup done ${id}`),
@@ -57,9 +57,9 @@ export function ownerMessage(
   ]);
 }
 
-export function ticketDraft(placed: IncidentFollowUp, config: IncidentsConfig): TicketDraft {
-  const { incident, followUp } = placed;
-  const id = followUpId(placed);
+export function ticketDraft(entry: IncidentFollowUp, config: IncidentsConfig): TicketDraft {
+  const { incident, followUp } = entry;
+  const id = followUpId(entry);
   // The time distinguishes the incidents of two bots that share a project.
   const marker = `cs${incident.id.replace("-", "")}n${followUp.number}t${incident.declaredAt.toString(36)}`;
   if (incident.isPrivate) return { marker, title: `${drillMark(incident)}Follow-up ${id}`, lines: [id] };

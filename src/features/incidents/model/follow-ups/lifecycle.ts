@@ -33,7 +33,7 @@ export function addFollowUpStep(
   const hint = `See them: \`/ops followups ${id}\``;
   if (followUps.length >= maxPerIncident)
     return refuse("over-limit", `${id} has ${maxPerIncident} follow-ups, which is the limit.`, hint);
-  if (followUps.some((one) => one.doneAt === null && one.text === text && one.owner.userId === owner.userId))
+  if (followUps.some((item) => item.doneAt === null && item.text === text && item.owner.userId === owner.userId))
     return refuse("already-so", `${id} already has this among its follow-ups.`, hint);
   const dueAt = readDue(due ?? "2w", context);
   if (isRefusal(dueAt)) return dueAt;
@@ -42,32 +42,33 @@ export function addFollowUpStep(
   return {
     followUp: { number, text, owner, dueAt, doneAt: null, ticket: null, ...filing },
     says: `${by.name} added follow-up ${id}.${number} for ${owner.name}, due ${dueText(dueAt, config)}: ${text}`,
-    toOwner: reassign(owner, by),
+    toOwner: ownerHeading(owner, by),
   };
 }
 
-const reassign = (owner: PersonRef, by: PersonRef) =>
+const ownerHeading = (owner: PersonRef, by: PersonRef) =>
   owner.userId === by.userId ? undefined : "You have a new follow-up";
 
 export function actOnFollowUp(
-  placed: IncidentFollowUp,
+  entry: IncidentFollowUp,
   act: FollowUpAct,
   context: IncidentActionContext,
 ): FollowUpStep | Refusal {
-  const { followUp, incident } = placed;
+  const { followUp, incident } = entry;
   const { by, now, config } = context;
-  const id = followUpId(placed);
-  const already = (what: string) => refuse("already-so", `${id} ${what}.`, `See it: \`/ops followups ${incident.id}\``);
-  if (followUp.doneAt !== null) return already("is already done");
+  const id = followUpId(entry);
+  const refuseAlready = (what: string) =>
+    refuse("already-so", `${id} ${what}.`, `See it: \`/ops followups ${incident.id}\``);
+  if (followUp.doneAt !== null) return refuseAlready("is already done");
   switch (act.kind) {
     case "done":
       return { followUp: { ...followUp, doneAt: now }, says: `${by.name} marked follow-up ${id} as done.` };
     case "assign":
-      if (act.owner.userId === followUp.owner.userId) return already(`already belongs to ${act.owner.name}`);
+      if (act.owner.userId === followUp.owner.userId) return refuseAlready(`already belongs to ${act.owner.name}`);
       return {
         followUp: { ...followUp, owner: act.owner },
         says: `${by.name} gave follow-up ${id} to ${act.owner.name}.`,
-        toOwner: reassign(act.owner, by),
+        toOwner: ownerHeading(act.owner, by),
       };
     case "postpone": {
       const dueAt = readDue(act.due, context, Math.max(now, followUp.dueAt));
@@ -80,7 +81,7 @@ export function actOnFollowUp(
     case "ticket":
       return followUp.ticket === null
         ? refile(followUp, id, context)
-        : already(`already has the ticket ${followUp.ticket.id}`);
+        : refuseAlready(`already has the ticket ${followUp.ticket.id}`);
   }
 }
 

@@ -20,7 +20,7 @@ export interface Judgement {
   readonly dueAt?: number;
 }
 
-/** A rate is a mean over minutes already. A pod that crashes may be ready for a while in between. */
+/** A rate is already a mean over minutes. Pods need longer, since a crashing pod may be ready for a while. */
 const holdMs = { metric: 30_000, pods: 2 * minuteMs };
 const maxHoldMs = 30 * minuteMs;
 
@@ -35,14 +35,14 @@ export function judgeSample(before: MeasuredImpact | undefined, impactSample: Im
     : byPods(before, impactSample);
 }
 
-const unseen = { recoveredAt: null, relapses: 0 };
+const initial = { recoveredAt: null, relapses: 0 };
 
 function byMetric(
   before: MeasuredImpact | undefined,
   { metric, run }: MetricReading,
   { at, pods }: ImpactSample,
 ): Judgement {
-  const { recoveredAt, relapses } = before ?? unseen;
+  const { recoveredAt, relapses } = before ?? initial;
   // Pods that are down report no errors.
   const down = pods?.ready === 0 ? pods : null;
   const measured = { recoveredAt, relapses, metric, pods: down };
@@ -55,7 +55,7 @@ function byMetric(
 }
 
 function byPods(before: MeasuredImpact | undefined, { at, pods }: ImpactSample): Judgement {
-  const { recoveredAt, relapses } = before ?? unseen;
+  const { recoveredAt, relapses } = before ?? initial;
   const measured = { recoveredAt, relapses, metric: null, pods };
   if (recoveredAt !== null) return pods?.state === "failing" ? relapse(measured) : { measured };
   if (pods === null) return { measured: { ...before, ...measured } };
@@ -71,12 +71,12 @@ const relapse = (measured: MeasuredImpact): Judgement => ({
   news: "relapse",
 });
 
-/** Keeps the stored figures while they are about right, since each new one costs a write and an edit in Slack. */
-function stabilize(before: ImpactMetric | null, now: ImpactMetric): ImpactMetric {
-  if (before === null) return now;
-  const isNear = (one: number | null, other: number | null): boolean =>
-    one === null || other === null
-      ? one === other
-      : Math.abs(one - other) <= Math.max(Math.abs(one), Math.abs(now.good) * (now.kind === "alert" ? 0 : 2.5)) / 10;
-  return isNear(before.value, now.value) && isNear(before.worst, now.worst) ? before : now;
+/** Keeps the stored figures while they are close enough, since each new one costs a write and an edit in Slack. */
+function stabilize(before: ImpactMetric | null, current: ImpactMetric): ImpactMetric {
+  if (before === null) return current;
+  const isNear = (a: number | null, b: number | null): boolean =>
+    a === null || b === null
+      ? a === b
+      : Math.abs(a - b) <= Math.max(Math.abs(a), Math.abs(current.good) * (current.kind === "alert" ? 0 : 2.5)) / 10;
+  return isNear(before.value, current.value) && isNear(before.worst, current.worst) ? before : current;
 }

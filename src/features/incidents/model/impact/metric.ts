@@ -17,7 +17,7 @@ export function metricCandidates(incident: Incident): readonly MetricCandidate[]
   const kinds = diagnosed?.metric === "latency" ? (["latency", "errors"] as const) : (["errors"] as const);
   const hasRequests = service !== null && measuredTarget(incident) !== null;
   const named = hasRequests ? kinds.map((kind) => ({ kind, query: `${kind} ${serviceText(service)}` })) : [];
-  return [...named.map((one) => ({ ...one, isLow: false })), ...alertCandidate(incident)];
+  return [...named.map((candidate) => ({ ...candidate, isLow: false })), ...alertCandidate(incident)];
 }
 
 function alertCandidate(incident: Incident): readonly MetricCandidate[] {
@@ -43,10 +43,10 @@ const worstValue = (values: readonly number[], isLow: boolean): number => (isLow
 /** An alert's query may cover many services. If some series name this service, only those count. */
 function servicePoints({ series }: Picture, { service }: Incident, isLow: boolean): readonly Point[] {
   const own = series.filter(({ name }) => name.split(/[^\w.-]+/).includes(service?.name ?? "?"));
-  const known = (own.length > 0 ? own : series).flatMap(({ points }) =>
+  const samples = (own.length > 0 ? own : series).flatMap(({ points }) =>
     points.flatMap(([at, value]) => (value === null ? [] : [{ at, value }])),
   );
-  return [...Map.groupBy(known, ({ at }) => at)]
+  return [...Map.groupBy(samples, ({ at }) => at)]
     .map(([at, all]) => {
       const values = all.map(({ value }) => value);
       return { at, value: worstValue(values, isLow), series: values.length };
@@ -72,11 +72,12 @@ function metricThresholds(
   if (threshold !== undefined) return { bad: threshold, good: threshold };
   const alertAt = bounds[0]?.value ?? Number.POSITIVE_INFINITY;
   // If the problem began before the plot, the first values are not a baseline.
-  const calm = usual !== undefined && usual < Math.min(alertAt, kind === "errors" ? 0.1 : alertAt) ? usual : undefined;
-  if (kind === "latency" && calm === undefined) return bounds.length === 0 ? null : { bad: alertAt, good: alertAt };
+  const baseline =
+    usual !== undefined && usual < Math.min(alertAt, kind === "errors" ? 0.1 : alertAt) ? usual : undefined;
+  if (kind === "latency" && baseline === undefined) return bounds.length === 0 ? null : { bad: alertAt, good: alertAt };
   const [least, most] = kind === "errors" ? [0.02, 0.2] : [0.25, Number.POSITIVE_INFINITY];
-  const bad = Math.min(alertAt, most, Math.max(least, 3 * (calm ?? 0)));
-  return { bad, good: Math.min(bad, Math.max(least / 2, 2 * (calm ?? 0))) };
+  const bad = Math.min(alertAt, most, Math.max(least, 3 * (baseline ?? 0)));
+  return { bad, good: Math.min(bad, Math.max(least / 2, 2 * (baseline ?? 0))) };
 }
 
 const isBeyond = (value: number, limit: number, isLow: boolean): boolean => (isLow ? value < limit : value > limit);
@@ -88,8 +89,8 @@ export function troubledMetric(candidate: MetricCandidate, picture: Picture, inc
   const points = servicePoints(picture, incident, isLow);
   // An alert fires a few minutes after the problem began, so the earlier half is the baseline.
   const before = points.filter(({ at }) => at < incident.startedAt).map(({ value }) => value);
-  const calm = before.slice(0, Math.ceil(before.length / 2)).toSorted((a, b) => a - b);
-  const limits = metricThresholds(candidate, picture, calm[Math.floor(calm.length / 2)]);
+  const baseline = before.slice(0, Math.ceil(before.length / 2)).toSorted((a, b) => a - b);
+  const limits = metricThresholds(candidate, picture, baseline[Math.floor(baseline.length / 2)]);
   if (limits === null) return null;
   const bad = points.filter(({ at, value }) => at >= troubleFrom(incident) && isBeyond(value, limits.bad, isLow));
   const last = bad.at(-1);
@@ -100,28 +101,28 @@ export function troubledMetric(candidate: MetricCandidate, picture: Picture, inc
 
 export interface MetricReading {
   readonly metric: ImpactMetric;
-  /** Since when all values have been normal, or all have been bad. null if the current value is neither, or is missing. */
+  /** The current streak of normal or of bad values, and its start. null if the current value is neither, or is missing. */
   readonly run: { readonly isGood: boolean; readonly since: number } | null;
 }
 
 /** A plot has a value at least this often. */
 const maxStepMs = 60_000;
 
-/** A gap is no recovery: a service that is down may report nothing. */
+/** A gap is not a recovery: a service that is down may report nothing. */
 export function readMetric(metric: ImpactMetric, picture: Picture | undefined, incident: Incident): MetricReading {
   const { isLow, bad, good } = metric;
   const points = picture === undefined ? [] : servicePoints(picture, incident, isLow);
   const during = points.filter(({ at }) => at >= troubleFrom(incident)).map(({ value }) => value);
   const worst = worstValue([metric.worst, ...during], isLow);
-  const known = points.filter(({ value, series }) => series >= metric.series || isBeyond(value, bad, isLow));
-  const last = known.at(-1);
+  const samples = points.filter(({ value, series }) => series >= metric.series || isBeyond(value, bad, isLow));
+  const last = samples.at(-1);
   if (last === undefined || last.at < (picture?.untilMs ?? 0) - maxStepMs)
     return { metric: { ...metric, worst, value: null }, run: null };
   const isGood = !isBeyond(last.value, good, isLow);
   const isAlike = ({ value }: Point) => (isGood ? !isBeyond(value, good, isLow) : isBeyond(value, bad, isLow));
-  const first = known.findLast((_, index) => {
-    const [earlier, one] = [known[index - 1], known[index]];
-    return earlier === undefined || !isAlike(earlier) || (one?.at ?? 0) - earlier.at > maxStepMs;
+  const first = samples.findLast((_, index) => {
+    const [earlier, point] = [samples[index - 1], samples[index]];
+    return earlier === undefined || !isAlike(earlier) || (point?.at ?? 0) - earlier.at > maxStepMs;
   });
   const run = isAlike(last) ? { isGood, since: (first ?? last).at } : null;
   return { metric: { ...metric, worst, value: last.value }, run };

@@ -28,8 +28,8 @@ const wordings: Readonly<
   },
 };
 
-const formatMetric = ({ kind, unit, alert }: ImpactMetric, how: "now" | "back" | "past", value: number): string =>
-  wordings[kind][how](valueText(value, unit), alert);
+const formatMetric = ({ kind, unit, alert }: ImpactMetric, tense: "now" | "back" | "past", value: number): string =>
+  wordings[kind][tense](valueText(value, unit), alert);
 
 function podsText({ ready, desired, reason }: PodsSeen): string {
   if (desired === 0) return "It is scaled to 0";
@@ -45,11 +45,11 @@ export function presentText({ metric, pods, recoveredAt }: MeasuredImpact): stri
   return formatMetric(metric, isBack ? "back" : "now", metric.value);
 }
 
-/** One sentence without a full stop. null without a metric. */
+/** One sentence without a full stop, or null if there is no metric. */
 export const pastText = ({ metric }: MeasuredImpact): string | null =>
   metric === null ? null : formatMetric(metric, "past", metric.worst);
 
-/** The present, then the worst if that is clearly past. Without the last full stop. */
+/** Describes the current value, then the worst one if that is clearly over. Omits the last full stop. */
 export function impactText(measured: MeasuredImpact): string {
   const { metric, pods } = measured;
   const isAtWorst =

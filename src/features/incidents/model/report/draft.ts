@@ -8,7 +8,7 @@ import { plotName, plotText } from "./plots.ts";
 import { summaryLines } from "./summary.ts";
 
 const maxTimelineEntries = 150;
-const secret = "Share this report only with the incident's members.";
+const privacyNote = "Share this report only with the incident's members.";
 
 export function draftReport(facts: ReportFacts): string {
   const { incident, deeds, plots, zone } = facts;
@@ -30,7 +30,10 @@ export function draftReport(facts: ReportFacts): string {
     }),
   );
   return renderMarkdown(`${isDrill ? "Drill" : "Incident"} report ${id}: ${title}`, [
-    { title: "Summary", lines: [...summaryLines(facts), ...lineMaker(facts)("Private", isPrivate ? secret : null)] },
+    {
+      title: "Summary",
+      lines: [...summaryLines(facts), ...lineMaker(facts)("Private", isPrivate ? privacyNote : null)],
+    },
     { title: "Impact", lines: impactLines(facts) },
     { title: "Contributing factors", lines: orElse(factorLines(facts), "Add what else made it possible or worse.") },
     { title: "Response", lines: responseLines(facts) },
@@ -46,7 +49,7 @@ function factorLines(facts: ReportFacts): readonly ReportLine[] {
   const line = lineMaker(facts);
   const late = timelineEntries(facts, "escalation").findLast(({ text }) => text.startsWith("Nobody leads"));
   return [
-    ...merged.flatMap((one) => line(`Likely cause of ${one.id} (guess)`, one.cause, findDiagnosis(facts, one))),
+    ...merged.flatMap((other) => line(`Likely cause of ${other.id} (guess)`, other.cause, findDiagnosis(facts, other))),
     ...line("Response time missed", late?.text, late),
   ];
 }
@@ -55,7 +58,7 @@ function followUpLines(facts: ReportFacts): readonly ReportLine[] {
   const { incident, merged, entries, zone } = facts;
   return [incident, ...merged].flatMap(({ id, followUps = [] }) =>
     followUps.map(({ number, text, owner, dueAt, doneAt, ticket }): ReportLine => {
-      const entry = entries.find((one) => one.incident === id && one.key === `follow-up:${number}`);
+      const entry = entries.find((item) => item.incident === id && item.key === `follow-up:${number}`);
       return {
         label: `Follow-up ${number}${id === incident.id ? "" : ` of ${id}`}`,
         text: `${text} · owner ${owner.name} · due ${zonedText(dueAt, zone)} · ${doneAt === null ? "open" : `done ${zonedText(doneAt, zone)}`}`,

@@ -24,7 +24,7 @@ export interface ReportedRequest {
 export interface ReportFacts {
   readonly incident: Incident;
   readonly merged: readonly Incident[];
-  /** The entries of the incident and of those merged into it, oldest first. Each has at least its declaration. */
+  /** The entries of the incident and of those merged into it, oldest first. Each incident has at least its declaration. */
   readonly entries: readonly TimelineEntry[];
   readonly deeds: readonly ReportedRequest[];
   readonly plots: readonly Plot[];

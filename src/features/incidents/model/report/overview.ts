@@ -25,7 +25,9 @@ export function responseLines(facts: ReportFacts): readonly ReportLine[] {
     ...line("Severity", `${severity}, ${setBy}`, rated),
     ...line("Outcome", state === "resolved" ? ended?.text : `It is ${state}, and not resolved yet.`, ended),
     ...line("Roles", held.join(", ") || "Nobody took a role.", later.length === 0 ? given : undefined),
-    ...merged.flatMap((one) => line(`Includes ${one.id}`, one.title, timelineEntries(facts, "declared", one)[0])),
+    ...merged.flatMap((other) =>
+      line(`Includes ${other.id}`, other.title, timelineEntries(facts, "declared", other)[0]),
+    ),
     ...line("Last update", incident.update?.text, timelineEntries(facts, "update").at(-1)),
   ];
 }
@@ -35,17 +37,17 @@ export function impactLines(facts: ReportFacts): readonly ReportLine[] {
   const { startedAt, declaredAt, acknowledgedAt, mitigatedAt, endedAt, openedAt, alerts } = incident;
   const line = lineMaker(facts);
   const states = timelineEntries(facts, "state");
-  const milestone = (label: string, at: number | null, among: readonly TimelineEntry[]) =>
-    at === null ? [] : line(label, zonedText(at, zone), nearest(among, at));
+  const milestone = (label: string, at: number | null, entries: readonly TimelineEntry[]) =>
+    at === null ? [] : line(label, zonedText(at, zone), nearest(entries, at));
   const isEstimated = startedAt < declaredAt;
   const began = `${zonedText(startedAt, zone)}, by the earliest evidence`;
   const pause = openedAt > declaredAt ? ", including the time before it was reopened" : "";
   return [
-    ...[incident, ...merged].flatMap((one) =>
+    ...[incident, ...merged].flatMap((source) =>
       line(
-        `Symptoms at the diagnosis${one === incident ? "" : ` of ${one.id}`}`,
-        one.impact,
-        findDiagnosis(facts, one),
+        `Symptoms at the diagnosis${source === incident ? "" : ` of ${source.id}`}`,
+        source.impact,
+        findDiagnosis(facts, source),
       ),
     ),
     ...measuredLines(facts),
@@ -73,11 +75,11 @@ function measuredLines(facts: ReportFacts): readonly ReportLine[] {
   if (measured === undefined) return [];
   const { recoveredAt, relapses, metric } = measured;
   const line = lineMaker(facts);
-  const by = metric === null ? "by the pods" : "by the metric";
+  const basis = metric === null ? "by the pods" : "by the metric";
   return [
     ...line("Worst", pastText(measured)),
     ...line("Now", isOngoing(incident) ? presentText(measured) : null),
-    ...line("Recovered", recoveredAt === null ? null : `${zonedText(recoveredAt, zone)}, ${by}`),
+    ...line("Recovered", recoveredAt === null ? null : `${zonedText(recoveredAt, zone)}, ${basis}`),
     ...line("Relapses", relapses === 0 ? null : String(relapses)),
   ];
 }

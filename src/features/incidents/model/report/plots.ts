@@ -18,7 +18,9 @@ export const recoveredMark = "recovered";
 export const plotName = (id: string, index: number): string => `${id}-plot-${index + 1}.png`;
 
 export function plotText({ title, series, unit, fromMs, untilMs, moments }: Picture, zone: string): string {
-  const points = series.flatMap((one) => one.points.flatMap(([at, value]) => (value === null ? [] : [{ at, value }])));
+  const points = series.flatMap((line) =>
+    line.points.flatMap(([at, value]) => (value === null ? [] : [{ at, value }])),
+  );
   const [peak] = points.sort((a, b) => b.value - a.value);
   const highest =
     peak === undefined ? "No values." : `Peak: ${valueText(peak.value, unit)} at ${zonedText(peak.at, zone)}.`;
@@ -48,9 +50,9 @@ export function overIncident(whole: Picture, { incident, deeds }: Pick<ReportFac
   const picture = { ...whole, untilMs, series };
   const recovery = recoveryOver(picture, incident);
   const fix = findFix(deeds, incident, recovery);
-  const changes = relevantChanges(deeds, incident).map((one) => ({
-    atMs: one.change.at,
-    says: one === fix ? `fix: ${one.change.verb}` : one.change.verb,
+  const changes = relevantChanges(deeds, incident).map((request) => ({
+    atMs: request.change.at,
+    says: request === fix ? `fix: ${request.change.verb}` : request.change.verb,
   }));
   // A change of the pod template makes a release, which needs no mark of its own.
   const releases = whole.moments.filter(

@@ -38,7 +38,7 @@ function fixLine(facts: ReportFacts): readonly ReportLine[] {
   const line = lineMaker(facts);
   const recovery = recoveryOver(plots[0]?.picture, incident);
   const normal = typeof recovery === "string" ? null : `the plot is back to normal at ${zonedText(recovery.at, zone)}`;
-  const about = (label: string, { request, url }: ReportedChange, text: string): readonly ReportLine[] => [
+  const changeLine = (label: string, { request, url }: ReportedChange, text: string): readonly ReportLine[] => [
     { label, text, sources: [{ request, url }] },
   ];
   const label = "What fixed it";
@@ -55,8 +55,8 @@ function fixLine(facts: ReportFacts): readonly ReportLine[] {
     );
   if (fix !== undefined) {
     const end = incident.mitigatedAt === null ? "resolved" : "mitigated";
-    const how = normal === null ? `done before the incident was ${end}` : `after which ${normal}`;
-    return about(`${label} (guess)`, fix, `${fix.change.title}, ${how}.`);
+    const timing = normal === null ? `done before the incident was ${end}` : `after which ${normal}`;
+    return changeLine(`${label} (guess)`, fix, `${fix.change.title}, ${timing}.`);
   }
   if (incident.drill !== undefined && incident.endedAt !== null)
     return line(label, "No change by the team through the bot: at the end of a drill, the bot undoes its fault.");
@@ -68,7 +68,7 @@ function fixLine(facts: ReportFacts): readonly ReportLine[] {
       : `Not known: ${recovery === "not-yet" ? "the plot shows no recovery yet" : "no change through the bot came before its end"}`;
   return last === undefined
     ? line(label, `${verdict}.`)
-    : about(label, last, `${verdict}; the last change was “${last.change.title}”.`);
+    : changeLine(label, last, `${verdict}; the last change was “${last.change.title}”.`);
 }
 
 /** The words that somebody typed after `incident mitigate` or `incident resolve`. */

@@ -4,7 +4,7 @@ import { at, type Json, type JsonObject, listAt, textAt } from "../../../../core
 import { formatKubectlAge } from "../../../../core/time/format-age.ts";
 import { type CheckResult, formatRows, parseTimestamp, type Report } from "./report.ts";
 
-/** Empty for any other object. */
+/** Returns an empty list for an object that is not a dbt result. */
 export function readDbt(document: JsonObject): readonly Report[] {
   const schema = textAt(document, "metadata", "dbt_schema_version");
   const format = schema.includes("/run-results/") ? "dbt" : schema.includes("/sources/") ? "dbt-sources" : null;
@@ -38,7 +38,7 @@ function toCheckResult(result: Json): readonly CheckResult[] {
   return [{ name, outcome: status === "warn" ? "warned" : "failed", detail }];
 }
 
-/** `test.PROJECT.NAME.HASH`, `model.PROJECT.NAME`, `source.PROJECT.SOURCE.TABLE` */
+/** An id is `test.PROJECT.NAME.HASH`, `model.PROJECT.NAME` or `source.PROJECT.SOURCE.TABLE`. */
 function checkName(id: string): string {
   const [kind = "", , ...names] = id.split(".");
   return (kind === "test" ? names[0] : `${kind} ${names.join(".")}`.trim()) || "a test";

@@ -3,7 +3,7 @@
 import { at, type Json, type JsonObject, listAt, mapAt, numberAt, textAt } from "../../../../core/json/json.ts";
 import { type CheckResult, formatRows, parseTimestamp, type Report } from "./report.ts";
 
-/** Empty for any other object. */
+/** Returns an empty list for an object that is not a Great Expectations result. */
 export function greatExpectations(document: JsonObject): readonly Report[] {
   if (at(document, "statistics", "evaluated_expectations") !== undefined) return [toReport(document)];
   if (at(document, "statistics", "evaluated_validations") === undefined) return [];
@@ -44,7 +44,7 @@ function toCheckResult(result: Json): CheckResult {
   if (hasRaised(result)) return { name, outcome: "failed", detail: "could not be checked" };
   if (at(result, "success") === true) return { name, outcome: "passed", detail: "" };
   const severity = (textAt(config, "severity") || textAt(config, "kwargs", "severity")).toLowerCase();
-  // Without a result it did not run, whatever its severity.
+  // An expectation without a result did not run, so it fails whatever its severity.
   const isWarning = ["warning", "info"].includes(severity) && at(result, "success") === false;
   return {
     name,
@@ -56,5 +56,5 @@ function toCheckResult(result: Json): CheckResult {
 /** The exception may be recorded for the expectation, or for each of its metrics. */
 function hasRaised(result: Json): boolean {
   const info = mapAt(result, "exception_info");
-  return [info, ...Object.values(info)].some((one) => at(one, "raised_exception") === true);
+  return [info, ...Object.values(info)].some((entry) => at(entry, "raised_exception") === true);
 }

@@ -32,14 +32,14 @@ export async function readLog(log: string, format: Format, startedAt: number): P
   if (overLimit !== null) return noResult(`An object in the log ${overLimit}.`);
   const read = await mapInSlices(whole, (document) => {
     const reports = [...greatExpectations(document), ...readDbt(document)];
-    return reports.length === 0 && isPiece(document) ? null : reports;
+    return reports.length === 0 && isFragment(document) ? null : reports;
   });
-  const reports = read.flatMap((one) => one ?? []);
+  const reports = read.flatMap((found) => found ?? []);
   if (resultKeyPattern.test(rest) || read.includes(null))
     return noResult("A result in the log is cut off, or other lines stand inside it.");
   if (!reports.some((report) => report.format === format)) {
-    const how = notJson.test(log) ? " One is there as quoted text or a Python value: print it as plain JSON." : "";
-    return noResult(`The log has no ${formats[format]}.${how}`);
+    const hint = notJson.test(log) ? " One is there as quoted text or a Python value: print it as plain JSON." : "";
+    return noResult(`The log has no ${formats[format]}.${hint}`);
   }
   if (reports.some((report) => report.at !== null && report.at < startedAt - slackMs))
     return noResult("The result is older than its Job: an earlier run has left it behind.");
@@ -50,15 +50,15 @@ export async function readLog(log: string, format: Format, startedAt: number): P
     : { tally: tallyChecks(checks), trouble };
 }
 
-/** One entry of a result whose beginning is lost. */
-const isPiece = (document: JsonObject): boolean =>
+/** Whether the object is a single entry of a result whose beginning is lost. */
+const isFragment = (document: JsonObject): boolean =>
   ["expectation_config", "expectation_type", "unique_id"].some((key) => at(document, key) !== undefined) &&
   ["success", "status"].some((key) => at(document, key) !== undefined);
 
 function tallyChecks(checks: readonly CheckResult[]): Tally {
   const { passed = [], warned = [], failed = [] } = Object.groupBy(checks, ({ outcome }) => outcome);
   const findings = [...failed, ...warned].slice(0, maxFindings).map(({ name, outcome, detail }) => {
-    const details = [outcome === "warned" ? "warning" : "", detail].filter((one) => one !== "").join(", ");
+    const details = [outcome === "warned" ? "warning" : "", detail].filter((part) => part !== "").join(", ");
     const shown = redact(name.slice(0, 1_000)).replace(/[\s`\p{C}]+/gu, " ");
     return `${shown.slice(0, maxNameLength)}${shown.length > maxNameLength ? "…" : ""}${details && ` (${details})`}`;
   });
