@@ -12,9 +12,9 @@ export interface LinkCache {
   /** Returns the account's active link to the configured provider, or null. */
   forAccount(account: SlackAccount): AccountLink | null;
   ofSubject(subject: Subject): AccountLink | null;
-  /** The account's link to another provider that has not ended. */
+  /** Returns the account's link to another provider, if that link has not ended. */
   outdated(account: SlackAccount): AccountLink | null;
-  /** Accounts whose provider names one of these groups. */
+  /** Returns the accounts that the provider lists in one of these groups. */
   inGroups(idpGroups: readonly string[]): readonly SlackAccount[];
   /** The links that have a refresh token, of any provider. */
   renewing(): readonly AccountLink[];
@@ -24,13 +24,13 @@ export interface LinkCache {
   keep(link: AccountLink): void;
 }
 
-/** Links to another issuer give no rights. null: no provider is configured, so no link gives any. */
+/** Links to another issuer give no rights. If `issuer` is null, no provider is configured and no link gives rights. */
 export function makeLinkCache(links: readonly AccountLink[], issuer: string | null): LinkCache {
   const byId = new Map(links.map((link) => [link.id, link]));
   const active = { accounts: new Map<string, AccountLink>(), subjects: new Map<string, AccountLink>() };
   /** Ids that were linked to one another. */
   const joined = new Map<HumanId, Set<HumanId>>();
-  const enter = (link: AccountLink): void => {
+  const index = (link: AccountLink): void => {
     const ids = [humanIdOf(link.account, null), humanIdOf(link.account, link.link)] as const;
     join(joined, ids[0], ids[1]);
     join(joined, ids[1], ids[0]);
@@ -42,16 +42,16 @@ export function makeLinkCache(links: readonly AccountLink[], issuer: string | nu
       else if (map.get(key)?.id === link.id) map.delete(key);
     }
   };
-  for (const link of byId.values()) enter(link);
+  for (const link of byId.values()) index(link);
   return {
     forAccount: (account) => active.accounts.get(humanIdOf(account, null)) ?? null,
     ofSubject: (subject) => active.subjects.get(`oidc:${subject.issuer}#${subject.subject}`) ?? null,
     outdated: (account) =>
       [...byId.values()].find(
-        (one) =>
-          one.endedAt === null &&
-          one.link.issuer !== issuer &&
-          humanIdOf(one.account, null) === humanIdOf(account, null),
+        (link) =>
+          link.endedAt === null &&
+          link.link.issuer !== issuer &&
+          humanIdOf(link.account, null) === humanIdOf(account, null),
       ) ?? null,
     inGroups: (names) =>
       [...active.accounts.values()]
@@ -65,14 +65,14 @@ export function makeLinkCache(links: readonly AccountLink[], issuer: string | nu
       return [...found];
     },
     keep: (link) => {
-      const known = byId.get(link.id);
-      if (known !== undefined && known.revision > link.revision) return;
+      const existing = byId.get(link.id);
+      if (existing !== undefined && existing.revision > link.revision) return;
       byId.set(link.id, link);
-      enter(link);
+      index(link);
     },
   };
 }
 
-function join(joined: Map<HumanId, Set<HumanId>>, one: HumanId, other: HumanId): void {
-  joined.set(one, (joined.get(one) ?? new Set()).add(other));
+function join(joined: Map<HumanId, Set<HumanId>>, id: HumanId, other: HumanId): void {
+  joined.set(id, (joined.get(id) ?? new Set()).add(other));
 }

@@ -22,12 +22,12 @@ export interface LinkFacts {
 
 export interface LinkInput {
   /**
-   * `refresh`: the same account and subject again, claims and groups are as of now. `relink`: the subject's person has another
-   * Slack account now, and the old one is not active any more.
+   * `refresh`: the same account and subject signed in again, which updates claims and groups. `relink`: the subject's person
+   * has a new Slack account, and the old one is inactive.
    */
   readonly kind: "link" | "refresh" | "relink";
   readonly made: AccountLink;
-  /** Links that end with it, as they are to be stored. */
+  /** The links that the new link ends, in the form in which they must be stored. */
   readonly ends: readonly AccountLink[];
 }
 

@@ -31,7 +31,7 @@ export function membership(
   facts: MembershipFacts,
 ): readonly { readonly group: GroupName; readonly is: MembershipStrength }[] {
   const { groups, userId, direct, link } = facts;
-  const names = (among: (group: GroupConfig) => boolean) => groups.filter(among).map(({ name }) => name);
+  const names = (matches: (group: GroupConfig) => boolean) => groups.filter(matches).map(({ name }) => name);
   const fromProvider = names((group) => idpGroupNames(group, link).length > 0);
   const fresh = isStale(facts) ? [] : fromProvider;
   const listed = names((group) => group.members.includes(userId));
@@ -43,8 +43,8 @@ export function membership(
 }
 
 /**
- * Returns the provider's groups that the person may be in while their sign-in is missing or outdated. Not knowing them
- * must not free anybody from a restriction.
+ * Returns the provider's groups that the person may be in while their sign-in is missing or outdated. Restrictions on
+ * these groups must still apply to the person.
  */
 export function unknownGroups(facts: MembershipFacts): readonly GroupName[] {
   const { groups, link } = facts;
@@ -63,10 +63,10 @@ export function groupsOfProvider(groups: readonly GroupConfig[]): readonly Group
 
 /** Like `membership`, with the sources of each group as text. `provider` is the provider's title. */
 export function describeMembership(facts: MembershipFacts, provider: string): readonly GroupMembershipStatus[] {
-  const mine = membership(facts);
-  const isMine = (name: GroupName) => mine.some(({ group }) => group === name);
-  return mine.map(({ group: name, is }) => {
-    const group = facts.groups.find((one) => one.name === name);
+  const memberships = membership(facts);
+  const isMember = (name: GroupName) => memberships.some(({ group }) => group === name);
+  return memberships.map(({ group: name, is }) => {
+    const group = facts.groups.find((candidate) => candidate.name === name);
     if (group === undefined) return { group: name, from: [], is };
     const isListed = group.members.includes(facts.userId);
     const bySlack = !isListed && group.slackUserGroup !== null && facts.direct.includes(name);
@@ -74,9 +74,9 @@ export function describeMembership(facts: MembershipFacts, provider: string): re
       group: name,
       from: [
         ...(isListed ? ["by the configuration"] : []),
-        ...idpGroupNames(group, facts.link).map((one) => `by “${one}” of ${provider}`),
+        ...idpGroupNames(group, facts.link).map((idpGroup) => `by “${idpGroup}” of ${provider}`),
         ...(bySlack ? [`by Slack's user group ${group.slackUserGroup}`] : []),
-        ...(group.groups ?? []).filter(isMine).map((inner) => `through ${inner}`),
+        ...(group.groups ?? []).filter(isMember).map((inner) => `through ${inner}`),
       ],
       is,
     };
@@ -84,7 +84,7 @@ export function describeMembership(facts: MembershipFacts, provider: string): re
 }
 
 function idpGroupNames({ idpGroups }: GroupConfig, link: Link | null): readonly string[] {
-  return link === null ? [] : (idpGroups ?? []).filter((one) => link.groups.includes(one));
+  return link === null ? [] : (idpGroups ?? []).filter((name) => link.groups.includes(name));
 }
 
 type AgeFacts = Pick<MembershipFacts, "link" | "now" | "groupMaxAgeMs" | "renewGroupsForMs">;

@@ -34,10 +34,7 @@ export interface Overlay {
   readonly stepUpFreshForMs: number;
 }
 
-/**
- * Pure. Adds the link's data to a person from the directory. Names and addresses stay unchanged, and are only for
- * display.
- */
+/** Adds the link's data to a person from the directory. Names and addresses stay unchanged, and are only for display. */
 function withLink(
   person: Person,
   overlay: Omit<Overlay, "clock" | "groups">,
@@ -57,19 +54,19 @@ function withLink(
     groupMaxAgeMs,
     renewGroupsForMs,
   };
-  const mine = membership(facts);
-  const among = (...strengths: readonly MembershipStrength[]) =>
-    mine.flatMap(({ group, is }) => (strengths.includes(is) ? [group] : []));
+  const memberships = membership(facts);
+  const groupsWith = (...strengths: readonly MembershipStrength[]) =>
+    memberships.flatMap(({ group, is }) => (strengths.includes(is) ? [group] : []));
   const human = humanIdOf(person.account, link);
   const others = linkCache.linkedIds(person.account).filter((id) => id !== human);
-  const [weak, lapsed, unknown] = [among("weak"), among("lapsed"), unknownGroups(facts)];
+  const [weak, lapsed, unknown] = [groupsWith("weak"), groupsWith("lapsed"), unknownGroups(facts)];
   const unconfirmed = isStale(facts) ? groupsOfProvider(now.groups).filter((group) => weak.includes(group)) : [];
   return {
     ...person,
     human,
     subject: link === null ? null : { issuer: link.issuer, subject: link.subject },
     assurance: linkAssurance(link, now.ms, stepUpFreshForMs),
-    groups: among("sure", "weak"),
+    groups: groupsWith("sure", "weak"),
     ...(weak.length === 0 ? {} : { weakGroups: weak }),
     ...(lapsed.length === 0 ? {} : { lapsedGroups: lapsed }),
     ...(unknown.length === 0 ? {} : { unknownGroups: unknown }),
@@ -99,14 +96,14 @@ export function linkedPeople<D extends CachingPeople>(directory: D, overlay: Ove
       const userIds = await groupMemberIds(directory, overlay, group);
       if (isRefusal(userIds)) return userIds;
       const found = await several([...userIds]);
-      const unknown = found.find((one) => isRefusal(one) && one.code === "identity-unknown");
+      const unknown = found.find((entry) => isRefusal(entry) && entry.code === "identity-unknown");
       if (unknown !== undefined && isRefusal(unknown)) return unknown;
-      return found.flatMap((one): Member[] => {
-        if (isRefusal(one)) return [];
-        const { alsoKnownAs } = one;
-        const member = { ...toPersonRef(one), ...(alsoKnownAs === undefined ? {} : { alsoKnownAs }) };
-        if (one.groups.includes(group)) return [member];
-        return one.lapsedGroups?.includes(group) === true ? [{ ...member, isLapsed: true }] : [];
+      return found.flatMap((entry): Member[] => {
+        if (isRefusal(entry)) return [];
+        const { alsoKnownAs } = entry;
+        const member = { ...toPersonRef(entry), ...(alsoKnownAs === undefined ? {} : { alsoKnownAs }) };
+        if (entry.groups.includes(group)) return [member];
+        return entry.lapsedGroups?.includes(group) === true ? [{ ...member, isLapsed: true }] : [];
       });
     },
   };
@@ -119,11 +116,11 @@ async function groupMemberIds(
 ): Promise<ReadonlySet<string> | Refusal> {
   const groups = overlay.groups();
   const userIds = new Set<string>();
-  for (const each of groupsBelow(groups, name)) {
-    const listed = await directory.members(each);
+  for (const subgroup of groupsBelow(groups, name)) {
+    const listed = await directory.members(subgroup);
     if (isRefusal(listed)) return listed;
     for (const { userId } of listed) userIds.add(userId);
-    const idpGroups = groups.find((group) => group.name === each)?.idpGroups ?? [];
+    const idpGroups = groups.find((group) => group.name === subgroup)?.idpGroups ?? [];
     for (const { userId } of overlay.linkCache.inGroups(idpGroups)) userIds.add(userId);
   }
   return userIds;

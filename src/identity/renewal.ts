@@ -16,12 +16,12 @@ export function reasonToStop(link: Link, settings: RenewalSettings | null, now: 
   return now - link.seenAt >= settings.renewGroupsForMs ? "The sign-in is older than identity.renewGroupsFor." : null;
 }
 
-/** At half of the groups' lifetime, so that the provider can be down for the other half. */
+/** Renewal is due at half of the groups' lifetime, so that the provider can be down for the other half. */
 export function isDue({ seenAt, renewedAt = seenAt }: Link, { groupMaxAgeMs }: RenewalSettings, now: number): boolean {
   return now - renewedAt >= groupMaxAgeMs / 2 || (renewedAt > now && seenAt <= now);
 }
 
-/** The time of the sign-in and of its last step-up stay: nobody proved anything. */
+/** Keeps the times of the sign-in and of the last step-up, because a renewal proves nothing new about the person. */
 export function renewedLink(
   before: AccountLink,
   { claims, groups }: Pick<Link, "claims" | "groups">,
@@ -30,10 +30,10 @@ export function renewedLink(
   return { ...before, link: { ...before.link, claims, groups, renewedAt: now }, revision: before.revision + 1 };
 }
 
-/** `refused` makes the groups expire at once. After `stopped` they expire at their time. */
-export function withoutRenewal(before: AccountLink, how: "refused" | "stopped"): AccountLink {
+/** `refused` makes the groups expire at once. After `stopped`, they expire at the usual time. */
+export function withoutRenewal(before: AccountLink, reason: "refused" | "stopped"): AccountLink {
   const { renewal: _, ...link } = before.link;
-  return { ...before, link: how === "refused" ? { ...link, renewal: how } : link, revision: before.revision + 1 };
+  return { ...before, link: reason === "refused" ? { ...link, renewal: reason } : link, revision: before.revision + 1 };
 }
 
 export function hasChanged(before: Link, after: Link): boolean {

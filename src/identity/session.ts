@@ -40,16 +40,16 @@ const nextStates = {
   agreed: { from: "to-confirm", to: "finished" },
 } as const;
 
-/** The next state, or why this cannot happen now; nothing follows a finished, refused or expired sign-in. */
+/** Returns the next state, or refuses an event that is out of turn. Nothing follows a finished, refused or expired sign-in. */
 export function step(signIn: SignIn, event: SignInEvent, now: number): SignIn | Refusal {
-  const over = checkSignInOpen(signIn, now);
-  if (over !== null) return over;
+  const refusal = checkSignInOpen(signIn, now);
+  if (refusal !== null) return refusal;
   const next = (part: Partial<SignIn>): SignIn => ({ ...signIn, ...part, revision: signIn.revision + 1 });
   if (event.kind === "failed") return next({ state: "refused", half: null });
   if (event.kind === "opened") {
     const { browserHash, secrets } = event;
     if (signIn.state === "begun" || (signIn.state === "at-slack" && isSameSecret(signIn.browserHash, browserHash)))
-      return next({ state: "at-slack", browserHash, half: { ...nothingYet, secrets } });
+      return next({ state: "at-slack", browserHash, half: { ...emptyProgress, secrets } });
     return alreadyOpenedRefusal(signIn);
   }
   if (event.kind === "came-back") {
@@ -59,17 +59,17 @@ export function step(signIn: SignIn, event: SignInEvent, now: number): SignIn | 
   const { from, to } = nextStates[event.kind];
   // A proof counts only after the browser came back, which uses up that visit's secrets.
   const isTurn = signIn.state === from && signIn.half !== null && signIn.half.secrets === null;
-  return isTurn ? next({ state: to, half: halfAfter(event) }) : outOfOrderRefusal(signIn);
+  return isTurn ? next({ state: to, half: progressAfter(event) }) : outOfOrderRefusal(signIn);
 }
 
-const nothingYet: SignInProgress = { secrets: null, proven: null, formToken: null };
+const emptyProgress: SignInProgress = { secrets: null, proven: null, formToken: null };
 
-function halfAfter(event: Extract<SignInEvent, { readonly kind: keyof typeof nextStates }>): SignInProgress | null {
+function progressAfter(event: Extract<SignInEvent, { readonly kind: keyof typeof nextStates }>): SignInProgress | null {
   switch (event.kind) {
     case "slack-proven":
-      return { ...nothingYet, secrets: event.secrets };
+      return { ...emptyProgress, secrets: event.secrets };
     case "subject-proven":
-      return { ...nothingYet, proven: event.proven, formToken: event.formToken };
+      return { ...emptyProgress, proven: event.proven, formToken: event.formToken };
     case "agreed":
       return null;
   }
@@ -143,8 +143,8 @@ export function checkSubject(signIn: SignIn, link: AccountLink | null, proven: A
 }
 
 /** Compares in constant time. */
-export function isSameSecret(one: string | null, other: string | null): boolean {
-  if (one === null || other === null) return false;
-  const [a, b] = [Buffer.from(one), Buffer.from(other)];
+export function isSameSecret(first: string | null, second: string | null): boolean {
+  if (first === null || second === null) return false;
+  const [a, b] = [Buffer.from(first), Buffer.from(second)];
   return a.length === b.length && timingSafeEqual(a, b);
 }

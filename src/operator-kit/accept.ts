@@ -1,4 +1,4 @@
-// Decides whether an operator accepts a command, and computes the resource's next state. Pure.
+// Decides whether an operator accepts a command, and computes the resource's next state.
 
 import { type Command, isUnderWay } from "./protocol.ts";
 import { noStart, type StoredResource } from "./resource-store.ts";
@@ -9,7 +9,7 @@ const maxCommands = 50;
 /** Returns null for a command that was seen before. */
 export function afterCommand(stored: StoredResource, command: Command, now: number): StoredResource | null {
   const { key } = command;
-  if (stored.generation === key || stored.commands.some((one) => one.key === key)) return null;
+  if (stored.generation === key || stored.commands.some((earlier) => earlier.key === key)) return null;
   const refused = checkCommand(stored, command, now);
   const commands = [...stored.commands, { key, refused }].slice(-maxCommands);
   return refused === null ? { ...applyCommand(stored, command), generation: key, commands } : { ...stored, commands };

@@ -6,11 +6,11 @@ export interface Adapter {
   /** The operator's name in its manifest, and on the command line. */
   readonly name: string;
   readonly title: string;
-  /** The same as its operator's, so that the manifest can be printed without credentials. */
+  /** Equals its operator's type, so that the manifest can be printed without credentials. */
   readonly type: string;
   readonly specSchema: JsonObject;
   /** The environment variables that it reads, each with what it holds. */
   readonly variables: Readonly<Record<string, string>>;
   /** Makes no network call. Throws an error that names a missing variable. */
-  open(named: (variable: string) => string | undefined): Operator;
+  open(env: (variable: string) => string | undefined): Operator;
 }

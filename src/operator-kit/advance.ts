@@ -15,7 +15,7 @@ export interface ServeContext {
 }
 
 const callMs = 30_000;
-/** A call lives no longer than its deadline here, and as long again at the platform. */
+/** How long an attempt holds a run. A call lasts at most its deadline here, and as long again at the platform. */
 export const heldMs = 2 * callMs;
 export const maxAttempts = 5;
 
@@ -27,16 +27,16 @@ export async function advance(context: ServeContext, stored: StoredResource): Pr
   const { handle } = stored.start;
   if (handle === null) return start(context, stored);
   // Polls first: a platform may refuse to cancel a run that has ended.
-  const now = await observe(context, stored, handle);
-  if (now !== null && needsWork(now) && now.status !== "active") await end(context, now, handle);
+  const current = await observe(context, stored, handle);
+  if (current !== null && needsWork(current) && current.status !== "active") await end(context, current, handle);
 }
 
-async function start(context: ServeContext, seen: StoredResource): Promise<void> {
+async function start(context: ServeContext, snapshot: StoredResource): Promise<void> {
   const now = context.clock.now();
-  const held = await changeRun(context, seen, (stored) => {
+  const held = await changeRun(context, snapshot, (stored) => {
     const { handle, heldUntil, attempts, startedAt } = stored.start;
     if (handle !== null || heldUntil > now) return null;
-    if (attempts >= maxAttempts) return gaveUp(stored);
+    if (attempts >= maxAttempts) return markGivenUp(stored);
     return {
       ...stored,
       start: { handle, attempts: attempts + 1, startedAt: startedAt || now, heldUntil: now + heldMs },
@@ -46,38 +46,47 @@ async function start(context: ServeContext, seen: StoredResource): Promise<void>
   const isRepeat = held.start.attempts > 1;
   // A process that stalled here may have lost the run to another one.
   if (context.clock.now() + callMs > held.start.heldUntil) return;
-  const got = await callOperator(context, held, (resource, call) =>
+  const result = await callOperator(context, held, (resource, call) =>
     context.operator.apply(resource, { ...call, isRepeat }),
   );
   const after = await changeRun(context, held, (stored) => {
-    if (got.kind === "started") return { ...stored, doubt: "", start: { ...stored.start, handle: got.handle } };
+    if (result.kind === "started") return { ...stored, doubt: "", start: { ...stored.start, handle: result.handle } };
     // A refused retry does not show whether the attempt before it started.
-    if (got.kind !== "refused" || isRepeat) return { ...stored, doubt: shortText(got.says) };
-    return withRun(stored, { runtime: "failed", says: `It did not start: ${shortText(got.says)}` });
+    if (result.kind !== "refused" || isRepeat) return { ...stored, doubt: shortText(result.says) };
+    return withRun(stored, { runtime: "failed", says: `It did not start: ${shortText(result.says)}` });
   });
-  if (after !== null && got.kind === "started") await observe(context, after, got.handle);
+  if (after !== null && result.kind === "started") await observe(context, after, result.handle);
 }
 
-async function observe(context: ServeContext, seen: StoredResource, handle: Handle): Promise<StoredResource | null> {
-  const got = await callOperator(context, seen, (resource, call) => context.operator.query(resource, handle, call));
+async function observe(
+  context: ServeContext,
+  snapshot: StoredResource,
+  handle: Handle,
+): Promise<StoredResource | null> {
+  const result = await callOperator(context, snapshot, (resource, call) =>
+    context.operator.query(resource, handle, call),
+  );
   const step = (stored: StoredResource) =>
-    got.kind === "observed" ? withRun(stored, toRunUpdate(got)) : { ...stored, doubt: shortText(got.says) };
-  return (await changeRun(context, seen, step)) ?? changedNothing(context, seen);
+    result.kind === "observed" ? withRun(stored, toRunUpdate(result)) : { ...stored, doubt: shortText(result.says) };
+  return (await changeRun(context, snapshot, step)) ?? readIfSameRun(context, snapshot);
 }
 
-async function changedNothing({ shelf }: ServeContext, seen: StoredResource): Promise<StoredResource | null> {
-  const now = await shelf.read(seen);
-  return now.run?.key === seen.run?.key ? now : null;
+async function readIfSameRun({ shelf }: ServeContext, snapshot: StoredResource): Promise<StoredResource | null> {
+  const current = await shelf.read(snapshot);
+  return current.run?.key === snapshot.run?.key ? current : null;
 }
 
-async function end(context: ServeContext, seen: StoredResource, handle: Handle): Promise<void> {
-  const got = await callOperator(context, seen, (resource, call) => context.operator.remove(resource, handle, call));
-  if (got.kind === "unknown") await changeRun(context, seen, (stored) => ({ ...stored, doubt: shortText(got.says) }));
-  else await observe(context, seen, handle);
-  if (got.kind !== "refused") return;
-  await changeRun(context, seen, (stored) => {
-    if (stored.generation !== seen.generation) return null;
-    const refused = `the platform did not stop the run: ${shortText(got.says)}`;
+async function end(context: ServeContext, snapshot: StoredResource, handle: Handle): Promise<void> {
+  const result = await callOperator(context, snapshot, (resource, call) =>
+    context.operator.remove(resource, handle, call),
+  );
+  if (result.kind === "unknown")
+    await changeRun(context, snapshot, (stored) => ({ ...stored, doubt: shortText(result.says) }));
+  else await observe(context, snapshot, handle);
+  if (result.kind !== "refused") return;
+  await changeRun(context, snapshot, (stored) => {
+    if (stored.generation !== snapshot.generation) return null;
+    const refused = `the platform did not stop the run: ${shortText(result.says)}`;
     const commands = stored.commands.map((command) =>
       command.key === stored.generation ? { ...command, refused } : command,
     );
@@ -88,11 +97,11 @@ async function end(context: ServeContext, seen: StoredResource, handle: Handle):
 /** Changes the run only while it is the same one and still in progress, so a late answer changes nothing. */
 function changeRun(
   { shelf }: ServeContext,
-  seen: StoredResource,
+  snapshot: StoredResource,
   step: (stored: StoredResource) => StoredResource | null,
 ): Promise<StoredResource | null> {
-  return shelf.change(seen, (stored) => {
-    const next = stored.run?.key === seen.run?.key && needsWork(stored) ? step(stored) : null;
+  return shelf.change(snapshot, (stored) => {
+    const next = stored.run?.key === snapshot.run?.key && needsWork(stored) ? step(stored) : null;
     return JSON.stringify(next) === JSON.stringify(stored) ? null : next;
   });
 }
@@ -103,17 +112,17 @@ async function callOperator<T>(
   { workspace, name, resource, run, start: { startedAt } }: StoredResource,
   call: (resource: Resource, call: Call) => Promise<T>,
 ): Promise<T | Unknown> {
-  const over = new AbortController();
-  const late = clock
-    .wait(callMs, over.signal)
+  const finished = new AbortController();
+  const timeout = clock
+    .wait(callMs, finished.signal)
     .then((): Unknown => ({ kind: "unknown", says: `no answer within ${callMs / 1_000} s` }));
   try {
-    const about = { key: run?.key ?? "", startedAt, signal: over.signal };
-    return await Promise.race([call({ workspace, name, spec: resource?.spec ?? {} }, about), late]);
+    const callInfo = { key: run?.key ?? "", startedAt, signal: finished.signal };
+    return await Promise.race([call({ workspace, name, spec: resource?.spec ?? {} }, callInfo), timeout]);
   } catch (error) {
     return { kind: "unknown", says: errorMessage(error) };
   } finally {
-    over.abort();
+    finished.abort();
   }
 }
 
@@ -127,7 +136,7 @@ function toRunUpdate({ runtime, says = "", metadata = {} }: Observed): Partial<R
 const withRun = (stored: StoredResource, run: Partial<Run>): StoredResource =>
   markSettled({ ...stored, doubt: "", run: stored.run === null ? null : { ...stored.run, ...run } });
 
-function gaveUp(stored: StoredResource): StoredResource {
+function markGivenUp(stored: StoredResource): StoredResource {
   const message = `${maxAttempts} attempts to start it had no clear outcome (${stored.doubt || "the operator was interrupted"})`;
   return withRun(stored, { runtime: "unknown", says: message });
 }

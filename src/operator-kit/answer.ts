@@ -9,7 +9,7 @@ const freshWithinMs = 4_000;
 
 export interface AnswerContext extends ServeContext {
   /** Advances the resource's run, or joins the step that is in progress for it. Never rejects. */
-  readonly move: (kept: StoredResource) => Promise<void>;
+  readonly move: (stored: StoredResource) => Promise<void>;
 }
 
 export async function answerTo(query: JsonObject, context: AnswerContext): Promise<JsonObject> {
@@ -23,16 +23,16 @@ export async function answerTo(query: JsonObject, context: AnswerContext): Promi
 
 /** For a run in progress, polls the platform first. */
 async function readState(place: Place, { shelf, move, clock }: AnswerContext): Promise<State> {
-  const seen = await shelf.read(place);
-  if (!needsWork(seen)) return publicState(seen);
-  const over = new AbortController();
-  const isFresh = await Promise.race([move(seen).then(() => true), clock.wait(freshWithinMs, over.signal)]);
-  over.abort();
-  const now = publicState(await shelf.read(place));
-  return isFresh === true || now.doubt !== "" ? now : { ...now, doubt: "the platform has not answered yet" };
+  const stored = await shelf.read(place);
+  if (!needsWork(stored)) return publicState(stored);
+  const finished = new AbortController();
+  const isFresh = await Promise.race([move(stored).then(() => true), clock.wait(freshWithinMs, finished.signal)]);
+  finished.abort();
+  const state = publicState(await shelf.read(place));
+  return isFresh === true || state.doubt !== "" ? state : { ...state, doubt: "the platform has not answered yet" };
 }
 
-/** The handle stays with the operator. */
+/** Leaves out `start`, so that the handle stays with the operator. */
 const publicState = ({ start: _start, ...state }: StoredResource): State => state;
 
 function toRows({ workspace, name, status, resource, run, doubt }: StoredResource): readonly Row[] {

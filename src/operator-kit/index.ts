@@ -13,16 +13,16 @@ export type * from "./operator.ts";
 export type { Served };
 
 export interface ServeOptions {
-  /** As in its manifest. */
+  /** The name in the operator's manifest. */
   readonly name: string;
   /** One for each type of resource. */
   readonly operators: readonly Operator[];
   readonly nats: Omit<BrokerAddress, "privateAddresses">;
-  /** By default the console. */
+  /** The default is the console. */
   readonly log?: Pick<Log, "warn">;
 }
 
-/** Makes its stream and bucket where they are missing. Rejects where NATS can't be used; later it reconnects by itself. */
+/** Creates the stream and bucket if they are missing. Rejects if NATS is unusable at the start, and reconnects later. */
 export async function serveOperator({ nats, log = console, ...served }: ServeOptions): Promise<Served> {
   const broker = openNats({ ...nats, privateAddresses: true });
   try {

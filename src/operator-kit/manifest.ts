@@ -5,7 +5,7 @@ import { isName } from "./protocol.ts";
 
 export const bucketOf = (operator: string): string => `countersign-operator-${operator}`;
 
-/** `*` stands for all its types. */
+/** The type `*` stands for all of the operator's types. */
 export function natsApiOf(operator: string, type: string) {
   const subject = `countersign.operator.${operator}.${type}`;
   return {
@@ -14,19 +14,19 @@ export function natsApiOf(operator: string, type: string) {
   };
 }
 
-type Typed = Pick<Operator, "type" | "specSchema">;
+type OperatorType = Pick<Operator, "type" | "specSchema">;
 
 export interface Described {
   readonly name: string;
   readonly description?: string;
   /** One for each type of resource. */
-  readonly operators: readonly Typed[];
+  readonly operators: readonly OperatorType[];
 }
 
 /** Throws an error that says which name is wrong. */
 export function checkNames({ name, operators }: Described): void {
   const types = operators.map(({ type }) => type);
-  const wrong = [name, ...types].find((one): boolean => !isName(one));
+  const wrong = [name, ...types].find((candidate): boolean => !isName(candidate));
   if (wrong !== undefined)
     throw new Error(
       `“${wrong}” can't name an operator or a type. Use up to 48 lower-case letters, digits and hyphens.`,
@@ -35,10 +35,10 @@ export function checkNames({ name, operators }: Described): void {
     throw new Error(`The operator ${name} needs at least one type, and each type only once.`);
 }
 
-/** For `/ops apply`, as JSON or YAML. */
-export function manifestOf(described: Described): JsonObject {
-  checkNames(described);
-  const { name, description, operators } = described;
+/** Builds the manifest to pass to `/ops apply`, as JSON or YAML. */
+export function manifestOf(options: Described): JsonObject {
+  checkNames(options);
+  const { name, description, operators } = options;
   const resources = operators.map(({ type, specSchema }) => ({
     name: type,
     isRunnable: true,

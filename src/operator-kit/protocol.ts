@@ -43,7 +43,7 @@ export type Command = Envelope &
     readonly action: Action;
     /** Also the message's id. */
     readonly key: string;
-    /** The generation that approvers saw. On any other, the command is refused. */
+    /** The generation that approvers saw. The command is refused if the resource is at any other generation. */
     readonly after: string;
     /** In ms. An operator that was down for a long time must not act on an old approval. */
     readonly expiresAt: number;
@@ -70,9 +70,9 @@ export type State = Place & {
   readonly generation: string;
   readonly resource: Declared | null;
   readonly run: Run | null;
-  /** The latest commands, each with the reason where it was refused. */
+  /** The latest commands, each with its reason if it was refused. */
   readonly commands: readonly { readonly key: string; readonly refused: string | null }[];
-  /** Why `run` may be out of date; "" where the platform has just confirmed it. */
+  /** Why `run` may be out of date, or "" if the platform has just confirmed it. */
   readonly doubt: string;
 };
 
@@ -88,7 +88,7 @@ export const oneOf = <T extends string>(all: readonly T[], value: unknown): valu
 
 export const isKey = (text: unknown): text is string => typeof text === "string" && /^[A-Za-z0-9-]{1,64}$/.test(text);
 
-/** null for anything but a message of this version. */
+/** Returns null for anything but a message of this protocol version. */
 export function parseMessage(text: string): JsonObject | null {
   const read = tryJson(text);
   return isJsonObject(read) && read.protocol === protocol ? read : null;
@@ -107,12 +107,12 @@ export function isDeclared(value: Json | undefined): value is Declared {
 export function parseCommand(text: string): Command | null {
   const read = parseMessage(text);
   if (read === null) return null;
-  const isWhole =
+  const isValid =
     ["operator", "type", "workspace", "name"].every((key) => isName(textAt(read, key))) &&
     oneOf(actions, read.action) &&
     isKey(read.key) &&
     typeof read.after === "string" &&
     typeof read.expiresAt === "number" &&
     (read.action !== "apply" || isDeclared(read.resource));
-  return isWhole ? (read as Command) : null;
+  return isValid ? (read as Command) : null;
 }

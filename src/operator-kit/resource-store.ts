@@ -42,7 +42,7 @@ export function openResourceStore(broker: Broker, bucket: string, type: string):
   const keyOf = ({ workspace, name }: Place) => `${type}.${workspace}.${name}`;
   async function entry(place: Place) {
     const found = await broker.get(bucket, keyOf(place));
-    if (found === null) return { kept: neverSeen(place), revision: 0 };
+    if (found === null) return { kept: initialState(place), revision: 0 };
     return { kept: parseStored(found.text), revision: found.revision };
   }
   return {
@@ -62,7 +62,7 @@ export function openResourceStore(broker: Broker, bucket: string, type: string):
   };
 }
 
-const neverSeen = ({ workspace, name }: Place): StoredResource => ({
+const initialState = ({ workspace, name }: Place): StoredResource => ({
   workspace,
   name,
   status: "deleted",

@@ -32,20 +32,20 @@ const reconnectMs = 1_000;
 const limits = { maxMessages: 10_000, duplicateWindowMs: 120_000 };
 
 /** Rejects if the broker can't be used at the start. After that it waits for the broker to return. */
-export async function serveOn(on: ServedOn): Promise<Served> {
-  checkNames(on);
-  const { name, broker, clock, log } = on;
+export async function serveOn(options: ServedOn): Promise<Served> {
+  checkNames(options);
+  const { name, broker, clock, log } = options;
   const { command, query } = natsApiOf(name, "*");
   const prepare = () => broker.makeBucket(bucketOf(name)).then(() => broker.makeStream(command, limits));
   await prepare();
   const ending = new AbortController();
   const { signal } = ending;
-  const warn = (what: string) => (error: unknown) => log.warn(what, { operator: name, says: formatError(error) });
+  const warn = (message: string) => (error: unknown) => log.warn(message, { operator: name, says: formatError(error) });
   const steps = new Map<string, Promise<void>>();
   const types = new Map(
-    on.operators.map((operator) => {
+    options.operators.map((operator) => {
       const serving = { operator, clock, shelf: openResourceStore(broker, bucketOf(name), operator.type) };
-      return [operator.type, moving(serving, { steps, signal, failed: warn("a run was not moved on") })];
+      return [operator.type, withMove(serving, { steps, signal, failed: warn("a run was not moved on") })];
     }),
   );
 
@@ -54,8 +54,8 @@ export async function serveOn(on: ServedOn): Promise<Served> {
     const type = read?.operator === name ? types.get(read.type) : undefined;
     if (read === null || type === undefined) return log.warn("a command was not understood", { operator: name });
     // Record it before acknowledging, so that it is redelivered if the process dies here.
-    const kept = await type.shelf.change(read, (before) => afterCommand(before, read, clock.now()));
-    if (kept !== null) void type.move(kept);
+    const stored = await type.shelf.change(read, (before) => afterCommand(before, read, clock.now()));
+    if (stored !== null) void type.move(stored);
   }
 
   async function answer(text: string): Promise<string> {
@@ -73,9 +73,9 @@ export async function serveOn(on: ServedOn): Promise<Served> {
       await mapConcurrently((await shelf.all(null)).filter(needsWork), 8, move);
   }
 
-  async function repeat(what: string, everyMs: number, work: () => Promise<void>): Promise<void> {
+  async function repeat(message: string, everyMs: number, work: () => Promise<void>): Promise<void> {
     while (!signal.aborted) {
-      await work().catch(warn(what));
+      await work().catch(warn(message));
       await clock.wait(everyMs, signal);
     }
   }
@@ -103,12 +103,12 @@ interface Steps {
   readonly failed: (error: unknown) => void;
 }
 
-function moving(context: ServeContext, { steps, signal, failed }: Steps): AnswerContext {
-  const move: AnswerContext["move"] = async (kept) => {
+function withMove(context: ServeContext, { steps, signal, failed }: Steps): AnswerContext {
+  const move: AnswerContext["move"] = async (stored) => {
     if (signal.aborted) return;
-    const key = `${context.operator.type}.${kept.workspace}.${kept.name}.${kept.generation}`;
+    const key = `${context.operator.type}.${stored.workspace}.${stored.name}.${stored.generation}`;
     const step = () =>
-      advance(context, kept)
+      advance(context, stored)
         .catch(failed)
         .finally(() => steps.delete(key));
     if (!steps.has(key)) steps.set(key, step());

@@ -13,7 +13,7 @@ import type { Refusal } from "../../core/refusal.ts";
 import { minuteMs } from "../../core/time/duration.ts";
 import type { CommandDeps } from "../../dispatch/handling.ts";
 
-/** A watch in one cluster, whatever began it. */
+/** A watch in one cluster, however it was started. */
 export interface ActiveWatch {
   /** The same after a restart. A watch of several clusters has the same id in each. */
   readonly id: string;
@@ -45,9 +45,9 @@ export type OpenTopic = (deps: WatchingDeps & { readonly checkAll: () => void })
 
 export interface Topic {
   readonly name: WatchTopic;
-  /** A change of these in a watched namespace calls `check`: `pods`, `deployments.apps`. */
+  /** A change to one of these resources in a watched namespace triggers `check`: `pods`, `deployments.apps`. */
   readonly resources: readonly string[];
-  /** A change of these calls `check` wherever it is: `nodes`, `applications.argoproj.io`. */
+  /** A change to one of these resources triggers `check` in any namespace: `nodes`, `applications.argoproj.io`. */
   readonly resourcesAnywhere?: readonly string[];
   /**
    * Called once for each change, however many channels watch, so it must be cheap. The object was read with the bot's
@@ -69,13 +69,13 @@ export interface Change {
 export interface TopicContext {
   readonly channelId: string;
   readonly account: Person;
-  /** With the account's rights. Its caches are warm. */
+  /** The cluster, read with the account's rights. Its caches are warm. */
   readonly cluster: Cluster;
   /** The channel's watches of this cluster and topic. None is paused. */
   readonly watches: readonly ActiveWatch[];
-  /** Their namespaces. null: all. */
+  /** The namespaces of the watches, or null for all. */
   readonly namespaces: readonly string[] | null;
-  /** Since the last check. null: anything may have changed, as at the start or after a lost watch. */
+  /** The changes since the last check. null means that anything may have changed, as at the start or after a lost watch. */
   readonly changed: readonly Change[] | null;
   /** This topic's notices for the channel and cluster. One that is over stays for two days. */
   readonly notices: readonly Notice[];
@@ -95,30 +95,30 @@ export interface TopicContext {
 export interface TopicResult {
   /** A notice without an observation stays unchanged. Repeating an unchanged observation costs no write. */
   readonly observations: readonly Observation[];
-  /** Stored together with the observations. Absent: it stays. Each change of it is a write. */
+  /** Stored together with the observations. If absent, the stored state is kept. Each change costs a write. */
   readonly state?: Json;
-  /** Checks again then, even if nothing changes. */
+  /** The time of the next check, even if nothing changes. */
   readonly againAt?: number;
 }
 
 export interface Observation {
-  /** The same for the same cause, also after a restart. An `open` one that comes back soon reuses its message. */
+  /** Identifies the cause, also across restarts. An `open` observation that comes back soon reuses its message. */
   readonly key: string;
-  /** An `over` one that has no notice is posted only if it has a message: it is an event. */
+  /** An `over` observation without a notice is a one-off event, and is posted only if it has a message. */
   readonly state: "open" | "over";
   readonly since: number;
-  /** For an `over` one: when it ended. Absent: now. */
+  /** When an `over` observation ended. The default is now. */
   readonly endedAt?: number;
   /** One line of plain text, for digests, notifications and the green message. */
   readonly title: string;
   /** The affected objects. The notice goes to an open incident about one of them. */
   readonly about: readonly NamedObject[];
   /**
-   * An `open` one needs it. Each change of it is an edit in Slack, so it gives times as moments, not as ages. An `over`
-   * one without it turns green, with its duration.
+   * Required for an `open` observation. Each change is an edit in Slack, so it gives absolute times, not ages. If an
+   * `over` observation has none, its message turns green and shows the duration.
    */
   readonly message?: Message;
-  /** For an `open` observation. Without it, a change never causes a new message. */
+  /** Only for `open` observations. If it is absent, a change never causes a new message. */
   readonly impact?: Impact;
   /** Returned in the notice. If absent, the stored value is kept. */
   readonly data?: Json;
@@ -141,7 +141,7 @@ export interface Impact {
   readonly lastAt?: number;
   /** Its causes only refine what the open message already says. */
   readonly isRefined?: boolean;
-  /** It has had a break lately, although it stayed open. */
+  /** The problem paused recently, although its notice stayed open. */
   readonly isIntermittent?: boolean;
   /** Somebody has silenced it at its source. If it outlasts the silence, it is posted again. */
   readonly isSilenced?: boolean;

@@ -15,7 +15,7 @@ const rotationAge = { refreshMs: hourMs, maxAgeMs: 7_200_000 };
 export function openOnCall(
   config: OnCallConfig,
   sourceOf: (schedule: string) => ShiftSource | null,
-  by: { readonly clock: Clock; readonly log: Log },
+  deps: { readonly clock: Clock; readonly log: Log },
 ): OnCall {
   const schedules = config.schedules.map((schedule): Schedule => {
     const { name } = schedule;
@@ -24,5 +24,5 @@ export function openOnCall(
     if (source === null) throw new Error(`Nothing keeps the on-call schedule ${name}.`);
     return { name, source, refreshMs: schedule.refreshMs, maxAgeMs: schedule.maxAgeMs };
   });
-  return makeOnCall(schedules, by);
+  return makeOnCall(schedules, deps);
 }

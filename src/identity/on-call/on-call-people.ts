@@ -23,14 +23,14 @@ async function onCallFields(
 ): Promise<Pick<Person, "onCall" | "unknownSchedules">> {
   const names = onCall.schedules();
   const found = await Promise.all(names.map((name) => onCall.onShift(name, at)));
-  const among = (fits: (shifts: OnCallShifts | Refusal) => boolean) =>
+  const namesWhere = (fits: (shifts: OnCallShifts | Refusal) => boolean) =>
     names.filter((_, index) => {
       const shifts = found[index];
       return shifts !== undefined && fits(shifts);
     });
-  const unknown = among(isRefusal);
+  const unknown = namesWhere(isRefusal);
   return {
-    onCall: among((shifts) => !isRefusal(shifts) && shifts.now.some(({ userId }) => userId === account.userId)),
+    onCall: namesWhere((shifts) => !isRefusal(shifts) && shifts.now.some(({ userId }) => userId === account.userId)),
     ...(unknown.length === 0 ? {} : { unknownSchedules: unknown }),
   };
 }

@@ -11,13 +11,13 @@ export function rotation(config: RotationConfig): ShiftSource {
   return {
     async between(from, until) {
       const overrides = config.overrides.map(({ userId, ...time }) => ({ userId, label: userId, ...time }));
-      const turns = rotationShifts(config, from, until).flatMap((turn) => without(turn, overrides));
+      const turns = rotationShifts(config, from, until).flatMap((turn) => subtractOverrides(turn, overrides));
       return [...turns, ...overrides].filter((shift) => shift.from < until && shift.until > from);
     },
   };
 }
 
-/** Handovers are at the same local time, so that a turn over a change of the clocks is an hour shorter or longer. */
+/** Handovers keep their local time, so a turn that spans a daylight saving change is an hour shorter or longer. */
 function rotationShifts(
   { members, zone, first, handoverMinute, days }: RotationConfig,
   from: number,
@@ -35,13 +35,13 @@ function rotationShifts(
 }
 
 /** Removes the overrides from a turn. Its owner is off while somebody else covers. */
-function without(turn: Shift, overrides: readonly Shift[]): readonly Shift[] {
+function subtractOverrides(turn: Shift, overrides: readonly Shift[]): readonly Shift[] {
   return overrides.reduce<readonly Shift[]>(
-    (left, taken) =>
+    (left, override) =>
       left.flatMap((shift) => {
-        if (taken.until <= shift.from || taken.from >= shift.until) return [shift];
-        const before = { ...shift, until: taken.from };
-        const after = { ...shift, from: taken.until };
+        if (override.until <= shift.from || override.from >= shift.until) return [shift];
+        const before = { ...shift, until: override.from };
+        const after = { ...shift, from: override.until };
         return [before, after].filter((rest) => rest.from < rest.until);
       }),
     [turn],

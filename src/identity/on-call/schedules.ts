@@ -29,12 +29,12 @@ const aheadMs = 30 * dayMs;
 const retryAfterMs = 30_000;
 
 export function makeOnCall(schedules: readonly Schedule[], { clock, log }: { clock: Clock; log: Log }): OnCall {
-  const asked = new Map(schedules.map((schedule) => [schedule.name, cachedSchedule(schedule, { clock, log })]));
+  const readers = new Map(schedules.map((schedule) => [schedule.name, cachedSchedule(schedule, { clock, log })]));
   const names = schedules.map((schedule) => schedule.name);
   return {
     schedules: () => names,
     async onShift(name, at) {
-      const shifts = await asked.get(name)?.();
+      const shifts = await readers.get(name)?.();
       if (shifts === undefined) return noSuchSchedule(name, names);
       return isRefusal(shifts) ? shifts : shiftsAt(shifts, at);
     },
@@ -52,7 +52,7 @@ function cachedSchedule(
   const warned = new Set<string>();
   const isWithin = (at: number | undefined, ms: number): boolean =>
     at !== undefined && clock.now() >= at && clock.now() - at < ms;
-  const ask = async (): Promise<void> => {
+  const refresh = async (): Promise<void> => {
     const at = clock.now();
     const shifts = await source.between(at - backMs, at + aheadMs);
     if (isRefusal(shifts)) {
@@ -69,7 +69,7 @@ function cachedSchedule(
   };
   return async () => {
     if (!isWithin(cached?.at, refreshMs) && !isWithin(refused?.at, retryAfterMs)) {
-      inFlight ??= ask().finally(() => {
+      inFlight ??= refresh().finally(() => {
         inFlight = null;
       });
       await inFlight;
@@ -95,22 +95,22 @@ function noSuchSchedule(name: string, names: readonly string[]): Refusal {
       "The bot's admin can add one under onCall in the configuration.",
     );
   const near = nearest(name, names);
-  const choices = near.map((one) => ({ label: one, command: `oncall ${one}` }));
+  const choices = near.map((similar) => ({ label: similar, command: `oncall ${similar}` }));
   const hint =
     near.length > 0
-      ? `Did you mean ${orCommands(near.map((one) => `oncall ${one}`))}?`
+      ? `Did you mean ${orCommands(near.map((similar) => `oncall ${similar}`))}?`
       : `Schedules are ${names.join(", ")}.`;
   return refuse("no-such-schedule", `There is no on-call schedule “${name}”.`, hint, choices);
 }
 
 /**
- * Finds in a list of shifts who is on call now and who begins next. Pure. Merges one person's overlapping or adjacent
+ * Finds who is on call now and who begins next in a list of shifts. It merges one person's overlapping or adjacent
  * shifts, so that the end is the real one.
  */
 export function shiftsAt(shifts: readonly Shift[], at: number): OnCallShifts {
-  const whole = mergeShifts(shifts);
-  const now = whole.filter((shift) => shift.from <= at && at < shift.until);
-  const later = whole.filter((shift) => shift.from > at);
+  const merged = mergeShifts(shifts);
+  const now = merged.filter((shift) => shift.from <= at && at < shift.until);
+  const later = merged.filter((shift) => shift.from > at);
   const soonest = Math.min(...later.map((shift) => shift.from));
   return { now, next: later.filter((shift) => shift.from === soonest) };
 }
@@ -123,12 +123,12 @@ function mergeShifts(shifts: readonly Shift[]): readonly Shift[] {
 }
 
 function mergePersonShifts(shifts: readonly Shift[]): readonly Shift[] {
-  const whole: Shift[] = [];
+  const merged: Shift[] = [];
   for (const shift of [...shifts].sort((a, b) => a.from - b.from)) {
     if (shift.until <= shift.from) continue;
-    const last = whole.at(-1);
-    if (last === undefined || shift.from > last.until) whole.push(shift);
-    else whole[whole.length - 1] = { ...last, until: Math.max(last.until, shift.until) };
+    const last = merged.at(-1);
+    if (last === undefined || shift.from > last.until) merged.push(shift);
+    else merged[merged.length - 1] = { ...last, until: Math.max(last.until, shift.until) };
   }
-  return whole;
+  return merged;
 }

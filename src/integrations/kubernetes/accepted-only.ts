@@ -28,17 +28,17 @@ export function acceptedOnly(identity: Identity, clock: Clock): AcceptedOnly {
     const uid = await identity.uid();
     return isRefusal(uid) && uid.code !== "cluster-forbids" ? notSent(uid) : null;
   };
-  const write = async (http: Http, ask: ApiRequest): ReturnType<Http["send"]> => {
+  const write = async (http: Http, request: ApiRequest): ReturnType<Http["send"]> => {
     const askedAt = clock.now();
     const isConfirmed = Math.abs(askedAt - confirmedAt) <= confirmedForMs;
     confirmedAt = Number.NEGATIVE_INFINITY;
-    const uid = await (isConfirmed ? identity.uid() : identity.refresh({ deadlineMs: ask.deadlineMs / 2 }));
+    const uid = await (isConfirmed ? identity.uid() : identity.refresh({ deadlineMs: request.deadlineMs / 2 }));
     if (isRefusal(uid)) return notSent(uid);
     const waitedMs = clock.now() - askedAt;
-    if (waitedMs <= checkAgainAfterMs) return http.send(ask);
-    if ((await ask.mayStillSend?.()) === false)
+    if (waitedMs <= checkAgainAfterMs) return http.send(request);
+    if ((await request.mayStillSend?.()) === false)
       return { kind: "no-answer", mayHaveLanded: false, message: "it was not sent" };
-    return http.send({ ...ask, deadlineMs: Math.max(ask.deadlineMs - waitedMs, ask.deadlineMs / 2) });
+    return http.send({ ...request, deadlineMs: Math.max(request.deadlineMs - waitedMs, request.deadlineMs / 2) });
   };
   return {
     async confirm() {
@@ -47,8 +47,9 @@ export function acceptedOnly(identity: Identity, clock: Clock): AcceptedOnly {
       return isRefusal(uid) ? uid : null;
     },
     wrap: (http) => ({
-      open: async (ask) => (await checkLastAnswer()) ?? http.open(ask),
-      send: async (ask) => (isWrite(ask) ? write(http, ask) : ((await checkLastAnswer()) ?? http.send(ask))),
+      open: async (request) => (await checkLastAnswer()) ?? http.open(request),
+      send: async (request) =>
+        isWrite(request) ? write(http, request) : ((await checkLastAnswer()) ?? http.send(request)),
     }),
   };
 }

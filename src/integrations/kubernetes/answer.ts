@@ -4,7 +4,7 @@ import type { Json } from "../../core/json/json.ts";
 export interface Answer {
   readonly kind: "answer";
   readonly status: number;
-  /** "" when absent; the name in lower case. */
+  /** Takes the name in lower case. Returns "" if the header is absent. */
   header(name: string): string;
   readonly text: string;
   /** undefined when the answer is not JSON. */

@@ -47,19 +47,19 @@ export class Api {
     return new Api(this.cluster, this.#http, this.timing, who);
   }
 
-  /** Returns a client for the same identity, with its HTTP layer wrapped by `way`. */
-  through(way: (http: Http) => Http): Api {
-    return new Api(this.cluster, way(this.#http), this.timing, this.who);
+  /** Returns a client for the same identity, with its HTTP layer wrapped by `wrap`. */
+  through(wrap: (http: Http) => Http): Api {
+    return new Api(this.cluster, wrap(this.#http), this.timing, this.who);
   }
 
   /** Returns a response of any status. Sends nothing if the caller has no identity in this cluster. */
-  async send(ask: ApiRequest): Promise<Answer | NoAnswer | Refusal> {
-    return isRefusal(this.who) ? this.who : orRefusal(await this.#http.send(this.#named(this.who, ask)));
+  async send(request: ApiRequest): Promise<Answer | NoAnswer | Refusal> {
+    return isRefusal(this.who) ? this.who : orRefusal(await this.#http.send(this.#named(this.who, request)));
   }
 
-  /** Like `send`, for a change. `check` is asked again if the call had to wait for its credential. */
+  /** Like `send`, for a change. `check` runs again if the call had to wait for its credential. */
   async sendChecked<Why>(
-    ask: ApiRequest,
+    request: ApiRequest,
     check: (() => Promise<Why | null>) | undefined,
   ): Promise<Answer | NoAnswer | Refusal | { readonly kind: "not-sent"; readonly why: Why }> {
     let why = null as Why | null;
@@ -67,32 +67,32 @@ export class Api {
       why = (await check?.()) ?? null;
       return why === null;
     };
-    const answer = await this.send({ ...ask, mayStillSend });
+    const answer = await this.send({ ...request, mayStillSend });
     return why === null ? answer : { kind: "not-sent", why };
   }
 
   /** Like `send`, but streams the body. */
-  async open(ask: ApiRequest): Promise<Stream | NoAnswer | Refusal> {
-    return isRefusal(this.who) ? this.who : orRefusal(await this.#http.open(this.#named(this.who, ask)));
+  async open(request: ApiRequest): Promise<Stream | NoAnswer | Refusal> {
+    return isRefusal(this.who) ? this.who : orRefusal(await this.#http.open(this.#named(this.who, request)));
   }
 
-  #named(who: Impersonation | null, ask: ApiRequest): ApiRequest {
-    return { ...ask, headers: { ...ask.headers, ...impersonationHeaders(who, ask.requestId ?? null) } };
+  #named(who: Impersonation | null, request: ApiRequest): ApiRequest {
+    return { ...request, headers: { ...request.headers, ...impersonationHeaders(who, request.requestId ?? null) } };
   }
 
-  /** Null for 404. */
+  /** Returns null for a 404. */
   async get(
     path: string,
     query: Readonly<Record<string, string>> = {},
     accept?: string,
   ): Promise<Json | null | Refusal> {
-    const ask: ApiRequest = { method: "GET", path, query, deadlineMs: this.timing.callMs };
-    const answer = await this.send(accept === undefined ? ask : { ...ask, accept });
+    const request: ApiRequest = { method: "GET", path, query, deadlineMs: this.timing.callMs };
+    const answer = await this.send(accept === undefined ? request : { ...request, accept });
     if (!isRefusal(answer) && answer.kind === "answer" && answer.status === 404) return null;
     return this.bodyOf(answer, path);
   }
 
-  /** The body of a success; a refusal of anything else. */
+  /** Returns the body of a successful answer, and a refusal for anything else. */
   bodyOf(answer: Answer | NoAnswer | Refusal, path: string): Json | Refusal {
     if (isRefusal(answer)) return answer;
     if (answer.kind === "no-answer") return unreachable(this.cluster, answer);
@@ -101,6 +101,6 @@ export class Api {
   }
 }
 
-function orRefusal<Got extends Answer | Stream>(got: Got | NoAnswer): Got | NoAnswer | Refusal {
-  return got.kind === "no-answer" ? (got.refusal ?? got) : got;
+function orRefusal<T extends Answer | Stream>(answer: T | NoAnswer): T | NoAnswer | Refusal {
+  return answer.kind === "no-answer" ? (answer.refusal ?? answer) : answer;
 }

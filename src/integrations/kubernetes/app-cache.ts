@@ -8,7 +8,7 @@ import { appRow } from "../../kubernetes/gitops/app.ts";
 import { BackOff } from "./back-off.ts";
 import { type ReflectorParts, reflect, type Sink } from "./reflector.ts";
 
-/** A watch that was refused or broke is not started again sooner. */
+/** The minimum time before a watch that was refused or broke is started again. */
 const retryAfterMs = 60_000;
 
 type Parts = Pick<ReflectorParts, "api" | "clock" | "log"> & { readonly random: RandomBytes };
@@ -29,12 +29,12 @@ export class AppCache {
     this.#parts = parts;
   }
 
-  /** null unless the watch is open. */
+  /** Returns null unless the watch is open. */
   rows(kind: Kind): readonly AppRow[] | null {
     const path = collectionPath(kind, null);
-    const known = this.#watched.get(path);
-    if (known?.stop.signal.aborted === false) return known.isLive ? [...known.rows.values()] : null;
-    if (known === undefined || this.#parts.clock.now() - known.startedAt >= retryAfterMs) this.#start(kind, path);
+    const watched = this.#watched.get(path);
+    if (watched?.stop.signal.aborted === false) return watched.isLive ? [...watched.rows.values()] : null;
+    if (watched === undefined || this.#parts.clock.now() - watched.startedAt >= retryAfterMs) this.#start(kind, path);
     return null;
   }
 

@@ -35,9 +35,9 @@ export function isOwnConflict(answer: Answer): boolean {
  * takeover. A second dry run fills in the server's defaults for the removed fields.
  */
 export async function previewTakenOver(api: Api, call: Call, applied: KubeObject): Promise<KubeObject | Refusal> {
-  const wanted = withoutEarlier(applied);
-  const gone = buildMergePatch(applied, wanted);
-  if (Object.keys(gone).length === 0) return applied;
+  const desired = withoutEarlier(applied);
+  const removals = buildMergePatch(applied, desired);
+  if (Object.keys(removals).length === 0) return applied;
   const live = await api.get(call.path);
   if (isRefusal(live)) return live;
   if (!isJsonObject(live)) return applied;
@@ -46,7 +46,7 @@ export async function previewTakenOver(api: Api, call: Call, applied: KubeObject
     path: call.path,
     query: { fieldManager: applyManager, dryRun: "All" },
     contentType: "application/merge-patch+json",
-    body: JSON.stringify(buildMergePatch(normalizeObject(live), normalizeObject(wanted))),
+    body: JSON.stringify(buildMergePatch(normalizeObject(live), normalizeObject(desired))),
     deadlineMs: api.timing.callMs,
   });
   const body = api.bodyOf(answer, call.path);
@@ -65,7 +65,7 @@ export async function takeOver(api: Api, call: Call, options: WriteOptions): Pro
   const managedFields = fresh === null ? null : managedFieldsAfterTakeover(fresh, textAt(call.body, "apiVersion"));
   if (fresh === null || managedFields === null) return { fresh };
   const { uid, resourceVersion } = mapAt(fresh, "metadata");
-  const ask = {
+  const request = {
     method: "PATCH",
     path: call.path,
     query: { fieldManager: applyManager },
@@ -74,7 +74,7 @@ export async function takeOver(api: Api, call: Call, options: WriteOptions): Pro
     requestId: options.requestId,
     deadlineMs: options.deadlineMs,
   } as const;
-  const answer = await api.sendChecked(ask, options.checkBeforeSend);
+  const answer = await api.sendChecked(request, options.checkBeforeSend);
   if (isRefusal(answer)) return { ended: { kind: "refused", refusal: answer } };
   if (answer.kind === "not-sent") return { ended: answer };
   // Whether or not the patch arrived, the approved call was not sent. The next apply sees any takeover.
@@ -113,7 +113,7 @@ export async function fixLastApplied(
   const manifest = asManifest(sent);
   if (manifest === null || manifest === sent) return;
   let current = written;
-  for (let tried = 0; tried < maxAttempts && textAt(current, ...annotationPath) === sent; tried += 1) {
+  for (let attempt = 0; attempt < maxAttempts && textAt(current, ...annotationPath) === sent; attempt += 1) {
     const answer = await api.send({
       method: "PATCH",
       path: call.path,
@@ -124,9 +124,9 @@ export async function fixLastApplied(
       deadlineMs: options.deadlineMs,
     });
     if (isRefusal(answer) || answer.kind === "no-answer" || answer.status !== 409) return;
-    const now = await api.get(call.path);
-    if (isRefusal(now) || !isJsonObject(now)) return;
-    current = now;
+    const reread = await api.get(call.path);
+    if (isRefusal(reread) || !isJsonObject(reread)) return;
+    current = reread;
   }
 }
 

@@ -14,11 +14,11 @@ export class BackOff {
     this.#random = random;
   }
 
-  /** In ms, from half to the whole of the doubled wait; never less than the server asked for. */
+  /** Returns a wait in ms, from half to all of the doubled delay. It is never less than the server asked for. */
   next(askedMs: number | null): number {
-    const whole = backoffMs(this.#failures, { firstMs: this.#timing.backOffMs, maxMs: this.#timing.maxBackOffMs });
+    const delayMs = backoffMs(this.#failures, { firstMs: this.#timing.backOffMs, maxMs: this.#timing.maxBackOffMs });
     this.#failures = Math.min(this.#failures + 1, 16);
-    const jittered = whole / 2 + (whole / 2) * ((this.#random(1)[0] ?? 0) / 255);
+    const jittered = delayMs / 2 + (delayMs / 2) * ((this.#random(1)[0] ?? 0) / 255);
     return Math.round(askedMs === null ? jittered : askedMs + jittered / 2);
   }
 

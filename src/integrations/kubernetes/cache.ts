@@ -25,7 +25,7 @@ export interface CacheFreshness {
   readonly asOf: number | null;
 }
 
-interface Whole {
+interface ClusterRows {
   readonly rows: readonly WorkloadRow[];
   readonly troubles: readonly PodProblem[];
   readonly pods: PodCounts;
@@ -41,7 +41,7 @@ export class WorkloadCache {
   /** Whether the server answered the last call, and when it last answered, in ms. */
   #isAnswering = true;
   #answeredAt = 0;
-  #whole: Whole | null = null;
+  #whole: ClusterRows | null = null;
   #nodeCounts: Overview["nodes"] = null;
   #names: readonly string[] | null = null;
   /** The overviews computed in this second. Any event from the server clears them. */
@@ -58,7 +58,7 @@ export class WorkloadCache {
     return this.#sources.length > 0 && this.#sources.every((source) => source.warm);
   }
 
-  /** Whether everything was listed, and up to when all of it is current. Live watches count as current. Cheap. */
+  /** Reports whether everything was listed, and up to when all of it is current. Live watches count as current. It is cheap. */
   freshness(): CacheFreshness {
     const heardAt = this.#sources.map((source) => {
       if (!source.live) return source.heardAt;
@@ -101,7 +101,7 @@ export class WorkloadCache {
     });
   }
 
-  /** For one of Deployment, StatefulSet and DaemonSet: listed items do not say their kind. */
+  /** Takes the kind (Deployment, StatefulSet or DaemonSet), because listed items don't include theirs. */
   workloadSink(kind: Kind): Sink {
     const keyOf = (object: JsonObject): string => `${kind.kind}/${textAt(object, "metadata", "name")}`;
     return this.#sink({
@@ -112,8 +112,8 @@ export class WorkloadCache {
       remove: (object) => this.#namespace(object).removeWorkload(keyOf(object)),
       sweep: (mark) => {
         for (const rows of this.#namespaces.values()) {
-          for (const [key, { row, mark: seen }] of rows.workloads) {
-            if (row.object.kind.kind === kind.kind && seen !== mark) rows.removeWorkload(key);
+          for (const [key, { row, mark: rowMark }] of rows.workloads) {
+            if (row.object.kind.kind === kind.kind && rowMark !== mark) rows.removeWorkload(key);
           }
         }
       },
@@ -131,8 +131,8 @@ export class WorkloadCache {
     if (second !== this.#answeredIn) this.#answered.clear();
     this.#answeredIn = second;
     const key = part === null ? scopeKey(scope) : `${scopeKey(scope)}\n\n${part.key}`;
-    const answered = this.#answered.get(key);
-    if (answered !== undefined) return answered;
+    const cached = this.#answered.get(key);
+    if (cached !== undefined) return cached;
     const rows = part === null ? this.#look(scope) : this.#lookAtPart(scope, part);
     const pasts = this.#pasts(scope).filter(({ namespace }) => part === null || part.may("pods", namespace));
     const overview = pasts.length === 0 ? rows : { ...rows, pasts };
@@ -140,9 +140,9 @@ export class WorkloadCache {
     return overview;
   }
 
-  /** All nodes, without their images and the like; null unless everything is watched right now. */
+  /** Returns all nodes without bulky fields such as their images, or null unless every watch is live. */
   nodes(): readonly KubeObject[] | null {
-    // Also where the bot may not list them.
+    // The map is also empty if the bot may not list nodes.
     if (this.#nodes.size === 0 || !this.#isAnswering || !this.#sources.every(({ live }) => live)) return null;
     return [...this.#nodes.values()].map(({ node }) => node);
   }
@@ -166,9 +166,9 @@ export class WorkloadCache {
     if (scope.kind === "workload")
       return visibleWorkloadOverview(this.#workload(scope.object), scope.object, visibility);
     const names = scope.kind === "namespace" ? [scope.namespace] : this.namespaces();
-    const rows = names.map((name) => this.#namespaces.get(name)).filter((one) => one !== undefined);
-    const seen = filterVisibleRows(rows, visibility);
-    const overview = this.#answer(seen.rows, seen.pods, seen.troubles);
+    const rows = names.map((name) => this.#namespaces.get(name)).filter((entry) => entry !== undefined);
+    const visible = filterVisibleRows(rows, visibility);
+    const overview = this.#answer(visible.rows, visible.pods, visible.troubles);
     return { ...overview, isPartial: true, nodes: visibility.nodes ? overview.nodes : null };
   }
 
@@ -196,11 +196,11 @@ export class WorkloadCache {
   #answer(workloads: readonly WorkloadRow[], pods: PodCounts, troubles: readonly PodProblem[]): Overview {
     const broken = this.#sources.filter((source) => !source.live).map((source) => source.heardAt);
     // With a broken watch, the data is as old as the oldest broken one. Otherwise it is as fresh as the last response.
-    const lastWord = Math.max(this.#answeredAt, ...this.#sources.map((source) => source.heardAt));
+    const lastHeardAt = Math.max(this.#answeredAt, ...this.#sources.map((source) => source.heardAt));
     const withRollouts = [...this.#namespaces.values()].filter((rows) => rows.hasRolloutPods).map(({ name }) => name);
     return {
       ...(withRollouts.length === 0 ? {} : { rolloutNamespaces: withRollouts }),
-      asOf: Math.min(lastWord, ...broken),
+      asOf: Math.min(lastHeardAt, ...broken),
       live: broken.length === 0 && this.#isAnswering,
       isPartial: false,
       nodes: this.#nodeNumbers(),
@@ -230,7 +230,7 @@ export class WorkloadCache {
     };
   }
 
-  #wholeCluster(): Whole {
+  #wholeCluster(): ClusterRows {
     if (this.#whole !== null) return this.#whole;
     const sorted = [...this.#namespaces.values()].sort((a, b) => (a.name < b.name ? -1 : 1));
     const pods = { total: 0, ready: 0, pending: 0, failed: 0 };
@@ -262,15 +262,15 @@ export class WorkloadCache {
 
   #namespace(object: JsonObject): NamespaceRows {
     const name = textAt(object, "metadata", "namespace");
-    const known = this.#namespaces.get(name);
-    if (known !== undefined) return known;
+    const existing = this.#namespaces.get(name);
+    if (existing !== undefined) return existing;
     const rows = new NamespaceRows(name);
     this.#namespaces.set(name, rows);
     this.#names = null;
     return rows;
   }
 
-  #sink(kept: {
+  #sink(handlers: {
     readonly put: (object: JsonObject, mark: number) => void;
     readonly remove: (object: JsonObject) => void;
     readonly sweep: (mark: number) => void;
@@ -287,15 +287,15 @@ export class WorkloadCache {
         source.mark += 1;
       },
       put: (object) => {
-        kept.put(object, source.mark);
+        handlers.put(object, source.mark);
         changed();
       },
       remove: (object) => {
-        kept.remove(object);
+        handlers.remove(object);
         changed();
       },
       listed: () => {
-        kept.sweep(source.mark);
+        handlers.sweep(source.mark);
         for (const [name, rows] of this.#namespaces) if (rows.isEmpty) this.#namespaces.delete(name);
         this.#names = null;
         source.warm = true;

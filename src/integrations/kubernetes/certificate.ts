@@ -18,7 +18,7 @@ export function parseCertificate(base64: string): PublicCertificate | null {
   if (!own) return null;
   const names = [...(own.subjectAltName ?? "").matchAll(/DNS:([^,\s]+)/g)].map(([, name = ""]) => name);
   const notAfter = Date.parse(own.validTo);
-  const chainEndsAt = Math.min(...issuers.map((one) => (one === null ? Infinity : Date.parse(one.validTo))));
+  const chainEndsAt = Math.min(...issuers.map((issuer) => (issuer === null ? Infinity : Date.parse(issuer.validTo))));
   return {
     names,
     notBefore: Date.parse(own.validFrom),
@@ -38,7 +38,7 @@ function parseX509(certificate: Buffer | string): X509Certificate | null {
   }
 }
 
-/** See `ListQuery.outline`. Annotations go too: kubectl keeps a copy of the values in one. */
+/** See `ListQuery.outline`. Annotations are removed too, because kubectl keeps a copy of the values in one of them. */
 export function secretOutline(secret: JsonObject, outline: "names" | "certificates"): JsonObject {
   const { annotations: _, ...metadata } = mapAt(secret, "metadata");
   const certificate = outline === "names" ? null : parseCertificate(textAt(secret, "data", "tls.crt"));

@@ -104,10 +104,10 @@ export function openCluster(parts: ClusterParts): OpenCluster {
 function clusterFor(shared: SharedState, caller: Caller): Cluster {
   const { parts, discovery, identity } = shared;
   const { api, clock, info } = parts;
-  const whoOf = (one: Caller): CallerIdentity => mapCaller(info.name, parts.impersonation, one);
-  const actor = whoOf(caller);
+  const callerIdentity = (subject: Caller): CallerIdentity => mapCaller(info.name, parts.impersonation, subject);
+  const actor = callerIdentity(caller);
   // If the caller may not write, reads return that same refusal, so the person learns the real reason at once.
-  const reader = api.as(isRefusal(actor) || caller.kind === "bot" ? actor : whoOf({ ...caller, role: null }));
+  const reader = api.as(isRefusal(actor) || caller.kind === "bot" ? actor : callerIdentity({ ...caller, role: null }));
   const accepted = parts.checkUid && acceptedOnly(identity, clock);
   const writer = accepted ? api.as(actor).through(accepted.wrap) : api.as(actor);
   const known = knownSecrets(parts.secretTagKey, [info.name, info.environment]);
@@ -119,31 +119,31 @@ function clusterFor(shared: SharedState, caller: Caller): Cluster {
   const readAt = async (api: Api, object: Locator, subresource?: string): Promise<KubeObject | null | Refusal> => {
     const body = await api.get(pathOf(object, subresource));
     if (isRefusal(body) || !isJsonObject(body)) return isRefusal(body) ? body : null;
-    const words = subresource === undefined ? { apiVersion: apiVersionOf(object.kind), kind: object.kind.kind } : {};
-    return shown({ ...words, ...body });
+    const typeMeta = subresource === undefined ? { apiVersion: apiVersionOf(object.kind), kind: object.kind.kind } : {};
+    return shown({ ...typeMeta, ...body });
   };
-  const readsOf = (api: Api): Cluster["shared"] => ({
+  const readsFor = (api: Api): Cluster["shared"] => ({
     read: (object) => readAt(api, object),
     list: (query) => list(api, query, shown),
     table: (query) => table(api, query),
     logs: (query) => logs(api, query),
   });
-  // The bot treats a missing object as proof, such as of a grant's end. In a different cluster it would be missing too.
+  // The bot treats a missing object as proof, for example that a grant has ended. It would be missing in a wrong cluster too.
   const readAsBot: Cluster["read"] = async (object) => {
     const live = await readAt(reader, object);
     const uid = live === null ? await identity.refresh() : "";
     return isRefusal(uid) ? uid : live;
   };
-  const isAsking = caller.kind === "person" && caller.role === null;
+  const isPlainPerson = caller.kind === "person" && caller.role === null;
   return {
     info,
     kinds: () => discovery.kinds(),
     kindOf: (word) => discovery.kindOf(word),
     kindOfManifest: (apiVersion, kind) => discovery.kindOfManifest(apiVersion, kind),
     ...fromCaches(shared, reader),
-    ...readsOf(reader),
+    ...readsFor(reader),
     ...(caller.kind === "bot" && parts.checkUid !== undefined && { read: readAsBot }),
-    shared: isAsking ? sharedReads(shared, reader, readsOf) : readsOf(reader),
+    shared: isPlainPerson ? sharedReads(shared, reader, readsFor) : readsFor(reader),
     certificateIn: async (secret) => {
       const body = await reader.get(pathOf(secret));
       return isRefusal(body) ? body : parseCertificate(textAt(body, "data", "tls.crt"));
@@ -175,9 +175,9 @@ function clusterFor(shared: SharedState, caller: Caller): Cluster {
         ? shared.events.subscribe(resource, listener, options)
         : listener({ type: "unavailable", reason: "forbidden" }),
     usage: (what, namespace) => usage(reader, what, namespace),
-    canI: (subject, access) => canI(api, whoOf(subject), access),
+    canI: (subject, access) => canI(api, callerIdentity(subject), access),
     mayDo: (subject, access) => canI(api, { uid: null, extra: {}, ...subject }, access),
-    tokenFor: (wanted) => tokenFor(writer, parts.endpoint, wanted),
+    tokenFor: (request) => tokenFor(writer, parts.endpoint, request),
     mayWrite: (call) => mayWrite(writer, call),
     preview: async (call) => {
       known.learn(call.body);
@@ -192,8 +192,8 @@ function clusterFor(shared: SharedState, caller: Caller): Cluster {
       if (isJsonObject(live)) await fixLastApplied(writer, call, options, live);
     },
     hide: known.hide,
-    follow: async (goal, signal, progress, told) => {
-      const seen = (object: KubeObject) => told?.(shown({ apiVersion: apiVersionOf(goal.object.kind), ...object }));
+    follow: async (goal, signal, progress, onObject) => {
+      const seen = (object: KubeObject) => onObject?.(shown({ apiVersion: apiVersionOf(goal.object.kind), ...object }));
       const backOff = new BackOff(api.timing, parts.random);
       return await watchGoal({ api: writer, clock, backOff, signal, progress, seen }, goal).finally(() =>
         shared.reads.forget(),
@@ -205,25 +205,25 @@ function clusterFor(shared: SharedState, caller: Caller): Cluster {
 }
 
 /** Serves nodes from the watch cache to callers who may list them. */
-function sharedReads(shared: SharedState, reader: Api, readsOf: (api: Api) => Cluster["shared"]): Cluster["shared"] {
+function sharedReads(shared: SharedState, reader: Api, readsFor: (api: Api) => Cluster["shared"]): Cluster["shared"] {
   const { who } = reader;
-  if (isRefusal(who)) return readsOf(reader);
+  if (isRefusal(who)) return readsFor(reader);
   const rights = who === null ? null : new CurrentAccess(reader, who, shared.reviews, shared.parts.clock);
   const own = shared.reads.of(rights);
-  const reads = readsOf(reader.through(own.through));
+  const reads = readsFor(reader.through(own.through));
   return {
     ...reads,
     logs: (query) => own.log(query, () => reads.logs(query)),
     list: async (query) => {
-      const isOfNodes = query.kind.kind === "Node" && query.kind.group === "";
-      const nodes = isOfNodes && isWhole(query) ? shared.cache.nodes() : null;
-      const isSeen = nodes !== null && (rights === null || (await rights.allowed(listAccess("nodes", null))));
-      return isSeen ? { items: nodes, resourceVersion: "", remaining: 0 } : await reads.list(query);
+      const isNodeList = query.kind.kind === "Node" && query.kind.group === "";
+      const nodes = isNodeList && isUnfiltered(query) ? shared.cache.nodes() : null;
+      const isVisible = nodes !== null && (rights === null || (await rights.allowed(listAccess("nodes", null))));
+      return isVisible ? { items: nodes, resourceVersion: "", remaining: 0 } : await reads.list(query);
     },
   };
 }
 
-const isWhole = ({ labelSelector, fieldSelector, from }: ListQuery): boolean =>
+const isUnfiltered = ({ labelSelector, fieldSelector, from }: ListQuery): boolean =>
   labelSelector === undefined && fieldSelector === undefined && from === undefined;
 
 type FromCaches = Pick<Cluster, "find" | "namespaces" | "overview" | "loadOverview" | "changes" | "mayRead">;
@@ -247,7 +247,7 @@ function fromCaches(shared: SharedState, reader: Api): FromCaches {
   }
   const reviews = who === null ? null : shared.reviews.of(who);
   const found = { api: reader, cache, discovery, name, reviews, namespaces: () => namespaces.names() };
-  const holding = (): readonly string[] => cache.namespaces();
+  const cachedNamespaces = (): readonly string[] => cache.namespaces();
   return {
     find: (words, resources) => find(found, words, resources),
     mayRead: async (access) => reviews === null || (await reviews.allowed(access)),
@@ -257,16 +257,18 @@ function fromCaches(shared: SharedState, reader: Api): FromCaches {
     },
     overview: (scope) => {
       if (reviews === null || !cache.isWarm) return expiries.addKnown(cache.overview(scope), scope, reviews);
-      const seen = cachedVisibility(reviews, scope, holding);
-      return seen === null || seen.isNothing ? null : expiries.addKnown(cache.overview(scope, seen), scope, reviews);
+      const visible = cachedVisibility(reviews, scope, cachedNamespaces);
+      return visible === null || visible.isNothing
+        ? null
+        : expiries.addKnown(cache.overview(scope, visible), scope, reviews);
     },
     loadOverview: async (scope) => {
       if (reviews === null || !cache.isWarm) return expiries.addKnown(cache.overview(scope), scope, reviews);
-      const seen = await loadVisibility(reviews, scope, holding);
-      if (isRefusal(seen)) return seen;
-      return seen.isNothing
+      const visible = await loadVisibility(reviews, scope, cachedNamespaces);
+      if (isRefusal(visible)) return visible;
+      return visible.isNothing
         ? refuseNothingVisible(name, scope)
-        : expiries.add(cache.overview(scope, seen), scope, reviews);
+        : expiries.add(cache.overview(scope, visible), scope, reviews);
     },
     changes: async (query) => {
       const seen = { ...shared.recent.seen(query), asOf: cache.freshness().asOf };

@@ -28,7 +28,7 @@ export interface ClustersOptions {
   readonly log: Log;
   /** The bot's version, for the user agent. */
   readonly version: string;
-  /** Random, 32 bytes, kept as long as plans are: Secret values are shown and compared as HMACs under it. */
+  /** 32 random bytes that are kept as long as plans are. Secret values are shown and compared as HMACs under this key. */
   readonly secretTagKey: Uint8Array;
   /** The PATH on which `helm` is looked for. */
   readonly searchPath?: string | undefined;
@@ -41,7 +41,7 @@ export interface ClustersOptions {
 }
 
 export interface OpenClusters extends Clusters {
-  /** Begins to fill the caches; returns at once. A cluster that cannot be reached is tried again for ever. */
+  /** Starts filling the caches and returns at once. An unreachable cluster is retried forever. */
   start(): void;
   /** The address of each API server. */
   addresses(): ReadonlyMap<string, string>;
@@ -60,7 +60,7 @@ interface OpenedCluster extends OpenCluster {
   readonly parts: ClusterParts;
   readonly identifiedAt: () => number;
   readonly keptChanges: RecentChangesStore | null;
-  /** The kinds whose expiry `status` warns of. */
+  /** The kinds whose expiry `status` warns about. */
   readonly expiring: readonly string[];
 }
 
@@ -75,38 +75,40 @@ export async function openClusters(options: ClustersOptions): Promise<OpenCluste
     ...createView(opened, bot),
     start() {
       if (running.length > 0 || closing.signal.aborted) return;
-      for (const one of opened.values()) {
+      for (const cluster of opened.values()) {
         const isWarm = Promise.withResolvers<void>();
         warm.push(isWarm.promise);
         closing.signal.addEventListener("abort", () => isWarm.resolve(), { once: true });
-        running.push(fillCaches(one, closing.signal, isWarm));
+        running.push(fillCaches(cluster, closing.signal, isWarm));
       }
     },
-    addresses: () => new Map([...opened].map(([name, one]) => [name, connectionAddress(one.connection)])),
+    addresses: () => new Map([...opened].map(([name, cluster]) => [name, connectionAddress(cluster.connection)])),
     async identify() {
-      await Promise.all([...opened.values()].map((one) => one.identity.refresh({ deadlineMs: identifyWithinMs })));
+      await Promise.all(
+        [...opened.values()].map((cluster) => cluster.identity.refresh({ deadlineMs: identifyWithinMs })),
+      );
     },
-    caches: () => new Map([...opened].map(([name, one]) => [name, one.cache.freshness()])),
+    caches: () => new Map([...opened].map(([name, cluster]) => [name, cluster.cache.freshness()])),
     async whenWarm() {
       await Promise.all(warm);
     },
     async close() {
       closing.abort();
-      for (const one of opened.values()) one.apps.close();
+      for (const cluster of opened.values()) cluster.apps.close();
       await Promise.all(running);
-      await Promise.all([...opened.values()].map((one) => one.connection.close()));
+      await Promise.all([...opened.values()].map((cluster) => cluster.connection.close()));
     },
   };
 }
 
 /** Returns each cluster as this caller sees it. Repeated calls return the same object. */
 function createView(opened: ReadonlyMap<string, OpenedCluster>, caller: Caller): Clusters {
-  const seen = new Map<string, Cluster>();
+  const views = new Map<string, Cluster>();
   return {
-    all: () => [...opened.values()].map((one) => one.parts.info),
+    all: () => [...opened.values()].map((cluster) => cluster.parts.info),
     get(name) {
-      const cluster = seen.get(name) ?? opened.get(name)?.as(caller) ?? null;
-      if (cluster !== null) seen.set(name, cluster);
+      const cluster = views.get(name) ?? opened.get(name)?.as(caller) ?? null;
+      if (cluster !== null) views.set(name, cluster);
       return cluster;
     },
     as: (other) => createView(opened, other),
@@ -146,7 +148,7 @@ async function open(config: ClusterConfig, options: ClustersOptions): Promise<Op
   };
 }
 
-/** Learns the kinds, then reflects each collection until closed. */
+/** Discovers the kinds, then lists and watches each collection until the cluster is closed. */
 async function fillCaches(opened: OpenedCluster, signal: AbortSignal, warm: PromiseWithResolvers<void>): Promise<void> {
   const { cache, recent, events, parts, keptChanges, identifiedAt } = opened;
   let identified = identify(opened, signal);
@@ -168,7 +170,7 @@ async function fillCaches(opened: OpenedCluster, signal: AbortSignal, warm: Prom
   let listings = 0;
   const reflections = sinks.map(async ([resource, path, cached]) => {
     const sink = teeSinks(cached, events.sinkOf(resource));
-    const telling: Sink = {
+    const notifyingSink: Sink = {
       ...sink,
       listed: () => {
         sink.listed();
@@ -179,11 +181,11 @@ async function fillCaches(opened: OpenedCluster, signal: AbortSignal, warm: Prom
       },
     };
     const backOff = new BackOff(api.timing, parts.random);
-    // Use a separate signal, because the waits of all clusters on one signal would look like a listener leak.
+    // Each watch gets its own signal, because the waits of all clusters on one signal would look like a listener leak.
     const mayBeForbidden = path === "/api/v1/nodes";
-    await reflect({ api, clock, log, backOff, path, sink: telling, mayBeForbidden }, AbortSignal.any([signal]));
+    await reflect({ api, clock, log, backOff, path, sink: notifyingSink, mayBeForbidden }, AbortSignal.any([signal]));
   });
-  const pulse = pingServer(
+  const pinging = pingServer(
     { api, clock, identifiedAt },
     (isAnswering) => cache.answers(isAnswering),
     AbortSignal.any([signal]),
@@ -191,7 +193,7 @@ async function fillCaches(opened: OpenedCluster, signal: AbortSignal, warm: Prom
   const expiries = opened.expiring.map((kind) =>
     warm.promise.then(() => watchExpiries(opened, kind, AbortSignal.any([signal]))),
   );
-  await Promise.all([...reflections, ...expiries, pulse, warm.promise.then(() => watchChanges(opened, signal))]);
+  await Promise.all([...reflections, ...expiries, pinging, warm.promise.then(() => watchChanges(opened, signal))]);
   await identified;
 }
 
@@ -213,11 +215,14 @@ async function watchChanges(
   signal: AbortSignal,
 ): Promise<void> {
   const changes = { ...parts, recent, cache, events };
-  const watching = () => ({ backOff: new BackOff(parts.api.timing, parts.random), signal: AbortSignal.any([signal]) });
-  const settings = (["ConfigMap", "Secret"] as const).map((kind) => watchSettings(changes, kind, watching()));
+  const watchOptions = () => ({
+    backOff: new BackOff(parts.api.timing, parts.random),
+    signal: AbortSignal.any([signal]),
+  });
+  const settings = (["ConfigMap", "Secret"] as const).map((kind) => watchSettings(changes, kind, watchOptions()));
   await Promise.all([
     ...settings,
-    watchRollouts(changes, discovery, watching()),
+    watchRollouts(changes, discovery, watchOptions()),
     keptChanges === null ? null : persistChanges(changes, keptChanges, signal),
   ]);
 }
@@ -228,8 +233,8 @@ async function workloadKinds(opened: OpenedCluster, signal: AbortSignal): Promis
   while (!signal.aborted) {
     const kinds = await opened.discovery.kinds();
     if (!isRefusal(kinds)) {
-      const wanted = ["Deployment", "StatefulSet", "DaemonSet"];
-      return kinds.filter((kind) => kind.group === "apps" && kind.version === "v1" && wanted.includes(kind.kind));
+      const names = ["Deployment", "StatefulSet", "DaemonSet"];
+      return kinds.filter((kind) => kind.group === "apps" && kind.version === "v1" && names.includes(kind.kind));
     }
     const waitMs = backOff.next(null);
     log.warn("cluster discovery failed", { cluster: api.cluster, says: kinds.message, waitMs });

@@ -15,7 +15,7 @@ import { type Kubeconfig, loadKubeconfig } from "./kubeconfig.ts";
 
 export interface Endpoint {
   readonly server: string;
-  /** In PEM; null where the machine's usual authorities are meant. */
+  /** In PEM, or null to use the machine's default certificate authorities. */
   readonly certificateAuthority: string | null;
   readonly tlsServerName?: string;
   readonly proxyUrl?: string;
@@ -24,7 +24,7 @@ export interface Endpoint {
 export interface Connection {
   /** Scheme, host and port. */
   readonly origin: string;
-  /** Path before `/api`, as proxies such as Rancher's need; "" for most. */
+  /** The path before `/api`, which proxies such as Rancher's need. It is "" for most clusters. */
   readonly prefix: string;
   /** The address for clients outside the bot. */
   readonly endpoint: Endpoint;
@@ -38,15 +38,15 @@ export interface Connection {
 interface CallCredentials {
   /** Tokens from files are read again when they are a minute old. */
   readonly headers: Readonly<Record<string, string>>;
-  /** Has the client certificate. It is shared by all calls: client-node would open a TLS connection for each. */
+  /** The dispatcher holds the client certificate. All calls share it, since client-node would open a TLS connection for each. */
   dispatcher(): Dispatcher;
   /** Reports a 401. Returns whether the next call may have another credential. */
   reject(): boolean;
 }
 
 /**
- * Throws when the context does not exist, needs a program that is not approved, or is plain HTTP to another machine.
- * Runs no program and calls nobody, so it is safe for a configuration that is not approved yet.
+ * Throws if the context does not exist, needs a program that is not approved, or uses plain HTTP to another machine.
+ * It runs no program and makes no network call, so it is safe for a configuration that is not approved yet.
  */
 export async function connect(
   access: ClusterConfig["access"],
@@ -67,8 +67,8 @@ export async function connectAsKubectl(
   login: ShellLogin,
 ): Promise<Connection> {
   const config = loadKubeconfig(access);
-  const by = { clock, publicServer: undefined, own: usualOwnSecrets };
-  return await open(config, by, (options) => signInAsKubectl(config, login, options));
+  const settings = { clock, publicServer: undefined, own: usualOwnSecrets };
+  return await open(config, settings, (options) => signInAsKubectl(config, login, options));
 }
 
 async function open(
@@ -116,8 +116,9 @@ function withoutOwnSecrets(own: OwnSecrets): (headers: CallCredentials["headers"
   let passed = "";
   return (headers) => {
     const { authorization: value = "" } = headers;
-    const what = value === passed ? null : own({ value, to: "cluster" });
-    if (what !== null) throw new CredentialError(`the kubeconfig's token is ${what}, which is sent to no cluster`);
+    const secretName = value === passed ? null : own({ value, to: "cluster" });
+    if (secretName !== null)
+      throw new CredentialError(`the kubeconfig's token is ${secretName}, which is sent to no cluster`);
     passed = value;
     return headers;
   };
@@ -125,7 +126,7 @@ function withoutOwnSecrets(own: OwnSecrets): (headers: CallCredentials["headers"
 
 const direct = { proxyUrl: "", tls: {} };
 
-/** Leaves client-node only the context's cluster and its fixed credentials. It would run any plugin that it sees. */
+/** Gives client-node only the context's cluster and its fixed credentials, because it would run any plugin that it sees. */
 function withoutPlugin(config: KubeConfig, { proxyUrl: _proxy, ...cluster }: Cluster, isPlain: boolean): KubeConfig {
   // Without a user, client-node would also omit the cluster's certificate authority.
   const { exec: _exec, ...user } = config.getCurrentUser() ?? { name: "nobody" };
@@ -181,7 +182,7 @@ async function tlsOptions(config: KubeConfig): Promise<Tls> {
   };
 }
 
-/** What client-node sets for a call: authorization headers, and the TLS side as options. */
+/** Returns what client-node sets for a call: the authorization headers and the TLS options. */
 async function requestOptions(config: KubeConfig): Promise<RequestOptions> {
   const options: RequestOptions = {};
   await config.applyToHTTPSOptions(options);

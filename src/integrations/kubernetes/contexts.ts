@@ -1,4 +1,4 @@
-// Lists a kubeconfig's contexts and how each signs in. Runs no program and calls nobody.
+// Lists a kubeconfig's contexts and how each signs in. It runs no program and makes no network call.
 import { errorMessage } from "../../core/text/error-message.ts";
 import { builtInFor, type Cloud } from "./credentials/cloud-plugins.ts";
 import { checkRunnable, findPlugin, type NamedPlugin } from "./credentials/named-plugin.ts";
@@ -10,7 +10,7 @@ export type ContextPlugin = Pick<NamedPlugin, "command" | "args" | "env">;
 
 type ContextSignIn =
   | { readonly kind: "static" }
-  /** It needs no key. `plugin` is for an `exec` key where only the program has a login, as after `az login`. */
+  /** A cloud needs no `exec` key. `plugin` is for writing one if only the program has a login, as after `az login`. */
   | { readonly kind: "cloud"; readonly cloud: Cloud; readonly plugin: ContextPlugin }
   | ({ readonly kind: "exec" } & ContextPlugin)
   | { readonly kind: "unsupported"; readonly why: string };
@@ -27,7 +27,7 @@ export interface KubeContext {
   readonly signIn: ContextSignIn;
 }
 
-/** Null means KUBECONFIG, or else ~/.kube/config; without either the list is empty. Throws for a file that can't be used. */
+/** A null file means KUBECONFIG, or else ~/.kube/config. Without either, the list is empty. Throws for an unusable file. */
 export function listContexts(file: string | null): readonly KubeContext[] {
   const config = loadKubeconfig({ kind: "kubeconfig", file, context: null });
   return config.contexts.flatMap(({ name, cluster, user }) => {
@@ -56,7 +56,7 @@ function describeSignIn(config: Kubeconfig, user: string): ContextSignIn {
   }
 }
 
-/** A cloud's plugin with an unknown option can still be run as any other. */
+/** A cloud's plugin with an unknown option can still be run like any other plugin. */
 function detectCloud(plugin: NamedPlugin): Cloud | null {
   try {
     return builtInFor(plugin)?.cloud ?? null;

@@ -37,10 +37,10 @@ export class CurrentAccess {
   async allowed(access: Access): Promise<boolean> {
     const place = access.namespace ?? unusedNamespace;
     const now = this.#clock.now();
-    const known = this.#known.get(place);
-    const isNew = known !== undefined && now >= known.at && now - known.at < maxAgeMs;
-    const { reviews } = isNew ? known : { reviews: this.#look(place) };
-    if (!isNew) this.#known.set(place, { at: now, reviews });
+    const cached = this.#known.get(place);
+    const isFresh = cached !== undefined && now >= cached.at && now - cached.at < maxAgeMs;
+    const { reviews } = isFresh ? cached : { reviews: this.#look(place) };
+    if (!isFresh) this.#known.set(place, { at: now, reviews });
     return (await (await reviews)?.allowed(access)) === true;
   }
 
@@ -57,7 +57,7 @@ export class CurrentAccess {
     });
     const body = this.#api.bodyOf(answer, path);
     if (isRefusal(body) || at(body, "status", "incomplete") !== false) return null;
-    // They come in any order.
+    // The server returns the rules in any order.
     const rules = listAt(body, "status", "resourceRules").map((rule) => JSON.stringify(rule));
     return this.#reviews.of(this.#who, digestOf(rules.toSorted()));
   }

@@ -9,7 +9,7 @@ import { nearest } from "../../core/text/nearest.ts";
 import type { Api } from "./api.ts";
 import { matchingKinds, withNamesakes } from "./match-kinds.ts";
 
-/** Aggregated discovery (KEP-3352) in one answer; servers before 1.27 answer with the group list instead. */
+/** Asks for aggregated discovery (KEP-3352) in one answer. Servers before 1.27 answer with the group list instead. */
 const aggregated = [
   "application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList",
   "application/json;g=apidiscovery.k8s.io;v=v2beta1;as=APIGroupDiscoveryList",
@@ -51,30 +51,30 @@ export class Discovery {
   }
 
   async kindOfManifest(apiVersion: string, kind: string): Promise<Kind | Refusal> {
-    const isIt = (one: Kind): boolean => apiVersionOf(one) === apiVersion && one.kind === kind;
-    const kinds = await this.#found((all) => all.filter(isIt));
+    const matches = (candidate: Kind): boolean => apiVersionOf(candidate) === apiVersion && candidate.kind === kind;
+    const kinds = await this.#found((all) => all.filter(matches));
     if (isRefusal(kinds)) return kinds;
     const [found] = kinds.found;
     if (found !== undefined) return found;
-    const others = kinds.all.filter((one) => one.kind.toLowerCase() === kind.toLowerCase());
+    const others = kinds.all.filter((other) => other.kind.toLowerCase() === kind.toLowerCase());
     const hint =
       others.length === 0
         ? "If it is a custom resource, install its CustomResourceDefinition first."
-        : `It serves ${others.map((one) => `${one.kind} of ${apiVersionOf(one)}`).join(", ")}.`;
+        : `It serves ${others.map((other) => `${other.kind} of ${apiVersionOf(other)}`).join(", ")}.`;
     return refuse("no-such-kind", `Cluster ${this.#api.cluster} does not serve ${kind} of ${apiVersion}.`, hint);
   }
 
   /** Refreshes the cache if nothing matches: a CustomResourceDefinition may just have been created. */
   async #found(
-    among: (kinds: readonly Kind[]) => readonly Kind[],
+    select: (kinds: readonly Kind[]) => readonly Kind[],
   ): Promise<{ readonly found: readonly Kind[]; readonly all: readonly Kind[] } | Refusal> {
-    const known = await this.kinds();
-    if (isRefusal(known)) return known;
-    const found = among(known);
-    if (found.length > 0) return { found, all: known };
+    const cached = await this.kinds();
+    if (isRefusal(cached)) return cached;
+    const found = select(cached);
+    if (found.length > 0) return { found, all: cached };
     // Refresh at most once in two seconds, whatever people type.
     const fresh = await this.kinds(2_000);
-    return isRefusal(fresh) ? fresh : { found: among(fresh), all: fresh };
+    return isRefusal(fresh) ? fresh : { found: select(fresh), all: fresh };
   }
 
   async #look(): Promise<readonly Kind[] | Refusal> {
@@ -143,7 +143,7 @@ function listedKinds(list: Json, groupVersion: string): readonly Kind[] {
     .filter((resource) => !textAt(resource, "name").includes("/"))
     .map((resource) => {
       const name = textAt(resource, "name");
-      const subs = resources.map((one) => textAt(one, "name")).filter((one) => one.startsWith(`${name}/`));
+      const subs = resources.map((entry) => textAt(entry, "name")).filter((entry) => entry.startsWith(`${name}/`));
       return {
         group: second === undefined ? "" : first,
         version: second ?? first,

@@ -36,7 +36,7 @@ export class Dispatchers {
     this.#current = createDispatcher(route);
   }
 
-  /** kubectl breaks the old connections. Here their calls may finish, so that a write does not lose its answer. */
+  /** kubectl closes the old connections. Here their calls may finish, so that a write does not lose its answer. */
   for(client: Credential["client"]): Dispatcher {
     if (client?.cert === this.#cert || this.#isClosed) return this.#current;
     const now = this.#clock.now();
@@ -53,13 +53,13 @@ export class Dispatchers {
 
   async close(): Promise<void> {
     this.#isClosed = true;
-    await Promise.all([this.#current, ...this.#replaced.keys()].map((one) => one.destroy()));
+    await Promise.all([this.#current, ...this.#replaced.keys()].map((dispatcher) => dispatcher.destroy()));
   }
 }
 
 /**
- * HTTP/1.1 only: over HTTP/2 undici joins headers of one name, and the API server takes `a, b` for one group of that name when
- * people are impersonated. Seen on a real kube-apiserver.
+ * Uses HTTP/1.1 only. Over HTTP/2, undici joins headers of the same name, and the API server then reads the impersonated
+ * groups `a, b` as one group. This was observed on a real kube-apiserver.
  */
 function createDispatcher({ server, proxyUrl, tls }: Route): Dispatcher {
   if (proxyUrl.startsWith("socks5://")) {

@@ -16,7 +16,7 @@ interface CachedExpiry extends Expiry {
   readonly secret: string;
 }
 
-/** Each one may cost an access review and a policy decision. */
+/** Each expiry may cost an access review and a policy decision. */
 const maxOffered = 20;
 
 const requiredAccess = ({ object }: Expiry): Access =>
@@ -26,7 +26,7 @@ export class Expiries {
   readonly #cluster: ClusterName;
   readonly #now: () => number;
   readonly #kept = new Map<string, Map<string, CachedExpiry>>();
-  /** Computed again after a change, or when the next one becomes due. */
+  /** Recomputed after a change, or when the next warning becomes due. */
   #due: { readonly all: readonly CachedExpiry[]; readonly until: number } | null = null;
   /** Answers are rendered once for each overview, so the same facts must be the same object. */
   readonly #joined = new WeakMap<Overview, Overview>();
@@ -36,10 +36,10 @@ export class Expiries {
     this.#now = now;
   }
 
-  /** For Certificates or for TLS Secrets. */
+  /** Returns a sink for Certificates or for TLS Secrets. */
   sink(kind: Kind): Sink {
     let filling = new Map<string, CachedExpiry>();
-    const show = (): void => {
+    const publish = (): void => {
       this.#kept.set(kind.kind, filling);
       this.#due = null;
     };
@@ -53,10 +53,10 @@ export class Expiries {
       listing() {
         filling = new Map();
       },
-      listed: show,
+      listed: publish,
       forbidden() {
         filling.clear();
-        show();
+        publish();
       },
       put: (object) => set(object, toCachedExpiry(this.#cluster, kind, object)),
       remove: (object) => set(object, null),
@@ -64,11 +64,11 @@ export class Expiries {
     };
   }
 
-  /** The overview with those that the person may list. null while a review is missing. */
+  /** Adds the expiries that the person may list to the overview. Returns null while a review is not cached. */
   addKnown(overview: Overview | null, scope: OverviewScope, reviews: SubjectReviews | null): Overview | null {
     const due = this.#dueIn(scope);
     if (due.length === 0) return overview;
-    const answers = due.map((one) => reviews === null || reviews.known(requiredAccess(one)));
+    const answers = due.map((expiry) => reviews === null || reviews.known(requiredAccess(expiry)));
     return answers.includes(null)
       ? null
       : this.#join(
@@ -79,7 +79,7 @@ export class Expiries {
 
   async add(overview: Overview | null, scope: OverviewScope, reviews: SubjectReviews | null): Promise<Overview | null> {
     const due = this.#dueIn(scope);
-    const answers = await Promise.all(due.map((one) => reviews === null || reviews.allowed(requiredAccess(one))));
+    const answers = await Promise.all(due.map((expiry) => reviews === null || reviews.allowed(requiredAccess(expiry))));
     return this.#join(
       overview,
       due.filter((_, at) => answers[at] === true),
@@ -89,7 +89,7 @@ export class Expiries {
   #join(overview: Overview | null, expiries: readonly Expiry[]): Overview | null {
     if (overview === null || expiries.length === 0) return overview;
     const last = this.#joined.get(overview);
-    if (last?.expiries?.length === expiries.length && last.expiries.every((one, at) => one === expiries[at]))
+    if (last?.expiries?.length === expiries.length && last.expiries.every((expiry, at) => expiry === expiries[at]))
       return last;
     const joined = { ...overview, expiries };
     this.#joined.set(overview, joined);
@@ -102,21 +102,24 @@ export class Expiries {
     if (this.#due === null || now >= this.#due.until) {
       // A Certificate represents its Secret.
       const both = ["Secret", "Certificate"].flatMap((kind) => [...(this.#kept.get(kind)?.values() ?? [])]);
-      const each = [...new Map(both.map((one) => [one.secret, one])).values()];
+      const unique = [...new Map(both.map((expiry) => [expiry.secret, expiry])).values()];
       this.#due = {
-        all: each.filter((one) => one.warnFrom <= now).sort((a, b) => a.endsAt - b.endsAt),
-        until: each.reduce((next, one) => (one.warnFrom > now ? Math.min(next, one.warnFrom) : next), Infinity),
+        all: unique.filter((expiry) => expiry.warnFrom <= now).sort((a, b) => a.endsAt - b.endsAt),
+        until: unique.reduce(
+          (next, expiry) => (expiry.warnFrom > now ? Math.min(next, expiry.warnFrom) : next),
+          Infinity,
+        ),
       };
     }
     const { all } = this.#due;
-    const there = scope.kind === "cluster" ? all : all.filter(({ object }) => object.namespace === scope.namespace);
-    return there.slice(0, maxOffered);
+    const inScope = scope.kind === "cluster" ? all : all.filter(({ object }) => object.namespace === scope.namespace);
+    return inScope.slice(0, maxOffered);
   }
 }
 
 function toCachedExpiry(cluster: ClusterName, kind: Kind, object: JsonObject): CachedExpiry | null {
-  const held = kind.kind === "Secret" ? parseCertificate(textAt(object, "data", "tls.crt")) : null;
-  const endsAt = held?.chainEndsAt ?? held?.notAfter ?? statusTime(object, "notAfter");
+  const certificate = kind.kind === "Secret" ? parseCertificate(textAt(object, "data", "tls.crt")) : null;
+  const endsAt = certificate?.chainEndsAt ?? certificate?.notAfter ?? statusTime(object, "notAfter");
   if (endsAt === null) return null;
   const [namespace, name] = [textAt(object, "metadata", "namespace"), textAt(object, "metadata", "name")];
   const secret = `${namespace}/${textAt(object, "spec", "secretName") || name}`;

@@ -15,9 +15,9 @@ export function fieldFaults({ body }: Pick<Answer, "body">): readonly FieldFault
     .map((cause) => toFieldFault(textAt(cause, "field"), textAt(cause, "message")));
   const found = causes.length > 0 ? causes : schemaFaults(textAt(body, "message"));
   // The server also validates an immutable field against its other rules. Those errors don't help, so they are dropped.
-  const fixed = found.filter(({ says }) => says === cannotChange);
-  const relevant = found.filter((one) =>
-    fixed.every(({ field }) => one.field === field || !one.field.startsWith(field)),
+  const immutable = found.filter(({ says }) => says === cannotChange);
+  const relevant = found.filter((fault) =>
+    immutable.every(({ field }) => fault.field === field || !fault.field.startsWith(field)),
   );
   return relevant.slice(0, maxFaults);
 }
@@ -49,16 +49,16 @@ function schemaFaults(message: string): readonly FieldFault[] {
 /** Never shows the value: it may be a password that lacks its quotes. */
 function formatSchemaError(message: string): string {
   if (message === "field not declared in schema") return "is not a field of this kind";
-  const [, wanted = "", got = ""] = /^expected (.*), got (.*)$/.exec(message) ?? [];
-  if (wanted === "") return visible(message).slice(0, maxSentence);
-  // Go's notation for a value that is not a string.
+  const [, expected = "", got = ""] = /^expected (.*), got (.*)$/.exec(message) ?? [];
+  if (expected === "") return visible(message).slice(0, maxSentence);
+  // This is Go's notation for a value that is not a string.
   const value = /^&value\.\w+\{Value:(.*)\}$/.exec(got)?.[1] ?? got;
-  const is = /^(string|number|boolean|map|list)$/.test(value)
+  const actual = /^(string|number|boolean|map|list)$/.test(value)
     ? value
     : /^(true|false)$/.test(value)
       ? "true or false"
       : /^-?[\d.]/.test(value)
         ? "a number"
         : "what stands there";
-  return `must be ${wanted}, not ${is}`;
+  return `must be ${expected}, not ${actual}`;
 }

@@ -13,7 +13,7 @@ import type { SubjectReviews } from "./reviews.ts";
 import { listAccess } from "./visibility.ts";
 
 const maxResults = 50;
-/** A prefix is looked for among at most this many objects of a kind that is not cached. */
+/** A prefix search in a kind that is not cached reads at most `maxPages` pages of this size. */
 const pageSize = 500;
 const maxPages = 10;
 /** A person who may not list a kind cluster-wide needs one call per namespace. */
@@ -32,29 +32,28 @@ export interface FindParts {
   readonly namespaces: () => Promise<readonly string[] | Refusal>;
 }
 
-/** At most 50, exact names before prefixes, then by namespace and name. */
+/** Returns at most 50 objects: exact names before prefixes, then sorted by namespace and name. */
 export async function find(
   parts: FindParts,
-  words: TargetQuery,
+  target: TargetQuery,
   resources: readonly string[],
 ): Promise<readonly ObjectRef[] | Refusal> {
-  const kinds = await resolveKinds(parts, words.kind, resources);
+  const kinds = await resolveKinds(parts, target.kind, resources);
   if (isRefusal(kinds)) return kinds;
   const found: ObjectRef[] = [];
   const forbidden: Refusal[] = [];
   for (const kind of kinds) {
-    const ofThisKind = await findByKind(parts, kind, words);
+    const matches = await findByKind(parts, kind, target);
     // A person searches the kinds that they may list, and is refused only if there are none.
-    if (isRefusal(ofThisKind) && ofThisKind.code === "cluster-forbids" && parts.reviews !== null)
-      forbidden.push(ofThisKind);
-    else if (isRefusal(ofThisKind)) return ofThisKind;
-    else found.push(...ofThisKind);
+    if (isRefusal(matches) && matches.code === "cluster-forbids" && parts.reviews !== null) forbidden.push(matches);
+    else if (isRefusal(matches)) return matches;
+    else found.push(...matches);
   }
   const [first] = forbidden;
   if (first !== undefined && forbidden.length === kinds.length) return first;
-  const name = words.name ?? "";
+  const name = target.name ?? "";
   if (name !== "" && !found.some((object) => object.name === name))
-    found.push(...(await findUncached(parts, kinds, words)));
+    found.push(...(await findUncached(parts, kinds, target)));
   const place = (object: ObjectRef): string =>
     `${object.name === name ? 0 : 1} ${object.namespace ?? ""}/${object.name}`;
   return found.sort((a, b) => (place(a) < place(b) ? -1 : place(a) > place(b) ? 1 : 0)).slice(0, maxResults);
@@ -111,17 +110,17 @@ async function findByKind(parts: FindParts, kind: Kind, words: TargetQuery): Pro
 async function findUncached(
   parts: FindParts,
   kinds: readonly Kind[],
-  words: TargetQuery,
+  target: TargetQuery,
 ): Promise<readonly ObjectRef[]> {
-  const query = { fieldSelector: `metadata.name=${words.name}` };
+  const query = { fieldSelector: `metadata.name=${target.name}` };
   const cached = kinds.filter((kind) => isCachedKind(parts.cache, kind));
   const found = await Promise.all(
     cached.map(async (kind) => {
-      const places = await listableNamespaces(parts, kind, words.namespace ?? null);
+      const places = await listableNamespaces(parts, kind, target.namespace ?? null);
       if (isRefusal(places) || places.length > maxNamespaces) return [];
       const there: ObjectRef[] = [];
       for (const place of places)
-        await pages(
+        await forEachItem(
           parts,
           collectionPath(kind, place),
           query,
@@ -183,20 +182,20 @@ async function fromNamespaces(
   const found: ObjectRef[] = [];
   for (const place of places) {
     const { namespace: _, ...rest } = words;
-    const some = await fromServer(parts, kind, place === null ? rest : { ...rest, namespace: place });
-    if (isRefusal(some)) return some;
-    found.push(...some);
+    const matches = await fromServer(parts, kind, place === null ? rest : { ...rest, namespace: place });
+    if (isRefusal(matches)) return matches;
+    found.push(...matches);
   }
   return found;
 }
 
-async function fromServer(parts: FindParts, kind: Kind, words: TargetQuery): Promise<readonly ObjectRef[] | Refusal> {
-  const name = words.name ?? "";
-  const path = collectionPath(kind, words.namespace ?? null);
+async function fromServer(parts: FindParts, kind: Kind, target: TargetQuery): Promise<readonly ObjectRef[] | Refusal> {
+  const name = target.name ?? "";
+  const path = collectionPath(kind, target.namespace ?? null);
   const found = new Map<string, ObjectRef>();
   const queries = name === "" ? [{}] : [{ fieldSelector: `metadata.name=${name}` }, {}];
   for (const query of queries) {
-    const refusal = await pages(parts, path, query, (item) => {
+    const refusal = await forEachItem(parts, path, query, (item) => {
       const ref = toObjectRef(parts.name, kind, item);
       if (ref.name.startsWith(name)) found.set(ref.uid, ref);
       return found.size < maxResults;
@@ -207,14 +206,14 @@ async function fromServer(parts: FindParts, kind: Kind, words: TargetQuery): Pro
 }
 
 /** Passes each item to `take` until it returns false. */
-async function pages(
+async function forEachItem(
   parts: FindParts,
   path: string,
   query: Readonly<Record<string, string>>,
   take: (item: unknown) => boolean,
 ): Promise<Refusal | null> {
-  const asked = { ...query, limit: String(pageSize) };
-  for await (const body of listPages((from) => parts.api.get(path, { ...asked, ...from }, namesOnly), maxPages)) {
+  const params = { ...query, limit: String(pageSize) };
+  for await (const body of listPages((from) => parts.api.get(path, { ...params, ...from }, namesOnly), maxPages)) {
     if (isRefusal(body) || body === null) return body;
     for (const item of listAt(body, "items")) if (!take(item)) return null;
   }

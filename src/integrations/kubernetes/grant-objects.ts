@@ -18,11 +18,11 @@ export interface GrantObjectsOptions {
   readonly connection: Connection;
   readonly clock: Clock;
   readonly version: string;
-  /** The namespace of the service accounts of token grants. No other is searched for them. */
+  /** The namespace of the service accounts of token grants. No other namespace is searched for them. */
   readonly namespace: string;
   /** Grants of other bots have another label, and are not listed. */
   readonly installation?: Installation;
-  /** What grants can consist of with this configuration. Default: all. */
+  /** The resources that grants can consist of with this configuration. The default is all of them. */
   readonly resources?: readonly GrantResource[];
 }
 
@@ -125,17 +125,17 @@ export class GrantObjects {
     if (answer.status !== 404 && answer.status !== 409) responseBody(answer, `delete ${path}`);
   }
 
-  async #sent(ask: Omit<Parameters<ClusterHttp["send"]>[0], "deadlineMs">): Promise<Answer> {
-    const answer: Answer | NoAnswer = await this.#http.send({ ...ask, deadlineMs: callMs });
+  async #sent(request: Omit<Parameters<ClusterHttp["send"]>[0], "deadlineMs">): Promise<Answer> {
+    const answer: Answer | NoAnswer = await this.#http.send({ ...request, deadlineMs: callMs });
     if (answer.kind === "answer") return answer;
-    throw new Error(`the cluster did not answer ${ask.method} ${ask.path}: ${answer.message}`);
+    throw new Error(`the cluster did not answer ${request.method} ${request.path}: ${answer.message}`);
   }
 }
 
-function responseBody(answer: Answer, what: string): Json {
+function responseBody(answer: Answer, operation: string): Json {
   if (answer.status >= 200 && answer.status <= 299 && answer.body !== undefined) return answer.body;
   const reason = textAt(answer.body ?? null, "reason");
-  throw new Error(`the cluster refused to ${what}: ${answer.status} ${reason}`.trim());
+  throw new Error(`the cluster refused to ${operation}: ${answer.status} ${reason}`.trim());
 }
 
 function foundObject(resource: GrantResource, item: Json, label: string): FoundObject {

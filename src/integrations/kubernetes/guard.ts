@@ -74,7 +74,7 @@ function withAnnotation(body: JsonObject, requestId: string): JsonObject {
   return { ...body, metadata: { ...metadata, annotations } };
 }
 
-/** `…/namespaces/shop/deployments/checkout/scale`: one part more than an object's own path. */
+/** A subresource's path has one more part than the object's own, as in `…/deployments/checkout/scale`. */
 export function isSubresource(path: string): boolean {
   return objectPath(path) !== path;
 }
@@ -82,7 +82,7 @@ export function isSubresource(path: string): boolean {
 /** The path of the object that a call's path is about, without its subresource. */
 export function objectPath(path: string): string {
   const parts = path.split("/");
-  // "", "api", version | "", "apis", group, version
+  // The parts start with ["", "api", version] or ["", "apis", group, version].
   const root = parts[1] === "api" ? 3 : 4;
   const namespaced =
     parts[root] === "namespaces" && parts.length > root + 2 && !/^(status|finalize)$/.test(parts[root + 2] ?? "");

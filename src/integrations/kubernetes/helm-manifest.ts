@@ -17,13 +17,13 @@ export function readHelmRelease(base64: string): JsonResult {
   }
 }
 
-/** Null where it is unreadable or too large. */
+/** Returns null if the release is unreadable or too large. */
 export function decodeHelmRelease(base64: string): JsonObject | null {
   const read = readHelmRelease(base64);
   return read.kind === "json" && isJsonObject(read.value) ? read.value : null;
 }
 
-/** The documents of these kinds, and never the release's values. Null where it is unreadable. */
+/** Returns the documents of these kinds, and never the release's values. Returns null if the release is unreadable. */
 export function extractHelmManifest(base64: string, kinds: readonly string[]): string | null {
   const release = decodeHelmRelease(base64);
   if (release === null) return null;

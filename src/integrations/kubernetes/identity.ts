@@ -26,7 +26,7 @@ export async function readClusterUid(api: Api, limits: Limits = {}): Promise<str
   const body = api.bodyOf(answer, path);
   if (isRefusal(body)) return body;
   const uid = textAt(body, "metadata", "uid");
-  // People are shown the uid, and the server is not trusted yet.
+  // The uid is validated because people are shown it, and the server is not trusted yet.
   return /^[\w-]{1,64}$/.test(uid) ? uid : refuseNoUid(api.cluster);
 }
 

@@ -13,7 +13,7 @@ import { noSignInHint } from "../../core/text/no-sign-in.ts";
 /** A person's identity in a cluster. */
 export interface Impersonation {
   readonly user: string;
-  /** null: none is sent. */
+  /** null if no uid is sent. */
   readonly uid: string | null;
   readonly groups: readonly string[];
   readonly extra: Readonly<Record<string, string>>;
@@ -45,8 +45,8 @@ export function mapCaller(cluster: string, mapping: ImpersonationConfig | null, 
       : linkedIdentity(cluster, mapping, { ...caller.person, link });
   if (isRefusal(own)) return own;
   if (hasExpiredGroups(mapping, caller.person) && caller.role !== null) return groupsExpired(cluster, caller.person);
-  const bad = badName(own);
-  if (bad !== null) return badlyNamed(cluster, bad);
+  const bad = findBadName(own);
+  if (bad !== null) return refuseBadName(cluster, bad);
   return caller.role === null
     ? own
     : { ...own, groups: [...own.groups, approvedGroup(caller.role, mapping.installation)] };
@@ -58,17 +58,17 @@ function accountIdentity(
   { role, person }: PersonCaller,
 ): CallerIdentity {
   const own = { user, uid: null, groups, extra: {} };
-  const bad = badName(own);
-  if (bad !== null) return badlyNamed(cluster, bad);
+  const bad = findBadName(own);
+  if (bad !== null) return refuseBadName(cluster, bad);
   return role === null || person.runsAs?.isStep === true ? own : accountReadOnlyRefusal(person.name);
 }
 
 function unlinkedIdentity(
   cluster: string,
-  { unlinked: them, lacksSignIn }: ImpersonationConfig,
+  { unlinked: shared, lacksSignIn }: ImpersonationConfig,
   person: Person,
 ): Impersonation | Refusal {
-  if (them !== null) return { user: them.user, uid: null, groups: them.groups, extra: {} };
+  if (shared !== null) return { user: shared.user, uid: null, groups: shared.groups, extra: {} };
   return refuse(
     "not-linked",
     `${person.name} is not signed in, so the bot can't act as them on ${cluster}.`,
@@ -114,8 +114,8 @@ function groupsExpired(cluster: string, { name }: Person): Refusal {
 function mappedGroups({ groups }: ImpersonationConfig, link: Link): readonly string[] {
   if (groups === null) return [];
   const { from, only, prefix } = groups;
-  const one = from === "idp" ? "" : readClaim(link, from);
-  const named = from === "idp" ? link.groups : one === "" ? [] : [one];
+  const claim = from === "idp" ? "" : readClaim(link, from);
+  const named = from === "idp" ? link.groups : claim === "" ? [] : [claim];
   const counted = only === null ? named : named.filter((name) => matchesAnyWildcard(only, name));
   return [...new Set(counted.map((name) => `${prefix}${name}`))];
 }
@@ -131,13 +131,13 @@ function refuseUnnamed(cluster: string, claim: string, { name }: Person): Refusa
 /** Values that a header carries unchanged: printable ASCII, without outer spaces that the API server would trim. */
 const safe = /^[\x21-\x7e]([\x20-\x7e]*[\x21-\x7e])?$/;
 
-function badName({ user, uid, groups, extra }: Impersonation): string | null {
+function findBadName({ user, uid, groups, extra }: Impersonation): string | null {
   const names = [user, ...groups];
   const sent = [...names, ...(uid === null ? [] : [uid]), ...Object.values(extra)];
   return names.find(isReservedName) ?? sent.find((text) => !safe.test(text)) ?? null;
 }
 
-function badlyNamed(cluster: string, name: string): Refusal {
+function refuseBadName(cluster: string, name: string): Refusal {
   return refuse(
     "cluster-forbids",
     `The bot can't act as “${name}” on ${cluster}: the name is reserved by Kubernetes or has characters that are not allowed.`,

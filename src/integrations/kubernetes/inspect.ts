@@ -40,9 +40,9 @@ export interface InspectedCluster {
 /** Never throws: a problem with the kubeconfig or the connection is returned in `trouble`. */
 export async function inspectCluster(
   config: ClusterConfig,
-  by: { readonly clock: Clock; readonly version: string; readonly ownSecrets?: OwnSecrets },
+  deps: { readonly clock: Clock; readonly version: string; readonly ownSecrets?: OwnSecrets },
 ): Promise<InspectedCluster> {
-  const nothing = {
+  const defaults = {
     name: config.name,
     version: "",
     aheadMs: null,
@@ -50,14 +50,14 @@ export async function inspectCluster(
     close: async () => undefined,
   };
   try {
-    const connection = await connect(config.access, by.clock, config.publicServer, by.ownSecrets);
-    const http = new ClusterHttp(connection, by.clock, by.version);
+    const connection = await connect(config.access, deps.clock, config.publicServer, deps.ownSecrets);
+    const http = new ClusterHttp(connection, deps.clock, deps.version);
     const api = new Api(config.name, http, defaultTiming);
     // A slow sign-in must not count as a difference between the clocks. The call below reports its failure.
     if (connection.signsInBy !== null) await connection.authorize().catch(() => undefined);
-    const sentAt = by.clock.now();
+    const sentAt = deps.clock.now();
     const answer = await http.send({ method: "GET", path: "/version", deadlineMs: defaultTiming.callMs });
-    const seenAt = (sentAt + by.clock.now()) / 2;
+    const seenAt = (sentAt + deps.clock.now()) / 2;
     const body = api.bodyOf(answer, "/version");
     const date = answer.kind === "answer" ? Date.parse(answer.header("date")) : Number.NaN;
     return {
@@ -74,7 +74,7 @@ export async function inspectCluster(
       close: () => connection.close(),
     };
   } catch (error) {
-    return { ...nothing, trouble: errorMessage(error), isKubeconfigRefused: true };
+    return { ...defaults, trouble: errorMessage(error), isKubeconfigRefused: true };
   }
 }
 
@@ -87,7 +87,13 @@ async function identify(api: Api): Promise<Pick<InspectedCluster, "user" | "uid"
 export async function readOwnName(api: Api): Promise<string> {
   const path = "/apis/authentication.k8s.io/v1/selfsubjectreviews";
   const body = JSON.stringify({ apiVersion: "authentication.k8s.io/v1", kind: "SelfSubjectReview" });
-  const ask = { method: "POST", path, contentType: "application/json", body, deadlineMs: api.timing.callMs } as const;
-  const review = api.bodyOf(await api.send(ask), path);
+  const request = {
+    method: "POST",
+    path,
+    contentType: "application/json",
+    body,
+    deadlineMs: api.timing.callMs,
+  } as const;
+  const review = api.bodyOf(await api.send(request), path);
   return isRefusal(review) ? "" : textAt(review, "status", "userInfo", "username");
 }

@@ -46,14 +46,14 @@ export class Kubeconfig extends KubeConfig {
     return ["the kubeconfig", this.#files.map(({ file }) => file).join(delimiter)].join(" ").trim();
   }
 
-  /** For kubectl, the first file that names one decides. For the bot the last does, as in its earlier releases. */
+  /** For kubectl, the first file that names a current context decides. For the bot the last does, as in its earlier releases. */
   get contextOfKubectl(): string {
     return this.#files.map(({ written }) => textAt(written, "current-context")).find((name) => name !== "") ?? "";
   }
 
   entry(kind: "cluster" | "user" | "context", name: string): Entry | null {
     for (const { file, written } of this.#files) {
-      const found = listAt(written, `${kind}s`).find((one) => at(one, "name") === name);
+      const found = listAt(written, `${kind}s`).find((entry) => at(entry, "name") === name);
       if (found !== undefined) return { file, written: mapAt(found, kind) };
     }
     return null;
@@ -68,18 +68,18 @@ export class Kubeconfig extends KubeConfig {
       return;
     }
     const written = parse(text, file);
-    const one = new KubeConfig();
+    const loaded = new KubeConfig();
     try {
-      one.loadFromString(text);
-      one.makePathsAbsolute(dirname(file));
+      loaded.loadFromString(text);
+      loaded.makePathsAbsolute(dirname(file));
     } catch (error) {
       throw new Error(`the kubeconfig ${file} is not valid: ${errorMessage(error)}`);
     }
     this.#files.push({ file, written });
-    this.clusters = mergeEntries(this.clusters, one.clusters);
-    this.contexts = mergeEntries(this.contexts, one.contexts);
-    this.users = mergeEntries(this.users, one.users).map((user) => this.#withTokenFile(user));
-    this.currentContext = one.currentContext || this.currentContext;
+    this.clusters = mergeEntries(this.clusters, loaded.clusters);
+    this.contexts = mergeEntries(this.contexts, loaded.contexts);
+    this.users = mergeEntries(this.users, loaded.users).map((user) => this.#withTokenFile(user));
+    this.currentContext = loaded.currentContext || this.currentContext;
   }
 
   /**
@@ -89,20 +89,22 @@ export class Kubeconfig extends KubeConfig {
   #withTokenFile(user: KubeConfig["users"][number]): KubeConfig["users"][number] {
     const entry = this.entry("user", user.name);
     if (entry === null) return user;
-    const inFull = (path: string): string => resolve(dirname(entry.file), path);
+    const absolute = (path: string): string => resolve(dirname(entry.file), path);
     const { token: _token, ...rest } = user;
     const own = textAt(entry.written, "tokenFile");
-    if (own !== "") return { ...rest, authProvider: { name: "tokenFile", config: { tokenFile: inFull(own) } } };
+    if (own !== "") return { ...rest, authProvider: { name: "tokenFile", config: { tokenFile: absolute(own) } } };
     const provider = mapAt(entry.written, "auth-provider");
     const tokenFile = textAt(provider, "config", "tokenFile");
     if (tokenFile === "") return user;
-    const config = { ...mapAt(provider, "config"), tokenFile: inFull(tokenFile) };
+    const config = { ...mapAt(provider, "config"), tokenFile: absolute(tokenFile) };
     return { ...user, authProvider: { ...provider, config } };
   }
 }
 
-function mergeEntries<T extends { readonly name: string }>(known: readonly T[], more: readonly T[]): T[] {
-  return [...known, ...more].filter((one, index, all) => all.findIndex(({ name }) => name === one.name) === index);
+function mergeEntries<T extends { readonly name: string }>(existing: readonly T[], more: readonly T[]): T[] {
+  return [...existing, ...more].filter(
+    (entry, index, all) => all.findIndex(({ name }) => name === entry.name) === index,
+  );
 }
 
 /** js-yaml's error quotes the lines around the fault, and they may hold a token. So it is not kept as the cause either. */

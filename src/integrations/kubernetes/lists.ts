@@ -11,28 +11,30 @@ import type { MaskSecrets } from "./write.ts";
 
 const asTable = "application/json;as=Table;v=v1;g=meta.k8s.io,application/json";
 
-/** At most `limit` objects, each with its apiVersion and kind, which a list leaves out. */
-export async function list(api: Api, query: ListQuery, shown: MaskSecrets): Promise<KubeList | Refusal> {
+/** Returns at most `limit` objects, and adds the apiVersion and kind that a list leaves out. */
+export async function list(api: Api, query: ListQuery, maskSecrets: MaskSecrets): Promise<KubeList | Refusal> {
   const body = await api.get(collectionPath(query.kind, query.namespace), queryParams(query));
   if (isRefusal(body)) return body;
   const next = continueToken(body);
-  const words = { apiVersion: apiVersionOf(query.kind), kind: query.kind.kind };
+  const typeMeta = { apiVersion: apiVersionOf(query.kind), kind: query.kind.kind };
   const items = listAt(body ?? undefined, "items").filter(isJsonObject);
   return {
-    items: items.map((item) => (query.outline ? secretOutline(item, query.outline) : shown({ ...words, ...item }))),
+    items: items.map((item) =>
+      query.outline ? secretOutline(item, query.outline) : maskSecrets({ ...typeMeta, ...item }),
+    ),
     resourceVersion: textAt(body ?? undefined, "metadata", "resourceVersion"),
     remaining: remainingCount(body),
     ...(next === "" ? {} : { next }),
   };
 }
 
-/** The columns and cells that the server prints, custom resources' own columns among them. */
+/** Returns the columns and cells that the server prints, including custom resources' own columns. */
 export async function table(api: Api, query: ListQuery & { readonly name?: string }): Promise<KubeTable | Refusal> {
-  const asked = queryParams(query);
+  const params = queryParams(query);
   if (query.name !== undefined) {
-    asked.fieldSelector = [query.fieldSelector, `metadata.name=${query.name}`].filter((part) => part).join(",");
+    params.fieldSelector = [query.fieldSelector, `metadata.name=${query.name}`].filter((part) => part).join(",");
   }
-  const body = await api.get(collectionPath(query.kind, query.namespace), asked, asTable);
+  const body = await api.get(collectionPath(query.kind, query.namespace), params, asTable);
   if (isRefusal(body)) return body;
   if (textAt(body ?? undefined, "kind") !== "Table") {
     return refuse(
@@ -52,11 +54,11 @@ export async function table(api: Api, query: ListQuery & { readonly name?: strin
 }
 
 function queryParams(query: ListQuery): Record<string, string> {
-  const asked: Record<string, string> = { limit: String(query.limit) };
-  if (query.labelSelector !== undefined) asked.labelSelector = query.labelSelector;
-  if (query.fieldSelector !== undefined) asked.fieldSelector = query.fieldSelector;
-  if (query.from !== undefined) asked.continue = query.from;
-  return asked;
+  const params: Record<string, string> = { limit: String(query.limit) };
+  if (query.labelSelector !== undefined) params.labelSelector = query.labelSelector;
+  if (query.fieldSelector !== undefined) params.fieldSelector = query.fieldSelector;
+  if (query.from !== undefined) params.continue = query.from;
+  return params;
 }
 
 /** With selectors, the server does not count the remaining objects, so this returns at least 1. */

@@ -13,8 +13,8 @@ import { parseClusterJson, readStreamText, type Stream } from "./request.ts";
 const defaultContainer = "kubectl.kubernetes.io/default-container";
 
 /**
- * The container is the one named, else the pod's annotated default, else its first (kubectl logs). Refuses with `no-logs` when
- * there is nothing to read yet or no earlier run, `no-such-target` when there is no such pod or container.
+ * Reads the named container, or else the pod's default or first one, as kubectl logs does. Refuses with `no-logs` if there
+ * is no log yet or no earlier run, and with `no-such-target` if there is no such pod or container.
  */
 export async function logs(api: Api, query: LogQuery): Promise<LogText | Refusal> {
   const podPath = `/api/v1/namespaces/${encodeURIComponent(query.namespace)}/pods/${encodeURIComponent(query.pod)}`;
@@ -73,10 +73,10 @@ async function readTail(
   if (stream.kind === "no-answer") return unreachable(api.cluster, stream);
   if (stream.status === 400) {
     stream.cancel();
-    const what = previous ? "no earlier run" : "no log yet";
+    const missing = previous ? "no earlier run" : "no log yet";
     return refuse(
       "no-logs",
-      `Container ${container} of pod ${pod} has ${what}.`,
+      `Container ${container} of pod ${pod} has ${missing}.`,
       `To see the pod's events: \`/ops events pod/${pod}\``,
     );
   }
@@ -98,14 +98,14 @@ async function readTail(
   return { lines, more, isWhole };
 }
 
-/** False where the answer is too long or too slow, or breaks off. */
+/** Returns false if the answer is too long or too slow, or breaks off. */
 async function readInto(lines: LastLines, stream: Stream): Promise<boolean> {
-  let seen = 0;
+  let readBytes = 0;
   try {
     for await (const chunk of stream.chunks) {
       lines.add(chunk);
-      seen += chunk.length;
-      if (seen < maxReadBytes) continue;
+      readBytes += chunk.length;
+      if (readBytes < maxReadBytes) continue;
       stream.cancel();
       return false;
     }
@@ -125,10 +125,10 @@ async function chooseContainer(api: Api, podPath: string, query: LogQuery): Prom
       `To list the pods: \`/ops get pods -n ${query.namespace}\``,
     );
   }
-  const names = listContainers(pod.spec, "all").map((one) => textAt(one, "name"));
+  const names = listContainers(pod.spec, "all").map((container) => textAt(container, "name"));
   const annotated = textAt(pod, "metadata", "annotations", defaultContainer);
-  const wanted = query.container ?? (names.includes(annotated) ? annotated : names[0]);
-  if (wanted !== undefined && names.includes(wanted)) return wanted;
-  const message = `Pod ${query.pod} has no container “${wanted ?? ""}”.`;
+  const name = query.container ?? (names.includes(annotated) ? annotated : names[0]);
+  if (name !== undefined && names.includes(name)) return name;
+  const message = `Pod ${query.pod} has no container “${name ?? ""}”.`;
   return refuse("no-such-target", message, `Its containers are ${names.join(", ")}.`);
 }

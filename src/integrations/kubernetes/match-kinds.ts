@@ -9,9 +9,9 @@ import { isBuiltInGroup, isMetricsGroup } from "../../core/policy/built-in-group
  * first of them counts, as in kubectl: they serve the same objects twice (events, for example).
  */
 export function matchingKinds(kinds: readonly Kind[], word: string): readonly Kind[] {
-  const meant = onePerGroup(kinds.filter((kind) => matchesKind(kind, word.toLowerCase())));
-  const own = meant.find((kind) => isBuiltInGroup(kind.group));
-  const others = meant.filter((kind) => !isBuiltInGroup(kind.group));
+  const matches = onePerGroup(kinds.filter((kind) => matchesKind(kind, word.toLowerCase())));
+  const own = matches.find((kind) => isBuiltInGroup(kind.group));
+  const others = matches.filter((kind) => !isBuiltInGroup(kind.group));
   return own === undefined ? others : [own, ...others];
 }
 
@@ -20,8 +20,8 @@ export function withNamesakes(kinds: readonly Kind[]): readonly Kind[] {
   const groups = new Map<string, Set<string>>();
   for (const kind of kinds) {
     if (isMetricsGroup(kind.group)) continue;
-    const known = groups.get(kindName(kind)) ?? new Set();
-    groups.set(kindName(kind), known.add(isBuiltInGroup(kind.group) ? "" : kind.group));
+    const kindGroups = groups.get(kindName(kind)) ?? new Set();
+    groups.set(kindName(kind), kindGroups.add(isBuiltInGroup(kind.group) ? "" : kind.group));
   }
   return kinds.map((kind) =>
     !isMetricsGroup(kind.group) && (groups.get(kindName(kind))?.size ?? 0) > 1 ? { ...kind, namesakes: true } : kind,
@@ -33,10 +33,10 @@ function kindName(kind: Kind): string {
 }
 
 function onePerGroup(kinds: readonly Kind[]): readonly Kind[] {
-  return kinds.filter((kind, index) => kinds.findIndex((one) => one.group === kind.group) === index);
+  return kinds.filter((kind, index) => kinds.findIndex((other) => other.group === kind.group) === index);
 }
 
-/** `gateway`, `gateways.mesh.example`, `gateway.v1.mesh.example`; `service.v1` is the core group's, which has no name. */
+/** Matches `gateway`, `gateways.mesh.example` or `gateway.v1.mesh.example`. The core group has no name, as in `service.v1`. */
 function matchesKind(kind: Kind, word: string): boolean {
   const [name = "", ...rest] = word.split(".");
   const group = rest.join(".").replace(/\.$/, "");
@@ -47,7 +47,7 @@ function matchesKind(kind: Kind, word: string): boolean {
     kind.singular === name ||
     kind.kind.toLowerCase() === name ||
     kind.shortNames.includes(name) ||
-    // kubectl knows only `quota`, and people ask for several.
+    // kubectl accepts only `quota`, but people also type the plural.
     (name === "quotas" && kind.group === "" && kind.resource === "resourcequotas")
   );
 }

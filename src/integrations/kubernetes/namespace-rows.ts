@@ -12,7 +12,7 @@ export class NamespaceRows {
   readonly name: string;
   readonly pods = new Map<string, PodRow>();
   readonly pasts = new PodPasts();
-  /** By `Deployment/checkout`. */
+  /** Keyed like `Deployment/checkout`. */
   readonly workloads = new Map<string, CachedWorkload>();
   readonly #counter = new PodCounter();
   readonly #troubled = new Map<string, PodRow>();

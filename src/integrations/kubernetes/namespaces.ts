@@ -50,15 +50,15 @@ export async function readableNamespaces(
   names: readonly string[],
   reviews: SubjectReviews,
 ): Promise<readonly string[] | Refusal> {
-  const what = { group: "", resource: "namespaces" };
-  const all = await reviews.allowed({ ...what, verb: "list", namespace: null });
+  const resource = { group: "", resource: "namespaces" };
+  const all = await reviews.allowed({ ...resource, verb: "list", namespace: null });
   if (isRefusal(all)) return all;
   if (all) return names;
   const answers = await Promise.all(
     // Access to a Namespace object is checked within that namespace (apiserver requestinfo.go).
     names.map(async (name) => ({
       name,
-      allowed: await reviews.allowed({ ...what, verb: "get", namespace: name, name }),
+      allowed: await reviews.allowed({ ...resource, verb: "get", namespace: name, name }),
     })),
   );
   const refused = answers.map(({ allowed }) => allowed).find((allowed) => isRefusal(allowed));

@@ -10,7 +10,7 @@ import { BackOff } from "./back-off.ts";
 import type { Discovery } from "./discovery.ts";
 import { type ReflectorParts, reflect, type Sink } from "./reflector.ts";
 
-/** These are watched anyway. */
+/** These resources are already watched for the caches. */
 const cached: ReadonlySet<string> = new Set([
   "pods",
   "nodes",
@@ -38,7 +38,7 @@ export class ObjectEvents {
     this.#discovery = discovery;
   }
 
-  /** The sink of a resource that is watched anyway. Subscribers get its events after the caches have. */
+  /** Returns the sink for a resource that is already watched. Subscribers get its events after the caches do. */
   sinkOf(resource: string): Sink {
     return sinkFor((event) => {
       if (event.type === "unavailable") this.#forbidden.add(resource);
@@ -63,12 +63,14 @@ export class ObjectEvents {
     const backOff = new BackOff(api.timing, random);
     while (!signal.aborted) {
       const kinds = await this.#discovery.kinds();
-      const kind = isRefusal(kinds) ? undefined : kinds.find((one) => resourceName({ kind: one }) === resource);
-      const may = isRefusal(kinds) ? kinds : kind !== undefined && (await mayWatch(api, kind));
-      if (isRefusal(may)) await clock.wait(backOff.next(null), signal);
-      else if (kind !== undefined && may) {
-        const what = { path: collectionPath(kind, null), sink: sinkFor(listener), isMetadataOnly: true } as const;
-        await reflect({ api, clock, log, backOff, mayBeForbidden: true, mayBeGone: true, ...what }, signal);
+      const kind = isRefusal(kinds)
+        ? undefined
+        : kinds.find((candidate) => resourceName({ kind: candidate }) === resource);
+      const isAllowed = isRefusal(kinds) ? kinds : kind !== undefined && (await mayWatch(api, kind));
+      if (isRefusal(isAllowed)) await clock.wait(backOff.next(null), signal);
+      else if (kind !== undefined && isAllowed) {
+        const source = { path: collectionPath(kind, null), sink: sinkFor(listener), isMetadataOnly: true } as const;
+        await reflect({ api, clock, log, backOff, mayBeForbidden: true, mayBeGone: true, ...source }, signal);
       } else {
         listener({ type: "unavailable", reason: kind === undefined ? "no-kind" : "forbidden" });
         await clock.wait(askAgainMs, signal);

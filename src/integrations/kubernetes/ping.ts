@@ -17,19 +17,19 @@ interface PingOptions {
 /** Reports after each ping whether the server answered with any status, until the signal aborts. */
 export async function pingServer(
   { api, clock, identifiedAt }: PingOptions,
-  answers: (isAnswering: boolean) => void,
+  report: (isAnswering: boolean) => void,
   signal: AbortSignal,
 ): Promise<void> {
   while (!signal.aborted) {
     const answer = await api.send({ method: "GET", path: "/version", deadlineMs: withinMs, signal });
     if (signal.aborted) return;
-    answers(isRefusal(answer) || answer.kind === "answer");
-    let known = identifiedAt();
+    report(isRefusal(answer) || answer.kind === "answer");
+    let lastAt = identifiedAt();
     await clock.wait(everyMs, signal);
-    while (identifiedAt() > known && !signal.aborted) {
-      known = identifiedAt();
-      answers(true);
-      await clock.wait(Math.max(0, Math.min(everyMs, known + everyMs - clock.now())), signal);
+    while (identifiedAt() > lastAt && !signal.aborted) {
+      lastAt = identifiedAt();
+      report(true);
+      await clock.wait(Math.max(0, Math.min(everyMs, lastAt + everyMs - clock.now())), signal);
     }
   }
 }

@@ -22,12 +22,12 @@ export class PodPasts {
     { row, before }: { readonly row: PodRow; readonly before: PodRow | undefined },
     now: number,
   ): void {
-    const known = this.#present.get(row.name);
-    const hasFallen = before?.ready === true && !row.ready;
-    if (known === undefined && !hasFallen && row.restarts === 0 && row.phase !== "Failed") return;
+    const previous = this.#present.get(row.name);
+    const becameUnready = before?.ready === true && !row.ready;
+    if (previous === undefined && !becameUnready && row.restarts === 0 && row.phase !== "Failed") return;
     // A restart explains the losses before it.
     const isSameRun = before?.restarts === row.restarts && isWanted(pod) && keepsRunning(pod);
-    const losses = [...(known?.unreadyAt ?? []), ...(hasFallen ? [changedAt(pod, "Ready") ?? now] : [])];
+    const losses = [...(previous?.unreadyAt ?? []), ...(becameUnready ? [changedAt(pod, "Ready") ?? now] : [])];
     const unreadyAt = isSameRun ? losses.filter((at) => now - at < 2 * flapping.withinMs).slice(-maxLosses) : [];
     const past = { ...toPodPast(pod), unreadyAt };
     if (past.eviction === null) this.remove(row.name);
@@ -40,7 +40,7 @@ export class PodPasts {
     if (past !== undefined && past.eviction !== null) this.#gone = [...this.#gone, past].slice(-maxGone);
   }
 
-  /** Forgets what is too old to count. */
+  /** Also removes the entries that are too old to count. */
   all(now: number): readonly PodPast[] {
     for (const [name, past] of this.#present) if (!mayCount(past, now)) this.#present.delete(name);
     this.#gone = this.#gone.filter((past) => mayCount(past, now));

@@ -30,32 +30,35 @@ export interface PodRow {
 export class StringPool {
   readonly #known = new Map<string, string>();
 
-  one(word: string): string {
-    const known = this.#known.get(word);
-    if (known !== undefined) return known;
+  one(text: string): string {
+    const pooled = this.#known.get(text);
+    if (pooled !== undefined) return pooled;
     // Workload names keep changing, so the pool is bounded. Those still in use are added again.
     if (this.#known.size > 20_000) this.#known.clear();
-    this.#known.set(word, word);
-    return word;
+    this.#known.set(text, text);
+    return text;
   }
 }
 
-export function podRow(pod: JsonObject, words: StringPool, mark: number): PodRow {
+export function podRow(pod: JsonObject, pool: StringPool, mark: number): PodRow {
   const { phase, ready, restarts, trouble } = podState(pod);
-  const end = trouble === null ? null : containersOf(pod).find((one) => !one.isReady && one.lastEnd !== null)?.lastEnd;
+  const end =
+    trouble === null
+      ? null
+      : containersOf(pod).find((container) => !container.isReady && container.lastEnd !== null)?.lastEnd;
   return {
     name: textAt(pod, "metadata", "name"),
-    workload: words.one(podWorkloadKey(pod)),
+    workload: pool.one(podWorkloadKey(pod)),
     phase,
     ready,
     restarts,
     restartedSeconds: restarts === 0 ? 0 : restartedSeconds(pod),
-    reason: trouble === null ? "" : words.one(trouble.reason),
+    reason: trouble === null ? "" : pool.one(trouble.reason),
     sinceSeconds: trouble === null ? 0 : Math.trunc(trouble.since / 1_000),
     rank: trouble?.rank ?? 0,
     graceSeconds: trouble === null ? 0 : trouble.graceMs / 1_000,
     mark,
-    ...(end && { lastEnd: words.one(`${end.reason} ${end.exitCode}`) }),
+    ...(end && { lastEnd: pool.one(`${end.reason} ${end.exitCode}`) }),
   };
 }
 

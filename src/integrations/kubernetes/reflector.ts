@@ -12,7 +12,7 @@ import { isExpired } from "./refusals.ts";
 import { retryAfterMs } from "./retry-after.ts";
 import { type WatchEnd, watchOnce } from "./watch.ts";
 
-/** Receives listed and watched objects. It must trim them at once, so that a page is garbage before the next comes. */
+/** Receives listed and watched objects. It must trim them at once, so that each page can be freed before the next arrives. */
 export interface Sink {
   /** A new list begins. Objects that it does not include count as deleted at `listed`. */
   listing(): void;
@@ -61,8 +61,8 @@ export async function reflect(parts: ReflectorParts, signal: AbortSignal): Promi
     version = step.version;
     if (step.kind === "on" || signal.aborted) continue;
     const { end } = step;
-    const asked = end.kind === "broken" ? end.waitMs : null;
-    const waitMs = parts.backOff.next(asked);
+    const retryAfter = end.kind === "broken" ? end.waitMs : null;
+    const waitMs = parts.backOff.next(retryAfter);
     const isForbidden =
       end.kind === "broken" &&
       ((end.status === 403 && parts.mayBeForbidden) || (end.status === 404 && parts.mayBeGone));
@@ -89,7 +89,7 @@ async function list(parts: ReflectorParts, signal: AbortSignal): Promise<Step> {
     const query: Record<string, string> = { limit: String(limit), ...selectorParams(parts) };
     if (page !== "") query.continue = page;
     const form = parts.isMetadataOnly ? metadataOnly("PartialObjectMetadataList") : {};
-    const ask = {
+    const request = {
       method: "GET",
       path: parts.path,
       query,
@@ -98,7 +98,7 @@ async function list(parts: ReflectorParts, signal: AbortSignal): Promise<Step> {
       limits: jsonLimits.clusterAnyDepth,
       ...form,
     } as const;
-    const answer = await parts.api.send(ask);
+    const answer = await parts.api.send(request);
     if (isRefusal(answer)) return brokenStep(0, answer.message, null);
     if (answer.kind === "no-answer" && answer.isOverLimit === true && limit > 1) {
       limit = Math.ceil(limit / 5);
@@ -150,11 +150,11 @@ function brokenStep(status: number, message: string, waitMs: number | null): Ste
 
 /** Feeds one collection to two sinks, in this order. */
 export function teeSinks(first: Sink, second: Sink): Sink {
-  const each = (tell: (sink: Sink) => void) => () => [first, second].forEach(tell);
+  const onBoth = (notify: (sink: Sink) => void) => () => [first, second].forEach(notify);
   return {
-    listing: each((sink) => sink.listing()),
-    listed: each((sink) => sink.listed()),
-    forbidden: each((sink) => sink.forbidden?.()),
+    listing: onBoth((sink) => sink.listing()),
+    listed: onBoth((sink) => sink.listed()),
+    forbidden: onBoth((sink) => sink.forbidden?.()),
     put(object) {
       first.put(object);
       second.put(object);

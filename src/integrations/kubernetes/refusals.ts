@@ -16,8 +16,8 @@ export function statusSentence(answer: Answer, path: string): string {
     if (answer.status === 403) return extractDenial(textAt(answer.body, "message")) ?? formatSecretScope(path);
     // Validation quotes the value that it refuses.
     const fields = listAt(answer.body, "details", "causes").map((cause) => textAt(cause, "field"));
-    const known = fields.filter((field) => field !== "");
-    return known.length === 0 ? reason : `${reason}: ${visible(known.join(", ")).slice(0, maxSentence)}`;
+    const named = fields.filter((field) => field !== "");
+    return named.length === 0 ? reason : `${reason}: ${visible(named.join(", ")).slice(0, maxSentence)}`;
   }
   const message = visible(textAt(answer.body, "message"));
   return message === "" ? reason : message.slice(0, maxSentence);
@@ -63,7 +63,7 @@ export function unreachable(cluster: string, failure: NoAnswer | Answer): Refusa
   );
 }
 
-/** The refusal of an answer that is not a success. */
+/** Turns an unsuccessful answer into a refusal. */
 export function toRefusal(cluster: string, answer: Answer, path: string): Refusal {
   const message = statusSentence(answer, path);
   switch (answer.status) {
@@ -128,8 +128,8 @@ function rejected(
 const isAboutSecret = (path: string): boolean => /\/secrets(\/|$)/.test(path);
 
 /**
- * 500 is also what a failing admission webhook, an apply with a field of no schema, and the eviction of a pod with two budgets
- * give; none of them stores anything.
+ * Recognizes the 500s that store nothing: a failing admission webhook, an apply with a field that is not in the schema,
+ * and the eviction of a pod with two budgets.
  */
 export function isRejection(answer: Answer): boolean {
   const message = textAt(answer.body, "message");
@@ -171,7 +171,7 @@ export function fieldConflicts(answer: Answer): readonly { readonly field: strin
     .map((cause) => ({ field: textAt(cause, "field"), message: textAt(cause, "message") }));
 }
 
-/** The server forgot the resource version: only a new list helps. */
+/** Whether the server has dropped the resource version, so that a new list is needed. */
 export function isExpired(answer: Answer): boolean {
   return answer.status === 410 || (at(answer.body, "code") === 410 && textAt(answer.body, "kind") === "Status");
 }

@@ -93,29 +93,29 @@ export class ClusterHttp {
    * throttled call had no effect, and is retried within the deadline unless it has a `requestId`. After a 401, a
    * call that is no change is sent once more with a new credential. Nothing else is ever sent twice.
    */
-  async send(ask: ApiRequest): Promise<Answer | NoAnswer> {
-    const until = this.#clock.now() + ask.deadlineMs;
-    for (let left = ask.deadlineMs; ; left = until - this.#clock.now()) {
-      const answer = await this.#sendWithRetries({ ...ask, deadlineMs: left });
-      const waitMs = answer.kind === "answer" ? retryDelayMs(ask, answer) : null;
-      if (waitMs === null || this.#clock.now() + waitMs >= until || ask.signal?.aborted === true) return answer;
-      await this.#clock.wait(waitMs, ask.signal);
+  async send(request: ApiRequest): Promise<Answer | NoAnswer> {
+    const until = this.#clock.now() + request.deadlineMs;
+    for (let left = request.deadlineMs; ; left = until - this.#clock.now()) {
+      const answer = await this.#sendWithRetries({ ...request, deadlineMs: left });
+      const waitMs = answer.kind === "answer" ? retryDelayMs(request, answer) : null;
+      if (waitMs === null || this.#clock.now() + waitMs >= until || request.signal?.aborted === true) return answer;
+      await this.#clock.wait(waitMs, request.signal);
     }
   }
 
-  async #sendWithRetries(ask: ApiRequest): Promise<Answer | NoAnswer> {
-    const answer = await this.#sendOnce(ask);
-    const mayAgain = ask.method === "GET" && ask.signal?.aborted !== true;
-    if (answer.kind === "answer" || !mayAgain || !brokenConnection.test(answer.message)) return answer;
-    return await this.#sendOnce(ask);
+  async #sendWithRetries(request: ApiRequest): Promise<Answer | NoAnswer> {
+    const answer = await this.#sendOnce(request);
+    const mayRetry = request.method === "GET" && request.signal?.aborted !== true;
+    if (answer.kind === "answer" || !mayRetry || !brokenConnection.test(answer.message)) return answer;
+    return await this.#sendOnce(request);
   }
 
-  async #sendOnce(ask: ApiRequest): Promise<Answer | NoAnswer> {
-    return await this.#within(ask, async (signal, sending): Promise<Answer | NoAnswer> => {
-      const { data, isWorthRetrying } = await this.#dispatch(ask, signal, sending);
+  async #sendOnce(request: ApiRequest): Promise<Answer | NoAnswer> {
+    return await this.#within(request, async (signal, sending): Promise<Answer | NoAnswer> => {
+      const { data, isWorthRetrying } = await this.#dispatch(request, signal, sending);
       const text = await readStreamText(data.body);
       if (text === null) return overLimit(`is larger than ${maxAnswerBytes / 2 ** 20} MiB`);
-      const read = await readLargeJson(text, jsonLimitsFor(ask), { reviver: reviverFor(text) });
+      const read = await readLargeJson(text, jsonLimitsFor(request), { reviver: reviverFor(text) });
       if (read.kind === "over-limit") return overLimit(read.problem);
       const body = read.kind === "json" ? read.value : undefined;
       return {
@@ -129,15 +129,15 @@ export class ClusterHttp {
     });
   }
 
-  /** The answer's head, with its body as it arrives; the deadline is for the head alone. */
-  async open(ask: ApiRequest): Promise<Stream | NoAnswer> {
+  /** Returns the status and headers, and streams the body. The deadline covers only the headers. */
+  async open(request: ApiRequest): Promise<Stream | NoAnswer> {
     const stop = new AbortController();
-    const signal = ask.signal === undefined ? stop.signal : AbortSignal.any([stop.signal, ask.signal]);
-    return await this.#within({ ...ask, signal }, async (until, sending) => {
+    const signal = request.signal === undefined ? stop.signal : AbortSignal.any([stop.signal, request.signal]);
+    return await this.#within({ ...request, signal }, async (until, sending) => {
       const headsOnly = new AbortController();
       const abort = () => headsOnly.abort();
       until.addEventListener("abort", abort, { once: true });
-      const { data } = await this.#dispatch(ask, AbortSignal.any([headsOnly.signal, signal]), sending);
+      const { data } = await this.#dispatch(request, AbortSignal.any([headsOnly.signal, signal]), sending);
       until.removeEventListener("abort", abort);
       // A dropped socket must end the reading, not the process.
       data.body.on("error", () => undefined);
@@ -152,66 +152,73 @@ export class ClusterHttp {
   }
 
   async #within<T>(
-    ask: ApiRequest,
+    request: ApiRequest,
     work: (signal: AbortSignal, sendState: SendState) => Promise<T>,
   ): Promise<T | NoAnswer> {
     const sendState: SendState = { begun: false, waitsFor: null };
-    const late = new AbortController();
-    const over = new AbortController();
-    void this.#clock.wait(ask.deadlineMs, over.signal).then(() => {
-      if (!over.signal.aborted) late.abort();
+    const timeout = new AbortController();
+    const finished = new AbortController();
+    void this.#clock.wait(request.deadlineMs, finished.signal).then(() => {
+      if (!finished.signal.aborted) timeout.abort();
     });
     try {
-      return await work(ask.signal === undefined ? late.signal : AbortSignal.any([late.signal, ask.signal]), sendState);
+      return await work(
+        request.signal === undefined ? timeout.signal : AbortSignal.any([timeout.signal, request.signal]),
+        sendState,
+      );
     } catch (error) {
       if (error instanceof CredentialError) return noCredential(error.message);
       if (error instanceof NotSent) return { kind: "no-answer", mayHaveLanded: false, message: "it was not sent" };
       if (error instanceof ProxyError) return { kind: "no-answer", mayHaveLanded: false, message: error.message };
-      if (late.signal.aborted && sendState.waitsFor !== null)
-        return noCredential(`${sendState.waitsFor} gave none within ${ask.deadlineMs} ms`);
-      if (late.signal.aborted)
-        return { kind: "no-answer", mayHaveLanded: sendState.begun, message: `no answer within ${ask.deadlineMs} ms` };
+      if (timeout.signal.aborted && sendState.waitsFor !== null)
+        return noCredential(`${sendState.waitsFor} gave none within ${request.deadlineMs} ms`);
+      if (timeout.signal.aborted)
+        return {
+          kind: "no-answer",
+          mayHaveLanded: sendState.begun,
+          message: `no answer within ${request.deadlineMs} ms`,
+        };
       const code = errorCode(error);
       return { kind: "no-answer", mayHaveLanded: sendState.begun && !beforeSending.test(code), message: code };
     } finally {
       // Without a given reason, `abort` would create an Error each time.
-      over.abort("over");
+      finished.abort("over");
     }
   }
 
-  async #dispatch(ask: ApiRequest, signal: AbortSignal, sendState: SendState): Promise<Dispatched> {
-    const first = await this.#dispatchOnce(ask, signal, sendState);
+  async #dispatch(request: ApiRequest, signal: AbortSignal, sendState: SendState): Promise<Dispatched> {
+    const first = await this.#dispatchOnce(request, signal, sendState);
     // A change is not retried here: its caller must check again whether it may still be made.
-    if (!first.isWorthRetrying || (ask.method !== "GET" && ask.requestId !== undefined)) return first;
+    if (!first.isWorthRetrying || (request.method !== "GET" && request.requestId !== undefined)) return first;
     await first.data.body.dump();
     sendState.begun = false;
-    return await this.#dispatchOnce(ask, signal, sendState);
+    return await this.#dispatchOnce(request, signal, sendState);
   }
 
-  async #dispatchOnce(ask: ApiRequest, signal: AbortSignal, sendState: SendState): Promise<Dispatched> {
+  async #dispatchOnce(request: ApiRequest, signal: AbortSignal, sendState: SendState): Promise<Dispatched> {
     sendState.waitsFor = this.#connection.signsInBy;
     const authorizing = this.#connection.authorize();
     const authorized = await (sendState.waitsFor === null ? authorizing : untilAborted(authorizing, signal));
     sendState.waitsFor = null;
-    if (this.#connection.signsInBy !== null && (await ask.mayStillSend?.()) === false) throw new NotSent();
-    const query = new URLSearchParams(ask.query).toString();
-    const request = ask.requestId === undefined ? "" : ` (request/${ask.requestId})`;
+    if (this.#connection.signsInBy !== null && (await request.mayStillSend?.()) === false) throw new NotSent();
+    const query = new URLSearchParams(request.query).toString();
+    const suffix = request.requestId === undefined ? "" : ` (request/${request.requestId})`;
     const headers: Record<string, string | string[]> = {
       ...authorized.headers,
-      accept: ask.accept ?? "application/json",
-      "user-agent": `countersign/${this.#version}${request}`,
+      accept: request.accept ?? "application/json",
+      "user-agent": `countersign/${this.#version}${suffix}`,
     };
-    if (ask.contentType !== undefined) headers["content-type"] = ask.contentType;
-    for (const [name, value] of Object.entries(ask.headers ?? {}))
+    if (request.contentType !== undefined) headers["content-type"] = request.contentType;
+    for (const [name, value] of Object.entries(request.headers ?? {}))
       headers[name] = typeof value === "string" ? value : [...value];
     signal.throwIfAborted();
     sendState.begun = true;
     const data = await authorized.dispatcher().request({
       origin: this.#connection.origin,
-      path: `${this.#connection.prefix}${ask.path}${query === "" ? "" : `?${query}`}`,
-      method: ask.method,
+      path: `${this.#connection.prefix}${request.path}${query === "" ? "" : `?${query}`}`,
+      method: request.method,
       headers,
-      body: ask.body ?? null,
+      body: request.body ?? null,
       signal,
       // The bot's clock enforces deadlines, because undici's own would end a quiet watch.
       headersTimeout: 0,
@@ -221,7 +228,7 @@ export class ClusterHttp {
   }
 }
 
-/** The work goes on, since other calls may wait for it. */
+/** Stops waiting when the signal aborts. The work continues, since other calls may be waiting for it. */
 function untilAborted<T>(work: Promise<T>, signal: AbortSignal): Promise<T> {
   return new Promise((resolve, reject) => {
     const abort = (): void => reject(signal.reason);
@@ -269,9 +276,9 @@ const overLimit = (message: string): NoAnswer => ({
 const jsonLimitsFor = ({ limits, accept = "" }: ApiRequest): JsonLimits =>
   limits ?? (accept.includes(";as=") ? jsonLimits.clusterAnyDepth : jsonLimits.cluster);
 
-/** The text of a stream; null beyond the limit of an answer. */
+/** Reads a stream as text. Returns null if it is larger than `maxAnswerBytes`. */
 export async function readStreamText(chunks: AsyncIterable<Uint8Array>): Promise<string | null> {
-  // Decoded as it comes, so that the bytes need not be kept.
+  // Decode each chunk as it arrives, so that the bytes need not be kept.
   const decoder = new StringDecoder();
   let [text, size] = ["", 0];
   for await (const chunk of chunks) {
@@ -303,7 +310,7 @@ function headerReader(data: Dispatcher.ResponseData): (name: string) => string {
   };
 }
 
-/** Only the code: an SDK's message may quote what was sent. */
+/** Returns only the code, because an SDK's message may quote what was sent. */
 function errorCode(error: unknown): string {
   const code = (error as { readonly code?: unknown } | null)?.code;
   if (typeof code === "string" && code !== "") return code;

@@ -9,7 +9,7 @@ import type { Impersonation } from "./impersonate.ts";
 
 /** Counted from the request, so a revoked permission takes effect within this time. */
 const maxAgeMs = 30_000;
-/** Some 10 MB; the longest unused go first. */
+/** This takes about 10 MB. The least recently used entries are dropped first. */
 const maxEntries = 50_000;
 const maxConcurrent = 16;
 
@@ -26,8 +26,8 @@ export class Reviews {
   readonly #waiting: (() => void)[] = [];
   #running = 0;
 
-  constructor(ask: (subject: Impersonation, access: Access) => Promise<Allowed | Refusal>, clock: Clock) {
-    this.#ask = ask;
+  constructor(review: (subject: Impersonation, access: Access) => Promise<Allowed | Refusal>, clock: Clock) {
+    this.#ask = review;
     this.#clock = clock;
   }
 
@@ -51,23 +51,23 @@ export class Reviews {
     return verdict.allowed;
   }
 
-  async #allowed(key: string, ask: () => Promise<Allowed | Refusal>): Promise<boolean | Refusal> {
-    const known = this.#known(key);
-    if (known !== null) return known;
+  async #allowed(key: string, review: () => Promise<Allowed | Refusal>): Promise<boolean | Refusal> {
+    const cached = this.#known(key);
+    if (cached !== null) return cached;
     const running = this.#asking.get(key);
     if (running !== undefined) return await running;
-    const pending = this.#askOne(key, ask).finally(() => this.#asking.delete(key));
+    const pending = this.#askOne(key, review).finally(() => this.#asking.delete(key));
     this.#asking.set(key, pending);
     return await pending;
   }
 
   /** A refusal is not cached. */
-  async #askOne(key: string, ask: () => Promise<Allowed | Refusal>): Promise<boolean | Refusal> {
+  async #askOne(key: string, review: () => Promise<Allowed | Refusal>): Promise<boolean | Refusal> {
     while (this.#running >= maxConcurrent) await new Promise<void>((resolve) => this.#waiting.push(resolve));
     this.#running += 1;
     try {
       const at = this.#clock.now();
-      const answer = await ask();
+      const answer = await review();
       if (isRefusal(answer)) return answer;
       this.#kept.setNewest(key, { allowed: answer.allowed, at });
       return answer.allowed;

@@ -22,7 +22,7 @@ interface Recent {
 }
 
 interface SharedRead<T> {
-  /** One for each question and type of answer. */
+  /** Identifies the request and the type of its answer. */
   readonly key: string;
   /** The permissions that the read needs. */
   readonly accesses: readonly Access[];
@@ -40,7 +40,7 @@ export class SharedReads {
     this.#clock = clock;
   }
 
-  /** `rights` are null for the bot's own account, which shares with itself alone. */
+  /** `rights` is null for the bot's own account, whose reads are not shared with people. */
   of(rights: CurrentAccess | null): SharedWith {
     const read = <T>(reading: SharedRead<T>): Promise<T> => this.#read(rights, reading);
     return {
@@ -54,7 +54,8 @@ export class SharedReads {
             key: JSON.stringify(["answer", ask.path, ask.query, ask.accept]),
             accesses: [access],
             ask: () => http.send(ask),
-            bytesOf: (one) => (one.kind === "answer" && [200, 404].includes(one.status) ? one.text.length : null),
+            bytesOf: (answer) =>
+              answer.kind === "answer" && [200, 404].includes(answer.status) ? answer.text.length : null,
           });
         },
       }),
@@ -64,7 +65,7 @@ export class SharedReads {
           key: JSON.stringify(["log", query]),
           accesses: [pod, { ...pod, subresource: "log" }],
           ask,
-          bytesOf: (one) => (isRefusal(one) ? null : one.text.length),
+          bytesOf: (log) => (isRefusal(log) ? null : log.text.length),
         });
       },
     };
@@ -78,28 +79,28 @@ export class SharedReads {
 
   /** A caller whose permission is missing or unknown calls the cluster itself, and gets the reason from there. */
   async #read<T>(rights: CurrentAccess | null, { key, accesses, ask, bytesOf }: SharedRead<T>): Promise<T> {
-    const place = `${rights === null ? "bot" : "people"} ${key}`;
-    const recent = this.#recent(place);
-    if (recent === null) return await this.#keep(place, ask(), bytesOf);
+    const cacheKey = `${rights === null ? "bot" : "people"} ${key}`;
+    const recent = this.#recent(cacheKey);
+    if (recent === null) return await this.#keep(cacheKey, ask(), bytesOf);
     for (const access of accesses) if (rights !== null && !(await rights.allowed(access))) return await ask();
-    // The key names the question, and with it the type of its answer.
+    // The key identifies the request, and so also the type of its answer.
     const answer = (await recent.answer) as T;
     return bytesOf(answer) === null ? await ask() : answer;
   }
 
-  #recent(place: string): Recent | null {
-    const recent = this.#kept.get(place);
+  #recent(cacheKey: string): Recent | null {
+    const recent = this.#kept.get(cacheKey);
     const ageMs = recent === undefined ? -1 : this.#clock.now() - recent.at;
-    // Negative, too, after the clock was put back.
+    // The age is negative after the clock was put back. The entry counts as expired then.
     return recent === undefined || ageMs < 0 || ageMs >= maxAgeMs ? null : recent;
   }
 
-  async #keep<T>(place: string, answer: Promise<T>, bytesOf: SharedRead<T>["bytesOf"]): Promise<T> {
-    this.#drop(place);
+  async #keep<T>(cacheKey: string, answer: Promise<T>, bytesOf: SharedRead<T>["bytesOf"]): Promise<T> {
+    this.#drop(cacheKey);
     const recent: Recent = { answer, at: this.#clock.now(), bytes: 0 };
-    this.#kept.set(place, recent);
-    const isKept = (): boolean => this.#kept.get(place) === recent;
-    void this.#clock.wait(maxAgeMs).then(() => isKept() && this.#drop(place));
+    this.#kept.set(cacheKey, recent);
+    const isKept = (): boolean => this.#kept.get(cacheKey) === recent;
+    void this.#clock.wait(maxAgeMs).then(() => isKept() && this.#drop(cacheKey));
     const found = await answer;
     if (!isKept()) return found;
     recent.bytes = bytesOf(found) ?? 0;
@@ -111,9 +112,9 @@ export class SharedReads {
     return found;
   }
 
-  #drop(place: string): void {
-    this.#bytes -= this.#kept.get(place)?.bytes ?? 0;
-    this.#kept.delete(place);
+  #drop(cacheKey: string): void {
+    this.#bytes -= this.#kept.get(cacheKey)?.bytes ?? 0;
+    this.#kept.delete(cacheKey);
   }
 }
 

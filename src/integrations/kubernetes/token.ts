@@ -11,8 +11,8 @@ import type { Endpoint } from "./connect.ts";
  * lifetime (--service-account-max-token-expiration), so the expiry in its answer counts. No part of the answer goes
  * into a message.
  */
-export async function tokenFor(api: Api, endpoint: Endpoint, wanted: TokenSpec): Promise<IssuedToken | Refusal> {
-  const { namespace, serviceAccount, secret, expiresInSeconds } = wanted;
+export async function tokenFor(api: Api, endpoint: Endpoint, spec: TokenSpec): Promise<IssuedToken | Refusal> {
+  const { namespace, serviceAccount, secret, expiresInSeconds } = spec;
   const path = `/api/v1/namespaces/${encodeURIComponent(namespace)}/serviceaccounts/${encodeURIComponent(serviceAccount)}/token`;
   const answer = await api.send({
     method: "POST",
@@ -28,10 +28,10 @@ export async function tokenFor(api: Api, endpoint: Endpoint, wanted: TokenSpec):
     }),
     deadlineMs: api.timing.callMs,
   });
-  const made = api.bodyOf(answer, path);
-  if (isRefusal(made)) return made;
-  const token = textAt(made, "status", "token");
-  const expiresAt = Date.parse(textAt(made, "status", "expirationTimestamp"));
+  const body = api.bodyOf(answer, path);
+  if (isRefusal(body)) return body;
+  const token = textAt(body, "status", "token");
+  const expiresAt = Date.parse(textAt(body, "status", "expirationTimestamp"));
   if (token === "" || Number.isNaN(expiresAt))
     return refuse(
       "cluster-rejects",

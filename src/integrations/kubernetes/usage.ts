@@ -5,14 +5,14 @@ import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { cpuMillicores, parseBytes } from "../../kubernetes/quantity.ts";
 import type { Api } from "./api.ts";
 
-/** metrics.k8s.io/v1beta1: pods by container, nodes as a whole. Refuses with `no-metrics` where the API is missing. */
+/** Reads metrics.k8s.io/v1beta1: pods by container, and nodes as a whole. Refuses with `no-metrics` if the API is missing. */
 export async function usage(
   api: Api,
-  what: "pods" | "nodes",
+  resource: "pods" | "nodes",
   namespace: string | null,
 ): Promise<readonly Usage[] | Refusal> {
-  const place = what === "pods" && namespace !== null ? `/namespaces/${encodeURIComponent(namespace)}` : "";
-  const body = await api.get(`/apis/metrics.k8s.io/v1beta1${place}/${what}`);
+  const place = resource === "pods" && namespace !== null ? `/namespaces/${encodeURIComponent(namespace)}` : "";
+  const body = await api.get(`/apis/metrics.k8s.io/v1beta1${place}/${resource}`);
   if (isRefusal(body) && body.code !== "cluster-unreachable") return body;
   if (isRefusal(body) || body === null) {
     return refuse(
@@ -24,11 +24,11 @@ export async function usage(
   return listAt(body, "items").flatMap((item) => {
     const name = textAt(item, "metadata", "name");
     const place = textAt(item, "metadata", "namespace");
-    const parts = what === "pods" ? listAt(item, "containers") : [item];
+    const parts = resource === "pods" ? listAt(item, "containers") : [item];
     return parts.map((part) => ({
       namespace: place === "" ? null : place,
       name,
-      container: what === "pods" ? textAt(part, "name") : null,
+      container: resource === "pods" ? textAt(part, "name") : null,
       cpuMillicores: cpuMillicores(textAt(part, "usage", "cpu")),
       memoryBytes: parseBytes(textAt(part, "usage", "memory")),
     }));

@@ -32,19 +32,19 @@ export const listAccess = (resource: string, namespace: string | null, group = "
   namespace,
 });
 
-const listed = (resource: CachedResource, namespace: string | null): Access =>
+const cachedListAccess = (resource: CachedResource, namespace: string | null): Access =>
   listAccess(resource, namespace, resource === "pods" ? "" : "apps");
 
 type KnownReviews = (access: Access) => boolean | null;
 
-/** Uses cached reviews, or returns the reviews that are missing. `namespaces` lists all that hold anything. */
+/** Uses cached reviews, or returns the reviews that are missing. `namespaces` lists those with cached objects. */
 function computeVisibility(
   known: KnownReviews,
   scope: OverviewScope,
   namespaces: () => readonly string[],
 ): CacheVisibility | { readonly missing: readonly Access[] } {
   const missing: Access[] = [];
-  const ask = (access: Access): boolean => {
+  const isAllowed = (access: Access): boolean => {
     const answer = known(access);
     if (answer === null) missing.push(access);
     return answer === true;
@@ -52,20 +52,22 @@ function computeVisibility(
   const everywhere = new Set<string>();
   const allowed = new Set<string>();
   const parts: string[] = [];
-  const wanted = scope.kind === "workload" ? [scopeResource(scope), "pods" as const] : cachedResources;
+  const resources = scope.kind === "workload" ? [scopeResource(scope), "pods" as const] : cachedResources;
   const places =
     scope.kind === "cluster" ? null : [(scope.kind === "namespace" ? scope.namespace : scope.object.namespace) ?? ""];
-  for (const resource of wanted) {
+  for (const resource of resources) {
     // For one namespace, a cached cluster-wide permission saves a review. For the cluster, one review may be enough.
-    const all = places === null ? ask(listed(resource, null)) : known(listed(resource, null)) === true;
+    const all =
+      places === null ? isAllowed(cachedListAccess(resource, null)) : known(cachedListAccess(resource, null)) === true;
     if (all) everywhere.add(resource);
-    else if (places !== null || !missing.some((one) => one.resource === resource))
-      for (const place of places ?? namespaces()) if (ask(listed(resource, place))) allowed.add(`${resource} ${place}`);
+    else if (places !== null || !missing.some((access) => access.resource === resource))
+      for (const place of places ?? namespaces())
+        if (isAllowed(cachedListAccess(resource, place))) allowed.add(`${resource} ${place}`);
   }
-  const nodes = scope.kind === "cluster" && ask(listAccess("nodes", null));
+  const nodes = scope.kind === "cluster" && isAllowed(listAccess("nodes", null));
   if (missing.length > 0) return { missing };
   parts.push(...everywhere, ...allowed, ...(nodes ? ["nodes"] : []));
-  const isWhole = wanted.every(
+  const isWhole = resources.every(
     (resource) => everywhere.has(resource) || (places?.every((place) => allowed.has(`${resource} ${place}`)) ?? false),
   );
   return {
@@ -88,8 +90,8 @@ export function cachedVisibility(
   scope: OverviewScope,
   namespaces: () => readonly string[],
 ): CacheVisibility | null {
-  const loadVisibility = computeVisibility((access) => reviews.known(access), scope, namespaces);
-  return "missing" in loadVisibility ? null : loadVisibility;
+  const visibility = computeVisibility((access) => reviews.known(access), scope, namespaces);
+  return "missing" in visibility ? null : visibility;
 }
 
 /** Requests the missing reviews: first cluster-wide, then for each namespace if that is denied. */
@@ -102,10 +104,14 @@ export async function loadVisibility(
   const answers = new Map<string, boolean>();
   const keyOf = ({ resource, namespace }: Access): string => `${resource} ${namespace}`;
   while (true) {
-    const seen = computeVisibility((access) => answers.get(keyOf(access)) ?? reviews.known(access), scope, namespaces);
-    if (!("missing" in seen)) return seen;
+    const visibility = computeVisibility(
+      (access) => answers.get(keyOf(access)) ?? reviews.known(access),
+      scope,
+      namespaces,
+    );
+    if (!("missing" in visibility)) return visibility;
     const results = await Promise.all(
-      seen.missing.map(async (access) => ({ access, allowed: await reviews.allowed(access) })),
+      visibility.missing.map(async (access) => ({ access, allowed: await reviews.allowed(access) })),
     );
     for (const { access, allowed } of results) {
       if (isRefusal(allowed)) return allowed;

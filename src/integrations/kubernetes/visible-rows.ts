@@ -13,13 +13,13 @@ export interface VisibleRows {
 
 /** Runs in time linear in the number of namespaces: it reuses each namespace's cached rows and counts. */
 export function filterVisibleRows(namespaces: readonly NamespaceRows[], visibility: CacheVisibility): VisibleRows {
-  const seen = namespaces.map((rows) => visibleInNamespace(rows, visibility));
+  const visible = namespaces.map((rows) => visibleInNamespace(rows, visibility));
   const pods = { total: 0, ready: 0, pending: 0, failed: 0 };
-  for (const one of seen) addPodCounts(pods, one.pods);
+  for (const part of visible) addPodCounts(pods, part.pods);
   return {
-    rows: seen.flatMap((one) => one.rows),
+    rows: visible.flatMap((part) => part.rows),
     pods,
-    troubles: seen.flatMap((one) => one.troubles).sort(worstFirst),
+    troubles: visible.flatMap((part) => part.troubles).sort(worstFirst),
   };
 }
 

@@ -10,7 +10,7 @@ import { reflect } from "./reflector.ts";
 
 const askAgainMs = 10 * minuteMs;
 
-/** `resource` is `resource.group`. */
+/** `resource` is the plural and the group, joined by a dot. */
 export async function watchExpiries(
   { parts, discovery, expiries }: OpenCluster & { readonly parts: ClusterParts },
   resource: string,
@@ -19,11 +19,13 @@ export async function watchExpiries(
   const { api, clock, log, random } = parts;
   while (!signal.aborted) {
     const kinds = await discovery.kinds();
-    const kind = isRefusal(kinds) ? undefined : kinds.find((one) => `${one.resource}.${one.group}` === resource);
+    const kind = isRefusal(kinds)
+      ? undefined
+      : kinds.find((candidate) => `${candidate.resource}.${candidate.group}` === resource);
     if (kind !== undefined && (await mayWatch(api, kind)) === true) {
-      const what = { path: collectionPath(kind, null), sink: expiries.sink(kind), mayBeForbidden: true };
-      const only = kind.kind === "Secret" ? { fieldSelector: tlsSecrets } : { mayBeGone: true };
-      await reflect({ api, clock, log, backOff: new BackOff(api.timing, random), ...what, ...only }, signal);
+      const source = { path: collectionPath(kind, null), sink: expiries.sink(kind), mayBeForbidden: true };
+      const options = kind.kind === "Secret" ? { fieldSelector: tlsSecrets } : { mayBeGone: true };
+      await reflect({ api, clock, log, backOff: new BackOff(api.timing, random), ...source, ...options }, signal);
     } else await clock.wait(askAgainMs, signal);
   }
 }

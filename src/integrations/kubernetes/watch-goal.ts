@@ -43,8 +43,8 @@ export async function watchGoal(parts: WatchGoalParts, goal: WatchedGoal): Promi
     return outcome;
   };
   while (!parts.signal.aborted) {
-    const ask = { method: "GET", path, query, deadlineMs: parts.api.timing.callMs, signal: parts.signal } as const;
-    const answer = await parts.api.send(ask);
+    const request = { method: "GET", path, query, deadlineMs: parts.api.timing.callMs, signal: parts.signal } as const;
+    const answer = await parts.api.send(request);
     if (isRefusal(answer)) return { kind: "aborted", message: `Can't watch the rollout: ${answer.message}` };
     if (goal.kind === "present" && answer.kind === "answer" && answer.status === 404)
       return judge(goal, null).outcome ?? resultUnknown;
@@ -127,14 +127,14 @@ function judge(goal: WatchedGoal, object: JsonObject | null): GoalStatus {
   }
 }
 
-/** Its objects can be made once the API server has established it, which takes it some seconds. */
+/** A CRD's objects can be created once the API server has established it, which takes a few seconds. */
 function judgeDefinition(object: JsonObject): GoalStatus {
   const name = textAt(object, "metadata", "name");
   const conditions = listAt(object, "status", "conditions");
-  const stands = (type: string, status: string) =>
+  const findCondition = (type: string, status: string) =>
     conditions.find((condition) => textAt(condition, "type") === type && textAt(condition, "status") === status);
-  if (stands("Established", "True") !== undefined) return finalStatus("reached", `${name} is established.`);
-  const refused = stands("NamesAccepted", "False");
+  if (findCondition("Established", "True") !== undefined) return finalStatus("reached", `${name} is established.`);
+  const refused = findCondition("NamesAccepted", "False");
   if (refused !== undefined) return finalStatus("failed", `${name} is not served: ${textAt(refused, "message")}`);
   return { outcome: null, progress: { done: 0, total: 1, message: `Waiting for ${name} to be established...` } };
 }
@@ -168,21 +168,21 @@ function judgeGone(object: ObjectRef, isGone: boolean): GoalStatus {
   return { outcome: null, progress: { done: 0, total: 1, message } };
 }
 
-function judgeReplicas(object: JsonObject, wanted: number): GoalStatus {
+function judgeReplicas(object: JsonObject, desired: number): GoalStatus {
   const specified = numberAt(object, 1, "spec", "replicas");
   const ready = numberAt(object, 0, "status", "readyReplicas");
   const running = numberAt(object, 0, "status", "replicas");
-  const message = `${ready} of ${wanted} replicas are ready`;
-  const progress = { done: Math.min(ready, wanted), total: wanted, message };
-  if (specified !== wanted) {
+  const message = `${ready} of ${desired} replicas are ready`;
+  const progress = { done: Math.min(ready, desired), total: desired, message };
+  if (specified !== desired) {
     return {
-      outcome: { kind: "failed", message: `spec.replicas is ${specified}, not ${wanted}: somebody else set it.` },
+      outcome: { kind: "failed", message: `spec.replicas is ${specified}, not ${desired}: somebody else set it.` },
       progress,
     };
   }
   const observed = at(object, "status", "observedGeneration");
   const isObserved = typeof observed === "number" && observed >= numberAt(object, 0, "metadata", "generation");
-  if (!isObserved || ready !== wanted || running !== wanted) return { outcome: null, progress };
+  if (!isObserved || ready !== desired || running !== desired) return { outcome: null, progress };
   return { outcome: { kind: "reached", message }, progress };
 }
 

@@ -44,25 +44,25 @@ export async function watchOnce(api: Api, clock: Clock, options: WatchOptions): 
   if (stream.status !== 200) return await refusedEnd(api, clock, stream);
   options.opened();
   const lastEvent = { at: clock.now() };
-  const over = new AbortController();
-  void watchSilence(api, clock, { heard: lastEvent, over: over.signal, stream });
+  const finished = new AbortController();
+  void watchSilence(api, clock, { heard: lastEvent, over: finished.signal, stream });
   try {
     return await readEvents(stream, (line) => {
       lastEvent.at = clock.now();
       return handle(line, options.event);
     });
   } finally {
-    over.abort();
+    finished.abort();
     stream.cancel();
   }
 }
 
-/** A failed watch's answer is small, but it too may hang. */
+/** Reads why a watch was refused. The body is small, but needs a deadline because it may hang too. */
 async function refusedEnd(api: Api, clock: Clock, stream: Stream): Promise<WatchEnd> {
-  const over = new AbortController();
-  void clock.wait(api.timing.callMs, over.signal).then(() => stream.cancel());
+  const finished = new AbortController();
+  void clock.wait(api.timing.callMs, finished.signal).then(() => stream.cancel());
   const text = (await readStreamText(stream.chunks).catch(() => null)) ?? "";
-  over.abort();
+  finished.abort();
   const answer: Answer = {
     kind: "answer",
     status: stream.status,

@@ -21,7 +21,7 @@ export type MaskSecrets = (object: KubeObject) => KubeObject;
  */
 export async function preview(api: Api, call: Call, shown: MaskSecrets): Promise<KubeObject | null | Refusal> {
   const strict: Readonly<Record<string, string>> = call.method === "DELETE" ? {} : { fieldValidation: "Strict" };
-  const ask: ApiRequest = {
+  const request: ApiRequest = {
     method: call.method,
     path: call.path,
     query: { ...call.query, ...strict, dryRun: "All" },
@@ -29,10 +29,10 @@ export async function preview(api: Api, call: Call, shown: MaskSecrets): Promise
     body: canonicalJson(call.method === "DELETE" ? dryDeletion(call) : call.body),
     deadlineMs: api.timing.callMs,
   };
-  let answer = await api.send(ask);
+  let answer = await api.send(request);
   if (isRefusal(answer)) return answer;
   if (isApplied(call) && answer.kind === "answer" && isOwnConflict(answer))
-    answer = await api.send({ ...ask, query: { ...ask.query, force: "true" } });
+    answer = await api.send({ ...request, query: { ...request.query, force: "true" } });
   if (answer.kind === "answer" && isEviction(call) && (answer.status === 404 || evictionRetry(call, answer) !== null))
     return null;
   const body = api.bodyOf(answer, call.path);
@@ -42,8 +42,8 @@ export async function preview(api: Api, call: Call, shown: MaskSecrets): Promise
 }
 
 /**
- * A deletion's options in the body hide those of the query from the API server (apiserver endpoints/handlers/delete.go): a dry
- * run that said so in the query alone would delete.
+ * Puts `dryRun` into a deletion's body. The API server ignores the query's options if the body has any (apiserver
+ * endpoints/handlers/delete.go), so with `dryRun` only in the query it would really delete.
  */
 function dryDeletion(call: Call): Json {
   return { ...(isJsonObject(call.body) ? call.body : {}), dryRun: ["All"] };
@@ -51,15 +51,15 @@ function dryDeletion(call: Call): Json {
 
 /** Never retries. `WriteOutcome` explains each result. */
 export async function write(
-  by: { readonly api: Api; readonly shown: MaskSecrets },
+  deps: { readonly api: Api; readonly shown: MaskSecrets },
   call: Call,
   options: WriteOptions,
 ): Promise<WriteOutcome> {
-  const { api, shown } = by;
+  const { api, shown } = deps;
   const taken = isApplied(call) ? await takeOver(api, call, options) : options;
   if ("ended" in taken) return taken.ended;
   const { fresh } = taken;
-  const ask: ApiRequest = {
+  const request: ApiRequest = {
     method: call.method,
     path: call.path,
     query: call.query,
@@ -68,7 +68,7 @@ export async function write(
     requestId: options.requestId,
     deadlineMs: options.deadlineMs,
   };
-  const answer = await api.sendChecked(ask, options.checkBeforeSend);
+  const answer = await api.sendChecked(request, options.checkBeforeSend);
   if (isRefusal(answer)) return { kind: "refused", refusal: answer };
   if (answer.kind === "not-sent") return answer;
   if (answer.kind === "no-answer") {
@@ -91,8 +91,8 @@ function writtenOutcome(api: Api, answer: Answer, shown: MaskSecrets): WriteOutc
 async function notWritten(api: Api, call: Call, options: WriteOptions, answer: Answer): Promise<WriteOutcome> {
   const afterMs = resendDelayMs(call.path, answer);
   if (afterMs !== null) return { kind: "turned-away", afterMs };
-  const later = evictionRetry(call, answer);
-  if (later !== null) return { kind: "turned-away", ...later };
+  const retry = evictionRetry(call, answer);
+  if (retry !== null) return { kind: "turned-away", ...retry };
   const message = statusSentence(answer, call.path);
   const refused: WriteOutcome = { kind: "refused", refusal: toRefusal(api.cluster, answer, call.path) };
   if (answer.status === 409) return fieldConflicts(answer).length > 0 ? refused : { kind: "stale", says: message };
@@ -108,8 +108,8 @@ async function notWritten(api: Api, call: Call, options: WriteOptions, answer: A
 }
 
 async function hasChanged(api: Api, call: Call, fresh: KubeObject | null): Promise<boolean> {
-  const ask: ApiRequest = { method: "GET", path: objectPath(call.path), deadlineMs: api.timing.callMs };
-  const answer = await api.send(ask);
+  const request: ApiRequest = { method: "GET", path: objectPath(call.path), deadlineMs: api.timing.callMs };
+  const answer = await api.send(request);
   if (isRefusal(answer) || answer.kind === "no-answer") return false;
   if (answer.status === 404) return true;
   const version = (object: Json | undefined): string =>

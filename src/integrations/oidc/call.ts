@@ -7,7 +7,7 @@ import { openDispatcher, ProxyError } from "../https/proxy.ts";
 import { addressProblem } from "./address.ts";
 import type { ProviderSettings } from "./settings.ts";
 
-/** A discovery document has some 5 kB, a key set some 10; groups make ID tokens large. */
+/** A discovery document has about 5 kB and a key set about 10 kB, but groups make ID tokens large. */
 const maxResponseBytes = 256 * 1024;
 
 /** A call without a usable response. `says` completes "Example Corp sign-in …" and quotes nothing from the provider. */
@@ -25,11 +25,11 @@ export class CallError extends Error {
 export function providerFetch(settings: ProviderSettings): CustomFetch {
   const { callMs, ca, allowsLoopbackHttp, isSlack } = settings;
   const connect = { timeout: callMs, ...(ca === null ? {} : { ca }) };
-  // Sign-ins are rare: no connection is worth keeping.
+  // Sign-ins are rare, so no connection is kept open.
   const dispatcher = openDispatcher({ connect, pipelining: 0, headersTimeout: callMs, bodyTimeout: callMs });
   return async (address, { method, headers, body }) => {
-    const wrong = addressProblem(address, allowsLoopbackHttp);
-    if (wrong !== null) throw new CallError(`named an address that is not called: ${wrong}`);
+    const problem = addressProblem(address, allowsLoopbackHttp);
+    if (problem !== null) throw new CallError(`named an address that is not called: ${problem}`);
     // One timeout covers connecting, the headers and the whole body. Otherwise a very slow response would never end.
     const signal = AbortSignal.timeout(callMs);
     const sent = body === undefined || body === null ? null : String(body);
@@ -64,7 +64,7 @@ async function fetchResponse(address: string, options: Options): Promise<Respons
     parts.push(part);
   }
   const bytes = Buffer.concat(parts);
-  // The SDK parses it.
+  // The SDK parses the body without limits, so they are checked here.
   const overLimit = checkJsonLimits(bytes.toString());
   if (overLimit !== null) throw new CallError(`gave an answer that ${overLimit.problem}`);
   const type = headers["content-type"];

@@ -19,27 +19,27 @@ export class DiscoveryError extends Error {
   }
 }
 
-/** Concurrent callers share one request, and a failure is not cached. Rejects with an error that `unavailable` can explain. */
+/** Concurrent callers share one request, and a failure is not cached. `discoveryRefusal` can explain its errors. */
 export function openDiscovery(settings: ProviderSettings, fetch: CustomFetch, clock: Clock): () => Promise<Endpoints> {
   const { endpoints } = settings;
   if (endpoints !== null) return async () => checkEndpoints(endpoints, settings);
-  let kept: { readonly endpoints: Promise<Endpoints>; readonly at: number } | null = null;
+  let cached: { readonly endpoints: Promise<Endpoints>; readonly at: number } | null = null;
   return async () => {
     const now = clock.now();
-    if (kept !== null && now >= kept.at && now - kept.at < cacheTtlMs) return await kept.endpoints;
-    const asked = { endpoints: ask(settings, fetch), at: now };
-    kept = asked;
+    if (cached !== null && now >= cached.at && now - cached.at < cacheTtlMs) return await cached.endpoints;
+    const entry = { endpoints: fetchEndpoints(settings, fetch), at: now };
+    cached = entry;
     try {
-      return await asked.endpoints;
+      return await entry.endpoints;
     } catch (error) {
-      if (kept === asked) kept = null;
+      if (cached === entry) cached = null;
       throw error;
     }
   };
 }
 
-/** OpenID Connect Discovery 1.0, section 4. The SDK takes issuers as equal that differ in a slash; tokens would not fit then. */
-async function ask(settings: ProviderSettings, fetch: CustomFetch): Promise<Endpoints> {
+/** OpenID Connect Discovery 1.0, section 4. The SDK accepts an issuer that differs by a slash, but tokens would not match it. */
+async function fetchEndpoints(settings: ProviderSettings, fetch: CustomFetch): Promise<Endpoints> {
   const found = await discovery(new URL(settings.issuer), settings.clientId, undefined, undefined, {
     timeout: settings.callMs / 1000,
     [customFetch]: fetch,
@@ -78,8 +78,8 @@ function checkEndpoints(endpoints: Endpoints, settings: ProviderSettings): Endpo
   const named = { authorization_endpoint: authorization, token_endpoint: token, jwks_uri: keys };
   const needed = settings.asksUserinfo ? { ...named, userinfo_endpoint: userinfo ?? "" } : named;
   for (const [name, address] of Object.entries(needed)) {
-    const wrong = addressProblem(address, settings.allowsLoopbackHttp);
-    if (wrong !== null) throw new DiscoveryError(`has a discovery document whose ${name} cannot be used: ${wrong}`);
+    const problem = addressProblem(address, settings.allowsLoopbackHttp);
+    if (problem !== null) throw new DiscoveryError(`has a discovery document whose ${name} cannot be used: ${problem}`);
   }
   if (settings.clientSecret !== null && clientAuthMethod(endpoints) === null) {
     throw new DiscoveryError("takes client secrets in no way that we know: client_secret_basic, client_secret_post");
@@ -87,7 +87,7 @@ function checkEndpoints(endpoints: Endpoints, settings: ProviderSettings): Endpo
   return endpoints;
 }
 
-/** OpenID Connect Discovery 1.0, section 3: without the list it is `client_secret_basic`. */
+/** Defaults to `client_secret_basic` if the provider lists no methods (OpenID Connect Discovery 1.0, section 3). */
 export function clientAuthMethod(endpoints: Endpoints): "client_secret_basic" | "client_secret_post" | null {
   const { clientAuthentication } = endpoints;
   if (clientAuthentication === null || clientAuthentication.includes("client_secret_basic"))

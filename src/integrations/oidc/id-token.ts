@@ -4,7 +4,7 @@ import { createHash } from "node:crypto";
 import { type JsonObject, textAt } from "../../core/json/json.ts";
 import type { SigningAlgorithm } from "./settings.ts";
 
-/** A sign-in takes seconds; a token that was issued long before it was made for something else. */
+/** A sign-in takes seconds, so a token that was issued much earlier was meant for something else. */
 const maxTokenAgeMs = 600_000;
 
 export interface IdTokenFacts {
@@ -17,7 +17,7 @@ export interface IdTokenFacts {
 }
 
 /**
- * Null when all is right; else what is wrong, completing "Example Corp sign-in sent an ID token …". The SDK has already checked
+ * Returns null, or a problem that completes "Example Corp sign-in sent an ID token …". The SDK has already checked the
  * signature, `iss`, `aud`, `exp`, `nbf` and `nonce`. Sources: OpenID Connect Core 1.0, sections 2, 3.1.3.6 and 3.1.3.7.
  */
 export function idTokenProblem(facts: IdTokenFacts): string | null {
@@ -35,16 +35,16 @@ export function idTokenProblem(facts: IdTokenFacts): string | null {
   return atHashProblem(facts);
 }
 
-/** Optional in the code flow; where it is given it must be right. */
+/** `at_hash` is optional in the code flow, but must be right if it is present. */
 function atHashProblem({ claims, algorithm, accessToken }: IdTokenFacts): string | null {
   const { at_hash: given } = claims;
   if (given === undefined) return null;
-  // Ed25519 hashes with SHA-512 (RFC 8032, section 5.1); the other three are of SHA-256.
+  // Ed25519 hashes with SHA-512 (RFC 8032, section 5.1). The other three algorithms use SHA-256.
   const digest = createHash(algorithm === "EdDSA" ? "sha512" : "sha256")
     .update(accessToken, "ascii")
     .digest();
-  const right = digest.subarray(0, digest.length / 2).toString("base64url");
-  return given === right ? null : `whose "at_hash" is not that of the access token`;
+  const expected = digest.subarray(0, digest.length / 2).toString("base64url");
+  return given === expected ? null : `whose "at_hash" is not that of the access token`;
 }
 
 export type ExtractedClaims =

@@ -21,19 +21,19 @@ export interface Keys {
 type KeySet = NonNullable<ReturnType<typeof getJwksCache>>["jwks"];
 
 export function openKeys(clock: Clock, systemSeconds: () => number): Keys {
-  let kept: { readonly set: KeySet; readonly at: number } | null = null;
-  const lent = new WeakMap<Configuration, number>();
+  let cached: { readonly set: KeySet; readonly at: number } | null = null;
+  const claimedTimes = new WeakMap<Configuration, number>();
   return {
     lend(configuration) {
       const now = clock.now();
-      if (kept === null || now < kept.at || now - kept.at >= keyCacheTtlMs) return;
+      if (cached === null || now < cached.at || now - cached.at >= keyCacheTtlMs) return;
       const claimedAt = systemSeconds() - claimedAgeSeconds;
-      setJwksCache(configuration, { jwks: kept.set, uat: claimedAt });
-      lent.set(configuration, claimedAt);
+      setJwksCache(configuration, { jwks: cached.set, uat: claimedAt });
+      claimedTimes.set(configuration, claimedAt);
     },
     keep(configuration) {
       const now = getJwksCache(configuration);
-      if (now !== undefined && now.uat !== lent.get(configuration)) kept = { set: now.jwks, at: clock.now() };
+      if (now !== undefined && now.uat !== claimedTimes.get(configuration)) cached = { set: now.jwks, at: clock.now() };
     },
   };
 }

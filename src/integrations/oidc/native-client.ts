@@ -29,14 +29,14 @@ export interface NativeClient {
   /** `scopes_supported`, or null if the provider does not list them. */
   readonly scopes: readonly string[] | null;
   readonly hasDeviceFlow: boolean;
-  /** Authorization code with PKCE. The person opens `address`; `finish` takes where the browser came back to. */
+  /** Authorization code with PKCE. The person opens `address`, and `finish` takes the URL that the browser is redirected to. */
   byBrowser(
     tokenRequest: TokenRequest,
   ): Promise<{ address: URL; state: string; finish(cameBackTo: URL): Promise<Tokens> }>;
-  /** RFC 8628. `finish` asks until the person has answered or the code has expired. */
+  /** The device flow (RFC 8628). `finish` polls until the person has answered or the code has expired. */
   byDevice(tokenRequest: TokenRequest): Promise<{ address: URL; code: string; finish(): Promise<Tokens> }>;
   refresh(refreshToken: string, tokenRequest: TokenRequest): Promise<Tokens>;
-  /** RFC 7009. False: the provider has no address for it. */
+  /** Revokes a token (RFC 7009). Returns false if the provider has no revocation endpoint. */
   revoke(token: string, kind: "refresh_token" | "access_token"): Promise<boolean>;
 }
 
@@ -49,37 +49,37 @@ export async function openNativeClient(given: NativeClientSettings): Promise<Nat
   const configuration = await withErrors(() => discover(given));
   const server = configuration.serverMetadata();
   const target = given.resource === null ? {} : { resource: given.resource };
-  const toOpen = (address: string): URL => {
-    const wrong = addressProblem(address, allowsLoopbackHttp);
-    if (wrong !== null) throw new CallError(`named a page that is not safe to open: ${wrong}`);
+  const checkedUrl = (address: string): URL => {
+    const problem = addressProblem(address, allowsLoopbackHttp);
+    if (problem !== null) throw new CallError(`named a page that is not safe to open: ${problem}`);
     return new URL(address);
   };
   return {
     scopes: Array.isArray(server.scopes_supported) ? server.scopes_supported : null,
     hasDeviceFlow: server.device_authorization_endpoint !== undefined,
-    byBrowser: (asked) =>
+    byBrowser: (params) =>
       withErrors(async () => {
         const [state, pkceCodeVerifier] = [sdk.randomState(), sdk.randomPKCECodeVerifier()];
         const code_challenge = await sdk.calculatePKCECodeChallenge(pkceCodeVerifier);
-        const all = { ...asked, ...target, state, code_challenge, code_challenge_method: "S256" };
+        const all = { ...params, ...target, state, code_challenge, code_challenge_method: "S256" };
         const checks = { pkceCodeVerifier, expectedState: state };
         const finish = (back: URL) =>
           withErrors(() => sdk.authorizationCodeGrant(configuration, back, checks, target).then(toTokens));
-        return { address: toOpen(sdk.buildAuthorizationUrl(configuration, all).href), state, finish };
+        return { address: checkedUrl(sdk.buildAuthorizationUrl(configuration, all).href), state, finish };
       }),
-    byDevice: (asked) =>
+    byDevice: (params) =>
       withErrors(async () => {
-        const begun = await sdk.initiateDeviceAuthorization(configuration, { ...asked, ...target });
+        const authorization = await sdk.initiateDeviceAuthorization(configuration, { ...params, ...target });
         const finish = () =>
-          withErrors(() => sdk.pollDeviceAuthorizationGrant(configuration, begun, target).then(toTokens));
+          withErrors(() => sdk.pollDeviceAuthorizationGrant(configuration, authorization, target).then(toTokens));
         return {
-          address: toOpen(begun.verification_uri_complete ?? begun.verification_uri),
-          code: begun.user_code,
+          address: checkedUrl(authorization.verification_uri_complete ?? authorization.verification_uri),
+          code: authorization.user_code,
           finish,
         };
       }),
-    refresh: (token, asked) =>
-      withErrors(() => sdk.refreshTokenGrant(configuration, token, { ...asked, ...target }).then(toTokens)),
+    refresh: (token, params) =>
+      withErrors(() => sdk.refreshTokenGrant(configuration, token, { ...params, ...target }).then(toTokens)),
     revoke: async (token, kind) => {
       if (server.revocation_endpoint === undefined) return false;
       await withErrors(() => sdk.tokenRevocation(configuration, token, { token_type_hint: kind }));
@@ -89,8 +89,8 @@ export async function openNativeClient(given: NativeClientSettings): Promise<Nat
 }
 
 async function discover({ issuer, clientId, allowsLoopbackHttp }: NativeClientSettings): Promise<sdk.Configuration> {
-  const wrong = addressProblem(issuer, allowsLoopbackHttp);
-  if (wrong !== null) throw new CallError(`is not called: ${wrong}`);
+  const problem = addressProblem(issuer, allowsLoopbackHttp);
+  if (problem !== null) throw new CallError(`is not called: ${problem}`);
   const configuration = await sdk.discovery(new URL(issuer), clientId, undefined, sdk.None(), {
     timeout: callMs / 1000,
     [sdk.customFetch]: providerFetch(validateSettings({ issuer, title: issuer, clientId, allowsLoopbackHttp, callMs })),

@@ -28,20 +28,20 @@ export async function withProviderErrors<T>(issuer: string, work: () => Promise<
   try {
     return await work();
   } catch (error) {
-    const who = `The identity provider ${issuer}`;
+    const subject = `The identity provider ${issuer}`;
     if (!(error instanceof AuthorizationResponseError || error instanceof ResponseBodyError))
-      throw new ProviderFailure(`${who} ${describeUnusable(error)}.`, { isRefused: false });
+      throw new ProviderFailure(`${subject} ${describeUnusable(error)}.`, { isRefused: false });
     const code = /^[a-z_]{1,60}$/.test(error.error) ? error.error : "an unreadable error";
     // Only a browser's answer is quoted: the token endpoint's may repeat the token that it was sent.
-    const words = error instanceof AuthorizationResponseError ? (error.error_description ?? "") : "";
-    const quoted = words === "" ? "" : ` It says: ${words.replace(/[^\x20-\x7e]+/g, " ").slice(0, 300)}`;
+    const description = error instanceof AuthorizationResponseError ? (error.error_description ?? "") : "";
+    const quoted = description === "" ? "" : ` It says: ${description.replace(/[^\x20-\x7e]+/g, " ").slice(0, 300)}`;
     const isRefused = code !== "server_error" && code !== "temporarily_unavailable";
-    throw new ProviderFailure(`${who} ${meanings.get(code) ?? "refused"} (${code}).${quoted}`, { isRefused });
+    throw new ProviderFailure(`${subject} ${meanings.get(code) ?? "refused"} (${code}).${quoted}`, { isRefused });
   }
 }
 
 function describeUnusable(error: unknown): string {
-  const call = [error, error instanceof Error ? error.cause : null].find((one) => one instanceof CallError);
+  const call = [error, error instanceof Error ? error.cause : null].find((candidate) => candidate instanceof CallError);
   if (call !== undefined) return call.says;
   const code = error instanceof Error && "code" in error ? String(error.code) : "unknown";
   if (code === "OAUTH_TIMEOUT" || code === "OAUTH_ABORT") return "did not finish the sign-in in time";

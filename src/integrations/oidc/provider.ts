@@ -23,14 +23,14 @@ import type { ProviderSettings } from "./settings.ts";
 import { checkStepUp } from "./step-up.ts";
 import { authMethods, matchedAcr } from "./strength.ts";
 
-/** Calls nothing until the first sign-in. Settings come checked, from `settingsOf` or `slackSettings`. */
+/** Calls nothing until the first sign-in. The settings must come from `validateSettings` or `slackSettings`. */
 export function openProvider(settings: ProviderSettings, clock: Clock): IdentityProvider {
   const { issuer, title } = settings;
   const fetch = providerFetch(settings);
   const discover = openDiscovery(settings, fetch, clock);
   const keys = openKeys(clock, systemSeconds);
 
-  const reach = async (): Promise<sdk.Configuration | Refusal> => {
+  const configure = async (): Promise<sdk.Configuration | Refusal> => {
     try {
       return buildConfiguration(settings, await discover(), { fetch, clock });
     } catch (error) {
@@ -42,7 +42,7 @@ export function openProvider(settings: ProviderSettings, clock: Clock): Identity
     issuer,
     title,
     async begin(secrets, redirectUri, demands) {
-      const configuration = await reach();
+      const configuration = await configure();
       if (isRefusal(configuration)) return configuration;
       const attempt = { secrets, redirectUri, demands, offered: configuration.serverMetadata().scopes_supported };
       return sdk.buildAuthorizationUrl(configuration, await authorizationParams(settings, attempt));
@@ -52,7 +52,7 @@ export function openProvider(settings: ProviderSettings, clock: Clock): Identity
       // Behind a proxy the browser's address and ours differ; the provider knows the one that was registered.
       const answer = redirectAddress(redirectUri);
       answer.search = cameBackTo.search;
-      const configuration = await reach();
+      const configuration = await configure();
       if (isRefusal(configuration)) return configuration;
       keys.lend(configuration);
       try {
@@ -65,7 +65,7 @@ export function openProvider(settings: ProviderSettings, clock: Clock): Identity
       }
     },
     async renew(refreshToken, known) {
-      const configuration = await reach();
+      const configuration = await configure();
       if (isRefusal(configuration)) return { kind: "failed", message: configuration.message, refreshToken };
       keys.lend(configuration);
       const renewal = await renew(configuration, { settings, fetch, now: () => clock.now(), refreshToken, known });
@@ -73,7 +73,7 @@ export function openProvider(settings: ProviderSettings, clock: Clock): Identity
       return renewal;
     },
     async revoke(refreshToken) {
-      const configuration = await reach();
+      const configuration = await configure();
       if (isRefusal(configuration)) return false;
       return sdk.tokenRevocation(configuration, refreshToken, { token_type_hint: "refresh_token" }).then(
         () => true,
@@ -113,7 +113,7 @@ async function exchange(configuration: sdk.Configuration, given: Exchange): Prom
   return { idToken, accessToken, tokenType, refreshToken, claims: { ...(more as JsonObject), ...idToken } };
 }
 
-interface Against {
+interface SignInCheck {
   readonly demands: SignInDemands;
   readonly now: number;
 }
@@ -121,19 +121,19 @@ interface Against {
 function authenticationFrom(
   settings: ProviderSettings,
   exchanged: ExchangeResult,
-  against: Against,
+  check: SignInCheck,
 ): Authentication | Refusal {
   const { title, clientId, algorithm, skewMs } = settings;
   const { idToken, accessToken, refreshToken, claims } = exchanged;
   if (exchanged.tokenType !== "bearer") return refused(title, "sent an access token of another type than Bearer");
-  const { now, demands } = against;
-  const wrong = idTokenProblem({ claims: idToken, clientId, algorithm, accessToken, now, skewMs });
-  if (wrong !== null) return refused(title, `sent an ID token ${wrong}`);
+  const { now, demands } = check;
+  const problem = idTokenProblem({ claims: idToken, clientId, algorithm, accessToken, now, skewMs });
+  if (problem !== null) return refused(title, `sent an ID token ${problem}`);
   const weak =
     demands.stepUp === undefined ? null : checkStepUp({ claims: idToken, stepUp: demands.stepUp, now, skewMs });
   if (weak !== null) return refused("Your sign-in", weak.message, weak.hint);
-  const kept = extractClaims(claims, settings);
-  if (kept.kind === "problem") return refused(title, `sent an ID token ${kept.message}`);
+  const extracted = extractClaims(claims, settings);
+  if (extracted.kind === "problem") return refused(title, `sent an ID token ${extracted.message}`);
   const slack = slackClaims(idToken);
   if (settings.isSlack && slack === null) return refused(title, "sent an ID token that names no Slack team and user");
   return {
@@ -142,8 +142,8 @@ function authenticationFrom(
     authenticatedAt: typeof idToken.auth_time === "number" ? idToken.auth_time * 1000 : null,
     acr: matchedAcr(idToken, demandedAcrValues(demands)),
     amr: authMethods(idToken),
-    claims: kept.claims,
-    groups: kept.groups,
+    claims: extracted.claims,
+    groups: extracted.groups,
     name: displayName(claims),
     slack: settings.isSlack ? slack : null,
     ...(demands.offline === true && refreshToken !== undefined ? { refreshToken } : {}),

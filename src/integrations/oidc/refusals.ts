@@ -5,15 +5,15 @@ import { type Refusal, refuse } from "../../core/refusal.ts";
 import { CallError } from "./call.ts";
 import { DiscoveryError } from "./discovery.ts";
 
-const again = "Type `/ops login` to try again. If it happens again, send this message to the bot's admin.";
-const later = "Try again in a minute. If it lasts, send this message to the bot's admin.";
+const retryHint = "Type `/ops login` to try again. If it happens again, send this message to the bot's admin.";
+const laterHint = "Try again in a minute. If it lasts, send this message to the bot's admin.";
 
-export function refused(title: string, message: string, hint: string = again): Refusal {
+export function refused(title: string, message: string, hint: string = retryHint): Refusal {
   return refuse("sign-in-refused", `${title} ${message}.`, hint);
 }
 
 function unavailable(title: string, message: string): Refusal {
-  return refuse("sign-in-unavailable", `${title} ${message}.`, later);
+  return refuse("sign-in-unavailable", `${title} ${message}.`, laterHint);
 }
 
 /** For `begin`: any error there means that sign-in is unavailable. */
@@ -67,8 +67,8 @@ const transientErrors: ReadonlySet<string> = new Set([
 function declined(title: string, error: string): Refusal {
   const code = /^[a-z][a-z_]{1,60}$/.test(error) ? error : "an unreadable error";
   if (transientErrors.has(code)) return unavailable(title, `is temporarily unavailable (${code})`);
-  const known = Object.hasOwn(errors, code) ? errors[code] : undefined;
-  return refused(title, known === undefined ? `answered with ${code}` : `${known} (${code})`);
+  const meaning = Object.hasOwn(errors, code) ? errors[code] : undefined;
+  return refused(title, meaning === undefined ? `answered with ${code}` : `${meaning} (${code})`);
 }
 
 interface Parts {
@@ -81,15 +81,15 @@ interface Parts {
 
 function errorParts(error: unknown): Parts {
   const parts = { code: "unknown", words: "", claim: "", attribute: "" };
-  for (const one of causeChain(error)) {
-    if (one instanceof Error) {
-      // Below the SDK's own errors come the runtime's, which may quote what they could not read.
-      if (!("code" in one) || typeof one.code !== "string") break;
-      parts.code = one.code;
-      parts.words = one.message;
+  for (const cause of causeChain(error)) {
+    if (cause instanceof Error) {
+      // The SDK's errors wrap the runtime's, which may quote what they could not parse.
+      if (!("code" in cause) || typeof cause.code !== "string") break;
+      parts.code = cause.code;
+      parts.words = cause.message;
     } else {
-      const claim = at(one as Json, "claim");
-      const attribute = at(one as Json, "attribute");
+      const claim = at(cause as Json, "claim");
+      const attribute = at(cause as Json, "attribute");
       if (typeof claim === "string") parts.claim = claim;
       if (typeof attribute === "string") parts.attribute = attribute;
       if (attribute === "issuer") break;
@@ -99,7 +99,7 @@ function errorParts(error: unknown): Parts {
 }
 
 /** Maps the SDK's messages to ours. Any other error is named by its code. */
-const readings: readonly (readonly [RegExp, string])[] = [
+const sdkMessages: readonly (readonly [RegExp, string])[] = [
   [/provided only once|implicit and hybrid|JARM/, "sent an answer in a form that was not asked for"],
   [/"state"/, `sent an answer whose "state" is not of this sign-in`],
   [/"iss" \(issuer\)( response parameter|$)|response parameter "iss"/, `sent an answer whose "iss" is not its own`],
@@ -124,25 +124,25 @@ const readings: readonly (readonly [RegExp, string])[] = [
 function formatSdkError({ code, words, claim, attribute }: Parts): string {
   if (attribute === "sub") return `answered for another "sub" at its userinfo endpoint`;
   if (claim !== "") return `sent an ID token whose "${claim}" is not right`;
-  const about = /^(?:unexpected )?JWT "(\w{1,20})" \([\w ]+\) claim (missing|type)|ID Token "(\w{1,20})"/.exec(words);
-  if (about !== null) {
-    const name = about[1] ?? about[3] ?? "";
-    return about[2] === "missing"
+  const match = /^(?:unexpected )?JWT "(\w{1,20})" \([\w ]+\) claim (missing|type)|ID Token "(\w{1,20})"/.exec(words);
+  if (match !== null) {
+    const name = match[1] ?? match[3] ?? "";
+    return match[2] === "missing"
       ? `sent an ID token without "${name}"`
       : `sent an ID token whose "${name}" is not right`;
   }
-  return readings.find(([pattern]) => pattern.test(words))?.[1] ?? `sent an answer that is not right (${code})`;
+  return sdkMessages.find(([pattern]) => pattern.test(words))?.[1] ?? `sent an answer that is not right (${code})`;
 }
 
 function causeChain(error: unknown): readonly unknown[] {
   const chain: unknown[] = [];
-  for (let one = error; one !== undefined && one !== null && chain.length < 6; ) {
-    chain.push(one);
-    one = one instanceof Error ? one.cause : undefined;
+  for (let cause = error; cause !== undefined && cause !== null && chain.length < 6; ) {
+    chain.push(cause);
+    cause = cause instanceof Error ? cause.cause : undefined;
   }
   return chain;
 }
 
 function findInChain<T>(error: unknown, kind: new (message: string) => T): T | undefined {
-  return causeChain(error).find((one) => one instanceof kind) as T | undefined;
+  return causeChain(error).find((cause) => cause instanceof kind) as T | undefined;
 }

@@ -28,7 +28,7 @@ export async function renew(configuration: sdk.Configuration, context: RenewCont
       refreshToken = textAt(tryJson(await answer.clone().text()) ?? null, "refresh_token") || refreshToken;
     return answer;
   };
-  const outcome = await ask(configuration, context).catch((error: unknown): Outcome => {
+  const outcome = await requestRenewal(configuration, context).catch((error: unknown): Outcome => {
     // Dex answers an invalid refresh token with invalid_request.
     if (error instanceof sdk.ResponseBodyError && ["invalid_grant", "invalid_request"].includes(error.error))
       return { kind: "refused", message: `${title} no longer accepts the sign-in (${error.error}).` };
@@ -46,7 +46,7 @@ function formatFailure(title: string, error: unknown): string {
   }
 }
 
-async function ask(configuration: sdk.Configuration, context: RenewContext): Promise<Outcome> {
+async function requestRenewal(configuration: sdk.Configuration, context: RenewContext): Promise<Outcome> {
   const { settings, known } = context;
   const { title, clientId, algorithm, skewMs } = settings;
   const refused = (message: string): Outcome => ({ kind: "refused", message: `${title} ${message}.` });
@@ -55,22 +55,22 @@ async function ask(configuration: sdk.Configuration, context: RenewContext): Pro
   const idToken = tokens.claims() as JsonObject | undefined;
   if (idToken === undefined && !settings.asksUserinfo)
     return refused("renews without an ID token, and identity.provider.asksUserinfo is off");
-  const wrong =
+  const problem =
     idToken === undefined
       ? null
       : idTokenProblem({ claims: idToken, clientId, algorithm, accessToken, now: context.now(), skewMs });
-  if (wrong !== null) return { kind: "failed", message: `${title} sent an ID token ${wrong}.` };
+  if (problem !== null) return { kind: "failed", message: `${title} sent an ID token ${problem}.` };
   const userinfo = settings.asksUserinfo
     ? ((await sdk.fetchUserInfo(configuration, accessToken, sdk.skipSubjectCheck)) as JsonObject)
     : undefined;
   if ([idToken, userinfo].some((claims) => claims !== undefined && claims.sub !== known.subject))
     return refused(`answered for another "sub"`);
   const claims = { ...userinfo, ...idToken };
-  const kept = extractClaims(claims, settings);
-  if (kept.kind === "problem") return refused(`sent an ID token ${kept.message}`);
+  const extracted = extractClaims(claims, settings);
+  if (extracted.kind === "problem") return refused(`sent an ID token ${extracted.message}`);
   const missing = missingClaim(claims, context);
   if (missing !== undefined) return refused(`left out the claim "${missing}"`);
-  return { kind: "renewed", claims: kept.claims, groups: kept.groups };
+  return { kind: "renewed", claims: extracted.claims, groups: extracted.groups };
 }
 
 /**

@@ -8,13 +8,17 @@ import { strengthParameters } from "./strength.ts";
 
 export const systemSeconds = (): number => Math.floor(Date.now() / 1000);
 
-interface Means {
+interface Transport {
   readonly fetch: sdk.CustomFetch;
   readonly clock: Clock;
 }
 
 /** Built for each sign-in, so that no state of one exchange reaches another. */
-export function buildConfiguration(settings: ProviderSettings, endpoints: Endpoints, means: Means): sdk.Configuration {
+export function buildConfiguration(
+  settings: ProviderSettings,
+  endpoints: Endpoints,
+  transport: Transport,
+): sdk.Configuration {
   const { issuer, clientId, clientSecret, algorithm, skewMs, callMs, allowsLoopbackHttp } = settings;
   const server: sdk.ServerMetadata = {
     issuer,
@@ -30,14 +34,14 @@ export function buildConfiguration(settings: ProviderSettings, endpoints: Endpoi
   const client = {
     id_token_signed_response_alg: algorithm,
     [sdk.clockTolerance]: Math.ceil(skewMs / 1000),
-    // The SDK reads the system's clock; this is how far the clock that was handed in is from it.
-    [sdk.clockSkew]: Math.floor(means.clock.now() / 1000) - systemSeconds(),
+    // The SDK reads the system clock. This is the injected clock's offset from it.
+    [sdk.clockSkew]: Math.floor(transport.clock.now() / 1000) - systemSeconds(),
   };
   const configuration = new sdk.Configuration(server, clientId, client, clientAuthentication(clientSecret, endpoints));
   configuration.timeout = callMs / 1000;
-  configuration[sdk.customFetch] = means.fetch;
+  configuration[sdk.customFetch] = transport.fetch;
   if (allowsLoopbackHttp) sdk.allowInsecureRequests(configuration);
-  // Without this the SDK trusts TLS alone and leaves the ID token's signature unread.
+  // Without this, the SDK trusts TLS alone and does not verify the ID token's signature.
   sdk.enableNonRepudiationChecks(configuration);
   return configuration;
 }
@@ -58,9 +62,9 @@ export interface SignInAttempt {
 
 export async function authorizationParams(
   settings: ProviderSettings,
-  visit: SignInAttempt,
+  attempt: SignInAttempt,
 ): Promise<Record<string, string>> {
-  const { secrets, demands } = visit;
+  const { secrets, demands } = attempt;
   const { stepUp, loginHint } = demands;
   checkSecrets(secrets);
   const challenge = async () => ({
@@ -70,9 +74,9 @@ export async function authorizationParams(
   return {
     ...settings.extraParameters,
     response_type: "code",
-    redirect_uri: redirectAddress(visit.redirectUri).href,
+    redirect_uri: redirectAddress(attempt.redirectUri).href,
     scope: settings.scopes.join(" "),
-    ...(demands.offline === true ? offlineParameters(settings, visit.offered ?? []) : {}),
+    ...(demands.offline === true ? offlineParameters(settings, attempt.offered ?? []) : {}),
     state: secrets.state,
     nonce: secrets.nonce,
     ...(settings.usesPkce ? await challenge() : {}),
@@ -86,7 +90,7 @@ const entraId = /^https:\/\/(login\.microsoftonline\.(com|us)|sts\.windows\.net)
 
 /**
  * OpenID Connect Core 1.0, section 11. A provider that does not list the scope may refuse a sign-in that asks for it.
- * Entra ID needs no `prompt=consent`, and with it turns away people who may not consent themselves.
+ * Entra ID needs no `prompt=consent`, and if it gets one, it rejects people who may not give consent themselves.
  */
 function offlineParameters({ scopes, issuer }: ProviderSettings, offered: readonly string[]): Record<string, string> {
   if (offered.length > 0 && ![...offered, ...scopes].includes(offlineScope)) return {};

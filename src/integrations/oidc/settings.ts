@@ -1,7 +1,7 @@
 // Defines and validates the settings of one OpenID provider: issuer, client, scopes and the claims to store.
 import { addressProblem } from "./address.ts";
 
-/** Asymmetric ones only: with a shared secret our own configuration could sign for anybody. */
+/** Only asymmetric algorithms are allowed. With a shared secret, the bot's own configuration could sign for anybody. */
 export const signingAlgorithms = ["RS256", "PS256", "ES256", "EdDSA"] as const;
 export type SigningAlgorithm = (typeof signingAlgorithms)[number];
 
@@ -22,7 +22,7 @@ export interface Endpoints {
   /** The advertised features that agents' OAuth clients can use. */
   readonly offers?: {
     readonly pkce: boolean;
-    /** Clients need no id from an admin: by RFC 7591, or by a document at their id. */
+    /** Clients need no id from an admin. They register by RFC 7591, or their id is the URL of a metadata document. */
     readonly registration: boolean;
     readonly scopes: readonly string[];
   };
@@ -31,7 +31,7 @@ export interface Endpoints {
 export interface ProviderSettings {
   /** Compared exactly with the discovery document, the response's `iss` and the ID token's `iss`. */
   readonly issuer: string;
-  /** For people: "Example Corp sign-in". */
+  /** The name that people see, such as "Example Corp sign-in". */
   readonly title: string;
   readonly clientId: string;
   /** Null for a public client, which PKCE alone protects. */
@@ -54,9 +54,9 @@ export interface ProviderSettings {
   readonly ca: string | null;
   /** Allows plain http to loopback, for the demo. */
   readonly allowsLoopbackHttp: boolean;
-  /** Null: read them from the discovery document. Slack's are fixed. */
+  /** If null, they are read from the discovery document. Slack's are fixed. */
   readonly endpoints: Endpoints | null;
-  /** RFC 7636. Only Slack goes without. */
+  /** PKCE (RFC 7636) is used for every provider except Slack. */
   readonly usesPkce: boolean;
   /** Sent with every authorization request, e.g. Slack's `team`. */
   readonly extraParameters: Readonly<Record<string, string>>;
@@ -93,8 +93,8 @@ const maxSkewMs = 300_000;
 /** Adds the defaults, and throws with the setting's name for an invalid value. Makes no call. */
 export function validateSettings(given: GivenSettings): ProviderSettings {
   const settings = { ...defaults, ...given };
-  const wrong = addressProblem(settings.issuer, settings.allowsLoopbackHttp);
-  if (wrong !== null) throw new Error(`issuer ${settings.issuer}: ${wrong}`);
+  const problem = addressProblem(settings.issuer, settings.allowsLoopbackHttp);
+  if (problem !== null) throw new Error(`issuer ${settings.issuer}: ${problem}`);
   if (new URL(settings.issuer).search !== "") throw new Error(`issuer ${settings.issuer}: it has a query`);
   if (settings.clientId === "") throw new Error("clientId is empty");
   if (settings.clientSecret === "") throw new Error("clientSecret is empty: leave it out for a public client");

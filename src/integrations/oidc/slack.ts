@@ -8,7 +8,7 @@ export interface SlackSignIn {
   readonly clientSecret: string;
   /** Only preselects the workspace. The caller must check the workspace in the answer. */
   readonly teamId?: string;
-  /** Where the demo's Slack is, as the Slack SDK takes it: `http://127.0.0.1:3210/api/`. Null for Slack itself. */
+  /** The URL of the demo's Slack in the Slack SDK's form, such as `http://127.0.0.1:3210/api/`. Null for Slack itself. */
   readonly apiUrl: string | null;
 }
 
@@ -16,9 +16,9 @@ export interface SlackSignIn {
  * Sources: docs.slack.dev/authentication/sign-in-with-slack, docs.slack.dev/reference/methods/openid.connect.token and Slack's
  * own discovery document at https://slack.com/.well-known/openid-configuration: RS256, `client_secret_post`, code flow.
  *
- * Not demanded of Slack: PKCE, because its exchange for a confidential client takes the secret and answers `internal_error`
- * to a `code_verifier` (github.com/paradigmxyz/centaur/pull/1101); and the `iss` of the response (RFC 9207), which its document
- * does not offer. State, nonce and the client secret remain, so a code that was put into another browser is refused by its nonce.
+ * PKCE is off, because Slack's exchange for a confidential client takes the secret and answers a `code_verifier` with
+ * `internal_error` (github.com/paradigmxyz/centaur/pull/1101). The response's `iss` (RFC 9207) is not required, because Slack
+ * does not offer it. State, nonce and the client secret remain, so a code injected into another browser fails the nonce check.
  */
 export function slackSettings(given: SlackSignIn, rest: Partial<GivenSettings> = {}): ProviderSettings {
   const { clientId, clientSecret, teamId, apiUrl } = given;

@@ -22,10 +22,10 @@ export interface StepUpFailure {
  * `auth_time`, but `acr_values` obliges it to nothing, so `acr` decides (OpenID Connect Core 1.0, sections 2, 3.1.2.1
  * and 5.5.1.1).
  */
-export function checkStepUp(demanded: StepUpCheck): StepUpFailure | null {
-  const lacks = checkFreshness(demanded) ?? checkStrength(demanded);
-  const { otherwise = [] } = demanded.stepUp;
-  return otherwise.some((stepUp) => checkStepUp({ ...demanded, stepUp }) === null) ? null : lacks;
+export function checkStepUp(check: StepUpCheck): StepUpFailure | null {
+  const failure = checkFreshness(check) ?? checkStrength(check);
+  const { otherwise = [] } = check.stepUp;
+  return otherwise.some((stepUp) => checkStepUp({ ...check, stepUp }) === null) ? null : failure;
 }
 
 function checkFreshness({ claims, stepUp, now, skewMs }: StepUpCheck): StepUpFailure | null {

@@ -13,10 +13,10 @@ const authenticationContext = /^c[1-9]\d?$/i;
  * those that it does not know.
  */
 export function strengthParameters({ maxAgeMs, acr }: StepUp): Readonly<Record<string, string>> {
-  const contexts = acr.filter((one) => authenticationContext.test(one)).map((one) => one.toLowerCase());
+  const contexts = acr.filter((value) => authenticationContext.test(value)).map((value) => value.toLowerCase());
   const acrs = contexts.length === 1 ? { value: contexts[0] } : { values: contexts };
   const idToken = {
-    // Google sends it on this request only: developers.google.com/identity/siwg/security-bundle, section "auth_time".
+    // Google sends `auth_time` only if it is requested: developers.google.com/identity/siwg/security-bundle, section "auth_time".
     auth_time: { essential: true },
     ...(contexts.length === 0 ? {} : { acrs: { essential: true, ...acrs } }),
   };
@@ -32,15 +32,15 @@ export function strengthParameters({ maxAgeMs, acr }: StepUp): Readonly<Record<s
  * null.
  */
 export function matchedAcr({ acr, acrs }: JsonObject, demanded: readonly string[]): string | null {
-  const contexts = claimStrings(acrs).map((one) => one.toLowerCase());
-  const shown = demanded.find((one) => one === acr || contexts.includes(one.toLowerCase()));
+  const contexts = claimStrings(acrs).map((value) => value.toLowerCase());
+  const shown = demanded.find((value) => value === acr || contexts.includes(value.toLowerCase()));
   return shown ?? (typeof acr === "string" && acr !== "" ? acr : (contexts[0] ?? null));
 }
 
-/** `amr` is a list (OpenID Connect Core 1.0, section 2); mappers of single values send one as a text. */
+/** `amr` is a list (OpenID Connect Core 1.0, section 2), but a provider's single-value mapper sends a string. */
 export const authMethods = ({ amr }: JsonObject): readonly string[] => claimStrings(amr);
 
 function claimStrings(claim: unknown): readonly string[] {
   const list: readonly unknown[] = Array.isArray(claim) ? claim : [claim];
-  return list.filter((one) => typeof one === "string");
+  return list.filter((value) => typeof value === "string");
 }

@@ -10,10 +10,10 @@ export function makeCache<T>(maxWeight: number): Cache<T> {
     entries.delete(key);
   };
   return (key, make, weight = 1) => {
-    const known = entries.get(key);
-    if (known === undefined && weight > maxWeight) return make();
-    const entry = known ?? { value: make(), weight };
-    if (known === undefined) entry.value.catch(() => drop(key));
+    const cached = entries.get(key);
+    if (cached === undefined && weight > maxWeight) return make();
+    const entry = cached ?? { value: make(), weight };
+    if (cached === undefined) entry.value.catch(() => drop(key));
     drop(key);
     entries.set(key, entry);
     total += entry.weight;

@@ -14,14 +14,14 @@ export interface ChartFolder {
   readonly isIgnored?: (path: string) => Promise<boolean>;
 }
 
-/** The files by their paths below `chart/`. None while only the inputs are listed. */
+/** Returns the files by their paths below `chart/`. It is empty while only the inputs are being listed. */
 export async function copyChart(work: Work, chart: ChartFolder): Promise<Copies> {
   const copies: Copies = new Map();
   await copyFolder(work, chart, { copies, to: "chart" });
-  const dependencies = await listIn(work, chart, ["Chart.yaml", "requirements.yaml"]);
+  const dependencies = await readDependencies(work, chart, ["Chart.yaml", "requirements.yaml"]);
   if (await areVendored(chart, dependencies)) return copies;
   for (const name of copies.keys()) if (/^chart\/charts\/[^/]+\.tgz$/.test(name)) copies.delete(name);
-  const locked = await listIn(work, chart, ["Chart.lock", "requirements.lock"]);
+  const locked = await readDependencies(work, chart, ["Chart.lock", "requirements.lock"]);
   for (const [index, dependency] of dependencies.entries()) {
     const [name, url] = [textAt(dependency, "name"), textAt(dependency, "repository")];
     const to = `chart/charts/dependency-${index}`;
@@ -40,11 +40,13 @@ export async function copyChart(work: Work, chart: ChartFolder): Promise<Copies>
   return copies;
 }
 
-/** A range means the version that was chosen from it before: by Chart.lock, or by the app's controller. */
-export function exactVersion(name: string, wanted: string, chosen: string): string {
-  const version = [wanted, chosen].find((one) => /^v?\d+\.\d+\.\d+(?:[-+]|$)/.test(one) && isChartVersion(one));
+/** For a range, returns the version that Chart.lock or the app's controller has already chosen. */
+export function exactVersion(name: string, requested: string, chosen: string): string {
+  const version = [requested, chosen].find(
+    (candidate) => /^v?\d+\.\d+\.\d+(?:[-+]|$)/.test(candidate) && isChartVersion(candidate),
+  );
   if (version !== undefined) return version;
-  const why = `chart ${name} has the range “${wanted}”, and nothing says which version is in use`;
+  const why = `chart ${name} has the range “${requested}”, and nothing says which version is in use`;
   throw cannotRender(why, "Name an exact version, or commit the Chart.lock.");
 }
 
@@ -65,7 +67,11 @@ async function copyFolder(work: Work, chart: ChartFolder, into: { copies: Copies
     }
 }
 
-async function listIn(work: Work, { files, folder }: ChartFolder, names: readonly string[]): Promise<readonly Json[]> {
+async function readDependencies(
+  work: Work,
+  { files, folder }: ChartFolder,
+  names: readonly string[],
+): Promise<readonly Json[]> {
   for (const path of names.map((name) => posix.join(folder, name))) {
     const listed =
       (await files.find(path)) === null
@@ -76,10 +82,10 @@ async function listIn(work: Work, { files, folder }: ChartFolder, names: readonl
   return [];
 }
 
-/** Helm compares only the names. */
+/** Whether `charts/` holds all dependencies. Like Helm, it compares only the names. */
 async function areVendored({ files, folder }: ChartFolder, dependencies: readonly Json[]): Promise<boolean> {
   const charts = posix.join(folder, "charts");
   const entries = (await files.find(charts))?.kind === "folder" ? [...(await files.list(charts)).keys()] : [];
   const names = entries.map((name) => name.replace(/(?:-v?\d+\.\d+\.\d+.*)?\.tgz$/, ""));
-  return dependencies.every((one) => names.includes(textAt(one, "name")));
+  return dependencies.every((dependency) => names.includes(textAt(dependency, "name")));
 }

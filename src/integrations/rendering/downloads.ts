@@ -11,7 +11,7 @@ import { cannotRender, orThrow } from "./refused.ts";
 import { allowedAddress, download } from "./remote.ts";
 
 interface ChartAt extends ChartVersion {
-  /** Of its repository, or the path above it in a registry. */
+  /** The URL of the chart's repository, or the path above the chart in a registry. */
   readonly url: string;
 }
 
@@ -38,18 +38,19 @@ const withoutScheme = (url: string): string => url.replace(/^oci:\/\//, "").repl
 
 export function openDownloads({ clock, chartRepositories }: DownloadParts, manifests: Manifests): Downloads {
   const cache = makeCache<Buffer>(maxKept);
-  const kept = (key: string, load: () => Promise<Buffer>) => cache(`${Math.floor(clock.now() / keptMs)} ${key}`, load);
+  const cached = (key: string, load: () => Promise<Buffer>) =>
+    cache(`${Math.floor(clock.now() / keptMs)} ${key}`, load);
   return {
     async chart({ url, name, version }, cluster) {
       const repository = chartRepositories(cluster).find(
-        (one) => withoutScheme(one.url ?? "") === withoutScheme(url) && one.offers(name),
+        (candidate) => withoutScheme(candidate.url ?? "") === withoutScheme(url) && candidate.offers(name),
       );
       if (repository === undefined || url === "" || !isChartName(name))
         throw cannotRender(
           `no configured chart repository offers ${name} from ${url}`,
           `The bot's admin must add it to ${chartSystem} in the configuration: see docs/use/delivery/helm.md.`,
         );
-      return kept(`${url} ${name} ${version}`, async () => {
+      return cached(`${url} ${name} ${version}`, async () => {
         const archive = orThrow(await repository.fetch({ name, version }, manifests));
         if (archive === null)
           throw cannotRender(`Helm repository ${repository.name} has no version ${version} of chart ${name}`);
@@ -59,14 +60,14 @@ export function openDownloads({ clock, chartRepositories }: DownloadParts, manif
     async remote(text, allowed) {
       const address = allowedAddress(text, allowed);
       const archive = address.urls.join(" ");
-      const data = await kept(archive, () => download(address, allowed));
+      const data = await cached(archive, () => download(address, allowed));
       if (address.folder === null) return { kind: "file", data };
       return { kind: "base", archive, files: await unpack(data, text), folder: address.folder };
     },
   };
 }
 
-/** Without the archive's top folder. Archives inside it stay packed. */
+/** Unpacks an archive without its top folder. Archives inside it stay packed. */
 export async function unpack(archive: Buffer, title: string): Promise<Files> {
   const files = await listFiles(archive);
   if (files === null) throw cannotRender(`${title} is no archive of plain files, or is too large`);

@@ -1,4 +1,4 @@
-// Removes secrets from a program's error. It may quote any value of its inputs, without the name that marks it as one.
+// Removes secrets from a program's error, which may quote any input value without the name that marks it as a secret.
 import { timeSlices } from "../../core/async/event-loop.ts";
 import { withoutFileSecrets } from "../../core/secrets/secrets.ts";
 
@@ -11,7 +11,7 @@ const word = /[^\s"'`{}[\],:=\\]{4,}/g;
 const maxScannedCharacters = 1_000_000;
 
 export async function safeError(error: string, files: ReadonlyMap<string, string | Buffer>): Promise<string> {
-  // Go prints a value that is no text as a list of bytes, and the YAML parser quotes a value's start.
+  // Go prints a non-text value as a list of bytes, and the YAML parser quotes a value's start.
   let excerpt = error.slice(0, 5_000).replaceAll(/\[\d+(?: \d+){3,}\]?|`[^`]*`/g, "***");
   const pause = timeSlices();
   for (const [name, data] of files) {
@@ -32,5 +32,5 @@ function withoutFileWords(file: string, text: string): string {
     .filter((line) => !harmlessLine.test(line))
     .map((line) => line.replace(/^[\s-]*[\w./-]+:(?=\s|$)/, ""));
   const words = new Set(values.flatMap((value) => value.match(word) ?? []));
-  return text.replaceAll(word, (one) => (words.has(one) || words.has(one.replace(/\W+$/, "")) ? "***" : one));
+  return text.replaceAll(word, (token) => (words.has(token) || words.has(token.replace(/\W+$/, "")) ? "***" : token));
 }

@@ -1,4 +1,4 @@
-// Reads the files of a tree or an archive. No path and no link leads out of it.
+// Reads the files of a tree or an archive. No path or link can escape from it.
 import { readdirSync, readFileSync, statSync } from "node:fs";
 import { readFile, readlink } from "node:fs/promises";
 import { posix } from "node:path";
@@ -47,7 +47,9 @@ export function diskStorage(directory: string): Storage {
   const list = async (folder: string): Promise<ReadonlyMap<string, Kind>> => {
     const entries = readdirSync(posix.join(directory, folder), { withFileTypes: true });
     const sorted = entries.toSorted((a, b) => (a.name < b.name ? -1 : 1));
-    return new Map(sorted.map((one) => [one.name, one.isDirectory() ? "folder" : one.isFile() ? "file" : "link"]));
+    return new Map(
+      sorted.map((entry) => [entry.name, entry.isDirectory() ? "folder" : entry.isFile() ? "file" : "link"]),
+    );
   };
   return {
     list: (folder) => listings(folder, () => list(folder)),

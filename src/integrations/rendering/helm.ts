@@ -9,7 +9,7 @@ import type { Work } from "./work.ts";
 export interface Release {
   readonly name: string;
   readonly namespace: string;
-  /** From `copyChart`. */
+  /** The chart's files, from `copyChart`. */
   readonly copies: Copies;
   /** The contents of values files. A later one wins. */
   readonly values: readonly (string | Buffer)[];
@@ -18,7 +18,7 @@ export interface Release {
   readonly flags: readonly string[];
 }
 
-/** The text of each object. */
+/** Returns the YAML text of each rendered object. */
 export async function helmTemplate(work: Work, release: Release): Promise<readonly string[]> {
   const { name, namespace, copies, values, kubeVersion, apiVersions, flags } = release;
   if (!/^[a-z\d][a-z\d.-]*$/.test(name)) throw cannotRender(`“${name}” is not a valid name of a release`);
@@ -32,7 +32,7 @@ export async function helmTemplate(work: Work, release: Release): Promise<readon
     ...((await areSchemasSafe(work, copies)) ? [] : ["--skip-schema-validation"]),
     ...flags,
   ];
-  if (args.some((one) => one.includes("\0") || one.length > 100_000))
+  if (args.some((arg) => arg.includes("\0") || arg.length > 100_000))
     throw cannotRender("a parameter is too long, or no text");
   return splitDocuments(await work.run("helm", args, copies));
 }

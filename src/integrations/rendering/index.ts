@@ -79,19 +79,22 @@ export function openRenderer(parts: RendererParts): OpenRenderer {
   };
 }
 
-/** Everything that decides an app's inputs. Branches can share a commit, so it holds which tree each source means. */
+/** Hashes everything that decides an app's inputs. Branches can share a commit, so it includes each source's tree index. */
 function jobKey({ app: { object, related }, trees }: RenderJob): string {
   const { sourceType, sourceTypes, controllerNamespace } = mapAt(object, "status");
-  const specs = [object, ...related].map((one) => [
-    one.kind,
-    textAt(one, "metadata", "namespace"),
-    textAt(one, "metadata", "name"),
-    one.spec,
+  const specs = [object, ...related].map((item) => [
+    item.kind,
+    textAt(item, "metadata", "namespace"),
+    textAt(item, "metadata", "name"),
+    item.spec,
   ]);
   const sources = [...argoSources(object.spec).map(sourceTree), ...related.map(gitTree)];
-  const meant = sources.map(([url, revision]) => trees.findIndex((tree) => tree.matches(url, revision)));
+  const treeIndexes = sources.map(([url, revision]) => trees.findIndex((tree) => tree.matches(url, revision)));
   const directories = trees.map(({ directory }) => directory);
-  return hash("sha256", JSON.stringify([directories, meant, specs, sourceType, sourceTypes, controllerNamespace]));
+  return hash(
+    "sha256",
+    JSON.stringify([directories, treeIndexes, specs, sourceType, sourceTypes, controllerNamespace]),
+  );
 }
 
 function asRefusal(error: unknown): Refusal {

@@ -19,11 +19,11 @@ const itemFields: Readonly<Record<string, string>> = {
   secretGenerator: generatorFields,
 };
 
-/** These read no file. */
+/** These transformers read no file. */
 const plainTransformers =
   /^(?:Annotations|ImageTag|Label|Namespace|Prefix|PrefixSuffix|ReplicaCount|Suffix)Transformer$/;
 
-/** What kustomize would download or clone: internal/git/repospec.go. */
+/** Whether kustomize would download or clone the reference (internal/git/repospec.go). */
 export const isAddress = (reference: string): boolean =>
   /^(?:[a-z][a-z\d+.-]*:|[a-z][a-z\d-]*@|github\.com\/)/i.test(reference);
 

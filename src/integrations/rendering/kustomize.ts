@@ -1,5 +1,5 @@
 // Follows a kustomization to every file that it reads, and builds a copy of only those.
-// The copy has each kustomization as it was checked here, so kustomize can't read another path or address out of it.
+// The copy holds each kustomization exactly as it was checked here, so kustomize can't find another path or address in it.
 import { posix } from "node:path";
 import { isJsonObject, type Json, type JsonObject, listAt, mapAt, textAt } from "../../core/json/json.ts";
 import type { RenderInput } from "../../core/ports/rendering.ts";
@@ -31,12 +31,12 @@ interface Walk {
 
 export async function kustomizationFile(files: Files, folder: string): Promise<string | null> {
   const entries = await files.list(folder);
-  const [name, second] = fileNames.filter((one) => entries.has(one));
+  const [name, second] = fileNames.filter((fileName) => entries.has(fileName));
   if (second !== undefined) throw cannotRender(`${folder} has both ${name} and ${second}`);
   return name === undefined ? null : posix.join(folder, name);
 }
 
-/** null if the folder has none. */
+/** Returns null if the folder has no kustomization. */
 export async function readKustomization(work: Work, files: Files, folder: string): Promise<JsonObject | null> {
   const file = await kustomizationFile(files, folder);
   if (file === null) return null;
@@ -52,7 +52,7 @@ export interface Build {
   readonly decrypts?: boolean;
 }
 
-/** The text of each object. */
+/** Returns the YAML text of each rendered object. */
 export async function kustomize(work: Work, build: Build): Promise<readonly string[]> {
   const { files, folder, kustomization, decrypts = false } = build;
   const root = posix.join("tree", folder);
@@ -70,7 +70,7 @@ async function visit(walk: Walk, place: Place, given: JsonObject): Promise<void>
   if ((await place.files.find(place.folder))?.path !== place.folder) throw unsupported(`a link to ${where}`);
   blockRender(walk.work, checkFields(given, where));
   const checked: Record<string, Json> = { ...given };
-  const each = async (key: string, change: (item: Json) => Promise<Json>): Promise<void> => {
+  const mapItems = async (key: string, change: (item: Json) => Promise<Json>): Promise<void> => {
     const changed: Json[] = [];
     // The later of two patches wins, so it is the narrower input.
     for (const item of listAt(given, key).toReversed()) changed.push(item === null ? null : await change(item));
@@ -81,29 +81,29 @@ async function visit(walk: Walk, place: Place, given: JsonObject): Promise<void>
   const withPath = (role: RenderInput["role"]) => async (item: Json) =>
     textAt(item, "path") === "" ? item : { ...mapAt(item), path: await file(textAt(item, "path"), role) };
   for (const key of ["transformers", "generators", "validators"])
-    await each(key, (one) => copyTransformer(walk, place, one));
-  await each("patchesJson6902", withPath("patch"));
-  await each("patches", withPath("patch"));
-  await each("patchesStrategicMerge", async (one) =>
-    isInline(one) ? addText(walk, place, String(one)) : file(one, "patch"),
+    await mapItems(key, (item) => copyTransformer(walk, place, item));
+  await mapItems("patchesJson6902", withPath("patch"));
+  await mapItems("patches", withPath("patch"));
+  await mapItems("patchesStrategicMerge", async (item) =>
+    isInline(item) ? addText(walk, place, String(item)) : file(item, "patch"),
   );
-  await each("replacements", withPath("other"));
+  await mapItems("replacements", withPath("other"));
   for (const key of ["configMapGenerator", "secretGenerator"])
-    await each(key, (one) => copyGenerator(walk, place, one));
-  for (const key of ["configurations", "crds"]) await each(key, (one) => file(one, "other"));
+    await mapItems(key, (item) => copyGenerator(walk, place, item));
+  for (const key of ["configurations", "crds"]) await mapItems(key, (item) => file(item, "other"));
   if (given.openapi !== undefined) checked.openapi = await withPath("other")(given.openapi);
   for (const key of ["components", "resources", "bases"])
-    await each(key, (one) => copyResource(walk, place, String(one)));
+    await mapItems(key, (item) => copyResource(walk, place, String(item)));
   await useChartFiles(place, given);
   if (walk.work.isRendering)
     addCopy(walk.copies, posix.join(place.root, place.folder, "kustomization.yaml"), asYaml(checked));
 }
 
-/** JSON, without the characters that YAML takes for line ends. */
+/** Writes JSON, and escapes the characters that YAML treats as line ends. */
 const asYaml = (value: Json): string =>
   JSON.stringify(value).replaceAll(
     /[\u007f-\u009f\u2028\u2029\ufeff]/g,
-    (one) => `\\u${one.charCodeAt(0).toString(16).padStart(4, "0")}`,
+    (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}`,
   );
 
 const isInline = (item: Json): boolean => /\n|^\s*\{/.test(String(item));

@@ -14,7 +14,7 @@ const builtInClusterKinds = `/Namespace /Node /PersistentVolume apiextensions/Cu
 
 export const splitDocuments = (output: string): readonly string[] => output.split(/^---[ \t]*\r?\n/m);
 
-/** One document at a time: a second render mostly repeats the first, so the cache has nearly all of them. */
+/** Parses one document at a time. A second render mostly repeats the first, so the cache then has nearly all of them. */
 export async function parseObjects(work: Work, documents: readonly string[]): Promise<readonly KubeObject[]> {
   const objects: KubeObject[] = [];
   for (const text of documents) {
@@ -44,10 +44,10 @@ export function inNamespace(objects: readonly KubeObject[], namespace: string, a
       .filter((object) => object.kind === "CustomResourceDefinition" && textAt(object, "spec", "scope") === "Cluster")
       .map((object) => `${textAt(object, "spec", "group")}/${textAt(object, "spec", "names", "kind")}`),
     ...listAt(app, "status", "resources")
-      .filter((one) => textAt(one, "namespace") === "" && namespace !== "")
-      .map((one) => `${textAt(one, "group")}/${textAt(one, "kind")}`),
+      .filter((resource) => textAt(resource, "namespace") === "" && namespace !== "")
+      .map((resource) => `${textAt(resource, "group")}/${textAt(resource, "kind")}`),
     ...listAt(app, "status", "inventory", "entries")
-      .map((one) => textAt(one, "id").split("_"))
+      .map((entry) => textAt(entry, "id").split("_"))
       .flatMap((id) => (id[0] === "" ? [id.slice(-2).join("/")] : [])),
   ]);
   return objects.map((object) => {
@@ -65,7 +65,7 @@ export function keepLastDuplicate(objects: readonly KubeObject[]): readonly Kube
   return [...new Map(objects.map((object, index) => [keyOf(object, index), object])).values()];
 }
 
-/** Flux's `commonMetadata`. */
+/** Applies Flux's `commonMetadata`. */
 export function withMetadata(objects: readonly KubeObject[], common: JsonObject): readonly KubeObject[] {
   const keys = ["labels", "annotations"].filter((key) => !isEmpty(common[key]));
   return objects.map((object) => {

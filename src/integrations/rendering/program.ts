@@ -9,14 +9,14 @@ import { safeError } from "./error-text.ts";
 import { cannotRender } from "./refused.ts";
 
 export type Program = "kustomize" | "helm";
-/** By their paths in the program's working directory. */
+/** File contents by their paths in the program's working directory. */
 export type Copies = Map<string, string | Buffer>;
 export type RunProgram = (program: Program, args: readonly string[], files: Copies) => Promise<string>;
 
 export interface ProgramLimits {
   readonly withinMs: number;
   readonly outputBytes: number;
-  /** Only where there is a /proc. */
+  /** This limit is enforced only on systems with /proc. */
   readonly memoryBytes: number;
 }
 
@@ -54,9 +54,9 @@ export function programRunner(searchPath: string, given: Partial<ProgramLimits> 
     });
 }
 
-function limitConcurrency(places: number): <T>(work: () => Promise<T>) => Promise<T> {
+function limitConcurrency(slots: number): <T>(work: () => Promise<T>) => Promise<T> {
   const waiting: (() => void)[] = [];
-  let free = places;
+  let free = slots;
   return async (work) => {
     if (free > 0) free -= 1;
     else await new Promise<void>((resolve) => waiting.push(resolve));
@@ -85,7 +85,7 @@ async function inFolder<T>(files: Copies, use: (home: string) => Promise<T>): Pr
   }
 }
 
-/** Before this process makes its first folder. In a container, the process before it had the same id. */
+/** Runs before this process makes its first folder. In a container, the previous process had the same pid. */
 async function removeLeftovers(): Promise<void> {
   for (const name of await readdir(tmpdir()).catch(() => [])) {
     const pid = name.startsWith(prefix) ? Number.parseInt(name.slice(prefix.length), 10) : 0;

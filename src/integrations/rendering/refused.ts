@@ -33,7 +33,7 @@ export function checkKeys(map: JsonObject, known: string, where: string): Refuse
   return unknown === undefined ? null : unsupported(`“${unknown}” in ${where}`);
 }
 
-/** As Go's zero values. */
+/** Treats as empty what Go treats as a zero value. */
 export function isEmpty(value: Json | undefined): boolean {
   if (value === undefined || value === null || value === false || value === "") return true;
   return typeof value === "object" && Object.values<Json>(value).every(isEmpty);

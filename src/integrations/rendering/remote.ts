@@ -5,9 +5,9 @@ import { joinInside } from "./files.ts";
 import { cannotRender, unsupported } from "./refused.ts";
 
 export interface RemoteAddress {
-  /** The first that exists counts. */
+  /** The first URL that exists is used. */
   readonly urls: readonly string[];
-  /** In the archive of a repository. null for a single file. */
+  /** The folder within a repository's archive, or null for a single file. */
   readonly folder: string | null;
 }
 
@@ -31,7 +31,7 @@ export function allowedAddress(address: string, allowed: readonly string[]): Rem
   if (repository === undefined || !/^\w[\w./+-]*$/.test(ref) || ref.includes(".."))
     throw unsupported(`the address ${address}`);
   const home = `${url.origin}${repository}`;
-  // GitHub, Gitea and Forgejo, then GitLab.
+  // The first URL is for GitHub, Gitea and Forgejo, and the second for GitLab.
   return {
     urls: [`${home}/archive/${ref}.tar.gz`, `${home}/-/archive/${ref}/base.tar.gz`],
     folder: joinInside(".", `./${percentDecoded(folder)}`),
@@ -53,19 +53,19 @@ export async function download({ urls }: RemoteAddress, allowed: readonly string
     let url = URL.parse(first);
     for (let step = 0; url !== null && step <= maxRedirects; step += 1) {
       const from: URL = url;
-      const got: { bytes?: Buffer; location?: string } = {};
+      const received: { bytes?: Buffer; location?: string } = {};
       const answer = await call(from, {
         method: "GET",
         headers: {},
         maxBytes,
         timeoutMs: 60_000,
         privateAddresses: step === 0 || isAllowed(from.href, allowed),
-        onBytes: (bytes) => Object.assign(got, { bytes }),
-        onRedirect: (location) => Object.assign(got, { location }),
+        onBytes: (bytes) => Object.assign(received, { bytes }),
+        onRedirect: (location) => Object.assign(received, { location }),
       });
-      if (answer.kind === "answer" && answer.status === 200 && got.bytes !== undefined) return got.bytes;
+      if (answer.kind === "answer" && answer.status === 200 && received.bytes !== undefined) return received.bytes;
       if (first === urls[0]) why = answer.kind === "answer" ? `it answered with status ${answer.status}` : answer.why;
-      url = got.location === undefined ? null : URL.parse(got.location, from.href);
+      url = received.location === undefined ? null : URL.parse(received.location, from.href);
     }
   }
   throw cannotRender(

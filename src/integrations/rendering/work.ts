@@ -9,7 +9,7 @@ import type { Yaml } from "./yaml.ts";
 
 export interface Work {
   readonly job: RenderJob;
-  /** false: only the inputs are wanted, so nothing is downloaded or run. */
+  /** If false, only the inputs are listed, so nothing is downloaded or run. */
   readonly isRendering: boolean;
   /** In the order of the job's trees. */
   readonly trees: readonly Files[];
@@ -20,12 +20,12 @@ export interface Work {
   readonly step: () => Promise<void>;
 }
 
-/** For a problem that stops a render but leaves its inputs known. Other apps' changes then need not be refused. */
+/** Throws only during a render. The app's inputs can still be listed, so other apps' changes need not be refused. */
 export function blockRender(work: Work, refused: Refused | null): void {
   if (refused !== null && work.isRendering) throw refused;
 }
 
-/** null only while the inputs are listed: another repository holds none. */
+/** Returns null for another repository while the inputs are being listed, because such a repository holds no inputs. */
 export function findTree(work: Work, url: string, revision: string): Files | null {
   const files = work.trees[work.job.trees.findIndex((tree) => tree.matches(url, revision))];
   if (files !== undefined) return files;

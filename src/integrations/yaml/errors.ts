@@ -28,20 +28,20 @@ export function pathText(path: Path): string {
   return path.map((step, index) => (typeof step === "number" ? `[${step}]` : index === 0 ? step : `.${step}`)).join("");
 }
 
-export function unreadable(spot: SourceLocation, message: string, hint: string): Unreadable {
-  return new Unreadable(refuse("bad-yaml", `${formatLocation(spot)} cannot be read: ${message}.`, hint));
+export function unreadable(location: SourceLocation, message: string, hint: string): Unreadable {
+  return new Unreadable(refuse("bad-yaml", `${formatLocation(location)} cannot be read: ${message}.`, hint));
 }
 
 /** An error of which only the location is known. The lines around it may show the cause. */
 export function unexplainedError(
-  spot: SourceLocation,
+  location: SourceLocation,
   message: string,
   hint = "Correct that line and send it again.",
 ): Unreadable {
-  return new Unreadable(unreadable(spot, message, hint).refusal, spot.line);
+  return new Unreadable(unreadable(location, message, hint).refusal, location.line);
 }
 
-export function overLimit(spot: SourceLocation, text: string): Unreadable {
-  const message = `${formatLocation(spot)} is over the limit: ${text}.`;
+export function overLimit(location: SourceLocation, text: string): Unreadable {
+  const message = `${formatLocation(location)} is over the limit: ${text}.`;
   return new Unreadable(refuse("manifest-too-large", message, "Send less in one request."));
 }

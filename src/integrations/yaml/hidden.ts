@@ -1,6 +1,6 @@
 // Finds invisible characters in a manifest's text, which could mislead the people who read it.
 
-/** Controls, formats (zero-width and bidirectional ones, CVE-2021-42574), lone surrogates, line and paragraph separators. */
+/** Matches control and format characters (zero-width, bidirectional: CVE-2021-42574), lone surrogates and separators. */
 const hidden = /[\p{Cc}\p{Cf}\p{Cs}\p{Zl}\p{Zp}]/u;
 
 /** The first such character, as `U+202E`, or null. */

@@ -2,13 +2,13 @@
 import type { Config } from "../../core/config/config.ts";
 
 export interface ManifestLimits {
-  /** Without the indentation, which can be half of a deep definition. */
+  /** The size without indentation, which can be half of a deeply nested definition. */
   readonly bytes: number;
   readonly documents: number;
   /** Levels of maps and lists; the deepest CustomResourceDefinitions in use have about forty. */
   readonly depth: number;
   readonly aliases: number;
-  /** Values after all aliases are written out; a longer document may have as many as it has characters. */
+  /** The number of values after all aliases are expanded. A longer document may have as many as it has characters. */
   readonly nodes: number;
   /** The parsing time for each half megabyte. It has expired when both wall time and the process's CPU time exceed it. */
   readonly deadlineMs: number;

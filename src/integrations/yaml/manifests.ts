@@ -8,27 +8,27 @@ import { defaultLimits, type ManifestLimits, parseDeadlineMs, textWeight } from 
 import type { Job } from "./worker.ts";
 
 export interface OpenManifests extends Manifests {
-  /** Ends the worker; a text that is being read is answered as too slow. */
+  /** Stops the worker. A text that is being parsed is refused as too slow. */
   close(): Promise<void>;
 }
 
-/** The worker starts with the first text and is kept; one that was too slow, or died, is replaced at the next text. */
+/** The worker starts with the first text and is reused. If it was too slow or died, the next text starts a new one. */
 export function openManifests(given: Partial<ManifestLimits> = {}): OpenManifests {
   const limits = { ...defaultLimits, ...given };
   let worker: Worker | null = null;
   let last: Promise<unknown> = Promise.resolve();
 
-  const workNow = async <T>(job: Job): Promise<T | Refusal> => {
+  const runJob = async <T>(job: Job): Promise<T | Refusal> => {
     worker ??= startWorker();
-    const answer = await ask<T>(worker, job);
+    const answer = await sendJob<T>(worker, job);
     if (answer.kind === "answer") return answer.answer;
     const lost = worker;
     worker = null;
     await lost.terminate();
     return answer.refusal;
   };
-  const inTurn = <T>(job: Job): Promise<T | Refusal> => {
-    const answer = last.then(() => workNow<T>(job));
+  const enqueue = <T>(job: Job): Promise<T | Refusal> => {
+    const answer = last.then(() => runJob<T>(job));
     last = answer.catch(() => undefined);
     return answer;
   };
@@ -37,16 +37,16 @@ export function openManifests(given: Partial<ManifestLimits> = {}): OpenManifest
     read(text, as = "objects") {
       const bytes = textWeight(text);
       if (bytes > limits.bytes) return Promise.resolve(tooLarge(bytes, limits));
-      return inTurn<readonly ManifestDocument[]>({ text, limits, as });
+      return enqueue<readonly ManifestDocument[]>({ text, limits, as });
     },
     async linesOf(text, index, fields) {
-      const lines = await inTurn<readonly (number | null)[]>({ text, limits, asked: { index, fields } });
+      const lines = await enqueue<readonly (number | null)[]>({ text, limits, asked: { index, fields } });
       return isRefusal(lines) ? fields.map(() => null) : lines;
     },
     outline(text) {
       const bytes = textWeight(text);
       if (bytes > limits.bytes) return Promise.resolve(tooLarge(bytes, limits));
-      return inTurn<readonly YamlNode[] | null>({ text, limits, isOutline: true });
+      return enqueue<readonly YamlNode[] | null>({ text, limits, isOutline: true });
     },
     async close() {
       const open = worker;
@@ -71,7 +71,7 @@ type Outcome<T> =
   | { readonly kind: "answer"; readonly answer: T }
   | { readonly kind: "lost"; readonly refusal: Refusal };
 
-function ask<T>(worker: Worker, job: Job): Promise<Outcome<T>> {
+function sendJob<T>(worker: Worker, job: Job): Promise<Outcome<T>> {
   const deadlineMs = parseDeadlineMs(job.text, job.limits);
   return new Promise((resolve) => {
     const end = (outcome: Outcome<T>) => {

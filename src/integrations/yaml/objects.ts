@@ -31,7 +31,7 @@ export function asMap(read: ParsedDocument, index: number): readonly Located[] |
   const line = read.lineOf(value);
   if (!isJsonObject(value))
     return refuse("incomplete-object", `Document ${index} (line ${line}) is not a map.`, "Write it as key: value.");
-  const readAs = readOtherwise(value, { read, path: [], where: "" });
+  const readAs = reinterpretedValues(value, { read, path: [], where: "" });
   return [{ index, line, content: value, lineAt: (path) => read.lineAt(path), readAs }];
 }
 
@@ -54,22 +54,22 @@ function extractObjects(value: Json, { read, path }: Part, index: number): reado
     return documents;
   }
   const part = { read, path, where };
-  const refusal = otherFile(value, where) ?? templateInObject(value, where) ?? incomplete(value, part);
+  const refusal = otherFile(value, where) ?? templateInObject(value, where) ?? checkComplete(value, part);
   if (refusal !== null) return refusal;
-  const readAs = readOtherwise(value, part);
+  const readAs = reinterpretedValues(value, part);
   const lineAt = (inside: Path) => read.lineAt([...path, ...inside]);
   return [{ index, line, content: value, lineAt, ...(readAs.length === 0 ? {} : { readAs }) }];
 }
 
 /** The values that YAML reads differently from how they were typed. A Secret's are never shown. */
-function readOtherwise({ kind }: JsonObject, { read, path }: Part): readonly ReinterpretedValue[] {
+function reinterpretedValues({ kind }: JsonObject, { read, path }: Part): readonly ReinterpretedValue[] {
   if (kind === "Secret") return [];
   return read.otherwise
-    .filter((one) => path.every((step, index) => one.path[index] === step))
+    .filter((entry) => path.every((step, index) => entry.path[index] === step))
     .map(({ path: whole, typed, value }) => ({ field: pathText(whole.slice(path.length)), typed, value }));
 }
 
-function incomplete(value: JsonObject, part: Part): Refusal | null {
+function checkComplete(value: JsonObject, part: Part): Refusal | null {
   const needed: readonly (readonly string[])[] = [["apiVersion"], ["kind"], ["metadata", "name"]];
   for (const path of needed) {
     const found = at(value, ...path);
@@ -82,7 +82,7 @@ function incomplete(value: JsonObject, part: Part): Refusal | null {
       );
   }
   for (const path of [...needed, ["metadata", "namespace"]]) {
-    const refusal = notAName(at(value, ...path) ?? "", path, part);
+    const refusal = checkName(at(value, ...path) ?? "", path, part);
     if (refusal !== null) return refusal;
   }
   return null;
@@ -90,13 +90,13 @@ function incomplete(value: JsonObject, part: Part): Refusal | null {
 
 /** Detects keys such as `+apiVersion`, `“kind”` and `Name`, typed instead of the right one. */
 function misspelledKeyHint(value: JsonObject, path: readonly string[]): string {
-  const wanted = (path.at(-1) ?? "").toLowerCase();
+  const expected = (path.at(-1) ?? "").toLowerCase();
   const map = path.length === 1 ? value : at(value, ...path.slice(0, -1));
-  const alike = isJsonObject(map) ? Object.keys(map).find((key) => key.toLowerCase().includes(wanted)) : undefined;
+  const alike = isJsonObject(map) ? Object.keys(map).find((key) => key.toLowerCase().includes(expected)) : undefined;
   return alike === undefined || alike.toLowerCase() === "generatename" ? "" : `; it has “${alike}”`;
 }
 
-function notAName(found: Json, path: readonly string[], { read, path: above, where }: Part): Refusal | null {
+function checkName(found: Json, path: readonly string[], { read, path: above, where }: Part): Refusal | null {
   const name = path.join(".");
   if (typeof found !== "string") {
     // Quote what was typed, because `0123` is read as 83.

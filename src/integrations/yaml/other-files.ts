@@ -8,7 +8,7 @@ interface OtherFile {
   readonly hint: string;
 }
 
-const others: readonly OtherFile[] = [
+const otherFiles: readonly OtherFile[] = [
   {
     is: (document) =>
       textAt(document, "apiVersion").startsWith("kustomize.config.k8s.io/") ||
@@ -40,6 +40,6 @@ function isComposeService(service: Json): boolean {
 }
 
 export function otherFile(document: JsonObject, where: string): Refusal | null {
-  const found = others.find(({ is }) => is(document));
+  const found = otherFiles.find(({ is }) => is(document));
   return found === undefined ? null : refuse("incomplete-object", `${where} ${found.message}.`, found.hint);
 }

@@ -11,7 +11,7 @@ interface OutlineContext {
   readonly anchors: Map<string, YamlNode>;
 }
 
-/** Empty documents are left out. null if the text is no YAML, or has more than `depth` levels. */
+/** Leaves out empty documents. Returns null if the text is not YAML, or has more than `depth` levels. */
 export function buildOutline(text: string, depth: number): readonly YamlNode[] | null {
   const shift = text.startsWith("\uFEFF") ? 1 : 0;
   try {

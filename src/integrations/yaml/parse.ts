@@ -7,7 +7,7 @@ import type { ManifestLimits } from "./limits.ts";
 import { asMap, expandObjects, type Located } from "./objects.ts";
 import { readDocuments } from "./read.ts";
 
-/** Pure. Reads YAML as kubectl does. Refuses what kubectl refuses, and what the API server would read differently. */
+/** Reads YAML as kubectl does. Refuses what kubectl refuses, and what the API server would read differently. */
 export function parseManifest(
   text: string,
   limits: ManifestLimits,
@@ -15,14 +15,14 @@ export function parseManifest(
 ): readonly ManifestDocument[] | Refusal {
   try {
     const read = parseObjects(text, limits, as);
-    return isRefusal(read) ? read : read.map(({ lineAt: _way, ...document }) => document);
+    return isRefusal(read) ? read : read.map(({ lineAt: _lineAt, ...document }) => document);
   } catch (error) {
     if (error instanceof Unreadable) return error.refusal;
     throw error;
   }
 }
 
-/** Pure. Returns the line of each field in one document of a text that was parsed before. */
+/** Returns the line of each field in one document of a text that was parsed before. */
 export function findFieldLines(
   text: string,
   limits: ManifestLimits,

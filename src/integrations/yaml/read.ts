@@ -70,9 +70,9 @@ function compose(text: string, lines: LineCounter): Iterable<Document.Parsed> {
   return composer.compose(new Parser(lines.addNewLine).parse(text), false, text.length);
 }
 
-type Words = readonly [says: string, hint?: string];
+type Explanation = readonly [says: string, hint?: string];
 
-const plain: readonly (readonly [RegExp, Words])[] = [
+const explanations: readonly (readonly [RegExp, Explanation])[] = [
   [/^Unexpected scalar at node end/, ["text follows a closing quote or bracket", "Put quotes around all of it."]],
   [/^Unexpected block-seq-ind/, ["a list begins in the line of its key", "Put its first - into the next line."]],
   [/^Missing , (or : )?between/, ["a comma is missing before it", "Put a comma between the two entries."]],
@@ -83,8 +83,8 @@ const plain: readonly (readonly [RegExp, Words])[] = [
 ];
 
 /** Translates the YAML parser's error messages into plain language. Falls back to the parser's own message. */
-function formatParserError(message: string): Words {
-  const found = plain.find(([begins]) => begins.test(message));
+function formatParserError(message: string): Explanation {
+  const found = explanations.find(([begins]) => begins.test(message));
   if (found !== undefined) return found[1];
   return [(message.split("\n")[0] ?? "").replace(/ at line \d+, column \d+:?$/, "").replace(/[.:]$/, "")];
 }

@@ -3,12 +3,12 @@ import type { Refusal } from "../../core/refusal.ts";
 import { withoutFileSecrets } from "../../core/secrets/secrets.ts";
 
 /** Matches any case and suffix: a mistyped Secret has values, too. */
-const isSecrets = /\bkind["']?\s*:\s*["']?secret|\bstringData\b/i;
+const secretMarker = /\bkind["']?\s*:\s*["']?secret|\bstringData\b/i;
 const hasData = /\bdata["']?\s*:/i;
 /** The `data` of these kinds is not secret. */
-const isOpen = /\bkind["']?\s*:\s*["']?ConfigMap\b/;
+const configMapKind = /\bkind["']?\s*:\s*["']?ConfigMap\b/;
 /** Matches the location of a Secret's value in a refusal. Errors about its key are still shown. */
-const ofValue = /^(Line \d+, (?:items\[\d+\]\.)*(?:data|stringData)[.[][^,]*,)(?!.*: (?:a|the) key\b)/is;
+const valueLocation = /^(Line \d+, (?:items\[\d+\]\.)*(?:data|stringData)[.[][^,]*,)(?!.*: (?:a|the) key\b)/is;
 
 export function withoutValues(text: string, refusal: Refusal): Refusal {
   const redacted = withoutSecretData(text, refusal);
@@ -19,9 +19,9 @@ export function withoutValues(text: string, refusal: Refusal): Refusal {
 /** Returns the refusal unchanged if the text can't hold a Secret. */
 function withoutSecretData(text: string, refusal: Refusal): Refusal {
   const document = documentAt(text, Number(/\bline (\d+)/i.exec(refusal.message)?.[1] ?? 1));
-  const isSecret = isSecrets.test(text);
-  if (!isSecret && (!hasData.test(document) || isOpen.test(document))) return refusal;
-  const [, place] = ofValue.exec(refusal.message) ?? [];
+  const isSecret = secretMarker.test(text);
+  if (!isSecret && (!hasData.test(document) || configMapKind.test(document))) return refusal;
+  const [, place] = valueLocation.exec(refusal.message) ?? [];
   if (place !== undefined)
     return {
       ...refusal,
@@ -32,16 +32,16 @@ function withoutSecretData(text: string, refusal: Refusal): Refusal {
   return { ...refusal, message: hide(refusal.message, words), hint: hide(refusal.hint, words) };
 }
 
-/** From one `---` to the next. */
+/** Returns the document that holds the line, from one `---` to the next. */
 function documentAt(text: string, line: number): string {
   const lines = text.split("\n");
-  const start = lines.slice(0, line).findLastIndex((one) => one.startsWith("---")) + 1;
-  const end = lines.findIndex((one, index) => index >= Math.max(start, line) && one.startsWith("---"));
+  const start = lines.slice(0, line).findLastIndex((row) => row.startsWith("---")) + 1;
+  const end = lines.findIndex((row, index) => index >= Math.max(start, line) && row.startsWith("---"));
   return lines.slice(start, end === -1 ? undefined : end).join("\n");
 }
 
-const between = /[\s"'“”{},[\]]+/;
-const bare = (word: string): string => word.replace(/[.:;]+$/, "");
+const separators = /[\s"'“”{},[\]]+/;
+const trimPunctuation = (word: string): string => word.replace(/[.:;]+$/, "");
 
 /** The words in value position. A password that begins with `!` is a YAML tag, and errors quote it as one. */
 function valueWords(document: string): ReadonlySet<string> {
@@ -50,13 +50,14 @@ function valueWords(document: string): ReadonlySet<string> {
     .map((line) =>
       line.replace(/^.*\b(?:data|stringData)["']?\s*:/i, "").replace(/^[\s{"'-]*[\w.-]+(?:["']\s*:|\s*:(?=\s|$))/, ""),
     );
-  const words = values.flatMap((value) => value.split(between)).map(bare);
+  const words = values.flatMap((value) => value.split(separators)).map(trimPunctuation);
   return new Set(words.filter((word) => word.length > 2));
 }
 
 /** Hides these words inside quotes. Outside of quotes, a plain lower-case word belongs to the message. */
 function hide(text: string, words: ReadonlySet<string>): string {
-  const hideWord = (word: string): string => (words.has(bare(word)) ? word.replace(bare(word), "***") : word);
+  const hideWord = (word: string): string =>
+    words.has(trimPunctuation(word)) ? word.replace(trimPunctuation(word), "***") : word;
   return text.replace(/“[^”]*”|"[^"]*"|(?<!\bline )[^\s"“”]+/gi, (part) =>
     /^[a-z]+\W?$/.test(part) ? part : part.replace(/[^\s"'“”{},[\]]+/g, hideWord),
   );

@@ -4,12 +4,12 @@ import { Lexer } from "yaml";
 import { unexplainedError } from "./errors.ts";
 import type { Piece } from "./split.ts";
 
-/** A text with the same values in the same lines. Throws Unreadable where quotes or brackets never end. */
+/** Returns a text with the same values on the same lines. Throws Unreadable if a quote or bracket is never closed. */
 export function reindent(piece: Piece): string {
   let [before, rest, last] = ["", piece.text, -1];
   for (;;) {
     const start = firstCut(rest);
-    // If it is still cut after indenting, it has another error, which the parser reports.
+    // If the lexer still stops there after indenting, the text has another error, which the parser reports.
     if (start === null || before.length + start === last) return before + rest;
     const end = findClosingOffset(rest, start);
     if (end === null) throw unclosed(rest[start] ?? "", before + rest.slice(0, start), piece);
@@ -48,7 +48,7 @@ function findClosingOffset(text: string, from: number): number | null {
 interface Token {
   readonly source: string;
   readonly start: number;
-  /** Brackets that are open after it. */
+  /** The number of brackets that are open after this token. */
   readonly depth: number;
 }
 

@@ -7,34 +7,35 @@ import { type PlainValue, plainValue } from "./plain.ts";
 
 const ownTags = "tag:yaml.org,2002:";
 
-/** Spaces that YAML does not know as such: at the ends of a key, or behind its colon. */
+/** Matches whitespace that YAML does not treat as a space, at the ends of a key or after its colon. */
 const otherSpaces = /^[^\S ]|[^\S ]$/;
 const keyAndOtherSpace = /^[\w./-]+:[^\S ]/;
 
-export function scalarJson(node: Scalar, spot: SourceLocation): Json {
-  const value = resolveScalar(node, spot);
+export function scalarJson(node: Scalar, location: SourceLocation): Json {
+  const value = resolveScalar(node, location);
   if (node.type === "PLAIN" && keyAndOtherSpace.test(scalarSource(node)))
-    throw unexplainedError(spot, "it has no plain space");
-  if (typeof value === "bigint") return wholeNumber(value, spot);
+    throw unexplainedError(location, "it has no plain space");
+  if (typeof value === "bigint") return wholeNumber(value, location);
   if (typeof value !== "number") return value;
   if (/^[-+]?\d+$/.test(scalarSource(node)) && BigInt(value) !== BigInt(scalarSource(node).replace("+", "")))
-    throw roundingError(scalarSource(node), spot);
+    throw roundingError(scalarSource(node), location);
   if (!Number.isFinite(value))
-    throw unreadable(spot, `${scalarSource(node)} is not a number that JSON can hold`, "Quote it if it is a text.");
+    throw unreadable(location, `${scalarSource(node)} is not a number that JSON can hold`, "Quote it if it is a text.");
   // The API server reads -0 as 0.
   return value + 0;
 }
 
 /** JSON keys are always strings: `8080` becomes “8080”, and `y` becomes “true”. */
-export function keyName(node: Scalar, spot: SourceLocation): string {
-  const value = resolveScalar(node, spot);
-  if (value === null) throw unreadable(spot, "a key is empty", "Write the key before the colon.");
+export function keyName(node: Scalar, location: SourceLocation): string {
+  const value = resolveScalar(node, location);
+  if (value === null) throw unreadable(location, "a key is empty", "Write the key before the colon.");
   const name = typeof value === "number" ? shortFloat(value) : String(value);
-  if (name === "__proto__") throw unreadable(spot, "the key “__proto__” means nothing to Kubernetes", "Delete it.");
+  if (name === "__proto__") throw unreadable(location, "the key “__proto__” means nothing to Kubernetes", "Delete it.");
   if (node.type === "PLAIN" && otherSpaces.test(name))
-    throw unexplainedError(spot, "a key begins or ends with a strange space");
+    throw unexplainedError(location, "a key begins or ends with a strange space");
   const hidden = hiddenCharacter(name);
-  if (hidden !== null) throw unreadable(spot, `a key holds the invisible character ${hidden}`, "Type the key by hand.");
+  if (hidden !== null)
+    throw unreadable(location, `a key holds the invisible character ${hidden}`, "Type the key by hand.");
   return name;
 }
 
@@ -43,53 +44,53 @@ export function scalarSource(node: Scalar): string {
 }
 
 /** kubectl drops an unknown tag, so nothing would be left of the password `!Pa55word`. */
-function resolveScalar(node: Scalar, spot: SourceLocation): PlainValue {
+function resolveScalar(node: Scalar, location: SourceLocation): PlainValue {
   const source = scalarSource(node);
   if (node.tag === undefined) return node.type === "PLAIN" ? plainValue(source) : source;
   if (/^!./.test(node.tag))
-    throw unreadable(spot, `${node.tag} is a tag, which kubectl leaves out`, "Quote the text, or delete the tag.");
+    throw unreadable(location, `${node.tag} is a tag, which kubectl leaves out`, "Quote the text, or delete the tag.");
   const tag = node.tag.startsWith(ownTags) ? node.tag.slice(ownTags.length) : "";
-  if (tag === "binary") return decodeBinary(source, spot);
-  const wanted = tagged.get(tag);
-  if (wanted === undefined) return source;
+  if (tag === "binary") return decodeBinary(source, location);
+  const fitsTag = tagChecks.get(tag);
+  if (fitsTag === undefined) return source;
   const value = plainValue(source);
-  if (!wanted(value))
-    throw unreadable(spot, `${JSON.stringify(source)} is not what its tag says`, `Delete the tag !!${tag}.`);
+  if (!fitsTag(value))
+    throw unreadable(location, `${JSON.stringify(source)} is not what its tag says`, `Delete the tag !!${tag}.`);
   return value;
 }
 
-const tagged: ReadonlyMap<string, (value: PlainValue) => boolean> = new Map<string, (value: PlainValue) => boolean>([
+const tagChecks: ReadonlyMap<string, (value: PlainValue) => boolean> = new Map<string, (value: PlainValue) => boolean>([
   ["int", (value) => typeof value === "bigint"],
   ["float", (value) => typeof value === "number" || typeof value === "bigint"],
   ["bool", (value) => typeof value === "boolean"],
   ["null", (value) => value === null],
 ]);
 
-function decodeBinary(source: string, spot: SourceLocation): string {
+function decodeBinary(source: string, location: SourceLocation): string {
   const bytes = Buffer.from(source, "base64");
   try {
     return new TextDecoder("utf-8", { fatal: true, ignoreBOM: true }).decode(bytes);
   } catch {
     const hint = "Delete the tag !!binary: a Secret's data and a ConfigMap's binaryData take base64 as it is.";
-    throw unreadable(spot, "its tag !!binary stands for bytes that are no text, and JSON holds texts only", hint);
+    throw unreadable(location, "its tag !!binary stands for bytes that are no text, and JSON holds texts only", hint);
   }
 }
 
-function wholeNumber(value: bigint, spot: SourceLocation): number {
+function wholeNumber(value: bigint, location: SourceLocation): number {
   const number = Number(value);
   if (BigInt(number) === value) return number;
-  throw roundingError(value, spot);
+  throw roundingError(value, location);
 }
 
-function roundingError(value: bigint | string, spot: SourceLocation): Unreadable {
+function roundingError(value: bigint | string, location: SourceLocation): Unreadable {
   return unreadable(
-    spot,
+    location,
     `the number ${value} has more digits than can be carried without rounding`,
     `If it is a text, quote it: "${value}". Else change it with kubectl.`,
   );
 }
 
-/** Go writes a key that is a fraction with the digits of 32 bits, and from a million on with an exponent. */
+/** Go writes a fractional key with 32-bit precision, and with an exponent from one million on. */
 function shortFloat(value: number): string {
   if (!Number.isFinite(value)) return Number.isNaN(value) ? ".nan" : value > 0 ? ".inf" : "-.inf";
   const single = Math.fround(value);

@@ -5,7 +5,7 @@ import { hiddenCharacter } from "./hidden.ts";
 
 export interface Piece {
   readonly text: string;
-  /** Lines of the whole text before this piece. */
+  /** The number of lines of the whole text before this piece. */
   readonly linesBefore: number;
 }
 
@@ -39,7 +39,7 @@ function yamlPieces(text: string): readonly Piece[] {
         "Put that text into the next line.",
       );
     pieces.push({ text: piece, linesBefore });
-    // The separator's own line stays out; its line end counts.
+    // The separator's line belongs to no piece, but still counts for line numbers.
     start = Math.min(end + 1, text.length);
     linesBefore = line + 1;
   }
@@ -65,7 +65,7 @@ function jsonPieces(text: string): readonly Piece[] | null {
   return text.slice(start).trim() === "" ? pieces : null;
 }
 
-/** After the closing quote, or the text's end. */
+/** Returns the offset after the closing quote, or the end of the text. */
 function stringEnd(text: string, start: number): number {
   for (let at = start + 1; at < text.length; at += 1) {
     if (text[at] === "\\") at += 1;

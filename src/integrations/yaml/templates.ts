@@ -2,7 +2,8 @@
 import { isJsonObject, type Json, type JsonObject, textAt } from "../../core/json/json.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
 
-const fillIn = (command: string): string => `Render it first and use the output: ${command} | countersign risk -f -`;
+const renderHint = (command: string): string =>
+  `Render it first and use the output: ${command} | countersign risk -f -`;
 
 const languages: readonly (readonly [string, RegExp, string])[] = [
   // Go templates begin with a dot, a variable or a function. Jinja's begin with a name.
@@ -16,15 +17,19 @@ const languages: readonly (readonly [string, RegExp, string])[] = [
   ["a shell", /^\$/, "envsubst < FILE"],
 ];
 
-const mark = /\{\{[^{}]*\}\}|\{%[^{}]*%\}|<%[^<>]*%>|\$\{\w+[^{}]*\}/;
+const placeholder = /\{\{[^{}]*\}\}|\{%[^{}]*%\}|<%[^<>]*%>|\$\{\w+[^{}]*\}/;
 
 /** The refusal for a template placeholder in the text, or null. */
 export function checkForTemplate(text: string): Refusal | null {
-  const found = mark.exec(text)?.[0];
+  const found = placeholder.exec(text)?.[0];
   const language = languages.find(([, begins]) => found !== undefined && begins.test(found));
   if (language === undefined) return null;
   const [name, , command] = language;
-  return refuse("bad-yaml", `“${found}” is a placeholder of ${name}: the template was not rendered.`, fillIn(command));
+  return refuse(
+    "bad-yaml",
+    `“${found}” is a placeholder of ${name}: the template was not rendered.`,
+    renderHint(command),
+  );
 }
 
 /** In these API versions all strings are names, paths or numbers, except in the `freeText` fields. */

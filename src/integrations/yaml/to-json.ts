@@ -11,7 +11,7 @@ export interface ParsedDocument {
   readonly value: Json;
   /** The line where a map of this document starts; 1 for any other value. */
   readonly lineOf: (value: Json) => number;
-  /** What was typed for a value: `yes` for true. Null where it came by an alias. */
+  /** Returns the text that was typed for a value, such as `yes` for true, or null if it came from an alias. */
   readonly typedAt: (path: Path) => string | null;
   /** Returns the line of its key or list item, or null if it came from an alias. */
   readonly lineAt: (path: Path) => number | null;
@@ -71,11 +71,11 @@ function convert(node: Node | null, path: Path, walk: Walk): Json {
   if (isAlias(node)) return resolveAlias(node, spot, walk);
   const anchor = "anchor" in node ? node.anchor : undefined;
   return anchor === undefined
-    ? content(node, spot, walk)
-    : registerAnchor(anchor, () => content(node, spot, walk), spot, walk);
+    ? convertContent(node, spot, walk)
+    : registerAnchor(anchor, () => convertContent(node, spot, walk), spot, walk);
 }
 
-function content(node: Node, spot: SourceLocation, walk: Walk): Json {
+function convertContent(node: Node, spot: SourceLocation, walk: Walk): Json {
   const { path } = spot;
   if (isMap(node) || isSeq(node)) refuseInBrackets(node, walk.text, spot);
   if (isMap(node)) {
@@ -87,15 +87,17 @@ function content(node: Node, spot: SourceLocation, walk: Walk): Json {
   if (!isScalar(node)) throw unexplainedError(spot, "it is neither a map, a list nor a value");
   refuseEscapedEnd(node, walk.text, spot);
   const value = scalarJson(node, spot);
-  const isOther = (typeof value === "number" || typeof value === "boolean") && !isSpelled(scalarSource(node), value);
-  if (isOther && walk.otherwise.length < maxReported) walk.otherwise.push({ path, typed: scalarSource(node), value });
+  const isReinterpreted =
+    (typeof value === "number" || typeof value === "boolean") && !isSpelled(scalarSource(node), value);
+  if (isReinterpreted && walk.otherwise.length < maxReported)
+    walk.otherwise.push({ path, typed: scalarSource(node), value });
   return value;
 }
 
-/** Nobody reads more than this many. */
+/** A longer list of reinterpreted values would not be read. */
 const maxReported = 50;
 
-/** Whether it means what it looks like. `True` does, but `yes`, `0400` and `1.10` don't. */
+/** Whether the value means what it looks like. `True` does, but `yes`, `0400` and `1.10` don't. */
 const isSpelled = (typed: string, value: number | boolean): boolean => typed.toLowerCase() === String(value);
 
 function typedAt(document: Document.Parsed, path: Path): string | null {
@@ -172,7 +174,7 @@ function convertMap(map: YAMLMap<Node, Node | null>, path: Path, walk: Walk): Js
   return Object.fromEntries([...entries].map(([name, { value }]) => [name, value]));
 }
 
-/** A key may have a name of its own, or be an alias of a value read before. */
+/** A key may have an anchor, or be an alias of an earlier value. */
 function convertKey(key: Node | null, spot: SourceLocation, walk: Walk): string {
   if (isAlias(key)) {
     const value = resolveAlias(key, spot, walk);
@@ -207,14 +209,14 @@ function isMergeKey(key: Scalar): boolean {
   return scalarSource(key) === "<<" && (key.type === "PLAIN" || key.tag === "tag:yaml.org,2002:merge");
 }
 
-/** Of several maps in a list, the first counts. */
+/** If several maps in the list have the same key, the first one wins. */
 function mergedEntries(value: Node | null, spot: SourceLocation, walk: Walk): ReadonlyMap<string, Json> {
   const read = convert(value, spot.path, walk);
   const entries = new Map<string, Json>();
   for (const source of Array.isArray(read) ? (read as readonly Json[]).toReversed() : [read]) {
     if (typeof source !== "object" || source === null || Array.isArray(source))
       throw unreadable(spot, "the merge key << takes a map, or a list of maps", "Name a map after it.");
-    for (const [name, each] of Object.entries(source)) entries.set(name, each);
+    for (const [name, item] of Object.entries(source)) entries.set(name, item);
   }
   return entries;
 }

@@ -1,4 +1,4 @@
-// Stores the begin and the end of a watch together with their audit events.
+// Stores the start and the end of a watch together with their audit events.
 import { digestOf, shortDigest } from "../../../core/json/digest.ts";
 import type { Message } from "../../../core/messages/message.ts";
 import type { Person } from "../../../core/person.ts";
@@ -11,7 +11,7 @@ import type { Deps } from "../../../dispatch/deps.ts";
 import { formatArguments, formatScope } from "../model/format.ts";
 import { storeWakeup } from "../wake.ts";
 
-/** The same for the same channel and scope, so that a repeated watch replaces the first. */
+/** The id depends only on source, channel and scope, so that a repeated watch replaces the first. */
 export function watchId(source: Watch["source"], channel: string, scope: WatchScope): string {
   return `w-${shortDigest(digestOf([source, channel, formatArguments(scope)]))}`;
 }
@@ -31,10 +31,10 @@ export async function removeWatch(deps: Deps, tx: Tx, watch: Watch, watchEnding:
   await tx.watches.remove(watch.id);
 }
 
-type Recorded = Pick<WatchEnding, "actor"> & { readonly message: string | null };
+type AuditFields = Pick<WatchEnding, "actor"> & { readonly message: string | null };
 
-/** A watch without a channel never began. */
-async function record(deps: Deps, tx: Tx, watch: Watch, { actor, message }: Recorded): Promise<void> {
+/** A watch without a channel never started, so it gets no audit event. */
+async function record(deps: Deps, tx: Tx, watch: Watch, { actor, message }: AuditFields): Promise<void> {
   const { id, source, scope, topics, channelId: channel } = watch;
   if (channel === "") return;
   const details = {

@@ -32,7 +32,7 @@ export async function beginUntilHealthy(
   const { userId } = person.account;
   const createdAt = deps.clock.now();
   const expiresAt = createdAt + forMs;
-  const made = {
+  const shared = {
     source: "command",
     createdBy: toPersonRef(person),
     createdAt,
@@ -41,15 +41,16 @@ export async function beginUntilHealthy(
   } as const;
   const watches: Watch[] = [];
   for (const scope of scopes) {
-    const watch = { id: watchId("command", userId, scope), channelId: userId, scope, topics: [], ...made };
+    const watch = { id: watchId("command", userId, scope), channelId: userId, scope, topics: [], ...shared };
     const health = await healthFor(deps, person, watch);
     if (isRefusal(health)) return health;
     if (health.kind === "gone")
       return refuse("no-such-target", `There is no workload at ${formatScope(scope)}.`, "See `/ops status`");
     if (health.kind !== "healthy") watches.push(watch);
   }
-  const names = (scopes: readonly WatchScope[]) => bold(scopes.map(formatScope).join(", "));
-  if (watches.length === 0) return notice("ok", [names(scopes), " is healthy now, so there is nothing to wait for."]);
+  const formatScopes = (scopes: readonly WatchScope[]) => bold(scopes.map(formatScope).join(", "));
+  if (watches.length === 0)
+    return notice("ok", [formatScopes(scopes), " is healthy now, so there is nothing to wait for."]);
   const refusal =
     deps.checkAuditWritable() ??
     (await deps.store.transact(async (tx) => {
@@ -59,7 +60,7 @@ export async function beginUntilHealthy(
     }));
   if (refusal !== null) return refusal;
   watchesChanged(deps);
-  const waited = names(watches.map(({ scope }) => scope));
+  const waited = formatScopes(watches.map(({ scope }) => scope));
   return notice("wait", ["You get a direct message when ", waited, " is healthy, or else at ", time(expiresAt), "."]);
 }
 
@@ -92,8 +93,8 @@ export class HealthWaits {
     const { clock, clusters, log } = this.#loop.handling.deps;
     const now = clock.now();
     const keys = new Set(watches.map(watchKey));
-    for (const known of [this.#steadySince, this.#askAt])
-      for (const key of known.keys()) if (!keys.has(key)) known.delete(key);
+    for (const byKey of [this.#steadySince, this.#askAt])
+      for (const key of byKey.keys()) if (!keys.has(key)) byKey.delete(key);
     for (const watch of watches) {
       const key = watchKey(watch);
       const cluster = clusters.get(watch.scope.cluster);

@@ -22,24 +22,24 @@ const refusalVerdict = (refusal: Refusal): Verdict =>
 /** With `isFresh`, the channel and the creator are read from Slack and not from the cache. */
 export async function judgeWatch(deps: Deps, watch: Watch, isFresh: boolean): Promise<Verdict> {
   const { scope, topics, createdBy } = watch;
-  const ofChannel = await judgeChannel(deps, watch.channelId, isFresh);
-  if (ofChannel !== null) return ofChannel;
-  // The others have the account of the entry that gave them their channel.
+  const channelVerdict = await judgeChannel(deps, watch.channelId, isFresh);
+  if (channelVerdict !== null) return channelVerdict;
+  // A watch without a creator uses the account of the configuration entry that gave it its channel.
   const name = createdBy ? await accountOfChannel(deps, watch.channelId, watch.account) : (watch.account ?? "");
   if (isRefusal(name)) return refusalVerdict(name);
   const account = accountNamed(deps, name);
   if (account === null || (await awaitsCluster(deps, watch))) return unknown;
   if (deps.clusters.get(scope.cluster) === null)
     return stopVerdict("rights", `The cluster ${scope.cluster} is no longer configured.`);
-  // A topic that the account can't read shows nothing, and takes nothing from the others.
-  const ofAccount: Refusal[] = [];
+  // A topic that the account can't read shows nothing, but doesn't stop the other topics.
+  const refusals: Refusal[] = [];
   for (const topic of topics) {
     const refusal = await checkAccount(deps, account, scope, topic);
     if (refusal === null) break;
-    ofAccount.push(refusal);
+    refusals.push(refusal);
   }
-  if (ofAccount.some(isUnanswered)) return unknown;
-  if (ofAccount[0] !== undefined && ofAccount.length === topics.length) return refusalVerdict(ofAccount[0]);
+  if (refusals.some(isUnanswered)) return unknown;
+  if (refusals[0] !== undefined && refusals.length === topics.length) return refusalVerdict(refusals[0]);
   if (createdBy === undefined) return { kind: "holds", account: name };
   if (isFresh)
     deps.people.forget?.(

@@ -15,7 +15,7 @@ import type { Program } from "./run-plugin.ts";
 export class PluginNotApproved extends Error {
   override readonly name = "PluginNotApproved";
   readonly why: string;
-  /** With placeholders for whatever may be a secret. */
+  /** The suggested configuration, with placeholders for anything that may be a secret. */
   readonly wanted: ExecConfig;
 
   constructor(why: string, plugin: NamedPlugin) {
@@ -33,7 +33,7 @@ function suggestedExecConfig({ name, command, args, env }: NamedPlugin): ExecCon
   return {
     command: command ?? (name.startsWith("/") ? name : `/PATH/TO/${basename(name)}`),
     args: args.map((arg, index) => withoutSecret(arg, args[index - 1] ?? "")),
-    env: Object.fromEntries(names.filter((one) => !isSecretName(one)).map((one) => [one, placeholder])),
+    env: Object.fromEntries(names.filter((key) => !isSecretName(key)).map((key) => [key, placeholder])),
     passEnv: names.filter(isSecretName),
   };
 }
@@ -51,7 +51,7 @@ function withoutSecret(arg: string, previous: string): string {
     : arg;
 }
 
-/** How the kubeconfig's plugin differs from the approved one, or null. It names no value. */
+/** Says how the kubeconfig's plugin differs from the approved one, or returns null. It quotes no argument or variable value. */
 export function describeDifference(plugin: NamedPlugin, approved: ExecConfig): string | null {
   if (!isSameProgram(plugin, approved.command))
     return `it is ${plugin.command ?? plugin.name}, not ${approved.command}`;

@@ -15,10 +15,10 @@ export interface BuiltIn {
   open(clock: Pick<Clock, "now">): TokenSource;
 }
 
-/** Null for any other plugin. Throws `NotBuiltIn` for a cloud's plugin with an option that is not understood. */
+/** Returns null for any other plugin. Throws `NotBuiltIn` for a cloud's plugin with an unknown option. */
 export function builtInFor(plugin: NamedPlugin): BuiltIn | null {
   const program = basename(plugin.name).replace(/\.exe$/, "");
-  const has = (arg: string): boolean => plugin.args.some((one) => one.split("=")[0] === arg);
+  const has = (arg: string): boolean => plugin.args.some((given) => given.split("=")[0] === arg);
   if (program === "aws" && has("eks") && has("get-token")) return awsCli(plugin);
   if (program === "aws-iam-authenticator" && has("token")) return awsAuthenticator(plugin);
   if (program === "gke-gcloud-auth-plugin") return gkeSignIn(plugin);
@@ -66,8 +66,8 @@ function eksSignIn({ env }: NamedPlugin, { cluster, ...identity }: Partial<Recor
   if ((env.AWS_STS_REGIONAL_ENDPOINTS ?? "regional") !== "regional")
     throw new NotBuiltIn("an AWS_STS_REGIONAL_ENDPOINTS other than regional");
   // The AWS CLI's session name, which a role's trust policy or a binding may name.
-  const whole = { sessionName: "EKSGetTokenAuth", ...identity, cluster };
-  return { cloud: "eks", open: (clock) => eksTokens({ ...whole, env: { ...process.env, ...env } }, clock) };
+  const settings = { sessionName: "EKSGetTokenAuth", ...identity, cluster };
+  return { cloud: "eks", open: (clock) => eksTokens({ ...settings, env: { ...process.env, ...env } }, clock) };
 }
 
 function gkeSignIn(plugin: NamedPlugin): BuiltIn {
@@ -83,7 +83,7 @@ const authorities = new Map([
   ["azurechinacloud", "https://login.chinacloudapi.cn"],
 ]);
 
-/** Null where kubelogin would sign in a person. The bot's own identity takes their place. */
+/** A value is null if kubelogin would sign in a person. The bot's own identity is used instead. */
 const azureLogins = new Map([
   ["workloadidentity", "workload-identity"],
   ["spn", "service-principal"],
@@ -123,20 +123,24 @@ function aksSignIn(plugin: NamedPlugin): BuiltIn {
   if (authority === undefined) throw new NotBuiltIn(`--environment ${environment}`);
   // Nobody approves a kubeconfig, so it must not choose who gets the bot's secret, or what the token is good for.
   if (given.server !== aksServerId) throw new NotBuiltIn("a --server-id other than that of AKS");
-  const known = [...authorities.values(), process.env.AZURE_AUTHORITY_HOST ?? authority].map(withoutSlash);
-  if ([given.authority, plugin.env.AZURE_AUTHORITY_HOST].some((one) => one && !known.includes(withoutSlash(one))))
+  const knownHosts = [...authorities.values(), process.env.AZURE_AUTHORITY_HOST ?? authority].map(withoutSlash);
+  if (
+    [given.authority, plugin.env.AZURE_AUTHORITY_HOST].some((host) => host && !knownHosts.includes(withoutSlash(host)))
+  )
     throw new NotBuiltIn("an authority host that is neither Azure's nor the bot's own AZURE_AUTHORITY_HOST");
   const open = (clock: Pick<Clock, "now">): TokenSource => {
     // As in kubelogin, variables win over options.
-    const set = { ...process.env, ...plugin.env };
+    const variables = { ...process.env, ...plugin.env };
     const env = {
-      AZURE_TENANT_ID: set.AZURE_TENANT_ID || given.tenant,
+      AZURE_TENANT_ID: variables.AZURE_TENANT_ID || given.tenant,
       // In a person's login, --client-id is kubelogin's own application.
-      AZURE_CLIENT_ID: set.AZURE_CLIENT_ID || set.AAD_SERVICE_PRINCIPAL_CLIENT_ID || (named ? given.client : ""),
-      AZURE_CLIENT_SECRET: set.AZURE_CLIENT_SECRET || set.AAD_SERVICE_PRINCIPAL_CLIENT_SECRET || given.secret,
-      AZURE_CLIENT_CERTIFICATE_PATH: set.AZURE_CLIENT_CERTIFICATE_PATH,
-      AZURE_FEDERATED_TOKEN_FILE: set.AZURE_FEDERATED_TOKEN_FILE || given.tokenFile,
-      AZURE_AUTHORITY_HOST: set.AZURE_AUTHORITY_HOST || given.authority || authority,
+      AZURE_CLIENT_ID:
+        variables.AZURE_CLIENT_ID || variables.AAD_SERVICE_PRINCIPAL_CLIENT_ID || (named ? given.client : ""),
+      AZURE_CLIENT_SECRET:
+        variables.AZURE_CLIENT_SECRET || variables.AAD_SERVICE_PRINCIPAL_CLIENT_SECRET || given.secret,
+      AZURE_CLIENT_CERTIFICATE_PATH: variables.AZURE_CLIENT_CERTIFICATE_PATH,
+      AZURE_FEDERATED_TOKEN_FILE: variables.AZURE_FEDERATED_TOKEN_FILE || given.tokenFile,
+      AZURE_AUTHORITY_HOST: variables.AZURE_AUTHORITY_HOST || given.authority || authority,
     };
     const login = named ?? detectAzureLogin(env);
     if (login === null)

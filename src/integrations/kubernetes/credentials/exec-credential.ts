@@ -19,7 +19,7 @@ export function execInfo(
   { authority, interactive }: { readonly authority: string | null; readonly interactive: boolean },
 ): string {
   const extension = listAt(cluster, "extensions").find(
-    (one) => at(one, "name") === "client.authentication.k8s.io/exec",
+    (entry) => at(entry, "name") === "client.authentication.k8s.io/exec",
   );
   const copied = ["server", "tls-server-name", "insecure-skip-tls-verify", "proxy-url", "disable-compression"];
   const info = {
@@ -31,7 +31,7 @@ export function execInfo(
   return JSON.stringify({ kind: "ExecCredential", apiVersion: plugin.apiVersion, spec });
 }
 
-/** Returns the credential, or what is wrong with it in words that quote nothing. */
+/** Returns the credential, or a description of what is wrong that quotes nothing from the output. */
 export function readCredential(output: string, apiVersion: string): ExpiringValue<Credential> | string {
   const answer: Json | undefined = tryJson(output, jsonLimits.usual);
   if (at(answer, "kind") !== "ExecCredential") return "did not print an ExecCredential in JSON";

@@ -19,7 +19,7 @@ export interface NamedPlugin {
   readonly provideClusterInfo: boolean;
 }
 
-/** Null if the user needs no program. Throws if it needs one in a way that is not supported. */
+/** Returns null if the user needs no program. Throws if it needs one in an unsupported way. */
 export function findPlugin(config: Kubeconfig, userName: string): NamedPlugin | null {
   const user = config.getUser(userName);
   const entry = config.entry("user", userName);
@@ -31,9 +31,9 @@ export function findPlugin(config: Kubeconfig, userName: string): NamedPlugin | 
   if (user.token || user.authProvider || user.username || user.certData || user.certFile) return null;
   const name = at(exec, "command");
   const args = at(exec, "args") ?? [];
-  const env = listAt(exec, "env").map((one) => [at(one, "name"), at(one, "value") ?? ""] as const);
-  const isWhole = Array.isArray(at(exec, "env") ?? []) && env.flat().every(isText);
-  if (!isText(name) || name === "" || !Array.isArray(args) || !args.every(isText) || !isWhole)
+  const env = listAt(exec, "env").map((variable) => [at(variable, "name"), at(variable, "value") ?? ""] as const);
+  const isEnvValid = Array.isArray(at(exec, "env") ?? []) && env.flat().every(isText);
+  if (!isText(name) || name === "" || !Array.isArray(args) || !args.every(isText) || !isEnvValid)
     throw new Error("its exec plugin needs a command, and its args and env must be lists with quoted values");
   return {
     name,
@@ -78,7 +78,7 @@ function refuseForeignProvider(provider: unknown): void {
 
 const apiVersions = ["client.authentication.k8s.io/v1", "client.authentication.k8s.io/v1beta1"];
 
-/** Why the bot can't run the plugin even if it is approved, or null. */
+/** Returns why the bot can't run the plugin even if it is approved, or null. */
 export function checkRunnable({ apiVersion, needsTerminal }: NamedPlugin): string | null {
   if (!apiVersions.includes(apiVersion)) return `its exec plugin's apiVersion must be ${apiVersions.join(" or ")}`;
   return needsTerminal ? "its exec plugin has interactiveMode: Always, and the bot has no terminal" : null;

@@ -1,4 +1,4 @@
-// Reads the arguments and variables of a cloud's exec plugin. Whatever is not known is refused by name.
+// Reads the arguments and variables of a cloud's exec plugin. It refuses any unknown one, and names it.
 import type { NamedPlugin } from "./named-plugin.ts";
 
 /** The built-in sign-in can't do what the plugin is told to. The message names an option or variable, never a secret. */
@@ -32,8 +32,8 @@ export function readOptions<Key extends string>(
       continue;
     }
     const [name = "", ...joined] = arg.split("=");
-    const key = (Object.keys(options) as Key[]).find((one) => options[one].includes(name));
-    // A short option may have its value right behind it.
+    const key = (Object.keys(options) as Key[]).find((candidate) => options[candidate].includes(name));
+    // A short option may be followed directly by its value, so only its first two characters are quoted.
     if (key === undefined) throw new NotBuiltIn(`the option ${name.startsWith("--") ? name : name.slice(0, 2)}`);
     if (joined.length === 0) index += 1;
     const value = joined.length === 0 ? args[index] : joined.join("=");

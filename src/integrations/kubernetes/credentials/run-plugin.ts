@@ -24,10 +24,10 @@ export async function runPlugin(
 ): Promise<string> {
   if (closed.aborted) throw pluginError(command, "was not run, because the connection is closed");
   const { promise, resolve, reject } = Promise.withResolvers<string>();
-  const person = hasTerminal ? "inherit" : "ignore";
+  const terminal = hasTerminal ? "inherit" : "ignore";
   // It gets its own process group, so that its child processes can be killed with it. A program with a terminal would
   // lose it that way.
-  const child = spawn(command, args, { env, stdio: [person, "pipe", person], detached: !hasTerminal });
+  const child = spawn(command, args, { env, stdio: [terminal, "pipe", terminal], detached: !hasTerminal });
   const stop = (why: string): void => {
     reject(pluginError(command, why));
     child.stdout.destroy();
@@ -48,14 +48,14 @@ export async function runPlugin(
     if (size > maxBytes) stop("wrote more than 1 MiB");
     else chunks.push(chunk);
   });
-  const over = new AbortController();
-  void clock.wait(deadlineMs, over.signal).then(() => {
-    if (!over.signal.aborted && !hasTerminal) stop(`did not end within ${deadlineMs / 1000} s`);
+  const finished = new AbortController();
+  void clock.wait(deadlineMs, finished.signal).then(() => {
+    if (!finished.signal.aborted && !hasTerminal) stop(`did not end within ${deadlineMs / 1000} s`);
   });
   closed.addEventListener("abort", onClose);
   process.once("exit", onClose);
   return await promise.finally(() => {
-    over.abort();
+    finished.abort();
     closed.removeEventListener("abort", onClose);
     process.off("exit", onClose);
   });
@@ -71,6 +71,6 @@ function killGroup(pid: number | undefined): void {
   try {
     if (pid !== undefined) process.kill(-pid, "SIGKILL");
   } catch {
-    // All of them have ended already.
+    // All processes of the group have already ended.
   }
 }

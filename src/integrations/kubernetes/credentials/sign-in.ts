@@ -25,7 +25,7 @@ export interface SignInOptions {
   readonly closed: AbortSignal;
 }
 
-/** Null if the kubeconfig has the credentials itself. Throws if they can't be used. Runs nothing and calls nobody. */
+/** Returns null if the kubeconfig holds the credentials itself. Throws if they are unusable. It runs and calls nothing. */
 export function signInFor(
   config: Kubeconfig,
   options: SignInOptions & { readonly approved: ExecConfig | undefined },
@@ -50,10 +50,10 @@ export function signInFor(
   }
 }
 
-/** What a plugin gets from the shell of a person. */
+/** What a plugin inherits from a person's shell. */
 export type ShellLogin = Required<Pick<Program, "env" | "hasTerminal">>;
 
-/** As `signInFor`, but the plugin needs no approval. The kubeconfig's variables win over the shell's. */
+/** Like `signInFor`, but the plugin needs no approval. The kubeconfig's variables override the shell's. */
 export function signInAsKubectl(config: Kubeconfig, login: ShellLogin, options: SignInOptions): SignIn | null {
   const plugin = findPlugin(config, config.getContextObject(config.getCurrentContext())?.user ?? "");
   if (plugin === null) return null;

@@ -22,9 +22,9 @@ export interface ApprovedRun extends HelmRun {
 
 export function approvedWrites(approved: ApprovedRun): (write: HelmWrite) => Promise<HelmReply> {
   const { change } = approved;
-  const own = releaseSecretName(change.name, revisionAfter(change));
+  const revisionName = releaseSecretName(change.name, revisionAfter(change));
   let isStored = false;
-  let formatStoreError = "the approved revision is not stored";
+  let storeError = "the approved revision is not stored";
   return async (write) => {
     const object = write.method === "DELETE" ? {} : sentObject(write);
     const name = accessOfRead(write.path).name ?? textAt(object, "metadata", "name");
@@ -34,23 +34,21 @@ export function approvedWrites(approved: ApprovedRun): (write: HelmWrite) => Pro
     if (!isRevision) {
       // Helm removes the pod of the last test before it records the next.
       const mayWrite = isStored || (change.action === "test" && write.method === "DELETE");
-      const why = mayWrite
-        ? (checkObject(change, write, name) ?? (await approved.checkBeforeSend()))
-        : formatStoreError;
+      const why = mayWrite ? (checkObject(change, write, name) ?? (await approved.checkBeforeSend())) : storeError;
       return why === null ? forward(approved, write, approved.checkBeforeSend) : errorReply(why);
     }
-    const sent = asJson(write, name === own ? withRequestAnnotations(object, approved) : object);
-    // Also during a halt, Helm may record how it ended.
+    const sent = asJson(write, name === revisionName ? withRequestAnnotations(object, approved) : object);
+    // Helm may record how the run ended, even during a halt.
     if (isStored) return write.method === "PUT" ? forward(approved, sent) : errorReply("one revision was approved");
-    const why = name === own ? await checkRevision(approved, object) : moved(change);
-    formatStoreError = why ?? formatStoreError;
-    const answer = why === null ? await store(approved, sent, own) : errorReply(why);
+    const why = name === revisionName ? await checkRevision(approved, object) : releaseChangedMessage(change);
+    storeError = why ?? storeError;
+    const answer = why === null ? await store(approved, sent, revisionName) : errorReply(why);
     isStored = answer.status < 300;
     return answer;
   };
 }
 
-const moved = ({ from }: ReleaseChange): string =>
+const releaseChangedMessage = ({ from }: ReleaseChange): string =>
   `the release changed after it was approved at revision ${from.revision}`;
 
 async function checkRevision(
@@ -58,27 +56,29 @@ async function checkRevision(
   secret: JsonObject,
 ): Promise<string | null> {
   const release = decodeHelmRelease(textAt(secret, "data", "release"));
-  const prints = change.action === "upgrade" ? [upgradeFingerprint, fingerprintOf] : [fingerprintOf];
-  if (release === null || !prints.some((of) => of(release, key) === change.fingerprint))
+  const fingerprinters = change.action === "upgrade" ? [upgradeFingerprint, fingerprintOf] : [fingerprintOf];
+  if (release === null || !fingerprinters.some((fingerprint) => fingerprint(release, key) === change.fingerprint))
     return "the manifests, hooks or values are not the approved ones";
   const history = await readHistory(api, change);
   if (isRefusal(history)) return history.message;
   // A writer between this read and the write takes the Secret's name, so the server rejects the second write.
-  return history[0]?.uid === change.from.uid && !isPending(history[0].status) ? checkBeforeSend() : moved(change);
+  return history[0]?.uid === change.from.uid && !isPending(history[0].status)
+    ? checkBeforeSend()
+    : releaseChangedMessage(change);
 }
 
 function checkObject(change: ReleaseChange, { method, path }: HelmWrite, name: string): string | null {
   const { group, resource, namespace, subresource } = accessOfRead(path);
-  const isIt = (one: Locator): boolean =>
-    one.kind.group === group &&
-    one.kind.resource === resource &&
-    one.name === name &&
-    (!one.kind.namespaced || one.namespace === namespace);
+  const isTarget = (object: Locator): boolean =>
+    object.kind.group === group &&
+    object.kind.resource === resource &&
+    object.name === name &&
+    (!object.kind.namespaced || object.namespace === namespace);
   const deletes = method === "DELETE";
   const isApproved =
-    change.hooks.some(({ object }) => isIt(object)) ||
-    change.objects.some(({ object, operation }) => isIt(object) && (operation === "delete") === deletes) ||
-    (!deletes && change.unchanged.some(isIt));
+    change.hooks.some(({ object }) => isTarget(object)) ||
+    change.objects.some(({ object, operation }) => isTarget(object) && (operation === "delete") === deletes) ||
+    (!deletes && change.unchanged.some(isTarget));
   return isApproved && subresource === undefined ? null : `${method} of ${resource}/${name} was not approved`;
 }
 
@@ -92,7 +92,7 @@ function asJson(write: HelmWrite, object: JsonObject): HelmWrite {
   return { ...write, contentType: "application/json", body: Buffer.from(JSON.stringify(object)) };
 }
 
-/** After a lost answer, Helm would give up and leave the release pending. */
+/** Checks whether the write landed if its answer is lost. Helm would give up and leave the release pending. */
 async function store(approved: ApprovedRun, write: HelmWrite, name: string): Promise<HelmReply> {
   const answer = await forward(approved, write, approved.checkBeforeSend);
   if (answer.status < 500) return answer;
@@ -102,15 +102,16 @@ async function store(approved: ApprovedRun, write: HelmWrite, name: string): Pro
   return isOurs ? { status: 200, text: JSON.stringify(found) } : answer;
 }
 
-/** A 401 had no effect. Helm would give up on it, and leave the release half changed. */
+/** Retries once after a 401, which had no effect. Helm would give up and leave the release half changed. */
 async function forward(
   { api, requestId }: ApprovedRun,
   write: HelmWrite,
   check?: ApprovedRun["checkBeforeSend"],
 ): Promise<HelmReply> {
-  const ask = { ...write, body: write.body.toString(), requestId, deadlineMs: api.timing.callMs };
-  const first = await api.sendChecked(ask, check);
-  const answer = first.kind === "answer" && first.isWorthRetrying === true ? await api.sendChecked(ask, check) : first;
+  const request = { ...write, body: write.body.toString(), requestId, deadlineMs: api.timing.callMs };
+  const first = await api.sendChecked(request, check);
+  const answer =
+    first.kind === "answer" && first.isWorthRetrying === true ? await api.sendChecked(request, check) : first;
   if (isRefusal(answer)) return errorReply(answer.message);
   if (answer.kind === "not-sent") return errorReply(answer.why);
   return answer.kind === "answer" ? answer : errorReply(answer.message, 502);

@@ -18,12 +18,12 @@ const block = 512;
 export async function listFiles(archive: Uint8Array): Promise<readonly ArchivedFile[] | null> {
   const all: ArchivedFile[] = [];
   const waiting = [{ name: "", data: archive, depth: 0 }];
-  let room = maxUnpackedBytes;
+  let remainingBytes = maxUnpackedBytes;
   for (const { name, data, depth } of waiting) {
-    const tar = await promisify(gunzip)(data, { maxOutputLength: room }).catch(() => null);
+    const tar = await promisify(gunzip)(data, { maxOutputLength: remainingBytes }).catch(() => null);
     const files = tar === null || depth > maxDepth ? null : filesInTar(tar);
     if (tar === null || files === null || all.length + files.length > maxFiles) return null;
-    room -= tar.length;
+    remainingBytes -= tar.length;
     for (const file of files) {
       const inside = { name: `${name}${file.name}`, data: file.data };
       all.push(inside);
@@ -68,7 +68,7 @@ function entryName(header: Buffer): string {
   return prefix === "" ? name : `${prefix}/${name}`;
 }
 
-/** "" without a path. null for records that change where a file's data lies. */
+/** Returns "" if there is no path, and null for records that change where a file's data lies. */
 function paxPath(data: Buffer): string | null {
   let path = "";
   for (let offset = 0; offset < data.length; ) {

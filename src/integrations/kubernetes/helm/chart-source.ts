@@ -47,24 +47,24 @@ export async function chartsFor(
   manifests: Manifests,
 ): Promise<Charts | Refusal> {
   const stored = releaseChartVersion(release);
-  const wanted = { ...stored, version: version ?? stored.version };
-  const isSame = wanted.version === stored.version;
+  const target = { ...stored, version: version ?? stored.version };
+  const isSame = target.version === stored.version;
   const isAddressable = isChartName(stored.name) && isChartVersion(stored.version);
-  const asked = isAddressable ? repositories.filter((repository) => repository.offers(stored.name)) : [];
-  const running = await findChartOrigin(stored, { repositories: asked, manifests });
+  const candidates = isAddressable ? repositories.filter((repository) => repository.offers(stored.name)) : [];
+  const running = await findChartOrigin(stored, { repositories: candidates, manifests });
   if (isRefusal(running)) return running;
-  const origin = asked.find(({ name }) => name === running?.pin?.repository);
-  const next = isSame || origin === undefined ? running : await fetchChart(origin, wanted, manifests);
+  const origin = candidates.find(({ name }) => name === running?.pin?.repository);
+  const next = isSame || origin === undefined ? running : await fetchChart(origin, target, manifests);
   if (isRefusal(next)) return next;
-  const replaced = approved?.version === wanted.version ? checkPinned(approved, next) : null;
+  const replaced = approved?.version === target.version ? checkPinned(approved, next) : null;
   if (replaced !== null) return replaced;
-  if (running !== null) return next === null ? noSuchVersion(wanted, origin?.name) : { running, next };
-  const its = `The chart of Helm release ${textAt(release, "name")} has subcharts`;
-  const lacking = (need: string): Refusal => noRepository(stored, asked, need);
-  if (!isSame) return lacking("A new version must come from the repository that has the running one.");
-  if (hasSubcharts(release)) return lacking(`${its}, which Helm does not store.`);
+  if (running !== null) return next === null ? noSuchVersion(target, origin?.name) : { running, next };
+  const hasSubchartsText = `The chart of Helm release ${textAt(release, "name")} has subcharts`;
+  const needsRepository = (need: string): Refusal => noRepository(stored, candidates, need);
+  if (!isSame) return needsRepository("A new version must come from the repository that has the running one.");
+  if (hasSubcharts(release)) return needsRepository(`${hasSubchartsText}, which Helm does not store.`);
   if (maySwitchOnSubchart(release, assignments))
-    return lacking(`${its} that these values may switch on, and Helm does not store them.`);
+    return needsRepository(`${hasSubchartsText} that these values may switch on, and Helm does not store them.`);
   const chart = storedChart(release);
   return isRefusal(chart) ? chart : { running: chart, next: chart };
 }
@@ -75,7 +75,7 @@ export function storedChart(release: JsonObject): Chart | Refusal {
   return { path: "./chart", files: new Map([...files].map(([name, data]) => [`chart/${name}`, data])), crds: [] };
 }
 
-/** The approved archive, or a refusal. */
+/** Fetches the approved archive, and refuses if it is missing or has changed. */
 export async function pinnedChart(pin: PinnedChart, { repositories, manifests }: Sources): Promise<Chart | Refusal> {
   const origin = repositories.find((repository) => repository.name === pin.repository && repository.offers(pin.name));
   const chart = origin === undefined ? null : await fetchChart(origin, pin, manifests);
@@ -90,9 +90,9 @@ async function findChartOrigin(
 ): Promise<Chart | null | Refusal> {
   const found: Chart[] = [];
   for (const repository of repositories) {
-    const one = await fetchChart(repository, chart, manifests);
-    if (isRefusal(one)) return one;
-    if (one !== null) found.push(one);
+    const fetched = await fetchChart(repository, chart, manifests);
+    if (isRefusal(fetched)) return fetched;
+    if (fetched !== null) found.push(fetched);
   }
   if (new Set(found.map(({ pin }) => pin?.digest)).size <= 1) return found[0] ?? null;
   return refuse(
@@ -109,7 +109,7 @@ async function fetchChart(
 ): Promise<Chart | null | Refusal> {
   const archive = await repository.fetch({ name, version }, manifests);
   if (archive === null || isRefusal(archive)) return archive;
-  const unfit = (why: string): Refusal =>
+  const refuseChart = (why: string): Refusal =>
     refuse(
       "unsupported-strategy",
       `Chart ${name} ${version} in Helm repository ${repository.name} ${why}.`,
@@ -117,9 +117,9 @@ async function fetchChart(
     );
   const files = await listFiles(archive.bytes);
   if (files === null)
-    return unfit(`is no archive of plain files, or unpacks to more than ${maxUnpackedBytes / 1e6} MB`);
+    return refuseChart(`is no archive of plain files, or unpacks to more than ${maxUnpackedBytes / 1e6} MB`);
   if (!files.every((file) => !file.name.endsWith("/values.schema.json") || isSafeSchema(file.data.toString())))
-    return unfit("has a values schema that is unreadable or refers to other files");
+    return refuseChart("has a values schema that is unreadable or refers to other files");
   return {
     path: "./chart.tgz",
     files: new Map([["chart.tgz", archive.bytes]]),
@@ -131,12 +131,12 @@ async function fetchChart(
 const isCrd = ({ name }: ArchivedFile): boolean =>
   /^[^/]+\/(?:charts\/(?:[^/]+\.tgz\/)?[^/]+\/)*crds\/.+\.(?:ya?ml|json)$/.test(name);
 
-function checkPinned(pin: PinnedChart, now: Chart | null): Refusal | null {
-  if (now?.pin === undefined) return refuseMissingChart(pin);
-  if (now.pin.digest === pin.digest) return null;
+function checkPinned(pin: PinnedChart, current: Chart | null): Refusal | null {
+  if (current?.pin === undefined) return refuseMissingChart(pin);
+  if (current.pin.digest === pin.digest) return null;
   return refuse(
     "plan-drifted",
-    `Chart ${pin.name} ${pin.version} was published again after this request: its digest is ${now.pin.digest}, not ${pin.digest}.`,
+    `Chart ${pin.name} ${pin.version} was published again after this request: its digest is ${current.pin.digest}, not ${pin.digest}.`,
     "Find out why. To use the new archive, send the command again.",
   );
 }
@@ -155,8 +155,9 @@ const noSuchVersion = ({ name, version }: ChartVersion, repository = ""): Refusa
     "Type the chart's version exactly as the repository has it. It is not the app's version.",
   );
 
-function noRepository({ name, version }: ChartVersion, asked: readonly ChartRepository[], need: string): Refusal {
-  const where = asked.length === 0 ? "" : ` The bot asked ${asked.map((one) => one.name).join(", ")}.`;
+function noRepository({ name, version }: ChartVersion, candidates: readonly ChartRepository[], need: string): Refusal {
+  const where =
+    candidates.length === 0 ? "" : ` The bot asked ${candidates.map((repository) => repository.name).join(", ")}.`;
   return refuse(
     "no-such-system",
     `${need} No configured repository offers ${`${name} ${version}`.replaceAll("`", "").slice(0, 200)}.${where}`,

@@ -6,17 +6,18 @@ import { parseClusterJson } from "../request.ts";
 
 export type ChartFiles = ReadonlyMap<string, string | Uint8Array>;
 
-const elsewhere = "Upgrade it from the chart's source. To go back to a revision: `/ops helm rollback RELEASE REVISION`";
+const upgradeHint =
+  "Upgrade it from the chart's source. To go back to a revision: `/ops helm rollback RELEASE REVISION`";
 const maxFiles = 2_000;
 
 export function chartFiles(release: JsonObject): ChartFiles | Refusal {
   const chart = mapAt(release, "chart");
-  const its = `The chart of Helm release ${textAt(release, "name")}`;
+  const subject = `The chart of Helm release ${textAt(release, "name")}`;
   if (hasSubcharts(release))
     return refuse(
       "unsupported-strategy",
-      `${its} has subcharts. Helm does not store them, so an upgrade would lose their objects.`,
-      elsewhere,
+      `${subject} has subcharts. Helm does not store them, so an upgrade would lose their objects.`,
+      upgradeHint,
     );
   const stored = [...listAt(chart, "templates"), ...listAt(chart, "files")];
   const files = new Map<string, string | Buffer>(
@@ -25,8 +26,8 @@ export function chartFiles(release: JsonObject): ChartFiles | Refusal {
   if (files.size > maxFiles || ![...files.keys()].every(isInside))
     return refuse(
       "unsupported-strategy",
-      `${its} has more than ${maxFiles} files, or one outside its directory.`,
-      elsewhere,
+      `${subject} has more than ${maxFiles} files, or one outside its directory.`,
+      upgradeHint,
     );
   files.set("Chart.yaml", JSON.stringify(mapAt(chart, "metadata")));
   if (isJsonObject(chart.lock)) files.set("Chart.lock", JSON.stringify(chart.lock));
@@ -35,8 +36,8 @@ export function chartFiles(release: JsonObject): ChartFiles | Refusal {
   if (!isSafeSchema(String(files.get("values.schema.json") ?? "{}")))
     return refuse(
       "unsupported-strategy",
-      `${its} has a values schema that is unreadable or refers to other files.`,
-      elsewhere,
+      `${subject} has a values schema that is unreadable or refers to other files.`,
+      upgradeHint,
     );
   return files;
 }
@@ -48,7 +49,7 @@ function isInside(name: string): boolean {
 
 /** Helm drops a subchart that is switched off, and only the lock still names it. Its condition may be any key. */
 export function maySwitchOnSubchart(release: JsonObject, assignments: readonly Assignment[]): boolean {
-  const names = listAt(release, "chart", "lock", "dependencies").map((one) => textAt(one, "name"));
+  const names = listAt(release, "chart", "lock", "dependencies").map((dependency) => textAt(dependency, "name"));
   return (
     names.length > 0 &&
     assignments.some(({ path, value }) => value === true || value === null || names.includes(String(path[0])))
@@ -69,7 +70,7 @@ export function isSafeSchema(text: string): boolean {
   return schema !== undefined && !refersOutside(schema);
 }
 
-/** Helm would fetch these from the bot's network or disk. */
+/** Detects references to other files, which Helm would fetch from the bot's network or disk. */
 function refersOutside(schema: Json): boolean {
   if (!isJsonObject(schema)) return listAt(schema).some(refersOutside);
   return Object.entries(schema).some(([key, value]) => {

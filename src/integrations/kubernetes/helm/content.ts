@@ -22,15 +22,15 @@ export interface UnpackContext {
 
 export function revisionSummary(release: JsonObject): RevisionSummary {
   const chart = mapAt(release, "chart", "metadata");
-  const short = (text: string): string => redact(text.slice(0, 1_000)).slice(0, 100);
+  const shorten = (text: string): string => redact(text.slice(0, 1_000)).slice(0, 100);
   return {
-    chart: short(`${textAt(chart, "name")}-${textAt(chart, "version")}`),
-    appVersion: short(textAt(chart, "appVersion")),
-    description: short(textAt(release, "info", "description").replace(/(failed):.*/s, "$1")),
+    chart: shorten(`${textAt(chart, "name")}-${textAt(chart, "version")}`),
+    appVersion: shorten(textAt(chart, "appVersion")),
+    description: shorten(textAt(release, "info", "description").replace(/(failed):.*/s, "$1")),
   };
 }
 
-/** Keyed, so that nobody can guess a secret value from it. */
+/** The fingerprint is an HMAC, so that nobody can guess a secret value from it. */
 export function fingerprintOf(release: JsonObject, key: Uint8Array): string {
   const hooks = listAt(release, "hooks").map((hook) =>
     canonicalJson([textAt(hook, "manifest"), listAt(hook, "events")]),
@@ -42,23 +42,23 @@ export function fingerprintOf(release: JsonObject, key: Uint8Array): string {
 export const upgradeFingerprint = (release: JsonObject, key: Uint8Array): string =>
   fingerprintOf(withoutIdleHooks(release), key);
 
-export async function releaseContent(release: JsonObject, by: UnpackContext): Promise<ReleaseContent | Refusal> {
+export async function releaseContent(release: JsonObject, context: UnpackContext): Promise<ReleaseContent | Refusal> {
   const pause = timeSlices();
   const values = mapAt(release, "config");
   const defaults = mapAt(release, "chart", "values");
   for (const value of secretsAmong(values, defaults))
-    by.known.learn({ apiVersion: "v1", kind: "Secret", stringData: { value } });
+    context.known.learn({ apiVersion: "v1", kind: "Secret", stringData: { value } });
   await pause();
-  const objects = await parseObjects(textAt(release, "manifest"), by);
+  const objects = await parseObjects(textAt(release, "manifest"), context);
   if (isRefusal(objects)) return objects;
   const hooks: ReleaseHook[] = [];
   for (const hook of listAt(release, "hooks")) {
-    const made = await parseObjects(textAt(hook, "manifest"), by);
-    if (isRefusal(made)) return made;
-    const about = { events: listAt(hook, "events").map(String), phase: textAt(hook, "last_run", "phase") };
-    hooks.push(...made.map((object) => ({ object, ...about })));
+    const hookObjects = await parseObjects(textAt(hook, "manifest"), context);
+    if (isRefusal(hookObjects)) return hookObjects;
+    const hookFields = { events: listAt(hook, "events").map(String), phase: textAt(hook, "last_run", "phase") };
+    hooks.push(...hookObjects.map((object) => ({ object, ...hookFields })));
   }
-  const fingerprint = fingerprintOf(release, by.key);
+  const fingerprint = fingerprintOf(release, context.key);
   return {
     ...revisionSummary(release),
     objects,
@@ -66,7 +66,7 @@ export async function releaseContent(release: JsonObject, by: UnpackContext): Pr
     values,
     defaults,
     fingerprint,
-    upgradeFingerprint: hooks.length === 0 ? fingerprint : upgradeFingerprint(release, by.key),
+    upgradeFingerprint: hooks.length === 0 ? fingerprint : upgradeFingerprint(release, context.key),
     version: textAt(release, "chart", "metadata", "version").slice(0, 130),
     isServerSide: release.apply_method === "ssa",
   };

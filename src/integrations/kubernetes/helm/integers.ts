@@ -21,29 +21,29 @@ export function integerArgs(
   assignments: readonly Assignment[],
   stored: StoredIntegers,
 ): readonly string[] {
-  const typed = assignments.flatMap(({ path, value, isInteger }, index) =>
+  const assigned = assignments.flatMap(({ path, value, isInteger }, index) =>
     isInteger ? setArgs(pathAfter(path, assignments.slice(index + 1)), String(value)) : [],
   );
-  return [...storedArgs(release, assignments, stored), ...typed];
+  return [...storedArgs(release, assignments, stored), ...assigned];
 }
 
 const setArgs = (path: ValuePath | null, digits: string): readonly string[] =>
   path === null ? [] : [`--set=${formatValuePath(path)}=${digits}`];
 
-/** Where a value is after these assignments. null: it is gone. The removal of an item moves the later ones up. */
+/** Returns a value's path after these assignments, or null if it is gone. Removing a list item moves the later ones up. */
 function pathAfter(start: ValuePath, later: readonly Assignment[]): ValuePath | null {
-  return later.reduce<ValuePath | null>((path, one) => {
-    if (path === null || isReplacedBy(path, one.path)) return null;
-    const depth = one.path.length - 1;
-    const [own, removed] = [path[depth], one.path[depth]];
-    const isMoved = one.isRemoval && typeof own === "number" && typeof removed === "number" && own > removed;
-    return isMoved && one.path.slice(0, -1).every((step, index) => step === path[index])
+  return later.reduce<ValuePath | null>((path, assignment) => {
+    if (path === null || isReplacedBy(path, assignment.path)) return null;
+    const depth = assignment.path.length - 1;
+    const [own, removed] = [path[depth], assignment.path[depth]];
+    const isMoved = assignment.isRemoval && typeof own === "number" && typeof removed === "number" && own > removed;
+    return isMoved && assignment.path.slice(0, -1).every((step, index) => step === path[index])
       ? path.with(depth, own - 1)
       : path;
   }, start);
 }
 
-/** The likeliest first, and no two that would make the same call. */
+/** Lists the typings to try, likeliest first, without any two that would make the same call. */
 export function typingsToTry(release: JsonObject): readonly StoredIntegers[] {
   const all = (["most", "large", "all", "none"] as const).map((one) => ({
     one,
@@ -91,7 +91,7 @@ interface PrintedNumbers {
 }
 
 function printedNumbers(release: JsonObject): PrintedNumbers {
-  const text = [release, ...listAt(release, "hooks")].map((one) => textAt(one, "manifest")).join("\n");
+  const text = [release, ...listAt(release, "hooks")].map((source) => textAt(source, "manifest")).join("\n");
   return {
     floats: new Set(text.match(/\d(?:\.\d{1,17})?e\+\d\d/g)?.map(Number)),
     longIntegers: [...new Set(text.match(/(?<!\d)\d{16,19}(?!\d)/g))],

@@ -34,7 +34,7 @@ export interface HelmParts extends UnpackContext {
   readonly searchPath: string;
 }
 
-/** A port is opened for one plan. Its search for values would otherwise render the unchanged release for each trial. */
+/** A port caches its dry runs for one plan. The search for values would otherwise render the unchanged release in each trial. */
 type DryRuns = Map<string, Promise<JsonObject | Refusal>>;
 
 const renderWithinMs = 60_000;
@@ -64,8 +64,8 @@ export function openHelm(parts: HelmParts): Helm {
       return known.hide(tagged);
     },
     checkProgram: () => (findHelm(parts.searchPath) === null ? noProgram() : null),
-    render: (head, wanted) => render({ ...parts, dryRuns }, head, wanted),
-    run: (change, how, repositories) => run(parts, change, how, repositories),
+    render: (head, request) => render({ ...parts, dryRuns }, head, request),
+    run: (change, options, repositories) => run(parts, change, options, repositories),
   };
 }
 
@@ -80,11 +80,11 @@ function noProgram(): Refusal {
 async function render(
   parts: HelmParts & { readonly dryRuns: DryRuns },
   head: RevisionHead,
-  wanted: WantedUpgrade,
+  request: WantedUpgrade,
 ): Promise<RenderedRelease | Refusal> {
   const release = await storedRelease(parts.reader, head);
   if (isRefusal(release)) return release;
-  const charts = await chartsFor(release, wanted, parts.manifests);
+  const charts = await chartsFor(release, request, parts.manifests);
   if (isRefusal(charts)) return charts;
   const place = { ...head, cluster: parts.reader.cluster };
   const cachedDryRun = (upgrade: Upgrade) => {
@@ -95,13 +95,13 @@ async function render(
   };
   const rendered = await renderUpgrade(
     { place, release, charts, dryRun: (upgrade) => dryRun(parts, place, upgrade), cachedDryRun, key: parts.key },
-    wanted,
+    request,
   );
   if (isRefusal(rendered)) return rendered;
   const content = await releaseContent(rendered.release, parts);
   if (isRefusal(content)) return content;
   const { pin, crds } = charts.next;
-  const hasOtherCrds = crds.some((one) => !charts.running.crds.includes(one));
+  const hasOtherCrds = crds.some((crd) => !charts.running.crds.includes(crd));
   const templates = () =>
     listAt(release, "chart", "templates").map((file) => Buffer.from(textAt(file, "data"), "base64").toString());
   const { stored: storedIntegers, renewsChecksums } = rendered;
@@ -135,7 +135,7 @@ function printedRelease(output: string): JsonObject | null {
 async function run(
   parts: HelmParts,
   change: ReleaseChange,
-  how: HelmRun,
+  options: HelmRun,
   repositories: readonly ChartRepository[],
 ): Promise<string | null> {
   const { reader, writer: api, key } = parts;
@@ -145,12 +145,12 @@ async function run(
   if (isRefusal(base)) return base.message;
   const call = await buildHelmCall(change, base, { repositories, manifests: parts.manifests });
   if (isRefusal(call)) return call.message;
-  const proxying = { api, requestId: how.requestId, write: approvedWrites({ ...how, api, change, key }) };
+  const proxying = { api, requestId: options.requestId, write: approvedWrites({ ...options, api, change, key }) };
   const { error } = await withProxy(proxying, (server) => runProgram(program, server, call));
   if (error === null) return null;
   const revisions = [change.from.revision, revisionAfter(change)];
   const others = await Promise.all(revisions.map((revision) => storedRelease(reader, { ...change, revision })));
-  return safeError(parts, error, [base, ...others.filter((one): one is JsonObject => !isRefusal(one))]);
+  return safeError(parts, error, [base, ...others.filter((other): other is JsonObject => !isRefusal(other))]);
 }
 
 async function buildHelmCall(change: ReleaseChange, base: JsonObject, sources: Sources): Promise<HelmCall | Refusal> {
@@ -199,12 +199,12 @@ function upgradeCall({ name, namespace }: ReleaseName, { base, chart, assignment
   return { args, chart: chart.files, values, withinMs: runWithinMs };
 }
 
-/** Nobody approved the removal of old revisions. Fields that were changed by hand are on the card, so Helm may take them back. */
+/** Nobody approved removing old revisions. Manually changed fields are shown on the card, so Helm may overwrite them. */
 function applyFlags(base: JsonObject): readonly string[] {
   return ["--history-max=0", ...(base.apply_method === "ssa" ? ["--force-conflicts"] : [])];
 }
 
-/** Templates, webhooks and validation quote what they refuse. */
+/** Hides secrets in an error, because templates, webhooks and validation quote what they refuse. */
 async function safeError(parts: HelmParts, error: string, releases: readonly JsonObject[]): Promise<string> {
   for (const release of releases)
     if (isRefusal(await releaseContent(release, parts))) return "the error is hidden, because it may quote a secret";

@@ -24,7 +24,7 @@ export interface HelmCall {
 
 export interface HelmEnd {
   readonly output: string;
-  /** It may quote secrets. */
+  /** The error text may quote secrets. */
   readonly error: string | null;
 }
 

@@ -18,7 +18,7 @@ export interface HelmWrite {
   readonly body: Buffer;
 }
 
-/** JSON for Helm. */
+/** A JSON response for Helm. */
 export interface HelmReply {
   readonly status: number;
   readonly text: string;
@@ -39,14 +39,14 @@ export function errorReply(message: string, code = 403): HelmReply {
 }
 
 /** The address has a random path, because client-go sends no token over plain HTTP. */
-export async function withProxy<T>(proxying: ProxyOptions, work: (server: string) => Promise<T>): Promise<T> {
+export async function withProxy<T>(options: ProxyOptions, work: (server: string) => Promise<T>): Promise<T> {
   const prefix = Buffer.from(`/${randomBytes(24).toString("hex")}`);
   const server = createServer((request, response) => {
     const { url = "" } = request;
     const given = Buffer.from(url.slice(0, prefix.length));
     if (given.length !== prefix.length || !timingSafeEqual(given, prefix))
       return reply(response, errorReply("unknown caller"));
-    serve(proxying, url.slice(prefix.length), { request, response }).catch(() => response.destroy());
+    serve(options, url.slice(prefix.length), { request, response }).catch(() => response.destroy());
   });
   await once(server.listen(0, "127.0.0.1"), "listening");
   try {
@@ -73,18 +73,18 @@ async function serve(
   const subresource = path.startsWith("/api") ? accessOfRead(path).subresource : undefined;
   if (method !== "GET" || (subresource ?? "log") !== "log")
     return reply(response, errorReply("Helm may only read objects"));
-  const left = new AbortController();
-  response.on("close", () => left.abort());
-  const ask: ApiRequest = {
+  const disconnected = new AbortController();
+  response.on("close", () => disconnected.abort());
+  const apiRequest: ApiRequest = {
     method,
     path,
     query,
     accept: headers.accept ?? "*/*",
     deadlineMs: 30_000,
-    signal: left.signal,
+    signal: disconnected.signal,
   };
   const answer = await (discovery.test(path) ? api.as(null) : api).open(
-    requestId === undefined ? ask : { ...ask, requestId },
+    requestId === undefined ? apiRequest : { ...apiRequest, requestId },
   );
   if (isRefusal(answer)) return reply(response, errorReply(answer.message));
   if (answer.kind === "no-answer") return reply(response, errorReply(answer.message, 502));

@@ -61,16 +61,16 @@ export async function renderUpgrade(
       failures.push(release);
       continue;
     }
-    const again = checkLabel(charts.next, release) ?? (isTrial ? release : await dryRun(upgrade));
-    if (isRefusal(again)) return again;
-    return upgradeFingerprint(again, key) === upgradeFingerprint(release, key)
+    const second = checkLabel(charts.next, release) ?? (isTrial ? release : await dryRun(upgrade));
+    if (isRefusal(second)) return second;
+    return upgradeFingerprint(second, key) === upgradeFingerprint(release, key)
       ? { release, stored, renewsChecksums: hasOtherChecksums(base, same) }
-      : refuseUnstable(place, unstableTemplates(release, again));
+      : refuseUnstable(place, unstableTemplates(release, second));
   }
   return failures[0] ?? mismatches[0] ?? refuseUnstable(place, []);
 }
 
-/** Rules and approvers rely on the name and the version. */
+/** Checks the chart's name and version, because rules and approvers rely on them. */
 function checkLabel({ pin }: Chart, rendered: JsonObject): Refusal | null {
   const { name, version } = releaseChartVersion(rendered);
   if (pin === undefined || (pin.name === name && pin.version === version)) return null;

@@ -1,7 +1,7 @@
 // Finds the Helm templates that render differently from the stored release although the values are unchanged.
 import { type JsonObject, listAt, numberAt, textAt } from "../../../core/json/json.ts";
 
-/** A test is approved when it is run, and a release that exists is never installed. */
+/** These hooks never run in an upgrade. A test is approved separately, and an existing release is never installed. */
 const idleEvents: readonly unknown[] = ["test", "pre-install", "post-install"];
 
 export function withoutIdleHooks(release: JsonObject): JsonObject {
@@ -20,10 +20,14 @@ export function hasOtherChecksums(stored: JsonObject, rendered: JsonObject): boo
 }
 
 export const unstableTemplates = (first: JsonObject, second: JsonObject): readonly string[] =>
-  differing(first, second, (one, other) => one === other);
+  differing(first, second, (a, b) => a === b);
 
-function differing(one: JsonObject, other: JsonObject, isSame: (a: string, b: string) => boolean): readonly string[] {
-  const [before, after] = [linesByTemplate(one), linesByTemplate(other)];
+function differing(
+  first: JsonObject,
+  second: JsonObject,
+  isSame: (a: string, b: string) => boolean,
+): readonly string[] {
+  const [before, after] = [linesByTemplate(first), linesByTemplate(second)];
   return [...new Set([...before.keys(), ...after.keys()])].filter((name) => {
     const [old, next] = [before.get(name) ?? [], after.get(name) ?? []];
     return old.length !== next.length || !old.every((line, index) => isSame(line, next[index] ?? ""));

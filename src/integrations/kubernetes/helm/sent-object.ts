@@ -24,11 +24,14 @@ const firstField = (message: Buffer, number: number): Buffer => decodeFields(mes
 
 function decodeMap(message: Buffer, number: number, encoding: "utf8" | "base64"): JsonObject {
   return Object.fromEntries(
-    decodeFields(message, number).map((one) => [firstField(one, 1).toString(), firstField(one, 2).toString(encoding)]),
+    decodeFields(message, number).map((entry) => [
+      firstField(entry, 1).toString(),
+      firstField(entry, 2).toString(encoding),
+    ]),
   );
 }
 
-/** These messages have only varints and fields with a length. */
+/** These messages have only varints and length-delimited fields. */
 function decodeFields(message: Buffer, number: number): readonly Buffer[] {
   const found: Buffer[] = [];
   let offset = 0;

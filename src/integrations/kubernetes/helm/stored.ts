@@ -81,7 +81,7 @@ export async function storedRelease(
   if (isRefusal(body)) return body;
   const read = readHelmRelease(textAt(body, "data", "release"));
   const release = read.kind === "json" ? mapAt(read.value) : null;
-  // No release has a `kind`; with one, it could pass for a refusal.
+  // No real release has a `kind`. One that has could be mistaken for a refusal.
   if (release?.name === name && release.namespace === namespace && !("kind" in release)) {
     const isRounded = /[:,[]-?\d{16}/.test(JSON.stringify(mapAt(release, "config")));
     return { ...release, configDigits: isRounded ? readValuesWithDigits(textAt(body, "data", "release")) : {} };

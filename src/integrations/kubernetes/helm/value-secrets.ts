@@ -13,9 +13,11 @@ const holdsSecrets = /(?:secret|password|credential|cred|token|key)s?_?(?:env|da
  * make them unreadable, so a plain default counts only under a name that promises a secret.
  */
 export function secretsAmong(values: JsonObject, defaults: JsonObject): readonly string[] {
-  const [own, ofChart] = [listLeaves(values, "other"), listLeaves(defaults, "other")];
-  const plain = new Set([...ofChart, ...own.filter(({ under }) => under === "reference")].map(({ text }) => text));
-  for (const { text, under } of [...own, ...ofChart]) if (under === "secret") plain.delete(text);
+  const [own, chartDefaults] = [listLeaves(values, "other"), listLeaves(defaults, "other")];
+  const plain = new Set(
+    [...chartDefaults, ...own.filter(({ under }) => under === "reference")].map(({ text }) => text),
+  );
+  for (const { text, under } of [...own, ...chartDefaults]) if (under === "secret") plain.delete(text);
   const found: string[] = [];
   maskFields({ values, defaults }, (value) => {
     if (!plain.has(value) || !isPlainName(value)) found.push(value);

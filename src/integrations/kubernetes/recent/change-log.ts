@@ -7,17 +7,17 @@ import {
 } from "../../../core/ports/recent-changes.ts";
 import { minuteMs } from "../../../core/time/duration.ts";
 
-/** Some 1.5 MB for a cluster in which everything changes. */
+/** This takes about 1.5 MB in a cluster in which everything changes. */
 const maxChanges = 5_000;
 /** This many are dropped together, so that one sort serves many changes. */
-const slack = 500;
+const dropBatchSize = 500;
 
 /** The same action on the same object within this time of the last counts as one change, with a count. */
 const mergeWithinMs = 10 * minuteMs;
 const briefMs = 60_000;
-const isRoutine: ReadonlySet<RecentChangeKind> = new Set(["changed", "scaled", "ready", "not-ready"]);
+const routineKinds: ReadonlySet<RecentChangeKind> = new Set(["changed", "scaled", "ready", "not-ready"]);
 
-type Once = Omit<RecentChange, "firstAt" | "times">;
+type SingleChange = Omit<RecentChange, "firstAt" | "times">;
 
 export class ChangeLog {
   readonly #now: () => number;
@@ -36,18 +36,18 @@ export class ChangeLog {
       : null;
   }
 
-  add(once: Once): void {
-    if (once.at <= this.#now() - recentChangesRetentionMs) return;
-    const key = changeKey(once);
+  add(change: SingleChange): void {
+    if (change.at <= this.#now() - recentChangesRetentionMs) return;
+    const key = changeKey(change);
     const place = this.#places.get(key);
     const last = place === undefined ? undefined : this.#changes[place];
-    if (place !== undefined && last !== undefined && shouldMerge(last, once)) {
-      this.#changes[place] = mergeChanges(last, once);
+    if (place !== undefined && last !== undefined && shouldMerge(last, change)) {
+      this.#changes[place] = mergeChanges(last, change);
       return;
     }
     this.#places.set(key, this.#changes.length);
-    this.#changes.push({ ...once, firstAt: once.at, times: 1 });
-    if (this.#changes.length > maxChanges + slack) this.#keep(this.#sorted());
+    this.#changes.push({ ...change, firstAt: change.at, times: 1 });
+    if (this.#changes.length > maxChanges + dropBatchSize) this.#keep(this.#sorted());
   }
 
   /** The newest first. */
@@ -84,25 +84,25 @@ export class ChangeLog {
     if (cut !== undefined) this.#droppedUntil = Math.max(this.#droppedUntil ?? 0, cut.at);
     this.#changes = sorted.slice(0, maxChanges).reverse();
     this.#places.clear();
-    for (const [index, one] of this.#changes.entries()) this.#places.set(changeKey(one), index);
+    for (const [index, change] of this.#changes.entries()) this.#places.set(changeKey(change), index);
   }
 }
 
 const objectName = ({ kind, namespace, name }: Pick<RecentChange, "kind" | "namespace" | "name">): string =>
   `${kind} ${namespace}/${name}`;
 
-const changeKey = (one: Once): string => `${objectName(one)} ${one.what} ${one.by ?? ""}`;
+const changeKey = (change: SingleChange): string => `${objectName(change)} ${change.what} ${change.by ?? ""}`;
 
 const newestFirst = (a: RecentChange, b: RecentChange): number => b.at - a.at;
 
-function shouldMerge(last: RecentChange, next: Once): boolean {
+function shouldMerge(last: RecentChange, next: SingleChange): boolean {
   if (last.request !== next.request) return false;
   const apartMs = next.at - last.at;
-  return apartMs >= 0 && apartMs < (isRoutine.has(next.what) ? mergeWithinMs : briefMs);
+  return apartMs >= 0 && apartMs < (routineKinds.has(next.what) ? mergeWithinMs : briefMs);
 }
 
 /** Merges them into one change from the first state to the last. */
-const mergeChanges = (last: RecentChange, next: Once): RecentChange => ({
+const mergeChanges = (last: RecentChange, next: SingleChange): RecentChange => ({
   ...last,
   ...(next.to === undefined ? {} : { to: next.to }),
   at: next.at,

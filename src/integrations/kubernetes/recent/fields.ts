@@ -2,13 +2,13 @@
 import { isJsonObject, type Json, type JsonObject, listAt, mapAt, textAt } from "../../../core/json/json.ts";
 import { tryJson } from "../../../core/json/read-json.ts";
 
-/** Pairs of a path's hash and its value's hash; for a map, its number of fields. Eight bytes a field, and no value. */
+/** Pairs of a path's hash and its value's hash (for a map, its number of fields). A field takes eight bytes. No value is kept. */
 export type FieldHashes = Int32Array;
 
 export interface ChangedField {
-  /** As managedFields write it: `f:containers`, `k:{"name":"app"}`. */
+  /** The path as managedFields write it: `f:containers`, `k:{"name":"app"}`. */
   readonly path: readonly string[];
-  /** `set`: the writer now owns it. `list`: it may share it. `removed`: something below it is gone, which nobody owns. */
+  /** `set`: the writer owns the field. `list`: the writer may share it. `removed`: a field below it is gone and has no owner. */
   readonly how: "set" | "list" | "removed";
 }
 
@@ -21,41 +21,43 @@ function fnv1a(start: number, text: string): number {
   return Math.imul(hash ^ 0xffff, 16_777_619);
 }
 
-/** null for a value that is compared as a whole. */
+/** Returns null for a value that is compared as a whole. */
 function childEntries(name: string, value: Json): readonly (readonly [string, Json])[] | null {
   if (isJsonObject(value)) return Object.entries(value);
-  return Array.isArray(value) && listsByName.has(name) ? listAt(value).map((one) => [textAt(one, "name"), one]) : null;
+  return Array.isArray(value) && listsByName.has(name)
+    ? listAt(value).map((item) => [textAt(item, "name"), item])
+    : null;
 }
 
 const valueHash = (value: Json): number => fnv1a(1, typeof value === "string" ? value : JSON.stringify(value));
 
 export function hashFields(object: JsonObject): FieldHashes {
   const pairs: number[] = [];
-  const visit = (place: number, name: string, value: Json): void => {
+  const visit = (pathHash: number, name: string, value: Json): void => {
     const children = childEntries(name, value);
-    pairs.push(place, children?.length ?? valueHash(value));
-    for (const [key, child] of children ?? []) visit(fnv1a(place, key), key, child);
+    pairs.push(pathHash, children?.length ?? valueHash(value));
+    for (const [key, child] of children ?? []) visit(fnv1a(pathHash, key), key, child);
   };
   visit(1, "", object);
   return Int32Array.from(pairs);
 }
 
 export function changedFields(before: FieldHashes, object: JsonObject): readonly ChangedField[] {
-  const known = new Map<number, number | undefined>();
-  for (const [index, place] of before.entries()) if (index % 2 === 0) known.set(place, before[index + 1]);
+  const hashes = new Map<number, number | undefined>();
+  for (const [index, pathHash] of before.entries()) if (index % 2 === 0) hashes.set(pathHash, before[index + 1]);
   const changed: ChangedField[] = [];
-  const visit = (place: number, name: string, value: Json, path: readonly string[]): void => {
+  const visit = (pathHash: number, name: string, value: Json, path: readonly string[]): void => {
     const children = childEntries(name, value);
     // A new list item is one change. For a new map, its keys are more informative.
-    if (children === null || (!known.has(place) && (children.length === 0 || path.at(-1)?.startsWith("k:")))) {
-      if (known.get(place) !== valueHash(value)) changed.push({ path, how: Array.isArray(value) ? "list" : "set" });
+    if (children === null || (!hashes.has(pathHash) && (children.length === 0 || path.at(-1)?.startsWith("k:")))) {
+      if (hashes.get(pathHash) !== valueHash(value)) changed.push({ path, how: Array.isArray(value) ? "list" : "set" });
       return;
     }
-    const kept = children.filter(([key]) => known.has(fnv1a(place, key))).length;
-    if (kept < (known.get(place) ?? 0)) changed.push({ path, how: "removed" });
+    const kept = children.filter(([key]) => hashes.has(fnv1a(pathHash, key))).length;
+    if (kept < (hashes.get(pathHash) ?? 0)) changed.push({ path, how: "removed" });
     for (const [key, child] of children) {
       const element = Array.isArray(value) ? `k:${JSON.stringify({ name: key })}` : `f:${key}`;
-      visit(fnv1a(place, key), key, child, [...path, element]);
+      visit(fnv1a(pathHash, key), key, child, [...path, element]);
     }
   };
   visit(1, "", object, []);
@@ -64,8 +66,8 @@ export function changedFields(before: FieldHashes, object: JsonObject): readonly
 
 /** Lists the paths in a manager's `fieldsV1`. A path ends at a list whose keys are not names, because those keys are values. */
 export function ownedPaths(fields: JsonObject, path: readonly string[] = []): readonly (readonly string[])[] {
-  const elements = Object.keys(fields).filter((one) => one !== ".");
-  const isNamed = (one: string): boolean => one.startsWith("f:") || one.startsWith('k:{"name":');
+  const elements = Object.keys(fields).filter((key) => key !== ".");
+  const isNamed = (key: string): boolean => key.startsWith("f:") || key.startsWith('k:{"name":');
   if (elements.length === 0 || !elements.every(isNamed)) return path.length === 0 ? [] : [path];
   return elements.flatMap((element) => ownedPaths(mapAt(fields, element), [...path, element]));
 }
@@ -74,10 +76,13 @@ export function ownedPaths(fields: JsonObject, path: readonly string[] = []): re
 export function countOwned(object: JsonObject): number {
   const count = (fields: Json | undefined): number =>
     Object.values(mapAt(fields)).reduce<number>((sum, below) => sum + 1 + count(below), 0);
-  return listAt(object, "metadata", "managedFields").reduce<number>((sum, one) => sum + count(mapAt(one).fieldsV1), 0);
+  return listAt(object, "metadata", "managedFields").reduce<number>(
+    (sum, entry) => sum + count(mapAt(entry).fieldsV1),
+    0,
+  );
 }
 
-/** `spec.template.spec.containers[app].image` */
+/** Formats a path like `spec.template.spec.containers[app].image`. */
 export function formatPath(path: readonly string[]): string {
   const parts = path.map((element) => {
     const name = element.slice(2);

@@ -28,22 +28,22 @@ export const nodes: ChangeDetector<Node> = {
   ],
   found: ({ isReady, isCordoned }, node) => [
     { what: "created", isByItself: true, at: createdAt(node) * 1_000 },
-    ...(isReady ? [] : since(readiness(false), unreadySince(node))),
-    ...(isCordoned ? since({ ...cordon(true), isByItself: true }, cordonedSince(node)) : []),
+    ...(isReady ? [] : datedChange(readiness(false), unreadySince(node))),
+    ...(isCordoned ? datedChange({ ...cordon(true), isByItself: true }, cordonedSince(node)) : []),
   ],
 };
 
-const since = (change: DetectedChange, moment: string): readonly DetectedChange[] =>
+const datedChange = (change: DetectedChange, moment: string): readonly DetectedChange[] =>
   moment === "" ? [] : [{ ...change, at: Date.parse(moment) }];
 
 const unreadySince = (node: JsonObject): string =>
   textAt(
-    listAt(node, "status", "conditions").find((one) => textAt(one, "type") === "Ready"),
+    listAt(node, "status", "conditions").find((condition) => textAt(condition, "type") === "Ready"),
     "lastTransitionTime",
   );
 
 const cordonedSince = (node: JsonObject): string =>
   textAt(
-    listAt(node, "spec", "taints").find((one) => textAt(one, "key") === "node.kubernetes.io/unschedulable"),
+    listAt(node, "spec", "taints").find((taint) => textAt(taint, "key") === "node.kubernetes.io/unschedulable"),
     "timeAdded",
   );

@@ -21,7 +21,7 @@ import type { ChangeTracker } from "./tracker.ts";
 
 /** Stores each cluster's recent changes as text between two runs. */
 export interface RecentChangesStore {
-  /** "" where there is none. */
+  /** Returns "" if nothing is stored. */
   read(cluster: string): Promise<string>;
   write(cluster: string, text: string): Promise<void>;
 }
@@ -38,13 +38,13 @@ interface PersistParts extends Parts {
   readonly cache: Pick<WorkloadCache, "freshness">;
 }
 
-/** After a kill, later changes are known only as far as the objects show them. */
+/** If the process is killed, changes since the last save are known only as far as the objects show them. */
 const saveEveryMs = 30_000;
 
 /** Saves periodically until the signal aborts, and once more then. */
 export async function persistChanges(
   parts: PersistParts,
-  kept: RecentChangesStore,
+  store: RecentChangesStore,
   signal: AbortSignal,
 ): Promise<void> {
   const { api, clock, log, recent, cache } = parts;
@@ -52,7 +52,7 @@ export async function persistChanges(
   while (true) {
     await clock.wait(saveEveryMs, signal);
     try {
-      await kept.write(api.cluster, recent.toText(cache.freshness().asOf));
+      await store.write(api.cluster, recent.toText(cache.freshness().asOf));
       isWarned = false;
     } catch (error) {
       if (!isWarned)
@@ -77,18 +77,20 @@ interface WatchContext {
 /** Requests metadata only. */
 export function watchSettings(parts: Parts, kind: "ConfigMap" | "Secret", context: WatchContext): Promise<void> {
   const resource = `${kind.toLowerCase()}s`;
-  const what = { path: `/api/v1/${resource}`, sink: parts.recent.settingSink(kind), isMetadataOnly: true } as const;
-  return watchWhereAllowed(parts, listAccess(resource, null), what, context);
+  const source = { path: `/api/v1/${resource}`, sink: parts.recent.settingSink(kind), isMetadataOnly: true } as const;
+  return watchWhereAllowed(parts, listAccess(resource, null), source, context);
 }
 
 /** Starts once the cluster has Argo Rollouts. */
 export async function watchRollouts(parts: Parts, discovery: Discovery, context: WatchContext): Promise<void> {
   while (!context.signal.aborted) {
     const kinds = await discovery.kinds();
-    const kind = isRefusal(kinds) ? undefined : kinds.find((one) => resourceName({ kind: one }) === rolloutResource);
+    const kind = isRefusal(kinds)
+      ? undefined
+      : kinds.find((candidate) => resourceName({ kind: candidate }) === rolloutResource);
     if (kind !== undefined) {
-      const what = { path: collectionPath(kind, null), sink: parts.recent.workloadSink(kind), mayBeGone: true };
-      return watchWhereAllowed(parts, listAccess(kind.resource, null, kind.group), what, context);
+      const source = { path: collectionPath(kind, null), sink: parts.recent.workloadSink(kind), mayBeGone: true };
+      return watchWhereAllowed(parts, listAccess(kind.resource, null, kind.group), source, context);
     }
     await parts.clock.wait(askAgainMs, context.signal);
   }
@@ -98,16 +100,16 @@ export async function watchRollouts(parts: Parts, discovery: Discovery, context:
 async function watchWhereAllowed(
   { api, clock, log, events }: Parts,
   access: Access,
-  what: Pick<ReflectorParts, "path" | "isMetadataOnly" | "mayBeGone"> & { readonly sink: ChangeTracker },
+  source: Pick<ReflectorParts, "path" | "isMetadataOnly" | "mayBeGone"> & { readonly sink: ChangeTracker },
   { backOff, signal }: WatchContext,
 ): Promise<void> {
   const sink = teeSinks(
-    what.sink,
+    source.sink,
     events.sinkOf(access.group === "" ? access.resource : `${access.resource}.${access.group}`),
   );
   while (!signal.aborted) {
     if ((await mayWatch(api, access)) === true)
-      await reflect({ api, clock, log, backOff, mayBeForbidden: true, ...what, sink }, signal);
+      await reflect({ api, clock, log, backOff, mayBeForbidden: true, ...source, sink }, signal);
     else {
       sink.forbidden?.();
       await clock.wait(askAgainMs, signal);

@@ -67,27 +67,27 @@ export class RecentChanges {
 
   /** Call before the first list. An unreadable text counts as empty. */
   restore(text: string): void {
-    const kept = parseSaved(text);
-    this.#known = numberAt(kept, 0, "until");
-    this.#log.restore(listAt(kept, "changes").flatMap(parseChange), numberAt(kept, 0, "droppedUntil") || null);
+    const saved = parseSaved(text);
+    this.#known = numberAt(saved, 0, "until");
+    this.#log.restore(listAt(saved, "changes").flatMap(parseChange), numberAt(saved, 0, "droppedUntil") || null);
   }
 
   #gaplessSince(): number | null {
     const watched = [...this.#sources.values()].filter(({ isForbidden }) => !isForbidden);
-    const since = watched.map(({ gaplessSince }) => gaplessSince).filter((one) => one !== null);
+    const since = watched.map(({ gaplessSince }) => gaplessSince).filter((time) => time !== null);
     return watched.length === 0 || since.length < watched.length ? null : Math.max(...since);
   }
 
-  #source<K extends ObjectSnapshot>(resource: string, followed: ChangeDetector<K>): ChangeTracker {
+  #source<K extends ObjectSnapshot>(resource: string, detector: ChangeDetector<K>): ChangeTracker {
     const add = (change: Parameters<ChangeLog["add"]>[0]): void => {
       if (change.at + roundedMs <= this.#known) return;
-      const isTold =
+      const isLogged =
         change.at < this.#known && this.#log.list({ since: change.at, namespace: null, about: [change] }).length > 0;
-      if (!isTold) this.#log.add(change);
+      if (!isLogged) this.#log.add(change);
     };
-    const following = trackChanges(followed, add, this.#now, this.#writes);
-    this.#sources.set(resource, following);
-    return following;
+    const tracker = trackChanges(detector, add, this.#now, this.#writes);
+    this.#sources.set(resource, tracker);
+    return tracker;
   }
 }
 
@@ -103,15 +103,15 @@ function parseChange(value: Json): readonly RecentChange[] {
   const what = recentChangeKinds.find((kind) => kind === textAt(value, "what"));
   const at = numberAt(value, 0, "at");
   if (!isJsonObject(value) || what === undefined || at === 0) return [];
-  const words = (name: "from" | "to") => (typeof value[name] === "string" ? { [name]: value[name] } : {});
+  const textField = (name: "from" | "to") => (typeof value[name] === "string" ? { [name]: value[name] } : {});
   return [
     {
       kind: textAt(value, "kind"),
       namespace: textAt(value, "namespace"),
       name: textAt(value, "name"),
       what,
-      ...words("from"),
-      ...words("to"),
+      ...textField("from"),
+      ...textField("to"),
       at,
       firstAt: numberAt(value, at, "firstAt"),
       times: numberAt(value, 1, "times"),

@@ -22,11 +22,11 @@ interface Release {
 /** Leader election rewrites its object every few seconds (client-go tools/leaderelection/resourcelock). */
 const leaderAnnotation = "control-plane.alpha.kubernetes.io/leader";
 /** Certificates that Kubernetes and OpenShift put into every namespace. */
-const everywhere = new Set(["kube-root-ca.crt", "openshift-service-ca.crt"]);
+const ignoredNames = new Set(["kube-root-ca.crt", "openshift-service-ca.crt"]);
 
 function keep(object: JsonObject): Setting | null {
   const metadata = mapAt(object, "metadata");
-  if (everywhere.has(textAt(metadata, "name")) || Object.hasOwn(mapAt(metadata, "annotations"), leaderAnnotation))
+  if (ignoredNames.has(textAt(metadata, "name")) || Object.hasOwn(mapAt(metadata, "annotations"), leaderAnnotation))
     return null;
   const version = Number(textAt(metadata, "resourceVersion"));
   const written = lastWritten(object);
@@ -39,7 +39,7 @@ function keep(object: JsonObject): Setting | null {
   };
 }
 
-/** helm.sh/helm/v3 pkg/storage/driver: a Secret or ConfigMap for each revision, with its state in labels. */
+/** Helm stores each revision in a Secret or ConfigMap, with its state in labels (helm.sh/helm/v3 pkg/storage/driver). */
 function parseRelease(metadata: JsonObject): Release | null {
   const labels = mapAt(metadata, "labels");
   if (textAt(labels, "owner") !== "helm") return null;
@@ -66,7 +66,7 @@ function writesBetween(before: Setting, now: Setting, object: JsonObject, isFres
     return [{ what: "changed", by: null, paths: [], isExact: false }];
   // With several managers in one second, any of them may have been the last.
   const isKnown = now.written > before.written || (isFresh && !now.writers.includes("\n"));
-  return isKnown && now.writers !== "" ? now.writers.split("\n").map((one) => writeBy(object, one)) : [];
+  return isKnown && now.writers !== "" ? now.writers.split("\n").map((manager) => writeBy(object, manager)) : [];
 }
 
 export const settingsDetector = (kind: "ConfigMap" | "Secret"): ChangeDetector<Setting> => ({

@@ -34,10 +34,10 @@ export interface ChangeDetector<K extends ObjectSnapshot> {
   readonly deleted: (before: K) => readonly DetectedChange[];
   /** The last change of an object that existed before the watch began, as far as the object shows it. */
   readonly found: (now: K, object: JsonObject) => readonly DetectedChange[];
-  /** For the log of writes. Absent: this kind has none. */
+  /** Feeds the log of writes. If it is absent, this kind's writes are not logged. */
   readonly writes?: {
     readonly isLogged: (now: K) => boolean;
-    /** `isFresh`: the previous write was a moment ago, so its manager can have written again without a trace. */
+    /** `isFresh` means that the previous write was a moment ago, so its manager may have written again without a trace. */
     readonly between: (before: K, now: K, object: JsonObject, isFresh: boolean) => readonly DetectedWrite[];
     /** Whether a deletion is logged if only a list shows it, without the metadata that names the object's owner. */
     readonly isUnowned: (before: K) => boolean;
@@ -59,8 +59,8 @@ export function trackChanges<K extends ObjectSnapshot>(
   now: () => number,
   writeLog: WriteLog,
 ): ChangeTracker {
-  const kept = new Map<string, K>();
-  let named: Set<string> | null = null;
+  const snapshots = new Map<string, K>();
+  let listedKeys: Set<string> | null = null;
   let [isFirst, isForbidden, isRefused] = [true, false, false];
   let listingSince = 0;
   let gaplessSince: number | null = null;
@@ -69,10 +69,10 @@ export function trackChanges<K extends ObjectSnapshot>(
     const writer = writerSince(object, before);
     const written = lastWritten(object);
     // A list reports changes that happened earlier; a watch reports them at once.
-    const at = named !== null && (isFirst || written > before.written) ? Math.min(written * 1_000, now()) : now();
-    for (const { isByItself, field, ...one } of detected) {
+    const at = listedKeys !== null && (isFirst || written > before.written) ? Math.min(written * 1_000, now()) : now();
+    for (const { isByItself, field, ...change } of detected) {
       const by = writer.by ?? (field === undefined ? null : findManager(object, field));
-      add({ ...placeIn(objectKey(object)), at, ...(isByItself ? nobody : { ...writer, by }), ...one });
+      add({ ...placeIn(objectKey(object)), at, ...(isByItself ? noWriter : { ...writer, by }), ...change });
     }
   };
   const logWrites = (object: JsonObject, before: K | undefined, next: K): void => {
@@ -85,19 +85,19 @@ export function trackChanges<K extends ObjectSnapshot>(
       before === undefined
         ? findLastWrite(object)
         : writes.between(before, next, object, now() - before.written * 1_000 < freshMs);
-    const isLate = named !== null && next.written > (before?.written ?? 0);
+    const isLate = listedKeys !== null && next.written > (before?.written ?? 0);
     const at = isLate ? Math.min(writtenAt, now()) : now();
-    for (const one of detected) writeLog.add({ kind, object, at, writtenAt, isFound }, one);
+    for (const write of detected) writeLog.add({ kind, object, at, writtenAt, isFound }, write);
   };
   /** `last` is null if a list showed that the object is gone. */
   const reportDeleted = (key: string, before: K, last: JsonObject | null): void => {
-    kept.delete(key);
+    snapshots.delete(key);
     const { kind, writes } = detector;
     if (writes?.isLogged(before) === true && (last !== null || writes.isUnowned(before))) {
       const object = last ?? { metadata: placeIn(key) };
       writeLog.add({ kind, object, at: now(), writtenAt: before.written * 1_000, isFound: false }, deletion);
     }
-    for (const one of detector.deleted(before)) add({ ...placeIn(key), at: now(), ...nobody, ...one });
+    for (const change of detector.deleted(before)) add({ ...placeIn(key), at: now(), ...noWriter, ...change });
   };
   const placeIn = (key: string) => {
     const [namespace = "", name = ""] = key.split("/");
@@ -105,37 +105,37 @@ export function trackChanges<K extends ObjectSnapshot>(
   };
   return {
     listing() {
-      named = new Set();
+      listedKeys = new Set();
       isRefused = false;
       listingSince = now();
     },
     put(object) {
       const key = objectKey(object);
-      const before = kept.get(key);
+      const before = snapshots.get(key);
       const next = detector.keep(object, before);
       if (next === null) return;
       logWrites(object, before, next);
-      kept.set(key, next);
-      named?.add(key);
+      snapshots.set(key, next);
+      listedKeys?.add(key);
       if (before !== undefined) report(detector.changed(before, next), object, before);
       else if (isFirst) report(detector.found(next, object), object, { written: next.written, writers: "" });
       else report(detector.created(next), object, { written: 0, writers: "" });
     },
     remove(object) {
       const key = objectKey(object);
-      const before = kept.get(key);
+      const before = snapshots.get(key);
       if (before !== undefined) reportDeleted(key, before, object);
     },
     listed() {
       if (isRefused) return;
-      for (const [key, before] of kept) if (named?.has(key) === false) reportDeleted(key, before, null);
-      named = null;
+      for (const [key, before] of snapshots) if (listedKeys?.has(key) === false) reportDeleted(key, before, null);
+      listedKeys = null;
       [isFirst, isForbidden] = [false, false];
       gaplessSince = listingSince;
     },
     forbidden() {
-      kept.clear();
-      named = null;
+      snapshots.clear();
+      listedKeys = null;
       [isFirst, isForbidden, isRefused] = [true, true, true];
       gaplessSince = null;
     },
@@ -152,7 +152,7 @@ export function trackChanges<K extends ObjectSnapshot>(
 /** Covers the fraction of a second that managedFields drop, and the event's delivery time. */
 const freshMs = 3_000;
 const deletion: DetectedWrite = { what: "deleted", by: null, paths: [], isExact: true };
-const nobody = { by: null, request: null };
+const noWriter = { by: null, request: null };
 
 /** No Kubernetes name holds a slash. The key is copied, because a concatenated string keeps its parts in memory. */
 const objectKey = (object: JsonObject): string =>

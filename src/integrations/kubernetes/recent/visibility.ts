@@ -33,16 +33,16 @@ export async function visibleChanges(
 ): Promise<SeenChanges | Refusal> {
   // Watches call this at every status change, and mostly there are no changes.
   if (writes && seen.changes.length === 0) return seen;
-  const asked = [...watched, ...(withRollouts ? [rollouts] : [])].filter(
+  const sources = [...watched, ...(withRollouts ? [rollouts] : [])].filter(
     ({ resource, kinds }) =>
-      (about === undefined || about.some((one) => kinds.includes(one.kind))) &&
+      (about === undefined || about.some((object) => kinds.includes(object.kind))) &&
       (namespace === null || resource !== "nodes"),
   );
   const results = await Promise.all(
-    asked.map(async (one) => {
-      const own = seen.changes.filter(({ kind }) => one.kinds.includes(kind));
-      const changes = await reviewVisibility(reviews, one, { namespace, changes: own });
-      return { resource: one.resource, changes };
+    sources.map(async (source) => {
+      const own = seen.changes.filter(({ kind }) => source.kinds.includes(kind));
+      const changes = await reviewVisibility(reviews, source, { namespace, changes: own });
+      return { resource: source.resource, changes };
     }),
   );
   const changes: RecentChange[] = [];

@@ -35,16 +35,16 @@ function keep(object: JsonObject, before: Workload | undefined): Workload {
   const written = lastWritten(object);
   const created = createdAt(object);
   const generation = numberAt(object, 0, "metadata", "generation");
-  const ofMetadata = {
+  const fromMetadata = {
     written,
     writers: formatWriters(object, written),
     metadataFields: hashFields(metadataOf(object)),
   };
-  if (before?.generation === generation && before.created === created) return { ...before, ...ofMetadata };
+  if (before?.generation === generation && before.created === created) return { ...before, ...fromMetadata };
   const template = mapAt(object, "spec", "template");
   const containers = listContainers(template.spec, "init-first");
   return {
-    ...ofMetadata,
+    ...fromMetadata,
     created,
     generation,
     replicas: numberAt(object, -1, "spec", "replicas"),
@@ -68,9 +68,9 @@ function metadataOf(object: JsonObject): JsonObject {
 const hasOwner = (object: JsonObject): boolean =>
   listAt(object, "metadata", "ownerReferences").length > 0 ||
   claimedHelmRelease(object) !== null ||
-  managedWrites(object).some((one) => appKindOfManager(textAt(one, "manager")) !== null);
+  managedWrites(object).some((write) => appKindOfManager(textAt(write, "manager")) !== null);
 
-/** A writer that sets a field takes it over. That identifies even writers that leave no time, such as through `scale`. */
+/** Attributes each changed field to its owner. That identifies even writers that leave no time, such as through `scale`. */
 function writesBetween(
   before: Workload,
   now: Workload,
@@ -83,10 +83,13 @@ function writesBetween(
     ...(isSameMetadata ? [] : changedFields(before.metadataFields, metadataOf(object))),
   ];
   if (fields.length === 0) return [];
-  const again = isFresh && !now.writers.includes("\n") ? now.writers || null : null;
+  const sameWriter = isFresh && !now.writers.includes("\n") ? now.writers || null : null;
   const owners = fields.map(({ path, how }) => (how === "set" ? ownerAt(object, path) : null));
   const writer = writerSince(object, before).by ?? owners.find((owner) => owner !== null) ?? null;
-  const byWriter = Map.groupBy(fields, ({ how }, index) => owners[index] ?? writer ?? (how === "list" ? again : null));
+  const byWriter = Map.groupBy(
+    fields,
+    ({ how }, index) => owners[index] ?? writer ?? (how === "list" ? sameWriter : null),
+  );
   return [...byWriter].map(([by, own]) => {
     const paths = own.map(({ path }) => path);
     const isScaled = paths.some((path) => path.join() === "f:spec,f:replicas");
@@ -113,21 +116,21 @@ function templateChanges(before: Workload, now: Workload): readonly DetectedChan
 
 /** Returns only the images that differ, with their registries if the rest is the same. */
 function changedImages({ images: before }: Workload, { images: now }: Workload): { readonly from: string; to: string } {
-  const gone = before.filter((image, index) => image !== now[index]);
-  const come = now.filter((image, index) => image !== before[index]);
-  const [from, to] = [gone, come].map((images) => images.map(brief).join(", "));
+  const removed = before.filter((image, index) => image !== now[index]);
+  const added = now.filter((image, index) => image !== before[index]);
+  const [from, to] = [removed, added].map((images) => images.map(shortenImage).join(", "));
   return from === to || from === undefined || to === undefined
-    ? { from: gone.join(", "), to: come.join(", ") }
+    ? { from: removed.join(", "), to: added.join(", ") }
     : { from, to };
 }
 
-const brief = (image: string): string => shortImage(image).replace(/(@sha256:[0-9a-f]{8})[0-9a-f]+$/, "$1");
+const shortenImage = (image: string): string => shortImage(image).replace(/(@sha256:[0-9a-f]{8})[0-9a-f]+$/, "$1");
 
 export const workloadDetector = (kind: string): ChangeDetector<Workload> => ({
   kind,
   keep,
   changed: detectChanges,
-  created: ({ images }) => [{ what: "created", to: images.map(brief).join(", ") }],
+  created: ({ images }) => [{ what: "created", to: images.map(shortenImage).join(", ") }],
   deleted: () => [{ what: "deleted" }],
   found: ({ written }, object) => [{ what: written - createdAt(object) < 2 ? "created" : "changed" }],
   writes: { isLogged: () => true, between: writesBetween, isUnowned: ({ isOwned }) => !isOwned },

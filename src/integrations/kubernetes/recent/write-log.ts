@@ -9,9 +9,9 @@ import { createdAt, lastWritten } from "../../../kubernetes/revisions/last-write
 import { managedWrites, secondsAt } from "../../../kubernetes/writers.ts";
 import { formatPath, ownedPaths } from "./fields.ts";
 
-/** About 2 MB together. One object that is written all the time can't push out the others. */
+/** The log takes about 2 MB in total. One object that is written constantly can't push out the others. */
 const maxWrites = 2_000;
-const maxOfObject = 50;
+const maxPerObject = 50;
 const maxFields = 12;
 
 export interface DetectedWrite extends Pick<RecentChange, "by" | "from" | "to"> {
@@ -26,12 +26,14 @@ export const isBookkeeping = (annotation: string): boolean =>
   annotation === requestAnnotation ||
   /^(deployment\.kubernetes\.io\/|rollout\.argoproj\.io\/|deprecated\.daemonset\.)/.test(annotation);
 
-/** Where the earlier state of the object is not known, all that the manager owns may have changed. */
+/** Describes a write when the object's earlier state is unknown, so every field that the manager owns may have changed. */
 export function writeBy(object: JsonObject, by: string): DetectedWrite {
-  const isBook = (path: readonly string[]): boolean =>
+  const isBookkeepingPath = (path: readonly string[]): boolean =>
     path[1] === "f:annotations" && isBookkeeping(path[2]?.slice(2) ?? "");
-  const entries = isRoutine(by, object) ? [] : managedWrites(object).filter((one) => textAt(one, "manager") === by);
-  const paths = entries.flatMap((entry) => ownedPaths(mapAt(entry, "fieldsV1"))).filter((path) => !isBook(path));
+  const entries = isRoutine(by, object) ? [] : managedWrites(object).filter((entry) => textAt(entry, "manager") === by);
+  const paths = entries
+    .flatMap((entry) => ownedPaths(mapAt(entry, "fieldsV1")))
+    .filter((path) => !isBookkeepingPath(path));
   return { what: "changed", by, paths, isExact: paths.length === 1 };
 }
 
@@ -41,7 +43,7 @@ export function findLastWrite(object: JsonObject): readonly DetectedWrite[] {
   const entries = managedWrites(object);
   const last = entries.filter((entry) => written > 0 && secondsAt(entry, "time") === written);
   const isNew = written - createdAt(object) < 2 && entries.length === 1;
-  return [...new Set(last.map((one) => textAt(one, "manager")))].map((by) =>
+  return [...new Set(last.map((entry) => textAt(entry, "manager")))].map((by) =>
     isNew ? { what: "created", by, paths: [], isExact: true } : writeBy(object, by),
   );
 }
@@ -52,7 +54,7 @@ const ownerAnnotations = /^(meta\.helm\.sh\/release-|argocd\.argoproj\.io\/(trac
 function ownershipOutline(object: JsonObject): JsonObject {
   const metadata = mapAt(object, "metadata");
   const annotations = Object.entries(mapAt(metadata, "annotations")).filter(([key]) => ownerAnnotations.test(key));
-  const managers = listAt(metadata, "managedFields").filter((one) => textAt(one, "subresource") === "");
+  const managers = listAt(metadata, "managedFields").filter((entry) => textAt(entry, "subresource") === "");
   return {
     metadata: {
       name: textAt(metadata, "name"),
@@ -62,18 +64,18 @@ function ownershipOutline(object: JsonObject): JsonObject {
       labels: mapAt(metadata, "labels"),
       annotations: Object.fromEntries(annotations),
       ownerReferences: listAt(metadata, "ownerReferences"),
-      managedFields: managers.map((one) => ({ manager: textAt(one, "manager") })),
+      managedFields: managers.map((entry) => ({ manager: textAt(entry, "manager") })),
     },
   };
 }
 
 function isRoutine(by: string, object: JsonObject): boolean {
-  const isHelms =
+  const isHelmOwned =
     claimedHelmRelease(object) !== null || textAt(object, "metadata", "annotations", "helm.sh/hook") !== "";
-  return by === fieldManager || isControllerManager(by) || (isHelmManager(by) && isHelms);
+  return by === fieldManager || isControllerManager(by) || (isHelmManager(by) && isHelmOwned);
 }
 
-interface Seen {
+interface ObservedWrite {
   readonly kind: string;
   readonly object: JsonObject;
   /** Both in ms. */
@@ -84,7 +86,7 @@ interface Seen {
 
 export class WriteLog {
   readonly #now: () => number;
-  /** By object; the one that was written last comes last. */
+  /** The writes by object. The object that was written last comes last. */
   readonly #writes = new Map<string, RecentChange[]>();
   #count = 0;
 
@@ -92,7 +94,7 @@ export class WriteLog {
     this.#now = now;
   }
 
-  add({ kind, object, at, writtenAt, isFound }: Seen, { paths, isExact, ...detected }: DetectedWrite): void {
+  add({ kind, object, at, writtenAt, isFound }: ObservedWrite, { paths, isExact, ...detected }: DetectedWrite): void {
     if (detected.by !== null && isRoutine(detected.by, object)) return;
     const [namespace, name] = [textAt(object, "metadata", "namespace"), textAt(object, "metadata", "name")];
     const fields = paths.slice(0, maxFields).map(formatPath);
@@ -100,7 +102,7 @@ export class WriteLog {
     const key = `${kind} ${namespace}/${name}`;
     const before = this.#writes.get(key) ?? [];
     const added = { kind, namespace, name, ...detected, at, firstAt: at, times: 1, request: null, write };
-    const kept = [...before, added].slice(-maxOfObject);
+    const kept = [...before, added].slice(-maxPerObject);
     this.#writes.delete(key);
     this.#writes.set(key, kept);
     this.#count += kept.length - before.length;

@@ -21,7 +21,7 @@ export async function readFingerprint({ api, flowSchema, list }: Reader): Promis
     readClusterUid(api),
     list("/apis/flowcontrol.apiserver.k8s.io/v1/flowschemas", metadataOnly),
   ]);
-  const all = listed?.map((one) => textAt(one, "metadata", "uid")) ?? null;
+  const all = listed?.map((schema) => textAt(schema, "metadata", "uid")) ?? null;
   // A header that the cluster's own list lacks came from a gateway.
   const isOwn = flowSchema !== "" && all?.includes(flowSchema) !== false;
   return {

@@ -63,6 +63,6 @@ async function readSurvey(reader: Reader): Promise<Survey> {
     nodeLabels: nodes?.map((node) => mapAt(node, "metadata", "labels")) ?? null,
     storageClasses,
     clusterRoleBindings,
-    botNamespaces: bots?.map((one) => textAt(one, "metadata", "namespace")) ?? null,
+    botNamespaces: bots?.map((deployment) => textAt(deployment, "metadata", "namespace")) ?? null,
   };
 }

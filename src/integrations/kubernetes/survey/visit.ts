@@ -10,10 +10,10 @@ import { listPages } from "../pages.ts";
 import { type ApiRequest, ClusterHttp } from "../request.ts";
 
 export interface Visit {
-  /** For messages. */
+  /** The cluster's name in messages. */
   readonly name: string;
   readonly access: ClusterConfig["access"];
-  /** Null signs in as the bot does. */
+  /** If it is null, the connection signs in as the bot does. */
   readonly login: ShellLogin | null;
   readonly clock: Clock;
   /** The version of this program. */

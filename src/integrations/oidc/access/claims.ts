@@ -45,7 +45,7 @@ export function extractBearer(claims: JsonObject, expected: ExpectedClaims, now:
     return invalid("is not valid yet");
   // RFC 9449, section 7.2: whoever stole such a token must not get in by leaving out the proof.
   if (claims.cnf !== undefined) return invalid("is bound to a key (DPoP or mTLS). Send a plain bearer token");
-  const client = clientClaims.map((name) => textAt(claims, name)).find((one) => one !== "") ?? "";
+  const client = clientClaims.map((name) => textAt(claims, name)).find((value) => value !== "") ?? "";
   if (!isId(client)) return invalid(`names no client in ${clientClaims.join(", ")}`);
   const subject = textAt(claims, expected.subjectClaim);
   if (!isId(subject) || isMachine(claims, { subject, client }))
@@ -56,12 +56,12 @@ export function extractBearer(claims: JsonObject, expected: ExpectedClaims, now:
 
 export const otherIssuer = (issuer: string): TokenNotAccepted => invalid(`is from another issuer than ${issuer}`);
 
-/** RFC 9068; Okta; Entra ID 2.0, Keycloak and Auth0; Entra ID 1.0. */
+/** In order, these are used by RFC 9068; by Okta; by Entra ID 2.0, Keycloak and Auth0; and by Entra ID 1.0. */
 const clientClaims = ["client_id", "cid", "azp", "appid"];
 
 const isId = (text: string): boolean => /^[\x20-\x7e]{1,255}$/.test(text) && text.trim() !== "";
 
-/** `scope` of RFC 9068; `scp` is a list at Okta and a text at Entra ID. Null: neither is there, as in an ID token. */
+/** Reads `scope` (RFC 9068) or `scp` (a list at Okta, a string at Entra ID). Returns null without either, as in an ID token. */
 function extractScopes(claims: JsonObject): readonly unknown[] | null {
   const scopes = claims.scope ?? claims.scp;
   if (typeof scopes === "string") return scopes.split(" ");
@@ -75,7 +75,7 @@ function isOtherKind(claims: JsonObject): boolean {
   return kinds.some((kind) => /^(id|refresh|offline)(_token)?$/.test(kind));
 }
 
-/** Client credentials, as RFC 9068 (section 2.2), Auth0 and Entra ID mark them. */
+/** Detects a client credentials token, as RFC 9068 (section 2.2), Auth0 and Entra ID mark them. */
 function isMachine(claims: JsonObject, { subject, client }: { subject: string; client: string }): boolean {
   return subject === client || subject === `${client}@clients` || at(claims, "idtyp") === "app";
 }

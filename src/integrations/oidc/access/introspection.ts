@@ -11,40 +11,40 @@ import { type ProviderClient, unanswered } from "./provider-client.ts";
 /** How long a revoked token may still be accepted. */
 const cacheTtlMs = 30_000;
 const maxCached = 1_000;
-/** Anybody can make up tokens, and each is a call with the bot's own client, which providers limit. */
+/** Anybody can make up tokens, and each costs a call with the bot's own client, which providers rate-limit. */
 const maxPerSecond = 20;
 
 type Answer = Promise<VerifiedClaims | TokenNotAccepted>;
 
-export function openIntrospection(reach: ProviderClient): (token: string) => Answer {
-  const { clock } = reach;
-  /** By digest, oldest first: no token stays in memory. */
-  const kept = new BoundedMap<string, { readonly answer: Answer; readonly at: number }>(maxCached);
+export function openIntrospection(idp: ProviderClient): (token: string) => Answer {
+  const { clock } = idp;
+  /** Keyed by the token's digest, so that no token stays in memory. */
+  const cache = new BoundedMap<string, { readonly answer: Answer; readonly at: number }>(maxCached);
   let calls = { second: 0, count: 0 };
   return async (token) => {
     const now = clock.now();
     const key = createHash("sha256").update(token).digest("base64");
-    const known = kept.get(key);
-    if (known !== undefined && now >= known.at && now - known.at < cacheTtlMs) return known.answer;
+    const cached = cache.get(key);
+    if (cached !== undefined && now >= cached.at && now - cached.at < cacheTtlMs) return cached.answer;
     const second = Math.floor(now / 1000);
     calls = { second, count: calls.second === second ? calls.count + 1 : 1 };
-    if (calls.count > maxPerSecond) return unanswered(reach, `is asked about ${maxPerSecond} tokens a second at most`);
-    const asked = { answer: introspect(reach, token), at: now };
-    kept.setNewest(key, asked);
-    const answer = await asked.answer;
-    if (answer.kind === "unknown" && kept.get(key) === asked) kept.delete(key);
+    if (calls.count > maxPerSecond) return unanswered(idp, `is asked about ${maxPerSecond} tokens a second at most`);
+    const entry = { answer: introspect(idp, token), at: now };
+    cache.setNewest(key, entry);
+    const answer = await entry.answer;
+    if (answer.kind === "unknown" && cache.get(key) === entry) cache.delete(key);
     return answer;
   };
 }
 
 /** Never rejects. */
-export async function introspect(reach: ProviderClient, token: string): Answer {
-  const { settings, clock } = reach;
-  const endpoints = await reach.discover().catch((error: unknown) => unanswered(reach, error));
+export async function introspect(idp: ProviderClient, token: string): Answer {
+  const { settings, clock } = idp;
+  const endpoints = await idp.discover().catch((error: unknown) => unanswered(idp, error));
   if ("kind" in endpoints) return endpoints;
-  if (endpoints.introspection === undefined) return unanswered(reach, "has no introspection endpoint");
+  if (endpoints.introspection === undefined) return unanswered(idp, "has no introspection endpoint");
   try {
-    const configuration = buildConfiguration(settings, endpoints, reach);
+    const configuration = buildConfiguration(settings, endpoints, idp);
     const answer = await tokenIntrospection(configuration, token, { token_type_hint: "access_token" });
     if (!answer.active) return inactive;
     // Section 2.2 makes both optional. The issuer defaults to this provider, and the expiry to the cache's lifetime.
@@ -53,10 +53,7 @@ export async function introspect(reach: ProviderClient, token: string): Answer {
   } catch (error) {
     if (error instanceof ResponseBodyError && error.error === "unsupported_token_type") return inactive;
     const cause = error instanceof Error && error.cause instanceof CallError ? error.cause : null;
-    return unanswered(
-      reach,
-      cause ?? "refused the bot's client at its introspection endpoint, or gave no usable answer",
-    );
+    return unanswered(idp, cause ?? "refused the bot's client at its introspection endpoint, or gave no usable answer");
   }
 }
 

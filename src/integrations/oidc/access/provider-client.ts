@@ -14,13 +14,13 @@ export interface ProviderClient {
   readonly discover: () => Promise<Endpoints>;
 }
 
-/** Calls nothing yet. */
+/** Makes no network call yet. */
 export function createProviderClient(settings: ProviderSettings, clock: Clock): ProviderClient {
   const fetch = providerFetch(settings);
   return { settings, clock, fetch, discover: openDiscovery(settings, fetch, clock) };
 }
 
-/** A text completes "Example Corp sign-in …". */
+/** A string `cause` completes "Example Corp sign-in …". */
 export function unanswered({ settings }: ProviderClient, cause: unknown): TokenNotAccepted {
   const error = typeof cause === "string" ? new CallError(cause) : cause;
   return { kind: "unknown", why: discoveryRefusal(settings.title, error).message };

@@ -29,29 +29,30 @@ export async function publishedKeys({ discover, fetch }: ProviderClient): Promis
 
 export function openSigned(idp: ProviderClient): (token: string) => Promise<VerifiedClaims | TokenNotAccepted> {
   const { clock, settings } = idp;
-  let kept: { readonly keys: KeySet; readonly at: number } | null = null;
-  let asked: { readonly keys: Promise<KeySet | TokenNotAccepted>; readonly at: number } | null = null;
+  let cached: { readonly keys: KeySet; readonly at: number } | null = null;
+  let lastFetch: { readonly keys: Promise<KeySet | TokenNotAccepted>; readonly at: number } | null = null;
   const isWithin = (at: number, ms: number): boolean => clock.now() >= at && clock.now() - at < ms;
-  const ask = async (): Promise<KeySet | TokenNotAccepted> => {
+  const fetchKeys = async (): Promise<KeySet | TokenNotAccepted> => {
     try {
-      kept = { keys: await publishedKeys(idp), at: clock.now() };
-      return kept.keys;
+      cached = { keys: await publishedKeys(idp), at: clock.now() };
+      return cached.keys;
     } catch (error) {
       return unanswered(idp, error);
     }
   };
-  const newest = (): Promise<KeySet | TokenNotAccepted> => {
-    if (asked === null || !isWithin(asked.at, askAgainMs)) asked = { keys: ask(), at: clock.now() };
-    return asked.keys;
+  const newestKeys = (): Promise<KeySet | TokenNotAccepted> => {
+    if (lastFetch === null || !isWithin(lastFetch.at, askAgainMs)) lastFetch = { keys: fetchKeys(), at: clock.now() };
+    return lastFetch.keys;
   };
   return async (token) => {
     const claims = decodeClaims(token);
     if (claims === null) return invalid("is not a JWT. For opaque tokens the bot's admin sets agents.oauth.introspect");
     if (claims.iss !== settings.issuer) return otherIssuer(settings.issuer);
-    const known = kept !== null && isWithin(kept.at, keyCacheTtlMs) ? await parseSignature(token, kept.keys) : "no-key";
-    if (known !== "no-key") return signatureVerdict(known, claims);
-    const keys = await newest();
-    return typeof keys === "function" ? signatureVerdict(await parseSignature(token, keys), claims) : keys;
+    const signature =
+      cached !== null && isWithin(cached.at, keyCacheTtlMs) ? await verifySignature(token, cached.keys) : "no-key";
+    if (signature !== "no-key") return signatureVerdict(signature, claims);
+    const keys = await newestKeys();
+    return typeof keys === "function" ? signatureVerdict(await verifySignature(token, keys), claims) : keys;
   };
 }
 
@@ -65,7 +66,7 @@ function decodeClaims(token: string): JsonObject | null {
 
 type Signature = "good" | "no-key" | "algorithm" | "bad";
 
-async function parseSignature(token: string, keys: KeySet): Promise<Signature> {
+async function verifySignature(token: string, keys: KeySet): Promise<Signature> {
   try {
     const { protectedHeader } = await compactVerify(token, keys, { algorithms: [...signingAlgorithms] });
     // RFC 7797 would let the signature cover other bytes than the claims that were read.

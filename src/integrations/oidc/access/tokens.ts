@@ -10,10 +10,10 @@ export function openAccessTokens(
   idp: ProviderClient,
   expected: ExpectedClaims & { readonly introspect: boolean },
 ): AccessTokens {
-  const vouched = expected.introspect ? openIntrospection(idp) : openSigned(idp);
+  const verify = expected.introspect ? openIntrospection(idp) : openSigned(idp);
   return {
     async check(token) {
-      const verified = await vouched(token);
+      const verified = await verify(token);
       return verified.kind === "vouched" ? extractBearer(verified.claims, expected, idp.clock.now()) : verified;
     },
   };

@@ -65,18 +65,18 @@ async function openSource(work: Work, given: JsonObject, index: number): Promise
 
 async function loadChart(work: Work, spec: JsonObject, index: number): Promise<Files | null> {
   if (!work.isRendering) return null;
-  const [[url, wanted], name] = [sourceTree(spec), textAt(spec, "chart")];
+  const [[url, revision], name] = [sourceTree(spec), textAt(spec, "chart")];
   const sync = mapAt(work.job.app.object, "status", "sync");
-  const isCurrent = textAt(argoSources(sync.comparedTo)[index], "targetRevision") === wanted;
+  const isCurrent = textAt(argoSources(sync.comparedTo)[index], "targetRevision") === revision;
   const version = exactVersion(
     name,
-    wanted,
+    revision,
     isCurrent ? textAt(sync, "revisions", index) || textAt(sync, "revision") : "",
   );
   return unpack(await work.downloads.chart({ url, name, version }, work.job.cluster.name), `chart ${name}`);
 }
 
-/** RFC 7386 */
+/** Applies a JSON merge patch (RFC 7386). */
 function mergePatch(target: Json | undefined, patch: Json): Json {
   if (!isJsonObject(patch)) return patch;
   const merged = new Map(Object.entries(mapAt(target)));

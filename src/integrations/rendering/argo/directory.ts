@@ -19,7 +19,7 @@ export async function renderDirectory(work: Work, { spec, files, folder }: Sourc
   const objects: KubeObject[] = [];
   let characters = 0;
   for (const path of await listManifests(work, { files, folder }, settings)) {
-    // It can import any file of the repository.
+    // Jsonnet can import any file of the repository.
     if (path.endsWith(".jsonnet")) throw unsupported(`Jsonnet, as in ${path}`);
     await files.use(path, "manifest");
     await work.step();
@@ -65,7 +65,7 @@ async function listManifests(
   return found;
 }
 
-/** Writes out `{a,b}`. For Argo CD, `*` also matches slashes. */
+/** Expands `{a,b}` into separate patterns. For Argo CD, `*` also matches slashes. */
 function expandBraces(glob: string): readonly string[] {
   if (/[?[\\]/.test(glob) || glob.length > 2_000) throw unsupported(`the pattern “${glob}”`);
   const [waiting, patterns]: [string[], string[]] = [[glob], []];

@@ -24,9 +24,9 @@ export async function renderHelm(work: Work, source: Source): Promise<readonly K
   const { app, cluster } = work.job;
   const settings = mapAt(source.spec, "helm");
   blockRender(work, checkKeys(settings, fields, "the Application's helm"));
-  const setFiles = listAt(settings, "fileParameters").map((one) => ({
-    name: textAt(one, "name"),
-    file: fileAt(work, source, textAt(one, "path")),
+  const setFiles = listAt(settings, "fileParameters").map((parameter) => ({
+    name: textAt(parameter, "name"),
+    file: fileAt(work, source, textAt(parameter, "path")),
   }));
   for (const { file } of setFiles) await file?.files.use(file.path, "other");
   const valueFiles = await resolveValueFiles(work, source);
@@ -35,7 +35,7 @@ export async function renderHelm(work: Work, source: Source): Promise<readonly K
   if (copies === null || !work.isRendering) return [];
   const flags = [...helmFlags(settings), ...parameterArgs(work, source)];
   for (const [index, { name, file }] of setFiles.entries()) {
-    // With these, the name could tell Helm to read another file.
+    // With `=` or `,` in it, the name could make Helm read another file.
     if (/[=,]/.test(name) || file === null) throw unsupported(`the file parameter “${name}”`);
     addCopy(copies, `parameters/${index}`, await file.files.read(file.path));
     flags.push(`--set-file=${name}=parameters/${index}`);
@@ -63,14 +63,14 @@ const helmFlags = ({ skipCrds, skipTests, skipSchemaValidation }: JsonObject): r
 ];
 
 function parameterArgs(work: Work, source: Source): readonly string[] {
-  return listAt(source.spec, "helm", "parameters").map((one) => {
-    const value = expand(work, source, String(mapAt(one).value ?? ""));
+  return listAt(source.spec, "helm", "parameters").map((parameter) => {
+    const value = expand(work, source, String(mapAt(parameter).value ?? ""));
     const escaped = /^\{.*\}$/s.test(value) ? value : value.replaceAll(/(?<!\\),/g, "\\,");
-    return `--set${mapAt(one).forceString === true ? "-string" : ""}=${textAt(one, "name")}=${escaped}`;
+    return `--set${mapAt(parameter).forceString === true ? "-string" : ""}=${textAt(parameter, "name")}=${escaped}`;
   });
 }
 
-/** A file that is listed twice counts at its first place. */
+/** A file that is listed twice keeps its first position. */
 async function resolveValueFiles(work: Work, source: Source): Promise<readonly FileAt[]> {
   const settings = mapAt(source.spec, "helm");
   const found: FileAt[] = [];
@@ -84,13 +84,13 @@ async function resolveValueFiles(work: Work, source: Source): Promise<readonly F
   return found;
 }
 
-/** `$NAME/` means the root of the source with that `ref`, and `/` the root of its own. */
+/** `$NAME/` means the root of the source with that `ref`, and `/` the root of this source. */
 function fileAt(work: Work, source: Source, text: string): FileAt | null {
-  // helm-secrets names the files that it decrypts like this, too.
+  // This also covers helm-secrets, which marks the files that it decrypts with a URL scheme.
   if (/^[a-z][a-z\d+.-]*:/i.test(text)) throw unsupported(`the address ${text} as a values file`);
   const [first = "", ...rest] = text.split("/");
   const named = argoSources(work.job.app.object.spec).find(
-    (one) => textAt(one, "ref") !== "" && `$${one.ref}` === first,
+    (spec) => textAt(spec, "ref") !== "" && `$${spec.ref}` === first,
   );
   const files = named === undefined ? source.files : findTree(work, ...sourceTree(named));
   if (files === null) return null;

@@ -20,9 +20,9 @@ export async function renderKustomize(work: Work, source: Source): Promise<reado
   const own = await readKustomization(work, files, folder);
   if (own === null) throw cannotRender(`${folder} has no kustomization.yaml`);
   const components = new Set(textsAt(own, "components"));
-  for (const one of textsAt(settings, "components"))
-    if (settings.ignoreMissingComponents !== true || (await files.find(joinInside(folder, one))) !== null)
-      components.add(one);
+  for (const component of textsAt(settings, "components"))
+    if (settings.ignoreMissingComponents !== true || (await files.find(joinInside(folder, component))) !== null)
+      components.add(component);
   const fill = (text: Json): string => expand(work, source, String(text));
   const added = Object.entries({
     namePrefix: settings.namePrefix,
@@ -41,13 +41,13 @@ export async function renderKustomize(work: Work, source: Source): Promise<reado
   return parseObjects(work, await kustomize(work, { files, folder, kustomization }));
 }
 
-/** An entry replaces the one with its name, and `kustomize edit` sorts them. */
+/** A later entry replaces an earlier one of the same name. The result is sorted, as by `kustomize edit`. */
 function byName(entries: readonly Json[]): readonly Json[] {
   const last = new Map(entries.map((entry) => [textAt(entry, "name"), entry]));
-  return [...last].toSorted(([a], [b]) => (a < b ? -1 : 1)).map(([, one]) => one);
+  return [...last].toSorted(([a], [b]) => (a < b ? -1 : 1)).map(([, entry]) => entry);
 }
 
-/** `NAME=NEW_NAME:TAG@DIGEST`. A star keeps what the kustomization has. */
+/** An override has the form `NAME=NEW_NAME:TAG@DIGEST`. A `*` keeps the kustomization's value. */
 function overrideImages(own: JsonObject, overrides: readonly string[]): JsonObject {
   if (overrides.length === 0) return {};
   const before = [...listAt(own, "images"), ...listAt(own, "imageTags")];
@@ -56,7 +56,7 @@ function overrideImages(own: JsonObject, overrides: readonly string[]): JsonObje
       /^(?:([^=]+)=)?((?:[^/=]+\/)?[^:@=]*)(?::([^@=]*))?(?:@([^=]*))?$/.exec(text) ?? [];
     if (image === "" || image === text) throw cannotRender(`the Application has the invalid image “${text}”`);
     const name = key ?? image;
-    const old = before.find((one) => textAt(one, "name") === name);
+    const old = before.find((item) => textAt(item, "name") === name);
     const entry = { name, newName: key === undefined ? "" : image, newTag, digest };
     return mapValues(entry, (value, field) => (value === "*" ? textAt(old, field) : value));
   });
@@ -65,7 +65,7 @@ function overrideImages(own: JsonObject, overrides: readonly string[]): JsonObje
 
 function overrideReplicas(own: JsonObject, overrides: readonly Json[]): JsonObject {
   if (overrides.length === 0) return {};
-  const added = overrides.map((one) => ({ name: textAt(one, "name"), count: Number(mapAt(one).count) }));
+  const added = overrides.map((override) => ({ name: textAt(override, "name"), count: Number(mapAt(override).count) }));
   if (!added.every(({ count }) => Number.isInteger(count)))
     throw cannotRender("a count of replicas in the Application is no number");
   return { replicas: byName([...listAt(own, "replicas").toReversed(), ...added]) };

@@ -6,9 +6,9 @@ import { unsupported } from "../refused.ts";
 import type { Work } from "../work.ts";
 
 export interface Source {
-  /** With the overrides of `.argocd-source.yaml`. */
+  /** The source's spec, with the overrides of `.argocd-source.yaml` applied. */
   readonly spec: JsonObject;
-  /** null only while the inputs are listed, for a chart or another repository. */
+  /** null for a chart or another repository, but only while the inputs are being listed. */
   readonly files: Files | null;
   readonly folder: string;
 }
@@ -24,7 +24,7 @@ export function instanceName(app: KubeObject): string {
   return [namespace, ""].includes(textAt(app, "status", "controllerNamespace")) ? name : `${namespace}_${name}`;
 }
 
-/** `newEnv` in reposerver/repository/repository.go, and Go's `os.Expand`. Any other variable is empty. */
+/** Expands variables like `newEnv` in reposerver/repository/repository.go and Go's `os.Expand`. Unknown ones are empty. */
 export function expand(work: Work, { spec }: Source, text: string): string {
   const app = work.job.app.object;
   const variables = new Map([

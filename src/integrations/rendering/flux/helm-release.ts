@@ -49,7 +49,7 @@ export async function renderHelmRelease(work: Work): Promise<readonly KubeObject
       ...(upgrade.disableSchemaValidation === true ? ["--skip-schema-validation"] : []),
     ],
   });
-  for (const one of listAt(spec, "postRenderers")) documents = await postRender(work, mapAt(one), documents);
+  for (const renderer of listAt(spec, "postRenderers")) documents = await postRender(work, mapAt(renderer), documents);
   return withMetadata(
     inNamespace(await parseObjects(work, documents), namespace, app.object),
     mapAt(spec, "commonMetadata"),
@@ -58,7 +58,7 @@ export async function renderHelmRelease(work: Work): Promise<readonly KubeObject
 
 const runningVersion = (release: KubeObject): string => textAt(release, "status", "history", 0, "chartVersion");
 
-/** null only while the inputs are listed, for a chart from elsewhere. */
+/** Returns null for a chart from outside the repository, but only while the inputs are being listed. */
 async function loadChart(work: Work, source: JsonObject): Promise<ChartFolder | null> {
   const release = work.job.app.object;
   const { chart, version } = mapAt(release, "spec", "chart", "spec");
@@ -71,8 +71,8 @@ async function loadChart(work: Work, source: JsonObject): Promise<ChartFolder | 
   if (source.kind !== "HelmRepository" && !isArtifact) throw unsupported(`a chart from this ${source.kind}`);
   if (!work.isRendering) return null;
   const [, url = "", name = ""] = /^(.*)\/([^/]*)$/.exec(isArtifact ? String(address) : `${address}/${chart}`) ?? [];
-  const wanted = isArtifact ? textAt(ref, "semver") || textAt(ref, "tag") : String(version ?? "*");
-  const exact = exactVersion(name, wanted, runningVersion(release).replace(/\+.*/, ""));
+  const requested = isArtifact ? textAt(ref, "semver") || textAt(ref, "tag") : String(version ?? "*");
+  const exact = exactVersion(name, requested, runningVersion(release).replace(/\+.*/, ""));
   return {
     files: await unpack(
       await work.downloads.chart({ url, name, version: exact }, work.job.cluster.name),
@@ -91,7 +91,7 @@ async function keepVersionSuffix(work: Work, copies: Copies): Promise<void> {
     copies.set("chart/Chart.yaml", JSON.stringify({ ...metadata, version: running }));
 }
 
-/** `ShortenName` in helm-controller's internal/release. */
+/** Shortens the name like `ShortenName` in helm-controller's internal/release. */
 function releaseName(release: KubeObject): string {
   const parts = [textAt(release, "spec", "targetNamespace"), textAt(release, "metadata", "name")];
   const name = textAt(release, "spec", "releaseName") || parts.filter((part) => part !== "").join("-");

@@ -7,13 +7,13 @@ import { cannotRender, checkKeys, unsupported } from "../refused.ts";
 import { textsAt, type Work } from "../work.ts";
 import { referencedData, referenceTitle, refuseUnread } from "./source.ts";
 
-/** They start at the root of the source: of a Git repository, or of a packaged chart. */
+/** The paths are relative to the root of the source, which is a Git repository or a packaged chart. */
 export async function listValuesFiles(work: Work, files: Files): Promise<readonly string[]> {
   const settings = mapAt(work.job.app.object, "spec", "chart", "spec");
   const found: string[] = [];
-  for (const path of textsAt(settings, "valuesFiles").map((one) => joinInside(".", `./${one}`)))
+  for (const path of textsAt(settings, "valuesFiles").map((file) => joinInside(".", `./${file}`)))
     if (settings.ignoreMissingValuesFiles !== true || (await files.find(path)) !== null) found.push(path);
-  // The list usually begins with the chart's own, which other releases share.
+  // The list usually begins with the chart's own values.yaml, which other releases share.
   const defaults = joinInside(".", `./${textAt(settings, "chart")}/values.yaml`);
   for (const path of found.toReversed()) await files.use(path, path === defaults ? "defaults" : "values");
   return found;
@@ -36,7 +36,7 @@ function merge(earlier: JsonObject, later: JsonObject): JsonObject {
 export function releaseValues(app: RenderedApp): Pick<Release, "values" | "flags"> {
   const own = mapAt(app.object, "spec", "values");
   const [values, flags]: [string[], string[]] = [[], []];
-  for (const reference of listAt(app.object, "spec", "valuesFrom").map((one) => mapAt(one))) {
+  for (const reference of listAt(app.object, "spec", "valuesFrom").map((item) => mapAt(item))) {
     const title = referenceTitle(reference);
     const refused = checkKeys(reference, "kind name valuesKey targetPath optional", "valuesFrom");
     if (refused !== null) throw refused;

@@ -6,20 +6,20 @@ import type { Files } from "../files.ts";
 import { unsupported } from "../refused.ts";
 import { textsAt } from "../work.ts";
 
-/** They apply only where the repository has no patterns of its own. */
+/** These defaults apply only if the repository has no patterns of its own. */
 const defaults = `*.jpg *.jpeg *.gif *.png *.wmv *.flv *.tar.gz *.zip .github/ .circleci/ .travis.yml .gitlab-ci.yml
   appveyor.yml .drone.yml cloudbuild.yaml codeship-services.yml codeship-steps.yml .goreleaser.yml .sops.yaml .flux.yaml`;
 const maxPatterns = 1_000;
 
 interface Pattern {
   readonly isNegated: boolean;
-  /** From the repository's root. */
+  /** The path segments, starting at the repository's root. */
   readonly steps: readonly string[];
   readonly isFolder: boolean;
 }
 
 export function ignoredBy(files: Files, source: JsonObject): (path: string) => Promise<boolean> {
-  const known = new Map<string, Promise<readonly Pattern[]>>();
+  const cache = new Map<string, Promise<readonly Pattern[]>>();
   const read = async (folder: string): Promise<readonly Pattern[]> => {
     const above = folder === "." ? [] : await patternsFor(posix.dirname(folder));
     const file = posix.join(folder, ".sourceignore");
@@ -27,12 +27,12 @@ export function ignoredBy(files: Files, source: JsonObject): (path: string) => P
     return (await files.find(file)) === null ? above : [...above, ...parse(await files.text(file), folder)];
   };
   const patternsFor = (folder: string): Promise<readonly Pattern[]> => {
-    const patterns = known.get(folder) ?? read(folder);
-    known.set(folder, patterns);
+    const patterns = cache.get(folder) ?? read(folder);
+    cache.set(folder, patterns);
     return patterns;
   };
   const inSpec = parse(textAt(source, "spec", "ignore"), ".");
-  const sparse = textsAt(source, "spec", "sparseCheckout").map((one) => posix.join(".", one).replace(/\/$/, ""));
+  const sparse = textsAt(source, "spec", "sparseCheckout").map((folder) => posix.join(".", folder).replace(/\/$/, ""));
   return async (path) => {
     if (sparse.length > 0 && !sparse.some((folder) => folder === "." || path.startsWith(folder))) return true;
     const own = [...(await patternsFor(posix.dirname(path))), ...inSpec];
@@ -57,7 +57,7 @@ function parse(text: string, folder: string): readonly Pattern[] {
   });
 }
 
-/** Also if it matches a folder above the file. */
+/** A pattern also matches a file if it matches a folder above it. */
 function matches({ steps, isFolder }: Pattern, names: readonly string[]): boolean {
   let ends = [0];
   for (const step of steps) {

@@ -27,11 +27,11 @@ export async function renderKustomization(work: Work): Promise<readonly KubeObje
   const own = await readKustomization(work, files, folder);
   const base = own ?? { resources: await scan(work, artifact, folder) };
   const components = [...textsAt(base, "components")];
-  for (const one of textsAt(spec, "components"))
-    if (spec.ignoreMissingComponents !== true || (await files.find(joinInside(folder, one))) !== null)
-      components.push(one);
+  for (const component of textsAt(spec, "components"))
+    if (spec.ignoreMissingComponents !== true || (await files.find(joinInside(folder, component))) !== null)
+      components.push(component);
   const added = Object.entries({
-    // Flux sets it so that kustomize does not take the file for empty.
+    // Flux sets `buildMetadata` so that kustomize does not treat the file as empty.
     buildMetadata: spec.buildMetadata ?? (isEmpty(base.resources) ? ["originAnnotations"] : []),
     namespace: spec.targetNamespace,
     namePrefix: spec.namePrefix,
@@ -48,7 +48,7 @@ export async function renderKustomization(work: Work): Promise<readonly KubeObje
   return withMetadata(inNamespace(objects, "", app.object), mapAt(spec, "commonMetadata"));
 }
 
-/** An entry changes the kustomization's own for that image. Tag and digest are replaced together. */
+/** Merges an entry into the kustomization's entry for the same image. Tag and digest are replaced together. */
 function withImage(images: readonly Json[], given: Json): readonly Json[] {
   const { name, newName = "", newTag = "", digest = "" } = mapAt(given);
   const index = images.findIndex((image) => textAt(image, "name") === name);

@@ -16,7 +16,7 @@ export const refuseUnread = (title: string): Refused =>
   );
 
 const findRelated = ({ related }: RenderedApp, name: FluxName): JsonObject | undefined =>
-  related.find((one) => formatFluxName(toFluxName(one)) === formatFluxName(name));
+  related.find((object) => formatFluxName(toFluxName(object)) === formatFluxName(name));
 
 export function fluxSource(app: RenderedApp): JsonObject {
   const name = sourceName(app.object);
@@ -25,7 +25,7 @@ export function fluxSource(app: RenderedApp): JsonObject {
   return source;
 }
 
-/** "unknown": the bot did not get it. It never gets a Secret. */
+/** Returns "unknown" if the bot has not read the object. It never reads a Secret. */
 export function referencedData(app: RenderedApp, reference: Json): JsonObject | "unknown" {
   const { kind, name, optional } = mapAt(reference);
   if (kind !== "ConfigMap") return "unknown";
@@ -36,7 +36,7 @@ export function referencedData(app: RenderedApp, reference: Json): JsonObject | 
 
 export const referenceTitle = (reference: Json): string => `${textAt(reference, "kind")} ${textAt(reference, "name")}`;
 
-/** In source-controller's order of precedence. */
+/** Picks the ref in source-controller's order of precedence. */
 export function gitTree(source: JsonObject): readonly [url: string, revision: string] {
   const ref = (key: string): string => textAt(source, "spec", "ref", key);
   const tag = ref("semver") || ref("tag");
@@ -52,7 +52,7 @@ export interface Artifact {
   readonly isIgnored: (path: string) => Promise<boolean>;
 }
 
-/** null only while the inputs are listed, for another repository. */
+/** Returns null for another repository, but only while the inputs are being listed. */
 export function loadArtifact(work: Work, source: JsonObject): Artifact | null {
   if (listAt(source, "spec", "include").length > 0) blockRender(work, unsupported("a GitRepository with “include”"));
   const files = findTree(work, ...gitTree(source));

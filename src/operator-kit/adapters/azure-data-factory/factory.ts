@@ -17,7 +17,7 @@ export interface Azure {
 }
 
 export interface Factory {
-  /** `path` is below the factory. */
+  /** `path` is relative to the factory's path. */
   ask(ask: JsonRequest): Promise<Reply>;
   /** Lists everything that changed since the call's first attempt. */
   list(what: string, path: string, filter: JsonObject): ReturnType<typeof readAllPages>;
@@ -29,12 +29,17 @@ const skewMs = 5 * minuteMs;
 
 export const runPath = (runId: string) => `/pipelineruns/${encodeURIComponent(runId)}`;
 
-/** `place`: a spec or a handle. */
+/** `place` is a spec or a handle, which both name the factory. */
 export function createFactory(azure: Azure, place: JsonObject, { signal, startedAt }: Call): Factory {
   const [group, name] = ["resourceGroupName", "factoryName"].map((key) => encodeURIComponent(textAt(place, key)));
   const id = `/subscriptions/${azure.subscription}/resourceGroups/${group}/providers/Microsoft.DataFactory/factories/${name}`;
-  const ask = (asked: JsonRequest) =>
-    azure.ask({ ...asked, signal, path: id + asked.path, query: { "api-version": "2018-06-01", ...asked.query } });
+  const ask = (request: JsonRequest) =>
+    azure.ask({
+      ...request,
+      signal,
+      path: id + request.path,
+      query: { "api-version": "2018-06-01", ...request.query },
+    });
   return {
     ask,
     list(what, path, filter) {

@@ -23,8 +23,8 @@ export const azureDataFactory = defineAdapter({
     AZURE_RESOURCE_MANAGER_URL: "Optional, for a national cloud. Default: https://management.azure.com",
     AZURE_DATA_FACTORY_STUDIO_URL: "Optional, for links in a national cloud. Default: https://adf.azure.com",
   },
-  runs(named, now) {
-    const azure = createAzure(named, now);
+  runs(env, now) {
+    const azure = createAzure(env, now);
     return {
       start: (spec, call) => start(createFactory(azure, spec, call), spec, call),
       look: (handle, call) => readStatus(createFactory(azure, handle, call), handle),
@@ -39,18 +39,18 @@ export const azureDataFactory = defineAdapter({
   },
 });
 
-function createAzure(named: ReadVariable, now: () => number): Azure {
-  const tenant = requiredVariable(named, "AZURE_TENANT_ID", "the id or domain of the tenant", /^[a-z0-9][a-z0-9.-]*$/i);
-  const id = requiredVariable(named, "AZURE_CLIENT_ID", "the application id of the service principal");
-  const secret = requiredVariable(named, "AZURE_CLIENT_SECRET", "the value of its client secret");
-  const subscription = requiredVariable(named, "AZURE_SUBSCRIPTION_ID", "the id of the subscription, a GUID", guid);
-  const base = readOrigin(named, "AZURE_RESOURCE_MANAGER_URL", "https://management.azure.com");
-  const url = `${readOrigin(named, "AZURE_AUTHORITY_HOST", "https://login.microsoftonline.com")}/${tenant}/oauth2/v2.0/token`;
-  const network = readNetwork(named);
+function createAzure(env: ReadVariable, now: () => number): Azure {
+  const tenant = requiredVariable(env, "AZURE_TENANT_ID", "the id or domain of the tenant", /^[a-z0-9][a-z0-9.-]*$/i);
+  const id = requiredVariable(env, "AZURE_CLIENT_ID", "the application id of the service principal");
+  const secret = requiredVariable(env, "AZURE_CLIENT_SECRET", "the value of its client secret");
+  const subscription = requiredVariable(env, "AZURE_SUBSCRIPTION_ID", "the id of the subscription, a GUID", guid);
+  const base = readOrigin(env, "AZURE_RESOURCE_MANAGER_URL", "https://management.azure.com");
+  const url = `${readOrigin(env, "AZURE_AUTHORITY_HOST", "https://login.microsoftonline.com")}/${tenant}/oauth2/v2.0/token`;
+  const network = readNetwork(env);
   const client = { ...network, title: "Entra ID", url, id, secret, scope: `${base}/.default`, sentIn: "form" } as const;
   return {
     ask: createCaller({ ...network, title, base, signIn: clientCredentials(client, now) }),
-    studio: readOrigin(named, "AZURE_DATA_FACTORY_STUDIO_URL", "https://adf.azure.com"),
+    studio: readOrigin(env, "AZURE_DATA_FACTORY_STUDIO_URL", "https://adf.azure.com"),
     subscription,
     now,
   };

@@ -11,36 +11,38 @@ type Outcome = Promise<Started | Refused | Unknown>;
 export async function start(factory: Factory, spec: JsonObject, call: ApplyCall): Outcome {
   const conflict = findConflict(spec);
   if (conflict !== null) return refused(conflict);
-  if (call.isRepeat) return findAgain(factory, spec, call);
+  if (call.isRepeat) return findEarlierRun(factory, spec, call);
   const path = `/pipelines/${encodeURIComponent(textAt(spec, "pipelineName"))}`;
-  const how = await (spec.referencePipelineRunID === undefined
+  const request = await (spec.referencePipelineRunID === undefined
     ? newRun(factory, spec, path, call)
     : rerun(factory, spec));
-  if ("kind" in how) return how;
-  const reply = await factory.ask({ method: "POST", path: `${path}/createRun`, ...how });
+  if ("kind" in request) return request;
+  const reply = await factory.ask({ method: "POST", path: `${path}/createRun`, ...request });
   return reply.kind === "answer" ? startedAs(spec, textAt(reply.body, "runId")) : reply;
 }
 
-/** A misspelt parameter would leave the real one at its default. */
+/** Refuses undeclared parameters, because a misspelt one would leave the real one at its default. */
 async function newRun(factory: Factory, spec: JsonObject, path: string, { key }: ApplyCall) {
   const pipeline = await factory.ask({ method: "GET", path });
   if (pipeline.kind !== "answer") return refused(pipeline.says);
   const declared = Object.keys(mapAt(pipeline.body, "properties", "parameters"));
   const parameters = mapAt(spec, "parameters");
-  const strange = Object.keys(parameters).find((name) => !declared.includes(name));
-  if (strange === undefined)
+  const undeclared = Object.keys(parameters).find((name) => !declared.includes(name));
+  if (undeclared === undefined)
     return { body: declared.includes(keyParameter) ? { ...parameters, [keyParameter]: key } : parameters };
-  const has = declared.filter((name) => name !== keyParameter).join(", ") || "none";
-  return refused(`Pipeline ${textAt(spec, "pipelineName")} has no parameter ${strange}. Its parameters: ${has}.`);
+  const available = declared.filter((name) => name !== keyParameter).join(", ") || "none";
+  return refused(
+    `Pipeline ${textAt(spec, "pipelineName")} has no parameter ${undeclared}. Its parameters: ${available}.`,
+  );
 }
 
 async function rerun(factory: Factory, spec: JsonObject) {
   const [runId, pipeline] = [textAt(spec, "referencePipelineRunID"), textAt(spec, "pipelineName")];
   const earlier = await factory.ask({ method: "GET", path: runPath(runId) });
   if (earlier.kind !== "answer") return refused(earlier.says);
-  const its = textAt(earlier.body, "pipelineName");
-  if (its.toLowerCase() !== pipeline.toLowerCase())
-    return refused(`Run ${runId} belongs to pipeline “${its}”, not to ${pipeline}.`);
+  const actual = textAt(earlier.body, "pipelineName");
+  if (actual.toLowerCase() !== pipeline.toLowerCase())
+    return refused(`Run ${runId} belongs to pipeline “${actual}”, not to ${pipeline}.`);
   const startActivityName = textAt(spec, "startActivityName");
   const query = {
     referencePipelineRunId: runId,
@@ -51,8 +53,8 @@ async function rerun(factory: Factory, spec: JsonObject) {
   return { query, body: {} };
 }
 
-/** The list lags behind createRun, so finding nothing proves nothing. */
-async function findAgain(factory: Factory, spec: JsonObject, { key }: ApplyCall): Outcome {
+/** Looks for the first attempt's run. The list lags behind createRun, so a run that is not listed may still exist. */
+async function findEarlierRun(factory: Factory, spec: JsonObject, { key }: ApplyCall): Outcome {
   const pipeline = textAt(spec, "pipelineName");
   const listed = await factory.list(`the runs of pipeline ${pipeline}`, "/queryPipelineRuns", {
     filters: [{ operand: "PipelineName", operator: "Equals", values: [pipeline] }],

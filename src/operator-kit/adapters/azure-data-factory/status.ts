@@ -44,7 +44,7 @@ export async function readStatus(factory: Factory, handle: Handle): Promise<Obse
   );
 }
 
-/** Each retry of an activity is listed, and so is each turn of a loop. */
+/** Azure lists every retry and every loop iteration of an activity. This keeps the last retry of each iteration. */
 function lastAttempts(activities: readonly Json[]): readonly Json[] {
   const startOf = (activity: Json) => Date.parse(textAt(activity, "activityRunStart")) || 0;
   const keyOf = (activity: Json) => `${textAt(activity, "activityName")}/${textAt(activity, "iterationHash")}`;

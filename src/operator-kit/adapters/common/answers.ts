@@ -26,8 +26,8 @@ export function observed(
       ? [[name, oneLine(String(value), maxTextLength)] as const]
       : [],
   );
-  const words = oneLine(message, maxTextLength);
-  return { kind: "observed", runtime, ...(words === "" ? {} : { says: words }), metadata: Object.fromEntries(shown) };
+  const text = oneLine(message, maxTextLength);
+  return { kind: "observed", runtime, ...(text === "" ? {} : { says: text }), metadata: Object.fromEntries(shown) };
 }
 
 export function unknownState(platform: string, state: string): Unknown {
@@ -44,12 +44,12 @@ export function noRunId(platform: string): Unknown {
 }
 
 /** For a retry that can't distinguish its own run from others. `ids` are the runs that could be its own. */
-export function notFoundAgain(platform: string, what: string, ids: readonly string[]): Unknown {
-  const seen =
+export function notFoundAgain(platform: string, subject: string, ids: readonly string[]): Unknown {
+  const candidates =
     ids.length === 0
-      ? `It lists no matching run of ${what} yet.`
-      : `These runs of ${what} may be this one or somebody else's: ${ids.slice(0, 5).join(", ")}.`;
+      ? `It lists no matching run of ${subject} yet.`
+      : `These runs of ${subject} may be this one or somebody else's: ${ids.slice(0, 5).join(", ")}.`;
   return unknown(
-    `${platform} did not confirm the start. ${seen} No second run was started. Check in ${platform} before you run it again.`,
+    `${platform} did not confirm the start. ${candidates} No second run was started. Check in ${platform} before you run it again.`,
   );
 }

@@ -16,27 +16,27 @@ export interface Client extends Network {
   readonly sentIn: "form" | "header";
 }
 
-/** Calls at the same time share one token request. */
+/** Concurrent calls share one token request. */
 export function clientCredentials(client: Client, now: () => number): SignIn {
   let cached: { readonly token: string; readonly until: number } | null = null;
   let pending: Promise<string | Refused> | null = null;
   async function renew(): Promise<string | Refused> {
     const askedAt = now();
-    const got = await requestToken(client);
+    const result = await requestToken(client);
     pending = null;
-    if ("kind" in got) return got;
+    if ("kind" in result) return result;
     // A tenth of the token's lifetime is left for calls in progress.
-    cached = { token: got.token, until: askedAt + got.lastsMs * 0.9 };
-    return got.token;
+    cached = { token: result.token, until: askedAt + result.lastsMs * 0.9 };
+    return result.token;
   }
   return {
     secrets: clientSecrets(client),
     async token(signal) {
       if (cached !== null && now() < cached.until) return cached.token;
-      const late = refused(noAnswer(client.title, "it did not answer in time"));
-      if (signal.aborted) return late;
+      const timedOut = refused(noAnswer(client.title, "it did not answer in time"));
+      if (signal.aborted) return timedOut;
       pending ??= renew();
-      return raceWithSignal(signal, pending, late);
+      return raceWithSignal(signal, pending, timedOut);
     },
     forget(token) {
       if (cached?.token === token) cached = null;
@@ -45,9 +45,9 @@ export function clientCredentials(client: Client, now: () => number): SignIn {
 }
 
 /** One caller's deadline must not end the request that others wait for. */
-function raceWithSignal<T>(signal: AbortSignal, work: Promise<T>, late: T): Promise<T> {
+function raceWithSignal<T>(signal: AbortSignal, work: Promise<T>, timedOut: T): Promise<T> {
   return new Promise((resolve, reject) => {
-    const giveUp = () => resolve(late);
+    const giveUp = () => resolve(timedOut);
     signal.addEventListener("abort", giveUp, { once: true });
     work.then(resolve, reject).finally(() => signal.removeEventListener("abort", giveUp));
   });
@@ -75,8 +75,8 @@ async function requestToken(client: Client): Promise<{ token: string; lastsMs: n
   if (called.kind !== "answer") return refused(noAnswer(title, called.why));
   const body = parseBody(called.text, clientSecrets(client));
   // Entra ID adds lines with trace ids.
-  const [words = ""] = (textAt(body, "error_description") || textAt(body, "error")).split(/\.?(?:\r?\n|$)/, 1);
-  if (called.status !== 200) return refused(formatHttpStatus(title, called.status, words));
+  const [reason = ""] = (textAt(body, "error_description") || textAt(body, "error")).split(/\.?(?:\r?\n|$)/, 1);
+  if (called.status !== 200) return refused(formatHttpStatus(title, called.status, reason));
   const token = textAt(body, "access_token");
   if (!/^[!-~]+$/.test(token)) return refused(`${title} answered without an access token.`);
   return { token, lastsMs: (Number(at(body, "expires_in")) || 300) * 1_000 };

@@ -8,25 +8,25 @@ import { networkVariables, type ReadVariable } from "./variables.ts";
 
 /** A handle holds everything needed to find its run, because the resource's spec may have changed since the start. */
 interface Runs {
-  /** `refused`: this attempt started nothing. */
+  /** `refused` means that this attempt started nothing. */
   start(spec: JsonObject, call: ApplyCall): Promise<Started | Refused | Unknown>;
   look(handle: Handle, call: Call): Promise<Observed | Refused | Unknown>;
   cancel(handle: Handle, call: Call): Promise<Reply | Refused>;
 }
 
 export interface Definition extends Omit<Adapter, "open"> {
-  runs(named: ReadVariable, now: () => number): Runs;
+  runs(env: ReadVariable, now: () => number): Runs;
 }
 
 export interface PlatformAdapter extends Adapter {
-  open(named: ReadVariable, now?: () => number): Operator;
+  open(env: ReadVariable, now?: () => number): Operator;
 }
 
 export function defineAdapter({ runs, ...described }: Definition): PlatformAdapter {
   return {
     ...described,
     variables: { ...described.variables, ...networkVariables },
-    open: (named, now = Date.now) => createOperator(described, runs(named, now)),
+    open: (env, now = Date.now) => createOperator(described, runs(env, now)),
   };
 }
 
@@ -49,22 +49,22 @@ function createOperator({ type, specSchema }: Pick<Adapter, "type" | "specSchema
         : refused(answer.says);
     },
     async query(_, handle, call) {
-      const seen = await runs.look(handle, call);
-      return seen.kind === "observed" ? seen : unknown(seen.says);
+      const status = await runs.look(handle, call);
+      return status.kind === "observed" ? status : unknown(status.says);
     },
     async remove(_, handle, call) {
       const reply = await runs.cancel(handle, call);
       if (reply.kind === "answer") return { kind: "accepted" };
       if (reply.kind === "unknown") return unknown(reply.says);
       // Platforms refuse to cancel a run that has ended.
-      const seen = await runs.look(handle, call);
-      const hasEnded = seen.kind === "observed" && seen.runtime !== "pending" && seen.runtime !== "running";
+      const status = await runs.look(handle, call);
+      const hasEnded = status.kind === "observed" && status.runtime !== "pending" && status.runtime !== "running";
       return hasEnded ? { kind: "accepted" } : refused(reply.says);
     },
   };
 }
 
-/** The bot checks a spec, but against the schema that was registered. What goes into a path is checked here again. */
+/** The bot checks a spec only against the registered schema, so values that go into a URL path are checked again here. */
 function checkSpec(schema: JsonObject, spec: JsonObject): Refused | null {
   for (const [name, property] of Object.entries(mapAt(schema, "properties"))) {
     const value = at(spec, name);
@@ -75,9 +75,9 @@ function checkSpec(schema: JsonObject, spec: JsonObject): Refused | null {
         : textAt(property, "type") === "integer"
           ? Number.isSafeInteger(value)
           : pattern === "" || (typeof value === "string" && new RegExp(pattern, "u").test(value));
-    const is = value === undefined ? "is missing" : `can't be ${JSON.stringify(value).slice(0, 80)}`;
-    if (!fits) return refused(`spec.${name} ${is}. ${textAt(property, "description")}`);
+    const problem = value === undefined ? "is missing" : `can't be ${JSON.stringify(value).slice(0, 80)}`;
+    if (!fits) return refused(`spec.${name} ${problem}. ${textAt(property, "description")}`);
   }
-  const strange = Object.keys(spec).find((name) => at(schema, "properties", name) === undefined);
-  return strange === undefined ? null : refused(`spec.${strange} is not a key that this operator knows.`);
+  const unknownKey = Object.keys(spec).find((name) => at(schema, "properties", name) === undefined);
+  return unknownKey === undefined ? null : refused(`spec.${unknownKey} is not a key that this operator knows.`);
 }

@@ -5,7 +5,7 @@ import { unknown } from "./answers.ts";
 import type { Reply } from "./platform.ts";
 
 export interface Paged {
-  /** For people: "the tasks of run 7". */
+  /** Names the list in messages, such as "the tasks of run 7". */
   readonly what: string;
   /** The keys of the list, and of the next page's token. */
   readonly list: string;
@@ -16,7 +16,7 @@ export interface Paged {
   page(token: string): Promise<Reply>;
 }
 
-/** Both platforms that page give 100 entries a page. */
+/** Both platforms that use paging return 100 entries a page. */
 const maxPages = 50;
 
 export async function readAllPages(paged: Paged): Promise<{ kind: "all"; items: readonly Json[] } | Unknown> {

@@ -17,9 +17,9 @@ export interface SignIn {
 }
 
 type Answer = { readonly kind: "answer"; readonly status: number; readonly body: JsonObject };
-/** `status` 0: no answer came. */
+/** `status` is 0 if no answer came. */
 export type Reply = Answer | ((Refused | Unknown) & { readonly status: number; readonly body: JsonObject });
-export type Ask = (ask: JsonRequest & { readonly signal: AbortSignal }) => Promise<Reply>;
+export type Ask = (request: JsonRequest & { readonly signal: AbortSignal }) => Promise<Reply>;
 
 export interface Platform extends Network {
   readonly title: string;
@@ -35,49 +35,53 @@ export function fixedToken(token: string): SignIn {
 /** A call is sent again only after 401 or 403, which had no effect, and only with a new token. */
 export function createCaller(platform: Platform): Ask {
   const { signIn } = platform;
-  return async (ask) => {
-    const token = await signIn.token(ask.signal);
-    const reply = await send(platform, token, ask);
+  return async (request) => {
+    const token = await signIn.token(request.signal);
+    const reply = await send(platform, token, request);
     if (typeof token !== "string" || signIn.forget === undefined || ![401, 403].includes(reply.status)) return reply;
     signIn.forget(token);
-    return send(platform, await signIn.token(ask.signal), ask);
+    return send(platform, await signIn.token(request.signal), request);
   };
 }
 
-async function send(platform: Platform, token: string | Refused, ask: JsonRequest): Promise<Reply> {
+async function send(platform: Platform, token: string | Refused, request: JsonRequest): Promise<Reply> {
   if (typeof token !== "string") return { ...token, status: 0, body: {} };
   const { title, signIn } = platform;
-  // Snowflake requires both.
+  // Snowflake requires both of these headers.
   const headers = { accept: "application/json", "user-agent": "countersign-operator/1", ...platform.headers };
   const api = new JsonApi({ ...platform, system: title, headers, secrets: signIn.secrets }).withToken(token);
-  const answer = await api.send(ask);
-  const got = { status: answer.status ?? 0, body: parseBody(answer.text ?? "", [token, ...signIn.secrets]) };
-  if (answer.kind === "answer" && got.status < 300) return { kind: "answer", ...got };
-  const no = answer.kind === "unknown" ? unknown : refused;
-  if (got.status !== 0) return { ...no(formatHttpStatus(title, got.status, extractErrorText(got.body))), ...got };
-  return { ...no(answer.kind === "refused" ? noAnswer(title, answer.why) : `${textAt(answer, "says")}.`), ...got };
+  const answer = await api.send(request);
+  const response = { status: answer.status ?? 0, body: parseBody(answer.text ?? "", [token, ...signIn.secrets]) };
+  if (answer.kind === "answer" && response.status < 300) return { kind: "answer", ...response };
+  const failure = answer.kind === "unknown" ? unknown : refused;
+  if (response.status !== 0)
+    return { ...failure(formatHttpStatus(title, response.status, extractErrorText(response.body))), ...response };
+  return {
+    ...failure(answer.kind === "refused" ? noAnswer(title, answer.why) : `${textAt(answer, "says")}.`),
+    ...response,
+  };
 }
 
 export function noAnswer(title: string, why: string): string {
   return `${title} can't be asked: ${why.replace("allowPrivateNetwork", "PLATFORM_ALLOW_PRIVATE_NETWORK=true")}.`;
 }
 
-export function formatHttpStatus(title: string, status: number, words: string): string {
+export function formatHttpStatus(title: string, status: number, detail: string): string {
   const meanings: Readonly<Record<number, string>> = {
     401: "rejected the operator's credential (401)",
     403: "denied the operator access (403)",
     429: "is rate limiting the operator (429)",
   };
-  return `${title} ${meanings[status] ?? `answered ${status}`}${words === "" ? "" : `: ${words}`}.`;
+  return `${title} ${meanings[status] ?? `answered ${status}`}${detail === "" ? "" : `: ${detail}`}.`;
 }
 
-/** Hightouch names the wrong field under `details`. */
+/** Hightouch names an invalid field under `details`. */
 function extractErrorText(body: JsonObject): string {
   const details = body.details === undefined ? "" : serverErrorMessage(null, JSON.stringify(body.details));
-  return [serverErrorMessage(body, ""), details].filter((words) => words.length > 2).join(" ");
+  return [serverErrorMessage(body, ""), details].filter((detail) => detail.length > 2).join(" ");
 }
 
-/** Empty unless it is a JSON object. Secrets are removed after parsing, since a server may write `+` as `\u002B`. */
+/** Returns {} unless the text is a JSON object. Secrets are removed after parsing, since a server may write `+` as `\u002B`. */
 export function parseBody(text: string, secrets: readonly string[]): JsonObject {
   const forms = secrets.flatMap((secret) => [secret, new URLSearchParams({ s: secret }).toString().slice(2)]);
   const clean = (_: string, value: unknown) =>

@@ -14,21 +14,21 @@ export const networkVariables = {
   PLATFORM_CA_FILE: "Optional. A file of certificates (PEM) to trust in place of the usual ones.",
 };
 
-/** "" if it is not set. A value that was read from a file often ends in a newline. */
-export function optionalVariable(named: ReadVariable, variable: string): string {
-  return named(variable)?.trim() ?? "";
+/** Returns "" if it is not set. The value is trimmed, because one that was read from a file often ends in a newline. */
+export function optionalVariable(env: ReadVariable, variable: string): string {
+  return env(variable)?.trim() ?? "";
 }
 
-export function requiredVariable(named: ReadVariable, variable: string, holds: string, form = /^[!-~]+$/): string {
-  const value = optionalVariable(named, variable);
+export function requiredVariable(env: ReadVariable, variable: string, holds: string, form = /^[!-~]+$/): string {
+  const value = optionalVariable(env, variable);
   if (value === "") throw new Error(`${variable} is not set. It must hold ${holds}.`);
   if (!form.test(value)) throw new Error(`${variable} has the wrong format. It must hold ${holds}.`);
   return value;
 }
 
 /** The origin, with no slash at its end. A bare host name means https. */
-export function readOrigin(named: ReadVariable, variable: string, fallback = ""): string {
-  const value = optionalVariable(named, variable) || fallback;
+export function readOrigin(env: ReadVariable, variable: string, fallback = ""): string {
+  const value = optionalVariable(env, variable) || fallback;
   const holds = "It must hold an https address with no path and no password.";
   if (value === "") throw new Error(`${variable} is not set. ${holds}`);
   const url = URL.parse(value.includes("://") ? value : `https://${value}`);
@@ -37,28 +37,28 @@ export function readOrigin(named: ReadVariable, variable: string, fallback = "")
   return url.origin;
 }
 
-/** Whether `first` is the one that is set. With both, nobody could tell whose rights a run has. */
-export function isFirstSet(named: ReadVariable, first: string, second: string): boolean {
-  const [hasFirst, hasSecond] = [first, second].map((variable) => optionalVariable(named, variable) !== "");
+/** Whether `first` is set. Exactly one must be, because with both nobody could tell whose rights a run has. */
+export function isFirstSet(env: ReadVariable, first: string, second: string): boolean {
+  const [hasFirst, hasSecond] = [first, second].map((variable) => optionalVariable(env, variable) !== "");
   if (hasFirst && hasSecond) throw new Error(`${first} and ${second} are both set. Keep one of them.`);
   if (!hasFirst && !hasSecond) throw new Error(`Neither ${first} nor ${second} is set. Set one of them.`);
   return hasFirst === true;
 }
 
-export function readNetwork(named: ReadVariable): Network {
-  const allows = optionalVariable(named, "PLATFORM_ALLOW_PRIVATE_NETWORK").toLowerCase();
+export function readNetwork(env: ReadVariable): Network {
+  const allows = optionalVariable(env, "PLATFORM_ALLOW_PRIVATE_NETWORK").toLowerCase();
   if (!["", "true", "false"].includes(allows)) throw new Error("PLATFORM_ALLOW_PRIVATE_NETWORK must be true or false.");
-  const file = optionalVariable(named, "PLATFORM_CA_FILE");
+  const file = optionalVariable(env, "PLATFORM_CA_FILE");
   return { privateAddresses: allows === "true", ...(file === "" ? {} : { ca: readCertificates(file) }) };
 }
 
 function readCertificates(file: string): string {
-  const wrong = "PLATFORM_CA_FILE must name a readable file of certificates (PEM).";
+  const message = "PLATFORM_CA_FILE must name a readable file of certificates (PEM).";
   try {
     const text = readLimited(file).toString();
     if (text.includes("-----BEGIN CERTIFICATE-----")) return text;
   } catch (cause) {
-    throw new Error(wrong, { cause });
+    throw new Error(message, { cause });
   }
-  throw new Error(wrong);
+  throw new Error(message);
 }

@@ -33,13 +33,13 @@ export const databricks = defineAdapter({
     DATABRICKS_CLIENT_SECRET: "Its OAuth secret.",
     DATABRICKS_TOKEN: "A personal access token, in place of the client id and secret.",
   },
-  runs(named, now) {
-    const host = readOrigin(named, "DATABRICKS_HOST");
+  runs(env, now) {
+    const host = readOrigin(env, "DATABRICKS_HOST");
     const ask = createCaller({
-      ...readNetwork(named),
+      ...readNetwork(env),
       title,
       base: `${host}/api/2.2/jobs`,
-      signIn: chooseSignIn(named, host, now),
+      signIn: chooseSignIn(env, host, now),
     });
     return {
       start: (spec, call) => start(ask, spec, call),
@@ -50,16 +50,16 @@ export const databricks = defineAdapter({
   },
 });
 
-function chooseSignIn(named: ReadVariable, host: string, now: () => number): SignIn {
-  if (isFirstSet(named, "DATABRICKS_TOKEN", "DATABRICKS_CLIENT_SECRET"))
-    return fixedToken(requiredVariable(named, "DATABRICKS_TOKEN", "a personal access token"));
-  const id = requiredVariable(named, "DATABRICKS_CLIENT_ID", "the client id of the service principal");
-  const secret = requiredVariable(named, "DATABRICKS_CLIENT_SECRET", "its OAuth secret");
+function chooseSignIn(env: ReadVariable, host: string, now: () => number): SignIn {
+  if (isFirstSet(env, "DATABRICKS_TOKEN", "DATABRICKS_CLIENT_SECRET"))
+    return fixedToken(requiredVariable(env, "DATABRICKS_TOKEN", "a personal access token"));
+  const id = requiredVariable(env, "DATABRICKS_CLIENT_ID", "the client id of the service principal");
+  const secret = requiredVariable(env, "DATABRICKS_CLIENT_SECRET", "its OAuth secret");
   const url = `${host}/oidc/v1/token`;
-  return clientCredentials({ ...readNetwork(named), title, url, id, secret, scope: "all-apis", sentIn: "header" }, now);
+  return clientCredentials({ ...readNetwork(env), title, url, id, secret, scope: "all-apis", sentIn: "header" }, now);
 }
 
-/** Databricks launches exactly one run for a token, so a repeat is the same call. */
+/** Databricks launches exactly one run for an idempotency token, so a retry sends the same call. */
 async function start(ask: Ask, spec: JsonObject, { key, signal }: ApplyCall) {
   const jobId = numberAt(spec, 0, "jobId");
   const parameters = spec.jobParameters === undefined ? {} : { job_parameters: spec.jobParameters };

@@ -3,18 +3,18 @@
 import { type Json, textAt } from "../../../core/json/json.ts";
 import type { Runtime } from "../../operator.ts";
 
-const all = (runtime: Runtime, states: string) => states.split(/\s+/).map((state) => [state, runtime] as const);
+const entriesFor = (runtime: Runtime, states: string) => states.split(/\s+/).map((state) => [state, runtime] as const);
 
 const unfinished = new Map([
-  ...all("pending", "PENDING QUEUED BLOCKED WAITING"),
-  ...all("running", "RUNNING TERMINATING WAITING_FOR_RETRY"),
+  ...entriesFor("pending", "PENDING QUEUED BLOCKED WAITING"),
+  ...entriesFor("running", "RUNNING TERMINATING WAITING_FOR_RETRY"),
 ]);
 
 /** Result states and termination codes. A run that was left out did not do its work, so it has failed. */
 const results = new Map([
-  ...all("succeeded", "SUCCESS"),
-  ...all("stopped", "CANCELED USER_CANCELED UPSTREAM_CANCELED"),
-  ...all(
+  ...entriesFor("succeeded", "SUCCESS"),
+  ...entriesFor("stopped", "CANCELED USER_CANCELED UPSTREAM_CANCELED"),
+  ...entriesFor(
     "failed",
     `FAILED TIMEDOUT SUCCESS_WITH_FAILURES MAXIMUM_CONCURRENT_RUNS_REACHED EXCLUDED DISABLED UPSTREAM_FAILED SKIPPED
     BREAKING_CHANGE BUDGET_POLICY_LIMIT_EXCEEDED CLOUD_FAILURE CLUSTER_ERROR CLUSTER_REQUEST_LIMIT_EXCEEDED DRIVER_ERROR
@@ -33,16 +33,17 @@ export interface RunStatus {
 }
 
 export function parseRunStatus(run: Json): RunStatus {
-  const life = textAt(run, "state", "life_cycle_state") || textAt(run, "status", "state");
+  const lifeCycle = textAt(run, "state", "life_cycle_state") || textAt(run, "status", "state");
   const message =
     textAt(run, "state", "state_message") ||
     textAt(run, "status", "termination_details", "message") ||
     textAt(run, "state", "queue_reason") ||
     textAt(run, "status", "queue_details", "message");
-  if (life === "SKIPPED" || life === "INTERNAL_ERROR") return { state: life, runtime: "failed", message };
-  if (life !== "TERMINATED") return { state: life, runtime: unfinished.get(life), message };
+  if (lifeCycle === "SKIPPED" || lifeCycle === "INTERNAL_ERROR")
+    return { state: lifeCycle, runtime: "failed", message };
+  if (lifeCycle !== "TERMINATED") return { state: lifeCycle, runtime: unfinished.get(lifeCycle), message };
   const states = [textAt(run, "state", "result_state"), textAt(run, "status", "termination_details", "code")];
   // It is a success only if neither field says otherwise.
-  const state = states.find((one) => one !== "" && one !== "SUCCESS") ?? states.find((one) => one !== "") ?? "";
+  const state = states.find((name) => name !== "" && name !== "SUCCESS") ?? states.find((name) => name !== "") ?? "";
   return { state, runtime: results.get(state), message };
 }

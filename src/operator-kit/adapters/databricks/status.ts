@@ -14,7 +14,7 @@ interface Workspace {
   readonly signal: AbortSignal;
 }
 
-/** A condition or a switch left these tasks out: the job was designed so. */
+/** Tasks in these states were left out on purpose, by a condition or a switch. */
 const leftOut = ["EXCLUDED", "DISABLED", "SKIPPED"];
 
 export async function readStatus(workspace: Workspace, handle: Handle): Promise<Observed | Refused | Unknown> {

@@ -46,10 +46,10 @@ export const hightouch = defineAdapter({
     HIGHTOUCH_API_KEY: "An API key of the workspace.",
     HIGHTOUCH_URL: "Optional. Default: https://api.hightouch.com",
   },
-  runs(named) {
-    const signIn = fixedToken(requiredVariable(named, "HIGHTOUCH_API_KEY", "an API key of the workspace"));
-    const base = `${readOrigin(named, "HIGHTOUCH_URL", "https://api.hightouch.com")}/api/v1`;
-    const ask = createCaller({ ...readNetwork(named), title, base, signIn });
+  runs(env) {
+    const signIn = fixedToken(requiredVariable(env, "HIGHTOUCH_API_KEY", "an API key of the workspace"));
+    const base = `${readOrigin(env, "HIGHTOUCH_URL", "https://api.hightouch.com")}/api/v1`;
+    const ask = createCaller({ ...readNetwork(env), title, base, signIn });
     return {
       start: (spec, call) => start(ask, spec, call),
       look: (handle, call) => readStatus(ask, handle, call),

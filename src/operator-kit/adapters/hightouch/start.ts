@@ -1,5 +1,5 @@
 // Triggers a Hightouch sync.
-// A second trigger queues a second run, and a run does not show who started it, so a retry only reports.
+// A second trigger queues a second run, and a run does not show who started it. So a retry only lists the recent runs.
 import { type JsonObject, listAt, textAt } from "../../../core/json/json.ts";
 import type { ApplyCall, Refused, Unknown } from "../../operator.ts";
 import { noRunId, notFoundAgain, refused, type Started, started } from "../common/answers.ts";
@@ -15,7 +15,7 @@ export async function start(ask: Ask, spec: JsonObject, call: ApplyCall): Promis
     return refused("The spec needs either syncId or syncSlug, and not both.");
   if (spec.fullResync === true && spec.resetCDC === true)
     return refused("fullResync sends all rows, and resetCDC sends none. Remove one of them.");
-  const syncId = spec.syncId === undefined ? await bySlug(ask, textAt(spec, "syncSlug"), signal) : `${spec.syncId}`;
+  const syncId = spec.syncId === undefined ? await findSyncId(ask, textAt(spec, "syncSlug"), signal) : `${spec.syncId}`;
   if (typeof syncId !== "string") return syncId;
   if (call.isRepeat) return runsSince(ask, syncId, call);
   const body = { fullResync: spec.fullResync === true, resetCDC: spec.resetCDC === true };
@@ -26,10 +26,10 @@ export async function start(ask: Ask, spec: JsonObject, call: ApplyCall): Promis
 }
 
 /** Runs can be read by the sync's id only. */
-async function bySlug(ask: Ask, slug: string, signal: AbortSignal): Promise<string | Refused> {
+async function findSyncId(ask: Ask, slug: string, signal: AbortSignal): Promise<string | Refused> {
   const reply = await ask({ method: "GET", path: "/syncs", query: { slug }, signal });
   if (reply.kind !== "answer") return refused(reply.says);
-  const sync = listAt(reply.body, "data").find((one) => textAt(one, "slug") === slug);
+  const sync = listAt(reply.body, "data").find((item) => textAt(item, "slug") === slug);
   return readId(sync) || refused(`${title} shows no sync with the slug ${slug} in the workspace of the API key.`);
 }
 

@@ -21,9 +21,9 @@ const runtimes = new Map<string, Runtime>([
   ["cancelled", "stopped"],
 ]);
 
-/** The API gives an id as text in some places and as a number in others. "" for anything else. */
-export function readId(thing: Json | undefined): string {
-  const id = at(thing, "id");
+/** The API gives an id as text in some places and as a number in others. Returns "" for anything else. */
+export function readId(object: Json | undefined): string {
+  const id = at(object, "id");
   if (typeof id === "number") return Number.isSafeInteger(id) && id > 0 ? `${id}` : "";
   return typeof id === "string" && /^\d{1,20}$/.test(id) ? id : "";
 }
@@ -35,7 +35,7 @@ export async function readStatus(ask: Ask, handle: Handle, { signal }: Call): Pr
   if (reply.kind !== "answer") return reply;
   const runs = listAt(reply.body, "data");
   if (runs.length === 0) return unknown(`${title} does not list run ${runId} of sync ${syncId}.`);
-  const run = runs.find((one) => readId(one) === runId);
+  const run = runs.find((item) => readId(item) === runId);
   if (run === undefined) return anotherRun(title, runId);
   const state = textAt(run, "status");
   const runtime = runtimes.get(state);

@@ -8,9 +8,9 @@ import { start } from "./start.ts";
 import { statementPath, title } from "./statements.ts";
 import { readStatus } from "./status.ts";
 
-const nameSchema = (what: string) => ({
-  title: what,
-  description: `The ${what.toLowerCase()} as SHOW prints it, usually in capitals. Default: that of the operator's user.`,
+const nameSchema = (label: string) => ({
+  title: label,
+  description: `The ${label.toLowerCase()} as SHOW prints it, usually in capitals. Default: that of the operator's user.`,
   type: "string",
   minLength: 1,
   maxLength: 255,
@@ -62,8 +62,8 @@ export const snowflake = defineAdapter({
     SNOWFLAKE_TOKEN: "A programmatic access token, in place of the user and the key.",
     SNOWFLAKE_URL: "Optional. Default: https://ACCOUNT.snowflakecomputing.com",
   },
-  runs(named, now) {
-    const ask = createCaller({ ...readNetwork(named), title, ...readAccount(named, now) });
+  runs(env, now) {
+    const ask = createCaller({ ...readNetwork(env), title, ...readAccount(env, now) });
     return {
       start: (spec, call) => start({ ask, signal: call.signal }, spec, call),
       look: (handle, { signal }) => readStatus({ ask, signal }, handle),
@@ -73,16 +73,16 @@ export const snowflake = defineAdapter({
   },
 });
 
-function readAccount(named: ReadVariable, now: () => number) {
+function readAccount(env: ReadVariable, now: () => number) {
   const holds = "the account identifier, such as myorg-myaccount, not its address";
-  const account = requiredVariable(named, "SNOWFLAKE_ACCOUNT", holds, /^(?!.*snowflakecomputing)[a-z0-9][\w.-]*$/i);
-  const origin = readOrigin(named, "SNOWFLAKE_URL", `${account.replaceAll("_", "-")}.snowflakecomputing.com`);
-  const hasKey = isFirstSet(named, "SNOWFLAKE_PRIVATE_KEY", "SNOWFLAKE_TOKEN");
+  const account = requiredVariable(env, "SNOWFLAKE_ACCOUNT", holds, /^(?!.*snowflakecomputing)[a-z0-9][\w.-]*$/i);
+  const origin = readOrigin(env, "SNOWFLAKE_URL", `${account.replaceAll("_", "-")}.snowflakecomputing.com`);
+  const hasKey = isFirstSet(env, "SNOWFLAKE_PRIVATE_KEY", "SNOWFLAKE_TOKEN");
   return {
     base: `${origin}/api/v2`,
     headers: { "x-snowflake-authorization-token-type": hasKey ? "KEYPAIR_JWT" : "PROGRAMMATIC_ACCESS_TOKEN" },
     signIn: hasKey
-      ? keyPair(named, account, now)
-      : fixedToken(requiredVariable(named, "SNOWFLAKE_TOKEN", "a programmatic access token")),
+      ? keyPair(env, account, now)
+      : fixedToken(requiredVariable(env, "SNOWFLAKE_TOKEN", "a programmatic access token")),
   };
 }

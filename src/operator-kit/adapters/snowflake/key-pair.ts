@@ -6,13 +6,13 @@ import type { SignIn } from "../common/platform.ts";
 import { optionalVariable, type ReadVariable, requiredVariable } from "../common/variables.ts";
 
 /** Snowflake accepts an hour at most. */
-const lastsSeconds = 30 * 60;
+const lifetimeSeconds = 30 * 60;
 const tokenCacheMs = 20 * minuteMs;
 
-export function keyPair(named: ReadVariable, account: string, now: () => number): SignIn {
-  const user = requiredVariable(named, "SNOWFLAKE_USER", "the login name of the key's user", /^.+$/);
-  const key = readPrivateKey(named);
-  // A locator loses its region and cloud.
+export function keyPair(env: ReadVariable, account: string, now: () => number): SignIn {
+  const user = requiredVariable(env, "SNOWFLAKE_USER", "the login name of the key's user", /^.+$/);
+  const key = readPrivateKey(env);
+  // The JWT names the account locator without its region and cloud.
   const [locator = ""] = account.split(account.includes(".global") ? "-" : ".");
   const sub = `${locator}.${user}`.toUpperCase();
   const der = createPublicKey(key).export({ type: "spki", format: "der" });
@@ -23,7 +23,7 @@ export function keyPair(named: ReadVariable, account: string, now: () => number)
     async token() {
       const iat = Math.floor(now() / 1_000);
       if (now() >= cached.until)
-        cached = { token: signJwt({ iss, sub, iat, exp: iat + lastsSeconds }, key), until: now() + tokenCacheMs };
+        cached = { token: signJwt({ iss, sub, iat, exp: iat + lifetimeSeconds }, key), until: now() + tokenCacheMs };
       return cached.token;
     },
     forget() {
@@ -39,18 +39,18 @@ function signJwt(claims: object, key: KeyObject): string {
   return `${signed}.${sign("sha256", Buffer.from(signed), key).toString("base64url")}`;
 }
 
-function readPrivateKey(named: ReadVariable): KeyObject {
+function readPrivateKey(env: ReadVariable): KeyObject {
   // An env file often holds the key on one line.
-  const pem = optionalVariable(named, "SNOWFLAKE_PRIVATE_KEY").replaceAll("\\n", "\n");
-  const passphrase = (named("SNOWFLAKE_PRIVATE_KEY_PASSPHRASE") ?? "").replace(/\r?\n$/, "");
-  const wrong = pem.includes("ENCRYPTED")
+  const pem = optionalVariable(env, "SNOWFLAKE_PRIVATE_KEY").replaceAll("\\n", "\n");
+  const passphrase = (env("SNOWFLAKE_PRIVATE_KEY_PASSPHRASE") ?? "").replace(/\r?\n$/, "");
+  const message = pem.includes("ENCRYPTED")
     ? "SNOWFLAKE_PRIVATE_KEY is encrypted. SNOWFLAKE_PRIVATE_KEY_PASSPHRASE must hold the passphrase of this RSA key."
     : "SNOWFLAKE_PRIVATE_KEY must hold an RSA private key (PEM), with its BEGIN and END lines.";
   try {
     const key = createPrivateKey({ key: pem, passphrase });
     if (key.asymmetricKeyType === "rsa") return key;
   } catch (cause) {
-    throw new Error(wrong, { cause });
+    throw new Error(message, { cause });
   }
-  throw new Error(wrong);
+  throw new Error(message);
 }

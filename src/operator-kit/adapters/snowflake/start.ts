@@ -38,7 +38,7 @@ function buildBody(spec: JsonObject, tag: string): JsonObject {
   };
 }
 
-/** A UUID of version 8 (RFC 9562) that follows from the key. */
+/** Derives a version 8 UUID (RFC 9562) from the key. */
 function deriveRequestId(key: string): string {
   const hex = createHash("sha256").update(`countersign:${key}`).digest("hex");
   return `${hex.slice(0, 8)}-${hex.slice(8, 12)}-8${hex.slice(13, 16)}-a${hex.slice(17, 20)}-${hex.slice(20, 32)}`;

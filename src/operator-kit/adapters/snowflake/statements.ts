@@ -1,5 +1,5 @@
 // Shared helpers for Snowflake statements, and a lookup in the query history.
-// The history knows a statement whose handle or result is unavailable.
+// The history also lists statements whose handle or result is unavailable.
 import { type JsonObject, listAt, textAt } from "../../../core/json/json.ts";
 import type { Unknown } from "../../operator.ts";
 import { unknown } from "../common/answers.ts";
@@ -28,7 +28,7 @@ export function toBindings(values: readonly string[]): JsonObject {
 
 export type InHistory = { kind: "found"; queryId: string; status: string } | { kind: "none" } | Unknown;
 
-/** The first such statement of the operator's user, running or ended. Several statements in one request share a tag. */
+/** Finds the operator's first matching statement, running or ended. Several statements in one request share a tag. */
 export async function findInHistory(
   { ask, signal }: Account,
   session: JsonObject,

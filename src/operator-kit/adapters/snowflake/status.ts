@@ -5,16 +5,16 @@ import type { Handle, Observed, Refused, Unknown } from "../../operator.ts";
 import { anotherRun, observed, unknown, unknownState } from "../common/answers.ts";
 import { type Account, findInHistory, statementPath, title } from "./statements.ts";
 
-type Seen = Observed | Refused | Unknown;
+type StatusResult = Observed | Refused | Unknown;
 
-/** Executed; executed, with a result too large to return whole. */
+/** These mean "executed", and "executed, with a result too large to return whole". */
 const successCodes = ["090001", "391908"];
 const canceledCode = "000604";
 /** SQL's "no data": Snowflake does not have the statement, or no longer has its result. */
 const notFoundState = "02000";
-const counted = { rowsInserted: "numRowsInserted", rowsUpdated: "numRowsUpdated", rowsDeleted: "numRowsDeleted" };
+const rowCountKeys = { rowsInserted: "numRowsInserted", rowsUpdated: "numRowsUpdated", rowsDeleted: "numRowsDeleted" };
 
-export async function readStatus(account: Account, handle: Handle): Promise<Seen> {
+export async function readStatus(account: Account, handle: Handle): Promise<StatusResult> {
   const queryId = textAt(handle, "queryId");
   const { seen, parts } = await readStatement(account, handle, queryId);
   if (parts.length === 0) return seen;
@@ -24,24 +24,24 @@ export async function readStatus(account: Account, handle: Handle): Promise<Seen
     const counts = all.flatMap((part) => (part.kind === "observed" ? (part.metadata?.[name] ?? []) : []));
     return counts.length === 0 ? undefined : counts.reduce((sum, count) => sum + Number(count), 0);
   };
-  const facts = { queryId, ...Object.fromEntries(Object.keys(counted).map((name) => [name, sumOf(name)])) };
+  const facts = { queryId, ...Object.fromEntries(Object.keys(rowCountKeys).map((name) => [name, sumOf(name)])) };
   const bad = all[index];
   if (bad === undefined) return observed("succeeded", "", facts);
   const message = `Statement ${index + 1} of ${all.length}: ${bad.says ?? "it has not ended."}`;
   return bad.kind === "observed" && bad.runtime === "failed" ? observed("failed", message, facts) : unknown(message);
 }
 
-/** `parts`: the statements of a request with several, once that has succeeded. */
+/** `parts` holds the ids of a multi-statement request's statements, once the request has succeeded. */
 async function readStatement(
   account: Account,
   handle: Handle,
   queryId: string,
-): Promise<{ seen: Seen; parts: string[] }> {
-  const only = (seen: Seen) => ({ seen, parts: [] });
+): Promise<{ seen: StatusResult; parts: string[] }> {
+  const only = (seen: StatusResult) => ({ seen, parts: [] });
   const reply = await account.ask({ method: "GET", path: statementPath(queryId), signal: account.signal });
   const { status, body } = reply;
   if (reply.kind !== "answer" && status === 0 && reply.says.includes(tooLarge))
-    return only(await byHistory(account, handle, queryId));
+    return only(await readFromHistory(account, handle, queryId));
   const isFailure = (status === 408 || status === 422) && body.sqlState !== notFoundState;
   if (reply.kind !== "answer" && !isFailure) return only(reply);
   if (body.statementHandle !== queryId) return only(anotherRun(title, queryId));
@@ -57,7 +57,7 @@ async function readStatement(
 
 /** COPY INTO with ON_ERROR succeeds though it left rows or files out. Its result has a row for each file. */
 function parseResult(body: JsonObject, queryId: string): Observed | Unknown {
-  const counts = Object.entries(counted).map(([name, key]) => [name, at(body, "stats", key)] as const);
+  const counts = Object.entries(rowCountKeys).map(([name, key]) => [name, at(body, "stats", key)] as const);
   const facts = { queryId, resultRows: at(body, "resultSetMetaData", "numRows"), ...Object.fromEntries(counts) };
   const columns = listAt(body, "resultSetMetaData", "rowType").map((column) => textAt(column, "name"));
   if (!columns.includes("errors_seen")) return observed("succeeded", "", facts);
@@ -76,8 +76,8 @@ function parseResult(body: JsonObject, queryId: string): Observed | Unknown {
     : observed("succeeded", "", facts);
 }
 
-/** The status comes only together with the first rows, which can be more than the operator reads. */
-async function byHistory(account: Account, handle: Handle, queryId: string): Promise<Observed | Unknown> {
+/** Reads the status from the history. The usual answer includes the first rows, which can exceed the operator's size limit. */
+async function readFromHistory(account: Account, handle: Handle, queryId: string): Promise<Observed | Unknown> {
   const entry = await findInHistory(account, handle, ["query_id", queryId]);
   if (entry.kind === "unknown") return entry;
   return entry.kind === "found" && entry.queryId === queryId && entry.status.toUpperCase() === "SUCCESS"

@@ -9,7 +9,7 @@ import type { PolledAlert } from "./poller.ts";
 
 export interface Group {
   readonly key: string;
-  /** The oldest of those that are neither silenced nor inhibited, if there is one. */
+  /** The oldest alert that is neither silenced nor inhibited, or else the oldest of all. */
   readonly first: PolledAlert;
   readonly all: readonly PolledAlert[];
   readonly active: readonly PolledAlert[];
@@ -17,7 +17,7 @@ export interface Group {
 
 /** Two Alertmanagers may list the same alert. Alerts of one name without a workload, such as ten nodes', are one group. */
 export function groupAlerts(listed: readonly PolledAlert[]): readonly Group[] {
-  const alerts = [...new Map(listed.map((one) => [fingerprintOf(one), one])).values()]
+  const alerts = [...new Map(listed.map((polled) => [fingerprintOf(polled), polled])).values()]
     .filter(({ alert }) => !reportsNoTrouble(alert))
     .toSorted((a, b) => a.alert.since - b.alert.since || a.key.localeCompare(b.key));
   const keyOf = ({ alert }: PolledAlert) => `${alert.namespace ?? ""}/${alert.workload ?? ""} ${alert.name}`;
@@ -36,7 +36,7 @@ function alertSubjects({ namespace, workload, object }: FiredAlert): readonly Su
     ...(object && isClusterObject(object) ? [object] : []),
   ];
   const all = named.length === 0 && namespace !== null ? [{ kind: "Namespace", name: namespace }] : named;
-  return all.map((one) => ({ ...one, namespace: namespace ?? "" }));
+  return all.map((subject) => ({ ...subject, namespace: namespace ?? "" }));
 }
 
 export function groupObjects({ all }: Group, cluster: string): readonly NamedObject[] {
@@ -44,7 +44,7 @@ export function groupObjects({ all }: Group, cluster: string): readonly NamedObj
   return [...new Map(subjects.map((subject) => [`${subject.kind}/${subject.name}`, { cluster, ...subject }])).values()];
 }
 
-/** The usual names. Any other counts as a warning. */
+/** Ranks the usual severity names. Any other name counts as a warning. */
 const severityLevel = (severity: string): number =>
   /^(?:critical|page|fatal|emergency|disaster|p1|sev-?1)$/.test(severity)
     ? 4
@@ -63,7 +63,7 @@ export function groupImpact({ active }: Group): Impact {
     causes: [...new Set(objects)]
       .sort()
       .slice(0, maxObjects)
-      .map((one) => [one]),
+      .map((cause) => [cause]),
     level: Math.max(0, ...active.map(({ alert }) => severityLevel(alert.severity))),
     count: active.length,
     isSilenced: active.length === 0,
@@ -100,7 +100,7 @@ export function isExplainedBy(others: readonly Notice[], { active }: Group): boo
   const related = others.filter(({ topic }) => topic === "problems" || topic === "jobs").flatMap(({ about }) => about);
   return active.every(({ alert }) =>
     alertSubjects(alert).some(({ namespace, name }) =>
-      related.some((one) => one.namespace === namespace && one.name === name),
+      related.some((object) => object.namespace === namespace && object.name === name),
     ),
   );
 }

@@ -21,7 +21,7 @@ import { AlertPoller, askEveryMs, type Listing, pollMs } from "./poller.ts";
 import { groupMessage, groupTitle } from "./render.ts";
 
 /** The `data` of a notice. */
-type Memory = {
+type NoticeData = {
   /** The first summary is kept, because it may hold a value that changes with every evaluation. */
   readonly summary: string;
   /** The servers that have listed it, each with the start of its process then. */
@@ -36,7 +36,7 @@ interface Answer {
 
 /** Alertmanager calls the webhook of incidents after `group_wait`, which is 30 s by default. */
 const routedWithinMs = 45_000;
-/** The other topics have posted by then what the cluster itself shows. */
+/** Within this time, the other topics post the problems that the cluster itself shows. */
 const diagnosedWithinMs = 45_000;
 /** One poll, and the time that it may take. */
 const nextPollMs = pollMs + 2_000;
@@ -79,13 +79,13 @@ async function check(deps: Deps, context: TopicContext, answers: readonly Answer
   const groups = groupAlerts(listed.filter(({ alert }) => namespaces?.includes(alert.namespace ?? "") ?? true));
   const open = new Map(context.notices.filter(({ state }) => state === "open").map((notice) => [notice.key, notice]));
   const keys = new Set(groups.map(({ key }) => key));
-  // Such an alert keeps firing for a few minutes after its problem is over, and is not posted then either.
+  // An explained alert keeps firing for a few minutes after its problem is over, and is not posted then either.
   const explained = new Set(listAt(context.state).filter((key) => keys.has(String(key)) || !isSettled(answers)));
   const times = [now + askEveryMs];
   const shown: Group[] = [];
   for (const group of groups) {
     if (open.has(group.key)) shown.push(group);
-    if (open.has(group.key) || explained.has(group.key) || !(await isNews(context, group))) continue;
+    if (open.has(group.key) || explained.has(group.key) || !(await shouldPost(context, group))) continue;
     const until = heldUntil(deps, context, group);
     if (isOfClusterState(group) && isExplainedBy(context.otherNotices, group)) explained.add(group.key);
     else if (until > now) times.push(until);
@@ -100,7 +100,7 @@ async function check(deps: Deps, context: TopicContext, answers: readonly Answer
   );
   for (const notice of [...open.values()].filter(({ key }) => !keys.has(key))) {
     const { key, since, title, about } = notice;
-    const waits = listingServers(notice, answers).map((one) => untilTrusted(notice, one));
+    const waits = listingServers(notice, answers).map((answer) => trustedFrom(notice, answer));
     if (waits.length > 0 && waits.every((at) => at === null))
       observations.push({ key, state: "over", since, title, about });
     else times.push(...waits.flatMap((at) => (at === null ? [] : Math.max(at, now) + nextPollMs)));
@@ -111,11 +111,11 @@ async function check(deps: Deps, context: TopicContext, answers: readonly Answer
 const isSettled = (answers: readonly Answer[]): boolean =>
   answers.every(({ listing }) => listing !== null && listing.askedAt - (listing.startedAt ?? 0) >= warmUpMs);
 
-async function isNews(context: TopicContext, group: Group): Promise<boolean> {
+async function shouldPost(context: TopicContext, group: Group): Promise<boolean> {
   return group.active.length > 0 && isCovered(context, group);
 }
 
-/** Also if people have resolved that incident: they know of the alert. */
+/** Also true if the incident is resolved, because people already know of the alert. */
 async function hasJoinedIncident({ store }: Deps, { all }: Group): Promise<boolean> {
   return (await store.incidents.alerts(all.map(({ key }) => key))).length > 0;
 }
@@ -123,7 +123,8 @@ async function hasJoinedIncident({ store }: Deps, { all }: Group): Promise<boole
 /** A new alert waits until an incident or another topic has had its chance. */
 function heldUntil(deps: Deps, { watches }: TopicContext, group: Group): number {
   const { since } = group.first.alert;
-  const mayOpenIncident = deps.inForce().incidents.alerts !== undefined && !group.active.some((one) => one.isDelivered);
+  const mayOpenIncident =
+    deps.inForce().incidents.alerts !== undefined && !group.active.some((alert) => alert.isDelivered);
   const others = watches.filter(({ topics }) => topics.includes("problems") || topics.includes("jobs"));
   return Math.max(
     mayOpenIncident ? since + routedWithinMs : 0,
@@ -141,16 +142,16 @@ function observe(context: TopicContext, group: Group, { answers, before, plots }
   const { cluster, now, notices } = context;
   const { name } = cluster.info;
   const { key, first } = group;
-  const memory = before?.data as Memory | undefined;
-  const own = answers.filter(({ listing }) => listing?.alerts.get(name)?.some((one) => group.all.includes(one)));
+  const stored = before?.data as NoticeData | undefined;
+  const own = answers.filter(({ listing }) => listing?.alerts.get(name)?.some((alert) => group.all.includes(alert)));
   // An alert that was only missing from the list returns with its old start, which is before the reported end.
   const endedAt = notices.find((notice) => notice.key === key)?.endedAt ?? 0;
   const since = before?.since ?? Math.max(endedAt, Math.min(now, first.alert.since));
-  const data: Memory = {
-    summary: memory?.summary ?? first.alert.summary,
+  const data: NoticeData = {
+    summary: stored?.summary ?? first.alert.summary,
     listedBy: {
-      ...memory?.listedBy,
-      ...Object.fromEntries(own.map((one) => [one.server.key, one.listing?.startedAt ?? null])),
+      ...stored?.listedBy,
+      ...Object.fromEntries(own.map((answer) => [answer.server.key, answer.listing?.startedAt ?? null])),
     },
   };
   const message = groupMessage(group, {
@@ -158,10 +159,10 @@ function observe(context: TopicContext, group: Group, { answers, before, plots }
     instance: own[0]?.server.name ?? "",
     since,
     summary: data.summary,
-    // Its name stays the same, so the outbox shares it once.
+    // A plot keeps its file name, so the outbox uploads it only once.
     plots: plots ?? before?.message?.attachments ?? [],
   });
-  // Further objects join an open message until they are many. After it has ended, another object gets a new message.
+  // More objects join the open message until there are many. After it has ended, another object gets a new message.
   const impact = { ...groupImpact(group), isRefined: before !== undefined };
   return {
     key,
@@ -180,15 +181,15 @@ function observe(context: TopicContext, group: Group, { answers, before, plots }
  * servers must.
  */
 function listingServers({ data }: Notice, answers: readonly Answer[]): readonly Answer[] {
-  const own = answers.filter(({ server }) => Object.hasOwn((data as Memory).listedBy, server.key));
+  const own = answers.filter(({ server }) => Object.hasOwn((data as NoticeData).listedBy, server.key));
   return own.length > 0 ? own : answers;
 }
 
-/** null: its list is complete. A restarted Alertmanager has no alerts until Prometheus sends them again. */
-function untilTrusted({ data }: Notice, { server, listing }: Answer): number | null {
+/** Returns null if the server's list is complete. A restarted Alertmanager has no alerts until Prometheus resends them. */
+function trustedFrom({ data }: Notice, { server, listing }: Answer): number | null {
   if (listing === null || listing.startedAt === null) return Number.POSITIVE_INFINITY;
   const { startedAt, askedAt } = listing;
-  return startedAt === (data as Memory).listedBy[server.key] || askedAt - startedAt >= warmUpMs
+  return startedAt === (data as NoticeData).listedBy[server.key] || askedAt - startedAt >= warmUpMs
     ? null
     : startedAt + warmUpMs;
 }

@@ -9,19 +9,19 @@ import type { Deps } from "../../../../dispatch/deps.ts";
 import { Wakeup } from "../../wake.ts";
 
 export interface PolledAlert extends ListedAlert {
-  /** A webhook has brought it, so Alertmanager has routed it. */
+  /** A webhook has delivered the alert, so Alertmanager has routed it. */
   readonly isDelivered: boolean;
 }
 
 export interface Listing {
   readonly askedAt: number;
-  /** By cluster. An alert of an unknown cluster is in none. */
+  /** The alerts by cluster. An alert of an unknown cluster belongs to no cluster. */
   readonly alerts: ReadonlyMap<string | null, readonly PolledAlert[]>;
   /** When the server's process started, or null if it did not report that. */
   readonly startedAt: number | null;
 }
 
-/** With its answer, an alert is posted within 15 s. */
+/** Including the time for the answer, an alert is posted within 15 s. */
 export const pollMs = 14_000;
 /** A channel that still watches asks at least this often. */
 export const askEveryMs = 10 * minuteMs;
@@ -54,11 +54,11 @@ export class AlertPoller {
 
   /** The last answer of the server with this key. The first call starts polling it. */
   listing(key: string): Promise<Listing | null> {
-    const known = this.#servers.get(key);
-    const polled = known ?? { listing: this.#ask(key), askedAt: 0, wakeup: new Wakeup() };
+    const existing = this.#servers.get(key);
+    const polled = existing ?? { listing: this.#ask(key), askedAt: 0, wakeup: new Wakeup() };
     polled.askedAt = this.#deps.clock.now();
     this.#servers.set(key, polled);
-    if (known === undefined) void this.#poll(key, polled);
+    if (existing === undefined) void this.#poll(key, polled);
     return polled.listing;
   }
 
@@ -102,14 +102,14 @@ export class AlertPoller {
     const { clock, log } = this.#deps;
     const askedAt = clock.now();
     try {
-      const source = alertSources(this.#deps).find((one) => one.key === key);
+      const source = alertSources(this.#deps).find((candidate) => candidate.key === key);
       const listed = await source?.list();
       if (source === undefined || listed === undefined || isRefusal(listed)) return null;
       // Read this after the list, so that a restart in between makes the list count as the new process's.
       const startedAt = await source.startedAt();
-      const alerts = listed.map((one) => ({
-        ...one,
-        isDelivered: askedAt - (this.#delivered.get(one.key) ?? askedAt) >= afterDeliveryMs,
+      const alerts = listed.map((entry) => ({
+        ...entry,
+        isDelivered: askedAt - (this.#delivered.get(entry.key) ?? askedAt) >= afterDeliveryMs,
       }));
       const byCluster = Map.groupBy(alerts, ({ alert }) => alert.cluster);
       return { askedAt, alerts: byCluster, startedAt: isRefusal(startedAt) ? null : startedAt };
@@ -124,6 +124,6 @@ export class AlertPoller {
 function listingFingerprint(listing: Listing | null): string {
   if (listing === null) return "";
   const all = [...listing.alerts.values()].flat();
-  const lines = all.map((one) => `${one.key} ${one.alert.cluster} ${one.state} ${one.isDelivered}`);
+  const lines = all.map((entry) => `${entry.key} ${entry.alert.cluster} ${entry.state} ${entry.isDelivered}`);
   return [listing.startedAt ?? "unknown", ...lines.sort()].join("\n");
 }

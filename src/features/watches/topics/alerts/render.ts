@@ -30,26 +30,32 @@ export interface Shown {
 const maxPatternLength = 600;
 
 export function groupTitle({ first: { alert } }: Group): string {
-  const place = [alert.namespace, alert.workload].filter((one) => one !== null).join("/");
+  const place = [alert.namespace, alert.workload].filter((part) => part !== null).join("/");
   return `Alert ${alert.name}${place === "" ? "" : ` in ${place}`}`;
 }
 
-export function groupMessage(group: Group, shown: Shown): Message {
+export function groupMessage(group: Group, details: Shown): Message {
   const { first, all, active } = group;
-  const { cluster, since, summary, plots } = shown;
+  const { cluster, since, summary, plots } = details;
   const title = groupTitle(group);
   const isQuiet = active.length === 0;
-  const severities = [...new Set(all.map(({ alert }) => alert.severity))].filter((one) => one !== "");
+  const severities = [...new Set(all.map(({ alert }) => alert.severity))].filter((severity) => severity !== "");
   const links = alertBookmarks(first.alert).flatMap(
     ({ title: text, url }): Text => [" · ", { kind: "link", url, text }],
   );
-  const facts: Text = ["Since ", time(since), ` on ${cluster}`, ...severities.map((one) => ` · ${one}`), ...links];
+  const facts: Text = [
+    "Since ",
+    time(since),
+    ` on ${cluster}`,
+    ...severities.map((severity) => ` · ${severity}`),
+    ...links,
+  ];
   const head = isQuiet ? ` is ${first.state === "silenced" ? "silenced" : "inhibited by another alert"}` : "";
   const parts: readonly Piece[] = [
     { kind: "text", icon: isQuiet ? "info" : "warn", text: [bold(title), head] },
     ...(summary === "" ? [] : [{ kind: "text", text: [summary] } as const]),
     ...[...objectLines(group), facts].map((text): Piece => ({ kind: "small", text })),
-    { kind: "buttons", buttons: renderButtons(group, shown) },
+    { kind: "buttons", buttons: renderButtons(group, details) },
   ];
   return message(`${title}${head}${summary === "" ? "" : `: ${summary}`}`, parts, plots);
 }
@@ -86,9 +92,11 @@ function renderButtons({ first, all, active }: Group, { cluster, instance }: Sho
 
 /** The values of each naming label that all of the alerts have. */
 export function labelValues(alerts: readonly PolledAlert[]): ReadonlyMap<string, readonly string[]> {
-  const each = alerts.map(({ namedBy }) => namedBy ?? {});
-  const shared = Object.keys(each[0] ?? {}).filter((label) => each.every((one) => Object.hasOwn(one, label)));
-  return new Map(shared.map((label) => [label, [...new Set(each.map((one) => one[label] ?? ""))].sort()]));
+  const labelSets = alerts.map(({ namedBy }) => namedBy ?? {});
+  const shared = Object.keys(labelSets[0] ?? {}).filter((label) =>
+    labelSets.every((labels) => Object.hasOwn(labels, label)),
+  );
+  return new Map(shared.map((label) => [label, [...new Set(labelSets.map((labels) => labels[label] ?? ""))].sort()]));
 }
 
 /** Returns matchers for these alerts and no other workload's, or "" if there are none. */
@@ -96,9 +104,9 @@ function silenceMatchers(alerts: readonly PolledAlert[]): string {
   const values = labelValues(alerts);
   const workload = alerts[0]?.alert.workload ?? null;
   if (alerts.some(({ namedBy }) => Object.keys(namedBy ?? {}).length !== values.size)) return "";
-  const matchers = [...values].flatMap(([label, some]) => {
-    if (some.length === 1) return [`${label}=${some[0]}`];
-    const pattern = valuesPattern(some);
+  const matchers = [...values].flatMap(([label, options]) => {
+    if (options.length === 1) return [`${label}=${options[0]}`];
+    const pattern = valuesPattern(options);
     if (pattern.length <= maxPatternLength) return [`${label}=~${pattern}`];
     // Without a workload, the group has all alerts of this name in its namespace.
     return workload === null ? [] : [`${label}=~${valuesPattern([workload])}-.*`];

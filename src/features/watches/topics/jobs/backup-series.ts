@@ -51,7 +51,7 @@ function toRun({ ref, object, outcome }: BackupAttempt): Run | readonly [] {
   };
 }
 
-/** Both operators start no backup while the last one has not ended, and look only once a minute. */
+/** Neither operator starts a backup before the last one has ended, and both check only once a minute. */
 function toTimetable({ ref, object }: Live): Timetable | readonly [] {
   const schedule = textAt(object, "spec", "schedule");
   if (schedule === "" || at(object, "spec", "paused") === true || at(object, "spec", "suspend") === true) return [];
@@ -75,8 +75,8 @@ function withoutSeconds(schedule: string): string {
 /** `source` is a Schedule or a Backup. */
 export function includesNamespace({ ref, object }: Live, namespace: string): boolean {
   const spec = ref.kind.kind === "Schedule" ? mapAt(object, "spec", "template") : mapAt(object, "spec");
-  const names = (field: string) => listAt(spec, field).some((one) => matchesGlob(textAt(one), namespace));
+  const matches = (field: string) => listAt(spec, field).some((pattern) => matchesGlob(textAt(pattern), namespace));
   return (
-    (listAt(spec, "includedNamespaces").length === 0 || names("includedNamespaces")) && !names("excludedNamespaces")
+    (listAt(spec, "includedNamespaces").length === 0 || matches("includedNamespaces")) && !matches("excludedNamespaces")
   );
 }

@@ -14,7 +14,7 @@ export type Cause = {
 const maxEvidence = 2;
 const maxFixes = 2;
 
-/** null where `diagnose` knows no more than the status. A validation is left out: a line of its log may quote a row. */
+/** Returns null where `diagnose` knows no more than the status, and for a validation, whose log may quote a row. */
 export function diagnoseCommand({ kind, source, runs }: Series, { run }: Failure): string | null {
   const { ref } = runs.find(({ name }) => name === run)?.live ?? source;
   if (kind === "validation" || !["batch", "sparkoperator.k8s.io"].includes(ref.kind.group)) return null;

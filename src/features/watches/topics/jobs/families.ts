@@ -14,7 +14,7 @@ export interface Family {
   readonly resources: readonly string[];
   /** The policy must allow this read in the namespace of a series. */
   readonly verb: string;
-  /** It may leave out, or get wrong, what is in a namespace that was not listed whole. */
+  /** The result may be incomplete or wrong for a namespace that was not listed completely. */
   read(list: Lister): Promise<readonly Series[]>;
 }
 
@@ -22,8 +22,8 @@ export interface Family {
 const listInOrder =
   (runs: string, sources: string, seriesOf: (sources: Listed["items"], runs: Listed["items"]) => readonly Series[]) =>
   async (list: Lister): Promise<readonly Series[]> => {
-    const made = await list(runs);
-    return seriesOf((await list(sources)).items, made.items);
+    const listedRuns = await list(runs);
+    return seriesOf((await list(sources)).items, listedRuns.items);
   };
 
 const backupFamily = (read: (list: Lister) => Promise<FoundBackups>) => async (list: Lister) =>
@@ -47,7 +47,7 @@ export const namespacedFamilies: readonly Family[] = [
   },
   {
     name: "postgres",
-    resources: ["clusters", "scheduledbackups", "backups"].map((one) => `${one}.postgresql.cnpg.io`),
+    resources: ["clusters", "scheduledbackups", "backups"].map((resource) => `${resource}.postgresql.cnpg.io`),
     verb: "backups",
     read: backupFamily(postgresSystems),
   },

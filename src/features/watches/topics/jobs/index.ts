@@ -1,11 +1,11 @@
-// The topic `jobs`: a CronJob, Job, Spark application, backup or validation that failed or did not start.
+// The topic `jobs`: reports a CronJob, Job, Spark application, backup or validation that failed or did not start.
 import type { Deps } from "../../../../dispatch/deps.ts";
 import type { ActiveWatch, Observation, OpenTopic, TopicContext, TopicResult } from "../../topic.ts";
 import { type Family, namespacedFamilies, velero } from "./families.ts";
 import { type ObserveContext, type Observed, observeGone, observeSeries, readMemory, retryMs } from "./observe.ts";
 import { readFamily } from "./read.ts";
 
-/** Further failures of the same check are posted with what their status says. */
+/** Further failures in the same check are posted with their status only, without a diagnosis. */
 const maxDiagnoses = 10;
 const veleroEveryMs = 10_000;
 /** How old the answer of a shared read may be. */
@@ -34,10 +34,10 @@ export const jobsTopic: OpenTopic = ({ handling: { deps } }) => {
     async check(context) {
       const [first] = context.watches;
       if (first === undefined) return { observations: [] };
-      const known = context.changed === null ? undefined : timers.get(first);
-      const own: Timers = known ?? new Map();
+      const existing = context.changed === null ? undefined : timers.get(first);
+      const own: Timers = existing ?? new Map();
       timers.set(first, own);
-      return check(deps, context, known === undefined ? allPlaces(context) : placesDue(context, own), own);
+      return check(deps, context, existing === undefined ? allPlaces(context) : placesDue(context, own), own);
     },
   };
 };
@@ -81,7 +81,7 @@ async function check(
   return { observations, ...(times.length === 0 ? {} : { againAt: Math.min(...times) }) };
 }
 
-/** A running Backup reports its progress every second, so its changes are gathered. */
+/** A running Backup reports its progress every second, so its changes are batched. */
 function delayVelero({ changed, now }: TopicContext, timers: Timers): void {
   const at = (Math.floor(now / veleroEveryMs) + 1) * veleroEveryMs + sharedForMs;
   for (const { resource, namespace } of changed ?? []) {
@@ -99,18 +99,18 @@ async function observePlace(observeContext: ObserveContext, place: Place): Promi
     namespace === place.namespace || context.mayRead(family.verb, namespace);
   const keys = new Set(series.map(({ key }) => key));
   const gone = context.notices.filter((notice) => {
-    const memory = notice.state === "open" && !keys.has(notice.key) ? readMemory(notice) : null;
-    return memory?.family === family.name && isWhole(memory.namespace) && mayRead(memory.namespace);
+    const stored = notice.state === "open" && !keys.has(notice.key) ? readMemory(notice) : null;
+    return stored?.family === family.name && isWhole(stored.namespace) && mayRead(stored.namespace);
   });
   const all: ObservedIn[] = [
     {
       namespace: place.namespace,
-      observations: gone.flatMap((one) => observeGone(one, context.now)),
+      observations: gone.flatMap((notice) => observeGone(notice, context.now)),
       againAt: needsRetry ? [context.now + retryMs] : [],
     },
   ];
-  for (const [namespace, some] of Map.groupBy(series, ({ source }) => source.ref.namespace))
+  for (const [namespace, inNamespace] of Map.groupBy(series, ({ source }) => source.ref.namespace))
     if (mayRead(namespace))
-      for (const one of some) all.push({ namespace, ...(await observeSeries(observeContext, one)) });
+      for (const entry of inNamespace) all.push({ namespace, ...(await observeSeries(observeContext, entry)) });
   return all;
 }

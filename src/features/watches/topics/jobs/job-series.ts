@@ -24,7 +24,7 @@ export function jobSeries(crons: readonly Live[], all: readonly Live[]): readonl
     ...crons.map((cron) =>
       cronJobSeries(cron, [...(byCron.get(cron.ref.uid) ?? []), ...(byKey.get(systemKey(cron)) ?? [])]),
     ),
-    ...[...byKey].filter(([key]) => !systems.has(key)).map(([key, some]) => plainJobSeries(key, some)),
+    ...[...byKey].filter(([key]) => !systems.has(key)).map(([key, runs]) => plainJobSeries(key, runs)),
   ];
 }
 
@@ -32,7 +32,7 @@ const findOwner = ({ object }: Live) => listAt(object, "metadata", "ownerReferen
 
 const systemKey = (live: Live): string => seriesKey(jobs, live.ref.namespace, `backup ${systemLabel(live)}`);
 
-/** Jobs that one operator's object starts, or that are named by one prefix, are runs of the same work. */
+/** Jobs that share a `generateName` prefix or a ScaledJob are runs of the same series. */
 const sharedName = (job: Live): string =>
   textAt(job.object, "metadata", "generateName").replace(/-$/, "") ||
   (textAt(findOwner(job), "kind") === "ScaledJob" ? textAt(findOwner(job), "name") : "");
@@ -40,7 +40,7 @@ const sharedName = (job: Live): string =>
 const plainKey = (job: Live): string =>
   systemLabel(job) === "" ? seriesKey(jobs, job.ref.namespace, sharedName(job) || job.ref.name) : systemKey(job);
 
-function cronJobSeries(cron: Live, made: readonly Live[]): Series {
+function cronJobSeries(cron: Live, runs: readonly Live[]): Series {
   const { ref, object } = cron;
   const isSuspended = at(object, "spec", "suspend") === true;
   const kind = qualityLabel in labelsOf(object) ? "validation" : systemLabel(cron) === "" ? "job" : "backup";
@@ -51,7 +51,7 @@ function cronJobSeries(cron: Live, made: readonly Live[]): Series {
     name: ref.name,
     source: cron,
     start: ref,
-    runs: made.map(toRun),
+    runs: runs.map(toRun),
     succeededAt: timeAt(object, "status", "lastSuccessfulTime") ?? 0,
     timetables: isSuspended ? [] : [toTimetable(object)],
     isSuspended,
@@ -75,8 +75,8 @@ function toTimetable(cron: KubeObject): Timetable {
 
 export const editedAt = (object: KubeObject): number => Math.max(createdAt(object), lastWritten(object)) * 1_000;
 
-function plainJobSeries(key: string, made: readonly Live[]): Series {
-  const source = findNewest(made);
+function plainJobSeries(key: string, runs: readonly Live[]): Series {
+  const source = findNewest(runs);
   const system = systemLabel(source);
   const hasTtl = at(source.object, "spec", "ttlSecondsAfterFinished") !== undefined;
   return {
@@ -86,7 +86,7 @@ function plainJobSeries(key: string, made: readonly Live[]): Series {
     name: system || sharedName(source) || source.ref.name,
     source,
     start: null,
-    runs: made.map(toRun),
+    runs: runs.map(toRun),
     succeededAt: 0,
     timetables: [],
     isSuspended: false,
@@ -105,7 +105,7 @@ function toRun(live: Live): Run {
   const { kind, message } = jobStatus(object);
   const run = { name: ref.name, live, message, startedAt: createdAt(object) * 1_000 };
   if (kind === "running") return { ...run, outcome: mayBeWaiting(object) ? "waiting" : "running", endedAt: null };
-  const failed = listAt(object, "status", "conditions").find((one) => textAt(one, "type") === "Failed");
+  const failed = listAt(object, "status", "conditions").find((condition) => textAt(condition, "type") === "Failed");
   const endedAt = timeAt(object, "status", "completionTime") ?? timeAt(failed, "lastTransitionTime") ?? run.startedAt;
   return { ...run, outcome: kind, endedAt };
 }

@@ -1,4 +1,4 @@
-// Decides whether a schedule has missed a start, or when that can be told. Pure.
+// Decides whether a schedule has missed a start, or from when a start will count as missed.
 import { hourMs, minuteMs } from "../../../../core/time/duration.ts";
 import { nextStartIn, withZone } from "../../../../kubernetes/cron-in-zone.ts";
 import { hasEnded, type Run, type Timetable } from "./series.ts";
@@ -14,21 +14,21 @@ export interface Due {
 
 /** From UTC−12:00 to UTC+14:00. */
 const allOffsets = Array.from({ length: 105 }, (_, index) => (index - 48) * 15 * minuteMs);
-/** How long a run may block others while no earlier run shows what is usual. */
+/** How long a run may block others if no earlier run shows the usual duration. */
 const longRunMs = 10 * minuteMs;
 
-/** null: it never starts, or the bot can't read the schedule. */
+/** Returns null if the schedule never starts, or if the bot can't parse it. */
 export function nextDue(timetable: Timetable, runs: readonly Run[]): Due | null {
   const { lastStart, editedAt, planned = 0, forbidsOverlap, deadlineMs, graceMs } = timetable;
   const { cron, zone } = withZone(timetable.schedule, timetable.zone);
   const offsets = zone === "" ? possibleOffsets(timetable, cron) : [];
   const next = (after: number): number | null => {
     const start = nextStartIn(cron, zone || "UTC", after);
-    // The clocks of such a zone may have gone back by an hour.
+    // The controller's unknown zone may have set its clocks back by an hour.
     const others = offsets.map((offset) => (nextStartIn(cron, "UTC", after + offset) ?? 0) - offset + hourMs);
     return start === null ? null : Math.max(start, ...others);
   };
-  // A run by hand makes up for a start. One that had to wait for another run was skipped on purpose.
+  // A manual run counts as a start. A start that had to wait for another run was skipped on purpose.
   const from = Math.max(lastStart, editedAt, ...runs.map((run) => (forbidsOverlap && run.endedAt) || run.startedAt));
   const at = planned > from ? planned : next(from);
   if (at === null) return null;
@@ -42,7 +42,7 @@ export function nextDue(timetable: Timetable, runs: readonly Run[]): Due | null 
   return { at, lateAt: waitsUntil + graceMs, blockedBy };
 }
 
-/** Controllers nearly always run in UTC. Where the last start doesn't fit that, these are the offsets that it fits. */
+/** Controllers nearly always run in UTC. If the last start doesn't fit UTC, this returns the offsets that it fits. */
 function possibleOffsets({ lastStart, graceMs }: Timetable, cron: string): readonly number[] {
   const fits = (offset: number) => (nextStartIn(cron, "UTC", lastStart + offset - graceMs) ?? 0) <= lastStart + offset;
   return lastStart === 0 || cron.startsWith("@every") || fits(0) ? [] : allOffsets.filter(fits);

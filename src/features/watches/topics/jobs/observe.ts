@@ -36,31 +36,32 @@ export interface ObserveContext {
   readonly deps: Deps;
   readonly context: TopicContext;
   readonly family: string;
-  /** Takes one of the diagnoses that a check may run. */
+  /** Uses up one of the diagnoses that a check may run, and returns false if none is left. */
   readonly mayDiagnose: () => boolean;
 }
 
 export interface Observed {
   readonly observations: readonly Observation[];
-  /** When to look at it again. */
+  /** When to check the series again. */
   readonly againAt: readonly number[];
 }
 
 export const retryMs = minuteMs / 2;
-const nothing: Observed = { observations: [], againAt: [] };
+const noObservations: Observed = { observations: [], againAt: [] };
 
 export async function observeSeries(observeContext: ObserveContext, read: Series): Promise<Observed> {
   const { deps, context, family } = observeContext;
   const { now, cluster } = context;
-  const known = context.notices.find(({ key }) => key === read.key);
-  const open = known?.state === "open" ? known : undefined;
-  if (open === undefined && !(await isWatched(context, read))) return nothing;
-  const before = known === undefined ? null : readMemory(known);
+  const existing = context.notices.find(({ key }) => key === read.key);
+  const open = existing?.state === "open" ? existing : undefined;
+  if (open === undefined && !(await isWatched(context, read))) return noObservations;
+  const before = existing === undefined ? null : readMemory(existing);
   const { namespace, kind, name } = read.source.ref;
   const hasResults = read.kind === "validation" && context.mayRead("quality", namespace);
   const judged = hasResults ? await withResults(datasetsPort(deps, context.account), read) : "denied";
   if (judged === "unread") return { observations: [], againAt: [now + retryMs] };
-  if (judged === "denied" && open !== undefined && before?.needsResult && read.kind === "validation") return nothing;
+  if (judged === "denied" && open !== undefined && before?.needsResult && read.kind === "validation")
+    return noObservations;
   const listed = judged === "denied" ? read : judged;
   const isCounted = (run: string) => before?.streak.countedUntil.endsWith(` ${run}`) === true;
   const series = { ...listed, runs: [...listed.runs, ...(await deletedFailure(cluster, listed, { now, isCounted }))] };
@@ -86,7 +87,7 @@ export async function observeSeries(observeContext: ObserveContext, read: Series
 
 /** More failures of one kind are counted in the message, so they have no count here. */
 function streakImpact({ last }: Streak, cause: Cause | null): Impact {
-  // The trouble of a series, such as a storage that is down, is why its runs fail next.
+  // The trouble of a series, such as a storage that is down, also explains the runs that fail next.
   if (last.kind === "trouble") return { causes: [[]] };
   if (last.kind !== "failed") return { causes: [["not started"]], lastAt: last.at };
   return { causes: [["failed", ...(cause === null ? [] : [normalizeErrorText(cause.says)])]], lastAt: last.at };
@@ -102,9 +103,9 @@ async function explainStreak({ deps, context, mayDiagnose }: ObserveContext, ser
   const diagnosis = command === null || !mayDiagnose() ? null : await tryRead(context, deps.log, command);
   const cause = diagnosis === null ? null : findCause(diagnosis);
   // An earlier failed run does not explain why this one did not start.
-  const isOfOtherRun =
+  const isAboutOtherRun =
     last.kind === "missed" && diagnosis?.gist?.causes?.[0]?.about[0]?.name !== series.source.ref.name;
-  return isOfOtherRun ? null : cause;
+  return isAboutOtherRun ? null : cause;
 }
 
 async function isWatched({ watches, covers }: TopicContext, { source }: Series): Promise<boolean> {
@@ -131,7 +132,7 @@ const endedObservation = ({ key, since, about }: Notice, title: string): Observa
 /** A later run of the same name may still come within this time. */
 const waitsForRunMs = 7 * dayMs;
 
-/** For an open notice whose series no longer exists. */
+/** Observes an open notice whose series no longer exists. */
 export function observeGone(open: Notice, now: number): readonly Observation[] {
   const { expires, streak } = readMemory(open);
   const deleted = `${open.title}, and was deleted`;
@@ -145,16 +146,16 @@ export function observeGone(open: Notice, now: number): readonly Observation[] {
 const maxFindings = 3;
 
 /**
- * Judges the runs of a validation by their results: a Job may succeed although its checks failed. `denied`: the account
- * may not read the results. `unread`: it could not just now.
+ * Judges the runs of a validation by their results, since a Job may succeed although its checks failed. Returns
+ * `denied` if the account may not read the results, and `unread` if the cluster is unreachable.
  */
 async function withResults(datasets: Datasets, series: Series): Promise<Series | "denied" | "unread"> {
   const results = await datasets.validations(series.source);
   if (isRefusal(results)) return results.code === "cluster-unreachable" ? "unread" : "denied";
-  const ended = results.ended.map((one) =>
+  const ended = results.ended.map((result) =>
     toRun(
-      one,
-      series.runs.find(({ name }) => name === one.job),
+      result,
+      series.runs.find(({ name }) => name === result.job),
     ),
   );
   const unfinished = series.runs.filter((run) => !hasEnded(run) && !ended.some(({ name }) => name === run.name));

@@ -1,4 +1,4 @@
-// Reads the series of one family with the account's rights, and tells where what it read is complete.
+// Reads the series of one family with the account's rights, and reports which namespaces were read completely.
 import type { Cluster } from "../../../../core/ports/clusters.ts";
 import { isRefusal } from "../../../../core/refusal.ts";
 import { createLister, type Listed } from "../../../../kubernetes/live/list.ts";

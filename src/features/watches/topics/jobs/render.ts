@@ -14,7 +14,7 @@ import type { Cause } from "./cause.ts";
 import { hasEnded, type Series } from "./series.ts";
 import type { Failure, Streak } from "./verdict.ts";
 
-const happened: Readonly<Record<Failure["kind"], string>> = {
+const failurePhrases: Readonly<Record<Failure["kind"], string>> = {
   failed: "failed",
   waiting: "did not start",
   missed: "did not start",
@@ -23,19 +23,19 @@ const happened: Readonly<Record<Failure["kind"], string>> = {
 };
 
 export const seriesTitle = ({ noun, name, source }: Series, { last }: Streak): string =>
-  `${noun} ${source.ref.namespace}/${name} ${happened[last.kind]}`;
+  `${noun} ${source.ref.namespace}/${name} ${failurePhrases[last.kind]}`;
 
 export function seriesMessage(series: Series, streak: Streak, cause: Cause | null): Message {
   const { last, failed, since } = streak;
   const title = seriesTitle(series, streak);
-  const isNow = series.runs.some(
+  const hasNewRun = series.runs.some(
     ({ name, outcome }) => outcome === "running" && (name !== last.run || last.kind === "waiting"),
   );
   const notes: readonly Text[] = [
-    ...(cause?.evidence ?? []).map((one) => [one]),
+    ...(cause?.evidence ?? []).map((line) => [line]),
     ...(failed > Number(last.kind === "failed") ? [[`Failed runs in a row: ${failed}, since `, time(since), "."]] : []),
     ...(series.trouble === null || last.kind === "trouble" ? [] : [[series.trouble]]),
-    ...(series.isSuspended ? [["It is suspended."]] : isNow ? [["A run has begun since."]] : []),
+    ...(series.isSuspended ? [["It is suspended."]] : hasNewRun ? [["A run has begun since."]] : []),
     [`On ${series.source.ref.cluster}.`],
   ];
   const parts: readonly Piece[] = [
@@ -64,13 +64,16 @@ const startButtons: Readonly<Record<Series["kind"], readonly [label: string, ver
 function renderButtons(series: Series, last: Failure, cause: Cause | null): readonly Button[] {
   const { kind, start, runs } = series;
   const [label, verb] = startButtons[kind];
-  // A load must not run twice at once.
+  // A data load must not run twice at the same time.
   const canStart = start !== null && last.kind !== "trouble" && runs.every(hasEnded);
-  const again = canStart
+  const rerun = canStart
     ? [{ label: last.kind === "missed" ? label.replace("again", "now") : label, value: `${verb} ${typedName(start)}` }]
     : [];
-  const all = [inspectButton(series, last), ...(cause?.fixes ?? []), ...again];
-  return [...new Map(all.map((one) => [one.value, one])).values()].map((one) => ({ action: "run-command", ...one }));
+  const all = [inspectButton(series, last), ...(cause?.fixes ?? []), ...rerun];
+  return [...new Map(all.map((button) => [button.value, button])).values()].map((button) => ({
+    action: "run-command",
+    ...button,
+  }));
 }
 
 function inspectButton({ kind, source, runs }: Series, last: Failure): Pick<Button, "label" | "value"> {

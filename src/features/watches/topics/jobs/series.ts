@@ -11,7 +11,7 @@ export interface Run {
   readonly endedAt: number | null;
   /** Whole sentences about how it ended, or what it waits for. */
   readonly message: string;
-  /** Missing once it is deleted. */
+  /** Absent once the run's object is deleted. */
   readonly live?: Live;
 }
 
@@ -22,11 +22,11 @@ export interface Timetable {
   readonly zone: string;
   /** The last start, by the controller's record; 0 if there was none. */
   readonly lastStart: number;
-  /** When the object was created or last edited. Earlier times were not due, or not by this schedule. */
+  /** When the object was created or last edited. No start before this time was due under this schedule. */
   readonly editedAt: number;
   /** The next start, where the controller records it. */
   readonly planned?: number;
-  /** It starts no run while another has not ended. */
+  /** The controller starts no run until the previous one has ended. */
   readonly forbidsOverlap: boolean;
   /** How much later than its time a run may still start. */
   readonly deadlineMs: number;
@@ -38,7 +38,7 @@ export interface Series {
   /** The same for all its runs, and for an object that takes over its name. */
   readonly key: string;
   readonly kind: "job" | "spark" | "backup" | "validation";
-  /** `CronJob`, `Backup` */
+  /** The word for the series in messages, such as `CronJob` or `Backup`. */
   readonly noun: string;
   readonly name: string;
   /** The object that starts the runs, or the newest run if there is none. */
@@ -51,11 +51,11 @@ export interface Series {
   /** Empty while it is suspended. */
   readonly timetables: readonly Timetable[];
   readonly isSuspended: boolean;
-  /** A sentence that says why it fails, whatever its runs do. */
+  /** A sentence that says why the series fails regardless of its runs. */
   readonly trouble: string | null;
   /** Nothing starts its runs, so an old failure is not reported. */
   readonly isUnscheduled: boolean;
-  /** A controller deletes its source after some time, which fixes nothing. */
+  /** A controller deletes the source after some time, so its deletion does not mean that the failure is fixed. */
   readonly expires: boolean;
 }
 

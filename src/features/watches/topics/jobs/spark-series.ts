@@ -10,9 +10,11 @@ import { editedAt } from "./job-series.ts";
 import { type Run, type Series, seriesKey } from "./series.ts";
 
 export function sparkSeries(planned: readonly Live[], apps: readonly Live[]): readonly Series[] {
-  const made = Map.groupBy(apps, ({ ref, object }) => `${ref.namespace}/${scheduleName(object)}`);
+  const runs = Map.groupBy(apps, ({ ref, object }) => `${ref.namespace}/${scheduleName(object)}`);
   return [
-    ...planned.map((one) => scheduleSeries(one, made.get(`${one.ref.namespace}/${one.ref.name}`) ?? [])),
+    ...planned.map((schedule) =>
+      scheduleSeries(schedule, runs.get(`${schedule.ref.namespace}/${schedule.ref.name}`) ?? []),
+    ),
     ...apps.filter(({ object }) => scheduleName(object) === "").map(applicationSeries),
   ];
 }
@@ -36,7 +38,7 @@ function applicationSeries(app: Live): Series {
   };
 }
 
-function scheduleSeries(schedule: Live, made: readonly Live[]): Series {
+function scheduleSeries(schedule: Live, runs: readonly Live[]): Series {
   const { ref, object } = schedule;
   const isOff = isSuspended(object);
   const isRefused = textAt(object, "status", "scheduleState") === "FailedValidation";
@@ -54,27 +56,31 @@ function scheduleSeries(schedule: Live, made: readonly Live[]): Series {
     ...applicationSeries(schedule),
     key: seriesKey(schedules, ref.namespace, ref.name),
     noun: "Spark schedule",
-    runs: made.map(toRun),
+    runs: runs.map(toRun),
     timetables: isOff || isRefused ? [] : [timetable],
     trouble: isRefused && !isOff ? "The Spark Operator refuses the schedule, and starts no runs." : null,
     isUnscheduled: isOff,
   };
 }
 
-/** FAILING and SUBMISSION_FAILED are no end: the operator may still retry. Its error text may quote credentials. */
+/** FAILING and SUBMISSION_FAILED are not final: the operator may still retry. Its error text may quote credentials. */
 function toRun(live: Live): Run {
   const { ref, object } = live;
   const state = appState(object);
   const startedAt = timeAt(object, "status", "lastSubmissionAttemptTime") ?? createdAt(object) * 1_000;
   const run = { name: ref.name, live, startedAt, endedAt: timeAt(object, "status", "terminationTime") ?? startedAt };
-  const it = `The run ${ref.name}`;
+  const subject = `The run ${ref.name}`;
   const exit = parseExit(appError(object));
-  if (state === "COMPLETED") return { ...run, outcome: "succeeded", message: `${it} completed.` };
+  if (state === "COMPLETED") return { ...run, outcome: "succeeded", message: `${subject} completed.` };
   if (state === "FAILED")
-    return { ...run, outcome: "failed", message: `${it} failed${exit === null ? "" : ` with ${formatExit(exit)}`}.` };
-  // A stream never completes.
+    return {
+      ...run,
+      outcome: "failed",
+      message: `${subject} failed${exit === null ? "" : ` with ${formatExit(exit)}`}.`,
+    };
+  // A streaming application never completes.
   if (state === "RUNNING" && textAt(object, "spec", "restartPolicy", "type") === "Always")
-    return { ...run, endedAt: startedAt + 1, outcome: "succeeded", message: `${it} is running.` };
+    return { ...run, endedAt: startedAt + 1, outcome: "succeeded", message: `${subject} is running.` };
   const isWaiting = ["NEW", "SUBMITTED", "SUBMISSION_FAILED"].includes(state) && !isSuspended(object);
-  return { ...run, endedAt: null, outcome: isWaiting ? "waiting" : "running", message: `${it} is ${state}.` };
+  return { ...run, endedAt: null, outcome: isWaiting ? "waiting" : "running", message: `${subject} is ${state}.` };
 }

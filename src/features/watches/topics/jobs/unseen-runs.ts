@@ -8,7 +8,7 @@ import { timeAt } from "../../../../kubernetes/backups/system.ts";
 import { selectorText } from "../../../../kubernetes/selector.ts";
 import type { Run, Series } from "./series.ts";
 
-/** Time for a new node and a large image. */
+/** Allows for starting a new node and pulling a large image. */
 export const startsWithinMs = 5 * minuteMs;
 
 /** https://pkg.go.dev/k8s.io/api/batch/v1#pkg-constants */
@@ -28,7 +28,7 @@ export async function stuckRuns(cluster: Cluster, { runs }: Series, now: number)
   if (run?.live === undefined) return [];
   const { ref, object } = run.live;
   if (ref.kind.kind !== "Job") return [run];
-  // One that a queue has just released has not waited since its creation.
+  // A Job that a queue has just released has not been waiting since its creation.
   if (now - (timeAt(object, "status", "startTime") ?? 0) < startsWithinMs) return [];
   const labelSelector = selectorText(at(object, "spec", "selector"));
   const pods = await listObjects(cluster, "Pod", { namespace: ref.namespace, labelSelector });
@@ -38,7 +38,7 @@ export async function stuckRuns(cluster: Cluster, { runs }: Series, now: number)
 
 const hasBegun = (pod: KubeObject): boolean =>
   textAt(pod, "status", "phase") !== "Pending" ||
-  listAt(pod, "status", "initContainerStatuses").some((one) => at(one, "state", "running") !== undefined);
+  listAt(pod, "status", "initContainerStatuses").some((status) => at(status, "state", "running") !== undefined);
 
 /**
  * Returns the last scheduled run of a CronJob if it failed and is gone already, as with a TTL or a history limit of 0.
@@ -55,7 +55,7 @@ export async function deletedFailure(
     return [];
   const fieldSelector = `involvedObject.kind=Job,involvedObject.name=${name}`;
   const events = await listObjects(cluster, "Event", { namespace: ref.namespace, fieldSelector });
-  const event = events?.find((one) => failureReasons.includes(textAt(one, "reason")));
+  const event = events?.find((candidate) => failureReasons.includes(textAt(candidate, "reason")));
   if (event === undefined) return [];
   const endedAt = timeAt(event, "lastTimestamp") ?? startedAt;
   const message = `Job ${name} failed (${textAt(event, "reason")}), and was deleted.`;

@@ -1,4 +1,4 @@
-// Judges the runs of a series together with what its notice remembers, since failed runs get deleted. Pure.
+// Judges the runs of a series together with what its notice has stored, since failed runs get deleted.
 import { dayMs } from "../../../../core/time/duration.ts";
 import { nextDue } from "./late.ts";
 import type { Run, Series } from "./series.ts";
@@ -26,7 +26,7 @@ export type Streak = {
 export interface Verdict {
   /** null if nothing is wrong. */
   readonly streak: Streak | null;
-  /** When the verdict may change although no object does. */
+  /** When the verdict may change even if no object changes. */
   readonly againAt: number | null;
 }
 
@@ -40,19 +40,19 @@ const newest = (orders: readonly string[]): string => orders.reduce((a, b) => (b
 export interface KnownHistory {
   /** The streak of its open notice. */
   readonly streak: Streak | null;
-  /** The order up to which failures are over, even if the run that succeeded is deleted before them. */
+  /** Failures up to this order are over, even if the successful run is deleted before the failed ones. */
   readonly overUntil: string;
   /** The runs that have waited too long. */
   readonly stuck: readonly Run[];
 }
 
-export function judge(series: Series, { streak: known, overUntil, stuck }: KnownHistory, now: number): Verdict {
+export function judge(series: Series, { streak: previous, overUntil, stuck }: KnownHistory, now: number): Verdict {
   const success = newest([lastSuccessOrder(series), overUntil]);
-  const kept = known !== null && known.last.order > success ? known : null;
+  const kept = previous !== null && previous.last.order > success ? previous : null;
   const countedUntil = kept?.countedUntil ?? "";
-  const isNews = ({ endedAt }: Run) => !series.isUnscheduled || kept !== null || now - (endedAt ?? now) < dayMs;
-  const failed = series.runs.filter((run) => run.outcome === "failed" && runOrder(run) > success && isNews(run));
-  const dues = series.timetables.flatMap((one) => nextDue(one, series.runs) ?? []);
+  const isReportable = ({ endedAt }: Run) => !series.isUnscheduled || kept !== null || now - (endedAt ?? now) < dayMs;
+  const failed = series.runs.filter((run) => run.outcome === "failed" && runOrder(run) > success && isReportable(run));
+  const dues = series.timetables.flatMap((timetable) => nextDue(timetable, series.runs) ?? []);
   const failures: readonly Failure[] = [
     ...(kept === null ? [] : [kept.last]),
     ...dues.flatMap(({ at, lateAt, blockedBy }): Failure | [] => {
@@ -66,13 +66,13 @@ export function judge(series: Series, { streak: known, overUntil, stuck }: Known
   const lateAts = dues.map(({ lateAt }) => lateAt).filter((lateAt) => lateAt > now);
   const againAt = lateAts.length === 0 ? null : Math.min(...lateAts);
   const top = newest(failures.map(({ order }) => order));
-  const last = failures.findLast(({ order }) => order === top) ?? seriesFailure(series, known, now);
+  const last = failures.findLast(({ order }) => order === top) ?? seriesFailure(series, previous, now);
   if (last === null) return { streak: null, againAt };
   const fresh = failed.map(runOrder).filter((order) => order > countedUntil);
   return {
     againAt,
     streak: {
-      since: known?.since ?? Math.min(last.at, ...failures.map(({ at }) => at)),
+      since: previous?.since ?? Math.min(last.at, ...failures.map(({ at }) => at)),
       last,
       failed: (kept?.failed ?? 0) + fresh.length,
       countedUntil: newest([countedUntil, ...fresh]),
@@ -92,6 +92,6 @@ function runFailure(run: Run, kind: Failure["kind"]): Failure {
 }
 
 /** This failure has no order, so it ends when the problem does, without a successful run. */
-function seriesFailure({ trouble }: Series, known: Streak | null, now: number): Failure | null {
-  return trouble === null ? null : { kind: "trouble", order: "", at: known?.since ?? now, run: "", says: trouble };
+function seriesFailure({ trouble }: Series, previous: Streak | null, now: number): Failure | null {
+  return trouble === null ? null : { kind: "trouble", order: "", at: previous?.since ?? now, run: "", says: trouble };
 }

@@ -13,15 +13,15 @@ const shownByRelease = /^spec\.template\.(?:spec\.\w+\[[^\]]+\]\.image|metadata\
 /** A release shows images and restarts, and no other field. Labels and annotations often follow a version. */
 function isOnlyRelease({ watches }: ChangeCheck, change: Write): boolean {
   const { kind, what, by, write } = change;
-  const both = watches.filter(({ topics }) => bothTopics.every((one) => topics.includes(one)));
+  const both = watches.filter(({ topics }) => bothTopics.every((topic) => topics.includes(topic)));
   const isWatched = change.at >= watchedSince(both, change, mapAt(write.outline, "metadata", "labels"));
   if (!isWatched || by === null || !releasedKinds.includes(kind)) return false;
-  const ofSpec = write.fields.filter((field) => !field.startsWith("metadata."));
-  const isShown = ofSpec.length > 0 && ofSpec.every((one) => shownByRelease.test(one));
+  const specFields = write.fields.filter((field) => !field.startsWith("metadata."));
+  const isShown = specFields.length > 0 && specFields.every((field) => shownByRelease.test(field));
   return what === "created" || (isShown && write.fields.length === write.fieldCount);
 }
 
-/** For the topic `outside-changes`. A paused Deployment begins no release, and a write that was replaced may have none. */
+/** Used by the topic `outside-changes`. A paused Deployment starts no release, and an overwritten write may have none. */
 export async function isPostedAsRelease(changeCheck: ChangeCheck, change: Write): Promise<boolean> {
   if (!isOnlyRelease(changeCheck, change)) return false;
   const live = await readAs(changeCheck, "status", change);
@@ -29,7 +29,7 @@ export async function isPostedAsRelease(changeCheck: ChangeCheck, change: Write)
   return at(live.object, "metadata", "generation") === at(change.write.outline, "metadata", "generation");
 }
 
-/** For the topic `releases`: whether its message stands for an outside change too. */
+/** Tells the topic `releases` whether its message also reports an outside change. */
 export async function isOutsideChange(
   changeCheck: ChangeCheck,
   { holder: { ref }, manager }: NewRevision,
@@ -41,8 +41,10 @@ export async function isOutsideChange(
     return false;
   const name = formatName({ kind: ref.kind.kind, namespace: ref.namespace ?? "", name: ref.name });
   const all = (await loggedChanges(changeCheck, { writes: true })).filter(
-    (one): one is Write => one.write !== undefined,
+    (change): change is Write => change.write !== undefined,
   );
-  const write = all.find((one) => formatName(one) === name && one.by === manager && isOnlyRelease(changeCheck, one));
+  const write = all.find(
+    (change) => formatName(change) === name && change.by === manager && isOnlyRelease(changeCheck, change),
+  );
   return write !== undefined && isOutside(changeCheck, write, ref, all);
 }

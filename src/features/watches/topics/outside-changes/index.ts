@@ -1,4 +1,4 @@
-// The topic `outside-changes`: one message for each object that was changed without the bot or its owner.
+// The topic `outside-changes`: posts one message for each object that was changed without the bot or its owner.
 import { mapAt } from "../../../../core/json/json.ts";
 import { type RecentChange, recentChangesRetentionMs } from "../../../../core/ports/recent-changes.ts";
 import { hourMs, minuteMs } from "../../../../core/time/duration.ts";
@@ -10,7 +10,7 @@ import { isOutside, settleMs, type Write } from "./is-outside.ts";
 import { NamespaceChanges, type NamespaceTally } from "./namespace-tally.ts";
 import { addWrite, buildAuditEvent, isCounted, type Tally, tallyMessage, tallyTitle } from "./tally.ts";
 
-/** A change this soon after the previous one of the object raises the count of its message. */
+/** A change this soon after the object's previous change increases the count in the existing message. */
 const repeatWithinMs = hourMs;
 /** From this count on, the message is edited once a minute. */
 const busyTimes = 20;
@@ -28,12 +28,12 @@ export const openOutsideChanges: OpenTopic = ({ handling: { deps } }) => {
 async function check(changeCheck: ChangeCheck, explained: WeakSet<RecentChange>): Promise<TopicResult> {
   const cluster = changeCheck.cluster.info.name;
   const all = (await loggedChanges(changeCheck, { writes: true })).filter(
-    (one): one is Write => one.write !== undefined,
+    (change): change is Write => change.write !== undefined,
   );
   const watched = all.filter(
-    (one) =>
-      !explained.has(one) &&
-      one.at >= watchedSince(changeCheck.watches, one, mapAt(one.write.outline, "metadata", "labels")),
+    (change) =>
+      !explained.has(change) &&
+      change.at >= watchedSince(changeCheck.watches, change, mapAt(change.write.outline, "metadata", "labels")),
   );
   const tallies = changeCheck.notices.map(({ data }) => data as Tally | NamespaceTally);
   const stored = tallies.filter((tally) => "times" in tally).sort((a, b) => a.lastAt - b.lastAt);
@@ -41,16 +41,16 @@ async function check(changeCheck: ChangeCheck, explained: WeakSet<RecentChange>)
     changeCheck,
     tallies.filter((tally) => "objects" in tally),
   );
-  const latest = new Map(stored.map((one) => [formatName(one), one]));
+  const latest = new Map(stored.map((tally) => [formatName(tally), tally]));
   // The state holds the tallies that also count changes posted as a release or with their namespace. They decide what
   // is audited.
-  const wholes = new Map(((changeCheck.state ?? []) as readonly Tally[]).map((one) => [formatName(one), one]));
+  const totals = new Map(((changeCheck.state ?? []) as readonly Tally[]).map((tally) => [formatName(tally), tally]));
   const observations = new Map<string, Observation>();
   let againAt = Number.POSITIVE_INFINITY;
   for (const [name, writes] of Map.groupBy(watched.toReversed(), formatName)) {
     let shown = latest.get(name) ?? null;
-    const before = wholes.get(name) ?? shown;
-    let whole = before;
+    const before = totals.get(name) ?? shown;
+    let total = before;
     for (const change of writes.filter((write) => before === null || !isCounted(before, write))) {
       const object = await locate(changeCheck, change);
       if (object === null || !mayUse(changeCheck, "changes", object)) break;
@@ -66,21 +66,22 @@ async function check(changeCheck: ChangeCheck, explained: WeakSet<RecentChange>)
       }
       const fields = mayUse(changeCheck, "describe", object) ? change.write.fields : [];
       const isRelease = await isPostedAsRelease(changeCheck, change);
-      whole = nextTally(whole, change, fields);
-      const together = isRelease ? null : await namespaces.add(change);
-      const isAlone = !isRelease && together === null;
-      if (!isAlone || wholes.has(name)) wholes.set(name, whole);
+      total = nextTally(total, change, fields);
+      const namespaceObservation = isRelease ? null : await namespaces.add(change);
+      const isAlone = !isRelease && namespaceObservation === null;
+      if (!isAlone || totals.has(name)) totals.set(name, total);
       if (isAlone) shown = nextTally(shown, change, fields);
-      if (together !== null) observations.set(together.key, together);
-      const audit = { key: `outside ${cluster} ${name} ${whole.auditKey}`, event: buildAuditEvent(whole, cluster) };
-      const one = !isAlone || shown === null ? auditOnlyObservation(audit.key, whole) : toObservation(shown, cluster);
-      observations.set(one.key, { ...one, audit });
+      if (namespaceObservation !== null) observations.set(namespaceObservation.key, namespaceObservation);
+      const audit = { key: `outside ${cluster} ${name} ${total.auditKey}`, event: buildAuditEvent(total, cluster) };
+      const observation =
+        !isAlone || shown === null ? auditOnlyObservation(audit.key, total) : toObservation(shown, cluster);
+      observations.set(observation.key, { ...observation, audit });
     }
   }
-  const state = [...wholes.values()].filter(({ lastAt }) => changeCheck.now - lastAt < 2 * recentChangesRetentionMs);
+  const state = [...totals.values()].filter(({ lastAt }) => changeCheck.now - lastAt < 2 * recentChangesRetentionMs);
   return {
     observations: [...observations.values()],
-    ...(wholes.size > 0 && { state }),
+    ...(totals.size > 0 && { state }),
     ...(Number.isFinite(againAt) && { againAt }),
   };
 }
@@ -101,7 +102,7 @@ function toObservation(tally: Tally, cluster: string): Observation {
   };
 }
 
-/** Without a message it gets no notice, and only carries the audit event. */
+/** This observation has no message, so it gets no notice and only carries the audit event. */
 const auditOnlyObservation = (key: string, { firstAt }: Tally): Observation => ({
   key,
   state: "over",

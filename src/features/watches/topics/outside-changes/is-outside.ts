@@ -31,10 +31,10 @@ export type Write = RecentChange & { readonly write: WriteDetails };
  * they made the change.
  */
 export const settleMs = 3_000;
-/** An owner that was at work this close to such a write is taken to have made it. */
+/** If an owner was active this close to such a write, the write is attributed to the owner. */
 const nearMs = 30_000;
 
-/** `all` are the namespace's other writes. */
+/** `all` holds the other writes in the namespace. */
 export async function isOutside(
   changeCheck: ChangeCheck,
   change: Write,
@@ -48,7 +48,8 @@ export async function isOutside(
   if (!isByHand && isDependent && (by !== null || !isScaledToZero(change))) return false;
   if (!isByHand && isScaling(change) && (await isByAutoscaler(changeCheck, change, object))) return false;
   if (by !== null && by !== applyManager) return true;
-  if ((await findRequests(changeCheck, object, change.at)).some((one) => hasMade(one, change, object))) return false;
+  if ((await findRequests(changeCheck, object, change.at)).some((request) => hasMade(request, change, object)))
+    return false;
   if (by !== null || isScaledToZero(change)) return true;
   return !(await isByOwner(changeCheck, change, object, all));
 }
@@ -59,18 +60,18 @@ const isScaledToZero = (change: Write): boolean => isScaling(change) && change.t
 /** The bot's `apply` has kubectl's manager name, so only the stored request tells the two apart. */
 function hasMade({ plan, execution }: Request, { what, by, kind, write }: Write, object: Locator): boolean {
   if (releaseIn(plan.changes) !== undefined) return by === null;
-  const calls = objectChanges(plan.changes).filter((one) => exactName(one.object) === exactName(object));
+  const calls = objectChanges(plan.changes).filter((change) => exactName(change.object) === exactName(object));
   if (what === "deleted") return calls.some(({ call }) => call.method === "DELETE");
   const version = textAt(write.outline, "metadata", "resourceVersion");
   const steps = execution?.steps ?? [];
   if (steps.some((step) => step.resourceVersion === version || step.state === "intended" || step.state === "unknown"))
     return true;
-  // An apply takes up to three writes, which metadata alone does not tell from changes.
+  // An apply takes up to three writes, and metadata alone can't distinguish those from other changes.
   const isVague = write.isFound || kind === "ConfigMap" || kind === "Secret";
   return isVague && calls.some(({ call }) => call.query.fieldManager === applyManager);
 }
 
-/** The watch may hear of a write this much later. */
+/** The watch may receive a write this much later. */
 const lateMs = 5_000;
 
 /** An autoscaler reports its own scaling at once, so well within `settleMs`. */
@@ -93,11 +94,11 @@ async function isByOwner(
 ): Promise<boolean> {
   const { outline } = change.write;
   const annotations = Object.keys(mapAt(outline, "metadata", "annotations"));
-  if (annotations.some((one) => one.endsWith("/hook"))) return true;
+  if (annotations.some((key) => key.endsWith("/hook"))) return true;
   const [claim] = ownerClaims(outline, object);
   if (claim !== undefined) {
     const named = await findApp(changeCheck, claim, object);
-    // Without the kind, the app is in another cluster.
+    // If this cluster doesn't have the app's kind, the app is in another cluster.
     const app = (await locate(changeCheck, named)) === null ? "hidden" : await readAs(changeCheck, "apps", named);
     if (app === "gone" || (app !== "hidden" && at(app.object, "metadata", "deletionTimestamp"))) return true;
     if (app === "hidden") return isAmongOthers(changeCheck, change, object, all);
@@ -109,7 +110,7 @@ async function isByOwner(
   }
   const release = claimedHelmRelease(outline);
   if (release === null) {
-    const managers = listAt(outline, "metadata", "managedFields").map((one) => textAt(one, "manager"));
+    const managers = listAt(outline, "metadata", "managedFields").map((entry) => textAt(entry, "manager"));
     // Controllers also clean up the objects that only they have written. A workload is still worth a message.
     return object.kind.group === "" && managers.length > 0 && managers.every(isControllerManager);
   }
@@ -120,7 +121,7 @@ async function isByOwner(
   return head.createdAt <= change.at && change.at - head.createdAt < 2 * minuteMs && isHelmManager(head.manager);
 }
 
-/** Without the owner's record: a sync, an upgrade or an uninstall seldom touches only one object. */
+/** A fallback for when the owner's record can't be read: a sync, an upgrade or an uninstall seldom touches only one object. */
 async function isAmongOthers(
   changeCheck: ChangeCheck,
   change: Write,
@@ -128,18 +129,18 @@ async function isAmongOthers(
   all: readonly Write[],
 ): Promise<boolean> {
   // The owner's write of the same object is a self-heal.
-  const isBeside = (one: RecentChange): boolean =>
-    Math.abs(one.at - change.at) < nearMs &&
-    one.namespace === change.namespace &&
-    formatName(one) !== formatName(change);
+  const isNearby = (other: RecentChange): boolean =>
+    Math.abs(other.at - change.at) < nearMs &&
+    other.namespace === change.namespace &&
+    formatName(other) !== formatName(change);
   const ownerOf = ({ write: { outline } }: Write): string =>
     claimedHelmRelease(outline)?.name ??
     (textAt(outline, "metadata", "annotations", "argocd.argoproj.io/tracking-id").split(":")[0] ||
       (ownerClaims(outline, object)[0]?.name ?? ""));
-  if (all.some((one) => one.by === null && isBeside(one) && ownerOf(one) === ownerOf(change))) return true;
-  const seen = await changeCheck.cluster.changes({ since: change.at - nearMs, namespace: change.namespace });
-  const managers = listAt(change.write.outline, "metadata", "managedFields").map((one) => textAt(one, "manager"));
+  if (all.some((other) => other.by === null && isNearby(other) && ownerOf(other) === ownerOf(change))) return true;
+  const recent = await changeCheck.cluster.changes({ since: change.at - nearMs, namespace: change.namespace });
+  const managers = listAt(change.write.outline, "metadata", "managedFields").map((entry) => textAt(entry, "manager"));
   const isOwner = (by: string): boolean =>
     managers.includes(by) && (isHelmManager(by) || appKindOfManager(by) !== null);
-  return !isRefusal(seen) && seen.changes.some((one) => isBeside(one) && isOwner(one.by ?? ""));
+  return !isRefusal(recent) && recent.changes.some((other) => isNearby(other) && isOwner(other.by ?? ""));
 }

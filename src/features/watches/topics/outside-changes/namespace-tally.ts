@@ -21,21 +21,21 @@ export type NamespaceTally = {
   readonly count: number;
 };
 
-/** A pipeline fills a new namespace within this time, and Kubernetes empties a deleted one. */
+/** Within this time, a pipeline fills a new namespace and Kubernetes empties a deleted one. */
 const togetherMs = 5 * minuteMs;
 const maxKept = 50;
 const maxNamed = 6;
 
 export class NamespaceChanges {
   readonly #look: ChangeCheck;
-  /** The latest of each namespace. */
+  /** The latest tally of each namespace. */
   readonly #tallies: Map<string, NamespaceTally>;
   readonly #read = new Map<string, KubeObject | "gone" | "unknown">();
 
   constructor(changeCheck: ChangeCheck, stored: readonly NamespaceTally[]) {
     this.#look = changeCheck;
     this.#tallies = new Map(
-      stored.toSorted((a, b) => a.lastAt - b.lastAt).map((one) => [`${one.what} ${one.name}`, one]),
+      stored.toSorted((a, b) => a.lastAt - b.lastAt).map((entry) => [`${entry.what} ${entry.name}`, entry]),
     );
   }
 
@@ -43,8 +43,8 @@ export class NamespaceChanges {
   async add(change: Write): Promise<Observation | null> {
     const { what, namespace: name, at } = change;
     if ((what !== "created" && what !== "deleted") || !(await this.#isWithNamespace(change))) return null;
-    const [last, opposite] = [what, what === "created" ? "deleted" : "created"].map((one) =>
-      this.#tallies.get(`${one} ${name}`),
+    const [last, opposite] = [what, what === "created" ? "deleted" : "created"].map((event) =>
+      this.#tallies.get(`${event} ${name}`),
     );
     const before =
       last !== undefined && at - last.lastAt < togetherMs && last.lastAt > (opposite?.lastAt ?? 0) ? last : null;
@@ -66,20 +66,20 @@ export class NamespaceChanges {
     this.#read.set(name, namespace);
     if (namespace === "unknown") return false;
     if (namespace === "gone") return what === "deleted";
-    const born = 1_000 * createdAt(namespace);
+    const createdMs = 1_000 * createdAt(namespace);
     if (what === "created")
-      return at - born < togetherMs && this.#look.watches.some(({ since }) => since < born + 1_000);
+      return at - createdMs < togetherMs && this.#look.watches.some(({ since }) => since < createdMs + 1_000);
     const deleted = Date.parse(textAt(namespace, "metadata", "deletionTimestamp"));
     // A namespace that is newer than the deletion was created again.
-    return deleted <= at + clockSkewMs || born > at - 1_000;
+    return deleted <= at + clockSkewMs || createdMs > at - 1_000;
   }
 }
 
 const clockSkewMs = 5_000;
 
 /**
- * With the bot's rights, since those of an account go with the namespace. The channel learns only that a namespace whose
- * objects it may see has come or gone. The bot may list namespaces, but not get them.
+ * Reads with the bot's rights, since an account's rights are deleted with the namespace. The channel learns only that a
+ * namespace whose objects it may see was created or deleted. The bot may list namespaces, but not get them.
  */
 async function readNamespace({ deps, cluster }: ChangeCheck, name: string): Promise<KubeObject | "gone" | "unknown"> {
   const place = await locate({ cluster }, { kind: "Namespace", namespace: "", name });

@@ -17,9 +17,9 @@ export type Tally = { readonly [K in keyof ChangedObject]: string } & {
   readonly fields: readonly string[];
   readonly hasMoreFields: boolean;
   readonly isExact: boolean;
-  /** "" stands for a write that names none. */
+  /** "" stands for a write that has no field manager. */
   readonly managers: readonly string[];
-  /** The one value that is shown. */
+  /** The replica count is the only value that is shown. */
   readonly replicas: { readonly from: string; readonly to: string } | null;
   /** The last write's version, to recognise a new write after a restart. */
   readonly version: number;
@@ -39,13 +39,13 @@ export function isCounted(tally: Tally, change: Write): boolean {
   return writeVersion(change) <= tally.version;
 }
 
-/** `fields` are those of the write that the channel may see. */
+/** `shownFields` are the fields of the write that the channel may see. */
 export function addWrite(before: Tally | null, change: Write, shownFields: readonly string[]): Tally {
   const { kind, namespace, name, what, at, by, from, to, write } = change;
-  const cleaned = (text: string): string => redactJson(visible(oneLine(text, 120)));
-  const all = [...new Set([...(before?.fields ?? []), ...shownFields.map(cleaned)])];
+  const clean = (text: string): string => redactJson(visible(oneLine(text, 120)));
+  const all = [...new Set([...(before?.fields ?? []), ...shownFields.map(clean)])];
   const fields = all.slice(0, maxFields);
-  const managers = [...new Set([...(before?.managers ?? []), cleaned(by ?? "")])].slice(0, maxManagers);
+  const managers = [...new Set([...(before?.managers ?? []), clean(by ?? "")])].slice(0, maxManagers);
   const isRepeat =
     before?.what === what && before.fields.length === fields.length && before.managers.length === managers.length;
   const scaled = from === undefined || to === undefined ? null : { from: before?.replicas?.from ?? from, to };
@@ -69,14 +69,14 @@ export function addWrite(before: Tally | null, change: Write, shownFields: reado
 }
 
 export function tallyTitle({ kind, namespace, name, what, managers }: Tally, cluster: string): string {
-  const who = what === "deleted" ? "" : managers.filter((one) => one !== "").join(", ");
+  const who = what === "deleted" ? "" : managers.filter((manager) => manager !== "").join(", ");
   return `Outside change: ${who || "somebody"} ${what} ${kind} ${name} in ${namespace} on ${cluster}`;
 }
 
 export function tallyMessage(tally: Tally, cluster: string): Message {
   const { kind, namespace, name, what, times, firstAt, lastAt, managers } = tally;
-  const named = managers.filter((one) => one !== "");
-  const by: Text = named.flatMap((one, index) => [index === 0 ? " · by " : ", ", code(one)]);
+  const named = managers.filter((manager) => manager !== "");
+  const by: Text = named.flatMap((manager, index) => [index === 0 ? " · by " : ", ", code(manager)]);
   const when: Text =
     times === 1 ? [time(lastAt)] : [`${times} times since `, time(firstAt), ", last at ", time(lastAt)];
   const unnamed = managers.includes("") ? [` · Kubernetes names nobody for ${unnamedWrite(tally)}.`] : [];
@@ -112,9 +112,9 @@ export function buildAuditEvent(tally: Tally, cluster: string): AuditEvent {
     object: `${cluster}:${namespace}/${kind.toLowerCase()}/${name}`,
     what,
     fields,
-    managers: managers.filter((one) => one !== ""),
+    managers: managers.filter((manager) => manager !== ""),
     says: `${tallyTitle(tally, cluster)}${paths}.`,
   };
-  const nothing = { actor: null, request: null, version: null, digest: null, channel: null };
-  return { code: "change.outside", outcome: "ok", ...nothing, details };
+  const emptyFields = { actor: null, request: null, version: null, digest: null, channel: null };
+  return { code: "change.outside", outcome: "ok", ...emptyFields, details };
 }

@@ -6,14 +6,14 @@ import { workloadKey } from "./workload-key.ts";
 
 export interface Cause {
   readonly root: string;
-  /** The likeliest first. */
+  /** Sorted with the likeliest problem first. */
   readonly problems: readonly [DiagnosedProblem, ...DiagnosedProblem[]];
-  /** The watched workloads that fail from it now. */
+  /** The watched workloads that are currently failing because of this cause. */
   readonly failing: readonly string[];
-  /** It is proven or has lasted, and was found after the newest symptom of a workload that fails now. */
+  /** The cause is proven or has lasted, and was found after the newest symptom of a workload that is still failing. */
   readonly isConfirmed: boolean;
   readonly since: number | null;
-  /** null also where several workloads share a cause that is none of them, such as a Secret. */
+  /** Also null if several workloads share a cause that lies outside of them, such as a Secret. */
   readonly release: BlamedRelease | null;
   /** The target to pass to `diagnose` for more detail. */
   readonly target: string;
@@ -42,7 +42,7 @@ export function mergeCauses(watched: ReadonlyMap<string, WatchedWorkload>): read
     );
     if (first === undefined) return [];
     const moments = all.flatMap(({ problem }) => problem.since ?? []);
-    const failing = [...new Set(all.flatMap((one) => one.failing))];
+    const failing = [...new Set(all.flatMap((entry) => entry.failing))];
     const { release } = first.problem;
     const isOwn = release !== undefined && (release.workload === root || release.workload === failing.join());
     return [

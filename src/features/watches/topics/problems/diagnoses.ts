@@ -68,7 +68,7 @@ export class SharedDiagnosis {
  */
 const rediagnoseAfterMs = [35_000, 100_000, 280_000, 590_000];
 
-/** The moments after which a failing workload needs a diagnosis. `isExplained`: the last one named a cause for it. */
+/** Returns the times after which a failing workload needs a diagnosis. `isExplained` means that the last one found a cause. */
 export function diagnosisNeeds(
   { changedAt, failingSince, hasError }: Trouble,
   isExplained: boolean,
@@ -77,7 +77,7 @@ export function diagnosisNeeds(
   if (changedAt === null || failingSince === null) return [];
   let laterMs = rediagnoseAfterMs.find((ms) => changedAt + ms > lastAt) ?? Math.max(...rediagnoseAfterMs);
   while (changedAt + laterMs <= lastAt) laterMs *= 2;
-  // A crashing container may have been running at the moment of the last one.
+  // A crashing container may have been running during the last diagnosis.
   const missed = isExplained ? [] : [failingSince, ...(hasError ? [changedAt + 10_000] : [])];
   return [changedAt, ...missed, changedAt + laterMs].map((at) => ({ at, isUrgent: hasError }));
 }

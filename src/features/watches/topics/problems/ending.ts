@@ -10,7 +10,7 @@ interface ObserveContext {
   readonly now: number;
 }
 
-/** A diagnosis may be refused, or name the cause for a while longer. */
+/** After this long of good health a problem ends anyway, since a diagnosis may be refused or keep naming the cause. */
 const surelyOverMs = 2 * minuteMs;
 
 /**
@@ -22,17 +22,20 @@ export function findEnding(
   { root, workloads }: KnownProblem,
   explained: ReadonlySet<string> | null,
 ) {
-  const left = workloads.filter((key) => key === root || explained?.has(key) !== true).map((key) => watched.get(key));
-  const moments = left.flatMap((one) => one?.wellSince ?? []);
-  if (moments.length < left.length) return null;
-  const isDiagnosed = (one: WatchedWorkload | undefined, afterMs: number): boolean =>
-    one?.diagnosed?.problems != null && one.diagnosed.at >= (one.wellSince ?? now) + afterMs;
-  const isConfirmed = left.every((one) => isDiagnosed(one, settledMs)) && explained !== null;
+  const remaining = workloads
+    .filter((key) => key === root || explained?.has(key) !== true)
+    .map((key) => watched.get(key));
+  const moments = remaining.flatMap((workload) => workload?.wellSince ?? []);
+  if (moments.length < remaining.length) return null;
+  const isDiagnosed = (workload: WatchedWorkload | undefined, afterMs: number): boolean =>
+    workload?.diagnosed?.problems != null && workload.diagnosed.at >= (workload.wellSince ?? now) + afterMs;
+  const isConfirmed = remaining.every((workload) => isDiagnosed(workload, settledMs)) && explained !== null;
   // The pods of a release that is gone can't fail again, whatever a diagnosis still says of them.
-  const isFixed = left.length > 0 && left.every((one) => one?.isFixed === true && isDiagnosed(one, 0));
+  const isFixed =
+    remaining.length > 0 && remaining.every((workload) => workload?.isFixed === true && isDiagnosed(workload, 0));
   // A workload that is replaced is gone for a moment.
-  const isOff = left.length > 0 && left.every((one) => one !== undefined && one.off !== null);
-  const endedAt = left.length < workloads.length ? now : Math.max(...moments);
+  const isOff = remaining.length > 0 && remaining.every((workload) => workload !== undefined && workload.off !== null);
+  const endedAt = remaining.length < workloads.length ? now : Math.max(...moments);
   return { endedAt, overAt: isConfirmed || isFixed ? now : Math.max(...moments) + (isOff ? settledMs : surelyOverMs) };
 }
 

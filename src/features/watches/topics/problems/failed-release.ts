@@ -10,17 +10,17 @@ import { parseWorkloadKey } from "./workload-key.ts";
 /** The cluster's clock and the bot's differ. */
 const skewMs = 30_000;
 
-interface Earlier {
+interface EarlierProblem {
   readonly root: string;
   readonly workloads: readonly string[];
   readonly release: BlamedRelease | null;
   readonly notice: { readonly since: number };
 }
 
-/** Whether it is later than the release that the notice began with. */
+/** Whether `release` is later than the release that the notice began with. */
 export function isLaterRelease(
   release: BlamedRelease | null,
-  { root, workloads, release: before, notice }: Earlier,
+  { root, workloads, release: before, notice }: EarlierProblem,
 ): boolean {
   if (release === null || (root !== release.workload && workloads.join() !== release.workload)) return false;
   return before?.workload === release.workload

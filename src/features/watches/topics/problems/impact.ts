@@ -4,7 +4,7 @@ import type { Cause } from "./causes.ts";
 import type { WatchedWorkload } from "./inspect.ts";
 import { workloadKey } from "./workload-key.ts";
 
-/** 2: no pod serves. 1: at most a quarter of them do. */
+/** Returns 2 if no pod is serving, 1 if at most a quarter are, and otherwise 0. */
 const outageLevel = (serving: number, desired: number): number =>
   desired === 0 || serving > desired / 4 ? 0 : serving > 0 ? 1 : 2;
 
@@ -14,9 +14,9 @@ export function causeImpact(
   now: number,
 ): Impact {
   // Diagnoses of several targets may each count the same workload.
-  const all = problems.flatMap(({ harms }) => harms).filter((one) => failing.includes(workloadKey(one.workload)));
+  const all = problems.flatMap(({ harms }) => harms).filter((harm) => failing.includes(workloadKey(harm.workload)));
   const harms = [...Map.groupBy(all, ({ workload }) => workloadKey(workload)).values()];
-  const pods = harms.map((alike) => new Set(alike.flatMap((one) => one.pods)).size);
+  const pods = harms.map((group) => new Set(group.flatMap((harm) => harm.pods)).size);
   // The symptoms behind a node or a Secret change as the cluster reacts to it.
   const causes = problems.flatMap(({ slug, symptoms, workloads, waitMs }) => {
     if (waitMs > 0) return [[]];
@@ -27,12 +27,12 @@ export function causeImpact(
     causes,
     level: Math.max(0, ...all.map(({ inService, desired }) => outageLevel(inService, desired))),
     expectedLevel: Math.max(0, ...all.map(({ ready, desired }) => outageLevel(ready, desired))),
-    count: pods.reduce((sum, one) => sum + one, 0),
+    count: pods.reduce((sum, count) => sum + count, 0),
     isIntermittent: failing.every((key) => now < (watched.get(key)?.trouble?.intermittentUntil ?? 0)),
   };
 }
 
-/** What the pods of a cause show, without details. Empty for a hint. */
+/** Lists the kinds of symptom that the pods of a cause show. It is empty for a cause that is only a hint. */
 export const symptomKinds = ({ problems }: Cause): readonly string[] =>
   [
     ...new Set(

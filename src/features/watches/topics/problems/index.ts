@@ -1,4 +1,4 @@
-// The topic `problems`: one notice for each cause that takes watched workloads down.
+// The topic `problems`: posts one notice for each cause that takes watched workloads down.
 import { mapConcurrently } from "../../../../core/async/map-concurrently.ts";
 import type { KubeObject } from "../../../../core/kube/kube.ts";
 import { isRefusal } from "../../../../core/refusal.ts";
@@ -21,54 +21,54 @@ const workloadKinds: Readonly<Record<string, string>> = {
 };
 
 /** What one channel last saw of a cluster. */
-interface Memory {
+interface ChannelState {
   readonly startedAt: number;
-  /** By namespace. Holds only those with something to report or to wait for. */
+  /** The views by namespace, only for namespaces with something to report or to wait for. */
   readonly views: Map<string, View>;
-  /** By workload. */
+  /** Caches whether the channel watches each workload. */
   readonly covered: Map<string, boolean>;
 }
 
 export const problems: OpenTopic = ({ handling: { deps } }) => {
   const { clock } = deps;
   const places = new Places();
-  const memories = new Map<string, Memory>();
+  const states = new Map<string, ChannelState>();
   return {
     name: "problems",
     resources: ["pods", ...Object.keys(workloadKinds), rolloutResource],
     isRelevant(change, object, cluster) {
-      const known = places.all(cluster, change.namespace);
-      if (change.resource === rolloutResource) for (const place of known) place.haveRolloutsChanged = true;
-      return known.some(({ health }) => health.hasUnwell) || mayBeUnwell(change, object);
+      const existing = places.all(cluster, change.namespace);
+      if (change.resource === rolloutResource) for (const place of existing) place.haveRolloutsChanged = true;
+      return existing.some(({ health }) => health.hasUnwell) || mayBeUnhealthy(change, object);
     },
     async check(context) {
       const { account, changed, namespaces, notices } = context;
       const cluster = context.cluster.info.name;
       const id = `${context.channelId} ${account.human} ${cluster}`;
-      const known = memories.get(id);
-      const memory = known && changed !== null ? known : newMemory(known?.startedAt ?? context.now);
-      memories.set(id, memory);
+      const existing = states.get(id);
+      const state = existing && changed !== null ? existing : newState(existing?.startedAt ?? context.now);
+      states.set(id, state);
       places.prune(context.now);
       const open = notices.filter(({ state }) => state === "open").map(readStored);
       const inNotices = open.flatMap(({ workloads }) => workloads);
       const releases = open.flatMap(({ release }) => release ?? []);
       const awaited = new Set(inNotices.filter((key) => namespaces?.includes(parseWorkloadKey(key).namespace) ?? true));
       const rights = JSON.stringify([deps.policy().digest, account.runsAs]);
-      const covers = cachedCovers(context, memory);
-      await mapConcurrently(await namespacesToCheck(context, memory, awaited), 4, async (namespace) => {
-        // An account reads less for some creators than for others.
+      const covers = cachedCovers(context, state);
+      await mapConcurrently(await namespacesToCheck(context, state, awaited), 4, async (namespace) => {
+        // The same account may read less for some watch creators than for others.
         const place = places.at(cluster, namespace, `${account.human} ${account.runsAs?.readsFor ?? ""}`);
         place.useWith(rights, context.now);
         place.haveRolloutsChanged ||= changed === null;
-        const { startedAt } = memory;
+        const { startedAt } = state;
         const view = await inspectNamespace({ context, clock, namespace, place, awaited, releases, covers, startedAt });
-        if (view.workloads.size > 0 || Number.isFinite(view.againAt)) memory.views.set(namespace, view);
-        else memory.views.delete(namespace);
+        if (view.workloads.size > 0 || Number.isFinite(view.againAt)) state.views.set(namespace, view);
+        else state.views.delete(namespace);
       });
-      const views = [...memory.views].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, view]) => view);
+      const views = [...state.views].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, view]) => view);
       const watched = new Map(views.flatMap(({ workloads }) => [...workloads]));
       for (const key of inNotices) if (!awaited.has(key)) watched.set(key, unwatched);
-      if (views.length === 0) memories.delete(id);
+      if (views.length === 0) states.delete(id);
       const isOneOfSeveral = deps.clusters.all().length > 1;
       const { observations, againAt } = observe({ cluster, isOneOfSeveral, watched, notices, now: clock.now() });
       const nextAt = Math.min(againAt, ...views.map((view) => view.againAt));
@@ -88,10 +88,10 @@ const unwatched: WatchedWorkload = {
   diagnosed: null,
 };
 
-const newMemory = (startedAt: number): Memory => ({ startedAt, views: new Map(), covered: new Map() });
+const newState = (startedAt: number): ChannelState => ({ startedAt, views: new Map(), covered: new Map() });
 
 /** In a healthy namespace, a change that leaves its object healthy needs no check. */
-function mayBeUnwell({ resource, isRemoved }: Change, object: KubeObject): boolean {
+function mayBeUnhealthy({ resource, isRemoved }: Change, object: KubeObject): boolean {
   if (resource === rolloutResource) return true;
   if (isRemoved) return false;
   const kind = workloadKinds[resource];
@@ -103,8 +103,8 @@ function mayBeUnwell({ resource, isRemoved }: Change, object: KubeObject): boole
   return !["healthy", "scaled-to-zero"].includes(workloadState({ ...object, kind }).health);
 }
 
-function cachedCovers({ covers, changed }: TopicContext, { covered }: Memory): (key: string) => Promise<boolean> {
-  // Its labels may have changed.
+function cachedCovers({ covers, changed }: TopicContext, { covered }: ChannelState): (key: string) => Promise<boolean> {
+  // The labels of a changed workload may have changed too.
   const touched = new Set(changed?.map(({ namespace, name }) => `${namespace}/${name}`));
   for (const key of covered.keys()) if (touched.has(key.replace(/\/.*\//, "/"))) covered.delete(key);
   return async (key) => {
@@ -115,7 +115,7 @@ function cachedCovers({ covers, changed }: TopicContext, { covered }: Memory): (
 }
 
 /** Only a fresh check can end a notice, so this includes the namespaces of recovered workloads. */
-async function namespacesToCheck(context: TopicContext, { views }: Memory, awaited: ReadonlySet<string>) {
+async function namespacesToCheck(context: TopicContext, { views }: ChannelState, awaited: ReadonlySet<string>) {
   const { changed, namespaces, now } = context;
   const isDue = ({ againAt, workloads }: View): boolean =>
     againAt <= now || [...workloads].some(([key, { wellSince }]) => wellSince !== null && awaited.has(key));
@@ -129,12 +129,13 @@ async function namespacesToCheck(context: TopicContext, { views }: Memory, await
 }
 
 async function allNamespaces({ cluster }: TopicContext): Promise<readonly string[]> {
-  const seen = await cluster.loadOverview({ kind: "cluster" });
-  if (seen === null || isRefusal(seen)) throw new Error(seen?.message ?? `${cluster.info.name} has not answered yet.`);
+  const overview = await cluster.loadOverview({ kind: "cluster" });
+  if (overview === null || isRefusal(overview))
+    throw new Error(overview?.message ?? `${cluster.info.name} has not answered yet.`);
   return [
-    ...seen.workloads.map(({ object }) => object.namespace ?? ""),
-    ...seen.troubled.map(({ namespace }) => namespace),
-    ...(seen.pasts ?? []).map(({ namespace }) => namespace),
-    ...(seen.rolloutNamespaces ?? []),
+    ...overview.workloads.map(({ object }) => object.namespace ?? ""),
+    ...overview.troubled.map(({ namespace }) => namespace),
+    ...(overview.pasts ?? []).map(({ namespace }) => namespace),
+    ...(overview.rolloutNamespaces ?? []),
   ];
 }

@@ -29,7 +29,7 @@ export interface WatchedWorkload {
 }
 
 export interface View {
-  /** By `shop/Deployment/checkout`. Empty while the caches are out of date. */
+  /** Keyed like `shop/Deployment/checkout`. It is empty while the caches are out of date. */
   readonly workloads: ReadonlyMap<string, WatchedWorkload>;
   readonly againAt: number;
 }
@@ -43,40 +43,44 @@ export interface InspectContext {
   readonly awaited: ReadonlySet<string>;
   /** The releases that those notices began with. */
   readonly releases: readonly BlamedRelease[];
-  /** Whether the channel watches it; cached, because a watch by label costs a read. */
+  /** Whether the channel watches the workload. It is cached, because a watch by label costs a read. */
   readonly covers: (workload: string) => Promise<boolean>;
   /** When the channel's watches began to be checked. */
   readonly startedAt: number;
 }
 
-/** A workload that has been well for this long is diagnosed once more, to see whether its problem is over. */
+/** A workload that has been healthy for this long is diagnosed once more, to see whether its problem is over. */
 export const settledMs = 20_000;
-const blindRetryMs = 10_000;
-/** A channel that begins to watch is shown no diagnosis that is older, since the account's rights may have changed. */
+const unreadableRetryMs = 10_000;
+/** A channel that starts watching is shown no older diagnosis than this, since the account's rights may have changed. */
 const maxInheritedMs = 30_000;
 
 export async function inspectNamespace(inspectContext: InspectContext): Promise<View> {
   const { context, clock, namespace, place } = inspectContext;
   const { health } = place;
   await place.listRollouts(context.cluster, namespace);
-  const seen = await context.cluster.loadOverview({ kind: "namespace", namespace });
-  if (seen === null || isRefusal(seen) || !seen.live || health.rollouts === null) {
+  const overview = await context.cluster.loadOverview({ kind: "namespace", namespace });
+  if (overview === null || isRefusal(overview) || !overview.live || health.rollouts === null) {
     health.lose();
-    const isForbidden = isRefusal(seen) && seen.code === "cluster-forbids";
-    return { workloads: new Map(), againAt: clock.now() + (isForbidden ? 30 * blindRetryMs : blindRetryMs) };
+    const isForbidden = isRefusal(overview) && overview.code === "cluster-forbids";
+    return { workloads: new Map(), againAt: clock.now() + (isForbidden ? 30 * unreadableRetryMs : unreadableRetryMs) };
   }
-  const changesAt = health.update(seen, clock.now());
-  const found = await findWatched(inspectContext, seen);
+  const changesAt = health.update(overview, clock.now());
+  const found = await findWatched(inspectContext, overview);
   const byTarget = [...Map.groupBy(found, ({ target }) => target)];
   const dueAts = await mapConcurrently(byTarget, 2, async ([target, own]) => {
     const diagnosis = place.diagnosisOf(target);
-    const dueAt = (): number => diagnosis.dueAt(own.flatMap((one) => needsFor(inspectContext, one, diagnosis)));
+    const dueAt = (): number =>
+      diagnosis.dueAt(own.flatMap((workload) => needsFor(inspectContext, workload, diagnosis)));
     if (dueAt() <= clock.now()) await diagnosis.refresh(context, clock);
     return dueAt();
   });
   return {
     workloads: new Map(
-      found.map(({ key, ...one }) => [key, { ...one, diagnosed: lastDiagnosis(inspectContext, one.target) }]),
+      found.map(({ key, ...workload }) => [
+        key,
+        { ...workload, diagnosed: lastDiagnosis(inspectContext, workload.target) },
+      ]),
     ),
     againAt: Math.min(changesAt, ...dueAts),
   };
@@ -89,11 +93,11 @@ function lastDiagnosis({ place, startedAt }: InspectContext, target: string): Di
 
 type FoundWorkload = Omit<WatchedWorkload, "diagnosed"> & { readonly key: string };
 
-async function findWatched(inspectContext: InspectContext, seen: Overview): Promise<readonly FoundWorkload[]> {
+async function findWatched(inspectContext: InspectContext, overview: Overview): Promise<readonly FoundWorkload[]> {
   const { context, namespace, place, awaited, releases, covers } = inspectContext;
   const { health } = place;
   const prefix = `${namespace}/`;
-  const failed = [...health.troubles].filter(([, { changedAt }]) => changedAt !== null).map(([one]) => prefix + one);
+  const failed = [...health.troubles].filter(([, { changedAt }]) => changedAt !== null).map(([key]) => prefix + key);
   const keys = [...new Set([...failed, ...[...awaited].filter((key) => key.startsWith(prefix))])].sort();
   const cluster = context.cluster.info.name;
   const isWhole = context.watches.some(
@@ -105,18 +109,20 @@ async function findWatched(inspectContext: InspectContext, seen: Overview): Prom
     const deployment = health.rollouts?.find(({ workload }) => workload === own)?.deployment ?? null;
     return { key, trouble: health.troubles.get(own) ?? null, wellSince: health.wellSince(own), deployment };
   });
-  const found = await mapConcurrently(all, 4, async ({ deployment, ...one }): Promise<readonly FoundWorkload[]> => {
-    const isCovered = await covers(one.key);
+  const found = await mapConcurrently(all, 4, async ({ deployment, ...entry }): Promise<readonly FoundWorkload[]> => {
+    const isCovered = await covers(entry.key);
     const alias = !isCovered && deployment !== null && (await covers(prefix + deployment)) ? prefix + deployment : null;
-    if (!isCovered && alias === null && !awaited.has(one.key)) return [];
+    if (!isCovered && alias === null && !awaited.has(entry.key)) return [];
     // A watch by name may have no right to the rest of the namespace.
-    const target = isWhole ? `${cluster}:${namespace}/` : formatTarget(cluster, parseWorkloadKey(alias ?? one.key));
-    const release = one.wellSince === null ? undefined : releases.find(({ workload }) => workload === one.key);
+    const target = isWhole ? `${cluster}:${namespace}/` : formatTarget(cluster, parseWorkloadKey(alias ?? entry.key));
+    const release = entry.wellSince === null ? undefined : releases.find(({ workload }) => workload === entry.key);
     const isFixed = release !== undefined && (await isReplaced(context.cluster, release));
     const off =
-      one.wellSince !== null && awaited.has(one.key) ? await switchedOff(context.cluster, seen, one.key) : null;
+      entry.wellSince !== null && awaited.has(entry.key)
+        ? await switchedOff(context.cluster, overview, entry.key)
+        : null;
     // A workload that lost its label is followed until its notice ends, and opens no new one.
-    return [{ ...one, trouble: isCovered || alias !== null ? one.trouble : null, isFixed, off, alias, target }];
+    return [{ ...entry, trouble: isCovered || alias !== null ? entry.trouble : null, isFixed, off, alias, target }];
   });
   return found.flat();
 }

@@ -7,7 +7,7 @@ import { formatSome, formatTarget, parseWorkloadKey, shortName, workloadKey } fr
 
 export interface Where {
   readonly cluster: string;
-  /** With several clusters, a message names its own. */
+  /** If there are several clusters, the message names its cluster. */
   readonly isOneOfSeveral: boolean;
 }
 
@@ -24,20 +24,22 @@ export function describe(
   // A sentence about pods does not name their workload.
   const isElsewhere =
     !workloads.includes(cause.root) && first.workloads.some((workload) => workloadKey(workload) === cause.root);
-  const whose = isElsewhere ? `In ${shortName(cause.root)}: ` : "";
+  const prefix = isElsewhere ? `In ${shortName(cause.root)}: ` : "";
   const main = workloads.includes(cause.root) ? cause.root : workloads.length === 1 ? workloads[0] : undefined;
-  const what = main === undefined ? `${workloads.length} workloads` : shortName(main);
-  const place = `${what}${isOneOfSeveral ? ` on ${cluster}` : ""}`;
+  const subject = main === undefined ? `${workloads.length} workloads` : shortName(main);
+  const place = `${subject}${isOneOfSeveral ? ` on ${cluster}` : ""}`;
   const headline = `${place} ${main === undefined ? "are" : "is"} failing`;
   const incident = `incident "${headline}" --on ${formatService(cluster, main, workloads)}`;
   const others = workloads.filter((key) => key !== main).map(shortName);
-  const entrances = cause.problems.flatMap((problem) => problem.entrances).map((one) => `${one.kind} ${one.name}`);
+  const entrances = cause.problems
+    .flatMap((problem) => problem.entrances)
+    .map((entrance) => `${entrance.kind} ${entrance.name}`);
   const affected = [...new Set([...others, ...entrances])];
-  // The further evidence of one finding counts only its own pods.
+  // A finding's further evidence counts only its own pods, so it is left out if there are several findings.
   const evidence = first.evidence.slice(0, cause.problems.length === 1 ? undefined : 1);
   const parts: Part[] = [
     { kind: "text", icon: "stop", text: [bold(headline), " since ", time(since)] },
-    ...problemSentences(cause.problems).map((message): Part => ({ kind: "text", text: [whose + message] })),
+    ...problemSentences(cause.problems).map((message): Part => ({ kind: "text", text: [prefix + message] })),
     ...evidence.map((message): Part => ({ kind: "small", text: [message] })),
     ...(affected.length === 0 ? [] : [{ kind: "small" as const, text: [`Affects ${formatSome(affected)}.`] }]),
     ...first.steps.filter(({ kind }) => kind !== "buttons"),
@@ -47,32 +49,32 @@ export function describe(
       more: [button("How I know", `diagnose ${cause.target} --why`)],
     },
   ];
-  const title = oneLine(`${place}: ${whose}${first.says}`, 300);
-  return { title, message: message(`${headline}: ${whose}${first.says}`, parts) };
+  const title = oneLine(`${place}: ${prefix}${first.says}`, 300);
+  return { title, message: message(`${headline}: ${prefix}${first.says}`, parts) };
 }
 
 const button = (label: string, value: string): Button => ({ action: "run-command", label, value });
 
-/** Findings of one fault differ in the count of pods with which they begin. */
+/** Findings of the same fault differ only in the pod count that they begin with, so they share one sentence. */
 function problemSentences(problems: readonly DiagnosedProblem[]): readonly string[] {
-  const alike = Map.groupBy(problems, ({ says }) => says.replace(/^[^:]*\bpods? [^:]*: /, ""));
-  return [...alike].slice(0, maxSentences).map(([fault, [one, second]]) => {
-    const message = second === undefined ? (one?.says ?? fault) : fault;
+  const byFault = Map.groupBy(problems, ({ says }) => says.replace(/^[^:]*\bpods? [^:]*: /, ""));
+  return [...byFault].slice(0, maxSentences).map(([fault, [first, second]]) => {
+    const message = second === undefined ? (first?.says ?? fault) : fault;
     return `${message.charAt(0).toUpperCase()}${message.slice(1)}`;
   });
 }
 
-/** Among several workloads, a button that is for one of them says so. */
+/** If several workloads fail, a button that applies to one of them names it. */
 function fixButtons(problems: readonly DiagnosedProblem[], areSeveral: boolean): readonly Button[] {
   const all = problems.flatMap(({ steps, workloads }) =>
     steps
       .flatMap((part) => (part.kind === "buttons" ? part.buttons : []))
-      .map((one) => {
-        const own = areSeveral ? workloads.find(({ name }) => one.value.includes(`/${name}`)) : undefined;
-        return own === undefined ? one : { ...one, label: oneLine(`${one.label}: ${own.name}`, 60) };
+      .map((fix) => {
+        const own = areSeveral ? workloads.find(({ name }) => fix.value.includes(`/${name}`)) : undefined;
+        return own === undefined ? fix : { ...fix, label: oneLine(`${fix.label}: ${own.name}`, 60) };
       }),
   );
-  return all.filter((one, index) => all.findIndex(({ label }) => label === one.label) === index).slice(0, maxFixes);
+  return all.filter((fix, index) => all.findIndex(({ label }) => label === fix.label) === index).slice(0, maxFixes);
 }
 
 function formatService(cluster: string, main: string | undefined, workloads: readonly string[]): string {

@@ -1,4 +1,4 @@
-// Remembers since when each workload of a namespace is unwell or well again, and when its signs last changed.
+// Tracks since when each workload of a namespace is unhealthy or healthy again, and when its signs of trouble last changed.
 import type { Overview } from "../../../../core/ports/clusters.ts";
 import { minuteMs } from "../../../../core/time/duration.ts";
 import {
@@ -13,14 +13,14 @@ import { lastingMs } from "../../topic.ts";
 export interface Trouble {
   /** When it began. */
   readonly since: number;
-  /** null while it has a sign of trouble, however recent. */
+  /** null while the workload has any sign of trouble, even a very recent one. */
   readonly wellSince: number | null;
   /** Since when it has had a sign that is worth a diagnosis, without a break; null if it has none now. */
   readonly failingSince: number | null;
   /** When the newest such sign appeared; null if it never had one. */
   readonly changedAt: number | null;
   readonly hasError: boolean;
-  /** Until when it counts as episodes with breaks between them, and not as one that lasts. */
+  /** Until this time, the trouble counts as intermittent and not as continuous. */
   readonly intermittentUntil: number;
 }
 
@@ -42,7 +42,7 @@ const rememberMs = 10 * minuteMs;
 const minBreakMs = minuteMs;
 
 export class NamespaceHealth {
-  /** null: not listed yet. */
+  /** null until the Rollouts have been listed. */
   rollouts: readonly RolloutRow[] | null = null;
   #troubles = new Map<string, SignHistory>();
   #seen: Overview | null = null;
@@ -66,20 +66,20 @@ export class NamespaceHealth {
     return trouble.wellSince === null ? null : Math.max(trouble.wellSince, this.#liveSince);
   }
 
-  /** The caches are out of date, or can't be read. */
+  /** Call this when the caches are out of date or can't be read. */
   lose(): void {
     this.#liveSince = null;
   }
 
-  /** Returns when a sign next becomes worth a diagnosis, or history. */
-  update(seen: Overview, now: number): number {
-    this.#seen = seen;
+  /** Returns the next time at which a sign becomes worth a diagnosis or expires. */
+  update(overview: Overview, now: number): number {
+    this.#seen = overview;
     this.#liveSince ??= now;
     const signs = [
-      ...seen.troubled.flatMap(podSigns),
-      ...seen.workloads.flatMap(workloadSigns),
-      ...repetitionSigns(seen, now),
-      ...(this.rollouts ?? []).flatMap((one) => one.signs),
+      ...overview.troubled.flatMap(podSigns),
+      ...overview.workloads.flatMap(workloadSigns),
+      ...repetitionSigns(overview, now),
+      ...(this.rollouts ?? []).flatMap((rollout) => rollout.signs),
     ].filter(({ ageMs, untilMs }) => untilMs === undefined || (ageMs ?? 0) < untilMs);
     const byWorkload = Map.groupBy(signs, ({ workload }) => workload);
     const troubles = new Map<string, SignHistory>();
@@ -98,7 +98,7 @@ export class NamespaceHealth {
           troubles.get(sign.workload)?.intermittentUntil ?? 0,
         ];
       })
-      .reduce((next, at) => (at > now ? Math.min(next, at) : next), seen.graceEndsAt ?? Number.POSITIVE_INFINITY);
+      .reduce((next, at) => (at > now ? Math.min(next, at) : next), overview.graceEndsAt ?? Number.POSITIVE_INFINITY);
   }
 
   /** An account that may list only some kinds learns nothing from the absence of others. */
@@ -114,24 +114,26 @@ const signStart = ({ id, ageMs }: Sign, present: SignHistory["present"] | undefi
   ageMs === null ? (present?.get(id) ?? now) : now - ageMs;
 
 function nextTrouble(before: SignHistory | undefined, signs: readonly Sign[], now: number): SignHistory {
-  const ripe = signs.filter((sign) => now - signStart(sign, before?.present, now) >= sign.fromMs);
+  const dueSigns = signs.filter((sign) => now - signStart(sign, before?.present, now) >= sign.fromMs);
   const known = [...(before?.known ?? [])].filter(([, at]) => now - at < rememberMs);
-  const isNew = ripe.some(({ id }) => before?.known.has(id) !== true);
-  const isUnwell = ripe.length > 0 || signs.some(({ untilMs }) => untilMs === undefined);
-  const isInEpisode = [...ripe, ...signs.filter(({ untilMs }) => untilMs === undefined)].some((one) => !one.repeats);
+  const isNew = dueSigns.some(({ id }) => before?.known.has(id) !== true);
+  const isUnhealthy = dueSigns.length > 0 || signs.some(({ untilMs }) => untilMs === undefined);
+  const isInEpisode = [...dueSigns, ...signs.filter(({ untilMs }) => untilMs === undefined)].some(
+    (sign) => !sign.repeats,
+  );
   const lastEpisodeAt = Math.min(now, Math.max(0, ...signs.map(({ repeats }) => repeats?.lastAt ?? 0)));
   const quietBefore = before === undefined ? lastEpisodeAt || now : (before.quietSince ?? now);
   const quietSince = isInEpisode ? null : Math.max(quietBefore, lastEpisodeAt);
   return {
     quietSince,
-    unwellAt: isUnwell || before?.wellSince === null ? now : (before?.unwellAt ?? now),
+    unwellAt: isUnhealthy || before?.wellSince === null ? now : (before?.unwellAt ?? now),
     intermittentUntil: now - quietBefore >= minBreakMs ? now + lastingMs : (before?.intermittentUntil ?? 0),
-    since: before === undefined || (before.wellSince !== null && isUnwell) ? now : before.since,
-    wellSince: isUnwell ? null : (before?.wellSince ?? quietSince ?? now),
-    failingSince: ripe.length === 0 ? null : (before?.failingSince ?? now),
+    since: before === undefined || (before.wellSince !== null && isUnhealthy) ? now : before.since,
+    wellSince: isUnhealthy ? null : (before?.wellSince ?? quietSince ?? now),
+    failingSince: dueSigns.length === 0 ? null : (before?.failingSince ?? now),
     changedAt: isNew ? now : (before?.changedAt ?? null),
-    hasError: ripe.some(({ isError }) => isError),
-    known: new Map([...known, ...ripe.map(({ id }) => [id, now] as const)]),
+    hasError: dueSigns.some(({ isError }) => isError),
+    known: new Map([...known, ...dueSigns.map(({ id }) => [id, now] as const)]),
     present: new Map(signs.map(({ id }) => [id, before?.present.get(id) ?? now])),
   };
 }

@@ -31,24 +31,28 @@ export function observe(context: ObserveContext): { readonly observations: Obser
   const named = new Set(causes.map(({ root }) => root));
   const open = notices.filter(({ state }) => state === "open").map((notice) => ({ ...readStored(notice), notice }));
   const observed = new Map<string, Observation>();
-  /** The workloads that fail from a cause with a notice. */
+  /** The workloads whose failure is explained by a cause that has a notice. */
   const explained = new Set<string>();
   const waits: number[] = [];
-  const post = (cause: Cause, known: KnownProblem | undefined): void => {
-    const observation = openObservation(context, cause, known);
+  const post = (cause: Cause, problem: KnownProblem | undefined): void => {
+    const observation = openObservation(context, cause, problem);
     observed.set(observation.key, observation);
     for (const key of cause.failing) explained.add(key);
   };
   const isFree = ({ root, notice }: KnownProblem): boolean => !named.has(root) && !observed.has(notice.key);
   const outlived = new Set<KnownProblem>();
   for (const cause of causes.filter(({ failing }) => failing.length > 0)) {
-    const passed = open.filter((one) => (one.root === cause.root || isFree(one)) && isLaterRelease(cause.release, one));
-    if (passed.length > 0 && !cause.isConfirmed) continue;
-    for (const { notice } of passed) observed.set(notice.key, supersededObservation(notice));
-    const own = open.find((one) => one.root === cause.root && !passed.includes(one));
+    const superseded = open.filter(
+      (problem) => (problem.root === cause.root || isFree(problem)) && isLaterRelease(cause.release, problem),
+    );
+    if (superseded.length > 0 && !cause.isConfirmed) continue;
+    for (const { notice } of superseded) observed.set(notice.key, supersededObservation(notice));
+    const own = open.find((problem) => problem.root === cause.root && !superseded.includes(problem));
     if (own !== undefined) post(cause, own);
     if (own !== undefined || !cause.isConfirmed) continue;
-    const earlier = open.filter((one) => isFree(one) && one.workloads.some((key) => cause.failing.includes(key)));
+    const earlier = open.filter(
+      (problem) => isFree(problem) && problem.workloads.some((key) => cause.failing.includes(key)),
+    );
     const behind = earlier.find(({ workloads }) => workloads.includes(cause.root));
     if (behind === undefined) {
       const refined = earlier.find(({ notice }) => (cause.since ?? 0) <= notice.since + sameOnsetMs);
@@ -64,14 +68,14 @@ export function observe(context: ObserveContext): { readonly observations: Obser
       waits.push(recoveredAt);
     }
   }
-  for (const known of open.filter(({ notice }) => !observed.has(notice.key))) {
-    const { notice, ...stored } = known;
+  for (const problem of open.filter(({ notice }) => !observed.has(notice.key))) {
+    const { notice, ...stored } = problem;
     const { key, since, title, about, message } = notice;
-    const end = findEnding(context, known, named.has(known.root) ? null : explained);
+    const end = findEnding(context, problem, named.has(problem.root) ? null : explained);
     if (end !== null && end.overAt <= now)
-      observed.set(key, endedObservation(context, known, Math.max(since, end.endedAt)));
+      observed.set(key, endedObservation(context, problem, Math.max(since, end.endedAt)));
     else if (end !== null) waits.push(end.overAt);
-    else if (outlived.has(known) && known.outlivedAt === null && message !== null)
+    else if (outlived.has(problem) && problem.outlivedAt === null && message !== null)
       observed.set(key, { key, since, title, about, message, state: "open", data: { ...stored, outlivedAt: now } });
   }
   return { observations: [...observed.values()], againAt: Math.min(...waits) };
@@ -82,27 +86,30 @@ function supersededObservation({ key, since, title, about }: Notice): Observatio
   return { key, since, title, about, message, state: "over" };
 }
 
-function openObservation(context: ObserveContext, cause: Cause, known: KnownProblem | undefined): Observation {
+function openObservation(context: ObserveContext, cause: Cause, problem: KnownProblem | undefined): Observation {
   const { watched, cluster } = context;
-  const { key, since } = known?.notice ?? noticeOrigin(context, cause);
-  const workloads = [...new Set([...(known?.workloads ?? []), ...cause.failing])].sort();
+  const { key, since } = problem?.notice ?? noticeOrigin(context, cause);
+  const workloads = [...new Set([...(problem?.workloads ?? []), ...cause.failing])].sort();
   const aliases = workloads.flatMap((workload) => watched.get(workload)?.alias ?? []);
   // An incident about the root, such as a node or a database, is the place for its effects too.
-  const root = [workloadKey(cause.problems[0].object)].filter((one) => one === cause.root);
-  const about = [...new Set([...root, ...workloads, ...aliases])].map((one) => ({ cluster, ...parseWorkloadKey(one) }));
+  const root = [workloadKey(cause.problems[0].object)].filter((name) => name === cause.root);
+  const about = [...new Set([...root, ...workloads, ...aliases])].map((name) => ({
+    cluster,
+    ...parseWorkloadKey(name),
+  }));
   const data: StoredProblem = {
     root: cause.root,
     workloads,
     outlivedAt: null,
-    release: cause.release ?? known?.release ?? null,
+    release: cause.release ?? problem?.release ?? null,
     symptoms: symptomKinds(cause),
   };
   // A deeper cause of the same symptoms is the same problem, better explained.
   const isRefined =
-    known !== undefined &&
-    known.root !== cause.root &&
-    known.outlivedAt === null &&
-    (known.symptoms.length === 0 || known.symptoms.some((kind) => data.symptoms.includes(kind)));
+    problem !== undefined &&
+    problem.root !== cause.root &&
+    problem.outlivedAt === null &&
+    (problem.symptoms.length === 0 || problem.symptoms.some((kind) => data.symptoms.includes(kind)));
   const impact = { ...causeImpact(cause, watched, context.now), isRefined };
   return { key, state: "open", since, about, data, impact, ...describe(context, cause, workloads, since) };
 }

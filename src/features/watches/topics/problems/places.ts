@@ -47,7 +47,7 @@ async function readRollouts(cluster: Cluster, namespace: string): Promise<readon
   if (isRefusal(kinds)) return null;
   const kind = kinds.find(({ resource, group }) => `${resource}.${group}` === rolloutResource);
   if (kind === undefined) return [];
-  // A shared read may be from before the change.
+  // This avoids a shared read, which may date from before the change.
   const found = await cluster.list({ kind, namespace, limit: 1_000 });
   if (isRefusal(found)) return ["cluster-unreachable", "cluster-rejects"].includes(found.code) ? null : [];
   return found.items.map(rolloutRow);
@@ -65,7 +65,7 @@ export class Places {
     return place;
   }
 
-  /** Covers every account. */
+  /** Returns the namespace's places for all accounts. */
   all(cluster: string, namespace: string): readonly Place[] {
     return [...(this.#places.get(`${cluster} ${namespace}`)?.values() ?? [])];
   }

@@ -1,4 +1,4 @@
-// Tells a workload that has recovered from one that was scaled to 0 or deleted, and writes the last message about those.
+// Detects whether a failing workload was scaled to 0 or deleted instead of recovering, and writes the final message.
 import { at } from "../../../../core/json/json.ts";
 import { type Message, message } from "../../../../core/messages/message.ts";
 import type { Cluster, Overview } from "../../../../core/ports/clusters.ts";
@@ -11,11 +11,11 @@ export type SwitchedOff = "scaled to 0" | "deleted";
 const cachedKinds: readonly string[] = ["Deployment", "StatefulSet", "DaemonSet"];
 
 /** Returns null if the workload is meant to run, or if that is unknown. */
-export async function switchedOff(cluster: Cluster, seen: Overview, key: string): Promise<SwitchedOff | null> {
+export async function switchedOff(cluster: Cluster, overview: Overview, key: string): Promise<SwitchedOff | null> {
   const named = parseWorkloadKey(key);
-  const row = seen.workloads.find(({ object }) => object.kind.kind === named.kind && object.name === named.name);
+  const row = overview.workloads.find(({ object }) => object.kind.kind === named.kind && object.name === named.name);
   if (row !== undefined) return row.desired === 0 && named.kind !== "DaemonSet" ? "scaled to 0" : null;
-  if (cachedKinds.includes(named.kind) && !seen.isPartial) return "deleted";
+  if (cachedKinds.includes(named.kind) && !overview.isPartial) return "deleted";
   const place = await locate({ cluster }, named);
   if (place === null) return null;
   const object = await cluster.read(place);
@@ -31,10 +31,10 @@ export function switchedOffMessage(
   workloads: readonly { readonly key: string; readonly off: SwitchedOff | null }[],
 ): { readonly title: string; readonly message: Message } {
   const [, place = title, diagnosis = ""] = /^(.+?): (.+)$/.exec(title) ?? [];
-  const ends = (["scaled to 0", "deleted"] as const).flatMap((how) => {
-    const names = workloads.filter(({ off }) => off === how).map(({ key }) => shortName(key));
-    const who = workloads.length === 1 && place.startsWith(names.join()) ? place : formatSome(names);
-    return names.length === 0 ? [] : [`${who} ${names.length === 1 ? "was" : "were"} ${how}`];
+  const ends = (["scaled to 0", "deleted"] as const).flatMap((ending) => {
+    const names = workloads.filter(({ off }) => off === ending).map(({ key }) => shortName(key));
+    const subject = workloads.length === 1 && place.startsWith(names.join()) ? place : formatSome(names);
+    return names.length === 0 ? [] : [`${subject} ${names.length === 1 ? "was" : "were"} ${ending}`];
   });
   const text = `${ends.join(" and ")} while failing`;
   const others = workloads.some(({ off }) => off === null)

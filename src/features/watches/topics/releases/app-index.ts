@@ -16,7 +16,7 @@ export interface AppHint {
   readonly subject: Subject;
   readonly syncId: string;
   readonly startedAt: number;
-  /** Those that it deploys to, then its own. */
+  /** The namespaces that the app deploys to, followed by its own. */
   readonly namespaces: readonly string[];
 }
 
@@ -44,12 +44,14 @@ export class AppIndex {
     for (const [key, read] of this.#reads) if (now - read.at > keptMs) this.#reads.delete(key);
     const asBot = deps.clusters.get(cluster.info.name);
     if (asBot === null) return [];
-    const wanted =
+    const targets =
       changed === null
         ? appResources.map((resource) => ({ resource, app: null }))
-        : changed.filter((one) => appResources.includes(one.resource)).map((app) => ({ resource: app.resource, app }));
+        : changed
+            .filter((change) => appResources.includes(change.resource))
+            .map((app) => ({ resource: app.resource, app }));
     const hints: AppHint[] = [];
-    for (const { resource, app } of wanted) {
+    for (const { resource, app } of targets) {
       const key = `${cluster.info.name} ${resource}${app === null ? "" : ` ${app.namespace}/${app.name}`}`;
       const read = this.#reads.get(key) ?? { at: now, hints: readHints(asBot, resource, app) };
       this.#reads.set(key, read);

@@ -3,7 +3,7 @@ import { at, type JsonObject, listAt, mapAt, textAt } from "../../../../core/jso
 import { formatRevision, isArgo, safeLine, shortRevision } from "../../../../kubernetes/gitops/app.ts";
 import type { Sync } from "./release.ts";
 
-/** null if it has never synced. */
+/** Returns null if the app has never synced. */
 export const parseAppSync = (app: JsonObject): Sync | null => (isArgo(app) ? argoSync(app) : fluxSync(app));
 
 const abbreviate = (revision: string): string => safeLine(shortRevision(revision).replace(/sha(1|256):/, ""));
@@ -34,24 +34,24 @@ function argoSync(app: JsonObject): Sync | null {
 /** Flux reconciles every app for every commit of its repository, and tries a failed one again at each interval. */
 function fluxSync({ kind, status }: JsonObject): Sync | null {
   const to = textAt(status, "lastAttemptedRevision");
-  const ready = listAt(status, "conditions").find((one) => textAt(one, "type") === "Ready");
+  const ready = listAt(status, "conditions").find((condition) => textAt(condition, "type") === "Ready");
   if (to === "" || ready === undefined) return null;
   const isWaiting = textAt(ready, "status") === "Unknown" || textAt(ready, "reason") === "DependencyNotReady";
   const state = isWaiting ? "running" : textAt(ready, "status") === "True" ? "done" : "failed";
   const config = textAt(status, "lastAttemptedConfigDigest");
-  const history = listAt(status, "history").map((one) => ({
-    revision: textAt(one, "chartVersion") || textAt(one, "metadata", "revision"),
-    config: textAt(one, "configDigest"),
-    at: Date.parse(textAt(one, "lastDeployed") || textAt(one, "firstReconciled")),
+  const history = listAt(status, "history").map((entry) => ({
+    revision: textAt(entry, "chartVersion") || textAt(entry, "metadata", "revision"),
+    config: textAt(entry, "configDigest"),
+    at: Date.parse(textAt(entry, "lastDeployed") || textAt(entry, "firstReconciled")),
   }));
-  const isThis = (one: (typeof history)[number]): boolean => one.revision === to && one.config === config;
+  const isCurrent = (entry: (typeof history)[number]): boolean => entry.revision === to && entry.config === config;
   const applied = textAt(status, "lastAppliedRevision");
-  const attempt = history.findLast(isThis);
+  const attempt = history.findLast(isCurrent);
   const isNewFailure = state === "failed" && to !== applied;
   return {
     id: `${to} ${config}`,
     from: abbreviate(
-      applied !== "" && applied !== to ? applied : (history.find((one) => !isThis(one))?.revision ?? ""),
+      applied !== "" && applied !== to ? applied : (history.find((entry) => !isCurrent(entry))?.revision ?? ""),
     ),
     to: abbreviate(to),
     state,

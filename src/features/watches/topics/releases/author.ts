@@ -13,7 +13,7 @@ import type { NewRevision } from "./new-revisions.ts";
 import { helmHistory } from "./owners.ts";
 import type { Author, Subject, Sync } from "./release.ts";
 
-interface Made {
+interface ReleaseOrigin {
   readonly subject: Subject;
   readonly sync: Sync | null;
   readonly revision: NewRevision | null;
@@ -23,16 +23,16 @@ interface Made {
 /** In Argo CD's operations, the bot's requester follows this prefix. */
 const argoPrefix = `${fieldManager}:`;
 
-export async function findAuthor(changeCheck: ChangeCheck, made: Made): Promise<Author> {
-  const request = await findRequest(changeCheck, made);
+export async function findAuthor(changeCheck: ChangeCheck, origin: ReleaseOrigin): Promise<Author> {
+  const request = await findRequest(changeCheck, origin);
   if (request !== null) {
     const { id, requester } = request;
     return withoutPrivate(changeCheck, { name: fieldManager, request: { id, userId: requester.userId } });
   }
-  const name = made.sync?.by || (made.revision?.manager ?? "");
+  const name = origin.sync?.by || (origin.revision?.manager ?? "");
   if (name.startsWith(argoPrefix)) return { name: fieldManager, request: null };
-  if (made.revision !== null && (await isOutsideChange(changeCheck, made.revision)))
-    return { name: made.revision.manager, request: null, isOutside: true };
+  if (origin.revision !== null && (await isOutsideChange(changeCheck, origin.revision)))
+    return { name: origin.revision.manager, request: null, isOutside: true };
   return { name: appKindOfManager(name) === null ? name : "", request: null };
 }
 
@@ -46,23 +46,23 @@ export async function withoutPrivate({ deps }: ChangeCheck, author: Author): Pro
 /** An object's annotation outlives its request, so only the stored request and its time are reliable. */
 async function findRequest(
   changeCheck: ChangeCheck,
-  { subject, sync, revision, since }: Made,
+  { subject, sync, revision, since }: ReleaseOrigin,
 ): Promise<Request | null> {
-  const running = async (object: Locator | null) =>
+  const requestsFor = async (object: Locator | null) =>
     object === null ? [] : await findRequests(changeCheck, object, since);
   if (subject.kind === "Helm") {
     if (revision !== null)
-      return (await running(revision.holder.ref)).find(({ plan }) => releaseIn(plan.changes) !== undefined) ?? null;
+      return (await requestsFor(revision.holder.ref)).find(({ plan }) => releaseIn(plan.changes) !== undefined) ?? null;
     const id = (await helmHistory(changeCheck, subject))?.heads[0]?.request ?? "";
     const request = id === "" ? null : await changeCheck.deps.store.requests.get(id as RequestId);
     return request !== null && releaseIn(request.plan.changes)?.name === subject.name ? request : null;
   }
   if (revision?.part.kind !== subject.kind) {
-    const isOthers = subject.kind === "Application" && sync !== null && !sync.by.startsWith(argoPrefix);
-    const requests = isOthers ? [] : await running(await locate(changeCheck, subject));
+    const isByOther = subject.kind === "Application" && sync !== null && !sync.by.startsWith(argoPrefix);
+    const requests = isByOther ? [] : await requestsFor(await locate(changeCheck, subject));
     return requests.find(({ invocation }) => invocation.verb === "sync") ?? null;
   }
-  const isBy = ({ plan }: Request): boolean =>
+  const usesManager = ({ plan }: Request): boolean =>
     objectChanges(plan.changes).some(({ call }) => call.query.fieldManager === revision.manager);
-  return (await running(revision.holder.ref)).find(isBy) ?? null;
+  return (await requestsFor(revision.holder.ref)).find(usesManager) ?? null;
 }

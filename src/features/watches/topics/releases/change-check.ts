@@ -25,20 +25,20 @@ const groups: Readonly<Record<string, string>> = {
   HelmRelease: "helm.toolkit.fluxcd.io",
 };
 
-/** null if the account may not read it. Any other refusal throws, so that the check is tried again. */
+/** Returns null if the account may not read it. Any other refusal throws, so that the check is retried. */
 export function unlessForbidden<T>(answer: T | Refusal): T | null {
   if (!isRefusal(answer)) return answer;
   if (answer.code === "cluster-forbids" || answer.code === "not-linked") return null;
   throw new Error(answer.message);
 }
 
-/** null if the cluster lacks the kind. */
+/** Returns null if the cluster doesn't have the kind. */
 export async function locate(
   { cluster }: Pick<ChangeCheck, "cluster">,
-  { kind: word, namespace, name }: ChangedObject,
+  { kind: kindName, namespace, name }: ChangedObject,
 ): Promise<Locator | null> {
   const kinds = unlessForbidden(await cluster.kinds());
-  const kind = kinds?.find((one) => one.kind === word && one.group === (groups[word] ?? ""));
+  const kind = kinds?.find((candidate) => candidate.kind === kindName && candidate.group === (groups[kindName] ?? ""));
   return kind === undefined ? null : { cluster: cluster.info.name, kind, namespace, name };
 }
 
@@ -76,13 +76,13 @@ export function watchedSince(watches: readonly ActiveWatch[], object: ChangedObj
 /** Returns the changes since the watches began that the account may list, newest first. It reads no objects. */
 export async function loggedChanges(
   changeCheck: ChangeCheck,
-  which: { readonly writes?: true } = {},
+  options: { readonly writes?: true } = {},
 ): Promise<RecentChange[]> {
   const since = Math.min(...changeCheck.watches.map((watch) => watch.since));
   const changes: RecentChange[] = [];
   for (const namespace of changeCheck.namespaces ?? [null]) {
-    const seen = unlessForbidden(await changeCheck.cluster.changes({ since, namespace, ...which }));
-    changes.push(...(seen?.changes ?? []));
+    const recent = unlessForbidden(await changeCheck.cluster.changes({ since, namespace, ...options }));
+    changes.push(...(recent?.changes ?? []));
   }
   return changes.sort((a, b) => b.at - a.at);
 }

@@ -1,4 +1,4 @@
-// The topic `releases`: one message for each release, from its start until it is healthy or replaced.
+// The topic `releases`: posts one message for each release, and updates it until the release is healthy or replaced.
 import { appResources } from "../../../../core/kube/gitops-app.ts";
 import type { RecentChange } from "../../../../core/ports/recent-changes.ts";
 import { minuteMs } from "../../../../core/time/duration.ts";
@@ -13,7 +13,7 @@ import { findNewRevisions } from "./new-revisions.ts";
 import { completeAt, isOpen, type Release, type Subject } from "./release.ts";
 import { releaseMessage, releaseTitle } from "./render.ts";
 
-/** Progress alone is shown at most this often. */
+/** A message is edited at most this often if only the progress has changed. */
 const editEveryMs = 20_000;
 
 export const openReleases: OpenTopic = ({ handling: { deps } }) => {
@@ -41,17 +41,17 @@ async function check(changeCheck: ChangeCheck, apps: AppIndex, settled: WeakSet<
   const stored = new Map(changeCheck.notices.map(({ key, data }) => [key, { ...(data as Release), key }]));
   const ledger = new Ledger(changeCheck, [...stored.values()]);
   // Every channel is checked for a change of any app, so that must cost little.
-  const isOfApps = changeCheck.changed?.every(({ resource }) => appResources.includes(resource)) === true;
-  const changes = isOfApps ? [] : await loggedChanges(changeCheck);
-  const parts = ledger.all().flatMap((one) => one.parts);
+  const isOnlyApps = changeCheck.changed?.every(({ resource }) => appResources.includes(resource)) === true;
+  const changes = isOnlyApps ? [] : await loggedChanges(changeCheck);
+  const parts = ledger.all().flatMap((release) => release.parts);
   const known = { parts: parts.toSorted((a, b) => b.since - a.since), settled };
   const revisions = await findNewRevisions(changeCheck, changes, known);
   for (const revision of revisions.toSorted((a, b) => a.part.since - b.part.since)) await ledger.addRevision(revision);
   await addHelmRecords(changeCheck, ledger, changes, settled);
   for (const { subject, syncId, startedAt, namespaces } of await apps.changed(changeCheck))
     for (const namespace of namespaces) {
-      const began = wholeSince(changeCheck, namespace);
-      // The app's time has whole seconds, but a change that was just seen is not from before the watch.
+      const began = namespaceWatchedSince(changeCheck, namespace);
+      // The app's time is in whole seconds, but a change that was just observed can't predate the watch.
       const isAfter = startedAt >= (changeCheck.changed === null ? began : began - 999);
       if (isAfter && !ledger.hasSync(subject, syncId)) await ledger.addSync(subject, namespace, began);
     }
@@ -60,7 +60,7 @@ async function check(changeCheck: ChangeCheck, apps: AppIndex, settled: WeakSet<
   const againAt: number[] = [];
   for (const release of ledger.all()) {
     const before = stored.get(release.key);
-    if (before !== undefined && (!isOpen(before) || (release === before && isAtRest(changeCheck, before)))) continue;
+    if (before !== undefined && (!isOpen(before) || (release === before && isIdle(changeCheck, before)))) continue;
     const next = isOpen(release) ? await follow(changeCheck, ledger, release) : release;
     const isChanged = before === undefined || JSON.stringify(next) !== JSON.stringify(before);
     const editAt =
@@ -73,9 +73,11 @@ async function check(changeCheck: ChangeCheck, apps: AppIndex, settled: WeakSet<
 }
 
 /** When the first watch of the whole namespace began. A watch of a workload or label reports only the syncs that roll those. */
-function wholeSince({ watches }: ChangeCheck, namespace: string): number {
+function namespaceWatchedSince({ watches }: ChangeCheck, namespace: string): number {
   const whole = watches.filter(({ scope }) => !scope.workload && !scope.selector);
-  return Math.min(...whole.filter(({ scope }) => (scope.namespace ?? namespace) === namespace).map((one) => one.since));
+  return Math.min(
+    ...whole.filter(({ scope }) => (scope.namespace ?? namespace) === namespace).map((watch) => watch.since),
+  );
 }
 
 async function addHelmRecords(
@@ -88,7 +90,7 @@ async function addHelmRecords(
   for (const [newest] of Map.groupBy(records, formatName).values()) {
     if (newest === undefined || settled.has(newest)) continue;
     const subject: Subject = { kind: "Helm", namespace: newest.namespace, name: newest.name };
-    const began = wholeSince(changeCheck, subject.namespace);
+    const began = namespaceWatchedSince(changeCheck, subject.namespace);
     const sync = newest.at < began ? "hidden" : await ledger.syncOf(subject);
     // `helm test` writes the record of an old revision again.
     if (typeof sync === "string" || !sync.isNews || sync.startedAt < began - 999 || ledger.hasSync(subject, sync.id))
@@ -98,10 +100,12 @@ async function addHelmRecords(
 }
 
 /** A paused or failed release with no edit due is read again only when one of its objects changes. */
-function isAtRest({ changed, now }: ChangeCheck, { state, shownAt, subject, parts }: Release): boolean {
+function isIdle({ changed, now }: ChangeCheck, { state, shownAt, subject, parts }: Release): boolean {
   if (changed === null || changed.length === 0 || state === "rolling" || now < shownAt + 2 * editEveryMs) return false;
   const isOwn = ({ resource, namespace, name }: Change): boolean =>
-    [subject, ...parts].some((one) => one.namespace === namespace && (one.name === name || resource === "secrets"));
+    [subject, ...parts].some(
+      (object) => object.namespace === namespace && (object.name === name || resource === "secrets"),
+    );
   return !changed.some(isOwn);
 }
 
@@ -132,7 +136,7 @@ async function toObservation(changeCheck: ChangeCheck, release: Release): Promis
   };
 }
 
-/** The topic `problems` notifies of pods that fail, and knows nothing of a failed sync or upgrade. */
+/** The topic `problems` reports failing pods, but knows nothing about a failed sync or upgrade. */
 const isPostedAsProblem = ({ watches }: ChangeCheck, { parts }: Release): boolean =>
   parts.some(
     (part) =>

@@ -6,18 +6,18 @@ import type { NewRevision } from "./new-revisions.ts";
 import { findSubject, readSync } from "./owners.ts";
 import { isOpen, type Release, releasedKinds, type Subject, type Sync } from "./release.ts";
 
-/** Without the owner's record, the workloads that it writes within this time count as one release. */
+/** If the owner's record can't be read, the workloads that it writes within this time count as one release. */
 const joinWithinMs = 2 * minuteMs;
 
 export class Ledger {
   readonly #look: ChangeCheck;
-  /** By key, the oldest first. */
+  /** The releases by key, oldest first. */
   readonly #releases: Map<string, Release>;
   readonly #syncs = new Map<string, Sync | "gone" | "hidden">();
 
   constructor(changeCheck: ChangeCheck, stored: readonly Release[]) {
     this.#look = changeCheck;
-    this.#releases = new Map(stored.toSorted((a, b) => a.grewAt - b.grewAt).map((one) => [one.key, one]));
+    this.#releases = new Map(stored.toSorted((a, b) => a.grewAt - b.grewAt).map((release) => [release.key, release]));
   }
 
   all(): readonly Release[] {
@@ -28,10 +28,10 @@ export class Ledger {
     return this.#of(subject).some(({ sync }) => sync?.id === id);
   }
 
-  /** Read once per check. */
+  /** Reads each subject's sync only once per check. */
   async syncOf(subject: Subject): Promise<Sync | "gone" | "hidden"> {
-    const known = this.#of(subject).at(-1)?.sync ?? null;
-    const sync = this.#syncs.get(formatName(subject)) ?? (await readSync(this.#look, subject, known));
+    const previous = this.#of(subject).at(-1)?.sync ?? null;
+    const sync = this.#syncs.get(formatName(subject)) ?? (await readSync(this.#look, subject, previous));
     this.#syncs.set(formatName(subject), sync);
     return sync;
   }
@@ -48,7 +48,7 @@ export class Ledger {
     this.#releases.set(open.key, { ...open, parts, grewAt: this.#look.now });
   }
 
-  /** For a sync that may roll no workload, or has not yet. `began` is the watch's start time. */
+  /** Adds a sync that has not rolled any workload yet, and may never. `began` is the watch's start time. */
   async addSync(subject: Subject, namespace: string, began: number): Promise<void> {
     const sync = await this.syncOf(subject);
     if (typeof sync === "string" || !sync.isNews || this.hasSync(subject, sync.id)) return;
@@ -58,25 +58,25 @@ export class Ledger {
   }
 
   #of(subject: Subject): readonly Release[] {
-    return this.all().filter((one) => formatName(one.subject) === formatName(subject));
+    return this.all().filter((release) => formatName(release.subject) === formatName(subject));
   }
 
-  async #begin(made: Parameters<typeof findAuthor>[1], namespace: string): Promise<void> {
-    const { subject, revision, since } = made;
+  async #begin(origin: Parameters<typeof findAuthor>[1], namespace: string): Promise<void> {
+    const { subject, revision, since } = origin;
     const { now } = this.#look;
     const earlier = this.#of(subject);
     const own = revision === null ? [] : [revision.part];
     // The parts that the previous release left unfinished also decide this release's outcome.
-    const left = earlier
+    const unfinished = earlier
       .filter(isOpen)
       .flatMap(({ parts }) => parts.filter((part) => isOpen(part) && part.uid !== revision?.part.uid));
-    for (const one of earlier.filter(isOpen)) this.#releases.set(one.key, { ...one, state: "replaced" });
-    const from = made.sync?.from || (earlier.at(-1)?.sync?.to ?? "");
-    const sync = made.sync === null ? null : { ...made.sync, from };
-    // Equal in every channel, so that they share one message in an incident. `noticesToRemove` reads the subject from it.
+    for (const replaced of earlier.filter(isOpen)) this.#releases.set(replaced.key, { ...replaced, state: "replaced" });
+    const from = origin.sync?.from || (earlier.at(-1)?.sync?.to ?? "");
+    const sync = origin.sync === null ? null : { ...origin.sync, from };
+    // The key is equal in every channel, so that they share one message in an incident. `noticesToRemove` reads its subject.
     const key = `${formatName(subject)} ${sync?.id ?? ""} ${revision?.part.revision ?? ""} ${since}`;
-    const author = await findAuthor(this.#look, made);
-    const release = { key, subject, namespace, since, author, sync, parts: [...left, ...own] };
+    const author = await findAuthor(this.#look, origin);
+    const release = { key, subject, namespace, since, author, sync, parts: [...unfinished, ...own] };
     this.#releases.set(key, { ...release, grewAt: now, state: "rolling", shownAt: 0 });
   }
 }
@@ -89,8 +89,8 @@ function joins(open: Release, { part }: NewRevision, sync: Sync | null): boolean
   if (releasedKinds.includes(open.subject.kind)) return false;
   const own = open.parts.find(({ uid }) => uid === part.uid);
   // A part that was taken over from the previous release is older than this release.
-  const isAgain = own !== undefined && own.since >= open.since;
-  if (sync === null || open.sync === null) return !isAgain && Math.abs(part.since - open.since) < joinWithinMs;
+  const isRepeat = own !== undefined && own.since >= open.since;
+  if (sync === null || open.sync === null) return !isRepeat && Math.abs(part.since - open.since) < joinWithinMs;
   // Flux rolls back a failed upgrade as part of the same attempt.
-  return isSameSync(open, sync) && (!isAgain || open.subject.kind === "HelmRelease");
+  return isSameSync(open, sync) && (!isRepeat || open.subject.kind === "HelmRelease");
 }

@@ -19,12 +19,12 @@ export interface NewRevision {
   readonly manager: string;
 }
 
-const ofTemplate: readonly RecentChangeKind[] = ["image", "template", "restarted", "created"];
+const templateChanges: readonly RecentChangeKind[] = ["image", "template", "restarted", "created"];
 /** A change that was found after a restart is just `changed`. A paused Deployment rolls when it is resumed. */
-const mayRoll: readonly RecentChangeKind[] = [...ofTemplate, "changed", "resumed"];
+const rollingChanges: readonly RecentChangeKind[] = [...templateChanges, "changed", "resumed"];
 
 export interface KnownReleases {
-  /** The newest first. */
+  /** Sorted newest first. */
   readonly parts: readonly Part[];
   /** The changes that need no further check. */
   readonly settled: WeakSet<RecentChange>;
@@ -38,7 +38,7 @@ export async function findNewRevisions(
   const open = changes.filter(
     (change) =>
       releasedKinds.includes(change.kind) &&
-      mayRoll.includes(change.what) &&
+      rollingChanges.includes(change.what) &&
       !known.settled.has(change) &&
       changeCheck.watches.some(
         ({ since, scope }) => change.at >= since && (scope.namespace ?? change.namespace) === change.namespace,
@@ -48,7 +48,7 @@ export async function findNewRevisions(
   for (const own of Map.groupBy(open, formatName).values()) {
     const revision = await findNewRevision(changeCheck, own, known);
     // A new revision is settled only by a later check, which finds it in the stored notices.
-    if (revision === null) for (const one of own) known.settled.add(one);
+    if (revision === null) for (const change of own) known.settled.add(change);
     else if (revision !== "later") found.set(revision.part.uid, revision);
   }
   return [...found.values()];
@@ -70,18 +70,19 @@ async function findNewRevision(
   const isPaused = object.kind === "Deployment" && at(object, "spec", "paused") === true;
   if (newest.at < began || isPaused || !mayUse(changeCheck, "status", ref)) return null;
   const revision = currentRevision(object);
-  const seen = textAt(object, "status", "workloadObservedGeneration");
-  const isBehind = workload !== holder && seen !== "" && seen !== String(at(holder.object, "metadata", "generation"));
+  const observed = textAt(object, "status", "workloadObservedGeneration");
+  const isBehind =
+    workload !== holder && observed !== "" && observed !== String(at(holder.object, "metadata", "generation"));
   if (revision === null || isBehind) return "later";
   const before = parts.find(({ uid }) => uid === ref.uid);
   if (before?.revision === revision) return null;
   const revisions =
-    unlessForbidden(await listRevisions(changeCheck.deps.clusters.as(findCaller(changeCheck)), workload)) ?? [];
+    unlessForbidden(await listRevisions(changeCheck.deps.clusters.as(accountCaller(changeCheck)), workload)) ?? [];
   const [current, previous] = revisions.toReversed();
   const change = changes.find(
     // A Rollout restarts without a new revision.
     ({ what, at, kind }) =>
-      ofTemplate.includes(what) &&
+      templateChanges.includes(what) &&
       at >= began &&
       at > (before?.since ?? 0) &&
       `${kind} ${what}` !== "Rollout restarted",
@@ -110,7 +111,7 @@ async function findNewRevision(
   return { part, holder, manager: change?.by ?? templateWriter(holder.object).manager };
 }
 
-const findCaller = ({ account }: ChangeCheck) => ({ kind: "person", person: account, role: null }) as const;
+const accountCaller = ({ account }: ChangeCheck) => ({ kind: "person", person: account, role: null }) as const;
 
 /** A Rollout with a `workloadRef` runs the pods of a Deployment, and both get a new revision. */
 async function findRunner({ cluster }: ChangeCheck, live: Live): Promise<Live> {
@@ -121,13 +122,13 @@ async function findRunner({ cluster }: ChangeCheck, live: Live): Promise<Live> {
 
 function templateWriter(object: JsonObject): { readonly manager: string; readonly at: number } {
   const writes = managedWrites(object)
-    .filter((one) => at(one, "fieldsV1", "f:spec", "f:template") !== undefined)
-    .map((one) => ({ manager: textAt(one, "manager"), at: secondsAt(one, "time") * 1_000 }))
+    .filter((write) => at(write, "fieldsV1", "f:spec", "f:template") !== undefined)
+    .map((write) => ({ manager: textAt(write, "manager"), at: secondsAt(write, "time") * 1_000 }))
     .sort((a, b) => b.at - a.at);
   return writes[0] ?? { manager: "", at: 0 };
 }
 
-/** When the present revision began, from the objects alone; null if that was before the watch. */
+/** Works out from the objects alone when the current revision began. Returns null if that was before the watch. */
 function rolledAt(workload: JsonObject, current: Revision | undefined, began: number): number | null {
   const isReused = current === undefined || workload.kind === "StatefulSet" || revisionNumbers(current).length > 1;
   const written = templateWriter(workload).at;
@@ -158,8 +159,8 @@ function classifyRevision(
   return startsTheSame(current.template, previous.template) ? "restarted" : "changed";
 }
 
-/** A ControllerRevision keeps no former numbers. */
-const isOlder = (one: Revision, other: Revision): boolean =>
-  one.data === null
-    ? Math.min(...revisionNumbers(one)) < Math.min(...revisionNumbers(other))
-    : one.createdAt < other.createdAt;
+/** A ControllerRevision doesn't keep its former revision numbers, so its creation time is compared. */
+const isOlder = (revision: Revision, other: Revision): boolean =>
+  revision.data === null
+    ? Math.min(...revisionNumbers(revision)) < Math.min(...revisionNumbers(other))
+    : revision.createdAt < other.createdAt;

@@ -20,7 +20,7 @@ export async function findApp(changeCheck: ChangeCheck, claim: Claim, owned: Loc
   return { kind: appKindNames[claim.kind], namespace: namespace ?? "argocd", name };
 }
 
-/** A change by hand to an app's workload is a release of that workload alone. */
+/** A manual change to an app's workload is a release of that workload alone. */
 export async function findSubject(changeCheck: ChangeCheck, { part, holder, manager }: NewRevision): Promise<Subject> {
   const claims = ownerClaims(holder.object, holder.ref);
   const claim = claims.find(({ kind }) => kind === appKindOfManager(manager));
@@ -31,7 +31,7 @@ export async function findSubject(changeCheck: ChangeCheck, { part, holder, mana
     : { kind: "Helm", ...release };
 }
 
-/** `hidden`: there is no record that the account may read. `known` saves reading the same Helm revision again. */
+/** Returns `hidden` if there is no record that the account may read. `known` avoids rereading the same Helm revision. */
 export async function readSync(
   changeCheck: ChangeCheck,
   subject: Subject,
@@ -43,13 +43,13 @@ export async function readSync(
   return typeof app === "string" ? app : (parseAppSync(app.object) ?? "hidden");
 }
 
-/** Newest first. The right is reviewed first: a denied read of Secrets would alarm readers of the cluster's audit log. */
+/** Lists revisions newest first. It reviews access first, since a denied read of Secrets would alarm the cluster's auditors. */
 export async function helmHistory(changeCheck: ChangeCheck, { namespace, name }: Omit<Subject, "kind">) {
   const secret = await locate(changeCheck, { kind: "Secret", namespace, name: releaseSecretName(name, 1) });
   if (secret === null || !["helm history", "get", "describe"].every((verb) => mayUse(changeCheck, verb, secret)))
     return null;
-  const may = await changeCheck.cluster.mayRead({ verb: "list", group: "", resource: "secrets", namespace });
-  if (unlessForbidden(may) !== true) return null;
+  const isAllowed = await changeCheck.cluster.mayRead({ verb: "list", group: "", resource: "secrets", namespace });
+  if (unlessForbidden(isAllowed) !== true) return null;
   const helm = await changeCheck.cluster.helm(changeCheck.deps.manifests);
   const heads = unlessForbidden(await helm.history({ namespace, name }));
   return heads === null ? null : { helm, heads };
@@ -64,10 +64,10 @@ async function helmSync(
   if (history === null) return "hidden";
   const [head, previous] = history.heads;
   if (head === undefined || head.status.startsWith("uninstall")) return "gone";
-  const versionOf = async (one: RevisionHead | undefined): Promise<string> => {
-    if (one === undefined) return "";
-    const summary = await history.helm.summary(one);
-    return `revision ${one.revision}${isRefusal(summary) ? "" : ` (${summary.chart})`}`;
+  const versionOf = async (entry: RevisionHead | undefined): Promise<string> => {
+    if (entry === undefined) return "";
+    const summary = await history.helm.summary(entry);
+    return `revision ${entry.revision}${isRefusal(summary) ? "" : ` (${summary.chart})`}`;
   };
   const { from, to } = known?.id === head.uid ? known : { from: await versionOf(previous), to: await versionOf(head) };
   const state = head.status === "failed" ? "failed" : isPending(head.status) ? "running" : "done";

@@ -6,7 +6,7 @@ import { formatRolloutState, rolloutRevision, rolloutState } from "../../../../k
 import { rolloutStatus } from "../../../../kubernetes/rollout-status.ts";
 import type { Part } from "./release.ts";
 
-/** The revision that the controller works on. null while it has not seen the last change. */
+/** Returns the revision that the controller is working on, or null if it has not yet observed the last change. */
 export function currentRevision(workload: JsonObject): string | null {
   const { kind, metadata, status } = workload;
   if (String(at(status, "observedGeneration")) !== String(at(metadata, "generation"))) return null;
@@ -16,7 +16,7 @@ export function currentRevision(workload: JsonObject): string | null {
 }
 
 export const progressingCondition = (workload: JsonObject): Json | undefined =>
-  listAt(workload, "status", "conditions").find((one) => textAt(one, "type") === "Progressing");
+  listAt(workload, "status", "conditions").find((condition) => textAt(condition, "type") === "Progressing");
 
 type Progress = Pick<Part, "state" | "done" | "total" | "says">;
 
@@ -67,7 +67,7 @@ function rolloutProgress(rollout: JsonObject): Progress {
 const cannotStart = /^(ImagePullBackOff|InvalidImageName|ErrImageNeverPull|CreateContainer(Config)?Error)$/;
 /** One crash at start-up, such as while a database wakes up, is not a failure. */
 const failingRestarts = 2;
-/** A Deployment's default. A StatefulSet has no deadline of its own. */
+/** This is a Deployment's default progress deadline. A StatefulSet has none of its own. */
 const deadlineMs = 10 * minuteMs;
 
 function podFailure(part: Part, troubled: readonly UnhealthyPod[], now: number): string | null {

@@ -17,7 +17,7 @@ export type Part = Subject & {
   /** The prefix of its pods' names. "" if the names don't show their revision. */
   readonly podPrefix: string;
   readonly since: number;
-  /** Images. `from` is empty for a new workload, and where the earlier revision is not known. */
+  /** The images before and after. `from` is empty for a new workload, or if the earlier revision is unknown. */
   readonly from: readonly string[];
   readonly to: readonly string[];
   readonly what: "created" | "changed" | "restarted" | "rolled-back";
@@ -47,7 +47,7 @@ export type Author = {
   /** A field manager, or a user of Argo CD; "" if unknown. */
   readonly name: string;
   readonly request: { readonly id: string; readonly userId: string } | null;
-  /** The channel watches outside changes too, and this is one. */
+  /** Set if the release is an outside change and the channel also watches those. */
   readonly isOutside?: true;
 };
 
@@ -58,7 +58,7 @@ export type Release = {
   readonly namespace: string;
   readonly since: number;
   readonly author: Author;
-  /** null for a workload by itself, and where the account may not read the app or Helm's records. */
+  /** null for a workload without an owner, or if the account may not read the app or Helm's records. */
   readonly sync: Sync | null;
   readonly parts: readonly Part[];
   /** When it was first seen, or last gained a part. */

@@ -54,7 +54,9 @@ export function releaseMessage(release: Release, cluster: string): Message {
 }
 
 const lines = (all: readonly Text[]): readonly Piece[] =>
-  all.length === 0 ? [] : [{ kind: "text", text: all.flatMap((one, index) => (index === 0 ? one : ["\n", ...one])) }];
+  all.length === 0
+    ? []
+    : [{ kind: "text", text: all.flatMap((line, index) => (index === 0 ? line : ["\n", ...line])) }];
 
 const displayText = (text: string): string => visible(oneLine(text, 200));
 
@@ -65,21 +67,25 @@ const shortImages = (images: readonly string[]): string =>
   images.map((image) => shortImage(image).replace(/(@sha256:[0-9a-f]{8})[0-9a-f]+$/, "$1")).join(", ");
 
 function imageText({ from, to, what }: Part): Text {
-  const [gone, come] = [from.filter((one) => !to.includes(one)), to.filter((one) => !from.includes(one))];
-  if (come.length === 0)
+  const [removed, added] = [from.filter((image) => !to.includes(image)), to.filter((image) => !from.includes(image))];
+  if (added.length === 0)
     return [code(displayText(shortImages(to))), what === "restarted" ? ", restarted" : ", with other settings"];
-  const isOtherRegistry = shortImages(gone) === shortImages(come);
-  return isOtherRegistry ? arrow(gone.join(", "), come.join(", ")) : arrow(shortImages(gone), shortImages(come));
+  const isOtherRegistry = shortImages(removed) === shortImages(added);
+  return isOtherRegistry
+    ? arrow(removed.join(", "), added.join(", "))
+    : arrow(shortImages(removed), shortImages(added));
 }
 
 function renderStatus({ state, sync, parts }: Release, worstFirst: readonly Part[]): readonly Piece[] {
   if (state === "deleted") return [];
-  const withMessage = worstFirst.filter((one) => one.says !== "" && (state !== "replaced" || one.state === "failed"));
+  const withMessage = worstFirst.filter(
+    (part) => part.says !== "" && (state !== "replaced" || part.state === "failed"),
+  );
   const reasons = [
     ...(sync === null || sync.says === "" ? [] : [sync.says]),
     ...withMessage.slice(0, 3).map(({ name, says }) => (parts.length > 1 ? `${name}: ${says}` : says)),
   ];
-  const sum = (field: "done" | "total"): number => parts.reduce((all, one) => all + one[field], 0);
+  const sum = (field: "done" | "total"): number => parts.reduce((all, part) => all + part[field], 0);
   const isCounted = (state === "rolling" || state === "paused") && sum("total") > 0;
   return [
     ...lines(reasons.map((reason) => [visible(reason)])),
@@ -104,11 +110,11 @@ function renderButtons({ subject, sync, parts }: Release, cluster: string): read
   const target = ({ namespace, kind, name }: Release["subject"]): string =>
     `${cluster}:${namespace}/${kind.toLowerCase()}/${name}`;
   const helmArgs = formatReleaseArgs({ ...subject, cluster });
-  const ofOwner = subject.kind === "Helm" ? `helm status ${helmArgs}` : `apps ${target(subject)}`;
-  const why = run("Why?", failed === undefined ? ofOwner : `diagnose ${target(failed)}`);
+  const ownerCommand = subject.kind === "Helm" ? `helm status ${helmArgs}` : `apps ${target(subject)}`;
+  const why = run("Why?", failed === undefined ? ownerCommand : `diagnose ${target(failed)}`);
   if (subject.kind === "Helm" && sync !== null)
     return sync.from === "" ? [why] : [why, { ...run("Roll back", `helm rollback ${helmArgs}`), style: "primary" }];
-  const back = failed ?? parts.find(({ what }) => what !== "created");
-  if (back === undefined || back.what === "created") return [why];
-  return [why, { ...run("Roll back", `rollback ${target(back)}`), style: "primary" }];
+  const toRollBack = failed ?? parts.find(({ what }) => what !== "created");
+  if (toRollBack === undefined || toRollBack.what === "created") return [why];
+  return [why, { ...run("Roll back", `rollback ${target(toRollBack)}`), style: "primary" }];
 }
