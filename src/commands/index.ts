@@ -51,8 +51,8 @@ const marks: Readonly<Record<string, readonly Marks[]>> = {
 };
 
 function withPlotMarks(verb: AnyAction): AnyAction {
-  const those = marks[verb.name];
-  return those === undefined ? verb : withMarks(verb, those);
+  const verbMarks = marks[verb.name];
+  return verbMarks === undefined ? verb : withMarks(verb, verbMarks);
 }
 
 const withRolloutNote = (verb: AnyAction): AnyAction =>
@@ -95,16 +95,16 @@ export const verbGroups: readonly VerbGroup[] = withUniqueVerbNames([
 
 const all = verbGroups.flatMap((group) => group.verbs);
 
-/** What people type → action. */
+/** Maps each verb's name, as people type it, to its action. */
 export const verbs: ReadonlyMap<string, AnyAction> = new Map(all.map((action) => [action.name, action]));
 
 /** All verbs that policy rules can name: the typed ones, and the one that only callers of the approval service use. */
 export const ruledVerbs: ReadonlyMap<string, AnyAction> = new Map([...verbs, [statement.name, statement]]);
-const ruled = [...ruledVerbs.values()];
+const ruledActions = [...ruledVerbs.values()];
 
 /** The traits of each verb as plain data, so that a configuration can hold them. */
 export const verbTraits: TraitsByVerb = Object.fromEntries(
-  ruled.map(({ name, intent = "other", alsoDecidedAs = [], usableBy, stops, shows = [], showsKinds = [] }) => [
+  ruledActions.map(({ name, intent = "other", alsoDecidedAs = [], usableBy, stops, shows = [], showsKinds = [] }) => [
     name,
     { intent, alsoDecidedAs, usableBy, stops, shows, showsKinds },
   ]),
@@ -112,13 +112,13 @@ export const verbTraits: TraitsByVerb = Object.fromEntries(
 
 /** The names of all verbs, and of those that ask for a change: what a policy is checked against. */
 export const verbNames = {
-  verbs: ruled.map(({ name }) => name),
+  verbs: ruledActions.map(({ name }) => name),
   systems: [...new Set(systems.map(({ name }) => name)), approvalService],
   sections,
   traits: verbTraits,
-  changing: ruled.filter(({ kind }) => kind === "change").map(({ name }) => name),
+  changing: ruledActions.filter(({ kind }) => kind === "change").map(({ name }) => name),
   params: Object.fromEntries(
-    ruled.map(({ name, params }) => [
+    ruledActions.map(({ name, params }) => [
       name,
       Object.entries(params).flatMap(([key, { place }]) => (place === "document" || place === "field" ? [] : [key])),
     ]),

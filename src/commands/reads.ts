@@ -29,15 +29,15 @@ const apps = [
   "helmreleases.helm.toolkit.fluxcd.io",
 ];
 const sources = ["gitrepositories", "ocirepositories", "helmrepositories", "buckets"].map(
-  (one) => `${one}.source.toolkit.fluxcd.io`,
+  (resource) => `${resource}.source.toolkit.fluxcd.io`,
 );
-/** A plan names the app that would take its change back, and where to change it instead. */
+/** A plan reads these to name the app that would revert its change, and where to make the change instead. */
 const owners = [...apps, ...sources];
 const jobs = ["jobs.batch", "cronjobs.batch"];
 const log = "pods/log";
 const usage = ["pods.metrics.k8s.io", "nodes.metrics.k8s.io"];
 const roles = ["roles", "rolebindings", "clusterroles", "clusterrolebindings"].map(
-  (one) => `${one}.rbac.authorization.k8s.io`,
+  (resource) => `${resource}.rbac.authorization.k8s.io`,
 );
 const backends = ["services", "endpointslices.discovery.k8s.io"];
 const mesh = [...backends, "destinationrules.networking.istio.io", "peerauthentications.security.istio.io"];
@@ -45,13 +45,13 @@ const backups = [
   ...jobs,
   "schedules.velero.io",
   "backups.velero.io",
-  ...["clusters", "scheduledbackups", "backups"].map((one) => `${one}.postgresql.cnpg.io`),
+  ...["clusters", "scheduledbackups", "backups"].map((resource) => `${resource}.postgresql.cnpg.io`),
 ];
 const spark = ["sparkapplications.sparkoperator.k8s.io", "scheduledsparkapplications.sparkoperator.k8s.io"];
 const secretSources = ["certificates.cert-manager.io", "externalsecrets.external-secrets.io"];
 
 /** The resources that `get` and `describe` show in addition to the kinds that the admin lists. */
-const usual = [
+const commonResources = [
   ...jobs,
   ...backends,
   "configmaps",
@@ -63,9 +63,9 @@ const usual = [
   "networkpolicies.networking.k8s.io",
 ];
 
-/** Without Secrets, `diagnose` and `checks` say what they could not read, and go on. */
+/** Secrets are left out: `diagnose` and `checks` then say what they could not read, and continue. */
 const diagnosed = [
-  ...usual,
+  ...commonResources,
   ...rollouts,
   ...spark,
   ...secretSources,
@@ -73,9 +73,9 @@ const diagnosed = [
   ...usage,
   log,
   "scaledobjects.keda.sh",
-  ...["virtualservices", "destinationrules"].map((one) => `${one}.networking.istio.io`),
+  ...["virtualservices", "destinationrules"].map((resource) => `${resource}.networking.istio.io`),
   "verticalpodautoscalers.autoscaling.k8s.io",
-  ...["gateways", "httproutes", "grpcroutes"].map((one) => `${one}.gateway.networking.k8s.io`),
+  ...["gateways", "httproutes", "grpcroutes"].map((resource) => `${resource}.gateway.networking.k8s.io`),
   "persistentvolumes",
   "storageclasses.storage.k8s.io",
   "ingressclasses.networking.k8s.io",
@@ -88,14 +88,14 @@ const diagnosed = [
 export const readByWatches: readonly Resource[] = [...diagnosed, ...backups];
 
 /** The resources that a verb reads in addition to its targets, the kinds that it shows and those that it writes. */
-const further: Readonly<Record<string, readonly Resource[]>> = {
+const extraReads: Readonly<Record<string, readonly Resource[]>> = {
   status: [...rollouts, ...jobs, ...spark],
   diagnose: diagnosed,
-  get: usual,
-  describe: usual,
-  diff: usual,
+  get: commonResources,
+  describe: commonResources,
+  diff: commonResources,
   logs: [log],
-  events: usual,
+  events: commonResources,
   changes: ["configmaps"],
   top: usage,
   "who-can": roles,
@@ -106,7 +106,7 @@ const further: Readonly<Record<string, readonly Resource[]>> = {
   abort: rollouts,
   retry: rollouts,
   undo: rollouts,
-  owner: [...owners, ...rollouts, ...usual],
+  owner: [...owners, ...rollouts, ...commonResources],
   apps: [...owners, "appprojects.argoproj.io"],
   sync: rollouts,
   certificates: ["ingresses.networking.k8s.io"],
@@ -128,7 +128,7 @@ const further: Readonly<Record<string, readonly Resource[]>> = {
   "spark status": ["events"],
   "spark logs": [log],
   "spark executors": ["events"],
-  "spark size": [...usual, ...usage, log],
+  "spark size": [...commonResources, ...usage, log],
 };
 
 /** Cluster-scoped kinds, on which a RoleBinding gives no right. Node leases are in a namespace of their own. */
@@ -150,7 +150,7 @@ export const isClusterScoped = (resource: Resource): boolean => clusterScoped.ha
 /** Helm keeps its releases in Secrets. */
 export const isHelmVerb = ({ name }: AnyAction): boolean => name.startsWith("helm ");
 
-/** Whether it works on any kind that the admin lists. */
+/** Whether the verb works on any kind that the admin lists. */
 export const readsListed = ({ name, access = [] }: AnyAction): boolean =>
   ["get", "describe", "diff", "events", "diagnose"].includes(name) || access.some((rule) => "listed" in rule);
 
@@ -161,7 +161,7 @@ export function verbReads(verb: AnyAction): readonly Resource[] {
   const { name, params, showsKinds = [], access = [] } = verb;
   if (!verb.needs.includes("clusters")) return [];
   const isGrant = access.some((rule) => "granted" in rule);
-  // A grant's rights name its reads, each in the narrowest scope.
+  // A grant's access rules already list its reads, each in the narrowest scope.
   const written = (isGrant ? [] : access).flatMap((rule) => {
     if (!("resource" in rule) || rule.subresource === "eviction") return [];
     return [`${rule.resource}${rule.group && `.${rule.group}`}${rule.subresource ? `/${rule.subresource}` : ""}`];
@@ -172,6 +172,6 @@ export function verbReads(verb: AnyAction): readonly Resource[] {
     ...written,
     ...(access.length === 0 || isGrant ? [] : [...owners, "rollouts.argoproj.io"]),
     ...(isHelmVerb(verb) ? ["secrets", ...apps] : []),
-    ...(further[name] ?? []),
+    ...(extraReads[name] ?? []),
   ];
 }

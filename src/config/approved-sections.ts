@@ -35,7 +35,7 @@ export function pickParts(file: JsonObject, isWanted: (key: string) => boolean):
   return Object.fromEntries(picked);
 }
 
-/** Where both have a part, `winning` gives it. */
+/** Where both have the same part, the one of `winning` is used. */
 export function mergeParts(others: JsonObject, winning: JsonObject): JsonObject {
   const shared = [...mixedSections].filter((name) => isJsonObject(others[name]) && isJsonObject(winning[name]));
   const merged = shared.map((name) => [name, { ...mapAt(others, name), ...mapAt(winning, name) }]);
@@ -48,10 +48,10 @@ export function normalizeApprovedParts(parts: JsonObject, more: readonly Section
   return mapAt(normalizeSettings(schema, withNewNames(schema, parts)));
 }
 
-export function areSameParts(one: JsonObject, other: JsonObject): boolean {
-  return canonicalJson(normalizeApprovedParts(one)) === canonicalJson(normalizeApprovedParts(other));
+export function areSameParts(a: JsonObject, b: JsonObject): boolean {
+  return canonicalJson(normalizeApprovedParts(a)) === canonicalJson(normalizeApprovedParts(b));
 }
 
-export function isSamePolicy(one: Config, other: Config): boolean {
-  return one.policy.digest === other.policy.digest || areSameParts(one.policySource, other.policySource);
+export function isSamePolicy(a: Config, b: Config): boolean {
+  return a.policy.digest === b.policy.digest || areSameParts(a.policySource, b.policySource);
 }

@@ -39,8 +39,8 @@ export function exactlyOne(what: string, keys: readonly string[]): Check {
     if (given.length === 1) return [];
     const actual = given.length === 0 ? "none" : given.join(" and ");
     const name = textAt(written, "name");
-    const called = name === "" ? what : `${what} “${name}”`;
-    return [{ path: [], message: `${called} needs exactly one of ${keys.join(", ")}; it has ${actual}.`, actual }];
+    const subject = name === "" ? what : `${what} “${name}”`;
+    return [{ path: [], message: `${subject} needs exactly one of ${keys.join(", ")}; it has ${actual}.`, actual }];
   };
 }
 
@@ -49,12 +49,12 @@ export function listKeys<Key extends string>(written: Json, keys: readonly Key[]
 }
 
 /** Checks that the objects of a list have unique names. */
-export function uniqueNames(what: string): Check {
+export function uniqueNames(noun: string): Check {
   return (written) => {
-    const names = (written as readonly Json[]).map((one) => textAt(one, "name"));
+    const names = (written as readonly Json[]).map((item) => textAt(item, "name"));
     return names.flatMap((name, index) => {
       if (names.indexOf(name) === index) return [];
-      const message = `There are two ${what}s named “${name}”; rename one.`;
+      const message = `There are two ${noun}s named “${name}”; rename one.`;
       return [{ path: [index, "name"], message, actual: name }];
     });
   };

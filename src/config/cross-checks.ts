@@ -45,7 +45,7 @@ function impersonationProblems({ clusters, identity }: Config): readonly Problem
 }
 
 function groupProblems({ identity, file }: Config): readonly Problem[] {
-  const schedules = listAt(file, "onCall", "schedules").map((one) => textAt(one, "name"));
+  const schedules = listAt(file, "onCall", "schedules").map((entry) => textAt(entry, "name"));
   const missing =
     identity === null
       ? "Nobody can sign in, so the bot does not know these groups: “identity” is missing."

@@ -1,7 +1,7 @@
 // Moves repeated parts of a JSON Schema into `$defs`, so that its validator compiles much faster.
 import type { Schema } from "../core/config/settings.ts";
 
-/** Smaller parts, in characters of JSON, compile just as fast inline. */
+/** Parts shorter than this, in characters of JSON, compile just as fast inline. */
 const minSharedLength = 60;
 
 /** Drops descriptions, which makes many parts identical. Anything that errors show, such as examples, stays. */
@@ -26,8 +26,8 @@ export function deduplicateSchema(schema: Schema): Schema {
     }
     return { $ref: `#/$defs/${name}` };
   };
-  const made = mapSubschemas(whole, share);
-  return { ...made, $defs: { ...made.$defs, ...shared } };
+  const result = mapSubschemas(whole, share);
+  return { ...result, $defs: { ...result.$defs, ...shared } };
 }
 
 /** Returns the schema without its description, with `change` applied to each subschema. */

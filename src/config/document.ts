@@ -104,16 +104,16 @@ function toJson(
 }
 
 function findOffset(root: Node | null, path: Path): number {
-  let here: unknown = root;
+  let node: unknown = root;
   let offset = root?.range?.[0] ?? 0;
   for (const step of path) {
-    if (isSeq(here) && typeof step === "number") here = here.items[step];
-    else if (isMap(here))
-      here = here.items.find((pair) => isScalar(pair.key) && String(pair.key.value) === String(step));
+    if (isSeq(node) && typeof step === "number") node = node.items[step];
+    else if (isMap(node))
+      node = node.items.find((pair) => isScalar(pair.key) && String(pair.key.value) === String(step));
     else break;
-    const spot = isPair(here) ? here.key : here;
+    const spot = isPair(node) ? node.key : node;
     offset = (spot as Node | null | undefined)?.range?.[0] ?? offset;
-    if (isPair(here)) here = here.value;
+    if (isPair(node)) node = node.value;
   }
   return offset;
 }

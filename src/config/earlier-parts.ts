@@ -25,7 +25,7 @@ const formerlyFree: readonly string[] = [
 /** Every file has `channels`, so only an earlier version's parts lack it. */
 export const lacksNewlyCovered = (parts: JsonObject): boolean => parts.channels === undefined;
 
-/** The file's values that were in force without approval. What already waited for approval goes on waiting. */
+/** Returns the file's values that an earlier version used without approval. Values that already needed approval are left out. */
 export function newlyCoveredParts(file: JsonObject): JsonObject {
   const hasAuth = (name: string): boolean => listAt(file, name).some((server) => at(server, "auth") !== undefined);
   return pickParts(file, (key) => formerlyFree.includes(key) || (readSystems.includes(key) && !hasAuth(key)));
@@ -36,12 +36,12 @@ export function isIncomplete(parts: JsonObject): boolean {
   return parts.clusters === undefined;
 }
 
-/** Fills the sections that such a version did not cover from the file. */
+/** Takes from the file the sections that such an early version did not cover. */
 export function completeApprovedParts(parts: JsonObject, file: JsonObject): JsonObject {
   if (!isIncomplete(parts)) return parts;
   const own = ["groups", "onCall", "policy", "breakglass", "accounts", "reports", "runbooks", "schedules", "incidents"];
-  const leftOpen = Object.entries(partsNeedingApproval(file)).filter(
+  const uncovered = Object.entries(partsNeedingApproval(file)).filter(
     ([name]) => ![...own, "agents", "watches", "promotion", "helm"].includes(name),
   );
-  return { ...Object.fromEntries(leftOpen), ...parts };
+  return { ...Object.fromEntries(uncovered), ...parts };
 }

@@ -20,5 +20,5 @@ export const harmlessKeys: Readonly<Record<string, string>> = {
   "operations.host": "It serves health and counts, and takes no command.",
 };
 
-/** The accepted settings are in the store, so they can't choose the store. These keys are pinned outside the file. */
+/** The accepted settings are kept in the store, so they can't say where the store is. These keys are pinned outside the file. */
 export const storeKeys: readonly string[] = ["dataDirectory", "database", "audit.checkpoints"];

@@ -71,12 +71,12 @@ export const weekdayList = s.kind(
     pattern: `^(${weekdays.join("|")})$`,
     examples: ["fri"],
   },
-  (written) => [written].flat().map((one) => weekdayNumber(String(one))),
+  (written) => [written].flat().map((weekday) => weekdayNumber(String(weekday))),
 );
 
 export type Weekly = s.ValueOf<typeof weekly>;
 
-/** Hours that return every week. */
+/** Hours that repeat every week. */
 export const weekly = s.object(
   "Hours of a week. If the end is before the beginning, it is on the next day.",
   ["days", "from", "until"],
@@ -95,8 +95,8 @@ export const weekly = s.object(
 );
 
 /** Uses the policy's time zone if the hours name none. */
-export function weeklyWindow({ timeZone, ...hours }: Weekly, usual: string): WeeklyWindow {
-  return { kind: "weekly", zone: timeZone ?? usual, ...hours };
+export function weeklyWindow({ timeZone, ...hours }: Weekly, defaultZone: string): WeeklyWindow {
+  return { kind: "weekly", zone: timeZone ?? defaultZone, ...hours };
 }
 
 export const reason = s.kind(

@@ -27,7 +27,7 @@ import { findProblems, pathIn, withNewNames } from "./walk-schema.ts";
 type KnownNames = Pick<PolicyFacts, "verbs" | "changing" | "params" | "systems">;
 
 export interface LoadContext extends KnownNames {
-  /** Absent: no verb is known, so agents may use none. */
+  /** If this is absent, no verb is known, so agents may use none. */
   readonly traits?: TraitsByVerb;
   /** The semantic check of the policy, from `approvals`. */
   readonly check: PolicyCheck;
@@ -35,7 +35,7 @@ export interface LoadContext extends KnownNames {
   readonly checkReportCommand?: (command: string) => string | null;
   /** The same check for a checklist item, whose target the incident supplies. */
   readonly checkChecklistCommand?: (command: string) => string | null;
-  /** Absent: commands of runbooks are not checked. */
+  /** If this is absent, the commands of runbooks are not checked. */
   readonly stepCommand?: StepCommand;
   /** Refuses a command that would mean something else here than when it is typed. Otherwise returns null. */
   readonly checkUnambiguous?: (command: string, isConfigured: (system: string) => boolean) => Refusal | null;
@@ -73,21 +73,21 @@ type Errors = (problems: readonly Problem[]) => ConfigErrors;
 
 function buildConfig({ value, slips, errors: located }: RawConfig, context: LoadContext): Config | ConfigErrors {
   const errors: Errors = (all) => located(withCauses(all, slips));
-  const odd = yamlPitfallProblems(at(value, "runbooks"), ["runbooks"]);
-  if (odd.length > 0) return errors(odd);
-  const { file, problems: misshapen } = checkShape(value, context.sections);
-  if (misshapen.length > 0) return errors([...misshapen, ...furtherProblems(value, misshapen, context)]);
+  const pitfalls = yamlPitfallProblems(at(value, "runbooks"), ["runbooks"]);
+  if (pitfalls.length > 0) return errors(pitfalls);
+  const { file, problems: shapeProblems } = checkShape(value, context.sections);
+  if (shapeProblems.length > 0) return errors([...shapeProblems, ...furtherProblems(value, shapeProblems, context)]);
   const { config, problems, warnings } = analyzeConfig(file, context);
   if (problems.length > 0) return errors([...problems, ...warnings]);
   const all = located([...new Set([...withCauses(warnings, slips), ...slips])]).errors;
   return all.length === 0 ? config : { ...config, warnings: all.map(errorText) };
 }
 
-function furtherProblems(value: Json, known: readonly Problem[], context: LoadContext): readonly Problem[] {
-  const repaired = withPlaceholders(value, known);
+function furtherProblems(value: Json, reported: readonly Problem[], context: LoadContext): readonly Problem[] {
+  const repaired = withPlaceholders(value, reported);
   if (repaired === null) return [];
   const { file, problems } = checkShape(repaired, context.sections);
-  return problems.length > 0 ? [] : problemsOutsidePlaceholders(analyzeConfig(file, context).problems, known);
+  return problems.length > 0 ? [] : problemsOutsidePlaceholders(analyzeConfig(file, context).problems, reported);
 }
 
 interface Analysis {
@@ -112,31 +112,33 @@ function analyzeConfig(
 ): Analysis {
   const read = toConfig(file, sections);
   const config = { ...read, policy: { ...read.policy, verbs: traits } };
-  const ofPolicy = check(policyFacts(config, knownNames));
-  const ofMeaning = (isWarning: boolean) =>
-    ofPolicy.filter((one) => (one.isWarning === true) === isWarning).map((one) => withSuggestion(one));
+  const policyProblems = check(policyFacts(config, knownNames));
+  const selectPolicyProblems = (isWarning: boolean) =>
+    policyProblems
+      .filter((problem) => (problem.isWarning === true) === isWarning)
+      .map((problem) => withSuggestion(problem));
   // Files of the first release may have break-glass hours that end when they begin, which means a whole day.
-  const ofFile = findProblems(configSchemaWith(sections), file).filter(
+  const fileProblems = findProblems(configSchemaWith(sections), file).filter(
     ({ path: [first, second] }) => first !== "breakglass" || second !== "when",
   );
   const ambiguous = (command: string) =>
     checkUnambiguous?.(command, (system) => [at(file, system) ?? []].flat().length > 0) ?? null;
-  const plain = (checkAllowed: LoadContext["checkReportCommand"]) => (command: string) => {
+  const withAmbiguityCheck = (checkAllowed: LoadContext["checkReportCommand"]) => (command: string) => {
     const refusal = ambiguous(command);
     return refusal === null ? (checkAllowed?.(command) ?? null) : `${refusal.message} ${refusal.hint}`;
   };
   return {
     config,
     problems: [
-      ...ofFile,
+      ...fileProblems,
       ...crossSectionProblems(config),
-      ...reportProblems(config, plain(checkReportCommand)),
+      ...reportProblems(config, withAmbiguityCheck(checkReportCommand)),
       ...watchProblems(config),
-      ...incidentProblems(config, plain(checkChecklistCommand)),
+      ...incidentProblems(config, withAmbiguityCheck(checkChecklistCommand)),
       ...runbookProblems(config, stepCommand && ((command) => ambiguous(command) ?? stepCommand(command))),
-      ...ofMeaning(false),
+      ...selectPolicyProblems(false),
     ],
-    warnings: ofMeaning(true),
+    warnings: selectPolicyProblems(true),
   };
 }
 
@@ -179,8 +181,8 @@ function withPlaceholders(value: Json, problems: readonly Problem[]): Json | nul
 }
 
 /** Returns the problems that are not about a replaced rule. */
-function problemsOutsidePlaceholders(problems: readonly Problem[], setAside: readonly Problem[]): readonly Problem[] {
-  const places = new Set(setAside.map(({ path }) => pathText(path.slice(0, 3))));
+function problemsOutsidePlaceholders(problems: readonly Problem[], replaced: readonly Problem[]): readonly Problem[] {
+  const places = new Set(replaced.map(({ path }) => pathText(path.slice(0, 3))));
   return problems.filter(({ path }) => !places.has(pathText(path.slice(0, 3))));
 }
 

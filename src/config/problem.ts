@@ -13,7 +13,7 @@ export interface ConfigError {
   readonly file: string;
   /** Counted from 1. */
   readonly line: number;
-  /** e.g. `policy.rules[3].when.verbs[0]`; "" for the file as a whole. */
+  /** A path such as `policy.rules[3].when.verbs[0]`, or "" for the file as a whole. */
   readonly path: string;
   /** The value that was found, as shortened JSON. "" if something is missing. */
   readonly actual: string;
@@ -30,7 +30,7 @@ export function pathText(path: Path): string {
   return path.map((step, index) => (typeof step === "number" ? `[${step}]` : index === 0 ? step : `.${step}`)).join("");
 }
 
-/** In the order of their lines. */
+/** Adds the file and line to each problem, and sorts them by line. */
 export function errorsAt(
   lineOf: (path: Path) => number,
   file: string,
@@ -46,7 +46,7 @@ export function errorsAt(
   return { kind: "config-errors", errors: errors.sort((a, b) => a.line - b.line) };
 }
 
-/** People paste a token where the name of its variable belongs, and write passwords into URLs. */
+/** Masks secrets, because people paste a token where the name of its variable belongs, and write passwords into URLs. */
 function withoutSecret<P extends Problem>(problem: P): P {
   const { path, message, actual = "" } = problem;
   const key = String(path.at(-1) ?? "").replace(/(?:Env|File)$/, "");

@@ -10,7 +10,7 @@ export interface RunbookFile {
   readonly bytes: Uint8Array;
 }
 
-/** The files of a directory, always in the same order; or why they can't be read, in a sentence. */
+/** Returns the files of a directory, always in the same order, or a sentence that says why they can't be read. */
 export type RunbookFiles = (directory: string) => readonly RunbookFile[] | string;
 
 /** A configuration before it is checked. */
@@ -44,10 +44,10 @@ export function withRunbookFiles(main: RawConfig, read: RunbookFiles | undefined
     ],
     errors: (problems) => {
       const byDocument = Map.groupBy(problems, documentOf);
-      const ofFiles = documents.map((document) =>
+      const fileErrors = documents.map((document) =>
         errorsAt(document.lineOf, document.name, (byDocument.get(document) ?? []).map(inFile)),
       );
-      return joinErrors([main.errors(byDocument.get(undefined) ?? []), ...ofFiles]);
+      return joinErrors([main.errors(byDocument.get(undefined) ?? []), ...fileErrors]);
     },
   };
 }

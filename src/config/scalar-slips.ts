@@ -1,4 +1,4 @@
-// Finds single YAML values that are read otherwise than people expect, such as a text that ends at a channel's name.
+// Finds YAML scalars that are parsed differently than people expect, such as a text that is cut off at `#channel`.
 import type { Scalar } from "yaml";
 import type { Schema } from "../core/config/settings.ts";
 import { isZone } from "../core/time/zone.ts";
@@ -7,7 +7,7 @@ import type { Problem } from "./problem.ts";
 
 export interface WrittenScalar {
   readonly node: Scalar;
-  /** undefined in a map with free keys, such as a manifest. */
+  /** The value's schema. It is undefined in a map with free keys, such as a manifest. */
   readonly expected: Schema | undefined;
   readonly key: string;
   /** The text of the file right before the value, and after it. */
@@ -27,8 +27,8 @@ export function checkScalar(written: WrittenScalar): Pick<Problem, "message" | "
     return { message: `YAML takes ${channel} and the rest of the line for a comment. ${fix}`, actual: channel };
   }
   if (node.tag === "!") return { message: "YAML drops a ! at the start of a value. Put the whole value in quotes." };
-  const ofZone = key === "timeZone" && typeof node.value === "string" ? checkZone(written) : null;
-  const message = ofZone ?? (node.type === "PLAIN" && node.tag === undefined ? checkPlain(written) : null);
+  const zoneMessage = key === "timeZone" && typeof node.value === "string" ? checkZone(written) : null;
+  const message = zoneMessage ?? (node.type === "PLAIN" && node.tag === undefined ? checkPlain(written) : null);
   return message === null ? null : { message, actual: node.source ?? "" };
 }
 

@@ -1,4 +1,4 @@
-// Walks a YAML document along its schema, and finds valid YAML that its author probably meant otherwise.
+// Walks a YAML document along its schema, and finds valid YAML that probably does not mean what its author intended.
 import { isMap, isScalar, isSeq, type Pair, type Scalar, type YAMLMap } from "yaml";
 import { oldName, type Schema } from "../core/config/settings.ts";
 import { type Path, type Problem, pathText } from "./problem.ts";
@@ -75,7 +75,7 @@ function checkComma({ value: first }: Pair, { key: rest, value }: Pair): string 
   return "Between { and } a comma ends the value. Put a text in double quotes, and a list in [ ].";
 }
 
-/** Replaces each error that a slip explains by that slip. The other slips wait until the file loads. */
+/** Replaces each error that a slip explains with that slip. Other slips are reported only once the file loads. */
 export function withCauses(problems: readonly Problem[], slips: readonly Slip[]): readonly Problem[] {
   const causeOf = (problem: Problem) => slips.find(({ explains }) => pathText(explains) === pathText(problem.path));
   return [...new Set(problems.map((problem) => causeOf(problem) ?? problem))];

@@ -11,17 +11,17 @@ export function suggestion(given: string, names: readonly string[]): string {
   return names.length > 40 ? `there are ${names.length} to choose from.` : `there is ${names.join(", ")}.`;
 }
 
-export function unknownNameProblem(path: Path, what: string, given: string, known: readonly string[]): Problem {
-  return { path, message: `There is no ${what} “${given}”; ${suggestion(given, known)}`, actual: given };
+export function unknownNameProblem(path: Path, noun: string, given: string, known: readonly string[]): Problem {
+  return { path, message: `There is no ${noun} “${given}”; ${suggestion(given, known)}`, actual: given };
 }
 
 /** Reports a problem unless the name is known. */
-export function unlessKnown(path: Path, what: string, given: string, known: readonly string[]): readonly Problem[] {
-  return known.includes(given) ? [] : [unknownNameProblem(path, what, given, known)];
+export function unlessKnown(path: Path, noun: string, given: string, known: readonly string[]): readonly Problem[] {
+  return known.includes(given) ? [] : [unknownNameProblem(path, noun, given, known)];
 }
 
 /** Turns a policy problem into a configuration problem with a suggestion. */
 export function withSuggestion({ path, message, known, actual }: PolicyProblem, within: Path = []): Problem {
-  const right = known === undefined ? "" : `; ${suggestion(actual ?? "", known)}`;
-  return { path: [...within, ...path], message: `${message}${right}`, actual: actual ?? "" };
+  const hint = known === undefined ? "" : `; ${suggestion(actual ?? "", known)}`;
+  return { path: [...within, ...path], message: `${message}${hint}`, actual: actual ?? "" };
 }

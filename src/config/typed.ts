@@ -28,19 +28,19 @@ import { withOldNames } from "./walk-schema.ts";
 
 /** Expects a file that passed the schema. The other checks may still find problems in it. */
 export function toConfig(file: JsonObject, more: readonly Section[] = []): Config {
-  const read = readSetting(configuration, file);
-  const { command, dataDirectory, channels, audit, http, limits, identity, breakglass: breakGlass } = read;
-  const { installation } = read;
-  const clusters = read.clusters.map((cluster) => clusterConfig(cluster, read.clusters.length === 1, installation));
+  const parsed = readSetting(configuration, file);
+  const { command, dataDirectory, channels, audit, http, limits, identity, breakglass: breakGlass } = parsed;
+  const { installation } = parsed;
+  const clusters = parsed.clusters.map((cluster) => clusterConfig(cluster, parsed.clusters.length === 1, installation));
   const namespace = textAt(file, "access", "namespace") || grantsNamespaceName(installation);
-  const access = accessConfig({ ...read.access, namespace }, installation);
+  const access = accessConfig({ ...parsed.access, namespace }, installation);
   const policySource = partsNeedingApproval(file);
   const assurance = identity === undefined ? "none" : "linked";
-  const policyContext = { groups: groupConfigs(read.groups), assurance, breakGlass, agents: read.agents } as const;
-  const policy = toPolicy(read.policy, policyContext);
+  const policyContext = { groups: groupConfigs(parsed.groups), assurance, breakGlass, agents: parsed.agents } as const;
+  const policy = toPolicy(parsed.policy, policyContext);
   // An unknown zone is only a warning here. UTC is not looked up, because the first lookup slows the start.
-  const timeZone = read.policy.timeZone !== "UTC" && isZone(read.policy.timeZone) ? read.policy.timeZone : "UTC";
-  const named = mappedClaims(
+  const timeZone = parsed.policy.timeZone !== "UTC" && isZone(parsed.policy.timeZone) ? parsed.policy.timeZone : "UTC";
+  const claims = mappedClaims(
     clusters.map((cluster) => cluster.impersonation),
     [...access.targets, ...listAt(file, "dataos").map((server) => ({ claim: textAt(server, "claim") || "sub" }))],
   );
@@ -49,35 +49,35 @@ export function toConfig(file: JsonObject, more: readonly Section[] = []): Confi
     policySource,
     ...(installation && { installation }),
     command,
-    slackBlocks: read.slackBlocks,
+    slackBlocks: parsed.slackBlocks,
     dataDirectory,
     channels,
     audit,
     http,
     limits,
-    afterChange: read.afterChange,
+    afterChange: parsed.afterChange,
     clusters: identity === undefined ? clusters.map(withoutSignIn) : clusters,
     access,
     policy: { ...policy, digest: digestOfAll(policy.digest, withOldNames(configSchemaWith(more), policySource)) },
-    agents: read.agents ?? null,
-    onCall: onCallConfig(read.onCall),
-    accounts: read.accounts,
-    reports: reportConfigs(read.reports, timeZone),
-    watches: read.watches ?? { channels: [], limit: defaultWatchLimit },
-    incidents: { timeZone, ...read.incidents },
+    agents: parsed.agents ?? null,
+    onCall: onCallConfig(parsed.onCall),
+    accounts: parsed.accounts,
+    reports: reportConfigs(parsed.reports, timeZone),
+    watches: parsed.watches ?? { channels: [], limit: defaultWatchLimit },
+    incidents: { timeZone, ...parsed.incidents },
     prices: pricesConfig(
-      read.prices,
+      parsed.prices,
       clusters.map(({ name }) => name),
     ),
-    promotion: read.promotion ?? noPromotion,
-    helm: read.helm ?? { upgradeByDefault: false },
-    runbooks: read.runbooks.map(toRunbook),
-    schedules: read.schedules ?? null,
-    database: databaseConfig(read.database),
-    retention: retentionConfig(read.retention),
-    jobs: jobsConfig(read.jobs),
-    operations: operationsConfig(read.operations),
-    identity: identity === undefined ? null : identityConfig(identity, named),
+    promotion: parsed.promotion ?? noPromotion,
+    helm: parsed.helm ?? { upgradeByDefault: false },
+    runbooks: parsed.runbooks.map(toRunbook),
+    schedules: parsed.schedules ?? null,
+    database: databaseConfig(parsed.database),
+    retention: retentionConfig(parsed.retention),
+    jobs: jobsConfig(parsed.jobs),
+    operations: operationsConfig(parsed.operations),
+    identity: identity === undefined ? null : identityConfig(identity, claims),
   };
 }
 

@@ -15,7 +15,7 @@ export interface ValidatedConfig {
 }
 
 const noSections: readonly Section[] = [];
-/** Each is compiled when it is first needed. */
+/** Caches the validators. Each is compiled when it is first needed. */
 const validators = new WeakMap<readonly Section[], ValidateFunction>();
 
 export function checkShape(value: Json, sections = noSections): ValidatedConfig {
@@ -93,7 +93,7 @@ function formatValueKind(value: unknown): string {
 }
 
 function formatTypes(types: unknown): string {
-  const words: Readonly<Record<string, string>> = {
+  const typeNames: Readonly<Record<string, string>> = {
     array: "a list",
     object: "a map",
     string: "a text",
@@ -102,5 +102,5 @@ function formatTypes(types: unknown): string {
     boolean: "true or false",
   };
   const names = Array.isArray(types) ? types.map(String) : String(types).split(",");
-  return names.map((name) => words[name] ?? name).join(" or ");
+  return names.map((name) => typeNames[name] ?? name).join(" or ");
 }

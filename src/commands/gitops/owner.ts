@@ -49,26 +49,28 @@ export const owner = defineRead({
     if (isRefusal(live)) return live;
     const chain = await withControllers(cluster, live);
     const owners = chain.flatMap(({ object, ref }) =>
-      ownerClaims(object, ref).map((claim) => lookUp({ ...ports, cluster, person }, claim, ref)),
+      ownerClaims(object, ref).map((claim) => readOwner({ ...ports, cluster, person }, claim, ref)),
     );
     return { live, chain, owners: await Promise.all(owners) };
   },
   answer({ live, chain, owners }) {
     const controllers = chain
       .flatMap(({ object }) => controllerReference(object) ?? [])
-      .map((one) => `${textAt(one, "kind")} ${textAt(one, "name")}`);
+      .map((reference) => `${textAt(reference, "kind")} ${textAt(reference, "name")}`);
     const release = chain.flatMap(({ object }) => claimedHelmRelease(object) ?? []).at(-1);
     const helm = release && `Helm release ${release.namespace}/${release.name}`;
     const managers = new Set(
       listAt(live.object, "metadata", "managedFields")
-        .filter((one) => textAt(one, "subresource") !== "status")
-        .map((one) => textAt(one, "manager")),
+        .filter((entry) => textAt(entry, "subresource") !== "status")
+        .map((entry) => textAt(entry, "manager")),
     );
     const top = owners.at(-1)?.title ?? helm ?? controllers.at(-1);
     const summary = `${fullName(live.ref)} ${top === undefined ? "names no owner" : `belongs to ${top}`}`;
     return message(summary, [
       { kind: "text", text: [bold(summary)] },
-      ...owners.flatMap((one) => ("app" in one ? appParts(one) : [line(`${one.title}: ${one.doubt}`)])),
+      ...owners.flatMap((appOwner) =>
+        "app" in appOwner ? appParts(appOwner) : [line(`${appOwner.title}: ${appOwner.doubt}`)],
+      ),
       ...(helm === undefined ? [] : [line(`Its annotations name ${helm}. The next upgrade may undo manual changes.`)]),
       ...(controllers.length === 0 ? [] : [line(`Controlled by ${controllers.join(" → ")}.`)]),
       { kind: "small", text: [`Field managers: ${[...managers].join(", ") || "none"}`] },
@@ -79,21 +81,21 @@ export const owner = defineRead({
 const line = (text: string): Part => ({ kind: "text", text: [text] });
 
 async function withControllers(cluster: Cluster, live: Live, left = maxControllers): Promise<readonly Live[]> {
-  const named = controllerReference(live.object);
-  if (named === undefined || left === 0) return [live];
-  const group = textAt(named, "apiVersion").split("/").at(-2) ?? "";
+  const reference = controllerReference(live.object);
+  if (reference === undefined || left === 0) return [live];
+  const group = textAt(reference, "apiVersion").split("/").at(-2) ?? "";
   const parent = await readIfPossible(cluster, {
     group,
-    kind: textAt(named, "kind"),
+    kind: textAt(reference, "kind"),
     namespace: live.ref.namespace,
-    name: textAt(named, "name"),
+    name: textAt(reference, "name"),
   });
-  return parent?.ref.uid === textAt(named, "uid")
+  return parent?.ref.uid === textAt(reference, "uid")
     ? [live, ...(await withControllers(cluster, parent, left - 1))]
     : [live];
 }
 
-async function lookUp(
+async function readOwner(
   { checks, ...reading }: Pick<Ports, "checks"> & ReadContext,
   claim: Claim,
   ref: Locator,

@@ -39,7 +39,7 @@ export const unsuspend = defineChange({
   },
   decide: ({ app, held }, _args, { isAhead }) => {
     const [name, isSet] = [fullName(app.ref), isApplicationSet(app.object)];
-    // Only the bot's record has their earlier settings.
+    // The earlier settings of an ApplicationSet, or a removed `automated`, exist only in the bot's record.
     const own = held !== undefined && (isSet || removesAutomated(held)) ? held : undefined;
     if (own === undefined && !isSuspended(app.object) && isAhead !== true) {
       const hint = isSet ? "The bot's suspensions: `/ops temp`" : `Its state: \`/ops apps ${name}\``;

@@ -19,39 +19,39 @@ export const help = defineRead({
   needs: ["catalogue", "policy", "identity"],
   observe: async ({ catalogue, policy, identity }, args, commandContext): Promise<Message | Refusal> => {
     const verbs = catalogue.verbs.filter(({ name, kind }) => {
-      const isOfUse = !isReplaced(name) && (identity.provider !== null || !ofSignIn.includes(name));
-      return isOfUse && policy.mayEver(name, kind, commandContext.person);
+      const isUseful = !isReplaced(name) && (identity.provider !== null || !signInVerbs.includes(name));
+      return isUseful && policy.mayEver(name, kind, commandContext.person);
     });
     if (args.verb === undefined) return overview(verbs);
-    const asked = args.verb.toLowerCase().replace(/^(?:(?:me|with|on|about|for|to) )+/, "");
-    const page = renderPage(verbs, asked);
+    const query = args.verb.toLowerCase().replace(/^(?:(?:me|with|on|about|for|to) )+/, "");
+    const page = renderPage(verbs, query);
     if (page !== null) return page;
-    if (catalogue.verbs.some((verb) => isCalled(verb, asked) && !isReplaced(verb.name)))
-      return refuse("no-such-verb", `There is no command “${args.verb}” that you may use here.`, toList);
-    // Loaded only now, so that the start does not wait for the library.
-    const found = (await import("./search.ts")).searchVerbs(verbs, asked);
-    if (found.length === 0) return refuse("no-such-verb", `No command matches “${args.verb}”.`, toList);
-    return message(`help ${asked}`, list(`Commands for “${args.verb.slice(0, 60)}”`, found));
+    if (catalogue.verbs.some((verb) => isCalled(verb, query) && !isReplaced(verb.name)))
+      return refuse("no-such-verb", `There is no command “${args.verb}” that you may use here.`, listHint);
+    // The import is lazy, so that startup does not wait for the search library.
+    const found = (await import("./search.ts")).searchVerbs(verbs, query);
+    if (found.length === 0) return refuse("no-such-verb", `No command matches “${args.verb}”.`, listHint);
+    return message(`help ${query}`, list(`Commands for “${args.verb.slice(0, 60)}”`, found));
   },
   answer: (page) => page,
 });
 
-const toList = "List of commands: `/ops help`";
-const ofSignIn: readonly string[] = ["login", "logout", "unlink"];
+const listHint = "List of commands: `/ops help`";
+const signInVerbs: readonly string[] = ["login", "logout", "unlink"];
 
-const isCalled = ({ name, word, system, asks = [] }: VerbEntry, asked: string): boolean =>
-  [name, word, `${system} ${name}`, ...asks.flatMap((it) => [it, `${it} ${name}`])].includes(asked);
+const isCalled = ({ name, word, system, asks = [] }: VerbEntry, query: string): boolean =>
+  [name, word, `${system} ${name}`, ...asks.flatMap((it) => [it, `${it} ${name}`])].includes(query);
 
 /** A word may be a verb, a topic and the first word of other verbs at once. Its page then has all of that. */
-function renderPage(verbs: readonly VerbEntry[], asked: string): Message | null {
-  if (asked === "all") return message("All commands", everything(verbs));
-  const one = verbs.find((verb) => isCalled(verb, asked));
-  const own = one === undefined ? [] : detail(one);
+function renderPage(verbs: readonly VerbEntry[], query: string): Message | null {
+  if (query === "all") return message("All commands", everything(verbs));
+  const command = verbs.find((verb) => isCalled(verb, query));
+  const own = command === undefined ? [] : detail(command);
   const titles = verbs.flatMap(({ group }) => [groupTopic(group), group]);
-  const title = titles.find((some) => some.toLowerCase() === asked && some !== "Help");
+  const title = titles.find((candidate) => candidate.toLowerCase() === query && candidate !== "Help");
   const inTopic = verbs.filter(({ group }) => group === title || groupTopic(group) === title);
   if (title !== undefined) return message(title, [...topic(title, inTopic), ...own]);
-  const family = verbs.filter(({ word }) => word.startsWith(`${asked} `));
-  const parts = [...own, ...(family.length === 0 ? [] : list(`Commands that begin with ${asked}`, family))];
-  return parts.length === 0 ? null : message(`help ${one?.word ?? asked}`, parts);
+  const family = verbs.filter(({ word }) => word.startsWith(`${query} `));
+  const parts = [...own, ...(family.length === 0 ? [] : list(`Commands that begin with ${query}`, family))];
+  return parts.length === 0 ? null : message(`help ${command?.word ?? query}`, parts);
 }

@@ -54,7 +54,7 @@ const byGroup = (verbs: readonly VerbEntry[]): readonly (readonly [string, reado
   ...Map.groupBy(verbs, ({ group }) => group),
 ];
 
-/** One group is open, and the others are folded. */
+/** Shows one group of the topic open and the others folded. */
 export function topic(title: string, verbs: readonly VerbEntry[]): readonly Part[] {
   const open =
     verbs.find(({ group }) => group === title)?.group ??
@@ -64,7 +64,7 @@ export function topic(title: string, verbs: readonly VerbEntry[]): readonly Part
     );
   const isOpen = ({ group }: VerbEntry): boolean => group === open;
   const folded = byGroup(verbs.filter((verb) => !isOpen(verb))).map(
-    ([group, some]): Part => ({ kind: "details", title: group, parts: some.map(line) }),
+    ([group, groupVerbs]): Part => ({ kind: "details", title: group, parts: groupVerbs.map(line) }),
   );
   return [...list(title, verbs.filter(isOpen)), ...folded];
 }
@@ -73,7 +73,10 @@ export const everything = (verbs: readonly VerbEntry[]): readonly Part[] => [
   { kind: "heading", text: "All commands" },
   {
     kind: "fields",
-    fields: byGroup(verbs).map(([label, some]) => ({ label, value: [some.map(({ word }) => word).join(", ")] })),
+    fields: byGroup(verbs).map(([label, groupVerbs]) => ({
+      label,
+      value: [groupVerbs.map(({ word }) => word).join(", ")],
+    })),
   },
 ];
 
@@ -84,7 +87,7 @@ export function detail({ word, summary, usage, examples, flags }: VerbEntry): re
     { kind: "text", text: [`${summary}.`] },
     { kind: "text", text: [code(`/ops ${usage}`)] },
     { kind: "text", text: ["For example:"] },
-    ...examples.map((one): Part => ({ kind: "text", text: [code(`/ops ${one}`)] })),
+    ...examples.map((text): Part => ({ kind: "text", text: [code(`/ops ${text}`)] })),
     ...(rows.length === 0 ? [] : [{ kind: "table", columns: ["FLAG", "WHAT IT DOES"], rows } as const]),
   ];
 }

@@ -10,7 +10,7 @@ const minShare = 0.15;
 
 const stopWords = /^(?:a|an|the|to|of|in|on|for|with|and|or|i|me|my|is|it|do|how|can|what|about)$/;
 
-/** The best first. The index is built each time, since each person has other verbs and people search seldom. */
+/** Returns the best match first. The index is built each time, since verbs differ by person and searches are rare. */
 export function searchVerbs(verbs: readonly VerbEntry[], text: string): readonly VerbEntry[] {
   const index = new MiniSearch({
     fields: ["word", "summary", "keywords", "group", "flags"],

@@ -7,7 +7,7 @@ export const firstVerbs: Readonly<Record<string, readonly string[]>> = {
   "Work with others": ["incident", "approvals", "grant", "oncall", "login"],
 };
 
-/** Task → the titles of its groups. A group that is not here is a topic of its own. */
+/** Maps each task to the titles of its groups. A group that is not here is a topic of its own. */
 const tasks: Readonly<Record<string, readonly string[]>> = {
   Kubernetes: ["Kubernetes", "Certificates and secrets"],
   Delivery: ["Helm", "GitOps", "Argo Rollouts", "Traffic", "GitHub Actions", "Upgrades"],
@@ -22,6 +22,6 @@ const tasks: Readonly<Record<string, readonly string[]>> = {
 export const groupTopic = (group: string): string =>
   Object.entries(tasks).find(([, groups]) => groups.includes(group))?.[0] ?? group;
 
-/** The first of a task's groups that the person has verbs of. */
+/** Returns the task's first group in which the person has any verbs. */
 export const mainGroup = (topic: string, groups: readonly string[]): string | undefined =>
   tasks[topic]?.find((group) => groups.includes(group));

@@ -75,7 +75,7 @@ export const declare = defineOwn({
   },
   run: async ({ incidents, catalogue }, args, commandContext) => {
     const title = args.title || args.what;
-    const again = `incident "${title.replaceAll(/["`]/g, "'")}"${formatFlags({ ...args, new: true })}`;
+    const forceCommand = `incident "${title.replaceAll(/["`]/g, "'")}"${formatFlags({ ...args, new: true })}`;
     if (
       !args.new &&
       looksLikeCommand(
@@ -86,7 +86,7 @@ export const declare = defineOwn({
       return refuse(
         "no-such-verb",
         `There is no command “incident ${title}”.`,
-        `${/^list\b/i.test(title) ? "List of incidents: `/ops incidents`" : "List of commands: `/ops help`"}. If it is a title: \`/ops ${again}\``,
+        `${/^list\b/i.test(title) ? "List of incidents: `/ops incidents`" : "List of commands: `/ops help`"}. If it is a title: \`/ops ${forceCommand}\``,
       );
     const done = await incidents.declare(
       { title, on: args.on, severity: args.severity, isPrivate: args.private, isNew: args.new },
@@ -111,7 +111,10 @@ export const declare = defineOwn({
         incidentChannelSpan(incident),
         ". Is it the same?",
       ],
-      [{ ...joinButton(incident), style: "primary" }, commandButton("No, declare a new one", escapedText(again))],
+      [
+        { ...joinButton(incident), style: "primary" },
+        commandButton("No, declare a new one", escapedText(forceCommand)),
+      ],
     );
   },
 });
@@ -122,11 +125,11 @@ function formatFlags({ on, severity, private: isPrivate, new: isNew }: ArgsOf<ty
     .join("");
 }
 
-/** `incident close` and `incident resovle inc-3` must not wake anybody. */
+/** Detects guessed or mistyped commands: `incident close` and `incident resovle inc-3` must not page anybody. */
 function looksLikeCommand(title: string, verbs: readonly string[]): boolean {
   const [first = "", ...others] = title.toLowerCase().split(" ");
   const own = verbs.filter((name) => name.startsWith("incident ")).map((name) => name.slice("incident ".length));
-  const habits = [
+  const commonGuesses = [
     "help",
     "--help",
     "list",
@@ -151,13 +154,14 @@ function looksLikeCommand(title: string, verbs: readonly string[]): boolean {
     incidentIdPattern.test(first) ||
     others.some(
       (word) =>
-        incidentIdPattern.test(word) || (/^(@|p\d$)/.test(word) && nearest(first, [...own, ...habits], 1).length > 0),
+        incidentIdPattern.test(word) ||
+        (/^(@|p\d$)/.test(word) && nearest(first, [...own, ...commonGuesses], 1).length > 0),
     )
   )
     return true;
   return (
     others.length === 0 &&
-    (habits.includes(first) ||
+    (commonGuesses.includes(first) ||
       own.some((word) => Math.abs(word.length - first.length) < 2 && nearest(first, [word], 1).length > 0))
   );
 }

@@ -39,7 +39,7 @@ function readId(text: string): FollowUpId | Refusal {
 }
 
 const id = parsedWord({ usage: "ID", summary: "such as inc-12.3; in the incident's channel, 3" }, readId);
-const who = { usage: "@PERSON", summary: "default: you" };
+const personParam = { usage: "@PERSON", summary: "default: you" };
 
 async function findOwner(
   { people }: NeededPorts,
@@ -88,7 +88,7 @@ const add = defineOwn({
   examples: ["followup alert on missing keys", "followup inc-12 test the restore --owner @U024BE7LH --due friday"],
   params: {
     text: prose("what is to be done; default: a form", maxTextLength),
-    owner: parsedFlag(who, readMention),
+    owner: parsedFlag(personParam, readMention),
     due: flag({ usage: "DATE", summary: "friday, 3d, 2w or YYYY-MM-DD; default: 2w" }),
     incident: incidentParam,
     what: proseField("what is to be done", maxTextLength),
@@ -140,7 +140,7 @@ const add = defineOwn({
   },
 });
 
-const plain = (kind: "done" | "ticket", summary: string) =>
+const idOnlyVerb = (kind: "done" | "ticket", summary: string) =>
   defineOwn({
     name: `followup ${kind}`,
     stops: false,
@@ -156,7 +156,7 @@ const assign = defineOwn({
   stops: false,
   summary: "Give a follow-up to another owner",
   examples: ["followup assign inc-12.3 to @U024BE7LH"],
-  params: { id, to: withKeyword("to", optionalParsedWord(who, readMention)) },
+  params: { id, to: withKeyword("to", optionalParsedWord(personParam, readMention)) },
   needs,
   run: async (ports, args, commandContext) => {
     const owner = await findOwner(ports, args.to, commandContext);
@@ -180,8 +180,8 @@ const postpone = defineOwn({
 
 export const followUpVerbs = [
   add,
-  plain("done", "Mark a follow-up as done"),
+  idOnlyVerb("done", "Mark a follow-up as done"),
   assign,
   postpone,
-  plain("ticket", "Create a follow-up's missing ticket"),
+  idOnlyVerb("ticket", "Create a follow-up's missing ticket"),
 ] as const;

@@ -39,16 +39,16 @@ export const listFollowUps = defineRead({
   },
   answer: ({ shown, hidden, isCut, which, config }, _, { requestedAt: now, person }) => {
     const lines: Text[] = [
-      ...shown.map((one) => followUpLine(one, { now, config })),
+      ...shown.map((entry) => followUpLine(entry, { now, config })),
       ...hidden.map((id) => [`${id} is private.`]),
     ];
-    const whose =
+    const heading =
       which === "mine"
         ? `Open follow-ups of ${person.name}`
         : which === "open"
           ? "Open follow-ups"
           : `Follow-ups of ${which}`;
-    const title = `${whose}: ${lines.length || "none"}${isCut ? " (newest incidents only)" : ""}`;
+    const title = `${heading}: ${lines.length || "none"}${isCut ? " (newest incidents only)" : ""}`;
     const first = shown.find(({ followUp }) => followUp.doneAt === null);
     const hint =
       first === undefined

@@ -45,13 +45,16 @@ export const listIncidents = defineRead({
   }),
   answer: ({ ongoing, declared, kept, zone }, { service, since: typed }, { requestedAt }) => {
     const since = typed ?? defaultSinceMs;
-    const fits = (incident: Incident) => service === undefined || isAbout(incident, service.toLowerCase());
-    const open = ongoing.filter(fits).sort((a, b) => sortKey(a).localeCompare(sortKey(b)));
-    const ended = declared.filter((one) => fits(one) && !isOngoing(one)).slice(0, maxEndedShown);
+    const matchesFilter = (incident: Incident) =>
+      service === undefined || matchesService(incident, service.toLowerCase());
+    const open = ongoing.filter(matchesFilter).sort((a, b) => sortKey(a).localeCompare(sortKey(b)));
+    const ended = declared
+      .filter((incident) => matchesFilter(incident) && !isOngoing(incident))
+      .slice(0, maxEndedShown);
     const title = `${open.length || "No"} open ${plural(open.length, "incident")}${service === undefined ? "" : ` of ${service}`}`;
     const span = declared.length < maxCounted ? `Last ${formatDuration(since)}` : `Of the newest ${maxCounted}`;
-    const { parts, plots } = figureParts(declared.filter(fits).filter(isCounted), span, zone);
-    const rows = open.slice(0, maxOpenShown).map((one) => [renderRow(one, requestedAt)]);
+    const { parts, plots } = figureParts(declared.filter(matchesFilter).filter(isCounted), span, zone);
+    const rows = open.slice(0, maxOpenShown).map((incident) => [renderRow(incident, requestedAt)]);
     const listed = message(
       title,
       [
@@ -59,7 +62,7 @@ export const listIncidents = defineRead({
         { kind: "list", rows, others: open.length - rows.length, toSee: "Name a service: `/ops incidents SERVICE`" },
         ...parts,
         ...(ended.length === 0 ? [] : [{ kind: "text", text: [bold("Newest that have ended")] } as const]),
-        ...ended.map((one) => renderRow(one, requestedAt)),
+        ...ended.map((incident) => renderRow(incident, requestedAt)),
       ],
       plots,
     );
@@ -79,7 +82,7 @@ function coverageGaps(declared: readonly Incident[], kept: KeptSince | undefined
 const sortKey = ({ isPrivate, severity }: Incident): string => (isPrivate ? "private" : severity);
 
 /** A private incident matches no filter, because a match would reveal its service. */
-function isAbout({ service, isPrivate }: Incident, typed: string): boolean {
+function matchesService({ service, isPrivate }: Incident, filter: string): boolean {
   if (service === null || isPrivate) return false;
   const { cluster, namespace, name } = service;
   const names = [
@@ -91,7 +94,7 @@ function isAbout({ service, isPrivate }: Incident, typed: string): boolean {
     `${cluster}:${name}`,
     serviceText(service),
   ];
-  return names.some((one) => one?.toLowerCase() === typed.replace(/[:/]$/, ""));
+  return names.some((candidate) => candidate?.toLowerCase() === filter.replace(/[:/]$/, ""));
 }
 
 function renderRow(incident: Incident, now: number): Piece {
@@ -120,10 +123,10 @@ function figureParts(
   const figures = monthlyFigures(counted, zone);
   const { count, acknowledgeMs, resolveMs } = responseTimes(counted);
   // Five columns are wider than a phone, and the times would be cut off.
-  const rows = figures.map((one) => [
-    `${one.month} ${one.service} (${one.count})`,
-    formatTime(one.acknowledgeMs),
-    formatTime(one.resolveMs),
+  const rows = figures.map((figure) => [
+    `${figure.month} ${figure.service} (${figure.count})`,
+    formatTime(figure.acknowledgeMs),
+    formatTime(figure.resolveMs),
   ]);
   const times = [
     acknowledgeMs === null ? "none acknowledged" : `acknowledged in ${lengthText(acknowledgeMs)}`,
@@ -138,10 +141,12 @@ function figureParts(
       { kind: "table", columns: ["INCIDENTS", "ACK", "RESOLVE"], rows },
       { kind: "small", text: [`Times are medians from the declaration. Months are in ${zone}. ${leftOut}`] },
     ],
-    plots: (["acknowledge", "resolve"] as const).flatMap((what) => {
-      const picture = figuresPicture(figures, what, zone);
-      const text = figures.map((one) => `${one.month} ${one.service}: ${formatTime(one[`${what}Ms`])}\n`).join("");
-      return picture === null ? [] : [{ name: `time-to-${what}.png`, title: picture.title, text, picture }];
+    plots: (["acknowledge", "resolve"] as const).flatMap((metric) => {
+      const picture = figuresPicture(figures, metric, zone);
+      const text = figures
+        .map((figure) => `${figure.month} ${figure.service}: ${formatTime(figure[`${metric}Ms`])}\n`)
+        .join("");
+      return picture === null ? [] : [{ name: `time-to-${metric}.png`, title: picture.title, text, picture }];
     }),
   };
 }

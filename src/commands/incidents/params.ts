@@ -22,7 +22,7 @@ export const incidentParam: Param<string | undefined> = {
 export function readSeverity(text: string): Severity | Refusal {
   const digit = /^(?:p|sev)?-?([0-3])$/i.exec(text)?.[1];
   return (
-    severities.find((one) => one === `P${digit}`) ??
+    severities.find((severity) => severity === `P${digit}`) ??
     refuse("bad-argument", `“${text}” is not a severity.`, "Write P0 (the worst), P1, P2 or P3.")
   );
 }
@@ -56,7 +56,7 @@ export function confirmationReply(
   return isRefusal(changed) ? changed : notice("ok", [describe(changed)]);
 }
 
-/** Like `confirmed`, for a change that is also announced in the incident's channel. */
+/** Like `confirmationReply`, for a change that is also announced in the incident's channel. */
 export function announcedReply(
   changed: Incident | Refusal,
   describe: (incident: Incident) => string,

@@ -30,9 +30,9 @@ export const showTimeline = defineRead({
     const textOf = (entry: TimelineEntry) =>
       `${entry.incident === incident.id ? "" : `(${entry.incident}) `}${entryText(entry)}`;
     const days = Map.groupBy(entries.slice(-maxShown), ({ at }) => momentText(at, zone).slice(0, 10));
-    const parts = [...days].flatMap(([day, some]): Part[] => [
+    const parts = [...days].flatMap(([day, dayEntries]): Part[] => [
       { kind: "small", text: [`${day}, ${zone}`] },
-      ...some.map(
+      ...dayEntries.map(
         (entry): Part => ({
           kind: "text",
           text: [code(momentText(entry.at, zone).slice(11)), ` ${oneLine(textOf(entry), 300)}`],

@@ -66,7 +66,7 @@ interface Terms {
   readonly reason: string;
 }
 
-/** `[GROUPS] for DURATION because REASON`; several groups with spaces or commas between them. */
+/** Parses `[GROUPS] for DURATION because REASON`. Groups are separated by spaces or commas. */
 function readTerms(text: string, to = "@PERSON"): Terms | Refusal {
   const words = text.split(" ").filter((word) => word !== "");
   const lower = words.map((word) => word.toLowerCase());

@@ -30,9 +30,9 @@ export const delegations = defineRead({
       ]);
     const me = commandContext.person.account.userId;
     const isMine = ({ from, to }: Delegation): boolean => from.userId === me || to.userId === me;
-    const sorted = [...inForce.filter(isMine), ...inForce.filter((one) => !isMine(one))];
+    const sorted = [...inForce.filter(isMine), ...inForce.filter((delegation) => !isMine(delegation))];
     return message(text, [
-      { kind: "list", rows: sorted.map((one) => [delegationPart(one)]), toSee: "Your own stand first." },
+      { kind: "list", rows: sorted.map((delegation) => [delegationPart(delegation)]), toSee: "Your own stand first." },
     ]);
   },
 });

@@ -6,7 +6,7 @@ import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { defineRead } from "../../core/verbs/action.ts";
 import { optionalWord } from "../../core/verbs/params.ts";
 
-interface Known {
+interface ScheduleShifts {
   readonly schedule: string;
   readonly shifts: OnCallShifts | Refusal;
 }
@@ -19,7 +19,7 @@ export const oncall = defineRead({
   examples: ["oncall", "oncall payments"],
   params: { schedule: optionalWord({ usage: "SCHEDULE", summary: "one schedule; all if left out" }) },
   needs: ["onCall", "clock"],
-  observe: async ({ onCall, clock }, { schedule }): Promise<readonly Known[] | Refusal> => {
+  observe: async ({ onCall, clock }, { schedule }): Promise<readonly ScheduleShifts[] | Refusal> => {
     if (schedule !== undefined) {
       const shifts = await onCall.onShift(schedule, clock.now());
       return isRefusal(shifts) ? shifts : [{ schedule, shifts }];
@@ -29,8 +29,8 @@ export const oncall = defineRead({
       names.map(async (name) => ({ schedule: name, shifts: await onCall.onShift(name, clock.now()) })),
     );
   },
-  answer: (known) => {
-    if (known.length === 0)
+  answer: (schedules) => {
+    if (schedules.length === 0)
       return message("No on-call schedule is configured.", [
         {
           kind: "text",
@@ -38,12 +38,12 @@ export const oncall = defineRead({
           text: ["No on-call schedule is configured, so everyone who can approve is notified."],
         },
       ]);
-    return message("Who is on call", known.flatMap(scheduleParts));
+    return message("Who is on call", schedules.flatMap(scheduleParts));
   },
 });
 
 /** Names are formatted as mentions. That notifies nobody, because only one person sees the answer. */
-function scheduleParts({ schedule, shifts }: Known): readonly Part[] {
+function scheduleParts({ schedule, shifts }: ScheduleShifts): readonly Part[] {
   if (isRefusal(shifts)) return [{ kind: "text", icon: "warn", text: [bold(schedule), `: ${shifts.message}`] }];
   const { now, next } = shifts;
   const first: Text = now.length === 0 ? [": nobody is on call now"] : [": ", ...shiftList(now)];

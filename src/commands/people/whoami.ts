@@ -6,7 +6,7 @@ import type { GroupMembershipStatus, IdentityStatus } from "../../core/ports/ide
 import { defineRead } from "../../core/verbs/action.ts";
 import { sentence } from "../../core/verbs/command-text.ts";
 
-const knownBy: Readonly<Record<Person["assurance"], string>> = {
+const assuranceLabels: Readonly<Record<Person["assurance"], string>> = {
   none: "your Slack account",
   directory: "your Slack account, and the workspace's directory",
   linked: "your sign-in",
@@ -36,18 +36,18 @@ export const whoami = defineRead({
         fields: [
           { label: "Name", value: [person.name] },
           { label: "Slack account", value: [code(`${person.account.teamId}/${person.account.userId}`)] },
-          { label: "Sign-in", value: signIn(person, facts.provider) },
+          { label: "Sign-in", value: signInText(person, facts.provider) },
           ...(facts.renewedUntil === undefined
             ? []
             : [{ label: "Groups are renewed until", value: [time(facts.renewedUntil)] }]),
-          { label: "Identified by", value: [`${knownBy[person.assurance]} (${person.assurance})`] },
+          { label: "Identified by", value: [`${assuranceLabels[person.assurance]} (${person.assurance})`] },
           {
             label: "Groups",
             value: [person.groups.length === 0 ? "none that the policy uses" : person.groups.join(", ")],
           },
-          ...(person.lent ?? []).map(({ by, groups: lent, until, delegation }) => ({
+          ...(person.lent ?? []).map(({ by, groups: delegated, until, delegation }) => ({
             label: "Can approve for",
-            value: [`${by.name} in ${lent.join(", ")} until `, time(until), " (", code(delegation), ")"],
+            value: [`${by.name} in ${delegated.join(", ")} until `, time(until), " (", code(delegation), ")"],
           })),
           ...(person.onCall === undefined || person.onCall.length === 0
             ? []
@@ -62,7 +62,7 @@ export const whoami = defineRead({
   },
 });
 
-function signIn({ link }: Person, provider: string | null): Text {
+function signInText({ link }: Person, provider: string | null): Text {
   if (link !== undefined)
     return [
       code(link.subject),

@@ -1,4 +1,4 @@
-// How people ask about requests, access, freezes, on-call and the audit log.
+// Lists the phrases in which people ask about requests, access, freezes, on-call and the audit log.
 
 import type { PhraseTable } from "../../core/verbs/phrases.ts";
 

@@ -1,4 +1,4 @@
-// How people ask to change workloads and nodes.
+// Lists the phrases in which people ask to change workloads and nodes.
 
 import type { PhraseTable } from "../../core/verbs/phrases.ts";
 

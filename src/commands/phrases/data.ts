@@ -1,9 +1,9 @@
-// How people ask about Spark, query clusters, datasets, backups, runbooks and the platforms behind operators.
+// Lists the phrases in which people ask about Spark, query clusters, datasets, backups, runbooks and operators' platforms.
 
 import type { PhraseTable } from "../../core/verbs/phrases.ts";
 
 const engines = "trino|presto|query_cluster|query_engine";
-const ofDataos = "dataos workflow resource";
+const dataosContext = "dataos workflow resource";
 
 export const dataPhrases: PhraseTable = {
   "spark list": {
@@ -104,19 +104,19 @@ export const dataPhrases: PhraseTable = {
     { samples: ["dataos !workflow"], context: "resources" },
     { args: "--type workflow --all", samples: ["dataos workflow"] },
   ],
-  "dataos details": { samples: ["dataos details|yaml|describe"], context: ofDataos },
-  "dataos runtime": { samples: ["dataos runtime|status"], context: ofDataos },
-  "dataos log": { samples: ["dataos log"], context: ofDataos },
-  "dataos schedules": { samples: ["dataos schedules"], context: ofDataos },
-  "dataos apply": { samples: ["apply dataos"], context: ofDataos },
-  "dataos delete": { samples: ["delete|remove dataos"], context: ofDataos },
-  "dataos run": { samples: ["START|rerun dataos"], context: ofDataos },
-  "dataos pause": { samples: ["pause dataos"], context: ofDataos },
-  "dataos resume": { samples: ["resume dataos"], context: ofDataos },
-  "dataos stop": { samples: ["STOP dataos"], context: ofDataos },
-  "dataos scale": { samples: ["scale|resize dataos"], context: ofDataos },
-  "dataos schedule": { samples: ["reschedule dataos"], context: ofDataos },
-  "dataos scaling": { samples: ["add|change dataos scaling"], context: ofDataos },
+  "dataos details": { samples: ["dataos details|yaml|describe"], context: dataosContext },
+  "dataos runtime": { samples: ["dataos runtime|status"], context: dataosContext },
+  "dataos log": { samples: ["dataos log"], context: dataosContext },
+  "dataos schedules": { samples: ["dataos schedules"], context: dataosContext },
+  "dataos apply": { samples: ["apply dataos"], context: dataosContext },
+  "dataos delete": { samples: ["delete|remove dataos"], context: dataosContext },
+  "dataos run": { samples: ["START|rerun dataos"], context: dataosContext },
+  "dataos pause": { samples: ["pause dataos"], context: dataosContext },
+  "dataos resume": { samples: ["resume dataos"], context: dataosContext },
+  "dataos stop": { samples: ["STOP dataos"], context: dataosContext },
+  "dataos scale": { samples: ["scale|resize dataos"], context: dataosContext },
+  "dataos schedule": { samples: ["reschedule dataos"], context: dataosContext },
+  "dataos scaling": { samples: ["add|change dataos scaling"], context: dataosContext },
   "operator get": { synonyms: "operators" },
   "operator apply": { samples: ["register|add operator"] },
   "operator delete": { samples: ["remove|unregister operator"] },

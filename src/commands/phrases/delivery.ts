@@ -1,10 +1,10 @@
-// How people ask about Helm, Argo CD, Flux, Argo Rollouts, traffic and CI.
+// Lists the phrases in which people ask about Helm, Argo CD, Flux, Argo Rollouts, traffic and CI.
 
 import type { PhraseTable } from "../../core/verbs/phrases.ts";
 
 const gitOps = "argo argocd flux gitops git kustomization auto automatic self heal";
 const ci = "ci|build|workflow|actions|github|pipeline|gh";
-const ofCi = "ci build workflow actions github pipeline run jobs branch";
+const ciContext = "ci build workflow actions github pipeline run jobs branch";
 
 export const deliveryPhrases: PhraseTable = {
   rollouts: {
@@ -130,26 +130,26 @@ export const deliveryPhrases: PhraseTable = {
   "helm test": { context: "helm chart run smoke", samples: ["test RELEASE", "run tests RELEASE"] },
   workflows: [
     {
-      context: `${ofCi} runs passing pass status`,
+      context: `${ciContext} runs passing pass status`,
       samples: [`${ci} !NUMBER|RUNBOOK|dataos|WORKLOAD`, "github actions|runs", "FILE"],
     },
     {
       args: "--failed",
-      context: `${ofCi} runs`,
+      context: `${ciContext} runs`,
       samples: [`failed|failing|failures|red|broken ${ci}|FILE !NUMBER|RUNBOOK|dataos`],
     },
   ],
   "workflow show": {
-    context: `${ofCi} log logs status`,
+    context: `${ciContext} log logs status`,
     samples: [`${ci} NUMBER`, "run_NUMBER", "run_NUMBER fail|BROKEN|WELL|log", "why NUMBER red|fail !NAME"],
   },
   "workflow run": {
-    context: `${ofCi} deploy release version VERSION`,
+    context: `${ciContext} deploy release version VERSION`,
     samples: ["START ci|build|workflow|actions !NUMBER|dataos|again", "START FILE"],
   },
   "workflow rerun": [
     {
-      context: ofCi,
+      context: ciContext,
       samples: [
         `rerun|retry|restart|redo ${ci}|run NUMBER`,
         "rerun_NUMBER|re_run_NUMBER",
@@ -157,10 +157,13 @@ export const deliveryPhrases: PhraseTable = {
         `run|try ${ci} again`,
       ],
     },
-    { args: "--failed", context: ofCi, samples: ["rerun|retry failed_jobs NUMBER"] },
+    { args: "--failed", context: ciContext, samples: ["rerun|retry failed_jobs NUMBER"] },
   ],
-  "workflow cancel": { context: ofCi, samples: [`STOP ${ci}|run NUMBER`, "STOP ci|build|workflow !dataos"] },
-  "workflow deploy": { context: `${ofCi} CLUSTER`, samples: ["approve|release deployment|deploy github|workflow|run"] },
+  "workflow cancel": { context: ciContext, samples: [`STOP ${ci}|run NUMBER`, "STOP ci|build|workflow !dataos"] },
+  "workflow deploy": {
+    context: `${ciContext} CLUSTER`,
+    samples: ["approve|release deployment|deploy github|workflow|run"],
+  },
   "window open": { context: "upgrade maintenance", samples: ["open|start|announce|begin window"] },
   "window close": { context: "upgrade maintenance", samples: ["close|end|finish window"] },
 };

@@ -1,4 +1,4 @@
-// How people declare, run and look back on incidents.
+// Lists the phrases in which people declare, run and review incidents.
 
 import type { PhraseTable } from "../../core/verbs/phrases.ts";
 

@@ -1,4 +1,4 @@
-// How people ask about metrics and alerts.
+// Lists the phrases in which people ask about metrics and alerts.
 
 import type { PhraseTable } from "../../core/verbs/phrases.ts";
 

@@ -1,4 +1,4 @@
-// How people ask about workloads and clusters.
+// Lists the phrases in which people ask about workloads and clusters.
 
 import type { PhraseTable } from "../../core/verbs/phrases.ts";
 

@@ -1,4 +1,4 @@
-// How people ask to be told about their services.
+// Lists the phrases in which people ask to be notified about their services.
 
 import type { PhraseTable } from "../../core/verbs/phrases.ts";
 

@@ -47,7 +47,7 @@ export const quarantine = defineChange({
   decide: (consumed, _args, commandContext) => decide(consumed, commandContext),
 });
 
-/** Somebody else suspended it, so ending the quarantine must not resume it. */
+/** Somebody else suspended this consumer, so ending the quarantine must not resume it. */
 const isSuspendedByOthers = (consumer: Live): boolean =>
   isSuspended(consumer) && holdingDatasets(consumer).length === 0;
 const formatNames = (jobs: readonly Live[]): string => jobs.map(({ ref }) => shortName(ref)).join(", ");
@@ -55,43 +55,42 @@ const formatNames = (jobs: readonly Live[]): string => jobs.map(({ ref }) => sho
 function decide(consumed: DatasetConsumers, { requestId, requestedAt }: CommandContext): Draft | Refusal {
   const { dataset, consumers } = consumed;
   const [name, isNew] = [shortName(dataset.ref), !isQuarantined(dataset)];
-  const loose = consumers.filter(
+  const toHold = consumers.filter(
     (consumer) =>
       !isSuspendedByOthers(consumer) && !(isSuspended(consumer) && holdingDatasets(consumer).includes(name)),
   );
   const release = `/ops unquarantine ${typedName(dataset.ref)}`;
-  if (!isNew && loose.length === 0)
+  if (!isNew && toHold.length === 0)
     return refuse("already-so", `${name} is already in quarantine.`, `To release it: \`${release}\``);
-  const holds = listText([...heldNames(dataset), ...loose.map(({ ref }) => shortName(ref))]);
+  const holds = listText([...heldNames(dataset), ...toHold.map(({ ref }) => shortName(ref))]);
   const day = new Date(requestedAt).toISOString().slice(0, 10);
   const mark = isNew ? { [quarantinedAnnotation]: `${requestId ?? "a request"} of ${day}` } : {};
-  // The dataset comes first, so that if the plan stops halfway, the gate is closed and a release finds everything that
-  // is held.
+  // The dataset comes first: if the plan stops halfway, the gate is closed and `unquarantine` finds every held CronJob.
   const edits: Edit[] = [
     ...(isNew || holds !== listText(heldNames(dataset))
       ? [{ live: dataset, annotations: { ...mark, [holdsAnnotation]: holds } }]
       : []),
-    ...loose.map((live) => ({
+    ...toHold.map((live) => ({
       live,
       suspend: true,
       annotations: { [heldByAnnotation]: listText([...holdingDatasets(live), name]) },
     })),
   ];
-  const count = `${loose.length} ${isNew ? "" : "more "}${plural(loose.length, "CronJob")}`;
+  const count = `${toHold.length} ${isNew ? "" : "more "}${plural(toHold.length, "CronJob")}`;
   const invocation = { verb: "unquarantine", args: { target: fullName(dataset.ref) } };
   return draft({
-    title: `Quarantine ${formatObjectInProse(dataset.ref)}${loose.length === 0 ? "" : `, and hold ${count}`}`,
+    title: `Quarantine ${formatObjectInProse(dataset.ref)}${toHold.length === 0 ? "" : `, and hold ${count}`}`,
     ...editsDraft(edits),
     undo: isNew
       ? { kind: "command", invocation, says: `Release ${name}` }
       : { kind: "none", because: `only with the whole quarantine: \`${release}\`` },
     notes: quarantineNotes(consumed),
-    highlights: notHeld(consumed),
+    highlights: notHeldLines(consumed),
   });
 }
 
 /** Lists what the quarantine does not stop, so that approvers do not assume more is held than is. */
-function notHeld({ dataset, consumers, notes }: DatasetConsumers): readonly string[] {
+function notHeldLines({ dataset, consumers, notes }: DatasetConsumers): readonly string[] {
   const running = consumers.filter(({ object }) => listAt(object, "status", "active").length > 0);
   return [
     ...(consumers.length === 0
@@ -103,9 +102,9 @@ function notHeld({ dataset, consumers, notes }: DatasetConsumers): readonly stri
 }
 
 function quarantineNotes({ consumers }: DatasetConsumers): readonly string[] {
-  const off = consumers.filter(isSuspendedByOthers);
+  const suspended = consumers.filter(isSuspendedByOthers);
   return [
     "The data stays as it is, and people can still query it.",
-    ...(off.length === 0 ? [] : [`Suspended already, and left so by a release: ${formatNames(off)}.`]),
+    ...(suspended.length === 0 ? [] : [`Suspended already, and left so by a release: ${formatNames(suspended)}.`]),
   ];
 }

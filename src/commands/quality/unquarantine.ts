@@ -35,16 +35,16 @@ export const unquarantine = defineChange({
   params: { target: datasetTarget },
   needs: ["clusters"],
   async observe({ clusters }, { target }) {
-    // Without its label it is not a dataset, but it may still hold other CronJobs.
+    // A CronJob that has lost its label is not a dataset, but it may still hold other CronJobs.
     const dataset = await readLive(clusters, target);
     if (isRefusal(dataset)) return dataset;
-    // A dataset that was created again has lost its list. The labels still lead to what it holds.
+    // A recreated dataset has lost its list of held CronJobs, but their labels still identify them.
     const [listed, labelled] = await Promise.all([readHeld(clusters, dataset), readConsumers(clusters, dataset)]);
     if (isRefusal(listed)) return listed;
     if (isRefusal(labelled) && listed.length === 0 && !isQuarantined(dataset)) return labelled;
     const all = [...listed, ...(isRefusal(labelled) ? [] : labelled.consumers)];
-    const held = [...new Map(all.map((one) => [one.ref.uid, one])).values()];
-    return { dataset, held: held.filter((one) => holdingDatasets(one).includes(shortName(dataset.ref))) };
+    const held = [...new Map(all.map((consumer) => [consumer.ref.uid, consumer])).values()];
+    return { dataset, held: held.filter((consumer) => holdingDatasets(consumer).includes(shortName(dataset.ref))) };
   },
   decide({ dataset, held }) {
     const name = shortName(dataset.ref);
@@ -56,7 +56,7 @@ export const unquarantine = defineChange({
         `To see its gate: \`/ops quality ${typedName(dataset.ref)}\``,
       );
     const freed = held.map((live): Edit => {
-      const others = listText(holdingDatasets(live).filter((one) => one !== name));
+      const others = listText(holdingDatasets(live).filter((holder) => holder !== name));
       return { live, annotations: { [heldByAnnotation]: others }, ...(others === null ? { suspend: false } : {}) };
     });
     const unmark = { live: dataset, annotations: { [quarantinedAnnotation]: null, [holdsAnnotation]: null } };

@@ -68,7 +68,7 @@ function isIn(server: EngineServer, target: Target): boolean {
   return target.cluster === server.cluster && (target.kind === "cluster" || target.namespace === namespace);
 }
 
-/** While its cluster does not answer, the policy is asked about the whole namespace, and the others are still shown. */
+/** If the server's cluster does not answer, the policy is asked about the whole namespace, so other servers are still shown. */
 async function policyTarget(clusters: Clusters, server: EngineServer): Promise<Target> {
   const object = await workersWorkload(clusters, server);
   if (!isRefusal(object)) return { kind: "object", object };

@@ -40,7 +40,7 @@ export const resize = defineChange({
     const rollout = isRollout(args.target) ? await readRollout(clusters, args.target) : null;
     if (isRefusal(rollout)) return rollout;
     const template = (rollout?.workload ?? workload.live).object;
-    const server = listEngines(systems).find((one) => runsOn(one, args.target));
+    const server = listEngines(systems).find((candidate) => runsOn(candidate, args.target));
     // Today's load does not predict the load at a later run.
     const load =
       server === undefined || commandContext.isAhead === true
@@ -65,7 +65,10 @@ export const resize = defineChange({
         invocation: { verb: "resize", args: { target: fullName(ref), replicas: String(from) } },
         says: `Resize back to ${from}${isEngine && from < to ? ", which can end running queries" : ""}`,
       },
-      risks: [...scaled.risks, ...(isEngine && to < Math.max(from, now) ? [endsQueries(load, to, fullName(ref))] : [])],
+      risks: [
+        ...scaled.risks,
+        ...(isEngine && to < Math.max(from, now) ? [endedQueriesRisk(load, to, fullName(ref))] : []),
+      ],
       highlights: [...costLines(cost, commandContext), ...loadLine(load)],
       alsoDecidedAs: { verb: scale.name, args: { target: exactName(ref), replicas: String(to) } },
     };
@@ -83,7 +86,7 @@ function loadLine(load: LoadOrReason | null): readonly string[] {
  * Uses a risk kind that this scale-down has anyway. Queries come and go while the request waits, and must not void its
  * approvals.
  */
-function endsQueries(load: LoadOrReason | null, to: number, object: string): RiskFact {
+function endedQueriesRisk(load: LoadOrReason | null, to: number, object: string): RiskFact {
   const fact =
     to === 0 ? ({ kind: "scale-to-zero", level: "high" } as const) : ({ kind: "scale-down", level: "medium" } as const);
   const running = load === null || typeof load === "string" ? null : load.running;

@@ -57,8 +57,8 @@ export const audit = defineRead({
       ...(args.until === undefined ? {} : { until: clock.now() - args.until }),
     });
     const id = found.kind === "nothing" ? parseRequestId(words) : null;
-    const left = id === null ? null : await requests.pruned(id);
-    if (left !== null) return prunedRefusal(left);
+    const prunedRequest = id === null ? null : await requests.pruned(id);
+    if (prunedRequest !== null) return prunedRefusal(prunedRequest);
     const period = { now: clock.now(), askedMs: args.since };
     const cut = cutGaps(found, period);
     return { ...found, gaps: cut.length > 0 ? cut : keptGaps(found.kept, "entries", period) };

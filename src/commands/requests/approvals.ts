@@ -38,7 +38,7 @@ export const approvals = defineRead({
         const approvalStatus =
           request.state === "pending" ? await requests.approvalStatus(request, commandContext.person) : null;
         const eligible = approvalStatus === null || isRefusal(approvalStatus) ? [] : approvalStatus.eligible;
-        return { request, forMe: eligible.some((one) => one.userId === me) };
+        return { request, forMe: eligible.some((approver) => approver.userId === me) };
       }),
     );
   },
@@ -47,8 +47,8 @@ export const approvals = defineRead({
       return message("No open requests.", [
         { kind: "text", icon: "ok", text: ["No request waits for approval or is running."] },
       ]);
-    const mine = waiting.filter((one) => one.forMe);
-    const others = waiting.filter((one) => !one.forMe);
+    const mine = waiting.filter((entry) => entry.forMe);
+    const others = waiting.filter((entry) => !entry.forMe);
     const parts: Part[] = [];
     if (mine.length > 0)
       parts.push({ kind: "heading", icon: "wait", text: "Waiting for you" }, renderList(mine, context));
@@ -68,7 +68,11 @@ const awaitsApproval = ({ state }: Request): boolean => state === "pending" || s
 /** Requests of a P0 or P1 incident come first. */
 function renderList(waiting: readonly WaitingRequest[], context: CommandContext): Part {
   const rank = ({ request }: WaitingRequest): number => Number(request.called?.severity === undefined);
-  return { kind: "list", rows: waiting.toSorted((a, b) => rank(a) - rank(b)).map((one) => row(one, context)), toSee };
+  return {
+    kind: "list",
+    rows: waiting.toSorted((a, b) => rank(a) - rank(b)).map((entry) => row(entry, context)),
+    toSee,
+  };
 }
 
 /** The missing approvals are left out for people who can give them, because the form shows them. */

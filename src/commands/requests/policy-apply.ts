@@ -73,7 +73,7 @@ export const policyApply = defineChange({
   },
 });
 
-/** The reaper of another `installation` would not end them. */
+/** Refuses while grants are open, because the reaper of a renamed `installation` would not end them. */
 async function checkNoGrants(grants: Grants): Promise<Refusal | null> {
   const open = await grants.list({ states: ["planned", "active", "ending"], limit: maxGrantsRead });
   if (open.length < maxGrantsRead && open.every(({ membership }) => membership !== undefined)) return null;
@@ -84,7 +84,7 @@ async function checkNoGrants(grants: Grants): Promise<Refusal | null> {
   );
 }
 
-/** If it were planned again, it would show the keys that the upgrade put under approval, and so lose its votes. */
+/** Keeps a change that an earlier version planned. A new plan would show keys that the upgrade added, and void the votes. */
 function earlierChange(file: PolicyFile, offered: PolicyText, [change]: readonly Change[]): SettingChange | null {
   const { earlier } = file.inForce();
   if (change?.kind !== "setting" || earlier === undefined) return null;
@@ -92,7 +92,7 @@ function earlierChange(file: PolicyFile, offered: PolicyText, [change]: readonly
   return isFromSame && file.isSame(mapAt(change.after, "source"), offered) ? change : null;
 }
 
-/** They are part of the digest: a freeze that was set after the card needs new votes. One that is over needs none. */
+/** These names are part of the digest. A freeze set after the card was posted needs new votes; one that has ended does not. */
 function endingFreezeNames(changes: readonly ClusterChangeText[], [change]: readonly Change[]): readonly string[] {
   const now = [...new Set(changes.flatMap(({ freezes }) => freezes))].sort();
   const approved = change?.kind === "setting" ? listAt(change.after, "endingFreezes").map(String) : [];
@@ -101,7 +101,9 @@ function endingFreezeNames(changes: readonly ClusterChangeText[], [change]: read
 
 function settingChange({ inForce, offered, replaced, endingFreezes }: Facts): SettingChange {
   const uids = (which: "accepted" | "answered"): JsonObject =>
-    replaced.length === 0 ? {} : { clusterUids: Object.fromEntries(replaced.map((one) => [one.cluster, one[which]])) };
+    replaced.length === 0
+      ? {}
+      : { clusterUids: Object.fromEntries(replaced.map((entry) => [entry.cluster, entry[which]])) };
   const stored = inForce.earlier === undefined ? {} : { stored: digestOf(inForce.earlier) };
   return {
     kind: "setting",
@@ -124,25 +126,25 @@ function formatTitle({ inForce, offered, replaced }: Facts): string {
 }
 
 function listRisks({ inForce, offered, replaced, clusterChanges }: Facts): readonly string[] {
-  // A card shows three risks of a kind, so these are two at most.
-  const ofClusters = [
-    replaced.map((one) => `${formatReplaced(one)} The rules for ${one.cluster} then hold for it.`),
+  // A card shows only three risks of a kind, so the cluster risks are joined into at most two.
+  const clusterRisks = [
+    replaced.map((entry) => `${formatReplaced(entry)} The rules for ${entry.cluster} then hold for it.`),
     clusterChanges.map(({ message }) => message),
   ].flatMap((sentences) => (sentences.length === 0 ? [] : [sentences.join(" ")]));
-  if (offered.digest === inForce.digest) return ofClusters;
+  if (offered.digest === inForce.digest) return clusterRisks;
   const sections = differingSections(inForce.source, offered.source);
   return [
-    ...ofClusters,
+    ...clusterRisks,
     `Changes who may do or approve what, in ${sections.join(", ")} (rules: ${inForce.rules} before, ${offered.rules} after). Read the whole diff.`,
   ];
 }
 
 function listNotes({ inForce, offered }: Facts): readonly string[] {
-  const late = differingSections(pickStartupSettings(inForce.source), pickStartupSettings(offered.source));
-  const restart = `The bot restarts to apply ${late.join(" and ")}. For some seconds, changes are refused.`;
+  const startupSections = differingSections(pickStartupSettings(inForce.source), pickStartupSettings(offered.source));
+  const restart = `The bot restarts to apply ${startupSections.join(" and ")}. For some seconds, changes are refused.`;
   return [
     "Open requests must then satisfy both policies.",
-    ...(late.length === 0 ? [] : [restart]),
+    ...(startupSections.length === 0 ? [] : [restart]),
     "To see which past requests it would decide differently: “countersign policy replay”",
   ];
 }

@@ -1,4 +1,4 @@
-// `remind`: calls the approvers of one's own waiting request again, once.
+// `remind`: notifies the approvers of your own waiting request again, once.
 
 import { formatCalled } from "../../changes/render/review.ts";
 import { code } from "../../core/messages/message.ts";

@@ -87,9 +87,9 @@ export const request = defineRead({
   },
 });
 
-function waitingParts(found: Request, standing: ApprovalStatus | null, context: CommandContext): readonly Part[] {
+function waitingParts(found: Request, approvalStatus: ApprovalStatus | null, context: CommandContext): readonly Part[] {
   const called = calledText(found);
-  const forMe = standing?.eligible.some(({ userId }) => userId === context.person.account.userId) === true;
+  const forMe = approvalStatus?.eligible.some(({ userId }) => userId === context.person.account.userId) === true;
   return [
     ...(called.length === 0 ? [] : [{ kind: "small", text: called } as const]),
     ...buttonRow(waitingButtons(found, forMe, context)),

@@ -12,7 +12,7 @@ import { sentence } from "../../core/verbs/command-text.ts";
 import { findRequest, readRequestId } from "../../core/verbs/find-request.ts";
 import { parsedWord } from "../../core/verbs/params.ts";
 
-const words = { usage: "REQUEST", summary: "the request's id" };
+const requestParam = { usage: "REQUEST", summary: "the request's id" };
 
 export const why = defineRead({
   name: "why",
@@ -20,7 +20,7 @@ export const why = defineRead({
   shows: [],
   summary: "Show why a request needs its approvals, and who can give them",
   examples: ["why r-4k7m2qx"],
-  params: { request: parsedWord(words, readRequestId) },
+  params: { request: parsedWord(requestParam, readRequestId) },
   needs: ["requests"],
   observe: async ({ requests }, args): Promise<{ found: Request; approvalStatus: ApprovalStatus } | Refusal> => {
     const found = await findRequest(requests, args.request);
@@ -54,12 +54,9 @@ export const why = defineRead({
   },
 });
 
-/**
- * While votes are missing, shows only the state, because they are listed below. It does not repeat a state that `says`
- * begins with.
- */
+/** Shows only the state while votes are missing, since they are listed below. A state that `says` begins with is not repeated. */
 function formatState({ state, says }: Request, { missing }: ApprovalStatus): string {
   if (says === "" || missing !== "") return `${state}.`;
-  const words = says.startsWith(state) ? says : `${state}. ${says}`;
-  return /[.!?]$/.test(words) ? words : `${words}.`;
+  const text = says.startsWith(state) ? says : `${state}. ${says}`;
+  return /[.!?]$/.test(text) ? text : `${text}.`;
 }

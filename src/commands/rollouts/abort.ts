@@ -27,12 +27,12 @@ export const abort = defineChange({
   decide: (live, _args, commandContext) => {
     const state = rolloutState(live.object);
     const args = { target: typedName(live.ref) };
-    const what = `Revision ${state.revision} of ${args.target}`;
-    if (state.isAborted) return refuse("already-so", `${what} is already aborted.`, seeState(live));
+    const subject = `Revision ${state.revision} of ${args.target}`;
+    if (state.isAborted) return refuse("already-so", `${subject} is already aborted.`, seeState(live));
     if (state.isStable)
       return refuse(
         "already-so",
-        `${what} is fully promoted, so there is nothing to abort.`,
+        `${subject} is fully promoted, so there is nothing to abort.`,
         `To go back: \`/ops undo ${args.target}\``,
       );
     return (

@@ -27,12 +27,12 @@ import { shortImage } from "../../kubernetes/images.ts";
 import { rolloutGoal } from "../../kubernetes/judges/argo-rollout.ts";
 import { oneRollout, type Rollout, readRollout } from "../../kubernetes/live/rollouts.ts";
 
-function onlyAt(what: string) {
-  const words = { usage: "N", summary: `only if it is at this ${what}`, min: 1, max: 999_999_999 };
-  return parsedFlag(words, wholeNumber(words));
+function onlyAtFlag(field: string) {
+  const param = { usage: "N", summary: `only if it is at this ${field}`, min: 1, max: 999_999_999 };
+  return parsedFlag(param, wholeNumber(param));
 }
 
-const thisStep = ["currentPodHash", "currentStepIndex", "pauseConditions", "abort"];
+const stepFields = ["currentPodHash", "currentStepIndex", "pauseConditions", "abort"];
 
 export const promote = defineChange({
   name: "promote",
@@ -47,8 +47,8 @@ export const promote = defineChange({
   params: {
     target: target(oneRollout),
     full: onOff("skip all remaining steps and analyses"),
-    revision: onlyAt("revision"),
-    step: onlyAt("step"),
+    revision: onlyAtFlag("revision"),
+    step: onlyAtFlag("step"),
   },
   needs: ["clusters"],
   observe: ({ clusters }, args) => readRollout(clusters, args.target),
@@ -66,16 +66,18 @@ export const promote = defineChange({
     const patch = full ? { promoteFull: true } : stepPatch(live.object, state);
     if (patch === null) return refuse("already-so", `${args.target} is not waiting to be promoted.`, seeState(live));
     const next = full ? [] : steps.slice(step + 1);
-    const stop = next.findIndex((one) => at(one, "pause") !== undefined && at(one, "pause", "duration") === undefined);
+    const stop = next.findIndex(
+      (nextStep) => at(nextStep, "pause") !== undefined && at(nextStep, "pause", "duration") === undefined,
+    );
     const then =
       stop < 0 ? [...next.map(formatRolloutStep), "all traffic"] : next.slice(0, stop + 1).map(formatRolloutStep);
     const images = templateImages(at((live.workload ?? live).object, "spec", "template"))
       .map(shortImage)
       .join(", ");
-    const how = full || step >= steps.length ? "to all traffic" : `past step ${step + 1} of ${steps.length}`;
+    const extent = full || step >= steps.length ? "to all traffic" : `past step ${step + 1} of ${steps.length}`;
     return draft({
-      title: `Promote ${formatObjectInProse(live.ref)} ${how}: revision ${revision}${images && ` (${images})`}`,
-      changes: [statusPatchChange(live, patch, thisStep)],
+      title: `Promote ${formatObjectInProse(live.ref)} ${extent}: revision ${revision}${images && ` (${images})`}`,
+      changes: [statusPatchChange(live, patch, stepFields)],
       goals: [rolloutGoal(live, full ? { after: "full", hash } : { after: "promote", hash, step })],
       undo:
         stop < 0
@@ -100,7 +102,7 @@ function checkInProgress(live: Rollout, { isAborted, isStable, revision }: Rollo
   return refuse("paused", `Revision ${revision} of ${name} was aborted.`, `To start it again: \`/ops retry ${name}\``);
 }
 
-/** As getPatches in pkg/kubectl-argo-rollouts/cmd/promote/promote.go. */
+/** Follows getPatches in pkg/kubectl-argo-rollouts/cmd/promote/promote.go. */
 function stepPatch({ status }: JsonObject, { pauses, step, steps }: RolloutState): JsonObject | null {
   const next = { pauseConditions: null, currentStepIndex: Math.min(step + 1, steps.length) };
   if (pauses.length === 0) return step < steps.length ? next : null;

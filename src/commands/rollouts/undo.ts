@@ -75,34 +75,34 @@ export const undo = defineChange({
     const { declared } = commandContext;
     const now = rolloutState(live.object);
     const running = declared && to === undefined && now.isStable ? findRunningBefore(revisions, declared) : undefined;
-    const wanted = running ?? undoTarget(revisions, to);
-    if (isRefusal(wanted)) {
-      const none = refuse(wanted.code, `${name}: ${wanted.message}`, `${wanted.hint} ${seeState(live)}`.trim());
-      // The owner may have a release that the cluster's history does not know.
+    const chosen = running ?? undoTarget(revisions, to);
+    if (isRefusal(chosen)) {
+      const none = refuse(chosen.code, `${name}: ${chosen.message}`, `${chosen.hint} ${seeState(live)}`.trim());
+      // The GitOps owner may have a release that is not in the cluster's history.
       return to === undefined ? { ...none, edits: { object: holder.ref, fields: [] } } : none;
     }
-    const hash = textAt(wanted.template, "metadata", "labels", rolloutHash);
-    const edits = editsToRevision({ live: holder, revisions }, wanted, declared);
+    const hash = textAt(chosen.template, "metadata", "labels", rolloutHash);
+    const edits = editsToRevision({ live: holder, revisions }, chosen, declared);
     const isRunning = hash === now.hash;
     if (isRunning && (declared === undefined || edits.fields.length === 0)) {
-      const message = `${name} already runs revision ${wanted.revision}.`;
+      const message = `${name} already runs revision ${chosen.revision}.`;
       return { ...(checkRolledOut(live) ?? refuse("already-so", message, seeState(live))), edits };
     }
     const isStable = hash === textAt(live.object, "status", "stableRS");
     const facts = holderFacts(live, holder);
     return draft({
-      title: `Roll back ${formatObjectInProse(live.ref)} from revision ${now.revision} to ${wanted.revision} (${wanted.images.map(shortImage).join(", ")})`,
-      changes: [changeTo(holder, wanted.template)],
+      title: `Roll back ${formatObjectInProse(live.ref)} from revision ${now.revision} to ${chosen.revision} (${chosen.images.map(shortImage).join(", ")})`,
+      changes: [templateChange(holder, chosen.template)],
       edits,
-      goals: [rolloutGoal(live, { after: "undo", hash, from: isRunning ? null : now.hash, images: wanted.images })],
-      restores: { object: holder.ref, revision: wanted.revision, name: wanted.name, template: wanted.template },
+      goals: [rolloutGoal(live, { after: "undo", hash, from: isRunning ? null : now.hash, images: chosen.images })],
+      restores: { object: holder.ref, revision: chosen.revision, name: chosen.name, template: chosen.template },
       undo: {
         kind: "command",
         invocation: { verb: "undo", args: { target: name, to: String(now.revision) } },
         says: `Go forward to revision ${now.revision} again`,
       },
       ...facts,
-      risks: [...badRevisionRisks(fullName(live.ref), wanted.revision, wanted.problem), ...facts.risks],
+      risks: [...badRevisionRisks(fullName(live.ref), chosen.revision, chosen.problem), ...facts.risks],
       notes: [
         isStable
           ? "This is the stable revision, so no step is repeated."
@@ -113,12 +113,12 @@ export const undo = defineChange({
       alsoDecidedAs: equivalentVerb("rollback", holder, to === undefined ? {} : { to: String(to) }),
       ...(isRunning &&
         declared &&
-        formatReturnToRunning({ verb: "undo", live, name }, wanted, findDeclared(revisions, declared))),
+        formatReturnToRunning({ verb: "undo", live, name }, chosen, findDeclared(revisions, declared))),
     });
   },
 });
 
-function changeTo(holder: Live, template: JsonObject): ObjectChange {
+function templateChange(holder: Live, template: JsonObject): ObjectChange {
   const { [rolloutHash]: _hash, ...labels } = mapAt(template, "metadata", "labels");
   // Older servers add a null date, which the Rollout's schema does not have.
   const { creationTimestamp: _date, ...metadata } = mapAt(template, "metadata");

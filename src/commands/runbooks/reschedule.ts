@@ -20,7 +20,7 @@ export const reschedule = defineChange({
   examples: ["reschedule r-4k7m2qx daily at 03:00", "reschedule r-4k7m2qx --ends 90d"],
   params: { schedule: parsedWord(scheduleParam, readRequestId), when: optionalRest(whenParam), ...repeatFlags },
   needs: ["runbookService"],
-  settle: (typed, said) => checkNoScopeFlags(said) ?? typed,
+  settle: (typed, scopeFlags) => checkNoScopeFlags(scopeFlags) ?? typed,
   observe: async ({ runbookService }, args, commandContext): Promise<RunbookDryRun | Refusal> => {
     const before = await runbookService.schedules.get(args.schedule);
     if (before === null || before.nextAt === null) return noSuchSchedule(args.schedule);
@@ -33,7 +33,7 @@ export const reschedule = defineChange({
   decide: (dryRunResult, _args, commandContext) => scheduleDraft(dryRunResult, commandContext),
 });
 
-/** Keeps the old `until` part unless a new one is given. Without it, “scale to zero” would be permanent. */
+/** Keeps the old `until` part unless a new one is given. Otherwise a “scale to zero” would become permanent. */
 function mergeTimes(typed: string | undefined, before: string): string {
   if (typed === undefined) return before;
   return /\buntil\b/i.test(typed) ? typed : typed + (/ until .*/.exec(before)?.[0] ?? "");

@@ -29,7 +29,7 @@ export const runRunbook = defineChange({
     values: optionalRest({ usage: "KEY=VALUE…", summary: "its parameters; a form asks for those that are missing" }),
   },
   needs: ["runbookService"],
-  settle: (typed, said) => checkNoScopeFlags(said) ?? typed,
+  settle: (typed, scopeFlags) => checkNoScopeFlags(scopeFlags) ?? typed,
   observe: async ({ runbookService }, args, commandContext): Promise<RunbookDryRun | Refusal> => {
     const chosen = chosenRunbook(runbookService.runbooks(), args);
     return isRefusal(chosen) ? chosen : runbookService.dryRunSteps(chosen.runbook, chosen.values, commandContext);
@@ -47,7 +47,7 @@ export const runRunbook = defineChange({
       },
       risks,
       verifyWithinMs: watchedForMs,
-      // Values have many spellings and defaults: rules see them in the steps, as they are used.
+      // Values have many spellings and defaults, so rules see them only in the steps, where they are filled in.
       decidedAs: { verb: "run runbook", args: { runbook: change.runbook?.name ?? "" } },
     }),
   form: async ({ runbookService }, args, { reason }) => {
@@ -55,7 +55,7 @@ export const runRunbook = defineChange({
     if (isRefusal(runbook)) return runbook;
     const given = parsePairs(args.values ?? "", runbook);
     if (isRefusal(given)) return given;
-    const why: FormField = {
+    const reasonField: FormField = {
       name: "reason",
       label: "Reason",
       hint: "Approvers read it",
@@ -66,7 +66,7 @@ export const runRunbook = defineChange({
     };
     const fields = [
       ...runbook.parameters.map((parameter) => parameterField(parameter, given.get(parameter.name))),
-      why,
+      reasonField,
     ];
     return { title: "Start a runbook", intro: runbook.title, text: `run runbook ${runbook.name}`, fields };
   },

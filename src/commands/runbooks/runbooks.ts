@@ -21,15 +21,19 @@ export const listRunbooks = defineRead({
   observe: async ({ runbookService }) => runbookService.runbooks(),
   answer: (all, { name }) => {
     if (name !== undefined) {
-      const one = runbookNamed(all, name);
-      return isRefusal(one)
-        ? one
-        : message(`Runbook ${one.name}`, [renderHeading(one), ...renderDetails(one), startButtons(one)]);
+      const runbook = runbookNamed(all, name);
+      return isRefusal(runbook)
+        ? runbook
+        : message(`Runbook ${runbook.name}`, [
+            renderHeading(runbook),
+            ...renderDetails(runbook),
+            startButtons(runbook),
+          ]);
     }
     const none = "There are no runbooks. The bot's admin can add them to the configuration.";
     if (all.length === 0) return message(none, [{ kind: "text", icon: "info", text: [none] }]);
-    const rows = all.map((one) => [renderHeading(one), startButtons(one)]);
-    const toSee = `All names: ${all.map((one) => one.name).join(", ")}`;
+    const rows = all.map((runbook) => [renderHeading(runbook), startButtons(runbook)]);
+    const toSee = `All names: ${all.map((runbook) => runbook.name).join(", ")}`;
     return message(counted(all.length, "runbook"), [{ kind: "list", rows, toSee }]);
   },
 });

@@ -46,7 +46,7 @@ export const listRuns = defineRead({
   },
 });
 
-/** Shutdown notices and later steps may follow the error of a step's Job. */
+/** Shows the error of a step's Job separately, because shutdown notices and later steps may follow it in the output. */
 function errorParts(failed: StepResult | undefined): readonly Part[] {
   const reason = findExitReason(failed?.output?.text ?? "");
   const isLog = failed?.output?.text.trim().includes("\n") === true;

@@ -14,7 +14,7 @@ import { noSuchSchedule, scheduleParam } from "../../features/runbooks/model/arg
 import { runLine } from "../../features/runbooks/model/run-message.ts";
 import { nextFiveTimes } from "./schedules/repeat.ts";
 
-const shown = 15;
+const maxShown = 15;
 
 export const listSchedules = defineRead({
   name: "schedules",
@@ -25,10 +25,10 @@ export const listSchedules = defineRead({
   params: { schedule: optionalParsedWord(scheduleParam, readRequestId) },
   needs: ["runbookService"],
   observe: async ({ runbookService }, { schedule: id }, { requestedAt }) => {
-    const one = id === undefined ? null : await runbookService.schedules.get(id);
-    if (id !== undefined && (one === null || one.nextAt === null)) return noSuchSchedule(id);
+    const single = id === undefined ? null : await runbookService.schedules.get(id);
+    if (id !== undefined && (single === null || single.nextAt === null)) return noSuchSchedule(id);
     const all = await mapConcurrently(
-      one === null ? await runbookService.schedules.active(shown) : [one],
+      single === null ? await runbookService.schedules.active(maxShown) : [single],
       4,
       async (found) => ({
         ...found,
@@ -36,27 +36,27 @@ export const listSchedules = defineRead({
         last: await runbookService.runs.get(`${found.id}-${found.count}`),
       }),
     );
-    return { all, count: one === null ? await runbookService.schedules.countActive() : 1 };
+    return { all, count: single === null ? await runbookService.schedules.countActive() : 1 };
   },
   answer: ({ all, count }) => {
     if (all.length === 0)
       return message("Nothing is scheduled.", [
         { kind: "text", icon: "info", text: sentence("Nothing is scheduled. How to: `/ops help schedule`") },
       ]);
-    const rows = all.map((one): readonly Piece[] => [
+    const rows = all.map((schedule): readonly Piece[] => [
       {
         kind: "text",
         icon: "wait",
         text: [
-          code(one.id),
+          code(schedule.id),
           " ",
-          bold(visible(one.title)),
-          ` ${one.timing.words}, for `,
-          personName(one.requester.userId),
+          bold(visible(schedule.title)),
+          ` ${schedule.timing.words}, for `,
+          personName(schedule.requester.userId),
         ],
       },
-      { kind: "small", text: repeatText(one, one.times) },
-      ...(one.last === null ? [] : [runLine(one.last)]),
+      { kind: "small", text: repeatText(schedule, schedule.times) },
+      ...(schedule.last === null ? [] : [runLine(schedule.last)]),
     ]);
     const toSee = "A shorter list: `/ops temporary`";
     return message(counted(count, "schedule"), [{ kind: "list", rows, others: count - all.length, toSee }]);

@@ -38,9 +38,9 @@ export const certificates = defineRead({
     const found = await survey(ports, target, readCertificates);
     if (target.kind !== "object") return found;
     const { object } = target;
-    const isMeant = ({ ref, secret }: ClusterCertificate) =>
+    const isTarget = ({ ref, secret }: ClusterCertificate) =>
       object.kind.group === "" ? secret === shortName(object) : fullName(ref) === fullName(object);
-    return { ...found, items: found.items.filter(isMeant) };
+    return { ...found, items: found.items.filter(isTarget) };
   },
   answer(found, _args, { requestedAt: now }) {
     const all = found.items
@@ -60,20 +60,20 @@ export const certificates = defineRead({
 function renderRow(held: ClusterCertificate, problem: Problem | null, now: number): readonly Piece[] {
   const { ref, managed } = held;
   const hosts = certificateHosts(held);
-  const named =
+  const hostList =
     hosts.slice(0, maxHosts).join(", ") + (hosts.length > maxHosts ? ` and ${hosts.length - maxHosts} more` : "");
   const issuing = stuckForMs(managed, now) === null ? "being renewed now" : "its renewal is stuck";
   const renewal = managed === null ? "" : isTrue(managed, "Issuing") ? issuing : "cert-manager renews it";
-  const about: Piece = { kind: "small", text: [[ref.cluster, named, renewal].filter(Boolean).join(" · ")] };
+  const details: Piece = { kind: "small", text: [[ref.cluster, hostList, renewal].filter(Boolean).join(" · ")] };
   if (problem === null)
     return [
       { kind: "text", icon: "ok", text: [`${formatTitle(ref)} ${formatExpiry(expiryTime(held) ?? now, now)}`] },
-      about,
+      details,
     ];
   const { message, isFailing, fix } = problem;
   return [
     { kind: "text", icon: isFailing ? "stop" : "warn", text: [message] },
-    about,
+    details,
     { kind: "buttons", buttons: [{ action: "run-command", label: fix.label, value: fix.command }] },
   ];
 }

@@ -31,7 +31,7 @@ export const renew = defineChange({
   observe: ({ clusters }, args) => readLive(clusters, args.target),
   decide(live, _args, { requestedAt, reason }) {
     const { object, ref } = live;
-    // Not `already-so`: a runbook would go on as if the new certificate were there.
+    // The refusals don't use `already-so`, because a runbook would then continue as if the new certificate existed.
     const stuckMs = stuckForMs(object, requestedAt);
     if (stuckMs !== null)
       return refuse(
@@ -53,7 +53,9 @@ export const renew = defineChange({
       observedGeneration: numberAt(object, 0, "metadata", "generation"),
       lastTransitionTime: `${new Date(requestedAt).toISOString().slice(0, 19)}Z`,
     };
-    const others = listAt(object, "status", "conditions").filter((one) => textAt(one, "type") !== "Issuing");
+    const others = listAt(object, "status", "conditions").filter(
+      (condition) => textAt(condition, "type") !== "Issuing",
+    );
     const secret = secretOverwriteParts(`Secret ${textAt(object, "spec", "secretName")}`, ref);
     const key = privateKeyFacts(live, reason ?? "");
     return draft({
@@ -67,7 +69,7 @@ export const renew = defineChange({
   },
 });
 
-const aboutLeak = /leak|compromis|expos|stole|breach|disclos|\bkeys?\b/i;
+const leakPattern = /leak|compromis|expos|stole|breach|disclos|\bkeys?\b/i;
 
 /**
  * Tells approvers whether a certificate renewal replaces the private key. Source: cert-manager's release notes for
@@ -77,12 +79,12 @@ function privateKeyFacts({ object, ref }: Live, reason: string): Pick<Draft, "ri
   const policy = textAt(object, "spec", "privateKey", "rotationPolicy");
   const revoke = "Revoke the old certificate at its issuer: a renewal does not.";
   if (policy === "Always")
-    return { risks: [], highlights: [`A new private key is made.${aboutLeak.test(reason) ? ` ${revoke}` : ""}`] };
+    return { risks: [], highlights: [`A new private key is made.${leakPattern.test(reason) ? ` ${revoke}` : ""}`] };
   const kept =
     policy === ""
       ? "The private key may be kept: rotationPolicy is not set, and cert-manager before 1.18 then reuses the key."
       : `The private key is kept: rotationPolicy is ${policy}.`;
   const fix = `If the key has leaked, first set spec.privateKey.rotationPolicy to Always in ${typedName(ref)}, then renew.`;
-  const level = aboutLeak.test(reason) ? "high" : "medium";
+  const level = leakPattern.test(reason) ? "high" : "medium";
   return { risks: [{ kind: "secret-change", level, says: `${kept} ${fix} ${revoke}`, object: fullName(ref) }] };
 }

@@ -12,7 +12,7 @@ import { createLister } from "../../kubernetes/live/list.ts";
 import { requireCluster } from "../../kubernetes/live/live.ts";
 import { kindsAround, planRotation } from "./values/rotation.ts";
 
-/** Each step has its own deadline. */
+/** How long the request watches the run. Each step has its own deadline. */
 const watchedForMs = 7 * dayMs;
 
 export const rotate = defineChange({
@@ -47,14 +47,14 @@ export const rotate = defineChange({
       [...lists, rollouts].flatMap(({ items }) => items),
     );
     if (isRefusal(rotation)) return rotation;
-    const seen = await runbookService.dryRunCommands(
+    const dryRun = await runbookService.dryRunCommands(
       `Rotate the Secret ${formatObjectInProse(secret)}`,
       rotation.steps,
       commandContext,
     );
     // Somebody who may not list Rollouts can still rotate the rest. The verification finds their pods.
     const unread = rollouts.gaps.map((why) => `No Argo Rollout is restarted. Not read: ${why}`);
-    return isRefusal(seen) ? seen : { ...seen, notes: [...unread, ...rotation.notes] };
+    return isRefusal(dryRun) ? dryRun : { ...dryRun, notes: [...unread, ...rotation.notes] };
   },
   decide: ({ change, risks, notes }) =>
     draft({

@@ -34,7 +34,7 @@ export const secrets = defineRead({
     const named = target.kind === "object" ? target.object : null;
     if (verify && named === null)
       return refuse("missing-argument", "--verify needs one Secret.", "Type `/ops secrets secret/NAME --verify`");
-    const found = await survey(ports, target, (here) => readSecretInfos(here, named?.name ?? null));
+    const found = await survey(ports, target, (listing) => readSecretInfos(listing, named?.name ?? null));
     if (named === null) return found;
     const [stored] = found.items;
     if (stored !== undefined) return { ...found, users: await readUsers(ports, stored) };
@@ -61,7 +61,7 @@ function renderList(found: Survey<SecretInfo>, now: number): Message {
   );
   const troubled = all.filter(isFailing).length;
   const title = headline("Secrets", found, troubled);
-  const rows = all.slice(0, maxRows).map((one) => renderRow(one, now));
+  const rows = all.slice(0, maxRows).map((secret) => renderRow(secret, now));
   return message(title, [
     { kind: "heading", icon: troubled + found.gaps.length > 0 ? "warn" : "ok", text: title },
     { kind: "list", rows, others: all.length - rows.length, toSee: "To see them, name a namespace or a Secret." },

@@ -1,4 +1,4 @@
-// `spark executors`: lists the executors of a run, including how those ended whose pods are gone.
+// `spark executors`: lists the executors of a run, and how they ended even if their pods are gone.
 
 import { formatObjectInProse } from "../../changes/drafts/change.ts";
 import { textAt } from "../../core/json/json.ts";
@@ -43,7 +43,8 @@ export const sparkExecutors = defineRead({
     const rows = listExecutors(run.object).map(({ id, pod: name, state }) => {
       const pod = byName.get(name);
       const exit = state === "FAILED" ? executorExit(name, pod, eventObjects) : null;
-      const waits = pod === undefined ? "" : (containersOf(pod).find((one) => one.waits !== "")?.waits ?? "");
+      const waits =
+        pod === undefined ? "" : (containersOf(pod).find((container) => container.waits !== "")?.waits ?? "");
       return [String(id), state, exit === null ? waits : formatExit(exit), textAt(pod, "spec", "nodeName")];
     });
     const title = `Executors of ${formatObjectInProse(run.ref)}: ${executorStates(run.object) || "none"}`;

@@ -30,11 +30,11 @@ export const sparkKill = defineChange({
   observe: ({ clusters }, args) => readRuns(clusters, args.target),
   decide({ object, ref, runs }, _args, { approved }) {
     const target = typedName(ref);
-    // A run that the schedule has started since is not the one that was meant.
-    const isMeant = (run: Live) =>
-      approved === undefined || objectChanges(approved).some((one) => one.object.uid === run.ref.uid);
+    // A run that the schedule started after the approval must not be killed.
+    const isApproved = (run: Live) =>
+      approved === undefined || objectChanges(approved).some((change) => change.object.uid === run.ref.uid);
     const active = runs.filter(
-      (run) => isMeant(run) && !hasEnded(run.object) && textAt(run.object, "metadata", "deletionTimestamp") === "",
+      (run) => isApproved(run) && !hasEnded(run.object) && textAt(run.object, "metadata", "deletionTimestamp") === "",
     );
     if (active.length === 0)
       return refuse("already-so", `${target} has no run to kill: it has ended, or is being deleted.`, seeState(ref));
@@ -67,7 +67,7 @@ function planDeletion({ ref, object }: Live): ObjectChange {
       query: {},
       contentType: "application/json",
       guard: "delete-preconditions",
-      // This way the application is gone only when its driver is.
+      // With foreground deletion, the application is gone only when its driver is.
       body: { apiVersion: "v1", kind: "DeleteOptions", propagationPolicy: "Foreground" },
     },
   };

@@ -43,7 +43,7 @@ export const sparkList = defineRead({
   answer: (found) => render(found, found.now),
 });
 
-/** Specs are large, and there may be thousands. */
+/** Keeps only the fields that the list shows, because specs are large and there may be thousands. */
 function keep(object: KubeObject): KubeObject {
   const { name = "", creationTimestamp = "" } = mapAt(object, "metadata");
   const { schedule = "", suspend = false } = mapAt(object, "spec");
@@ -78,7 +78,7 @@ function render({ items, gaps }: Found, now: number): Message {
       : [
           {
             kind: "list" as const,
-            rows: shown.map((one) => [renderRow(one, now)]),
+            rows: shown.map((live) => [renderRow(live, now)]),
             others: items.length - shown.length,
             toSee,
           },
@@ -91,7 +91,7 @@ function render({ items, gaps }: Found, now: number): Message {
 function renderRow({ object, ref }: Live, now: number): Piece {
   const ran = ranMs(object, now);
   const executors = executorStates(object);
-  const more = [
+  const details = [
     shownState(object),
     textAt(object, "spec", "schedule"),
     ran === null ? "" : formatDuration(ran),
@@ -100,6 +100,9 @@ function renderRow({ object, ref }: Live, now: number): Piece {
   return {
     kind: "text",
     icon: stateIcon(object),
-    text: [bold(`${ref.namespace}/${ref.name}`), ` on ${ref.cluster}: ${more.filter((one) => one !== "").join(" · ")}`],
+    text: [
+      bold(`${ref.namespace}/${ref.name}`),
+      ` on ${ref.cluster}: ${details.filter((detail) => detail !== "").join(" · ")}`,
+    ],
   };
 }

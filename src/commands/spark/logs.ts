@@ -57,13 +57,13 @@ function choosePod({ object, ref }: Live, id: number | undefined): string | Refu
     return (
       driverPodName(object) || refuse("no-logs", `${name} has no driver: it is ${appState(object)}.`, seeState(ref))
     );
-  const found = listExecutors(object).find((one) => one.id === id);
+  const found = listExecutors(object).find((candidate) => candidate.id === id);
   return (
     found?.pod ?? refuse("no-logs", `${name} has no executor ${id}.`, `List them: \`/ops spark executors ${name}\``)
   );
 }
 
-/** Only a rule that denies counts: a policy may allow this verb by name, and `logs` to nobody. */
+/** Only an explicit deny rule counts, because a policy may allow `spark logs` without allowing `logs` to anybody. */
 async function checkLogsNotDenied(
   { policy }: Pick<Ports, "policy">,
   object: ObjectRef,

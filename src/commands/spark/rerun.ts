@@ -75,11 +75,10 @@ function inPlace(live: Origin, patch: JsonObject, { requestId, approved = [] }: 
   const isOver = hasEnded(object);
   if (isSuspended(object) && !isOver)
     return refuse("paused", `${name} is suspended.`, `To start it again: \`/ops spark resume ${name}\``);
-  // A request that needs no approval would be planned again, and stop the run that somebody else has started.
+  // Without this check, a request that needs no approval would be planned again and stop a run that somebody else started.
   if (objectChanges(approved).some(({ before }) => textAt(before ?? {}, "status", "submissionID") !== from))
     return refuse("plan-drifted", `${name} has started another run since you asked.`, seeState(ref));
-  // The operator has no rerun call, but restarts the application when its spec changes. One request changes it only
-  // once.
+  // The operator has no rerun call, but restarts the application when its spec changes. The request id makes that happen once.
   const mark = { driver: { annotations: { "countersign.dev/rerun": requestId ?? "manual" } } };
   const spec = { ...mergePatch(patch, mark), ...(isSuspended(object) ? { suspend: false } : {}) };
   const schedule = scheduleName(object);
@@ -100,8 +99,7 @@ function inPlace(live: Origin, patch: JsonObject, { requestId, approved = [] }: 
 function fromSchedule(origin: Origin, { suspend: _suspend, ...spec }: JsonObject, commandContext: CommandContext): Run {
   const { ref, object } = origin;
   const owner = { apiVersion: apiVersionOf(ref.kind), kind: ref.kind.kind, name: ref.name, uid: ref.uid };
-  // Omit the operator's label for scheduled runs. It sorts those by name, and would always take this one for the
-  // newest.
+  // Omit the operator's label for scheduled runs: it sorts them by name, and would always treat this run as the newest.
   const labels = labelsOf(object);
   const metadata = { ...(Object.keys(labels).length === 0 ? {} : { labels }), ownerReferences: [owner] };
   const change = creationFrom(origin, { metadata, spec }, commandContext);

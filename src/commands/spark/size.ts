@@ -81,19 +81,19 @@ function formatPodSize(size: PodSize): string {
   return `${counted(size.requestedCores, "core")}, ${memoryFormula(size)}${overhead}`;
 }
 
-/** Spark keeps 300m of the heap for itself, and gives tasks a fraction of the rest: its UnifiedMemoryManager. */
+/** Spark reserves 300m of the heap, and gives tasks a fraction of the rest. Source: its UnifiedMemoryManager. */
 function sizingHints(spec: JsonObject, { executor, executors }: RunSize): readonly string[] {
-  const conf = (key: string, usual: number) => Number(textAt(spec, "sparkConf", key)) || usual;
+  const conf = (key: string, defaultValue: number) => Number(textAt(spec, "sparkConf", key)) || defaultValue;
   const fraction = conf("spark.memory.fraction", 0.6);
   const tasks = Math.max(1, Math.floor(executor.cores / conf("spark.task.cpus", 1)));
   const each = sparkAmount(Math.max(0, Math.floor(((executor.heap - 300) * fraction) / tasks)));
-  const [outside, usual] = [executor.overhead + executor.python, Math.trunc(0.4 * executor.heap)];
-  const isTight = (spec.type === "Python" || spec.type === "R") && outside < usual;
+  const [outside, defaultValue] = [executor.overhead + executor.python, Math.trunc(0.4 * executor.heap)];
+  const isTight = (spec.type === "Python" || spec.type === "R") && outside < defaultValue;
   return [
     `Each task gets (${sparkAmount(executor.heap)} − 300m) × ${fraction} ÷ ${tasks} at once = ${each} of the heap.`,
     ...(isTight
       ? [
-          `${spec.type} runs outside the heap, where it has ${sparkAmount(outside)}. Spark's default is 0.4 × ${sparkAmount(executor.heap)} = ${sparkAmount(usual)}.`,
+          `${spec.type} runs outside the heap, where it has ${sparkAmount(outside)}. Spark's default is 0.4 × ${sparkAmount(executor.heap)} = ${sparkAmount(defaultValue)}.`,
         ]
       : []),
     ...(executors.max === null ? ["Dynamic allocation has no maxExecutors, so the cost has no upper bound."] : []),

@@ -53,13 +53,13 @@ export const switchService = defineChange({
   decide({ live, selector, pods, slices }, { label: { key, value } }, { isAhead }) {
     const { object, ref } = live;
     const before = textAt(object, "spec", "selector", key);
-    const see = `See its selector and ports: \`/ops describe ${typedName(ref)}\``;
-    if (before === "") return refuse("bad-argument", `The selector of ${fullName(ref)} has no label ${key}.`, see);
+    const hint = `See its selector and ports: \`/ops describe ${typedName(ref)}\``;
+    if (before === "") return refuse("bad-argument", `The selector of ${fullName(ref)} has no label ${key}.`, hint);
     const ready = pods
       .map((pod) => pod.object)
       .filter((pod) => isReady(pod) && textAt(pod, "metadata", "deletionTimestamp") === "");
     if (isAhead !== true) {
-      if (before === value) return refuse("already-so", `${fullName(ref)} already selects ${key}=${value}.`, see);
+      if (before === value) return refuse("already-so", `${fullName(ref)} already selects ${key}=${value}.`, hint);
       if (ready.length === 0)
         return refuse(
           "bad-argument",
@@ -68,10 +68,12 @@ export const switchService = defineChange({
         );
       const port = missingPort(object, ready);
       if (port !== undefined)
-        return refuse("bad-argument", `The pods with ${key}=${value} have no port named ${port}.`, see);
+        return refuse("bad-argument", `The pods with ${key}=${value} have no port named ${port}.`, hint);
     }
     const serving = new Set(
-      slices.flatMap((slice) => listEndpoints(slice.object)).flatMap((one) => (one.isReady ? [one.pod] : [])),
+      slices
+        .flatMap((slice) => listEndpoints(slice.object))
+        .flatMap((endpoint) => (endpoint.isReady ? [endpoint.pod] : [])),
     );
     return draft({
       ...routingChange(live, { spec: { selector: { [key]: value } } }),

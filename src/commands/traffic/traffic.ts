@@ -27,12 +27,14 @@ export const traffic = defineRead({
   params: { target: scope({ kinds: routeKinds, summary: "a cluster, a namespace or a route; all if left out" }) },
   needs: ["clusters"],
   observe({ clusters }, { target }) {
-    const meant = clusters.all().filter(({ name }) => name === (targetCluster(target) ?? name));
-    return Promise.all(meant.flatMap(({ name }) => clusters.get(name) ?? []).map((one) => readTraffic(one, target)));
+    const selected = clusters.all().filter(({ name }) => name === (targetCluster(target) ?? name));
+    return Promise.all(
+      selected.flatMap(({ name }) => clusters.get(name) ?? []).map((cluster) => readTraffic(cluster, target)),
+    );
   },
   answer(found) {
-    const routes = found.flatMap((one) => one.routes);
-    const gaps = [...new Set(found.flatMap((one) => one.gaps))];
+    const routes = found.flatMap((result) => result.routes);
+    const gaps = [...new Set(found.flatMap((result) => result.gaps))];
     const title = `Traffic${gaps.length === 0 ? "" : " (incomplete)"}: ${counted(routes.length, "route")}`;
     const rows: readonly (readonly Piece[])[] = [
       ...routes.map(routeParts),
@@ -50,8 +52,8 @@ export const traffic = defineRead({
 });
 
 async function readTraffic(cluster: Cluster, target: Target) {
-  const one = target.kind === "object" ? target.object : null;
-  const namespace = target.kind === "namespace" ? target.namespace : (one?.namespace ?? null);
+  const only = target.kind === "object" ? target.object : null;
+  const namespace = target.kind === "namespace" ? target.namespace : (only?.namespace ?? null);
   const [list, kinds] = await Promise.all([createLister(cluster, namespace), cluster.kinds()]);
   if (isRefusal(list)) return { routes: [], tls: [], gaps: [`${list.message} ${list.hint}`] };
   const [policies, destinations, ...lists] = await Promise.all([
@@ -64,7 +66,7 @@ async function readTraffic(cluster: Cluster, target: Target) {
   ]);
   const routes = lists
     .flatMap(({ items }) => items)
-    .filter(({ ref }) => one === null || fullName(ref) === fullName(one));
+    .filter(({ ref }) => only === null || fullName(ref) === fullName(only));
   const hasIstio = !isRefusal(kinds) && kinds.some(({ group }) => group === "security.istio.io");
   const places = new Set(namespace === null ? routes.map(({ ref }) => ref.namespace ?? "") : [namespace]);
   const where = target.kind === "everything" ? `${cluster.info.name}: ` : "";
@@ -76,7 +78,7 @@ function routeParts({ object, ref }: Live): readonly Piece[] {
   const hosts = [...listAt(object, "spec", "hosts"), ...listAt(object, "spec", "hostnames")].join(", ");
   const rules = routeRules(object).map((rule) => {
     const shares = ruleBackends(object, rule).map(
-      (one, _index, all) => `${one.id} ${Number(weightPercent(one, all).toPrecision(3))}%`,
+      (backend, _index, all) => `${backend.id} ${Number(weightPercent(backend, all).toPrecision(3))}%`,
     );
     return `\n${matchText(rule)} → ${shares.join(", ") || "no backend"}`;
   });

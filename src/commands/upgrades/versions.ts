@@ -64,18 +64,20 @@ export const versions = defineRead({
   },
 });
 
-const behindShown = 10;
+const maxBehindShown = 10;
 
 function behindParts(all: readonly Behind[], { mayPromote }: { readonly mayPromote: boolean }): readonly Piece[] {
-  const parts = all.slice(0, behindShown).flatMap(({ target, name, environment, before, moves }): readonly Piece[] => {
-    const value = `promote ${target} to ${environment}`;
-    return [
-      { kind: "text", text: [bold(target), ` is behind ${before}: ${moves.join(", ")}`] },
-      ...buttonRow(mayPromote ? [{ action: "run-command", label: `Promote ${name}`, value }] : []),
-    ];
-  });
-  const more = `${all.length - behindShown} more are behind. To see them, add a name or -n NAMESPACE.`;
-  return all.length > behindShown ? [...parts, { kind: "small", text: [more] }] : parts;
+  const parts = all
+    .slice(0, maxBehindShown)
+    .flatMap(({ target, name, environment, before, moves }): readonly Piece[] => {
+      const value = `promote ${target} to ${environment}`;
+      return [
+        { kind: "text", text: [bold(target), ` is behind ${before}: ${moves.join(", ")}`] },
+        ...buttonRow(mayPromote ? [{ action: "run-command", label: `Promote ${name}`, value }] : []),
+      ];
+    });
+  const more = `${all.length - maxBehindShown} more are behind. To see them, add a name or -n NAMESPACE.`;
+  return all.length > maxBehindShown ? [...parts, { kind: "small", text: [more] }] : parts;
 }
 
 const renderLines = ({ what, where }: ComparedVersions): readonly Piece[] => [

@@ -18,8 +18,8 @@ export const closeWindow = defineChange({
   params: { name: word({ usage: "NAME", summary: "the window's name, such as up-4a7c21" }) },
   needs: ["freezes"],
   observe: ({ freezes }) => freezes.set(),
-  decide: (set, { name }, commandContext) => {
-    const found = set.find((one) => one.name === name);
+  decide: (freezes, { name }, commandContext) => {
+    const found = freezes.find((freeze) => freeze.name === name);
     if (found?.window === undefined)
       return refuse(
         "no-such-freeze",

@@ -63,7 +63,7 @@ export const openWindow = defineChange({
   decide: ({ scope: { environments, clusters, namespaces }, set, from, until, channelId }, args, commandContext) => {
     if (environments.length + clusters.length + namespaces.length === 0 || args.scope.includes("*"))
       return badArgument(`A window needs a named place, not “${args.scope}”.`);
-    const other = set.find((one) => one.window !== undefined && one.from < until && from < one.until);
+    const other = set.find((freeze) => freeze.window !== undefined && freeze.from < until && from < freeze.until);
     if (other !== undefined)
       return refuse(
         "already-so",
@@ -103,18 +103,18 @@ export const openWindow = defineChange({
   },
 });
 
-function settle(typed: TypedArgs, here: SettleContext): TypedArgs | Refusal {
-  if (here.cluster !== null || here.namespace !== null)
+function settle(typed: TypedArgs, context: SettleContext): TypedArgs | Refusal {
+  if (context.cluster !== null || context.namespace !== null)
     return badArgument("window open does not take --cluster or --namespace.");
   if (typed.from === undefined) return typed;
-  const from = readMoment(typed.from, here);
+  const from = readMoment(typed.from, context);
   if (isRefusal(from)) return from;
-  if (from < here.now || from > here.now + 31 * dayMs)
+  if (from < context.now || from > context.now + 31 * dayMs)
     return badArgument(`A window begins within the next 31 days, not at ${plainTime(from)}.`);
   return { ...typed, from: `${new Date(from).toISOString().slice(0, 19)}Z` };
 }
 
-/** "" means the card's channel. */
+/** Returns "" if no channel is given, which stands for the card's channel. */
 async function resolveChannel(people: People, typed: string | undefined): Promise<string | Refusal> {
   if (typed === undefined) return "";
   const id =

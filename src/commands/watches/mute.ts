@@ -24,13 +24,13 @@ const id = parsedWord(
 interface Search {
   readonly channelId: string;
   readonly name: string;
-  /** For the refusal, as in “open message”. */
+  /** What the refusal calls the message, such as “an open message”. */
   readonly what: string;
   readonly fits: (notice: Notice) => boolean;
   readonly commandFor: (id: string) => string;
 }
 
-/** The id of the one message that is meant. */
+/** Returns the id of the message that the search matches, or refuses unless there is exactly one. */
 async function findMessage(watches: Watches, search: Search): Promise<string | Refusal> {
   const { channelId, name, what, fits, commandFor } = search;
   if (/^n-[0-9a-f]{12}$/.test(name)) return name;
@@ -39,7 +39,7 @@ async function findMessage(watches: Watches, search: Search): Promise<string | R
   if (first === undefined)
     return refuse("no-such-watch", `No watch has ${what} about “${name}” in this channel.`, "See `/ops watches`");
   if (found.length === 1) return first.id;
-  const choices = found.slice(0, maxChoices).map((one) => ({ label: one.title, command: commandFor(one.id) }));
+  const choices = found.slice(0, maxChoices).map((match) => ({ label: match.title, command: commandFor(match.id) }));
   return refuse("ambiguous-target", `Which of ${found.length} messages?`, "Choose one.", choices);
 }
 
@@ -69,7 +69,7 @@ export const mute = defineOwn({
       name: args.id,
       what: "an open message",
       fits: ({ state }) => state === "open",
-      commandFor: (one) => `watch mute ${one}${length}`,
+      commandFor: (messageId) => `watch mute ${messageId}${length}`,
     });
     if (isRefusal(found)) return found;
     const until = requestedAt + (args.for ?? dayMs);
@@ -93,7 +93,7 @@ export const unmute = defineOwn({
       name: args.id,
       what: "a muted message",
       fits: ({ muted }) => muted !== null && muted.until > requestedAt,
-      commandFor: (one) => `watch unmute ${one}`,
+      commandFor: (messageId) => `watch unmute ${messageId}`,
     });
     if (isRefusal(found)) return found;
     const unmuted = await mutes.set({ id: found, channelId, until: null });

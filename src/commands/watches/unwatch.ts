@@ -1,4 +1,4 @@
-// `unwatch`: ends watches of this channel, or the person's own watch until healthy.
+// `unwatch`: ends watches of this channel, or the person's own “until healthy” watch.
 
 import { parseLabelSelector } from "../../core/kube/label-selector.ts";
 import { readTopics, type Watch, type WatchTopic } from "../../core/records/watch.ts";
@@ -44,27 +44,27 @@ export const unwatch = defineOwn({
         (selector === undefined || selectorText(scope.selector) === selectorText(selector)),
     );
     const word = which?.toLowerCase().replace(/[:/]$/, "");
-    const named = narrowed.filter((one) => word === undefined || watchSpellings(one).includes(word));
+    const named = narrowed.filter((watch) => word === undefined || watchSpellings(watch).includes(word));
     const isAll = named.length === 0 && (word === "all" || word === "everything");
-    // The channel's answer could not say that one's own watches have ended too.
+    // `all` prefers the channel's watches, because an answer in the channel could not say that personal ones ended too.
     const shared = narrowed.filter(({ source, isUntilHealthy }) => source === "command" && !isUntilHealthy);
-    const meant = isAll ? (shared.length > 0 ? shared : narrowed) : named;
-    const typed = meant.filter(({ source }) => source === "command");
-    const [other] = meant;
+    const selected = isAll ? (shared.length > 0 ? shared : narrowed) : named;
+    const fromCommands = selected.filter(({ source }) => source === "command");
+    const [other] = selected;
     if (other === undefined) return noSuchWatch(which, all);
-    if (typed.length === 0) return notByCommand(other);
-    const wider = typed.map((one) => checkOnlyTopics(one, topics)).find((one) => one !== null);
+    if (fromCommands.length === 0) return refuseNotByCommand(other);
+    const wider = fromCommands.map((entry) => checkOnlyTopics(entry, topics)).find((entry) => entry !== null);
     if (wider !== undefined) return wider;
-    // `unwatch shop` ends it in every cluster. A bare `unwatch` is about one watch.
+    // `unwatch shop` ends that watch in every cluster. A bare `unwatch` must match a single watch.
     const kinds = new Set(
-      typed.map(({ scope, channelId: to }) => to + formatScope(word ? { ...scope, cluster: "" } : scope)),
+      fromCommands.map(({ scope, channelId: to }) => to + formatScope(word ? { ...scope, cluster: "" } : scope)),
     );
-    if (isAll || kinds.size === 1) return watches.end(typed);
+    if (isAll || kinds.size === 1) return watches.end(fromCommands);
     return refuse(
       "ambiguous-target",
-      `Which of ${counted(typed.length, "watch", "watches")}?`,
+      `Which of ${counted(fromCommands.length, "watch", "watches")}?`,
       "Choose one.",
-      toChoices(typed),
+      toChoices(fromCommands),
     );
   },
 });
@@ -89,7 +89,7 @@ function watchSpellings({ id, scope: { cluster, namespace, workload } }: Watch):
     : namespace === null
       ? []
       : [namespace];
-  const names = inCluster.length === 0 ? [cluster] : inCluster.flatMap((one) => [one, `${cluster}:${one}`]);
+  const names = inCluster.length === 0 ? [cluster] : inCluster.flatMap((name) => [name, `${cluster}:${name}`]);
   return [id, ...names].map((name) => name.toLowerCase());
 }
 
@@ -116,7 +116,7 @@ function noSuchWatch(which: string | undefined, all: readonly Watch[]): Refusal 
   return refuse("no-such-watch", `This channel has no ${what}.`, "See `/ops watches`", toChoices(all));
 }
 
-function notByCommand({ source, scope }: Watch): Refusal {
+function refuseNotByCommand({ source, scope }: Watch): Refusal {
   const [from, hint] =
     source === "annotation"
       ? ["an annotation", "Remove countersign.dev/watch from the object."]

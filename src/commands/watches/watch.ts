@@ -13,7 +13,7 @@ import { readDuration } from "../../core/verbs/read-args.ts";
 import { parseClusterNames } from "../../core/verbs/several-clusters.ts";
 import { requireCluster } from "../../kubernetes/live/live.ts";
 
-const usualWaitMs = 4 * hourMs;
+const defaultWaitMs = 4 * hourMs;
 const maxForMs = 30 * dayMs;
 const resources: readonly string[] = watchableKinds.map(({ resource }) => resource);
 
@@ -62,7 +62,7 @@ export const watch = defineOwn({
     if (isRefusal(scopes)) return scopes;
     if (until === undefined) return watches.begin({ channelId, scopes, topics: topics ?? null, forMs: forMs ?? null });
     if (topics === undefined && selector === undefined && scopes[0]?.workload?.kind !== "CronJob")
-      return watches.untilHealthy(scopes, forMs ?? usualWaitMs);
+      return watches.untilHealthy(scopes, forMs ?? defaultWaitMs);
     return refuse(
       "bad-argument",
       "“until healthy” takes a workload or a namespace, and no topics or labels.",
@@ -87,7 +87,7 @@ interface Narrowing {
   readonly selector: JsonObject | undefined;
 }
 
-/** Of `all` clusters, those that lack the target are left out. A cluster that was named must have it. */
+/** With `--cluster all`, clusters that lack the target are left out. A cluster that was named must have it. */
 async function resolveScopes(
   clusters: Clusters,
   target: Target,
@@ -109,15 +109,16 @@ async function resolveScopes(
     const cluster = requireCluster(clusters, name);
     if (isRefusal(cluster)) return cluster;
     if (name !== found && namespace !== null) {
-      const there =
+      const candidates =
         object === null
           ? await cluster.namespaces()
           : await cluster.find({ namespace, name: object.name }, [resourceName(object)]);
-      if (isRefusal(there)) return there;
-      const wanted = object?.name ?? namespace;
-      const has = there.some((one) => (typeof one === "string" ? one : one.name) === wanted);
-      if (!has && typed?.toLowerCase() === "all") continue;
-      if (!has) return refuse("no-such-target", `The cluster ${name} has no “${wanted}”.`, "Leave that cluster out.");
+      if (isRefusal(candidates)) return candidates;
+      const targetName = object?.name ?? namespace;
+      const hasTarget = candidates.some((entry) => (typeof entry === "string" ? entry : entry.name) === targetName);
+      if (!hasTarget && typed?.toLowerCase() === "all") continue;
+      if (!hasTarget)
+        return refuse("no-such-target", `The cluster ${name} has no “${targetName}”.`, "Leave that cluster out.");
     }
     const workload = object && { workload: { kind: object.kind.kind, name: object.name } };
     scopes.push({ cluster: name, namespace, ...workload, ...(selector && { selector }) });

@@ -9,7 +9,7 @@ import { formatScope, formatTopics } from "../../features/watches/model/format.t
 
 export const watches = defineRead({
   name: "watches",
-  // They have no channel of their own to ask about.
+  // Runbooks and schedules have no channel of their own to ask about.
   usableBy: [],
   shows: [],
   summary: "List what this channel watches",
@@ -22,14 +22,14 @@ export const watches = defineRead({
       ofChannel.length === 0
         ? "This channel watches nothing."
         : `This channel has ${counted(ofChannel.length, "watch", "watches")}.`;
-    const how = ofChannel.length === 0 ? "To begin: `/ops watch NAMESPACE`" : "To end one: `/ops unwatch`";
+    const hint = ofChannel.length === 0 ? "To begin: `/ops watch NAMESPACE`" : "To end one: `/ops unwatch`";
     const rows = [...sortWatches(ofChannel), ...(isShared ? [] : [...sortWatches(own), ...sortWatches(ignored)])].map(
       renderRow,
     );
     const parts: readonly Part[] = [
       { kind: "text", icon: "info", text: [text] },
       ...(rows.length === 0 ? [] : [{ kind: "list", rows, toSee: "This channel's stand first." } as const]),
-      { kind: "small", text: sentence(how) },
+      { kind: "small", text: sentence(hint) },
     ];
     return message(text, parts);
   },

@@ -10,7 +10,7 @@ import { exactlyOne, listKeys, prefixProblemPaths, unlessText } from "../checks.
 import { suggestion, unknownNameProblem, unlessKnown } from "../suggestion.ts";
 
 const rolesKeys = { scim: "groups", github: "teams", dataos: "useCases" } as const;
-const ofClusters = ["clusterRole", "role", "rules", "scope", "credential", "allowStreams"] as const;
+const clusterOnlyKeys = ["clusterRole", "role", "rules", "scope", "credential", "allowStreams"] as const;
 
 /** The paths of the problems are relative to the section. */
 export function accessProblems({ access, identity, policy, file }: Config): readonly Problem[] {
@@ -24,7 +24,7 @@ export function accessProblems({ access, identity, policy, file }: Config): read
       return [...prefixProblemPaths(["roles", index], problems), ...timeProblems(role, file, index)];
     }),
     ...access.targets.flatMap((target) => {
-      const index = written.findIndex((one) => textAt(one, "name") === target.name);
+      const index = written.findIndex((entry) => textAt(entry, "name") === target.name);
       return prefixProblemPaths(
         ["targets", index, target.kind, rolesKeys[target.kind]],
         targetProblems(target, access.roles),
@@ -55,14 +55,14 @@ function roleProblems(role: RoleConfig, written: Json, targets: readonly AccessT
   const target = targets.find(({ name }) => name === on);
   if (target === undefined)
     return [unknownNameProblem(["on"], "system", on, ["kubernetes", ...targets.map(({ name }) => name)])];
-  const clusterKeys = listKeys(written, ofClusters).map((key) => ({
+  const clusterKeys = listKeys(written, clusterOnlyKeys).map((key) => ({
     path: [key],
     actual: key,
     message: `“${key}” is only for roles of clusters; this role is on ${on}.`,
   }));
   if (membershipName(target, role.name) !== null) return clusterKeys;
-  const known = suggestion(role.name, [...target.roles.keys()]);
-  const message = `Target “${on}” does not list the role “${role.name}”; ${known}`;
+  const hint = suggestion(role.name, [...target.roles.keys()]);
+  const message = `Target “${on}” does not list the role “${role.name}”; ${hint}`;
   return [...clusterKeys, { path: ["name"], message, actual: role.name }];
 }
 
@@ -88,7 +88,7 @@ function clusterRoleProblems(
 
 function ruleProblems(name: string, rules: readonly RightsRule[], allowStreams: boolean): readonly Problem[] {
   if (rules.length === 0) return [{ path: [], message: `Role “${name}” has no rules.` }];
-  const wild = rules.flatMap((rule, index) =>
+  const wildcards = rules.flatMap((rule, index) =>
     (["apiGroups", "resources", "verbs"] as const)
       .filter((key) => rule[key].some((word) => word.includes("*")))
       .map((key) => ({
@@ -98,13 +98,13 @@ function ruleProblems(name: string, rules: readonly RightsRule[], allowStreams: 
       })),
   );
   const streams = allowStreams ? [] : streamingResources(rules);
-  if (streams.length === 0 || wild.length > 0) return wild;
+  if (streams.length === 0 || wildcards.length > 0) return wildcards;
   const message = `Role “${name}” allows ${streams.join(", ")}. Their open streams continue after the access has ended. Remove them, or write allowStreams: true.`;
   return [{ path: [], message }];
 }
 
 function targetProblems(target: AccessTargetConfig, roles: readonly RoleConfig[]): readonly Problem[] {
-  const here = roles.flatMap(({ name, bound }) =>
+  const targetRoles = roles.flatMap(({ name, bound }) =>
     bound.kind === "membership" && bound.target === target.name ? [name] : [],
   );
   if (target.roles.size === 0)
@@ -115,9 +115,9 @@ function targetProblems(target: AccessTargetConfig, roles: readonly RoleConfig[]
     const other = first.get(actual);
     first.set(actual, other ?? role);
     const twice = `“${actual}” already belongs to the role “${other}”. When one of them ended, the other would end too.`;
-    const missing = `access.roles has no role “${role}” with on: ${target.name}; ${suggestion(role, here)}`;
+    const missing = `access.roles has no role “${role}” with on: ${target.name}; ${suggestion(role, targetRoles)}`;
     return [
-      ...(here.includes(role) ? [] : [{ path: [role], message: missing, actual: role }]),
+      ...(targetRoles.includes(role) ? [] : [{ path: [role], message: missing, actual: role }]),
       ...(other === undefined ? [] : [{ path: [role], message: twice, actual }]),
     ];
   });

@@ -93,19 +93,19 @@ export const targets = s.list("Systems besides Kubernetes in which people can ge
 
 /** Skips a target without a kind. Validation reports it with the other problems. */
 export function targetConfigs(read: s.ValueOf<typeof targets>): readonly AccessTargetConfig[] {
-  return read.flatMap((one): readonly AccessTargetConfig[] => {
-    const { name, title = name, allowPrivateNetwork: privateAddresses, caFile = null } = one;
-    const common = { name, title, privateAddresses, caFile, ...(one.auth && { auth: one.auth }) };
-    if (one.scim !== undefined) {
-      const { groups, ...system } = one.scim;
+  return read.flatMap((entry): readonly AccessTargetConfig[] => {
+    const { name, title = name, allowPrivateNetwork: privateAddresses, caFile = null } = entry;
+    const common = { name, title, privateAddresses, caFile, ...(entry.auth && { auth: entry.auth }) };
+    if (entry.scim !== undefined) {
+      const { groups, ...system } = entry.scim;
       return [{ kind: "scim", ...common, ...system, roles: new Map(Object.entries(groups)) }];
     }
-    if (one.github !== undefined) {
-      const { teams, ...system } = one.github;
+    if (entry.github !== undefined) {
+      const { teams, ...system } = entry.github;
       return [{ kind: "github", ...common, ...system, roles: new Map(Object.entries(teams)) }];
     }
-    if (one.dataos === undefined) return [];
-    const { useCases, ...system } = one.dataos;
+    if (entry.dataos === undefined) return [];
+    const { useCases, ...system } = entry.dataos;
     return [{ kind: "dataos", ...common, ...system, roles: new Map(Object.entries(useCases)) }];
   });
 }

@@ -67,7 +67,7 @@ export function accessConfig(
     namespace,
     admins,
     targets: known,
-    roles: roles.map((one) => roleConfig(one, { maxForMs, known, installation })),
+    roles: roles.map((entry) => roleConfig(entry, { maxForMs, known, installation })),
     ...(installation && { installation }),
   };
 }
@@ -78,31 +78,34 @@ interface RoleContext {
   readonly installation: Installation;
 }
 
-function roleConfig(read: Role, { maxForMs, known, installation }: RoleContext): RoleConfig {
-  const { name: called, title, scope, allowStreams, credential, rules } = read;
-  const target = known.find((one) => one.name === read.on);
+function roleConfig(parsed: Role, { maxForMs, known, installation }: RoleContext): RoleConfig {
+  const { name: roleName, title, scope, allowStreams, credential, rules } = parsed;
+  const target = known.find((candidate) => candidate.name === parsed.on);
   return {
-    name: called,
+    name: roleName,
     title,
     scope,
     allowStreams,
-    bound: target === undefined ? boundRole(read, installation) : boundMembership(target, called),
-    rules: rules?.map((one): RightsRule => ({ ...one, nonResourceURLs: [] })) ?? null,
+    bound: target === undefined ? boundRole(parsed, installation) : boundMembership(target, roleName),
+    rules: rules?.map((entry): RightsRule => ({ ...entry, nonResourceURLs: [] })) ?? null,
     credentials: target === undefined ? credential : ["membership"],
-    maxForMs: read.maxForMs ?? maxForMs,
+    maxForMs: parsed.maxForMs ?? maxForMs,
   };
 }
 
 /**
  * A role with its own rules gets a prefixed name in the cluster, so that it is never confused with another ClusterRole.
  */
-function boundRole({ name: called, clusterRole, role: local }: Role, installation: Installation): RoleConfig["bound"] {
+function boundRole(
+  { name: roleName, clusterRole, role: local }: Role,
+  installation: Installation,
+): RoleConfig["bound"] {
   if (clusterRole !== undefined) return { kind: "ClusterRole", name: clusterRole };
   if (local !== undefined) return { kind: "Role", name: local };
-  return { kind: "ClusterRole", name: botObjectName(installation, `grant:${called}`) };
+  return { kind: "ClusterRole", name: botObjectName(installation, `grant:${roleName}`) };
 }
 
 /** Validation reports a role that its target does not map. */
-function boundMembership(target: AccessTargetConfig, called: string): RoleConfig["bound"] {
-  return { kind: "membership", target: target.name, name: membershipName(target, called) ?? "" };
+function boundMembership(target: AccessTargetConfig, roleName: string): RoleConfig["bound"] {
+  return { kind: "membership", target: target.name, name: membershipName(target, roleName) ?? "" };
 }

@@ -45,7 +45,7 @@ export function agentOAuthProblems({ agents, identity }: Config): readonly s.Pro
   const { issuer, scopes, onlyListedClients, loginClientId } = agents.oauth;
   const problems: s.Problem[] = [];
   const add = (key: string, message: string) => problems.push({ path: ["agents", "oauth", key], message });
-  // This issuer's subjects are treated as those of the sign-in, which is only safe for the same provider.
+  // This issuer's subjects are treated as sign-in subjects, which is safe only if it is the same provider.
   if (issuer !== undefined && URL.parse(issuer)?.origin !== URL.parse(identity.provider.issuer)?.origin)
     add("issuer", `“${issuer}” is not at the host of identity.provider.issuer. Both must know the same people.`);
   if (scopes.read === scopes.propose)

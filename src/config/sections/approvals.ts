@@ -17,9 +17,9 @@ const needs = s.kind<readonly Need[]>(
     type: "array",
     items: { $ref: "#/$defs/need" },
     minItems: 1,
-    check: (written) => (written as readonly Json[]).flatMap((one, index) => findProblems(need, one, [index])),
+    check: (written) => (written as readonly Json[]).flatMap((entry, index) => findProblems(need, entry, [index])),
   },
-  (written) => (written as readonly Json[]).map((one) => s.readSetting(need, one)),
+  (written) => (written as readonly Json[]).map((entry) => s.readSetting(need, entry)),
 );
 
 const needSettings = {
@@ -48,7 +48,7 @@ export const need: s.Setting<Need> = s.readAs(
   toNeed,
 );
 
-interface ReadNeed {
+interface ParsedNeed {
   readonly count?: number;
   readonly from?: readonly GroupName[];
   readonly distinctGroups?: number;
@@ -57,7 +57,7 @@ interface ReadNeed {
   readonly stages?: readonly Need[];
 }
 
-function toNeed({ count = 0, from = [], distinctGroups, all, any, stages }: ReadNeed): Need {
+function toNeed({ count = 0, from = [], distinctGroups, all, any, stages }: ParsedNeed): Need {
   if (all !== undefined) return { kind: "all", of: all };
   if (any !== undefined) return { kind: "any", of: any };
   if (stages !== undefined) return { kind: "stages", of: stages };
@@ -133,10 +133,10 @@ export interface ApprovalsContext {
 }
 
 /** Keys that are not written are omitted, so that a policy's digest changes only when its text does. */
-export function toRequirement(read: s.ValueOf<typeof approvals>, context: ApprovalsContext): Requirement {
-  const { count, from, distinctGroups, all, any, stages, ...asked } = read;
+export function toRequirement(parsed: s.ValueOf<typeof approvals>, context: ApprovalsContext): Requirement {
+  const { count, from, distinctGroups, all, any, stages, ...settings } = parsed;
   const { denials, expiresInMs, startWithinMs, reasonToAsk, reasonToApprove, veto, ticket, rings, hours, ...more } =
-    asked;
+    settings;
   const { notifyChannels, notifyUsers, notifyGroups, ...others } = more;
   const own = {
     ...(denials !== undefined && { denyThreshold: denials }),
@@ -146,7 +146,7 @@ export function toRequirement(read: s.ValueOf<typeof approvals>, context: Approv
   const [remind, escalate] = rings ?? [];
   return {
     ...others,
-    need: toNeed(read),
+    need: toNeed(parsed),
     ...(context.onePersonMeets === "several-rules" && { onePersonMeets: context.onePersonMeets }),
     said: Object.keys(own) as readonly (keyof typeof own)[],
     ...context.defaults,

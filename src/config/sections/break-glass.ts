@@ -6,14 +6,14 @@ import type { BreakGlass } from "../../core/records/break-glass.ts";
 import { assurance, channels, group, groups, reason } from "../kinds.ts";
 import { type ConditionContext, planCondition, toMatch } from "./conditions.ts";
 
-const few = { minimum: 1, maximum: 10 };
+const countRange = { minimum: 1, maximum: 10 };
 
 const review = s.object(
   "Who reviews each use afterwards. Whoever used it, requested the change or wrote it cannot review.",
   ["group"],
   {
     group: group("The group that reviews."),
-    count: s.whole("How many of them must.", { ...few, default: 2 }),
+    count: s.whole("How many of them must.", { ...countRange, default: 2 }),
     within: s.duration("The time for a review.", { default: "24h" }),
     escalateTo: group("A group that is notified if the review is late, and can then review too."),
   },
@@ -37,7 +37,7 @@ export const breakGlass = s.object(
     assurance: assurance("How surely the bot must know the person, at least.", { default: "directory" }),
     throughFreezes: s.flag("Also run changes that a freeze blocks.", { default: false }),
     maxUnreviewed: s.whole("How many unreviewed uses one person can have. The next one is refused.", {
-      ...few,
+      ...countRange,
       was: "openUses",
       default: 1,
     }),
@@ -47,14 +47,14 @@ export const breakGlass = s.object(
 
 export type BreakGlassSection = s.ValueOf<typeof breakGlass>;
 
-export function toBreakGlass(read: BreakGlassSection, context: ConditionContext): BreakGlass {
-  const { when, notifyChannels: tell, maxUnreviewed: openUses, review: reviewed, ...rest } = read;
+export function toBreakGlass(parsed: BreakGlassSection, context: ConditionContext): BreakGlass {
+  const { when, notifyChannels: tell, maxUnreviewed: openUses, review: reviewSettings, ...rest } = parsed;
   return {
     maxForMs: null,
     ...rest,
     tell,
     openUses,
     match: toMatch(when, context),
-    review: { escalateTo: null, ...reviewed },
+    review: { escalateTo: null, ...reviewSettings },
   };
 }

@@ -70,8 +70,8 @@ const isPassable = unlessText(
 );
 const anyText = s.kind<string>({ type: "string", maxLength: 4096 });
 
-/** Cards and the audit log hide `--flag=VALUE`, but can't tell that an item of a list is a secret. */
-function shownSecrets(written: Json): readonly s.Problem[] {
+/** Finds secrets in `args`. Cards and the audit log mask `--flag=VALUE`, but not a secret that is a list item of its own. */
+function exposedSecretProblems(written: Json): readonly s.Problem[] {
   const args = [written].flat().map(String);
   const message =
     "Approvers would see this secret. Use a variable in passEnv, or write --flag=VALUE here and in the kubeconfig.";
@@ -88,7 +88,7 @@ const exec = s.object(
       examples: ["/usr/local/bin/tsh"],
       check: unlessText(isAbsolute, "is not an absolute path."),
     }),
-    args: s.list("Its arguments.", anyText("An argument."), { default: [], check: shownSecrets }),
+    args: s.list("Its arguments.", anyText("An argument."), { default: [], check: exposedSecretProblems }),
     env: s.map("The variables that the kubeconfig sets for it.", anyText("A value, which must not be a secret."), {
       default: {},
       check: (written) =>
@@ -98,7 +98,8 @@ const exec = s.object(
       "Variables, such as secrets, whose values come from the kubeconfig or else from the bot's environment.",
       {
         default: [],
-        check: (written) => [written].flat().flatMap((one) => [...isVariableName(one), ...isPassable(one)]),
+        check: (written) =>
+          [written].flat().flatMap((variable) => [...isVariableName(variable), ...isPassable(variable)]),
       },
     ),
   },
@@ -151,18 +152,18 @@ const cluster = s.object(
 
 export const clusters = s.list("The clusters that the bot works on.", cluster, {
   minItems: 1,
-  check: (written) => [...uniqueNames("cluster")(written), ...oneDefault(written)],
+  check: (written) => [...uniqueNames("cluster")(written), ...defaultClusterProblems(written)],
 });
 
 export function clusterConfig(
-  read: s.ValueOf<typeof cluster>,
+  parsed: s.ValueOf<typeof cluster>,
   isOnly: boolean,
   installation: Installation,
 ): ClusterConfig {
-  const { kubeconfig, context, inCluster, publicServer, impersonation: mapped } = read;
+  const { kubeconfig, context, inCluster, publicServer, impersonation: mapped } = parsed;
   return {
-    name: read.name,
-    environment: read.environment,
+    name: parsed.name,
+    environment: parsed.environment,
     ...(publicServer && { publicServer }),
     access:
       inCluster === true
@@ -171,26 +172,28 @@ export function clusterConfig(
             kind: "kubeconfig",
             file: kubeconfig ?? null,
             context: context ?? null,
-            ...(read.exec && { exec: read.exec }),
+            ...(parsed.exec && { exec: parsed.exec }),
           },
-    isDefault: read.default ?? isOnly,
-    unstablePaths: read.ignoreDifferences,
-    ...(read.watchTlsSecrets && { watchTlsSecrets: true }),
+    isDefault: parsed.default ?? isOnly,
+    unstablePaths: parsed.ignoreDifferences,
+    ...(parsed.watchTlsSecrets && { watchTlsSecrets: true }),
     ...(mapped && { impersonation: { ...impersonationConfig(mapped), ...(installation && { installation }) } }),
   };
 }
 
-function impersonationConfig({ uid, ...read }: s.ValueOf<typeof impersonation>): ImpersonationConfig {
+function impersonationConfig({ uid, ...parsed }: s.ValueOf<typeof impersonation>): ImpersonationConfig {
   return {
     unlinked: null,
     uidClaim: uid ?? null,
-    ...read,
-    groups: read.groups === undefined ? null : { only: null, ...read.groups },
+    ...parsed,
+    groups: parsed.groups === undefined ? null : { only: null, ...parsed.groups },
   };
 }
 
-function oneDefault(written: Json): readonly s.Problem[] {
-  const defaults = (written as readonly Json[]).flatMap((one, index) => (at(one, "default") === true ? [index] : []));
+function defaultClusterProblems(written: Json): readonly s.Problem[] {
+  const defaults = (written as readonly Json[]).flatMap((entry, index) =>
+    at(entry, "default") === true ? [index] : [],
+  );
   return defaults
     .slice(1)
     .map((index) => ({ path: [index, "default"], message: "Only one cluster can be the default." }));

@@ -33,7 +33,7 @@ const person = {
 };
 
 /** Conditions on the plan, its scope and the time. Break-glass can use these too. */
-const aboutPlan = {
+const planKeys = {
   verbs: s.names("Verbs, such as `rollback` or `set image`.", { default: [] }),
   actions: actions("`read`, `change`, or `own` for verbs about the bot itself.", { default: [] }),
   args: s.map("Arguments of the verb, each with the values that match.", s.names("Values that match."), {
@@ -82,12 +82,12 @@ const aboutPlan = {
 
 export const planCondition = s.optional(
   "The plans for which it is possible. Every object must match. Default: all.",
-  aboutPlan,
+  planKeys,
 );
 
-const matches =
+const matchDescription =
   "What the rule matches. Everything written must hold; what is left out matches all. `*` stands for any text.";
-const aboutRequest = {
+const requestKeys = {
   groups: groups(
     "Groups. The requester must be in one of these. For a rule with `deny` and for a freeze, the person who gains access also counts.",
     { default: [] },
@@ -95,10 +95,10 @@ const aboutRequest = {
   agent: agent(
     "`true`: an agent asks for the requester. `false`: they ask themselves. Or client ids, of which the agent must have one. An agent never gets more than its person.",
   ),
-  ...aboutPlan,
+  ...planKeys,
 };
 
-export const condition = s.optional(matches, aboutRequest);
+export const condition = s.optional(matchDescription, requestKeys);
 
 const health = (description: string) =>
   s.object(
@@ -110,8 +110,8 @@ const health = (description: string) =>
     },
   );
 
-export const ruleCondition = s.optional(matches, {
-  ...aboutRequest,
+export const ruleCondition = s.optional(matchDescription, {
+  ...requestKeys,
   ci: s.object(
     "The result of a workflow in GitHub Actions. Only for changes: see docs/integrations/github-actions.md.",
     ["workflow"],
@@ -166,6 +166,6 @@ export function toMatch({ incident, severity, ...read }: Condition, { zone, cale
 }
 
 /** An unknown name gets a calendar without days. The policy check refuses it. */
-export function resolveCalendars(named: readonly string[], calendars: readonly Calendar[]): readonly Calendar[] {
-  return named.map((name) => calendars.find((calendar) => calendar.name === name) ?? { name, zone: "UTC", days: [] });
+export function resolveCalendars(names: readonly string[], calendars: readonly Calendar[]): readonly Calendar[] {
+  return names.map((name) => calendars.find((calendar) => calendar.name === name) ?? { name, zone: "UTC", days: [] });
 }

@@ -11,7 +11,7 @@ import { unlessKnown } from "../suggestion.ts";
 
 const sources = ["members", "slackUserGroup", "idpGroups", "groups"] as const;
 
-const one = s.object(
+const groupEntry = s.object(
   "A group of people.",
   ["name"],
   {
@@ -34,21 +34,25 @@ const one = s.object(
   { check: hasMembers },
 );
 
-type Group = s.ValueOf<typeof one>;
+type Group = s.ValueOf<typeof groupEntry>;
 
-export const groups = s.list("Groups of people, from this file, from Slack or from the identity provider.", one, {
-  default: [],
-  check: (written) => [...uniqueNames("group")(written), ...formerNames(written), ...nestingProblems(written)],
-});
+export const groups = s.list(
+  "Groups of people, from this file, from Slack or from the identity provider.",
+  groupEntry,
+  {
+    default: [],
+    check: (written) => [...uniqueNames("group")(written), ...formerNameProblems(written), ...nestingProblems(written)],
+  },
+);
 
 /** Each former name becomes a separate group that contains the renamed group. */
 export function groupConfigs(read: readonly Group[]): readonly GroupConfig[] {
-  const earlier = read.flatMap(({ name: called, was, onCall }) =>
-    was.map((before) => ({
-      name: before,
+  const earlier = read.flatMap(({ name: groupName, was, onCall }) =>
+    was.map((formerName) => ({
+      name: formerName,
       members: [],
       slackUserGroup: null,
-      groups: [called],
+      groups: [groupName],
       isFormer: true as const,
       ...(onCall === undefined ? {} : { onCall }),
     })),
@@ -62,37 +66,37 @@ function hasMembers(written: Json): readonly s.Problem[] {
   return [{ path: [], message }];
 }
 
-/** Two groups with the same name would merge their members. */
-function formerNames(written: Json): readonly s.Problem[] {
+/** Checks that no former name is taken, because two groups with the same name would merge their members. */
+function formerNameProblems(written: Json): readonly s.Problem[] {
   const all = written as readonly Json[];
-  const taken = new Set(all.map((each) => textAt(each, "name")));
-  return all.flatMap((each, index) =>
-    namesAt(each, "was").flatMap((before) => {
-      const isTaken = taken.has(before);
-      taken.add(before);
-      const message = `“${before}” is the name of another group, so it cannot be an earlier name of “${textAt(each, "name")}”.`;
-      return isTaken ? [{ path: [index, "was"], message, actual: before }] : [];
+  const taken = new Set(all.map((entry) => textAt(entry, "name")));
+  return all.flatMap((entry, index) =>
+    namesAt(entry, "was").flatMap((formerName) => {
+      const isTaken = taken.has(formerName);
+      taken.add(formerName);
+      const message = `“${formerName}” is the name of another group, so it cannot be an earlier name of “${textAt(entry, "name")}”.`;
+      return isTaken ? [{ path: [index, "was"], message, actual: formerName }] : [];
     }),
   );
 }
 
 function nestingProblems(written: Json): readonly s.Problem[] {
   const all = written as readonly Json[];
-  const known = all.map((each) => textAt(each, "name"));
-  const unknowns = all.flatMap((each, index) =>
-    namesAt(each, "groups").flatMap((inner) => unlessKnown([index, "groups"], "group", inner, known)),
+  const known = all.map((entry) => textAt(entry, "name"));
+  const unknowns = all.flatMap((entry, index) =>
+    namesAt(entry, "groups").flatMap((inner) => unlessKnown([index, "groups"], "group", inner, known)),
   );
-  const nested = all.map((each) => ({
-    name: asGroupName(textAt(each, "name")),
-    groups: namesAt(each, "groups").map(asGroupName),
+  const nested = all.map((entry) => ({
+    name: asGroupName(textAt(entry, "name")),
+    groups: namesAt(entry, "groups").map(asGroupName),
   }));
-  const circles = findGroupCycles(nested).map((way) => {
-    const actual = way.join(" → ");
+  const cycles = findGroupCycles(nested).map((cycle) => {
+    const actual = cycle.join(" → ");
     return {
-      path: [known.indexOf(String(way[0])), "groups"],
+      path: [known.indexOf(String(cycle[0])), "groups"],
       message: `These groups contain each other: ${actual}.`,
       actual,
     };
   });
-  return [...unknowns, ...circles];
+  return [...unknowns, ...cycles];
 }

@@ -11,8 +11,8 @@ import { unlessKnown } from "../suggestion.ts";
 import { tracker } from "./tracker.ts";
 
 const drillLengthPattern = "^[1-9][0-9]{0,2}(h([0-9]{1,3}m)?|m)([0-9]{1,3}s)?$";
-const drillLength = (message: string, usual: string) =>
-  s.duration(message, { default: usual, pattern: drillLengthPattern });
+const drillLength = (message: string, defaultLength: string) =>
+  s.duration(message, { default: defaultLength, pattern: drillLengthPattern });
 
 const drills = s.optional("Drills. Nobody can start one until a rule names `drill start`.", {
   defaultFor: drillLength("How long a drill lasts when the command names no duration.", "30m"),
@@ -159,14 +159,16 @@ export function incidentProblems(
   const { alerts, escalation, checklists: lists } = config.incidents;
   const accounts = config.accounts.map((account) => account.name);
   const clusters = config.clusters.map((cluster) => cluster.name);
-  const known = listAt(config.file, "onCall", "schedules").map((one) => textAt(one, "name"));
+  const known = listAt(config.file, "onCall", "schedules").map((entry) => textAt(entry, "name"));
   return prefixProblemPaths(
     ["incidents"],
     [
       ...(alerts === undefined ? [] : unlessKnown(["alerts", "account"], "account", alerts.account, accounts)),
-      ...(alerts?.clusters ?? []).flatMap((one) => unlessKnown(["alerts", "clusters"], "cluster", one, clusters)),
-      ...Object.entries(alerts?.clusterAliases ?? {}).flatMap(([value, one]) =>
-        unlessKnown(["alerts", "clusterAliases", value], "cluster", one, clusters),
+      ...(alerts?.clusters ?? []).flatMap((cluster) =>
+        unlessKnown(["alerts", "clusters"], "cluster", cluster, clusters),
+      ),
+      ...Object.entries(alerts?.clusterAliases ?? {}).flatMap(([value, cluster]) =>
+        unlessKnown(["alerts", "clusterAliases", value], "cluster", cluster, clusters),
       ),
       ...escalation.flatMap(({ schedules }, index) =>
         schedules.flatMap((schedule) => unlessKnown(["escalation", index, "schedules"], "schedule", schedule, known)),

@@ -1,7 +1,7 @@
 // Defines the `limits` section: manifest sizes, rate limits, the group cache and the longest delegation.
 import * as s from "../../core/config/settings.ts";
 
-const aMinute = { minimum: 1, maximum: 1_000 };
+const rateRange = { minimum: 1, maximum: 1_000 };
 
 export const limits = s.optional("Limits for everybody.", {
   manifestBytes: s.whole(
@@ -14,6 +14,6 @@ export const limits = s.optional("Limits for everybody.", {
     default: "5m",
   }),
   delegation: s.duration("The longest time for which people can delegate their groups.", { default: "7d" }),
-  votesPerMinute: s.whole("Votes of one person, at each replica.", { ...aMinute, default: 30 }),
-  commandsPerMinute: s.whole("Commands of one person, at each replica.", { ...aMinute, default: 60 }),
+  votesPerMinute: s.whole("Votes of one person, at each replica.", { ...rateRange, default: 30 }),
+  commandsPerMinute: s.whole("Commands of one person, at each replica.", { ...rateRange, default: 60 }),
 });

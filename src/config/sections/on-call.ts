@@ -9,7 +9,7 @@ import { endsLater, exactlyOne, uniqueNames } from "../checks.ts";
 import { allowPrivateNetwork, clock, day, isRealZone, moment, name, tokenEnv } from "../kinds.ts";
 
 /** A person, in the form that rules use in `subjects`. */
-const somebody = s.kind<string>({
+const personId = s.kind<string>({
   type: "string",
   pattern: "^([UW][A-Z0-9]{2,}|https://[^# ]{1,500}#.{1,500})$",
   examples: ["U024BE7LH"],
@@ -29,7 +29,7 @@ const isFreshEnough = (written: Json): readonly s.Problem[] => {
 const rotation = s.object("A rotation, written in this file.", ["members", "timeZone", "first"], {
   members: s.list(
     "In the order of their turns: Slack member ids, or `issuer#sub` of sign-ins, such as `https://id.example.com#1a2b`.",
-    somebody("Somebody."),
+    personId("Somebody."),
     { minItems: 1 },
   ),
   timeZone: s.text("IANA time zone of the handovers, such as `Europe/Berlin`.", {
@@ -49,7 +49,7 @@ const rotation = s.object("A rotation, written in this file.", ["members", "time
       {
         from: moment("The first moment."),
         until: moment("The first moment after it."),
-        person: somebody("Who takes over, named as in `members`."),
+        person: personId("Who takes over, named as in `members`."),
       },
       { check: endsLater },
     ),
@@ -69,7 +69,7 @@ const calendar = s.object(
     ),
     people: s.map(
       "Person in the event → Slack member id, or `issuer#sub` of a sign-in. The left side is an attendee's e-mail address, or the event's title.",
-      somebody("Somebody."),
+      personId("Somebody."),
     ),
     ...remoteScheduleSettings,
     auth,
@@ -85,7 +85,7 @@ const pagerDuty = s.object(
       examples: ["PI7DH85"],
     }),
     tokenEnv: tokenEnv("The environment variable with a read-only API key.", "PAGERDUTY_TOKEN"),
-    people: s.map("PagerDuty user id → Slack member id, or `issuer#sub` of a sign-in.", somebody("Somebody.")),
+    people: s.map("PagerDuty user id → Slack member id, or `issuer#sub` of a sign-in.", personId("Somebody.")),
     api: s.kind<string>({ type: "string", pattern: "^https://[^ /]{3,200}$" })(
       "The API's address, for the European service region.",
       { default: "https://api.pagerduty.com", examples: ["https://api.eu.pagerduty.com"] },
@@ -113,11 +113,11 @@ export const onCall = s.object(
 
 /** Skips a schedule without a source. Validation reports it with the other problems. */
 export function onCallConfig(read: s.ValueOf<typeof onCall> | undefined): OnCallConfig {
-  const schedules = (read?.schedules ?? []).flatMap((one): readonly ScheduleConfig[] => {
-    const { name: called, static: written, ical, pagerduty } = one;
-    if (ical !== undefined) return [{ kind: "ical", name: called, ...remoteScheduleConfig(ical) }];
-    if (pagerduty !== undefined) return [{ kind: "pagerduty", name: called, ...remoteScheduleConfig(pagerduty) }];
-    return written === undefined ? [] : [{ kind: "static", name: called, rotation: rotationConfig(written) }];
+  const schedules = (read?.schedules ?? []).flatMap((entry): readonly ScheduleConfig[] => {
+    const { name: scheduleName, static: written, ical, pagerduty } = entry;
+    if (ical !== undefined) return [{ kind: "ical", name: scheduleName, ...remoteScheduleConfig(ical) }];
+    if (pagerduty !== undefined) return [{ kind: "pagerduty", name: scheduleName, ...remoteScheduleConfig(pagerduty) }];
+    return written === undefined ? [] : [{ kind: "static", name: scheduleName, rotation: rotationConfig(written) }];
   });
   return { schedules };
 }
@@ -143,19 +143,21 @@ export function foreignIssuerProblems({ onCall: { schedules }, identity, file }:
   const issuer = identity?.provider.issuer;
   const why = issuer === undefined ? "nobody can sign in: “identity” is missing" : `people sign in at ${issuer}`;
   const written = listAt(file, "onCall", "schedules");
-  return schedules.flatMap((one) => {
-    const index = written.findIndex((each) => textAt(each, "name") === one.name);
-    return listPeople(one).flatMap(([given, ...path]) => {
+  return schedules.flatMap((entry) => {
+    const index = written.findIndex((candidate) => textAt(candidate, "name") === entry.name);
+    return listPeople(entry).flatMap(([given, ...path]) => {
       const subject = parseSubject(given);
       if (subject === null || subject.issuer === issuer) return [];
-      return [{ path: [index, one.kind, ...path], message: `“${given}” cannot sign in here: ${why}.`, actual: given }];
+      return [
+        { path: [index, entry.kind, ...path], message: `“${given}” cannot sign in here: ${why}.`, actual: given },
+      ];
     });
   });
 }
 
-function listPeople(one: ScheduleConfig): readonly (readonly [given: string, ...path: (string | number)[]])[] {
-  if (one.kind !== "static") return [...one.people].map(([whom, given]) => [given, "people", whom]);
-  const { members, overrides } = one.rotation;
+function listPeople(entry: ScheduleConfig): readonly (readonly [given: string, ...path: (string | number)[]])[] {
+  if (entry.kind !== "static") return [...entry.people].map(([key, given]) => [given, "people", key]);
+  const { members, overrides } = entry.rotation;
   return [
     ...members.map((given, index) => [given, "members", index] as const),
     ...overrides.map(({ userId }, index) => [userId, "overrides", index, "person"] as const),

@@ -118,30 +118,30 @@ export interface PolicyContext {
 }
 
 /** The result may still contain unknown names. */
-export function toPolicy(read: s.ValueOf<typeof policy>, setting: PolicyContext): Policy {
-  const { groups, assurance, breakGlass, agents } = setting;
+export function toPolicy(read: s.ValueOf<typeof policy>, policyContext: PolicyContext): Policy {
+  const { groups, assurance, breakGlass, agents } = policyContext;
   const { timeZone, onePersonMeets } = read;
   const { denials: denyThreshold, ...times } = read.defaults;
   const defaults = { ...times, denyThreshold };
-  const calendars = read.calendars.map((one) => ({
-    name: one.name,
-    zone: one.timeZone ?? timeZone,
-    days: one.days.map((each) => (typeof each === "string" ? { from: each, until: each } : each)),
+  const calendars = read.calendars.map((entry) => ({
+    name: entry.name,
+    zone: entry.timeZone ?? timeZone,
+    days: entry.days.map((each) => (typeof each === "string" ? { from: each, until: each } : each)),
   }));
   const context = { zone: timeZone, calendars, assurance, defaults, onePersonMeets };
   const canonical = {
-    rules: read.rules.map((one) => toRule(one, context)),
-    freezes: read.freezes.map((one) => toFreeze(one, context)),
+    rules: read.rules.map((entry) => toRule(entry, context)),
+    freezes: read.freezes.map((entry) => toFreeze(entry, context)),
     defaults,
     groups,
     ...(calendars.length > 0 && { calendars }),
     ...(breakGlass && { breakGlass: toBreakGlass(breakGlass, context) }),
   };
-  const meant = { ...canonical, rules: canonical.rules.map((one) => withExplicitDefaults(one, defaults)) };
-  // Treated like a rule's requirement. The `agents` section itself is in the digest of the whole configuration.
+  const digested = { ...canonical, rules: canonical.rules.map((entry) => withExplicitDefaults(entry, defaults)) };
+  // This is built like a rule's requirement. The `agents` section itself is in the digest of the whole configuration.
   const atLeast = agents && toRequirement(s.readSetting(approvals, { count: 1, from: agents.approvers }), context);
   return {
-    digest: digestOf(meant as unknown as Json),
+    digest: digestOf(digested as unknown as Json),
     verbs: {},
     ...canonical,
     ...(atLeast && { agents: { atLeast } }),
@@ -149,27 +149,27 @@ export function toPolicy(read: s.ValueOf<typeof policy>, setting: PolicyContext)
 }
 
 /**
- * A value that differs from the default must be explicit. The digest therefore only notes where a rule repeats a
- * default, which keeps the digests of all other policies stable.
+ * A value that differs from the default can only have been written explicitly. So the digest notes only where a rule
+ * repeats a default, which keeps the digests of all other policies stable.
  */
-function withExplicitDefaults(one: Rule, defaults: Policy["defaults"]): object {
-  if (one.effect.kind !== "approvals") return one;
-  const { said = [], ...requirement } = one.effect.requirement;
+function withExplicitDefaults(policyRule: Rule, defaults: Policy["defaults"]): object {
+  if (policyRule.effect.kind !== "approvals") return policyRule;
+  const { said = [], ...requirement } = policyRule.effect.requirement;
   const repeated = said.filter((field) => requirement[field] === defaults[field]);
-  const meant = { ...requirement, ...(repeated.length > 0 && { said: repeated }) };
-  return { ...one, effect: { ...one.effect, requirement: meant } };
+  const digested = { ...requirement, ...(repeated.length > 0 && { said: repeated }) };
+  return { ...policyRule, effect: { ...policyRule.effect, requirement: digested } };
 }
 
 type RuleContext = ConditionContext & ApprovalsContext & { readonly assurance: Assurance };
 
 function toRule(read: s.ValueOf<typeof rule>, context: RuleContext): Rule {
-  const { name: called, when, replaces = null, limits, undoIfWorse } = read;
+  const { name: givenName, when, replaces = null, limits, undoIfWorse } = read;
   const match = toMatch(when, context);
   const effect = toEffect(read, context);
   // A rule that allows without naming an assurance asks for the configured one.
   const isOpen = effect.kind === "deny" || context.assurance === "none";
   return {
-    name: called,
+    name: givenName,
     effect,
     replaces,
     match: isOpen ? match : { assurance: context.assurance, ...match },
@@ -179,19 +179,19 @@ function toRule(read: s.ValueOf<typeof rule>, context: RuleContext): Rule {
 }
 
 function toEffect(
-  { deny, approvals: asked, allow }: s.ValueOf<typeof rule>,
+  { deny, approvals: required, allow }: s.ValueOf<typeof rule>,
   context: ApprovalsContext,
 ): Rule["effect"] {
   if (deny !== undefined) return { kind: "deny", reason: deny };
-  if (asked !== undefined) return { kind: "approvals", requirement: toRequirement(asked, context) };
+  if (required !== undefined) return { kind: "approvals", requirement: toRequirement(required, context) };
   return allow === true ? { kind: "allow" } : { kind: "deny", reason: "The rule says nothing." };
 }
 
 function toFreeze(
-  { name: called, when, reason, ...window }: s.ValueOf<typeof freeze>,
+  { name: givenName, when, reason, ...window }: s.ValueOf<typeof freeze>,
   context: ConditionContext,
 ): Freeze {
-  return { name: called, match: toMatch(when, context), window: toWindow(window, context), reason };
+  return { name: givenName, match: toMatch(when, context), window: toWindow(window, context), reason };
 }
 
 type Window = Pick<s.ValueOf<typeof freeze>, "between" | "weekly" | "calendars">;

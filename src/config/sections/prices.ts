@@ -25,9 +25,9 @@ export const prices = s.object(
 
 export function pricesConfig(read: s.ValueOf<typeof prices> | undefined, names: readonly string[]): Config["prices"] {
   if (read === undefined) return [];
-  const { clusters, ...usual } = read;
-  const own = new Map(Object.entries(clusters));
-  return names.map((cluster) => ({ cluster, gpuHour: null, ...usual, ...own.get(cluster) }));
+  const { clusters, ...defaults } = read;
+  const overrides = new Map(Object.entries(clusters));
+  return names.map((cluster) => ({ cluster, gpuHour: null, ...defaults, ...overrides.get(cluster) }));
 }
 
 export function priceProblems({ file, clusters }: Config): readonly s.Problem[] {

@@ -25,8 +25,8 @@ export const reports = s.list("Commands that the bot types by itself. It posts t
   check: uniqueNames("report"),
 });
 
-export function reportConfigs(read: s.ValueOf<typeof reports>, usualZone: string): readonly ReportConfig[] {
-  return read.map((one) => ({ timeZone: usualZone, days: [], ...one }));
+export function reportConfigs(read: s.ValueOf<typeof reports>, defaultZone: string): readonly ReportConfig[] {
+  return read.map((entry) => ({ timeZone: defaultZone, days: [], ...entry }));
 }
 
 /** `checkCommand` returns why the bot can't run a command unattended, or null. */

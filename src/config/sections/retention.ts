@@ -35,7 +35,7 @@ interface MinRetention {
 export function retentionProblems(config: Config): readonly s.Problem[] {
   if (config.retention === null) return [];
   const { requestsMs, recordsMs } = config.retention;
-  const floor = lifetimes(config).reduce((longest, one) => (one.ms > longest.ms ? one : longest), {
+  const floor = lifetimes(config).reduce((longest, lifetime) => (lifetime.ms > longest.ms ? lifetime : longest), {
     ms: 7 * dayMs,
     what: "so that people have a week to look at it",
   });

@@ -1,4 +1,4 @@
-// Defines the `watches` section: the account that watches read as, and the channels that the configuration gives watches.
+// Defines the `watches` section: the account that watches read as, and the watches that are configured for channels.
 import type { Config } from "../../core/config/config.ts";
 import * as s from "../../core/config/settings.ts";
 import { parseLabelSelector } from "../../core/kube/label-selector.ts";
@@ -32,7 +32,7 @@ const watch = s.object("A watch. It covers what fits all of its keys.", [], {
   }),
 });
 
-const watched = s.object("A channel.", ["channel"], {
+const watchedChannel = s.object("A channel.", ["channel"], {
   channel: channel("The bot must be a member."),
   account: name("The account of all watches in this channel, from `accounts`. Default: `watches.account`."),
   watch: s.list("Its watches. `unwatch` can't end them.", watch, { default: [] }),
@@ -46,7 +46,9 @@ export const watches = s.object(
       "The account that watches read as, from `accounts`. Without it, only channels with an account of their own can watch.",
       { examples: ["watches"] },
     ),
-    channels: s.list("The channels that the annotation `countersign.dev/watch` may name.", watched, { default: [] }),
+    channels: s.list("The channels that the annotation `countersign.dev/watch` may name.", watchedChannel, {
+      default: [],
+    }),
     limit: s.whole("How many new messages a channel gets in ten minutes. The rest share one digest.", {
       minimum: 1,
       maximum: 100,
@@ -62,21 +64,25 @@ export function watchProblems({
 }: Pick<Config, "watches" | "accounts" | "clusters">): readonly s.Problem[] {
   const knownAccounts = accounts.map((account) => account.name);
   const knownClusters = clusters.map((cluster) => cluster.name);
-  const ofAccount = (path: s.Problem["path"], account?: string) =>
+  const accountProblems = (path: s.Problem["path"], account?: string) =>
     account === undefined ? [] : unlessKnown([...path, "account"], "account", account, knownAccounts);
   const problemIf = (isWrong: boolean, path: s.Problem["path"], message: string) =>
     isWrong ? [{ path, message }] : [];
   return [
-    ...ofAccount(["watches"], section.account),
-    ...section.channels.flatMap((one, index) => {
+    ...accountProblems(["watches"], section.account),
+    ...section.channels.flatMap((entry, index) => {
       const path = ["watches", "channels", index];
-      const isRepeated = section.channels.findIndex((other) => other.channel === one.channel) < index;
-      const lacksAccount = (one.account ?? section.account) === undefined;
+      const isRepeated = section.channels.findIndex((other) => other.channel === entry.channel) < index;
+      const lacksAccount = (entry.account ?? section.account) === undefined;
       return [
-        ...ofAccount(path, one.account),
+        ...accountProblems(path, entry.account),
         ...problemIf(lacksAccount, path, "The channel needs an `account`, here or under `watches`."),
-        ...problemIf(isRepeated, [...path, "channel"], `${one.channel} is listed twice. Put its watches in one entry.`),
-        ...one.watch.flatMap(({ clusters: named = [], namespace, workload }, at) => [
+        ...problemIf(
+          isRepeated,
+          [...path, "channel"],
+          `${entry.channel} is listed twice. Put its watches in one entry.`,
+        ),
+        ...entry.watch.flatMap(({ clusters: named = [], namespace, workload }, at) => [
           ...named.flatMap((name) => unlessKnown([...path, "watch", at, "clusters"], "cluster", name, knownClusters)),
           ...problemIf(
             workload !== undefined && namespace === undefined,

@@ -24,7 +24,7 @@ import { accessReviewMessage, formatAccessReviewSummary } from "./render.ts";
 import { advanceRevocation } from "./revoke.ts";
 import { decideItem, endAccessReview, reviewIdForItem, storeAccessReview, storedAccessReview } from "./stored.ts";
 
-/** How long after the deadline it waits for revocations. */
+/** How long after the deadline the review waits for revocations. */
 const graceMs = dayMs;
 const retryMs = 60_000;
 
@@ -53,18 +53,18 @@ export async function advanceAccessReview(
 /** Does nothing if the review has moved on since it was read. */
 async function advanceReview(
   deps: Deps,
-  seen: AccessReview,
+  expected: AccessReview,
   work: (tx: Tx, current: AccessReview) => Promise<void>,
 ): Promise<void> {
   await deps.store.transact(async (tx) => {
     const current = await storedAccessReview(tx);
-    if (current?.id === seen.id && current.state === seen.state && current.remindedAt === seen.remindedAt)
+    if (current?.id === expected.id && current.state === expected.state && current.remindedAt === expected.remindedAt)
       await work(tx, current);
   });
   deps.nudge();
 }
 
-/** This completes the approved request, so it reads with the requester's rights. */
+/** Collects the review's items. This completes the approved request, so it reads with the requester's rights. */
 async function gather({ deps, portsFor }: CommandDeps, review: AccessReview): Promise<void> {
   const person = await lookUpRequester(deps, { requester: review.by });
   const read = isRefusal(person)
@@ -73,7 +73,7 @@ async function gather({ deps, portsFor }: CommandDeps, review: AccessReview): Pr
   const { id, reviewers, until, unanswered } = review;
   const items = read.found
     .slice(0, maxAccessReviewItems)
-    .map((one, index): AccessReviewItem => ({ ...one, id: `${id}-${index + 1}`, state: "unanswered" }));
+    .map((candidate, index): AccessReviewItem => ({ ...candidate, id: `${id}-${index + 1}`, state: "unanswered" }));
   const gaps = [
     ...read.gaps,
     ...(items.length < read.found.length ? [`Only ${items.length} of ${read.found.length} items are reviewed.`] : []),
@@ -101,7 +101,7 @@ async function gather({ deps, portsFor }: CommandDeps, review: AccessReview): Pr
 /** Reminds at the start, at half time and shortly before the end. Returns when to run again. */
 async function remind(deps: Deps, review: AccessReview, now: number): Promise<number> {
   const { id, from, until, remindedAt } = review;
-  const times = [0, 0.5, 0.9].map((part) => Math.round(from + part * (until - from)));
+  const times = [0, 0.5, 0.9].map((fraction) => Math.round(from + fraction * (until - from)));
   const next = times.find((at) => at > now) ?? until;
   if (!times.some((at) => remindedAt < at && at <= now)) return next;
   const members = await deps.people.members(review.reviewers);
@@ -126,9 +126,9 @@ async function remind(deps: Deps, review: AccessReview, now: number): Promise<nu
 async function close(deps: Deps, tx: Tx, review: AccessReview): Promise<void> {
   // If the bot was down the whole time, nobody was asked, so a missing answer means nothing.
   const revokes = review.unanswered === "revoke" && review.remindedAt > 0;
-  const silence = { choice: "revoke", by: null, reason: "nobody answered in time", isPressed: false } as const;
+  const defaultAnswer = { choice: "revoke", by: null, reason: "nobody answered in time", isPressed: false } as const;
   const items: AccessReviewItem[] = [];
   for (const item of review.items)
-    items.push(revokes && item.state === "unanswered" ? await decideItem(deps, tx, item, silence) : item);
+    items.push(revokes && item.state === "unanswered" ? await decideItem(deps, tx, item, defaultAnswer) : item);
   await storeAccessReview(deps, tx, { ...review, items, state: "closing", closedAt: deps.clock.now() });
 }

@@ -10,7 +10,7 @@ import { checkIsAccessReviewer, checkNotOwnAccess } from "../access/model/may-re
 import type { AccessReviews } from "./model/port.ts";
 import { decideItem, endAccessReview, storeAccessReview, storedAccessReview, withItem } from "./stored.ts";
 
-const toList = "See what is left: `/ops access review`";
+const listHint = "See what is left: `/ops access review`";
 
 export function accessReviewsPort(deps: Deps): AccessReviews {
   const change = async <T>(work: (tx: Tx, review: AccessReview) => Promise<T | Refusal>): Promise<T | Refusal> => {
@@ -48,11 +48,11 @@ export function accessReviewsPort(deps: Deps): AccessReviews {
       change(async (tx, review) => {
         const closed = checkIsAccessReviewer(review, answer.by) ?? checkOpen(deps, review);
         if (closed !== null) return closed;
-        const item = review.items.find((one) => one.id === id);
-        if (item === undefined) return refuse("no-review", `Access review ${review.id} has no item “${id}”.`, toList);
+        const item = review.items.find((candidate) => candidate.id === id);
+        if (item === undefined) return refuse("no-review", `Access review ${review.id} has no item “${id}”.`, listHint);
         const own = checkNotOwnAccess(item, answer.by, deps.clusterNamesOf);
         if (own !== null) return own;
-        if (!needsAnswer(item)) return refuse("already-so", `${id} is already answered: ${item.state}.`, toList);
+        if (!needsAnswer(item)) return refuse("already-so", `${id} is already answered: ${item.state}.`, listHint);
         const decided = await decideItem(deps, tx, item, answer);
         await storeAccessReview(deps, tx, withItem(review, decided));
         return decided;
@@ -67,13 +67,13 @@ export function accessReviewsPort(deps: Deps): AccessReviews {
             "Ask them to type `/ops access review stop`",
           );
         // Otherwise a holder could stop the review to save their own access.
-        const isSaved =
+        const savesOwnAccess =
           review.unanswered === "revoke" &&
           review.items.some(
             (item) =>
               item.state === "unanswered" && checkNotOwnAccess(item, by, deps.clusterNamesOf)?.code === "own-request",
           );
-        if (isSaved)
+        if (savesOwnAccess)
           return refuse(
             "own-request",
             `You can't stop ${review.id} while your own access waits for an answer.`,

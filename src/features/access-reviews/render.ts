@@ -8,10 +8,10 @@ export function formatAccessReviewSummary(review: AccessReview): string {
   const counts = [...Map.groupBy(review.items, ({ state }) => state)]
     .sort(([a], [b]) => a.localeCompare(b))
     .map(([state, all]) => `${all.length} ${state}`);
-  const stands = { gathering: "begins", open: "is open", closing: "waits for revocations", over: "is over" }[
+  const stateText = { gathering: "begins", open: "is open", closing: "waits for revocations", over: "is over" }[
     review.state
   ];
-  return `Access review ${review.id} of ${formatAccessReviewScope(review)} ${stands}: ${counts.join(", ") || "no items"}.`;
+  return `Access review ${review.id} of ${formatAccessReviewScope(review)} ${stateText}: ${counts.join(", ") || "no items"}.`;
 }
 
 export function accessReviewMessage(review: AccessReview, text = formatAccessReviewSummary(review)): Message {

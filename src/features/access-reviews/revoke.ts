@@ -50,9 +50,9 @@ export async function advanceRevocation(
   input: { readonly id: string; readonly at: number },
 ): Promise<undefined | { readonly againAt: number }> {
   const { deps } = commandDeps;
-  const isIt = (one: AccessReviewItem): boolean =>
-    one.id === input.id && one.answer?.at === input.at && isRevoking(one);
-  const item = review.items.find(isIt);
+  const isThisItem = (candidate: AccessReviewItem): boolean =>
+    candidate.id === input.id && candidate.answer?.at === input.at && isRevoking(candidate);
+  const item = review.items.find(isThisItem);
   if (item?.answer === undefined) return undefined;
   const { access, answer } = item;
   const revoking = { handling: commandDeps, campaign: review, item, answer };
@@ -63,7 +63,7 @@ export async function advanceRevocation(
   if (next.state !== item.state || next.request !== item.request) {
     await deps.store.transact(async (tx) => {
       const current = await storedAccessReview(tx);
-      if (current === null || !current.items.some(isIt)) return;
+      if (current === null || !current.items.some(isThisItem)) return;
       await recordItem(tx, next);
       const update = notice(next.state === "not revoked" ? "warn" : "info", [
         `${item.id} is ${isRevoking(next) ? "not revoked yet" : next.state}: ${visible(item.what)}. `,
@@ -104,12 +104,16 @@ async function deleteBinding(
     answer,
   } = revocation;
   // This also finds a request whose process died before it could record it.
-  const requested = async (): Promise<Request | null> => {
+  const findDeleteRequest = async (): Promise<Request | null> => {
     if (item.request !== undefined) return deps.store.requests.get(item.request);
     const all = await deps.store.requests.list({ object: fullName(object), limit: 20 });
-    return all.find((one) => one.invocation.verb === "delete" && (one.createdAt >= answer.at || !isOver(one))) ?? null;
+    return (
+      all.find(
+        (request) => request.invocation.verb === "delete" && (request.createdAt >= answer.at || !isOver(request)),
+      ) ?? null
+    );
   };
-  const earlier = await requested();
+  const earlier = await findDeleteRequest();
   if (earlier !== null || item.request !== undefined) return requestResult(earlier);
   const person = await findRevoker(revocation);
   if (isRefusal(person)) return refusedResult(person);
@@ -129,7 +133,7 @@ async function deleteBinding(
   const refusal = await (answer.by === null
     ? deleteUnanswered(revocation, person, object)
     : runRevokeCommand(revocation, person, command));
-  return refusal === null ? requestResult(await requested()) : refusedResult(refusal);
+  return refusal === null ? requestResult(await findDeleteRequest()) : refusedResult(refusal);
 }
 
 function requestResult(request: Request | null): Result {
@@ -141,9 +145,9 @@ function requestResult(request: Request | null): Result {
 
 async function findRevoker({ handling, campaign, item, answer }: Revocation): Promise<Person | Refusal> {
   if (answer.by === null && item.access.kind === "binding") return unattendedIdentity(handling.deps, campaign.by);
-  const who = answer.by ?? campaign.by;
-  const person = await handling.deps.people.person(who.userId);
-  return isRefusal(person) ? person : (checkSamePerson(who, person) ?? person);
+  const revoker = answer.by ?? campaign.by;
+  const person = await handling.deps.people.person(revoker.userId);
+  return isRefusal(person) ? person : (checkSamePerson(revoker, person) ?? person);
 }
 
 async function runRevokeCommand(

@@ -70,10 +70,10 @@ export const accessReviewRecords: ClusterRecordHooks = {
 
 export const withItem = (review: AccessReview, item: AccessReviewItem): AccessReview => ({
   ...review,
-  items: review.items.map((one) => (one.id === item.id ? item : one)),
+  items: review.items.map((other) => (other.id === item.id ? item : other)),
 });
 
-/** Ends the review when nothing is left to wait for. */
+/** Stores the review, or ends it if nothing is left to wait for. */
 export async function storeAccessReview(deps: Deps, tx: Tx, review: AccessReview): Promise<void> {
   const { state, items } = review;
   if (!items.some(isRevoking) && (state === "closing" || !items.some(needsAnswer)))

@@ -30,7 +30,7 @@ interface UnansweredItem {
 
 const deletionReason = ({ id }: AccessReviewItem): string => `access review ${id}: nobody answered in time`;
 
-/** The bot ends it by itself, as it ends a grant that expires. */
+/** The bot ends the grant by itself, as it ends one that expires. */
 export async function endUnanswered(
   { handling, campaign, item }: UnansweredItem,
   person: Person,
@@ -63,7 +63,7 @@ export async function endUnanswered(
   return isRefusal(ending) && ending.code !== "already-so" ? ending : null;
 }
 
-/** `person` runs as the account. The votes for the review do not count for the deletion. */
+/** `person` runs as the unattended account. The votes for the review do not count for the deletion. */
 export async function deleteUnanswered(
   { handling, campaign, item }: UnansweredItem,
   person: Person,
@@ -83,18 +83,18 @@ export async function deleteUnanswered(
   const cluster = requireCluster(handling.portsFor(requester, invoked.action).clusters, binding.cluster);
   if (isRefusal(cluster)) return cluster;
   for (const { call } of objectChanges(plan.changes)) {
-    const lacking = await cluster.mayWrite(call);
-    if (lacking !== null) return lacking;
+    const refusal = await cluster.mayWrite(call);
+    if (refusal !== null) return refusal;
   }
-  const about = await buildQuestion(deps, invoked, plan, { person, now, dryRun: false, reason });
-  const question = await withIncidents(deps, about, undefined);
+  const baseQuestion = await buildQuestion(deps, invoked, plan, { person, now, dryRun: false, reason });
+  const question = await withIncidents(deps, baseQuestion, undefined);
   if (isRefusal(question)) return question;
   const decision = await decideNow(deps, question);
   if (isRefusal(decision)) return decision;
   if (decision.kind === "deny") return refuseDenied(decision, command);
   const deliveryKey = `campaign:${item.id}:unanswered`;
   const account = deps.inForce().schedules?.account ?? "";
-  const asked = await createRequest(deps, {
+  const created = await createRequest(deps, {
     invoked,
     plan,
     question,
@@ -110,5 +110,5 @@ export async function deleteUnanswered(
       claim: (tx) => isFirst(tx, deliveryKey, deps.clock),
     },
   });
-  return isRefusal(asked) ? asked : null;
+  return isRefusal(created) ? created : null;
 }

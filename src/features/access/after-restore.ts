@@ -1,4 +1,4 @@
-// After a restore, erases tokens that may have been handed over since, and removes grants that may have begun since.
+// After a restore, erases tokens that may have been handed over, and ends grants that may have begun, since the backup.
 
 import type { Tx } from "../../core/ports/store.ts";
 import type { Deps } from "../../dispatch/deps.ts";

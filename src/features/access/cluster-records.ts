@@ -5,7 +5,7 @@ import type { Rename } from "../../core/records/known-clusters.ts";
 import type { ClusterRecordHooks } from "../../dispatch/feature.ts";
 import { whereText } from "./model/grant-draft.ts";
 
-/** undefined for a membership in another system. */
+/** Returns undefined for a membership in another system. */
 export const clusterOfGrant = ({ objects }: Grant): string | undefined => objects.at(-1)?.cluster;
 
 const openGrants = (grants: GrantReads) => grants.list({ states: ["planned", "active", "ending"], limit: 10_000 });

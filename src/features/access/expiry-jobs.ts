@@ -14,14 +14,14 @@ import { isOutlived } from "./overlap.ts";
 import { isOfGrant, removeGrant } from "./remove.ts";
 import { changeGrant } from "./store-grant.ts";
 
-type Again = undefined | { readonly againAt: number };
+type JobResult = undefined | { readonly againAt: number };
 
 /**
  * Job `grant-end`: runs when the grant ends, and repeats until the access is confirmed gone.
  * Only the grant's current job acts; a job from before an extension does nothing. So one job alone removes a grant,
  * whoever asked for it.
  */
-export async function endGrant(deps: Deps, job: Job): Promise<Again> {
+export async function endGrant(deps: Deps, job: Job): Promise<JobResult> {
   const grant = await deps.store.grants.get(job.request);
   if (grant === null || grant.state === "ended" || grant.state === "planned" || job.id !== endJob(grant).id)
     return undefined;
@@ -32,7 +32,7 @@ export async function endGrant(deps: Deps, job: Job): Promise<Again> {
   return isRefusal(ending) ? retryLater(deps) : undefined;
 }
 
-function retryLater(deps: Deps, ending: Grant["ending"] = null): Again {
+function retryLater(deps: Deps, ending: Grant["ending"] = null): JobResult {
   const now = deps.clock.now();
   return { againAt: now + endRetryDelayMs(ending, now) };
 }
@@ -49,17 +49,17 @@ async function finishEnding(deps: Deps, grant: Grant): Promise<boolean> {
   return !isRefusal(ended) || ended.code === "grant-over";
 }
 
-/** The cluster's old name may now mean another cluster, which never had the grant. */
+/** Whether the cluster was renamed meanwhile. Its old name may then mean another cluster, which never had the grant. */
 async function wasRenamed({ store }: Deps, grant: Grant): Promise<boolean> {
   return clusterOfGrant((await store.grants.get(grant.id)) ?? grant) !== clusterOfGrant(grant);
 }
 
-/** Only an approved extension that is written and not yet verified delays the end, and only while it runs. */
+/** An extension delays the end only while its request runs, and only if it is already written to the cluster. */
 async function isBeingExtended(deps: Deps, grant: Grant): Promise<boolean> {
   const running = await deps.store.requests.list({ states: ["executing", "verifying"], limit: 200 });
-  const extends_ = ({ plan }: (typeof running)[number]) =>
+  const isExtension = ({ plan }: (typeof running)[number]) =>
     plan.access?.kind === "extension" && plan.access.grant === grant.id;
-  if (!running.some(extends_)) return false;
+  if (!running.some(isExtension)) return false;
   const binding = grant.objects.at(-1);
   const live = binding === undefined ? null : await deps.clusters.get(binding.cluster)?.read(binding);
   if (live === null || live === undefined || isRefusal(live)) return false;
@@ -68,7 +68,7 @@ async function isBeingExtended(deps: Deps, grant: Grant): Promise<boolean> {
 }
 
 /** Job `grant-warn`: tells the holder before the end, and notices when somebody has removed it. */
-export async function watchGrant(deps: Deps, job: Job): Promise<Again> {
+export async function watchGrant(deps: Deps, job: Job): Promise<JobResult> {
   const grant = await deps.store.grants.get(job.request);
   if (grant === null || grant.state !== "active") return undefined;
   // After the end time, missing access has expired. The `grant-end` job detects and reports that.

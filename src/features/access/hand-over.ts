@@ -29,7 +29,7 @@ export async function handOverKubeconfig(deps: Deps, id: RequestId, to: Person):
   return { fileName: `${cluster}-${id}.kubeconfig`, kubeconfig, expiresAt: taken.issued.expiresAt };
 }
 
-/** Every refusal comes before the first write, so a refused one changes nothing. */
+/** All checks come before the first write, so a refused hand-over changes nothing. */
 async function take(
   deps: Deps,
   tx: Tx,
@@ -99,14 +99,14 @@ function kubeconfigText(input: {
   const ca =
     authority === null ? {} : { "certificate-authority-data": Buffer.from(authority, "utf8").toString("base64") };
   const { tlsServerName, proxyUrl } = issued;
-  const ways = {
+  const connection = {
     ...(tlsServerName === undefined ? {} : { "tls-server-name": tlsServerName }),
     ...(proxyUrl === undefined ? {} : { "proxy-url": proxyUrl }),
   };
   const config = {
     apiVersion: "v1",
     kind: "Config",
-    clusters: [{ name: cluster, cluster: { server: issued.server, ...ca, ...ways } }],
+    clusters: [{ name: cluster, cluster: { server: issued.server, ...ca, ...connection } }],
     users: [{ name: grant, user: { token: issued.token } }],
     contexts: [{ name: grant, context: { cluster, user: grant, ...(namespace === null ? {} : { namespace }) } }],
     "current-context": grant,

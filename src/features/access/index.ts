@@ -17,7 +17,7 @@ const jobGrantId = ({ id }: { readonly id: string }): string => id;
 
 export const accessFeature: Feature = {
   name: "access",
-  // Built for each verb, because it holds the catalogue of roles that is in force.
+  // The port is built for each verb, because it holds the catalogue of roles that is in force.
   ports: (commandDeps) => () => ({ grants: grantsPort(commandDeps) }),
   privatePorts: {
     grants: (grants, { one, some }) => ({
@@ -44,7 +44,9 @@ export const accessFeature: Feature = {
   },
   goals: { access: ({ deps }, goal, { signal }) => watchAccess(deps, goal, signal) },
   async confirm(deps, request) {
-    const made = await readActivation(deps, request);
-    return made === null || isRefusal(made) ? made : (tx, next) => activateGrant(deps, tx, next, made);
+    const activation = await readActivation(deps, request);
+    return activation === null || isRefusal(activation)
+      ? activation
+      : (tx, next) => activateGrant(deps, tx, next, activation);
   },
 };

@@ -1,6 +1,6 @@
 // Creates a grant's token right before its binding, and stores it encrypted until the holder fetches it.
 // The token lasts exactly as long as the grant, and can be fetched once.
-// It is not created at the hand-over, because the API server gives none for less than ten minutes.
+// It is not created at the hand-over, because the API server issues no token for less than ten minutes.
 import type { Holder } from "../../approvals/lifecycle/events.ts";
 import { noSuchGrant } from "../../changes/grants/hand-over.ts";
 import { textAt } from "../../core/json/json.ts";
@@ -23,7 +23,7 @@ import { findTokenObject } from "../../dispatch/plan/token-right.ts";
 import { transition } from "../../dispatch/request/transition.ts";
 
 /** A stored token is reused if its expiry is this close to the wanted one, as after a short interruption. */
-const nearMs = 5_000;
+const toleranceMs = 5_000;
 
 /**
  * Runs before the last change of a token plan, which is the binding. The token grants nothing until the binding exists,
@@ -39,19 +39,20 @@ export async function makeTokenFirst(
   const { deps } = execution;
   const grant = await deps.store.grants.get(plan.access.grant);
   if (grant === null) return cutShortBy(noSuchGrant(plan.access.grant));
-  const waiting = await deps.store.grantTokens.expiresAt(request.id);
+  const storedExpiry = await deps.store.grantTokens.expiresAt(request.id);
   const lastsMs = tokenLifetimeMs(plan, grant, deps.clock.now());
-  const isGood = waiting !== null && (isResumed || Math.abs(waiting - deps.clock.now() - lastsMs) <= nearMs);
-  if (isGood) return null;
+  const isReusable =
+    storedExpiry !== null && (isResumed || Math.abs(storedExpiry - deps.clock.now() - lastsMs) <= toleranceMs);
+  if (isReusable) return null;
   const alive = await transition(deps, request.id, { kind: "heartbeat", ...holder, leaseMs: 2 * leaseMs });
   if (isRefusal(alive)) return { kind: "lost", message: alive.message };
   const wanted = await buildTokenRequest(execution, plan, lastsMs);
   if (isRefusal(wanted)) return cutShortBy(wanted);
   await recordTokenCall(deps, request, wanted, { code: "write.intended" });
-  const forbids = await checkMayWrite(deps, alive, { throughFreezes: goesThroughFreezes(deps, alive) });
-  if (forbids !== null) {
-    await recordTokenCall(deps, request, wanted, { code: "write.failed", message: `Not sent: ${forbids.message}` });
-    return cutShortBy(forbids);
+  const refusal = await checkMayWrite(deps, alive, { throughFreezes: goesThroughFreezes(deps, alive) });
+  if (refusal !== null) {
+    await recordTokenCall(deps, request, wanted, { code: "write.failed", message: `Not sent: ${refusal.message}` });
+    return cutShortBy(refusal);
   }
   const issued = await wanted.cluster.tokenFor(wanted.token);
   if (isRefusal(issued)) {
@@ -61,7 +62,7 @@ export async function makeTokenFirst(
   return storeToken(deps, request, { holder, wanted, issued });
 }
 
-/** For a grant, its whole duration, which starts with the binding. For an extension, the time that is left. */
+/** Returns the whole duration for a grant, which starts with the binding, and the remaining time for an extension. */
 function tokenLifetimeMs({ access }: Plan, grant: Grant, now: number): number {
   const lengthMs = access?.lengthMs ?? 0;
   return access?.kind === "extension" ? (grant.activeAt ?? now) + lengthMs - now : lengthMs;
@@ -83,9 +84,9 @@ async function buildTokenRequest(
   const cluster = account === undefined ? null : clusters.get(account.cluster);
   if (account === undefined || secret === undefined || cluster === null)
     return refuse("no-such-cluster", "The cluster of this grant is no longer configured.", "Ask the admin of the bot.");
-  const anchor = await cluster.readToWrite(secret);
-  if (isRefusal(anchor)) return anchor;
-  const uid = textAt(anchor ?? undefined, "metadata", "uid");
+  const liveSecret = await cluster.readToWrite(secret);
+  if (isRefusal(liveSecret)) return liveSecret;
+  const uid = textAt(liveSecret ?? undefined, "metadata", "uid");
   if (uid === "")
     return refuse("no-such-target", `${fullName(secret)} was deleted again.`, "Request the access again.");
   const expiresInSeconds = Math.floor(lastsMs / 1_000);
@@ -97,9 +98,9 @@ async function buildTokenRequest(
 async function storeToken(
   deps: Deps,
   request: Request,
-  made: { readonly holder: Holder; readonly wanted: TokenRequest; readonly issued: IssuedToken },
+  input: { readonly holder: Holder; readonly wanted: TokenRequest; readonly issued: IssuedToken },
 ): Promise<null | CutShort> {
-  const { holder, wanted, issued } = made;
+  const { holder, wanted, issued } = input;
   const kept = await deps.store.transact(async (tx) => {
     const now = await tx.requests.get(request.id);
     if (now?.state !== "executing" || now.execution?.fence !== holder.fence) return false;
@@ -117,8 +118,13 @@ interface TokenCall {
   readonly message?: string;
 }
 
-async function recordTokenCall(deps: Deps, request: Request, making: TokenRequest, what: TokenCall): Promise<void> {
-  await deps.store.transact((tx) => appendAudit(tx, tokenCallEvent(request, making, what), deps.channels.audit));
+async function recordTokenCall(
+  deps: Deps,
+  request: Request,
+  wanted: TokenRequest,
+  tokenCall: TokenCall,
+): Promise<void> {
+  await deps.store.transact((tx) => appendAudit(tx, tokenCallEvent(request, wanted, tokenCall), deps.channels.audit));
 }
 
 /** The token's call is an extra step that the plan does not list. It is sent before the last change. */

@@ -1,6 +1,6 @@
 // Adds or removes a membership in an outside system, allowing for other grants of the same membership.
-// A membership is stored by the other system's own names. By the role's name, a changed configuration would make the
-// bot look in another group, and report access as ended that still exists.
+// A membership is stored under the other system's own names. If it were stored by role name, a configuration change
+// could make the bot look in another group, and report access as ended although it still exists.
 
 import type { RequestId } from "../../core/ids.ts";
 import type { AccessTarget } from "../../core/ports/access-targets.ts";

@@ -30,19 +30,16 @@ export async function overlappingGrants(
   return others;
 }
 
-/**
- * True if the holder has a longer grant of the same role and scope, by their own credentials. They will not notice this
- * one end.
- */
+/** Whether the holder has a longer grant of the same role, scope and credential, and so won't notice this one end. */
 export async function isOutlived({ store }: Pick<Deps, "store">, grant: Grant): Promise<boolean> {
   const { role, where, credential, beneficiary } = grant;
   if (credential === "token") return false;
   const held = await store.grants.list({ states: ["active"], beneficiaryUserId: beneficiary.userId, limit: maxGrants });
   return held.some(
-    (one) =>
-      one.role === role &&
-      one.where === where &&
-      one.credential === credential &&
-      (one.endsAt ?? 0) > (grant.endsAt ?? 0),
+    (other) =>
+      other.role === role &&
+      other.where === where &&
+      other.credential === credential &&
+      (other.endsAt ?? 0) > (grant.endsAt ?? 0),
   );
 }

@@ -27,7 +27,7 @@ export function grantsPort(executing: ExecutionDeps): Grants {
     get: (id) => deps.store.grants.get(id),
     list: (filter) => deps.store.grants.list(filter),
     clusterNamesOf: (person, cluster) => deps.clusterNamesOf(person, cluster),
-    end: (id, by, said) => endNow(deps, id, by, said),
+    end: (id, by, options) => endNow(deps, id, by, options),
     shorten: (id, by, lengthMs) => shortenGrant(executing, { id, by, lengthMs }),
     temporary: () => listTemporary(deps),
   };
@@ -55,10 +55,10 @@ async function endNow(
     );
   const ending = grant.state === "ending" ? grant : await changeGrant(deps, id, { kind: "end", how, by, reason });
   if (isRefusal(ending)) return ending;
-  return untilGone(deps, ending);
+  return waitUntilGone(deps, ending);
 }
 
-/** All changes are written and being verified. Nothing more can be written, so removal is final. */
+/** Whether all changes are written and being verified. Nothing more can be written then, so a removal is final. */
 async function isWritten(deps: Deps, id: RequestId): Promise<boolean> {
   return (await deps.store.requests.get(id))?.state === "verifying";
 }
@@ -69,8 +69,8 @@ export async function isRequestApprover(deps: Deps, id: RequestId, person: Perso
   return canFill(requirement.need, person.groups) || isVetoer(requirement, person.groups);
 }
 
-/** Only waits: the `grant-end` job does the removal. */
-async function untilGone(deps: Deps, ending: Grant): Promise<Grant> {
+/** This only waits. The `grant-end` job does the removal. */
+async function waitUntilGone(deps: Deps, ending: Grant): Promise<Grant> {
   const until = deps.clock.now() + waitMs;
   let grant = ending;
   while (grant.state !== "ended" && deps.clock.now() < until) {

@@ -19,13 +19,13 @@ export type Removal =
   /** Nothing is left, and the cluster denies the probe, or allows it for another reason than this grant. */
   { readonly kind: "gone"; readonly message: string } | { readonly kind: "not-yet"; readonly message: string };
 
-/** The binding first: the right ends with it, whatever becomes of the rest. */
+/** Deletes the binding first, because that ends the access whatever happens to the other objects. */
 export async function removeGrant(deps: Deps, grant: Grant): Promise<Removal> {
   const locked = deps.checkAuditWritable();
   if (locked !== null) return { kind: "not-yet", message: locked.message };
   for (const [index, object] of grant.objects.toReversed().entries()) {
-    const left = await removeOne(deps, grant, { object, index });
-    if (left !== null) return { kind: "not-yet", message: left };
+    const failure = await removeOne(deps, grant, { object, index });
+    if (failure !== null) return { kind: "not-yet", message: failure };
   }
   return grant.membership === undefined
     ? verifyAccessGone(deps, grant)
@@ -130,7 +130,7 @@ function buildDeleteCall(object: ObjectRef): Call {
   };
 }
 
-/** The record precedes the call. */
+/** Appends an audit entry for a write. The `write.intended` entry is stored before the call is sent. */
 async function recordWrite(
   deps: Deps,
   grant: Grant,

@@ -25,16 +25,16 @@ export interface ShortenInput {
   readonly lengthMs: number;
 }
 
-export async function shortenGrant(executing: ExecutionDeps, shorter: ShortenInput): Promise<Request | Refusal> {
+export async function shortenGrant(executing: ExecutionDeps, input: ShortenInput): Promise<Request | Refusal> {
   const { deps } = executing;
-  const request = await deps.store.requests.get(shorter.id);
+  const request = await deps.store.requests.get(input.id);
   if (request === null)
-    return refuse("no-such-request", `There is no request ${shorter.id}.`, "Open requests: `/ops approvals`");
-  const refusal = checkShorten(request, shorter, deps.clock.now());
+    return refuse("no-such-request", `There is no request ${input.id}.`, "Open requests: `/ops approvals`");
+  const refusal = checkShorten(request, input, deps.clock.now());
   if (refusal !== null) return refusal;
   const invocation: Invocation = {
     ...request.invocation,
-    args: { ...request.invocation.args, for: formatDurationArg(shorter.lengthMs) },
+    args: { ...request.invocation.args, for: formatDurationArg(input.lengthMs) },
   };
   const action = deps.verbs.get(invocation.verb);
   if (action === undefined)
@@ -50,8 +50,12 @@ export async function shortenGrant(executing: ExecutionDeps, shorter: ShortenInp
   const ports = executing.portsFor(requester, action);
   const plan = await preparePlan(deps, ports, { action, args: invoked.args, commandContext, digestKey });
   if (isRefusal(plan)) return plan;
-  const asked = { person: requester, now: deps.clock.now(), dryRun: false };
-  const question = await withIncidents(deps, await buildQuestion(deps, invoked, plan, asked), requestedIn(request));
+  const questionContext = { person: requester, now: deps.clock.now(), dryRun: false };
+  const question = await withIncidents(
+    deps,
+    await buildQuestion(deps, invoked, plan, questionContext),
+    requestedIn(request),
+  );
   if (isRefusal(question)) return question;
   const decision = decidePolicy(deps.policy(), question);
   if (decision.kind === "deny") return refuse(decision.code, decision.reason, `See why: \`/ops why ${request.id}\``);
@@ -63,7 +67,7 @@ export async function shortenGrant(executing: ExecutionDeps, shorter: ShortenInp
     policyDigest: decision.policy,
     nonce: newNonce(deps.random),
     changed: planChanges(request.plan, plan),
-    narrowed: { invocation, by: shorter.by },
+    narrowed: { invocation, by: input.by },
   });
 }
 
@@ -92,13 +96,13 @@ function checkShorten(request: Request, { by, lengthMs }: ShortenInput, now: num
   const refusal = checkVote(request, { human: by.human, choice: "approve", action: "shorten" }, { now, eligibilities });
   if (refusal !== null) return refusal;
   if (lengthMs < access.lengthMs) return null;
-  const asked = formatDuration(access.lengthMs);
+  const requestedLength = formatDuration(access.lengthMs);
   return withFixes(
     [{ to: "DURATION" }],
     refuse(
       "too-long",
-      `${request.id} is for ${asked}, and ${formatDuration(lengthMs)} is not shorter.`,
-      `Name a time shorter than ${asked}.`,
+      `${request.id} is for ${requestedLength}, and ${formatDuration(lengthMs)} is not shorter.`,
+      `Name a time shorter than ${requestedLength}.`,
     ),
   );
 }

@@ -12,14 +12,14 @@ import type { Deps } from "../../dispatch/deps.ts";
 import { type GrantEffect, type GrantEvent, type GrantTransition, stepGrant } from "./model/grant-lifecycle.ts";
 import { notifyGrantHolder } from "./notify.ts";
 
-/** A refusal changes nothing. */
+/** Applies the event in a transaction of its own. If it is refused, nothing changes. */
 export async function changeGrant(deps: Deps, id: RequestId, event: GrantEvent): Promise<Grant | Refusal> {
   const changed = await deps.store.transact((tx) => changeGrantIn(deps, tx, id, event));
   if (!isRefusal(changed)) deps.nudge();
   return changed;
 }
 
-/** Within the caller's transaction. */
+/** Like `changeGrant`, but within the caller's transaction. */
 export async function changeGrantIn(deps: Deps, tx: Tx, id: RequestId, event: GrantEvent): Promise<Grant | Refusal> {
   const grant = await tx.grants.get(id);
   if (grant === null) return noSuchGrant(id);

@@ -15,7 +15,7 @@ import { changeGrantIn } from "./store-grant.ts";
 /** A new grant's objects, as read back from the cluster. */
 export interface Activation {
   readonly objects: readonly ObjectRef[];
-  /** creationTimestamp of the binding. */
+  /** The binding's `creationTimestamp`, in ms. */
   readonly activeAt: number;
   readonly token: GrantToken | null;
 }
@@ -28,11 +28,12 @@ export async function syncGrantWithRequest(deps: Deps, tx: Tx, request: Request)
   if (access.credential === "token" && isOver(request) && request.state !== "done")
     await tx.grantTokens.erase(request.id);
   if (access.kind !== "grant") return;
-  const known = await tx.grants.get(request.id);
+  const existing = await tx.grants.get(request.id);
   // Once a step has begun, the plan stays as it is, and the row may have followed a renamed cluster.
-  const isBegun = known !== null && request.state === "executing" && (request.execution?.steps.length ?? 0) > 0;
-  if ((request.state === "approved" || request.state === "executing") && !isBegun) await plan(tx, request, known);
-  if (known === null || known.state !== "planned" || !isOver(request) || request.state === "done") return;
+  const isBegun = existing !== null && request.state === "executing" && (request.execution?.steps.length ?? 0) > 0;
+  if ((request.state === "approved" || request.state === "executing") && !isBegun)
+    await storePlanned(tx, request, existing);
+  if (existing === null || existing.state !== "planned" || !isOver(request) || request.state === "done") return;
   const written = request.execution?.steps.some((step) => step.state !== "not-started") ?? false;
   await changeGrantIn(
     deps,
@@ -45,10 +46,10 @@ export async function syncGrantWithRequest(deps: Deps, tx: Tx, request: Request)
 }
 
 /** The row exists from the approval on, so that everything written for the grant is removed later. */
-async function plan(tx: Tx, request: Request, known: Grant | null): Promise<void> {
-  const planned = plannedGrant(request, known?.revision ?? 0);
-  if (known === null) await tx.grants.insert(planned);
-  else if (known.state === "planned" && !(await tx.grants.replace(planned, known.revision)))
+async function storePlanned(tx: Tx, request: Request, existing: Grant | null): Promise<void> {
+  const planned = plannedGrant(request, existing?.revision ?? 0);
+  if (existing === null) await tx.grants.insert(planned);
+  else if (existing.state === "planned" && !(await tx.grants.replace(planned, existing.revision)))
     throw new Error(`grant ${request.id} changed within its own transaction`);
 }
 
@@ -84,7 +85,7 @@ function plannedGrant(request: Request, revision: number): Grant {
 }
 
 function plannedMembership(changes: Request["plan"]["changes"]): Pick<Grant, "membership"> {
-  const [change] = changes.flatMap((one) => findMembership(one) ?? []);
+  const [change] = changes.flatMap((candidate) => findMembership(candidate) ?? []);
   return change === undefined
     ? {}
     : { membership: { target: change.target, role: change.role, member: change.member } };
@@ -96,7 +97,7 @@ export async function readActivation(deps: Deps, request: Request): Promise<Acti
   if (access === undefined) return null;
   const over = await checkNotEnded(deps, access);
   if (over !== null) return over;
-  const token = access.credential === "token" ? await madeToken(deps, request) : null;
+  const token = access.credential === "token" ? await storedToken(deps, request) : null;
   if (isRefusal(token)) return token;
   const objects: ObjectRef[] = [];
   // An outside system gives no start time, so the grant's time runs from this read.
@@ -106,7 +107,7 @@ export async function readActivation(deps: Deps, request: Request): Promise<Acti
     if (isRefusal(live)) return live;
     const created = Date.parse(textAt(live ?? undefined, "metadata", "creationTimestamp"));
     if (live === null || Number.isNaN(created))
-      return refuse("no-such-target", `${fullName(change.object)} was deleted again.`, newGrant);
+      return refuse("no-such-target", `${fullName(change.object)} was deleted again.`, newGrantHint);
     objects.push({ ...change.object, uid: textAt(live, "metadata", "uid") });
     activeAt = created;
   }
@@ -119,16 +120,16 @@ async function checkNotEnded(deps: Deps, { kind, grant: id }: PlannedAccess): Pr
   if (grant?.state === (kind === "grant" ? "planned" : "active")) return null;
   const message =
     kind === "grant" ? `${id} is ${grant?.state}: ${grant?.says}.` : `${id} ended before it was extended.`;
-  return refuse("grant-over", message, newGrant);
+  return refuse("grant-over", message, newGrantHint);
 }
 
-async function madeToken(deps: Deps, { id }: Request): Promise<GrantToken | Refusal> {
+async function storedToken(deps: Deps, { id }: Request): Promise<GrantToken | Refusal> {
   const expiresAt = await deps.store.grantTokens.expiresAt(id);
   if (expiresAt !== null) return { of: id, expiresAt };
-  return refuse("no-token", `The token of ${id} is missing.`, newGrant);
+  return refuse("no-token", `The token of ${id} is missing.`, newGrantHint);
 }
 
-const newGrant = "Request the access again. How: `/ops help grant`";
+const newGrantHint = "Request the access again. How: `/ops help grant`";
 
 /** Runs in the transaction that marks the request done, so the grant is active exactly if its request is done. */
 export async function activateGrant(

@@ -8,7 +8,7 @@ import type { Deps } from "../../dispatch/deps.ts";
 
 type AccessGoal = Extract<Goal, { kind: "access" }>;
 
-/** An authorizer hears of a new binding a moment later than the API that stored it. */
+/** An authorizer sees a new binding a moment after the API server has stored it. */
 const intervalMs = 500;
 
 export async function watchAccess(deps: Deps, goal: AccessGoal, signal: AbortSignal): Promise<GoalOutcome> {
@@ -16,12 +16,12 @@ export async function watchAccess(deps: Deps, goal: AccessGoal, signal: AbortSig
   if (cluster === null)
     return { kind: "aborted", message: `The cluster ${goal.object.cluster} is no longer configured.` };
   const { verb, resource } = goal.access;
-  const what = `${verb} ${resource}`;
+  const action = `${verb} ${resource}`;
   let last = "the cluster was not asked";
   const outcome = await poll<GoalOutcome>({ clock: deps.clock, signal, intervalMs }, async () => {
     const answer = await cluster.mayDo(goal.subject, goal.access);
-    if (!isRefusal(answer) && answer.allowed) return { kind: "reached", message: `The cluster allows ${what}.` };
-    last = isRefusal(answer) ? answer.message : `the cluster does not allow ${what}`;
+    if (!isRefusal(answer) && answer.allowed) return { kind: "reached", message: `The cluster allows ${action}.` };
+    last = isRefusal(answer) ? answer.message : `the cluster does not allow ${action}`;
     return null;
   });
   return outcome ?? { kind: "aborted", message: last };

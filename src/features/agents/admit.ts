@@ -43,11 +43,11 @@ export function makeAdmit(deps: Deps, accountOf: AccountOf): Admit {
  */
 function callRates() {
   const rates = new Map<string, PersonRate>();
-  const rate = (whom: string, perMinute: number): PersonRate => {
-    const key = `${whom} ${perMinute}`;
-    const known = rates.get(key) ?? personRate("calls", perMinute, whom);
-    rates.set(key, known);
-    return known;
+  const rate = (subject: string, perMinute: number): PersonRate => {
+    const key = `${subject} ${perMinute}`;
+    const limiter = rates.get(key) ?? personRate("calls", perMinute, subject);
+    rates.set(key, limiter);
+    return limiter;
   };
   return async (limits: AgentsConfig["limits"], person: string, client: string): Promise<Refusal | null> =>
     (await rate("each agent", limits.callsPerMinuteOfAgent).take(JSON.stringify([person, client]))) ??

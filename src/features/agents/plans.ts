@@ -21,7 +21,7 @@ import { transition } from "../../dispatch/request/transition.ts";
 
 const maxWaitMs = 30_000;
 
-/** Reads the store again, because another replica may run the request. */
+/** Polls the store while it waits, because another replica may run the request. */
 export async function getAgentPlan(
   commandDeps: CommandDeps,
   person: Person,
@@ -50,20 +50,20 @@ export async function withdraw(
   if (found.request.state === "cancelled") return buildPlanView(commandDeps, person, found);
   // People approved a step with its run, and an undo with its change, so only they can stop it.
   const parent = found.request.under ?? found.request.undoes;
-  if (parent !== undefined) return hasStarted({ id: parent.request });
-  const wrong =
+  if (parent !== undefined) return refuseStarted({ id: parent.request });
+  const refusal =
     checkReason({ kind: "optional" }, reason, "withdraw") ?? credentialRefusal("reason", credentialKinds(reason ?? ""));
-  if (wrong !== null) return wrong;
+  if (refusal !== null) return refusal;
   // For a person, cancelling a running request also stops watching it. This is checked in the transaction, because the
   // request may be starting.
-  const also = async (_: unknown, next: Request) => (next.execution === null ? null : hasStarted(next));
+  const also = async (_: unknown, next: Request) => (next.execution === null ? null : refuseStarted(next));
   const event = { kind: "cancel", by: person, reason: reason?.trim() || null } as const;
   const cancelled = await transition(commandDeps.deps, found.request.id, event, { also });
   if (!isRefusal(cancelled)) return buildPlanView(commandDeps, person, { ...found, request: cancelled });
-  return cancelled.code === "execution-started" ? hasStarted(found.request) : cancelled;
+  return cancelled.code === "execution-started" ? refuseStarted(found.request) : cancelled;
 }
 
-function hasStarted({ id }: Pick<Request, "id">): Refusal {
+function refuseStarted({ id }: Pick<Request, "id">): Refusal {
   return refuse(
     "execution-started",
     `${id} has started, so it can't be withdrawn.`,
@@ -71,13 +71,13 @@ function hasStarted({ id }: Pick<Request, "id">): Refusal {
   );
 }
 
-interface Own {
+interface OwnPlan {
   readonly request: Request;
   readonly agent: Agent;
 }
 
 /** Somebody else's plan is reported as missing, so that ids can't be probed. */
-async function findOwnPlan(commandDeps: CommandDeps, person: Person, typed: string): Promise<Own | Refusal> {
+async function findOwnPlan(commandDeps: CommandDeps, person: Person, typed: string): Promise<OwnPlan | Refusal> {
   const id = parseRequestId(typed);
   const { requests } = commandDeps.portsFor(person, { kind: "read", name: "request" });
   const request = id === null ? null : await requests.get(id);
@@ -91,13 +91,13 @@ async function findOwnPlan(commandDeps: CommandDeps, person: Person, typed: stri
   );
 }
 
-async function buildPlanView({ deps }: CommandDeps, person: Person, { request, agent }: Own): Promise<PlanView> {
+async function buildPlanView({ deps }: CommandDeps, person: Person, { request, agent }: OwnPlan): Promise<PlanView> {
   const { id, version, state, plan, createdAt, expiresAt, endedAt } = request;
   const { missing, eligible } = await findMissingApprovals(deps.people, request);
   const message = missing === "" ? request.says || `It ${formatState(request)}.` : `Waiting for ${missing}.`;
-  // An approved plan reports itself what blocks it.
+  // An approved plan already says what blocks it.
   const halted = missing === "" ? null : await haltNow(deps, request.requester);
-  const more = [halted, await verdictFor(deps, request, person)].flatMap((one) => (one === null ? [] : [` ${one}`]));
+  const more = [halted, await verdictFor(deps, request, person)].flatMap((note) => (note === null ? [] : [` ${note}`]));
   return {
     id,
     version,

@@ -23,9 +23,11 @@ export async function propose(
 ): Promise<{ readonly id: RequestId; readonly isUncompared: boolean } | Refusal> {
   const proposing = { key: proposalKey(person, proposal), manifest: proposal.manifest };
   // Look up the key before planning. After the change is made, the same command may mean another change, or none.
-  const known = await proposedWith(commandDeps.deps.store.requests, proposing);
-  if (known !== null)
-    return isRefusal(known) ? known : { id: known.id, isUncompared: isErased(known) && proposal.manifest !== null };
+  const earlier = await proposedWith(commandDeps.deps.store.requests, proposing);
+  if (earlier !== null)
+    return isRefusal(earlier)
+      ? earlier
+      : { id: earlier.id, isUncompared: isErased(earlier) && proposal.manifest !== null };
   const reason = proposal.reason.trim();
   if (reason === "") return refuse("missing-argument", "The reason is empty.", "Tell the approvers why, in “reason”.");
   const refused = checkReason({ kind: "optional" }, reason, "ask for") ?? (await attempts.take(person.account.userId));
@@ -62,6 +64,6 @@ function asProposal(parsed: Parsed, reason: string): Parsed | Refusal {
       "A proposal asks people for their votes, so it can't have --dry-run.",
       "Leave it out: every proposal shows its dry run, and nothing changes without approval.",
     );
-  const also = parsed.reason === null || reason.includes(parsed.reason) ? "" : ` (${parsed.reason})`;
-  return { ...parsed, reason: reason + also, share: false };
+  const suffix = parsed.reason === null || reason.includes(parsed.reason) ? "" : ` (${parsed.reason})`;
+  return { ...parsed, reason: reason + suffix, share: false };
 }

@@ -51,8 +51,8 @@ export async function runAgentCommand(
   if (isRefusal(parsed)) return namesFile.test(command.command) ? refuseFiles() : withFix(parsed);
   const taken = command.taken(parsed);
   if (isRefusal(taken)) return taken;
-  const wrong = checkManifest(taken, command.manifest);
-  if (wrong !== null) return wrong;
+  const manifestRefusal = checkManifest(taken, command.manifest);
+  if (manifestRefusal !== null) return manifestRefusal;
   const reply = await replyAs(commandDeps, input, { parsed: taken, person });
   if (reply.kind === "nothing") throw new Error(`${taken.action.name} gave an agent no answer`);
   if (reply.kind === "form") return refuseIncomplete(taken);
@@ -75,9 +75,9 @@ function buildCommandInput(
 }
 
 function checkManifest({ action }: Parsed, manifest: string | null): Refusal | null {
-  const takesOne = Object.values(action.params).some(({ place }) => place === "document");
-  if (takesOne === (manifest !== null)) return null;
-  return takesOne
+  const takesManifest = Object.values(action.params).some(({ place }) => place === "document");
+  if (takesManifest === (manifest !== null)) return null;
+  return takesManifest
     ? refuse("missing-argument", `${action.name} needs a manifest.`, "Give its text in “manifest”.")
     : refuse("bad-argument", `${action.name} takes no manifest.`, "Leave “manifest” out.");
 }

@@ -20,7 +20,7 @@ export function makeAgentService(commandDeps: CommandDeps, accountOf: AccountOf)
   const { deps } = commandDeps;
   const admit = makeAdmit(deps, accountOf);
   const attempts = personRate("proposals", attemptsPerMinute, "all agents of one person");
-  const as = <T>(call: AgentCall, scopes: readonly AgentScope[], work: (person: Person) => Promise<T>) =>
+  const asPerson = <T>(call: AgentCall, scopes: readonly AgentScope[], work: (person: Person) => Promise<T>) =>
     guard(deps, async () => {
       const person = await admit(call, ...scopes);
       const answer = isRefusal(person) ? person : await work(person);
@@ -28,7 +28,7 @@ export function makeAgentService(commandDeps: CommandDeps, accountOf: AccountOf)
     });
   // A halted agent can still read the outcome of its plans, and withdraw them.
   const unlessHalted = <T>(call: AgentCall, scope: AgentScope, work: (person: Person) => Promise<T>) =>
-    as(call, [scope], async (person) => (await agentsHalted(deps.store)) ?? work(person));
+    asPerson(call, [scope], async (person) => (await agentsHalted(deps.store)) ?? work(person));
   return {
     admit: (call, scope) => unlessHalted(call, scope, async () => null),
     read: (call, command, manifest) =>
@@ -43,8 +43,10 @@ export function makeAgentService(commandDeps: CommandDeps, accountOf: AccountOf)
         const plan = await getAgentPlan(commandDeps, person, found.id);
         return isRefusal(plan) || !found.isUncompared ? plan : { ...plan, isUncompared: true };
       }),
-    plan: (call, id, wait) => as(call, ["read", "propose"], (person) => getAgentPlan(commandDeps, person, id, wait)),
-    withdraw: (call, id, reason) => as(call, ["propose"], (person) => withdraw(commandDeps, person, { id, reason })),
+    plan: (call, id, wait) =>
+      asPerson(call, ["read", "propose"], (person) => getAgentPlan(commandDeps, person, id, wait)),
+    withdraw: (call, id, reason) =>
+      asPerson(call, ["propose"], (person) => withdraw(commandDeps, person, { id, reason })),
   };
 }
 
@@ -54,7 +56,7 @@ function asRead(parsed: Parsed): Parsed | Refusal {
   return refuse("not-for-agents", `Agents can't read with ${name}.`, `They read with ${agentReads.join(", ")}.`);
 }
 
-/** The usual hint says that the credential has been in Slack. */
+/** Replaces the usual hint, which says that the credential has been in Slack. */
 function forAgent(refusal: Refusal): Refusal {
   if (refusal.code !== "contains-credential") return refusal;
   const hint =

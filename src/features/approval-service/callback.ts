@@ -14,19 +14,21 @@ export async function callBack(
   const { caller: name, callback: url } = request?.invocation.args ?? {};
   if (request?.statement === undefined || statements === undefined || url === undefined) return undefined;
   const { jws, expiresAt } = request.statement;
-  const about = { request: request.id, caller: name };
-  const caller = statements.settings()?.callers.find((one) => one.name === name && one.callbacks.includes(url));
+  const logFields = { request: request.id, caller: name };
+  const caller = statements
+    .settings()
+    ?.callers.find((candidate) => candidate.name === name && candidate.callbacks.includes(url));
   if (caller === undefined || clock.now() >= expiresAt) {
     const why = caller === undefined ? "its address is no longer configured" : "the statement has expired";
-    log.warn("a callback is given up", { ...about, why });
+    log.warn("a callback is given up", { ...logFields, why });
     return undefined;
   }
   const why = await statements.callBack(caller, { url, jws }, signal);
   if (why === null) return undefined;
   const now = clock.now();
   if (signal.aborted) return { againAt: now };
-  log.warn("a callback was not taken", { ...about, why });
-  // The pauses grow with the time that has passed, so nothing needs counting.
+  log.warn("a callback was not taken", { ...logFields, why });
+  // The pause grows with the elapsed time, so no count of attempts is needed.
   const pauseMs = Math.floor((now - (request.endedAt ?? now)) / 2);
   return { againAt: now + Math.min(Math.max(pauseMs, soonestMs), latestMs) };
 }

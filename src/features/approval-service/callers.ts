@@ -10,10 +10,10 @@ import type { KnownCaller } from "./http/callers.ts";
 
 const minTokenLength = 16;
 
-/** Empty if the service is off. Throws if a caller is misconfigured, or could pass for another. */
+/** Returns no callers if the service is off. Throws if a caller is misconfigured, or shares its token with another. */
 function loadCallers(config: Config, secrets: ServeContext["secrets"]): readonly KnownCaller[] {
   const callers = withTokens(config, secrets);
-  const why = callers.map((caller) => checkCaller(caller, callers, config)).find((one) => one !== null);
+  const why = callers.map((caller) => checkCaller(caller, callers, config)).find((problem) => problem !== null);
   if (why !== undefined) throw new Error(why);
   return callers;
 }
@@ -33,10 +33,15 @@ function checkCaller(caller: KnownCaller, all: readonly KnownCaller[], { cluster
   const { name, tokenEnv, token } = caller;
   if (token.length < minTokenLength || !/^[\x21-\x7e]+$/.test(token))
     return `${tokenEnv} is ${token === "" ? "not set" : "unfit"}: the caller ${name} needs a token of ${minTokenLength} or more ASCII characters without spaces`;
-  const twin = all.find((one) => one.token === token && one.name !== name);
-  if (twin !== undefined) return `${tokenEnv} and ${twin.tokenEnv} hold the same token: each caller needs its own`;
-  const lost = caller.clusters.find((one) => !clusters.some((cluster) => cluster.name === one));
-  return lost === undefined ? null : `The caller ${name} is about the cluster “${lost}”, which is not configured`;
+  const duplicate = all.find((other) => other.token === token && other.name !== name);
+  if (duplicate !== undefined)
+    return `${tokenEnv} and ${duplicate.tokenEnv} hold the same token: each caller needs its own`;
+  const unknownCluster = caller.clusters.find(
+    (clusterName) => !clusters.some((cluster) => cluster.name === clusterName),
+  );
+  return unknownCluster === undefined
+    ? null
+    : `The caller ${name} is about the cluster “${unknownCluster}”, which is not configured`;
 }
 
 /** Like `loadCallers`, and also checks that their CA files can be read. */

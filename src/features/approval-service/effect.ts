@@ -51,17 +51,17 @@ function signingEffect(deps: Deps, context: SigningContext, key: string): Effect
 }
 
 /** The statement names exactly the approvals that count at this moment. */
-async function sign(deps: Deps, seen: Request, { caller, change }: SigningContext): Promise<SendOutcome> {
-  const { eligibilities, unknown } = await lookUpVoters(deps.people, seen);
+async function sign(deps: Deps, snapshot: Request, { caller, change }: SigningContext): Promise<SendOutcome> {
+  const { eligibilities, unknown } = await lookUpVoters(deps.people, snapshot);
   if (unknown !== null) return { kind: "unknown", says: unknown.message };
-  const votes = countingVotes(seen, "approve", eligibilities);
-  if (votes.length === 0 || !solveQuorum(seen, eligibilities).met)
+  const votes = countingVotes(snapshot, "approve", eligibilities);
+  if (votes.length === 0 || !solveQuorum(snapshot, eligibilities).met)
     return refusedOutcome(refuse("not-eligible", "Its approvals no longer count.", "The caller must ask again."));
   const refusal = await deps.store.transact(async (tx) => {
-    const request = await tx.requests.get(seen.id);
+    const request = await tx.requests.get(snapshot.id);
     if (request?.statement?.decision === "approved") return null;
-    if (request?.state !== "executing") return refuseEnded(seen.id);
-    // People were looked up since the last check.
+    if (request?.state !== "executing") return refuseEnded(snapshot.id);
+    // Check for a halt again, because looking up the voters took time since the last check.
     if ((await tx.settings.get("halted")) !== null) return haltedRefusal("halted");
     const decided = { decision: "approved", votes, policy: deps.policy().digest, now: deps.clock.now() } as const;
     await issueStatement(deps, tx, { request, change, ...decided, validForMs: caller.validForMs });

@@ -26,37 +26,39 @@ export interface Taken {
   readonly isNew: boolean;
 }
 
-/** Durable when it resolves. */
+/** The request is durably stored when this resolves. */
 export async function takeApprovalCall(
   commandDeps: CommandDeps,
   statements: Statements,
-  sent: Sent,
+  incoming: Sent,
 ): Promise<Taken | Refusal> {
   const { deps } = commandDeps;
-  const { caller, key = newNonce(deps.random) } = sent;
-  const asked = checkIdempotencyKey(key) ?? readApprovalBody(sent.body);
+  const { caller, key = newNonce(deps.random) } = incoming;
+  const asked = checkIdempotencyKey(key) ?? readApprovalBody(incoming.body);
   if (isRefusal(asked)) return asked;
   const call = { caller, asked, key };
-  const known = await takenBefore(deps.store.requests, call);
-  if (known !== null) return known;
-  const unfit = deps.checkChangesAllowed() ?? wrongCallback(call);
-  if (unfit !== null) return unfit;
+  const earlier = await findEarlierCall(deps.store.requests, call);
+  if (earlier !== null) return earlier;
+  const refusal = deps.checkChangesAllowed() ?? checkCallback(call);
+  if (refusal !== null) return refusal;
   const leak = await checkForCredentials(commandDeps, call);
   if (leak !== null) return recordRefusal(deps, `caller=${caller.name}`, { refusal: leak });
-  const made = await propose(commandDeps, call, { statements, admits: (tx) => checkKeyAndLimit(tx.requests, call) });
-  if (!("refusal" in made)) return { request: made, isNew: true };
+  const created = await propose(commandDeps, call, { statements, admits: (tx) => checkKeyAndLimit(tx.requests, call) });
+  if (!("refusal" in created)) return { request: created, isNew: true };
   // The same key may have come twice at once, also at another replica.
-  const meanwhile = await takenBefore(deps.store.requests, call);
-  return meanwhile ?? recordRefusal(deps, `caller=${caller.name} action=${asked.action} risk=${asked.risk}`, made);
+  const meanwhile = await findEarlierCall(deps.store.requests, call);
+  return meanwhile ?? recordRefusal(deps, `caller=${caller.name} action=${asked.action} risk=${asked.risk}`, created);
 }
 
-async function takenBefore(requests: RequestReads, call: Call): Promise<Taken | Refusal | null> {
+async function findEarlierCall(requests: RequestReads, call: Call): Promise<Taken | Refusal | null> {
   const [request] = await requests.list({ object: keyName(call.caller.name, call.key), limit: 1 });
   if (request === undefined) return null;
-  return request.invocation.args.body === digestOf(call.asked.body) ? { request, isNew: false } : keyUsed(request);
+  return request.invocation.args.body === digestOf(call.asked.body)
+    ? { request, isNew: false }
+    : refuseKeyReused(request);
 }
 
-function keyUsed({ id }: Request): Refusal {
+function refuseKeyReused({ id }: Request): Refusal {
   return refuse(
     "key-reused",
     `This Idempotency-Key belongs to ${id}, which has another body.`,
@@ -67,7 +69,7 @@ function keyUsed({ id }: Request): Refusal {
 /** Runs in the transaction that stores the request, so that concurrent calls can't both pass. */
 async function checkKeyAndLimit(requests: RequestReads, { caller, key }: Call): Promise<Refusal | null> {
   const [first] = await requests.list({ object: keyName(caller.name, key), limit: 1 });
-  if (first !== undefined) return keyUsed(first);
+  if (first !== undefined) return refuseKeyReused(first);
   const open = await requests.count({ states: openStates, object: callerKey(caller.name) });
   if (open < caller.maxOpen) return null;
   return refuse(
@@ -77,7 +79,7 @@ async function checkKeyAndLimit(requests: RequestReads, { caller, key }: Call): 
   );
 }
 
-function wrongCallback({ caller, asked: { callback } }: Call): Refusal | null {
+function checkCallback({ caller, asked: { callback } }: Call): Refusal | null {
   if (callback === null || caller.callbacks.includes(callback)) return null;
   return refuseJson(
     `The callback is not among the addresses of the caller ${caller.name}.`,
@@ -86,7 +88,7 @@ function wrongCallback({ caller, asked: { callback } }: Call): Refusal | null {
 }
 
 async function checkForCredentials(commandDeps: CommandDeps, { asked, key }: Call): Promise<Refusal | null> {
-  // The callback is the admin's own text.
+  // The callback is not checked, because the admin configured its address.
   const { callback: _, ...body } = asked.body;
   const found = findCredentials({ ...body, "Idempotency-Key": key });
   if (found.length > 0) return withCredentials(found);

@@ -15,7 +15,7 @@ export const approvalServiceFeature: Feature = {
   serve({ handling, inForce, secrets }) {
     const { statements, clock } = handling.deps;
     if (statements === undefined) throw new Error("dispatch was opened without statements");
-    // A missing token stops the start, and not the first call.
+    // A missing token should fail at startup, not at the first call.
     loadCheckedCallers(inForce(), secrets);
     const service = createApprovalService(handling, statements);
     const callers = () => loadUsableCallers(inForce(), secrets);

@@ -42,9 +42,9 @@ export async function propose(
   { statements, admits }: { readonly statements: Statements; readonly admits: NonNullable<NewRequest["admits"]> },
 ): Promise<Request | NotMade> {
   const { reason, who } = call.asked;
-  const person = await personNamed(deps.people, statements, who);
+  const person = await resolvePerson(deps.people, statements, who);
   if (isRefusal(person)) return { refusal: person };
-  const authors = await authorsNamed(deps, statements, { ...call.asked, person });
+  const authors = await resolveAuthors(deps, statements, { ...call.asked, person });
   if (isRefusal(authors)) return { refusal: authors, person };
   const invoked = await invokeAgain(deps.clusters, statement, { verb: statementVerb, args: callArgs(call) });
   if (isRefusal(invoked)) return { refusal: invoked, person };
@@ -58,7 +58,7 @@ export async function propose(
   const decision = await decideNow(deps, question);
   if (isRefusal(decision)) return { refusal: decision, person };
   if (decision.kind === "deny") return { refusal: refuseDenied(call, decision), person, question };
-  const made = await createRequest(deps, {
+  const created = await createRequest(deps, {
     invoked,
     plan,
     question,
@@ -68,12 +68,15 @@ export async function propose(
     authors,
     digestKey,
     admits,
-    // `admits` detects a repetition. A delivery mark would stay even when it refuses.
+    // `admits` detects a repeated call. The delivery key is always new, because its mark would stay even after a refusal.
     askedIn: { channelId, ts: null },
     deliveryKey: `${statementVerb}:${requestId}`,
   });
-  if (!("kind" in made)) return made;
-  return { refusal: isRefusal(made) ? made : refuse("busy", "It is being asked already.", "Send it again."), person };
+  if (!("kind" in created)) return created;
+  return {
+    refusal: isRefusal(created) ? created : refuse("busy", "It is being asked already.", "Send it again."),
+    person,
+  };
 }
 
 function callArgs({ caller, asked, key }: Call): Readonly<Record<string, string>> {
@@ -92,14 +95,14 @@ function callArgs({ caller, asked, key }: Call): Readonly<Record<string, string>
 }
 
 /** Refuses an unknown author, who could not be kept from approving. */
-async function authorsNamed(
+async function resolveAuthors(
   { people }: Deps,
   statements: Statements,
   { authors, person }: Pick<ApprovalBody, "authors"> & { readonly person: Person },
 ): Promise<readonly PersonRef[] | Refusal> {
   const others = new Map<string, PersonRef>();
   for (const who of authors) {
-    const author = await personNamed(people, statements, who);
+    const author = await resolvePerson(people, statements, who);
     if (isRefusal(author)) return author;
     if (author.account.userId !== person.account.userId) others.set(author.account.userId, toPersonRef(author));
   }
@@ -120,17 +123,17 @@ function refuseDenied({ asked }: Call, { code, reason, rule }: Denial): Refusal 
   );
 }
 
-/** `about` holds nothing that may be a credential. */
+/** `summary` must hold nothing that may be a credential. */
 export async function recordRefusal(
   deps: Deps,
-  about: string,
+  summary: string,
   { refusal, person, question }: NotMade,
 ): Promise<Refusal> {
   const event = plainEvent("request.refused", {
     actor: person ?? null,
     outcome: "refused",
     details: {
-      command: `${statementVerb} ${about}`,
+      command: `${statementVerb} ${summary}`,
       refusal: refusal.code,
       says: refusal.message,
       ...(question === undefined ? {} : { question: recordedQuestion(question) }),
@@ -142,8 +145,8 @@ export async function recordRefusal(
 }
 
 /** Resolves the person whom an approval-service caller names by Slack id, sign-in or GitHub login. */
-async function personNamed(people: People, statements: Statements, who: string): Promise<Person | Refusal> {
-  const userId = accountNamed(statements, who);
+async function resolvePerson(people: People, statements: Statements, who: string): Promise<Person | Refusal> {
+  const userId = resolveAccount(statements, who);
   if (isRefusal(userId)) return userId;
   const person = await people.person(userId);
   if (!isRefusal(person) || person.code !== "not-a-member") return person;
@@ -154,7 +157,7 @@ async function personNamed(people: People, statements: Statements, who: string):
 }
 
 /** Names and e-mail addresses are not accepted, because their owners can change them. */
-function accountNamed(statements: Statements, who: string): string | Refusal {
+function resolveAccount(statements: Statements, who: string): string | Refusal {
   if (/^[UW][A-Z0-9]{2,30}$/.test(who)) return who;
   const [, issuer, subject] = /^(https?:\/\/[^#]+)#(.+)$/.exec(who) ?? [];
   if (issuer !== undefined && subject !== undefined)

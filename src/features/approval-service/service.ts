@@ -15,9 +15,9 @@ interface WaitOptions {
   readonly signal: AbortSignal;
 }
 
-/** Each method throws the store's faults. */
+/** Each method throws if the store fails. */
 export interface ApprovalService {
-  take(sent: Sent): Promise<Taken | Refusal>;
+  take(incoming: Sent): Promise<Taken | Refusal>;
   /** Resolves as soon as the request has its statement, or when the wait is over. */
   get(caller: Caller, id: string, waitOptions: WaitOptions): Promise<Request | Refusal>;
   /** Idempotent. */
@@ -30,7 +30,7 @@ const pollIntervalMs = 250;
 export function createApprovalService(commandDeps: CommandDeps, statements: Statements): ApprovalService {
   const { deps } = commandDeps;
   return {
-    take: (sent) => takeApprovalCall(commandDeps, statements, sent),
+    take: (incoming) => takeApprovalCall(commandDeps, statements, incoming),
     async get(caller, id, { forMs, signal }) {
       const until = deps.clock.now() + forMs;
       for (;;) {
@@ -61,13 +61,13 @@ async function withdraw(deps: Deps, caller: Caller, typed: string): Promise<Requ
   const before = await findOwnRequest(deps, caller, typed);
   if (isRefusal(before)) return before;
   const message = `cancelled by the caller ${caller.name}`;
-  const also = async (_tx: unknown, next: Request) => (next.statement === undefined ? null : tooLate(next));
+  const also = async (_tx: unknown, next: Request) => (next.statement === undefined ? null : refuseTooLate(next));
   await transition(deps, before.id, { kind: "called-off", message }, { also });
   const after = await findOwnRequest(deps, caller, typed);
-  return isRefusal(after) || after.statement?.decision === "withdrawn" ? after : tooLate(after);
+  return isRefusal(after) || after.statement?.decision === "withdrawn" ? after : refuseTooLate(after);
 }
 
-function tooLate({ id, statement }: Request): Refusal {
+function refuseTooLate({ id, statement }: Request): Refusal {
   const hint = `Read its statement: GET /approvals/${id}`;
   if (statement === undefined) return refuse("execution-started", `${id} can't be withdrawn just now.`, hint);
   return refuse("request-over", `${id} can't be withdrawn: its statement says “${statement.decision}”.`, hint);

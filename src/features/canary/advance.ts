@@ -30,9 +30,9 @@ export async function advanceCanary(deps: Deps, temporary: TemporaryChange): Pro
   if (canary === undefined || temporary.write !== "made") return;
   if (course === undefined) return beginStep(deps, temporary, null);
   const running = { ...temporary, canary, course };
-  const seen = await readTemporaryTarget(deps, temporary);
-  if (isRefusal(seen)) return void (await judgeStep(deps, running, seen.message));
-  const { live } = seen;
+  const snapshot = await readTemporaryTarget(deps, temporary);
+  if (isRefusal(snapshot)) return void (await judgeStep(deps, running, snapshot.message));
+  const { live } = snapshot;
   const outcome = undoOutcome(temporary, live);
   if (outcome !== null || live === null) return recordOutcome(deps, temporary, outcome ?? "gone");
   if (course.next !== null && hasValue(live, temporary, course.next)) return beginStep(deps, temporary, course.next);
@@ -42,19 +42,19 @@ export async function advanceCanary(deps: Deps, temporary: TemporaryChange): Pro
 async function runStep(deps: Deps, temporary: RunningCanary, live: KubeObject): Promise<void> {
   const { canary, course, object: route } = temporary;
   const request = await deps.store.requests.get(temporary.id);
-  if (request === null) return goBack(deps, temporary, "Its request is no longer stored.");
+  if (request === null) return rollBack(deps, temporary, "Its request is no longer stored.");
   const person = await stillAllowed(deps, request);
   if (isRefusal(person))
-    return void (await (transientCodes.includes(person.code) ? judgeStep : goBack)(deps, temporary, person.message));
+    return void (await (transientCodes.includes(person.code) ? judgeStep : rollBack)(deps, temporary, person.message));
   const cluster = clustersAs(deps.clusters, person, request.plan.verb).get(route.cluster);
   const untilMs = deps.clock.now();
   const isKnown = typeof course.readings.at(-1)?.errors === "number";
   if (cluster === null || (isKnown && !isDue(temporary, untilMs))) return;
   const served = await measureCanary(deps, canary, { cluster, route, person, fromMs: course.countsFrom, untilMs });
-  if (typeof served !== "string" && "broken" in served) return goBack(deps, temporary, served.broken);
-  const waits = checkRouteAccepted(live);
-  if (waits !== null)
-    return void (await judgeStep(deps, { ...temporary, course: { ...course, countsFrom: untilMs } }, waits));
+  if (typeof served !== "string" && "broken" in served) return rollBack(deps, temporary, served.broken);
+  const routeProblem = checkRouteAccepted(live);
+  if (routeProblem !== null)
+    return void (await judgeStep(deps, { ...temporary, course: { ...course, countsFrom: untilMs } }, routeProblem));
   if (!(await judgeStep(deps, temporary, served, untilMs))) return;
   const percent = canary.steps[course.step + 1];
   return percent === undefined
@@ -67,7 +67,7 @@ function isDue({ canary, course }: RunningCanary, now: number): boolean {
   return now - (course.readings.at(-1)?.at ?? 0) >= Math.min(canary.everyMs / 10, 15_000);
 }
 
-/** Stores the reading. True if the step has passed. */
+/** Stores the reading, and returns true if the step has passed. */
 async function judgeStep(
   deps: Deps,
   temporary: RunningCanary,
@@ -81,19 +81,19 @@ async function judgeStep(
     percent: canary.steps[course.step] ?? 0,
     errors: typeof served === "string" ? null : served.errors,
   };
-  const isStored = await isInSameStep(deps, temporary, async (stored, tx) => {
-    const isNews = message !== course.says || isDue(temporary, now);
-    const readings = isNews ? [...downsample(course.readings), reading] : course.readings;
-    const read = { ...stored, course: { ...course, next: stored.course?.next ?? null, readings, says: message } };
-    if (kind === "fail") return endEarly(deps, tx, read, message);
-    return isNews ? store(tx, read) : tx.temporaryChanges.put(read);
+  const isStored = await updateIfSameStep(deps, temporary, async (stored, tx) => {
+    const isWorthShowing = message !== course.says || isDue(temporary, now);
+    const readings = isWorthShowing ? [...downsample(course.readings), reading] : course.readings;
+    const updated = { ...stored, course: { ...course, next: stored.course?.next ?? null, readings, says: message } };
+    if (kind === "fail") return endEarly(deps, tx, updated, message);
+    return isWorthShowing ? store(tx, updated) : tx.temporaryChanges.put(updated);
   });
   return isStored && kind === "pass";
 }
 
 const maxReadings = 400;
 const downsample = (all: readonly CanaryReading[]) =>
-  all.length < maxReadings ? all : all.filter((_one, index) => index % 2 === 0);
+  all.length < maxReadings ? all : all.filter((_reading, index) => index % 2 === 0);
 
 interface Shift {
   readonly cluster: Cluster;
@@ -110,9 +110,9 @@ async function shiftTraffic(
 ): Promise<void> {
   const { id, canary, call, object } = temporary;
   const next = splitAt(live, canary.to, percent);
-  // Prometheus may have taken seconds. The next check acts on a refusal.
+  // Check again, because Prometheus may have taken seconds. After a refusal, the next check of the canary deals with it.
   if (isRefusal(await stillAllowed(deps, request))) return;
-  const isIntended = await isInSameStep(deps, temporary, async (stored, tx) => {
+  const isIntended = await updateIfSameStep(deps, temporary, async (stored, tx) => {
     if (stored.course?.next !== null) return;
     await tx.temporaryChanges.put({ ...stored, course: { ...stored.course, next } });
     const details = { object: fullName(object), says: `${stored.course.says} ${canary.to} gets ${percent}% next.` };
@@ -121,13 +121,13 @@ async function shiftTraffic(
   if (!isIntended) return;
   const body = splitPatch(live, canary.to, next);
   const sent = await cluster.write({ ...call, body }, { fresh: live, requestId: id, deadlineMs: writeDeadlineMs });
-  if (sent.kind === "refused") await goBack(deps, temporary, sent.refusal.message);
+  if (sent.kind === "refused") await rollBack(deps, temporary, sent.refusal.message);
   if (sent.kind === "written" && hasValue(sent.stored ?? {}, temporary, next)) await beginStep(deps, temporary, next);
 }
 
 /** `written` is null for the first step, which the request wrote. */
 async function beginStep(deps: Deps, temporary: TemporaryChange, written: Split | null): Promise<void> {
-  await isInSameStep(deps, temporary, (stored, tx) => {
+  await updateIfSameStep(deps, temporary, (stored, tx) => {
     const now = deps.clock.now();
     const { step = -1, readings = [] } = stored.course ?? {};
     const course = {
@@ -142,8 +142,8 @@ async function beginStep(deps: Deps, temporary: TemporaryChange, written: Split 
   });
 }
 
-async function goBack(deps: Deps, temporary: TemporaryChange, why: string): Promise<void> {
-  await isInSameStep(deps, temporary, (stored, tx) => endEarly(deps, tx, stored, why));
+async function rollBack(deps: Deps, temporary: TemporaryChange, why: string): Promise<void> {
+  await updateIfSameStep(deps, temporary, (stored, tx) => endEarly(deps, tx, stored, why));
 }
 
 async function store(tx: Tx, temporary: TemporaryChange): Promise<void> {
@@ -151,15 +151,16 @@ async function store(tx: Tx, temporary: TemporaryChange): Promise<void> {
   await showCanary(tx, temporary);
 }
 
-/** False if somebody stopped the canary, or another replica moved it on. */
-function isInSameStep(
+/** Runs `work` in a transaction, unless the canary was stopped or another replica advanced it. Returns whether it ran. */
+function updateIfSameStep(
   deps: Deps,
-  seen: TemporaryChange,
+  snapshot: TemporaryChange,
   work: (stored: TemporaryChange, tx: Tx) => Promise<void>,
 ): Promise<boolean> {
   return deps.store.transact(async (tx) => {
-    const stored = await tx.temporaryChanges.get(seen.id);
-    if (stored?.ending !== null || stored.outcome !== null || stored.course?.step !== seen.course?.step) return false;
+    const stored = await tx.temporaryChanges.get(snapshot.id);
+    if (stored?.ending !== null || stored.outcome !== null || stored.course?.step !== snapshot.course?.step)
+      return false;
     await work(stored, tx);
     return true;
   });

@@ -22,7 +22,7 @@ export async function leaveCanariesAfterRestore({ clock, channels }: Deps, tx: T
   }
 }
 
-/** The route then has the same weights, whether the canary has passed or was interrupted. */
+/** At the last step, the route has the same weights whether the canary has passed or was interrupted. */
 function mayHavePassed({ canary, course, ending, outcome }: TemporaryChange): boolean {
   if (canary === undefined || ending !== null || outcome !== null) return false;
   return (course?.step ?? 0) + (course?.next ? 1 : 0) >= canary.steps.length - 1;

@@ -18,10 +18,11 @@ import { checkMayWrite } from "../../dispatch/execute/may-write.ts";
 
 /** Returns the requester's current state, if the canary may continue. */
 export async function stillAllowed(deps: Deps, request: Request): Promise<Person | Refusal> {
-  const how = { throughFreezes: goesThroughFreezes(deps, request) };
-  const person = (await checkMayWrite(deps, request, how)) ?? (await lookUpRequester(deps, request));
+  const options = { throughFreezes: goesThroughFreezes(deps, request) };
+  const person = (await checkMayWrite(deps, request, options)) ?? (await lookUpRequester(deps, request));
   if (isRefusal(person)) return person;
-  const decision = checkSamePerson(request.requester, person) ?? (await decideAgain(deps, request, request.plan, how));
+  const decision =
+    checkSamePerson(request.requester, person) ?? (await decideAgain(deps, request, request.plan, options));
   if (isRefusal(decision)) return decision;
   if (decision.kind === "deny") return refuseDenied(decision, { verb: request.plan.verb });
   if (isEnough(request.requirement, decision)) return person;
@@ -50,7 +51,7 @@ export async function measureCanary(
   if (textAt(live, "metadata", "uid") !== uid) return { broken: `${name} was deleted.` };
   // Pods that are down report no errors.
   if (numberAt(live, 0, "status", "readyReplicas") === 0) return { broken: `${name} has no ready pod.` };
-  const server = deps.systems.gauges().find((one) => one.key === key);
+  const server = deps.systems.gauges().find((candidate) => candidate.key === key);
   if (server === undefined) return { broken: `${key} is no longer configured.` };
   const served = await readServed(deps, server, { person, workload: ref, ...range });
   return isRefusal(served) ? served.message : (served ?? `${server.title} has no data on requests to ${name}.`);

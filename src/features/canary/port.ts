@@ -39,7 +39,7 @@ export function canariesPort(deps: Deps, person: Person): Canaries {
           return refuse("request-over", `No canary is running as “${id}”.`, "See what runs: `/ops temporary`");
         // A runbook's step was approved with the runbook.
         const approved = request.requirement === null ? (request.under?.request ?? request.id) : request.id;
-        // The requester's name may belong to a private incident.
+        // The refusal does not name the requester, because the request may belong to a private incident.
         if ((await checkRequesterOrApprover(tx, { ...request, request: approved }, person)) !== null)
           return refuse(
             "not-yours",

@@ -81,7 +81,8 @@ function listSteps({ course, ending, outcome }: TemporaryChange, { steps }: Plan
 function weightBar({ outcome, before, during }: TemporaryChange, { to, workload }: PlannedCanary): readonly Part[] {
   if (outcome !== null && outcome.kind !== "kept" && outcome.kind !== "undone") return [];
   const shares = listAt(outcome?.kind === "undone" ? before : during).map(
-    (rule) => numberAt(rule, 0, to) / Object.values(mapAt(rule)).reduce<number>((sum, one) => sum + Number(one), 0),
+    (rule) =>
+      numberAt(rule, 0, to) / Object.values(mapAt(rule)).reduce<number>((sum, weight) => sum + Number(weight), 0),
   );
   return [{ kind: "progress", done: Math.round(100 * Math.max(...shares)), total: 100, label: `to ${workload.name}` }];
 }

@@ -17,13 +17,13 @@ export function judgeTraffic(
   served: ServedRequests | string,
 ): Verdict {
   const isLate = now >= writtenAt + everyMs + missingDataTimeoutMs;
-  const open = (message: string): Verdict =>
+  const waitOrFail = (message: string): Verdict =>
     isLate ? { kind: "fail", message: `The step was not confirmed in time. ${message}` } : { kind: "wait", message };
-  if (typeof served === "string") return open(served);
+  if (typeof served === "string") return waitOrFail(served);
   const count = Math.floor(served.count);
   if (count < minRequests)
-    return open(`${workload.name} got ${count} of the ${minRequests} requests that the check needs.`);
+    return waitOrFail(`${workload.name} got ${count} of the ${minRequests} requests that the check needs.`);
   const message = `${formatShare(served.errors)} of ${count} requests to ${workload.name} failed. The limit is ${maxErrorPercent}%.`;
   if (served.errors > maxErrorPercent / 100) return { kind: "fail", message };
-  return isLate || now < countsFrom + everyMs ? open(message) : { kind: "pass", message };
+  return isLate || now < countsFrom + everyMs ? waitOrFail(message) : { kind: "pass", message };
 }

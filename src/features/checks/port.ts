@@ -20,8 +20,8 @@ export function checksPort(
       const [place] = places;
       const target = action.params.target && place && place.kind !== "system" ? exactTarget(place) : null;
       const invocation = { verb, args: target === null ? typed : { ...typed, target } };
-      const asked = { person, now: deps.clock.now(), dryRun: false };
-      const question = questionOfRead(deps.clusters, { action, invocation, args: {}, targets: {} }, asked, places);
+      const context = { person, now: deps.clock.now(), dryRun: false };
+      const question = questionOfRead(deps.clusters, { action, invocation, args: {}, targets: {} }, context, places);
       const decision = decidePolicy(deps.policy(), question);
       if (decision.kind !== "deny") return null;
       return decision.rule === ""

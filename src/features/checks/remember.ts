@@ -4,12 +4,12 @@ import type { Tx } from "../../core/ports/store.ts";
 import type { Deps } from "../../dispatch/deps.ts";
 
 /** Call it in the transaction that posts the message, so that a crash can't lose a new finding. */
-export async function rememberIn(tx: Tx, { remember, ...said }: Message): Promise<Message> {
+export async function rememberIn(tx: Tx, { remember, ...rest }: Message): Promise<Message> {
   if (remember !== undefined) await tx.checks.put(remember);
-  return said;
+  return rest;
 }
 
-/** For a person who is waiting. They get the answer even if the database can't be written. */
+/** Stores the findings while a person waits. They get the answer even if the database can't be written. */
 export async function rememberNow({ store, log }: Pick<Deps, "store" | "log">, answer: Message): Promise<Message> {
   try {
     return await store.transact((tx) => rememberIn(tx, answer));

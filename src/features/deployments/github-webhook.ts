@@ -10,7 +10,7 @@ import type { Delivery } from "./job.ts";
 
 export interface GithubWebhook {
   gates(): readonly NamedGate[];
-  /** Durable when it resolves. */
+  /** The delivery is durably stored when this resolves. */
   take(delivery: Delivery): Promise<void>;
 }
 
@@ -35,11 +35,12 @@ export function githubRoute({ gates, take }: GithubWebhook): Route {
       if (read.kind === "over-limit") return plainResponse(400, `the body ${read.problem}\n`);
       // The event has the run's id nowhere else.
       const callback = read.kind === "json" ? textAt(read.value, "deployment_callback_url") : "";
-      const [, named, run] =
+      const [, repositoryName, run] =
         /\/repos\/([^/]+\/[^/]+)\/actions\/runs\/(\d{1,15})\/deployment_protection_rule$/.exec(callback) ?? [];
-      if (named === undefined) return plainResponse(400, "the body is not JSON with a deployment_callback_url\n");
+      if (repositoryName === undefined)
+        return plainResponse(400, "the body is not JSON with a deployment_callback_url\n");
       for (const { instance, repositories } of signed) {
-        const repository = repositories.find((one) => one.toLowerCase() === named.toLowerCase());
+        const repository = repositories.find((candidate) => candidate.toLowerCase() === repositoryName.toLowerCase());
         if (repository !== undefined)
           await take({ instance, repository, run: Number(run), digest: digestOfText(body) });
       }

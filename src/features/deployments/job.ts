@@ -25,7 +25,7 @@ function buildJob(parts: readonly (string | number)[], dueAt: number): Job {
   return { id: ["deployments", ...parts].join(":"), kind: "deployments", request: noRequest, dueAt };
 }
 
-/** Due at once, so that a start finds what was missed during an outage. */
+/** The jobs are due at once, so that the bot finds at startup what it missed during an outage. */
 export async function pollDeployments({
   store,
   clock,
@@ -40,7 +40,7 @@ export async function pollDeployments({
   });
 }
 
-/** Durable when it resolves. */
+/** The delivery is durably stored when this resolves. */
 export async function takeDelivery(deps: Deps, { instance, repository, run, digest }: Delivery): Promise<void> {
   const job = buildJob([instance, repository, run, digest], deps.clock.now());
   await deps.store.transact(async (tx) => {
@@ -56,12 +56,13 @@ export async function syncDeployments(
 ): Promise<undefined | { againAt: number }> {
   const { deps } = commandDeps;
   const [instance, repository = "", run] = jobIdParts(job.id);
-  const gate = listGates(deps.systems).find((one) => one.instance === instance);
+  const gate = listGates(deps.systems).find((candidate) => candidate.instance === instance);
   if (gate === undefined || !gate.repositories.includes(repository)) return undefined;
-  for (const one of await gate.waiting(repository, run === undefined ? undefined : Number(run))) {
+  for (const deployment of await gate.waiting(repository, run === undefined ? undefined : Number(run))) {
     if (signal.aborted || deps.checkChangesAllowed() !== null) break;
-    if (isRefusal(one)) deps.log.warn("waiting deployments could not be read", { repository, says: one.message });
-    else await advance(commandDeps, gate, one);
+    if (isRefusal(deployment))
+      deps.log.warn("waiting deployments could not be read", { repository, says: deployment.message });
+    else await advance(commandDeps, gate, deployment);
   }
   return run === undefined ? { againAt: deps.clock.now() + gate.pollEveryMs } : undefined;
 }

@@ -20,7 +20,7 @@ export async function askForMissing(
   return refusal.code === "missing-argument" ? ask(commandDeps, context, refusal) : null;
 }
 
-/** For the few verbs that find out themselves what is missing. `run` handles the command. */
+/** Handles the few verbs that detect a missing argument themselves. `run` runs the command. */
 export async function orForm(
   commandDeps: CommandDeps,
   context: FormContext,

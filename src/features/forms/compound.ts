@@ -14,7 +14,7 @@ interface Compound {
   readonly join: (values: FormValues) => string;
 }
 
-/** Reads the names without the words that begin the next part, so that no part can pass for another. */
+/** Refuses the keywords that begin the next part, so that one part can't be mistaken for another. */
 const readNames = (text: string) =>
   /(^|\s)(for|because)(\s|$)/i.test(text)
     ? refuse("bad-argument", "This field takes only names.", "The length and the reason have their own fields.")
@@ -52,7 +52,7 @@ const compounds: ReadonlyMap<string, Compound> = new Map<string, Compound>([
 
 export const findCompound = (verb: string): Compound | null => compounds.get(verb) ?? null;
 
-/** Typed arguments as the values of fields. */
+/** Converts typed arguments into the values of fields. */
 export function split(verb: string, typed: FormValues): FormValues {
   const compound = findCompound(verb);
   if (compound === null) return typed;
@@ -61,7 +61,7 @@ export function split(verb: string, typed: FormValues): FormValues {
   return { ...others, ...Object.fromEntries(parts) };
 }
 
-/** The values of fields as typed arguments. */
+/** Converts the values of fields into typed arguments. */
 export function joinValues(verb: string, values: FormValues): FormValues {
   const compound = findCompound(verb);
   if (compound === null) return values;

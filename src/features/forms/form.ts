@@ -34,10 +34,13 @@ export async function buildForm(commandDeps: CommandDeps, context: FormContext, 
   const questions = formQuestions(action, given);
   const found = await targetField(commandDeps, context, { questions, given });
   const values = found === null ? given : { ...given, [found.key]: found.option?.value ?? "" };
-  const fields = await Promise.all(questions.map((one) => buildField(commandDeps, { ...context, values }, one)));
+  const fields = await Promise.all(
+    questions.map((question) => buildField(commandDeps, { ...context, values }, question)),
+  );
   const text = formCommandText(parsed);
   const kept = text.slice(verbWord(action.name).length).trim();
-  const count = action.name === "scale" && found?.object ? await presentCount(commandDeps, context, found.object) : "";
+  const count =
+    action.name === "scale" && found?.object ? await currentCountText(commandDeps, context, found.object) : "";
   return {
     verb: action.name,
     title: action.name === "cancel" ? "Cancel a request" : capitalize(verbWord(action.name)),
@@ -68,8 +71,8 @@ function submitLabel({ action, dryRun }: Parsed): string {
 /** The form must open within three seconds. */
 const countWithinMs = 300;
 
-/** From the watch cache, for somebody who may read its status. It names the workload, since another can be picked. */
-async function presentCount({ deps }: CommandDeps, { person }: FormContext, object: ObjectRef): Promise<string> {
+/** Reads the replica count from the watch cache, if the person may see it. The text names the workload, which can be changed. */
+async function currentCountText({ deps }: CommandDeps, { person }: FormContext, object: ObjectRef): Promise<string> {
   const overview = deps.clusters.get(object.cluster)?.overview({ kind: "workload", object });
   const row = overview?.live === true ? overview.workloads[0] : undefined;
   if (row === undefined) return "";
@@ -88,12 +91,12 @@ async function targetField(
   { parsed, person, context }: FormContext,
   { questions, given }: { readonly questions: readonly Question[]; readonly given: FormValues },
 ): Promise<{ readonly key: string; readonly option?: FieldOption; readonly object?: ObjectRef } | null> {
-  const { key, param } = questions.find((one) => one.param.target?.scope === "object") ?? {};
+  const { key, param } = questions.find((question) => question.param.target?.scope === "object") ?? {};
   if (key === undefined || param?.target === undefined) return null;
   const { action, cluster, namespace } = parsed;
-  const wanted = { verb: action.name, text: given[key], cluster, namespace, spec: param.target, context };
+  const lookup = { verb: action.name, text: given[key], cluster, namespace, spec: param.target, context };
   const target = await resolveTarget(commandDeps.portsFor(person, action).clusters, {
-    ...wanted,
+    ...lookup,
     commandWith: () => "",
   });
   if (isRefusal(target)) return target.code === "missing-argument" ? { key } : null;

@@ -1,4 +1,4 @@
-// Words a form's labels and hints for people, from the parameters' names and summaries.
+// Builds a form's labels and hints from the parameters' names and summaries.
 
 import type { AnyAction } from "../../core/verbs/action.ts";
 import { flagName } from "../../dispatch/parse/command-text.ts";
@@ -22,7 +22,7 @@ const byPlaceholder: ReadonlyMap<string, string> = new Map([
   ["pods|nodes", "Pods or nodes"],
 ]);
 
-/** By verb and parameter, or by the first word of a family of verbs. */
+/** Labels by verb and parameter. The first word of a verb stands for its whole family. */
 const byParam: ReadonlyMap<string, string> = new Map([
   ["run.target", "Runbook or CronJob"],
   ["incident checklist.name", "Checklist"],
@@ -53,22 +53,22 @@ export function fieldLabel({ name }: AnyAction, { key, param }: Question): strin
   if (own !== undefined) return own;
   if (param.target === undefined && param.usage !== "TARGET")
     return (param.usage === "DURATION" && key !== "for" ? undefined : byPlaceholder.get(param.usage)) ?? formatKey(key);
-  // "the workload or Rollout"
+  // Matches a summary such as "the workload or Rollout".
   const kinds = /^(?:the|an?) ([^,;]{1,40})(?:,|$)/.exec(param.summary)?.[1];
   return key === "target" && kinds !== undefined ? capitalize(kinds.replace(/ or an? /, " or ")) : formatKey(key);
 }
 
 const formatKey = (key: string): string => capitalize(flagName(key).replaceAll("-", " "));
 
-const aboutTyping = /[,;] in quotes.*|, …$|^which revision; |^how long(: 30m, 2h$|; )/;
+const typingAdvice = /[,;] in quotes.*|, …$|^which revision; |^how long(: 30m, 2h$|; )/;
 
-/** "" where the summary would only repeat the label, or explain how to type what is picked here. */
+/** Returns "" if the summary would only repeat the label, or explain how to type a value that the form lets people pick. */
 export function fieldHint(action: AnyAction, question: Question): string {
   const { key, param, picker, isRequired } = question;
   if (["person", "role", "choice", "request", "grant"].includes(picker.kind)) return "";
   if ((picker.kind === "name" && isRequired) || param.target?.endsText !== undefined) return "";
   const repeats = param.summary.replace(/^(the|an?) /, "").toLowerCase() === fieldLabel(action, question).toLowerCase();
-  const summary = repeats || param.summary === "why" ? "" : param.summary.replace(aboutTyping, "");
+  const summary = repeats || param.summary === "why" ? "" : param.summary.replace(typingAdvice, "");
   const needsSample = picker.kind === "text" && isRequired && param.usage !== "N" && !/such as|:/.test(summary);
   const sample = needsSample && key !== "reason" ? sampleCommand(action, key) : undefined;
   return [summary && `${capitalize(summary)}.`, sample && `For example: ${sample}`].filter(Boolean).join(" ");

@@ -37,13 +37,13 @@ export const sourceAccessRules: readonly AccessRule[] = Object.values(fetchedKin
 export interface Fetch {
   /** A repository comes before the chart that is built from it. */
   readonly changes: readonly ObjectChange[];
-  /** The other apps that deploy what is fetched, and those below them. */
+  /** The other apps that deploy the fetched source, and their child apps. */
   readonly others: Children;
-  /** The syncs of those, for rules that name an app by the argument `target`. */
+  /** A `sync` invocation for each of those apps, for rules that name an app by the argument `target`. */
   readonly sameAs: readonly Invocation[];
 }
 
-/** With more apps the policy is asked about their namespaces instead. */
+/** Above this number of apps, the policy is asked about their namespaces instead. */
 const maxNamedApps = 100;
 
 export async function planFetch(cluster: Cluster, app: Live, token: string): Promise<Fetch | Refusal> {
@@ -51,24 +51,24 @@ export async function planFetch(cluster: Cluster, app: Live, token: string): Pro
   if (isRefusal(sources)) return sources;
   const changes = sources.map((source) => fetchChange(source, token));
   for (const { call } of changes) {
-    const tried = (await cluster.mayWrite(call)) ?? (await cluster.preview(call));
-    if (isRefusal(tried)) return tried;
+    const preview = (await cluster.mayWrite(call)) ?? (await cluster.preview(call));
+    if (isRefusal(preview)) return preview;
   }
   const others = await readOthers(cluster, app, sources);
   if (isRefusal(others)) return others;
   const deploys = [...placesOfApps(others.apps), ...deployedThrough(others)];
-  const ofUnread = others.unread.length > 0 ? [{ verb: "sync", args: {} }] : [];
+  const unreadSyncs = others.unread.length > 0 ? [{ verb: "sync", args: {} }] : [];
   return {
     changes: changes.map((change, index) => (index === 0 ? { ...change, deploys } : change)),
     others,
-    sameAs: [...others.apps.map((other) => asSync(other, app, cluster.info.environment)), ...ofUnread],
+    sameAs: [...others.apps.map((other) => asSync(other, app, cluster.info.environment)), ...unreadSyncs],
   };
 }
 
 function asSync(other: JsonObject, { ref }: Live, environment: string): SameAs {
   const { kind, namespace, name } = toFluxName(other);
-  const known = kind === "HelmRelease" ? appKinds.helmRelease : appKinds.kustomization;
-  const object = { ...ref, kind: { ...ref.kind, ...known, kind, singular: kind.toLowerCase() }, namespace, name };
+  const appKind = kind === "HelmRelease" ? appKinds.helmRelease : appKinds.kustomization;
+  const object = { ...ref, kind: { ...ref.kind, ...appKind, kind, singular: kind.toLowerCase() }, namespace, name };
   const deploys = deployedThrough({ apps: [other], unread: [] });
   const places = placesOfChange({ object, operation: "update", before: other, after: other, deploys }, environment);
   return { verb: "sync", args: { target: exactName(object) }, places };
@@ -113,7 +113,7 @@ async function readSource(cluster: Cluster, named: FluxName): Promise<Live | nul
   if (!Object.hasOwn(fetchedKinds, named.kind)) return cannotFetch(`${formatFluxName(named)} takes no such request.`);
   const kinds = await cluster.kinds();
   if (isRefusal(kinds)) return kinds;
-  const kind = kinds.find((one) => one.group === sourceGroup && one.kind === named.kind);
+  const kind = kinds.find((candidate) => candidate.group === sourceGroup && candidate.kind === named.kind);
   if (kind === undefined || !isName(name) || !isName(namespace ?? "")) return null;
   const locator = { cluster: cluster.info.name, kind, namespace, name };
   const object = await cluster.read(locator);
@@ -129,17 +129,19 @@ async function readOthers(cluster: Cluster, app: Live, sources: readonly Live[])
   const isGit = objects.some(({ kind }) => kind === "GitRepository");
   const resources = [
     ...[appKinds.kustomization, appKinds.helmRelease].map(({ resource, group }) => `${resource}.${group}`),
-    ...[fetchedKinds.HelmChart, ...(isGit ? [fetchedKinds.GitRepository] : [])].map((one) => `${one}.${sourceGroup}`),
+    ...[fetchedKinds.HelmChart, ...(isGit ? [fetchedKinds.GitRepository] : [])].map(
+      (resource) => `${resource}.${sourceGroup}`,
+    ),
   ];
   const lists = await Promise.all(resources.map((resource) => list(resource)));
   const all = lists.flatMap(({ items }) => items.map(({ object, ref }) => ({ ...object, kind: ref.kind.kind })));
-  const fed = appsFedBy(objects, all).filter((one) => textAt(one, "metadata", "uid") !== app.ref.uid);
-  const { apps, unread } = withChildren(fed, all);
+  const dependentApps = appsFedBy(objects, all).filter((other) => textAt(other, "metadata", "uid") !== app.ref.uid);
+  const { apps, unread } = withChildren(dependentApps, all);
   const unlisted = resources.filter((_, index) => lists[index]?.whole.includes(null) !== true);
   return { apps, unread: [...unlisted.map((resource) => `all ${resource.split(".")[0]}`), ...unread] };
 }
 
-/** A rule about another app itself also holds for a fetch that makes it sync. */
+/** A rule about another app also applies to a fetch that makes that app sync. */
 function placesOfApps(apps: readonly JsonObject[]): readonly Deployed[] {
   const named = apps.map(toFluxName).map(({ kind, namespace, name }) => ({
     namespace,

@@ -60,7 +60,7 @@ export function fluxDraft(
   const resets = resetsFailures(object, commandContext);
   const annotations = { [requestedAtAnnotation]: token, ...(resets ? { [resetAtAnnotation]: token } : {}) };
   const change = boundToSource(appPatch(app, { metadata: { annotations } }), app, "sync");
-  const dependencies = listAt(object, "spec", "dependsOn").map((one) => textAt(one, "name"));
+  const dependencies = listAt(object, "spec", "dependsOn").map((dependency) => textAt(dependency, "name"));
   return draft({
     title: `Sync ${formatApp(app)}`,
     changes: [...("changes" in fetch ? fetch.changes : []), change],
@@ -77,8 +77,8 @@ export function fluxDraft(
 }
 
 /**
- * Resets even a healthy app, because it may fail before the approval. A request from an earlier release has no reset,
- * and keeps its votes.
+ * Failures are reset even for a healthy app, because it may fail before the approval. A request that an earlier release
+ * planned has no reset and gets none, so that it keeps its votes.
  */
 function resetsFailures({ kind }: JsonObject, { approved }: CommandContext): boolean {
   if (kind !== "HelmRelease") return false;

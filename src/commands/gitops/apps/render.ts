@@ -52,7 +52,7 @@ const rowPart = (name: string, { state, revision, why }: AppRow): Piece => ({
 
 export function listMessage(lists: readonly AppList[]): Message {
   const all = lists.flatMap(({ of, rows }) => (of === null ? [] : rows.map((row) => ({ of, row }))));
-  const gaps = [...new Set(lists.flatMap((one) => one.gaps))];
+  const gaps = [...new Set(lists.flatMap((list) => list.gaps))];
   const groups = appStates.map((state) => ({ state, found: all.filter(({ row }) => row.state === state) }));
   const counts = groups.filter(({ found }) => found.length > 0).map(({ state, found }) => `${found.length} ${state}`);
   const summary = `Apps${gaps.length > 0 ? " (incomplete)" : ""}: ${counts.join(", ") || "no Argo CD or Flux apps found"}`;
@@ -77,7 +77,7 @@ function formatDriftHandling(app: JsonObject): string {
 export interface AppDetails {
   readonly app: Live;
   readonly source: string;
-  /** The app, or an owner that must be suspended before it. null: it does not sync by itself. */
+  /** The app, or an owner that must be suspended before it. It is null if the app does not sync by itself. */
   readonly toSuspend: Live | null;
   readonly children?: Children;
   readonly windows?: Windows | null;
@@ -107,7 +107,7 @@ export function appParts(details: AppDetails): readonly Part[] {
   ];
 }
 
-/** Only commands that would be accepted now. */
+/** Offers only the commands that would be accepted now. */
 function renderButtons({ app: { object, ref }, toSuspend, windows }: AppDetails): readonly Button[] {
   const button = (label: string, value: string): Button => ({ action: "run-command", label, value });
   const name = fullName(ref);

@@ -1,4 +1,4 @@
-// Plans the suspension of an app or an ApplicationSet, and finds the one that is in force.
+// Plans the suspension of an app or an ApplicationSet, and finds the suspension that is in force.
 
 import { canonicalJson } from "../../../core/json/digest.ts";
 import { at, type JsonObject, mapAt } from "../../../core/json/json.ts";
@@ -28,7 +28,7 @@ import {
 export interface Suspendable {
   readonly how: Suspension;
   readonly owner: SpecOwner | null;
-  /** Set if an owner would undo the suspension: the one to suspend first. */
+  /** The owner to suspend first. It is set only if an owner would undo the suspension. */
   readonly first: Live | null;
   readonly held: readonly HeldField[];
 }
@@ -43,15 +43,15 @@ export async function readSuspendable(cluster: Cluster, app: Live, held: readonl
 /** The bot's own suspension of the object, while the object still shows it. */
 export const findSuspension = ({ object, ref }: Live, held: readonly HeldField[]): HeldField | undefined =>
   held.find(
-    (one) =>
-      fullName(one.object) === fullName(ref) &&
-      one.object.uid === ref.uid &&
-      canonicalJson(at(object, ...one.field) ?? null) === canonicalJson(one.during),
+    (hold) =>
+      fullName(hold.object) === fullName(ref) &&
+      hold.object.uid === ref.uid &&
+      canonicalJson(at(object, ...hold.field) ?? null) === canonicalJson(hold.during),
   );
 
 export const removesAutomated = ({ field }: Suspension): boolean => field.join() === withoutAutomated.field.join();
 
-/** An app without `automated` looks like one that never had it. This gives it the mark of newer versions, for display. */
+/** An app whose `automated` was removed looks as if it never had it. For display, this sets `enabled: false` instead. */
 export function withSuspensionShown(app: Live, held: readonly HeldField[]): Live {
   const own = findSuspension(app, held);
   if (own === undefined || !removesAutomated(own)) return app;
@@ -60,7 +60,7 @@ export function withSuspensionShown(app: Live, held: readonly HeldField[]): Live
   return { ...app, object: { ...app.object, spec: { ...spec, syncPolicy } } };
 }
 
-/** `isAhead`: an earlier step of the run may suspend the owner. */
+/** `isAhead` means that an earlier step of the run may suspend the owner. */
 export function suspendFor(
   app: Live,
   { how, owner, first, held }: Suspendable,
@@ -72,11 +72,11 @@ export function suspendFor(
     return { ...how, afterMs, before: at(app.object, ...how.field) ?? null };
   const command = suspendCommand(first, afterMs);
   const above = first.ref.uid === owner.live.ref.uid ? "" : ` That one is in turn below ${appTitle(first.object)}.`;
-  const forGood = isApplicationSet(owner.live.object) ? "ignoreApplicationDifferences" : "ignoreDifferences";
+  const ignoreField = isApplicationSet(owner.live.object) ? "ignoreApplicationDifferences" : "ignoreDifferences";
   return refuse(
     "owner-reverts",
     `${appTitle(owner.live.object)} manages ${app.ref.name} and would end its suspension within seconds.${above}`,
-    `Type \`/ops ${command}\` and then repeat your command. To spare that step, add /${how.field.slice(0, 2).join("/")} to the ${forGood} of ${owner.live.ref.name}.`,
+    `Type \`/ops ${command}\` and then repeat your command. To spare that step, add /${how.field.slice(0, 2).join("/")} to the ${ignoreField} of ${owner.live.ref.name}.`,
     [{ label: `Suspend ${first.ref.name} for ${formatDuration(afterMs)}`.slice(0, 70), command }],
   );
 }

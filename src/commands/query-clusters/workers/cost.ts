@@ -15,7 +15,7 @@ export function requestedByPod(workload: JsonObject): RequestedResources {
   return {
     cores: requested("cpu"),
     memoryBytes: requested("memory"),
-    gpus: gpuResources.reduce((sum, one) => sum + requested(one), 0),
+    gpus: gpuResources.reduce((sum, resource) => sum + requested(resource), 0),
   };
 }
 

@@ -23,7 +23,7 @@ export interface QueryCluster {
 
 interface VerdictText {
   readonly icon: Icon;
-  /** Follows the cluster's name. */
+  /** The words that follow the cluster's name, such as "is too small". */
   readonly is: string;
   readonly advice?: string;
   readonly button?: Button;
@@ -38,29 +38,29 @@ export function render(clusters: readonly QueryCluster[]): Message {
 function renderRow({ server, live, load, prices }: QueryCluster) {
   const { engine, cluster } = server;
   const name = `${engine.workers.namespace}/${engine.workers.name}`;
-  const headed = ({ icon, is }: VerdictText, pieces: readonly Piece[]) => {
+  const withHeading = ({ icon, is }: VerdictText, pieces: readonly Piece[]) => {
     const head: Piece = { kind: "text", icon, text: [bold(`${name} ${is}`), ` (${engine.product} on ${cluster})`] };
     return { icon, line: `${name} ${is}`, row: [head, ...pieces] };
   };
   if (isRefusal(live))
-    return headed({ icon: "warn", is: "can't be read" }, [{ kind: "text", text: sentenceText(live.message) }]);
+    return withHeading({ icon: "warn", is: "can't be read" }, [{ kind: "text", text: sentenceText(live.message) }]);
   const size = {
     wanted: numberAt(live.object, 1, "spec", "replicas"),
     ready: numberAt(live.object, 0, "status", "readyReplicas"),
   };
-  const told: VerdictText =
+  const verdictText: VerdictText =
     typeof load === "string"
       ? { icon: "info", is: `has ${counted(size.wanted, "worker")}` }
       : describeVerdict(judgeLoad(size, load, engine.acceptableWaitMs), typedName(live.ref), size);
   const lines = [
     `Workers: ${size.ready} of ${size.wanted} ready`,
     ...(typeof load === "string" ? [load] : loadLines(load, size.ready * requestedByPod(live.object).memoryBytes)),
-    ...(told.advice === undefined ? [] : [told.advice]),
+    ...(verdictText.advice === undefined ? [] : [verdictText.advice]),
   ];
   const cost = workloadCost(live.object, [size.wanted], prices);
   const queries = typeof load === "string" ? [] : [button("Queries", `queries --instance ${server.name}`)];
-  const buttons = [...(told.button === undefined ? [] : [told.button]), ...queries];
-  return headed(told, [
+  const buttons = [...(verdictText.button === undefined ? [] : [verdictText.button]), ...queries];
+  return withHeading(verdictText, [
     { kind: "text", text: [lines.join("\n")] },
     { kind: "small", text: [typeof cost === "string" ? cost : Object.values(cost).join(". ")] },
     ...(buttons.length === 0 ? [] : [{ kind: "buttons", buttons } as const]),
@@ -118,7 +118,7 @@ type Verdict =
   | { readonly kind: "held-back" }
   | { readonly kind: "too-small"; readonly to: number; readonly why: string };
 
-/** A burst of queries must not put a huge cluster one tap away. */
+/** Caps the suggestion, so that a burst of queries does not offer a button for a huge cluster. */
 const maxGrowthFactor = 4;
 
 /** Decides whether a query cluster is too small, and which size would empty its queue. */

@@ -10,20 +10,20 @@ import { rolloutGoal } from "../../../kubernetes/judges/argo-rollout.ts";
 import type { Live } from "../../../kubernetes/live/live.ts";
 
 /** The patch has no status guard, because pausing is right at any step of any revision. */
-export function pauseRollout(live: Live, usual: Draft): Draft {
+export function pauseRollout(live: Live, baseDraft: Draft): Draft {
   const changes = [mergePatchWhile(live, { spec: { paused: true } }, [])];
   const notes = ["The weight stays as it is. You can still abort."];
-  return { ...usual, changes, notes, goals: [rolloutGoal(live, { after: "pause", hash: "" })] };
+  return { ...baseDraft, changes, notes, goals: [rolloutGoal(live, { after: "pause", hash: "" })] };
 }
 
-export function resumeRollout(live: Live, usual: Draft, commandContext: CommandContext): Draft | Refusal {
+export function resumeRollout(live: Live, baseDraft: Draft, commandContext: CommandContext): Draft | Refusal {
   const { hash, isAborted } = rolloutState(live.object);
   return (
     checkAsApproved(live, commandContext) ?? {
-      ...usual,
+      ...baseDraft,
       changes: [mergePatchWhile(live, { spec: { paused: false } }, ["currentPodHash"])],
       goals: [rolloutGoal(live, { after: isAborted ? "abort" : "resume", hash })],
-      notes: [isAborted ? "It stays aborted." : "It skips no step: a pause step still waits.", ...usual.notes],
+      notes: [isAborted ? "It stays aborted." : "It skips no step: a pause step still waits.", ...baseDraft.notes],
     }
   );
 }

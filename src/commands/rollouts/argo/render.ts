@@ -40,7 +40,7 @@ export function render({ items, gaps }: Found): Message {
     .map((live) => ({ live, state: rolloutState(live.object) }))
     .sort((a, b) => order.indexOf(stateLabel(a.state)) - order.indexOf(stateLabel(b.state)));
   const counts = [...Map.groupBy(all, ({ state }) => stateLabel(state))].map(
-    ([word, some]) => `${some.length} ${word}`,
+    ([word, members]) => `${members.length} ${word}`,
   );
   const summary = `Rollouts${gaps.length === 0 ? "" : " (incomplete)"}: ${counts.join(", ") || "none found"}`;
   const parts: Part[] = [{ kind: "heading", text: summary }, ...gapParts(gaps)];
@@ -56,7 +56,9 @@ export function render({ items, gaps }: Found): Message {
   if (all.length === 1 && step < steps.length)
     parts.push({
       kind: "code",
-      text: steps.map((one, at) => `${at === step ? "→" : " "} ${at + 1}. ${formatRolloutStep(one)}`).join("\n"),
+      text: steps
+        .map((rolloutStep, at) => `${at === step ? "→" : " "} ${at + 1}. ${formatRolloutStep(rolloutStep)}`)
+        .join("\n"),
     });
   return message(summary, parts);
 }
@@ -96,6 +98,6 @@ function renderButtons(name: string, state: RolloutState): readonly Button[] {
   if (state.isPausedByHand) return [button("Resume"), ...abort];
   if (state.isAborted) return [button("Retry"), button("Undo")];
   if (state.pauses.length === 0) return abort;
-  // The message may be hours old when somebody presses it.
+  // The button names its revision and step, because the message may be hours old when somebody presses it.
   return [button("Promote", ` --revision ${state.revision} --step ${state.step + 1}`), ...abort];
 }

@@ -10,21 +10,21 @@ import type { Live } from "../../../kubernetes/live/live.ts";
 
 export const restartAtValue = ({ object }: Live): string => textAt(object, "spec", "restartAt");
 
-export function restartRollout(live: Live, usual: Draft, restartAt: string): Draft {
+export function restartRollout(live: Live, baseDraft: Draft, restartAt: string): Draft {
   const message = `Every pod of Rollout ${live.ref.name} is replaced.`;
-  const isAlone = numberAt(live.object, 1, "spec", "replicas") === 1;
+  const hasOnePod = numberAt(live.object, 1, "spec", "replicas") === 1;
   return {
-    ...usual,
+    ...baseDraft,
     changes: [mergePatchWhile(live, { spec: { restartAt } }, [])],
     goals: [rolloutGoal(live, { after: "restart", hash: "", restartAt })],
     risks: [
-      { kind: "all-pods-restart", level: isAlone ? "medium" : "low", says: message, object: fullName(live.ref) },
-      ...usual.risks,
+      { kind: "all-pods-restart", level: hasOnePod ? "medium" : "low", says: message, object: fullName(live.ref) },
+      ...baseDraft.risks,
     ],
     notes: [
       "Argo Rollouts evicts the pods that are older than this request. It starts no release.",
-      ...(isAlone ? ["Its only pod stops before the new one starts."] : []),
-      ...usual.notes,
+      ...(hasOnePod ? ["Its only pod stops before the new one starts."] : []),
+      ...baseDraft.notes,
     ],
   };
 }

@@ -1,4 +1,4 @@
-// Adds to an outside system's answer about a Deployment that its pods are named after a Rollout.
+// Adds a note to an external system's answer about a Deployment whose pods are named after a Rollout.
 
 import { typedName } from "../../../core/kube/kube.ts";
 import type { Message, Part } from "../../../core/messages/message.ts";
@@ -11,7 +11,7 @@ import { rolloutsRunning } from "../../../kubernetes/live/with-rollouts.ts";
 /** How long the answer waits for the cluster, which may be down while its metrics are not. */
 const timeoutMs = 500;
 
-/** Wraps a read verb that has a `target` parameter, and finds pods by the target's name. */
+/** Wraps a read verb that has a `target` parameter and finds pods by the target's name. */
 export function withRunByNote(verb: AnyAction): AnyAction {
   return {
     ...verb,
@@ -19,7 +19,7 @@ export function withRunByNote(verb: AnyAction): AnyAction {
     async observe(ports: Pick<Ports, "clusters" | "clock">, args: { readonly target?: Target }, commandContext) {
       const [facts, note] = await Promise.all([
         verb.observe?.(ports, args, commandContext),
-        noteOn(ports, args.target),
+        readRolloutNote(ports, args.target),
       ]);
       const answer = isRefusal(facts) ? facts : verb.answer?.(facts, args, commandContext);
       if (answer === undefined || note === null) return answer;
@@ -31,12 +31,15 @@ export function withRunByNote(verb: AnyAction): AnyAction {
   };
 }
 
-async function noteOn({ clusters, clock }: Pick<Ports, "clusters" | "clock">, target?: Target): Promise<string | null> {
+async function readRolloutNote(
+  { clusters, clock }: Pick<Ports, "clusters" | "clock">,
+  target?: Target,
+): Promise<string | null> {
   if (target?.kind !== "object") return null;
   const { object } = target;
   const ended = new AbortController();
-  const late = clock.wait(timeoutMs, ended.signal).then(() => []);
-  const rollouts = await Promise.race([rolloutsRunning(clusters.get(object.cluster), object), late]);
+  const timeout = clock.wait(timeoutMs, ended.signal).then(() => []);
+  const rollouts = await Promise.race([rolloutsRunning(clusters.get(object.cluster), object), timeout]);
   ended.abort();
   const other = rollouts.find(({ ref }) => ref.name !== object.name);
   if (other === undefined) return null;

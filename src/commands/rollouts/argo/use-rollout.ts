@@ -10,7 +10,7 @@ import type { WorkloadWithRollouts } from "../../../kubernetes/live/with-rollout
 export const formatRunBy = ({ ref, rollouts }: WorkloadWithRollouts): string =>
   `The pods of ${typedName(ref)} are run by ${rollouts.map((rollout) => `Rollout ${rollout.ref.name}`).join(" and ")} (workloadRef).`;
 
-/** null where no Rollout refers to it. `rest` follows the target in the command. */
+/** Returns null if no Rollout refers to the workload. `rest` follows the target in the suggested command. */
 export function redirectToRollout(live: WorkloadWithRollouts, verb: string, rest = ""): Refusal | null {
   if (live.rollouts.length === 0) return null;
   const choices = live.rollouts.slice(0, 3).map(({ ref }) => ({
@@ -25,7 +25,7 @@ export function redirectToRollout(live: WorkloadWithRollouts, verb: string, rest
   );
 }
 
-/** A workload can have a template that its Rollout has not finished. That is not `already-so`: a runbook would go on. */
+/** Refuses if the Rollout has not finished rolling out the template. With the code `already-so`, a runbook would continue. */
 export function checkRolledOut(live: WorkloadWithRollouts): Refusal | null {
   const { ref, rollouts } = live;
   const behind = (isRollout(ref) ? [live] : rollouts).find(({ object }) => !rolloutState(object).isStable);

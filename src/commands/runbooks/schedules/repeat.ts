@@ -24,25 +24,25 @@ export const whenParam = {
 
 export async function dryRunSchedule(
   runbookService: RunbookService,
-  wanted: ScheduleArgs,
+  args: ScheduleArgs,
   commandContext: CommandContext,
 ): Promise<RunbookDryRun | Refusal> {
-  const { command, before } = wanted;
+  const { command, before } = args;
   const now = commandContext.requestedAt;
   const here = { zone: before?.timing.zone ?? commandContext.person.zone, now };
-  const timing = readTiming(wanted.when, here);
+  const timing = readTiming(args.when, here);
   if (isRefusal(timing)) {
-    const meant = withNearestZones(wanted.when);
-    const next = isRefusal(readTiming(meant, here))
-      ? `${formatScheduleCommand({ ...wanted, when: "WHEN" })}, with WHEN such as weekdays at 01:30 until 06:00.`
-      : formatScheduleCommand({ ...wanted, when: meant });
+    const corrected = withNearestZones(args.when);
+    const next = isRefusal(readTiming(corrected, here))
+      ? `${formatScheduleCommand({ ...args, when: "WHEN" })}, with WHEN such as weekdays at 01:30 until 06:00.`
+      : formatScheduleCommand({ ...args, when: corrected });
     return refuse(timing.code, timing.message, `${timing.hint} Type ${next}`);
   }
-  const longest = formatScheduleCommand({ ...wanted, ends: `${maxDays}d` });
+  const longest = formatScheduleCommand({ ...args, ends: `${maxDays}d` });
   const endsAt =
-    wanted.ends === undefined ? (before?.endsAt ?? now + defaultDays * dayMs) : readEnd(wanted.ends, timing.zone, now);
+    args.ends === undefined ? (before?.endsAt ?? now + defaultDays * dayMs) : readEnd(args.ends, timing.zone, now);
   if (isRefusal(endsAt)) return refuse(endsAt.code, endsAt.message, `${endsAt.hint} Type ${longest}`);
-  const except = wanted.except ?? before?.except ?? null;
+  const except = args.except ?? before?.except ?? null;
   const names = runbookService.calendars().map(({ name }) => name);
   if (except !== null && !names.includes(except))
     return refuse(
@@ -57,10 +57,10 @@ export async function dryRunSchedule(
       `“${timing.words}” does not come before the schedule ends, ${momentText(endsAt, timing.zone)}.`,
       `Choose another time, or a later end: ${longest}`,
     );
-  const missed = wanted.missed ?? before?.missed ?? "skip";
+  const missed = args.missed ?? before?.missed ?? "skip";
   const repeat = { command, timing, endsAt, missed, except, times, replaces: before?.id ?? null };
   const dryRunResult = await runbookService.dryRunSchedule(repeat, commandContext);
-  return isRefusal(dryRunResult) ? withScheduledSuggestions(dryRunResult, wanted) : dryRunResult;
+  return isRefusal(dryRunResult) ? withScheduledSuggestions(dryRunResult, args) : dryRunResult;
 }
 
 function readEnd(text: string, zone: string, now: number): number | Refusal {

@@ -28,21 +28,20 @@ export function formatScheduleCommand({ command, when, before, ends, missed, exc
   return `\`/ops ${[start, textOrPlaceholder(when, "WHEN"), ...flags].join(" ")}\``;
 }
 
-/**
- * Wraps suggested commands in the schedule: “Did you mean `scale search 0`?” must not do at once what was meant for the
- * night.
- */
-export function withScheduledSuggestions(refusal: Refusal, wanted: ScheduleArgs): Refusal {
-  const [verb = ""] = wanted.command.toLowerCase().split(" ");
+/** Wraps suggested commands in the schedule, so that “Did you mean `scale search 0`?” does not run a night's command now. */
+export function withScheduledSuggestions(refusal: Refusal, args: ScheduleArgs): Refusal {
+  const [verb = ""] = args.command.toLowerCase().split(" ");
   // If the verb is misspelled, each guess replaces it.
   const isGuess = (command: string): boolean => refusal.code === "no-such-verb" && !/^help\b/.test(command);
   const isSame = (command: string): boolean =>
     isGuess(command) || command.startsWith(`${verb === "resize" ? "scale" : verb} `);
-  const whole = (command: string): string => formatScheduleCommand({ ...wanted, command, before: undefined });
-  const hint = refusal.hint.replace(/`\/ops ([^`\n]+)`/gu, (all, command) => (isSame(command) ? whole(command) : all));
+  const asSchedule = (command: string): string => formatScheduleCommand({ ...args, command, before: undefined });
+  const hint = refusal.hint.replace(/`\/ops ([^`\n]+)`/gu, (all, command) =>
+    isSame(command) ? asSchedule(command) : all,
+  );
   const choices = refusal.choices?.map(({ label, command }) => ({
     label,
-    command: isSame(command) ? whole(command).slice("`/ops ".length, -1) : command,
+    command: isSame(command) ? asSchedule(command).slice("`/ops ".length, -1) : command,
   }));
   return { ...refusal, ...refuse(refusal.code, refusal.message, hint, choices), instead: [] };
 }

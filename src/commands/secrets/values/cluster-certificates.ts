@@ -23,16 +23,16 @@ export interface ClusterCertificate {
   readonly ref: ObjectRef;
   /** `namespace/name` */
   readonly secret: string;
-  /** null for a plain Secret. */
+  /** The cert-manager Certificate, or null for a plain Secret. */
   readonly managed: KubeObject | null;
   /** The Secret's `PublicCertificate`: null if it is unreadable, undefined if the Secret was not seen. */
   readonly content: Json | undefined;
 }
 
-export async function readCertificates(here: ListingContext): Promise<Survey<ClusterCertificate>> {
+export async function readCertificates(listing: ListingContext): Promise<Survey<ClusterCertificate>> {
   const [certificates, secrets] = await Promise.all([
-    listReadable(here, certificateKind),
-    listReadable(here, "secrets", { fieldSelector: tlsSecrets, outline: "certificates" }),
+    listReadable(listing, certificateKind),
+    listReadable(listing, "secrets", { fieldSelector: tlsSecrets, outline: "certificates" }),
   ]);
   const plain = secrets.items.map(({ ref, object }) => ({
     ref,
@@ -74,7 +74,7 @@ export function formatExpiry(endsAt: number, now: number): string {
 export const formatStuck = (ms: number): string =>
   ms < 2 * dayMs ? counted(Math.floor(ms / hourMs), "hour") : counted(Math.floor(ms / dayMs), "day");
 
-/** A further sentence, or nothing. */
+/** Returns a sentence to append about a stuck or failed renewal, or "". */
 function formatRenewalTrouble(managed: KubeObject | null, now: number): string {
   const stuckMs = stuckForMs(managed, now);
   if (stuckMs !== null) return `. Its renewal has been under way for ${formatStuck(stuckMs)}`;
@@ -83,15 +83,15 @@ function formatRenewalTrouble(managed: KubeObject | null, now: number): string {
     : `. Its renewal failed: ${formatCondition(managed, "Issuing")}`;
 }
 
-export function findProblem(held: ClusterCertificate, now: number): Problem | null {
-  const { ref, managed, content } = held;
+export function findProblem(certificate: ClusterCertificate, now: number): Problem | null {
+  const { ref, managed, content } = certificate;
   const found = (how: string, message: string): Problem => {
     const isFailing = how !== "ends-soon" && how !== "not-renewed";
-    return { how, message: `${formatTitle(ref)} ${message}`, isFailing, fix: certificateFix(held) };
+    return { how, message: `${formatTitle(ref)} ${message}`, isFailing, fix: certificateFix(certificate) };
   };
   if (content === null) return found("unreadable", "has no readable certificate in tls.crt");
   if (at(content, "isChainBroken") === true) return found("unreadable", "has an unreadable certificate in its chain");
-  const endsAt = expiryTime(held);
+  const endsAt = expiryTime(certificate);
   const isOfChain = at(content, "chainEndsAt") !== undefined;
   const ends = `${isOfChain ? "has an issuer in its chain that " : ""}${formatExpiry(endsAt ?? now, now)}`;
   const failure = formatRenewalTrouble(managed, now);
@@ -100,7 +100,7 @@ export function findProblem(held: ClusterCertificate, now: number): Problem | nu
   if (endsAt === null || (managed !== null && !isTrue(managed, "Ready")))
     return found("not-ready", `is not ready: ${formatCondition(managed, "Ready")}${failure}`);
   if (failure !== "") return found("not-renewed", ends + failure);
-  // cert-manager plans its renewal by the dates that it knows.
+  // cert-manager's renewal time counts only if it knows the same expiry date.
   const planned = endsAt === statusTime(managed, "notAfter") ? managed : null;
   return now >= warnFrom(endsAt, planned) ? found("ends-soon", ends) : null;
 }

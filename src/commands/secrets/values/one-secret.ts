@@ -25,15 +25,15 @@ export function readUsers(
   ports: Pick<Ports, "clusters" | "checks">,
   { ref, name, written }: SecretInfo,
 ): Promise<Survey<SecretUser>> {
-  return survey(ports, { kind: "object", object: ref }, async (here) => {
-    const { items, gaps } = await listReadable(here, "pods", {
+  return survey(ports, { kind: "object", object: ref }, async (listing) => {
+    const { items, gaps } = await listReadable(listing, "pods", {
       keep: (pod) => ({
         use: secretUse(pod, name, written),
         owner: textAt(pod, "metadata", "ownerReferences", 0, "kind"),
       }),
     });
     const users = items.flatMap(({ ref: pod, object }) => {
-      const use = (["new", "old", "stopping"] as const).find((one) => one === object.use);
+      const use = (["new", "old", "stopping"] as const).find((candidate) => candidate === object.use);
       return use === undefined ? [] : [{ pod, use, owner: textAt(object, "owner") }];
     });
     return { items: users, gaps };
@@ -51,8 +51,8 @@ function formatUsers({ items, gaps }: Survey<SecretUser>): string {
 }
 
 /**
- * Refuses unless the Secret is synced and no pod may use its old value. It names no pod, because all who may list runs
- * can read why a step failed.
+ * Refuses unless the Secret is synced and no pod may still use its old value. The refusal names no pod, because everybody
+ * who may list runs can read why a step failed.
  */
 export function checkRotated({ ref, external }: SecretInfo, users: Survey<SecretUser>): Refusal | null {
   if (external !== null && !isSynced(external.object))
@@ -76,7 +76,7 @@ export function renderSecret(
 ): Message {
   const { ref, written, external } = stored;
   const title = `${formatTitle(ref)}: ${isFailing(stored) ? "not synced from its store" : formatUsers(users)}`;
-  const old = ["old", "stopping"].flatMap((wanted) => users.items.filter(({ use }) => use === wanted));
+  const old = ["old", "stopping"].flatMap((state) => users.items.filter(({ use }) => use === state));
   const rows = old.slice(0, maxRows).map(({ pod, use, owner }): readonly Piece[] => {
     const state =
       use === "stopping"

@@ -1,4 +1,4 @@
-// Works out the steps that rotate one Secret, from the objects of its namespace. Pure.
+// Works out the steps that rotate one Secret from the objects of its namespace, without any I/O.
 
 import { rolloutWithinMs } from "../../../changes/drafts/change.ts";
 import { rolloutBlocker } from "../../../changes/drafts/rollout.ts";
@@ -22,22 +22,24 @@ interface Rotation {
   readonly notes: readonly string[];
 }
 
-export function planRotation(secret: ObjectRef, around: readonly Live[]): Rotation | Refusal {
+export function planRotation(secret: ObjectRef, objects: readonly Live[]): Rotation | Refusal {
   const { name, cluster } = secret;
-  const externals = around.filter(
+  const externals = objects.filter(
     ({ ref, object }) => ref.kind.kind === "ExternalSecret" && fillsSecret(object) && targetSecretName(object) === name,
   );
-  const certificates = around.filter(({ object }) => textAt(object, "spec", "secretName") === name);
+  const certificates = objects.filter(({ object }) => textAt(object, "spec", "secretName") === name);
   const holders = new Map(
-    around.filter(({ ref }) => isRollout(ref)).map((one) => [one, findTemplateHolder(one, around)]),
+    objects.filter(({ ref }) => isRollout(ref)).map((live) => [live, findTemplateHolder(live, objects)]),
   );
-  const uses = (one: Live) => usesSecret(at((holders.get(one) ?? one).object, "spec", "template", "spec"), name);
+  const uses = (live: Live) => usesSecret(at((holders.get(live) ?? live).object, "spec", "template", "spec"), name);
   // A restart of the Deployment that holds a Rollout's template would start a release.
-  const lent = new Set(holders.values());
-  const users = around.filter((one) => uses(one) && !lent.has(one));
-  const held = users.filter(({ object }) => at(object, "spec", "paused") === true || rolloutBlocker(object) !== null);
+  const referenced = new Set(holders.values());
+  const users = objects.filter((live) => uses(live) && !referenced.has(live));
+  const blocked = users.filter(
+    ({ object }) => at(object, "spec", "paused") === true || rolloutBlocker(object) !== null,
+  );
   const sources = [...externals.map(stepOn("refresh")), ...certificates.map(stepOn("renew"))];
-  const restarted = users.filter((user) => !held.includes(user));
+  const restarted = users.filter((user) => !blocked.includes(user));
   const restarts = restarted.map(stepOn("restart"));
   const show = `secrets ${typedName(secret)}`;
   if (sources.length + restarts.length === 0)
@@ -62,9 +64,9 @@ export function planRotation(secret: ObjectRef, around: readonly Live[]): Rotati
     notes: [
       ...(sources.length === 0 ? ["No ExternalSecret or Certificate fills this Secret. Change its value first."] : []),
       ...(externals.length > 0 ? ["Change the value in the store first. The bot does not check that it is new."] : []),
-      ...held.map(({ ref }) => `${ref.kind.kind} ${ref.name} is left out: a restart would not replace its pods.`),
-      ...around
-        .filter((one) => lent.has(one) && uses(one) && numberAt(one.object, 0, "status", "replicas") > 0)
+      ...blocked.map(({ ref }) => `${ref.kind.kind} ${ref.name} is left out: a restart would not replace its pods.`),
+      ...objects
+        .filter((live) => referenced.has(live) && uses(live) && numberAt(live.object, 0, "status", "replicas") > 0)
         .map(({ ref }) => `${ref.kind.kind} ${ref.name} has pods beside its Rollout's. They keep the old value.`),
       ...restarted
         .filter(({ ref, object }) => isRollout(ref) && numberAt(object, 1, "spec", "replicas") === 1)
@@ -74,10 +76,12 @@ export function planRotation(secret: ObjectRef, around: readonly Live[]): Rotati
   };
 }
 
-/** Returns the workload that its `workloadRef` names. */
-function findTemplateHolder({ object }: Live, around: readonly Live[]): Live | undefined {
-  const named = at(object, "spec", "workloadRef");
-  return around.find(({ ref }) => ref.kind.kind === textAt(named, "kind") && ref.name === textAt(named, "name"));
+/** Returns the workload that a Rollout's `workloadRef` names. */
+function findTemplateHolder({ object }: Live, objects: readonly Live[]): Live | undefined {
+  const workloadRef = at(object, "spec", "workloadRef");
+  return objects.find(
+    ({ ref }) => ref.kind.kind === textAt(workloadRef, "kind") && ref.name === textAt(workloadRef, "name"),
+  );
 }
 
 const stepOn =

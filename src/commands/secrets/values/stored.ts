@@ -30,14 +30,14 @@ export interface SecretInfo {
 }
 
 /** Reads one Secret by name, or all except Helm's release records. */
-export async function readSecretInfos(here: ListingContext, only: string | null): Promise<Survey<SecretInfo>> {
+export async function readSecretInfos(listing: ListingContext, only: string | null): Promise<Survey<SecretInfo>> {
   const [secrets, externals] = await Promise.all([
-    listReadable(here, "secrets", {
+    listReadable(listing, "secrets", {
       fieldSelector: only === null ? "type!=helm.sh/release.v1" : `metadata.name=${only}`,
       outline: "names",
       keep: (secret) => ({ created: createdAt(secret) * 1_000, written: writtenAt(secret) }),
     }),
-    listReadable(here, externalSecretKind),
+    listReadable(listing, externalSecretKind),
   ]);
   const all = new Map<string, SecretInfo>();
   for (const { ref, object } of secrets.items) {
@@ -46,14 +46,14 @@ export async function readSecretInfos(here: ListingContext, only: string | null)
   }
   for (const external of externals.items) {
     const name = targetSecretName(external.object);
-    // A ConfigMap may have the name of a Secret, and is not that Secret.
+    // An ExternalSecret may fill a ConfigMap with the same name as a Secret, so the two need different keys.
     const key = shortName({
       ...external.ref,
       name: fillsSecret(external.object) ? name : formatTarget(external.object),
     });
-    const known = all.get(key);
-    if (known === undefined ? only !== null : isFailing(known)) continue;
-    all.set(key, { ref: external.ref, name, created: null, written: null, ...known, external });
+    const existing = all.get(key);
+    if (existing === undefined ? only !== null : isFailing(existing)) continue;
+    all.set(key, { ref: external.ref, name, created: null, written: null, ...existing, external });
   }
   return { items: [...all.values()], gaps: [...secrets.gaps, ...externals.gaps] };
 }

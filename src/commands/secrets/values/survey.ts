@@ -15,7 +15,7 @@ export interface Survey<T> {
 export async function survey<T>(
   ports: Pick<Ports, "clusters" | "checks">,
   target: Target,
-  read: (here: ListingContext) => Promise<Survey<T>>,
+  read: (listing: ListingContext) => Promise<Survey<T>>,
 ): Promise<Survey<T>> {
   const only = targetCluster(target);
   const names = only === null ? ports.clusters.all().map(({ name }) => name) : [only];
@@ -31,7 +31,7 @@ export async function survey<T>(
   return { items: all.flatMap(({ items }) => items), gaps: [...new Set(all.flatMap(({ gaps }) => gaps))] };
 }
 
-export function headline(what: string, { items, gaps }: Survey<unknown>, troubled: number): string {
+export function headline(title: string, { items, gaps }: Survey<unknown>, troubled: number): string {
   const trouble = troubled === 0 ? "" : `, ${troubled} ${troubled === 1 ? "needs" : "need"} attention`;
-  return `${what}${gaps.length > 0 ? " (incomplete)" : ""}: ${items.length || "none"} found${trouble}`;
+  return `${title}${gaps.length > 0 ? " (incomplete)" : ""}: ${items.length || "none"} found${trouble}`;
 }

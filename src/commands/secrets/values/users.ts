@@ -8,23 +8,23 @@ import { createdAt } from "../../../kubernetes/revisions/last-write.ts";
 export function usesSecret(podSpec: Json | undefined, name: string): boolean {
   const containers = listContainers(podSpec, "all");
   return [
-    ...containers.flatMap((container) => listAt(container, "envFrom")).map((one) => at(one, "secretRef", "name")),
+    ...containers.flatMap((container) => listAt(container, "envFrom")).map((source) => at(source, "secretRef", "name")),
     ...containers
       .flatMap((container) => listAt(container, "env"))
-      .map((one) => at(one, "valueFrom", "secretKeyRef", "name")),
+      .map((variable) => at(variable, "valueFrom", "secretKeyRef", "name")),
     ...listAt(podSpec, "volumes").flatMap((volume) => [
       at(volume, "secret", "secretName"),
       at(volume, "csi", "nodePublishSecretRef", "name"),
-      ...listAt(volume, "projected", "sources").map((one) => at(one, "secret", "name")),
+      ...listAt(volume, "projected", "sources").map((source) => at(source, "secret", "name")),
     ]),
   ].includes(name);
 }
 
-/** Returns the last write of a manager that owns values, in ms. null if the Secret has no such record. */
+/** Returns when a field manager last wrote the Secret's values, in ms, or null if the Secret has no such record. */
 export function writtenAt(secret: KubeObject): number | null {
   const times = listAt(secret, "metadata", "managedFields")
-    .filter((one) => ["f:data", "f:stringData"].some((key) => at(one, "fieldsV1", key) !== undefined))
-    .flatMap((one) => Date.parse(textAt(one, "time")) || []);
+    .filter((entry) => ["f:data", "f:stringData"].some((key) => at(entry, "fieldsV1", key) !== undefined))
+    .flatMap((entry) => Date.parse(textAt(entry, "time")) || []);
   return times.length === 0 ? null : Math.max(...times);
 }
 

@@ -16,7 +16,7 @@ function requestedResources({ driver, executor }: RunSize, count: number): Reque
   };
 }
 
-/** `0.30 EUR`. With dynamic allocation it is a range, because nothing records how long each executor lived. */
+/** Formats a cost such as `0.30 EUR`. With dynamic allocation it is a range, because executor lifetimes are not recorded. */
 export function formatRunCost(size: RunSize, prices: Prices, hours = 1): string {
   const { min, max } = size.executors;
   const at = (count: number) => formatMoney(costPerHour(requestedResources(size, count), prices) * hours, prices);

@@ -25,15 +25,15 @@ export function stateIcon(object: JsonObject): Icon {
 /** The time from the last submission to its end, or until now; null if it is unknown. */
 export function ranMs(app: JsonObject, now: number): number | null {
   const start = momentAt(app, "status", "lastSubmissionAttemptTime");
-  const isOn = ["SUBMITTED", "RUNNING", "UNKNOWN"].includes(appState(app));
-  const end = isOn ? now : momentAt(app, "status", "terminationTime");
+  const isRunning = ["SUBMITTED", "RUNNING", "UNKNOWN"].includes(appState(app));
+  const end = isRunning ? now : momentAt(app, "status", "terminationTime");
   return start === null || end === null || end < start ? null : end - start;
 }
 
-/** `2 running, 3 failed`; "" without any. */
+/** Returns a text such as `2 running, 3 failed`, or "" if there are no executors. */
 export function executorStates(app: JsonObject): string {
-  const alike = Map.groupBy(listExecutors(app), ({ state }) => state.toLowerCase());
-  return [...alike].map(([state, all]) => `${all.length} ${state}`).join(", ");
+  const byState = Map.groupBy(listExecutors(app), ({ state }) => state.toLowerCase());
+  return [...byState].map(([state, all]) => `${all.length} ${state}`).join(", ");
 }
 
 export const button = (label: string, verb: string, ref: ObjectRef, flags = ""): Button => ({

@@ -59,18 +59,18 @@ export function appliedGoal(
   after: KubeObject,
 ): Pick<Draft, "goals" | "notes"> {
   const { misread } = runSize(runSpecOf(after));
-  const ends = (goal: Goal, ...notes: readonly string[]) => ({ goals: [goal], notes: [...misread, ...notes] });
+  const withGoal = (goal: Goal, ...notes: readonly string[]) => ({ goals: [goal], notes: [...misread, ...notes] });
   const stored: Goal = { kind: "present", object: ref };
   if (isSchedule(after))
     return live === null && !isSuspended(after)
-      ? ends(runGoal(ref, { until: "scheduled" }))
-      : ends(stored, notAcknowledged);
+      ? withGoal(runGoal(ref, { until: "scheduled" }))
+      : withGoal(stored, notAcknowledged);
   const isRestarted = live === null || restartingPart(live) !== restartingPart(after);
-  if (!isRestarted && (hasEnded(live) || isSuspended(live) === isSuspended(after))) return ends(stored);
+  if (!isRestarted && (hasEnded(live) || isSuspended(live) === isSuspended(after))) return withGoal(stored);
   const lost = live === null || hasEnded(live) || isSuspended(live) ? [] : [workIsLost];
-  if (isSuspended(after)) return ends(runGoal(ref, { until: "suspended", isRestarted }), ...lost);
+  if (isSuspended(after)) return withGoal(runGoal(ref, { until: "suspended", isRestarted }), ...lost);
   // The operator never saw the suspension, so it has nothing to start.
-  if (!isRestarted && !appState(live).startsWith("SUSPEND")) return ends(stored);
+  if (!isRestarted && !appState(live).startsWith("SUSPEND")) return withGoal(stored);
   const from = live === null ? "" : submissionId(live);
-  return ends(runGoal(ref, { until: "running", from }), `${ref.name} starts a new run.`, ...lost);
+  return withGoal(runGoal(ref, { until: "running", from }), `${ref.name} starts a new run.`, ...lost);
 }

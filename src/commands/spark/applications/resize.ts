@@ -60,7 +60,7 @@ export function mergePatch(base: JsonObject, patch: JsonObject): JsonObject {
   return { ...base, ...Object.fromEntries(changed) };
 }
 
-/** A merge patch of the spec. It sets fields, since the operator lets them win over sparkConf. */
+/** Builds a merge patch of the spec. It sets spec fields, because the operator gives them precedence over sparkConf. */
 export function resizePatch(spec: JsonObject, args: Resize): JsonObject {
   const patch = [...roles.map((role) => rolePatch(role, args)), countPatch(spec, args)].reduce(mergePatch);
   const size = runSize(mergePatch(spec, patch));

@@ -13,10 +13,10 @@ const selects = ({ object }: Live): string => selectorText(at(object, "spec", "s
 const created = ({ object }: Live): string => textAt(object, "metadata", "creationTimestamp");
 
 export function mutualTls(namespace: string, policies: Listed, destinations: Listed): string {
-  const here = ({ ref }: Live) => ref.namespace === namespace;
+  const isInNamespace = ({ ref }: Live) => ref.namespace === namespace;
   const exceptions = [
-    ...policies.items.filter(here).flatMap(workloadLines),
-    ...destinations.items.filter(here).flatMap(clientLines),
+    ...policies.items.filter(isInNamespace).flatMap(workloadLines),
+    ...destinations.items.filter(isInNamespace).flatMap(clientLines),
   ];
   return [`Mutual TLS in ${namespace}: ${namespaceMode(namespace, policies)}.`, ...exceptions].join(" ");
 }
@@ -43,7 +43,7 @@ function workloadLines(policy: Live): readonly string[] {
 
 function clientLines({ object, ref }: Live): readonly string[] {
   const isOff = [at(object, "spec"), ...listAt(object, "spec", "subsets")]
-    .flatMap((one) => [at(one, "trafficPolicy"), ...listAt(one, "trafficPolicy", "portLevelSettings")])
+    .flatMap((spec) => [at(spec, "trafficPolicy"), ...listAt(spec, "trafficPolicy", "portLevelSettings")])
     .some((policy) => textAt(policy, "tls", "mode") === "DISABLE");
   return isOff ? [`DestinationRule ${ref.name} turns TLS off for calls to ${textAt(object, "spec", "host")}.`] : [];
 }

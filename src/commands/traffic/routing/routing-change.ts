@@ -20,13 +20,13 @@ export function routingChange(live: Live, body: Json): Pick<Draft, "changes" | "
 
 /** Refuses an object that a controller owns: Flagger and Argo Rollouts set selectors and weights themselves. */
 export function checkNotControlled({ object, ref }: Live): Refusal | null {
-  const owner = listAt(object, "metadata", "ownerReferences").find((one) => at(one, "controller") === true);
+  const owner = listAt(object, "metadata", "ownerReferences").find((reference) => at(reference, "controller") === true);
   const isArgo = at(object, "spec", "selector", "rollouts-pod-template-hash") !== undefined;
   if (owner === undefined && !isArgo) return null;
-  const who = owner === undefined ? "Argo Rollouts" : `${textAt(owner, "kind")} ${textAt(owner, "name")}`;
+  const controller = owner === undefined ? "Argo Rollouts" : `${textAt(owner, "kind")} ${textAt(owner, "name")}`;
   return refuse(
     "bad-argument",
-    `${who} controls ${fullName(ref)} and would revert the change.`,
+    `${controller} controls ${fullName(ref)} and would revert the change.`,
     `Change it there. Details: \`/ops describe ${typedName(ref)}\``,
   );
 }

@@ -20,16 +20,18 @@ interface RunbookCheckContext {
 
 export function runbookProblems(config: Config, stepCommand?: StepCommand): readonly Problem[] {
   const accounts = config.accounts.map(({ name }) => name);
-  const ofAccount = ({ account }: { readonly account: string }) =>
+  const accountProblems = ({ account }: { readonly account: string }) =>
     unlessKnown(["account"], "account", account, accounts);
-  const ofRunbook = (runbook: Runbook) => [
-    ...ofAccount(runbook),
+  const singleRunbookProblems = (runbook: Runbook) => [
+    ...accountProblems(runbook),
     ...clusterProblems(["cluster"], runbook.cluster, config),
     ...stepProblems(runbook, { config, stepCommand }),
   ];
   return [
-    ...(config.schedules === null ? [] : prefixProblemPaths(["schedules"], ofAccount(config.schedules))),
-    ...config.runbooks.flatMap((runbook, index) => prefixProblemPaths(["runbooks", index], ofRunbook(runbook))),
+    ...(config.schedules === null ? [] : prefixProblemPaths(["schedules"], accountProblems(config.schedules))),
+    ...config.runbooks.flatMap((runbook, index) =>
+      prefixProblemPaths(["runbooks", index], singleRunbookProblems(runbook)),
+    ),
   ];
 }
 
@@ -38,13 +40,13 @@ function clusterProblems(path: Path, cluster: string | null, { clusters }: Confi
   return cluster === null || findPlaceholders(cluster).length > 0 ? [] : unlessKnown(path, "cluster", cluster, names);
 }
 
-function stepProblems(runbook: Runbook, known: RunbookCheckContext): readonly Problem[] {
+function stepProblems(runbook: Runbook, context: RunbookCheckContext): readonly Problem[] {
   const all = [...runbook.steps, ...runbook.finally];
   const earlier = new Map<string, Task>();
   const undoOfProblems = (name: string): readonly Problem[] => {
     const undone = earlier.get(name);
-    if (undone !== undefined) return problemAt("undoOf", checkBuiltInUndo(name, undone, known));
-    if (!all.some((one) => one.name === name))
+    if (undone !== undefined) return problemAt("undoOf", checkBuiltInUndo(name, undone, context));
+    if (!all.some((other) => other.name === name))
       return [unknownNameProblem(["undoOf"], "step", name, [...earlier.keys()])];
     return problemAt("undoOf", `Step “${name}” has not run at this point. Name an earlier step.`);
   };
@@ -53,24 +55,25 @@ function stepProblems(runbook: Runbook, known: RunbookCheckContext): readonly Pr
     const isFinal = index >= runbook.steps.length;
     const problems = [
       ...problemAt("name", earlier.has(name) ? `There are two steps named “${name}”; rename one.` : null),
-      ...(task.kind === "undo-of" ? undoOfProblems(task.step) : taskProblems(task, known)),
+      ...(task.kind === "undo-of" ? undoOfProblems(task.step) : taskProblems(task, context)),
       ...(isFinal && undo !== null
         ? problemAt("undo", "Steps of “finally” are never undone; remove “undo”.")
-        : undoProblems(step, known)),
+        : undoProblems(step, context)),
     ];
     earlier.set(name, task);
     return prefixProblemPaths(isFinal ? ["finally", index - runbook.steps.length] : ["steps", index], problems);
   });
 }
 
-function undoProblems({ name, task, undo }: RunbookStep, known: RunbookCheckContext): readonly Problem[] {
+function undoProblems({ name, task, undo }: RunbookStep, context: RunbookCheckContext): readonly Problem[] {
   if (undo === null) return [];
-  if (undo.kind === "undo-of" || !isChange(task, known)) return problemAt("undo", checkBuiltInUndo(name, task, known));
-  return prefixProblemPaths(["undo"], taskProblems(undo, known));
+  if (undo.kind === "undo-of" || !isChange(task, context))
+    return problemAt("undo", checkBuiltInUndo(name, task, context));
+  return prefixProblemPaths(["undo"], taskProblems(undo, context));
 }
 
-function checkBuiltInUndo(name: string, task: Task, known: RunbookCheckContext): string | null {
-  if (!isChange(task, known)) return `Step “${name}” changes nothing, so there is nothing to undo.`;
+function checkBuiltInUndo(name: string, task: Task, context: RunbookCheckContext): string | null {
+  if (!isChange(task, context)) return `Step “${name}” changes nothing, so there is nothing to undo.`;
   return task.kind === "http" ? `The bot can't know what undoes the HTTP call “${name}”. Write that call out.` : null;
 }
 
@@ -100,10 +103,10 @@ function taskProblems(task: Task, { config, stepCommand }: RunbookCheckContext):
 /** An HTTP step runs as the verb `call`, which validates the path. */
 function callProblems(
   { endpoint, method, path, body }: Task & { kind: "http" },
-  known: RunbookCheckContext,
+  context: RunbookCheckContext,
 ): readonly Problem[] {
-  const endpoints = listAt(known.config.file, "endpoints").map((one) => textAt(one, "name") || "endpoints");
-  const call = known.stepCommand?.(`call ${method} "${path}"`);
+  const endpoints = listAt(context.config.file, "endpoints").map((entry) => textAt(entry, "name") || "endpoints");
+  const call = context.stepCommand?.(`call ${method} "${path}"`);
   return [
     ...unlessKnown(["endpoint"], "endpoint", endpoint, endpoints),
     ...problemAt("path", isRefusal(call) ? call.message : null),

@@ -30,22 +30,22 @@ const parameter = s.object("A JSON Schema. Without `default` the parameter is re
 export const parameters = s.map("By name. Texts of the steps use them as `{{name}}`.", parameter, {
   default: {},
   check: (written: Json) =>
-    Object.entries(mapAt(written)).flatMap(([name, one]) =>
+    Object.entries(mapAt(written)).flatMap(([name, spec]) =>
       prefixProblemPaths(
         [name],
-        [...nameProblems(name), ...schemaProblems({ name, ...s.readSetting(parameter, one) })],
+        [...nameProblems(name), ...schemaProblems({ name, ...s.readSetting(parameter, spec) })],
       ),
     ),
 });
 
-/** Sorted by name, because an accepted policy does not keep the order of a map's keys. */
+/** Sorts the parameters by name, because an accepted policy does not keep the order of a map's keys. */
 export function toParameters(read: s.ValueOf<typeof parameters>): readonly Parameter[] {
   return Object.entries(read)
-    .map(([name, one]) => ({ name, ...one }))
+    .map(([name, spec]) => ({ name, ...spec }))
     .sort((a, b) => (a.name < b.name ? -1 : 1));
 }
 
-/** `{{run}}` is the run's id, and values with a `kind` could pass for a refusal. */
+/** `{{run}}` is the run's id, and a set of values with a `kind` key could be mistaken for a refusal. */
 const reserved: readonly string[] = ["run", "kind", ...templateKeywords];
 
 function nameProblems(name: string): readonly s.Problem[] {
@@ -54,28 +54,31 @@ function nameProblems(name: string): readonly s.Problem[] {
   return [{ path: [], message: `“${name}” is not a name. Write a letter, then at most 39 letters, digits, _ or -.` }];
 }
 
-function schemaProblems(one: Parameter): readonly s.Problem[] {
-  const why = one.pattern === undefined ? null : checkPatternSyntax(one.pattern);
+function schemaProblems(spec: Parameter): readonly s.Problem[] {
+  const why = spec.pattern === undefined ? null : checkPatternSyntax(spec.pattern);
   if (why !== null) return [{ path: ["pattern"], message: `This is not a pattern in RE2 syntax: ${why}.` }];
   const foreign = [
-    ...(one.type === "string" ? [] : ["pattern", "minLength", "maxLength"]),
-    ...(one.type === "integer" || one.type === "number" ? [] : ["minimum", "maximum"]),
-  ].filter((key) => Object.hasOwn(one, key));
-  const isEmpty = (one.minimum ?? one.minLength ?? -Infinity) > (one.maximum ?? one.maxLength ?? Infinity);
+    ...(spec.type === "string" ? [] : ["pattern", "minLength", "maxLength"]),
+    ...(spec.type === "integer" || spec.type === "number" ? [] : ["minimum", "maximum"]),
+  ].filter((key) => Object.hasOwn(spec, key));
+  const isEmpty = (spec.minimum ?? spec.minLength ?? -Infinity) > (spec.maximum ?? spec.maxLength ?? Infinity);
   return [
-    ...foreign.map((key) => ({ path: [key], message: `“${key}” does not apply to the type ${one.type}; remove it.` })),
+    ...foreign.map((key) => ({
+      path: [key],
+      message: `“${key}” does not apply to the type ${spec.type}; remove it.`,
+    })),
     ...(isEmpty ? [{ path: [], message: "Its lower bound is above its upper bound, so no value is right." }] : []),
-    ...(one.enum ?? []).flatMap((choice, index) => prefixProblemPaths(["enum", index], valueProblems(one, choice))),
-    ...(one.default === undefined ? [] : prefixProblemPaths(["default"], valueProblems(one, one.default))),
+    ...(spec.enum ?? []).flatMap((choice, index) => prefixProblemPaths(["enum", index], valueProblems(spec, choice))),
+    ...(spec.default === undefined ? [] : prefixProblemPaths(["default"], valueProblems(spec, spec.default))),
   ];
 }
 
-function valueProblems(one: Parameter, written: ParameterValue): readonly s.Problem[] {
+function valueProblems(spec: Parameter, written: ParameterValue): readonly s.Problem[] {
   const type: string = typeof written;
-  const isOfType = type === (one.type === "integer" ? "number" : one.type);
+  const isOfType = type === (spec.type === "integer" ? "number" : spec.type);
   const why = isOfType
-    ? checkParameterValue(one, String(written))
-    : `must be of the type ${one.type}; only strings take quotes`;
+    ? checkParameterValue(spec, String(written))
+    : `must be of the type ${spec.type}; only strings take quotes`;
   const actual = formatConfigValue(written);
-  return why === null ? [] : [{ path: [], message: `${one.name} can't be ${actual}. It ${why}.`, actual }];
+  return why === null ? [] : [{ path: [], message: `${spec.name} can't be ${actual}. It ${why}.`, actual }];
 }

@@ -56,10 +56,10 @@ export const schedules = s.object("Without this section only runbooks can be sch
 
 export function toRunbook(read: s.ValueOf<typeof runbook>): Runbook {
   const { cluster = null, namespace = null } = read;
-  const meant: Omit<Runbook, "digest"> = {
+  const content: Omit<Runbook, "digest"> = {
     ...read,
     parameters: toParameters(read.parameters),
     ...normalisePlaceholders({ cluster, namespace, steps: read.steps.map(toStep), finally: read.finally.map(toStep) }),
   };
-  return { ...meant, digest: digestOf(JSON.parse(JSON.stringify(meant)) as Json) };
+  return { ...content, digest: digestOf(JSON.parse(JSON.stringify(content)) as Json) };
 }

@@ -144,11 +144,11 @@ function otherTask(read: s.ValueOf<typeof step>): Task {
   return { kind: "wait", forMs: read.waitMs ?? 0 };
 }
 
-function oneTask(what: string, keys: readonly string[]): s.Check {
+function oneTask(subject: string, keys: readonly string[]): s.Check {
   return (written) =>
     at(written, "manifest") !== undefined && at(written, "command") === undefined
       ? [{ path: ["manifest"], message: "A manifest belongs to a command; write “command: apply” beside it." }]
-      : exactlyOne(what, keys)(written);
+      : exactlyOne(subject, keys)(written);
 }
 
 function boundProblems(written: Json): readonly s.Problem[] {

@@ -6,13 +6,13 @@ import { unlessKnown } from "../../suggestion.ts";
 
 export function placeholderProblems(runbook: Json): readonly Problem[] {
   const known = [...Object.keys(mapAt(runbook, "parameters")), ...Object.keys(builtInRunValues("", 0))];
-  const inside = (value: Json | undefined, path: Path): readonly Problem[] => {
+  const visit = (value: Json | undefined, path: Path): readonly Problem[] => {
     if (findPlaceholders(String(path.at(-1))).length > 0)
       return [{ path, message: "Placeholders are filled in values only; write this key out." }];
-    if (typeof value !== "string") return childEntries(value).flatMap(([key, part]) => inside(part, [...path, key]));
+    if (typeof value !== "string") return childEntries(value).flatMap(([key, part]) => visit(part, [...path, key]));
     return findPlaceholders(value).flatMap((name) => unlessKnown(path, "parameter", name, known));
   };
-  return ["cluster", "namespace", "steps", "finally"].flatMap((key) => inside(at(runbook, key), [key]));
+  return ["cluster", "namespace", "steps", "finally"].flatMap((key) => visit(at(runbook, key), [key]));
 }
 
 /**
@@ -22,13 +22,13 @@ export function placeholderProblems(runbook: Json): readonly Problem[] {
 export function yamlPitfallProblems(
   value: Json | undefined,
   path: Path,
-  above: readonly unknown[] = [],
+  ancestors: readonly unknown[] = [],
 ): readonly Problem[] {
-  const message = above.includes(value)
+  const message = ancestors.includes(value)
     ? "This alias stands inside its own anchor; write the value out."
     : checkYamlValue(value);
   if (message !== null) return [{ path, message }];
-  return childEntries(value).flatMap(([key, part]) => yamlPitfallProblems(part, [...path, key], [...above, value]));
+  return childEntries(value).flatMap(([key, part]) => yamlPitfallProblems(part, [...path, key], [...ancestors, value]));
 }
 
 function checkYamlValue(value: Json | undefined): string | null {
@@ -41,8 +41,8 @@ function checkYamlValue(value: Json | undefined): string | null {
     return "YAML 1.2 has no merge key “<<”. Write the keys out, or use an alias for the whole map.";
   const [key = ""] = Object.keys(value);
   if (!key.startsWith("{ ") || value[key] !== null) return null;
-  const meant = `{{${key.slice(1, -1).trim()}}}`;
-  return `YAML reads ${meant} without quotes as a map. Write "${meant}".`;
+  const placeholder = `{{${key.slice(1, -1).trim()}}}`;
+  return `YAML reads ${placeholder} without quotes as a map. Write "${placeholder}".`;
 }
 
 function childEntries(value: Json | undefined): readonly (readonly [string | number, Json])[] {

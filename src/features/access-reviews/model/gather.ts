@@ -23,12 +23,12 @@ export async function gatherAccess(
   if (isRefusal(targets)) return { found: [], gaps: [targets.message] };
   const denied = checks.denies("grants", []);
   const live = await grants.list({ states: ["planned", "active", "ending"], limit: maxGrants });
-  const bindings = await readAcross(reader, targets, async (here) => {
-    const kinds = here.namespace === null ? ["clusterrolebindings", "rolebindings"] : ["rolebindings"];
-    const { items } = await here.list(...kinds.map((kind) => `${kind}.rbac.authorization.k8s.io`));
+  const bindings = await readAcross(reader, targets, async (listing) => {
+    const kinds = listing.namespace === null ? ["clusterrolebindings", "rolebindings"] : ["rolebindings"];
+    const { items } = await listing.list(...kinds.map((kind) => `${kind}.rbac.authorization.k8s.io`));
     return items.filter((item) => !isDefaultBinding(item.object) && !isOfGrant(item, live)).map(bindingItem);
   });
-  const there = live.filter(
+  const inScope = live.filter(
     ({ state, objects }) =>
       state === "active" &&
       (["cluster", "namespace"] as const).every(
@@ -37,7 +37,7 @@ export async function gatherAccess(
   );
   if (denied !== null) return { found: bindings.found, gaps: [denied, ...bindings.gaps] };
   return {
-    found: [...(await Promise.all(there.map((grant) => grantItem(reader, grant)))), ...bindings.found],
+    found: [...(await Promise.all(inScope.map((grant) => grantItem(reader, grant)))), ...bindings.found],
     gaps: bindings.gaps,
   };
 }
@@ -57,14 +57,16 @@ async function grantItem(
   };
 }
 
-/** Anybody can set a label, so the label alone hides no binding. */
+/** Whether the binding belongs to a grant. Anybody can set a label, so the grant must also list the binding. */
 function isOfGrant({ ref, object }: Live, grants: readonly Grant[]): boolean {
   const label = readGrantId(mapAt(object, "metadata", "labels"));
-  return grants.some(({ id, objects }) => id === label && objects.some((one) => fullName(one) === fullName(ref)));
+  return grants.some(
+    ({ id, objects }) => id === label && objects.some((grantObject) => fullName(grantObject) === fullName(ref)),
+  );
 }
 
 /** The only roles that Kubernetes gives to everybody, or to every service account. */
-const forEverybody =
+const publicRoles =
   /^system:(basic-user|public-info-viewer|(service-account-issuer-|cluster-trust-bundle-)?discovery)$/;
 
 /** Whether this is one of Kubernetes' default bindings, with no subject added to it. */
@@ -73,7 +75,7 @@ export function isDefaultBinding(binding: KubeObject): boolean {
   const isSystem = (value: Json): boolean => {
     const name = textAt(value, "name");
     if (role === "cluster-admin") return name === "system:masters";
-    if (/^system:((un)?authenticated|serviceaccount|anonymous)/.test(name)) return forEverybody.test(role);
+    if (/^system:((un)?authenticated|serviceaccount|anonymous)/.test(name)) return publicRoles.test(role);
     return (
       /^(system:|extension-apiserver-authentication-reader$)/.test(role) &&
       (name.startsWith("system:") ||
@@ -91,20 +93,20 @@ export const bindingDigest = (binding: KubeObject): string =>
 
 function bindingItem({ ref, object }: Live): ReviewCandidate {
   const subjects = listAt(object, "subjects");
-  const named = (kind: string) =>
+  const namesOfKind = (kind: string) =>
     subjects.filter((subject) => textAt(subject, "kind") === kind).map((subject) => textAt(subject, "name"));
-  const who = subjects.map(
+  const subjectNames = subjects.map(
     (subject) =>
       `${textAt(subject, "kind")} ${[textAt(subject, "namespace"), textAt(subject, "name")].filter(Boolean).join("/")}`,
   );
   return {
-    what: `${fullName(ref)} gives ${textAt(object, "roleRef", "name")} to ${who.join(", ") || "nobody"}`,
+    what: `${fullName(ref)} gives ${textAt(object, "roleRef", "name")} to ${subjectNames.join(", ") || "nobody"}`,
     access: {
       kind: "binding",
       object: ref,
       content: bindingDigest(object),
-      users: named("User"),
-      groups: named("Group"),
+      users: namesOfKind("User"),
+      groups: namesOfKind("Group"),
     },
   };
 }

@@ -13,13 +13,13 @@ export interface AccessReviewAnswer {
 }
 
 export interface AccessReviews {
-  /** The stored terms that a new review replaces. Refuses while one runs. */
+  /** Returns the stored terms that a new review would replace. Refuses while a review is running. */
   toReplace(): Promise<Json | Refusal>;
   /** Returns the review with the items that this reviewer can answer now. Refuses everybody but reviewers. */
   waitingFor(
     person: Person,
   ): Promise<{ readonly campaign: AccessReview; readonly items: readonly AccessReviewItem[] } | Refusal>;
-  /** The first answer counts. A revocation follows by a job. */
+  /** Only the first answer counts. A job carries out the revocation afterwards. */
   answer(item: string, answer: AccessReviewAnswer): Promise<AccessReviewItem | Refusal>;
   /** Stops the review. Unanswered items are not revoked. */
   stop(by: Person): Promise<AccessReview | Refusal>;

@@ -26,7 +26,7 @@ export type GrantEvent =
   | { readonly kind: "end"; readonly how: GrantEndCause; readonly by: Person | null; readonly reason: string | null }
   /** A read-back confirmed that the access is gone. */
   | { readonly kind: "gone"; readonly message: string }
-  /** Its request ended before anything was written. */
+  /** The grant's request ended before anything was written. */
   | { readonly kind: "never-began"; readonly message: string }
   /** Recorded in the transaction that removes the encrypted token, so that it can't be handed over twice. */
   | { readonly kind: "handed-over"; readonly to: Person };
@@ -56,7 +56,7 @@ export interface GrantTransition {
   readonly effects: readonly GrantEffect[];
 }
 
-/** Pure. Nothing leaves `ended`; an event that arrives twice is refused the second time and changes nothing. */
+/** A pure function. An ended grant never changes, and an event that arrives twice is refused the second time. */
 export function stepGrant(grant: Grant, event: GrantEvent, now: number): GrantTransition | Refusal {
   if (grant.state === "ended") return grantOverRefusal(grant);
   const stepped = stepOpen(grant, event, now);
@@ -64,9 +64,9 @@ export function stepGrant(grant: Grant, event: GrantEvent, now: number): GrantTr
   return { effects: stepped.effects, grant: { ...stepped.grant, revision: grant.revision + 1 } };
 }
 
-type Open = ({ readonly kind: "stepped" } & GrantTransition) | Refusal;
+type Outcome = ({ readonly kind: "stepped" } & GrantTransition) | Refusal;
 
-function stepOpen(grant: Grant, event: GrantEvent, now: number): Open {
+function stepOpen(grant: Grant, event: GrantEvent, now: number): Outcome {
   switch (event.kind) {
     case "activated":
       return activate(grant, event);
@@ -87,20 +87,20 @@ function stepOpen(grant: Grant, event: GrantEvent, now: number): Open {
   }
 }
 
-type Of<K extends GrantEvent["kind"]> = Extract<GrantEvent, { kind: K }>;
+type EventOf<K extends GrantEvent["kind"]> = Extract<GrantEvent, { kind: K }>;
 
-function activate(grant: Grant, { objects, activeAt, token }: Of<"activated">): Open {
+function activate(grant: Grant, { objects, activeAt, token }: EventOf<"activated">): Outcome {
   if (grant.state !== "planned") return alreadyInStateRefusal(grant);
-  const endsAt = beginEnding(activeAt + grant.lengthMs, token);
+  const endsAt = effectiveEnd(activeAt + grant.lengthMs, token);
   const tokenOf = token?.of ?? null;
   const next: Grant = { ...grant, state: "active", objects, activeAt, endsAt, tokenOf, says: "active" };
   return runningStep(next, "grant.activated", "active");
 }
 
-function extend(grant: Grant, { lengthMs, token }: Of<"extended">): Open {
+function extend(grant: Grant, { lengthMs, token }: EventOf<"extended">): Outcome {
   if (grant.state !== "active" || grant.activeAt === null || lengthMs <= grant.lengthMs)
     return alreadyInStateRefusal(grant);
-  const endsAt = beginEnding(grant.activeAt + lengthMs, token);
+  const endsAt = effectiveEnd(grant.activeAt + lengthMs, token);
   // A token that was handed over keeps its own expiry. The extension gets a new token.
   const next: Grant = { ...grant, lengthMs, endsAt, handedOverAt: null, tokenOf: token?.of ?? null };
   const stepped = runningStep(next, "grant.extended", "extended");
@@ -108,15 +108,15 @@ function extend(grant: Grant, { lengthMs, token }: Of<"extended">): Open {
 }
 
 /** The API server may shorten a token's lifetime. The grant then ends with the token. */
-function beginEnding(asked: number, token: GrantToken | null): number {
-  return token === null ? asked : Math.min(asked, token.expiresAt);
+function effectiveEnd(plannedEnd: number, token: GrantToken | null): number {
+  return token === null ? plannedEnd : Math.min(plannedEnd, token.expiresAt);
 }
 
 function eraseToken({ tokenOf }: Grant): readonly GrantEffect[] {
   return tokenOf === null ? [] : [{ kind: "erase-token", of: tokenOf }];
 }
 
-function runningStep(next: Grant, code: AuditCode, what: "active" | "extended"): Extract<Open, { kind: "stepped" }> {
+function runningStep(next: Grant, code: AuditCode, what: "active" | "extended"): Extract<Outcome, { kind: "stepped" }> {
   const details = { ...grantAuditDetails(next), until: next.endsAt ?? 0, credential: next.credential };
   return {
     kind: "stepped",
@@ -130,7 +130,7 @@ function runningStep(next: Grant, code: AuditCode, what: "active" | "extended"):
 }
 
 /** Starts the removal. The reason is durable in the audit log before the first call to the cluster. */
-function end(grant: Grant, { how, by, reason }: Of<"end">, now: number): Open {
+function end(grant: Grant, { how, by, reason }: EventOf<"end">, now: number): Outcome {
   if (grant.state === "ending") return alreadyInStateRefusal(grant);
   const ending = { how, by: by === null ? null : toPersonRef(by), reason, at: now };
   const next: Grant = { ...grant, state: "ending", ending, says: endingMessages[how] };
@@ -146,12 +146,12 @@ function end(grant: Grant, { how, by, reason }: Of<"end">, now: number): Open {
   };
 }
 
-function confirmGone(grant: Grant, { message }: Of<"gone">, now: number): Open {
+function confirmGone(grant: Grant, { message }: EventOf<"gone">, now: number): Outcome {
   if (grant.state !== "ending") return alreadyInStateRefusal(grant);
   return endGrantWith(grant, { how: grant.ending?.how ?? "expired", message, now });
 }
 
-function endGrantWith(grant: Grant, input: { how: GrantEndCause; message: string; now: number }): Open {
+function endGrantWith(grant: Grant, input: { how: GrantEndCause; message: string; now: number }): Outcome {
   const { how, message, now } = input;
   const ending = grant.ending ?? { how, by: null, reason: null, at: now };
   const next: Grant = { ...grant, state: "ended", ending, endedAt: now, says: message };
@@ -162,7 +162,7 @@ function endGrantWith(grant: Grant, input: { how: GrantEndCause; message: string
   return { kind: "stepped", grant: next, effects };
 }
 
-function handOver(grant: Grant, { to }: Of<"handed-over">, now: number): Open {
+function handOver(grant: Grant, { to }: EventOf<"handed-over">, now: number): Outcome {
   if (grant.handedOverAt !== null) return alreadyHandedOver(grant, grant.handedOverAt);
   const details = { ...grantAuditDetails(grant), until: grant.endsAt ?? 0 };
   return {

@@ -30,7 +30,7 @@ const readBackWithinMs = 2 * minuteMs;
 export async function observeMembership(
   grants: Grants,
   role: RoleConfig,
-  whom: { readonly grantee: Person; readonly notBefore: number | null; readonly held: OverlappingGrants },
+  recipient: { readonly grantee: Person; readonly notBefore: number | null; readonly held: OverlappingGrants },
 ): Promise<MembershipFacts | Refusal> {
   if (role.bound.kind !== "membership") throw new Error(`${role.name} is a role of a cluster`);
   const { target: name, name: of } = role.bound;
@@ -41,13 +41,13 @@ export async function observeMembership(
       `The system “${name}” of role ${role.name} is not configured.`,
       "The bot's admin must add it to the configuration.",
     );
-  const member = await target.memberOf(whom.grantee);
+  const member = await target.memberOf(recipient.grantee);
   if (isRefusal(member)) return member;
   const now = await target.observe(member, of);
   if (isRefusal(now)) return now;
-  const isThis = ({ membership }: Grant) => isSameMembership(membership, { target: name, role: of, member });
-  const { held, ...rest } = whom;
-  const [running, lasting] = [held.running.filter(isThis), held.lasting.filter(isThis)];
+  const isSame = ({ membership }: Grant) => isSameMembership(membership, { target: name, role: of, member });
+  const { held, ...rest } = recipient;
+  const [running, lasting] = [held.running.filter(isSame), held.lasting.filter(isSame)];
   return {
     kind: "membership",
     role,
@@ -61,7 +61,7 @@ export async function observeMembership(
   };
 }
 
-export function membershipDraft(facts: MembershipFacts, wanted: GrantTerms): DraftParts | Refusal {
+export function membershipDraft(facts: MembershipFacts, terms: GrantTerms): DraftParts | Refusal {
   const { role, target, of, member, now, running, lasting, grantee, notBefore } = facts;
   const message = `${grantee.name} is a member of ${of} on ${target.name} already`;
   const [longer] = lasting;
@@ -69,7 +69,7 @@ export function membershipDraft(facts: MembershipFacts, wanted: GrantTerms): Dra
   // A membership that comes only from another grant, which ends earlier, is taken over by this grant.
   if (now.isMember && (running.length === 0 || now.otherwise !== ""))
     return refuse("already-so", `${message}.`, "No access is needed.");
-  const { lengthMs, commandContext, beneficiary } = wanted;
+  const { lengthMs, commandContext, beneficiary } = terms;
   const id = requestIdOfGrant(commandContext);
   const where = target.title;
   const held: HeldMembership = { target: target.name, role: of, member };

@@ -19,15 +19,15 @@ export interface OverlappingGrants {
 }
 
 /**
- * Lists the grantee's running grants. For a request that is already approved, none counts as lasting: it is granted as
- * approved, because another grant may have been extended since, or be revoked a minute later.
+ * Lists the grantee's running grants. If the request is already approved, none of them counts as lasting, so it is
+ * granted as approved: another grant may have been extended since, or may be revoked a minute later.
  */
 export async function findOverlappingGrants(
   grants: Grants,
   grantee: Person,
-  asked: { readonly commandContext: CommandContext; readonly notBefore: number | null; readonly lengthMs: number },
+  input: { readonly commandContext: CommandContext; readonly notBefore: number | null; readonly lengthMs: number },
 ): Promise<OverlappingGrants> {
-  const { commandContext, notBefore, lengthMs } = asked;
+  const { commandContext, notBefore, lengthMs } = input;
   const { userId } = grantee.account;
   const running = await grants.list({ states: ["active", "ending"], beneficiaryUserId: userId, limit: maxGrants });
   const isApproved = commandContext.requestId !== undefined && (await grants.get(commandContext.requestId)) !== null;
@@ -42,8 +42,8 @@ export function findNamedGrant(reason: string): RequestId | null {
 }
 
 /** Whether the grant gives this role in this scope to the holder's own credentials. */
-export function isSameBindingGrant(grant: Grant, of: Pick<Grant, "role" | "where">): boolean {
-  return grant.role === of.role && grant.where === of.where && grant.credential === "binding";
+export function isSameBindingGrant(grant: Grant, wanted: Pick<Grant, "role" | "where">): boolean {
+  return grant.role === wanted.role && grant.where === wanted.where && grant.credential === "binding";
 }
 
 export function isSameMembership(a: HeldMembership | undefined, b: HeldMembership | undefined): boolean {

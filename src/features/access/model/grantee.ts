@@ -7,7 +7,7 @@ import { type Refusal, refuse } from "../../../core/refusal.ts";
 import type { CommandContext } from "../../../core/verbs/context.ts";
 import type { Grants } from "./port.ts";
 
-/** A user id, or "me". */
+/** Returns a user id, or "me". */
 export function readPerson(text: string): string | Refusal {
   if (/^(me|myself)$/i.test(text)) return "me";
   const id = /^@?([UW][A-Z0-9]{2,})$/.exec(text)?.[1];

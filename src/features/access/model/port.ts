@@ -22,7 +22,7 @@ export interface Grants {
    * continues in the background, and its end is reported. Refuses with `not-yours`, and with `grant-over` the second
    * time.
    */
-  end(id: RequestId, by: Person, said: EndGrantOptions): Promise<Grant | Refusal>;
+  end(id: RequestId, by: Person, options: EndGrantOptions): Promise<Grant | Refusal>;
   /**
    * Shortens the requested time, which makes a new version that needs new votes. It never extends, and never applies
    * after approval.

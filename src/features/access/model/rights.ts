@@ -10,7 +10,7 @@ import { findNamedGrant } from "./grant-overlap.ts";
 
 export interface GainedRights {
   readonly accesses: readonly Access[];
-  /** A line per resource, for people: "get, list pods". */
+  /** One readable line per resource, such as "get, list pods". */
   readonly lines: readonly string[];
   /** A grant that already gives some of the rights for long enough; null if no such temporary grant exists. */
   readonly heldBy: Grant | null;
@@ -20,7 +20,7 @@ export interface GainedRights {
 
 /** Each right costs one access review, and nobody would read a larger role right by right. */
 const maxAccessReviews = 400;
-const atOnce = 16;
+const batchSize = 16;
 
 /** Asks the cluster about each right of the role. A right that ends before the new grant does counts as gained. */
 export async function findGainedRights(
@@ -40,18 +40,18 @@ export async function findGainedRights(
     return { accesses: all, lines: [...rightsLines(all), ...urls], heldBy: null, isCompared: false };
   const gained: Access[] = [];
   let heldBy: Grant | null = null;
-  for (let at = 0; at < all.length; at += atOnce) {
-    const batch = all.slice(at, at + atOnce);
+  for (let at = 0; at < all.length; at += batchSize) {
+    const batch = all.slice(at, at + batchSize);
     const answers = await Promise.all(batch.map((access) => cluster.mayDo(subject, access)));
     for (const [index, answer] of answers.entries()) {
       if (isRefusal(answer)) return answer;
       const access = batch[index];
-      const by = answer.allowed ? findNamedGrant(answer.reason) : null;
+      const grantId = answer.allowed ? findNamedGrant(answer.reason) : null;
       // If several bindings allow it, the cluster names any one of them, perhaps one that ends sooner than another of
       // the same role.
-      const lasting = by === null ? null : (role.lasting.find(({ id }) => id === by) ?? role.same);
+      const lasting = grantId === null ? null : (role.lasting.find(({ id }) => id === grantId) ?? role.same);
       heldBy ??= lasting;
-      const isHeld = answer.allowed && (by === null || lasting !== null);
+      const isHeld = answer.allowed && (grantId === null || lasting !== null);
       if (!isHeld && access !== undefined) gained.push(access);
     }
   }
@@ -76,7 +76,7 @@ function resourceText({ resource, subresource, group, name }: Access): string {
   return name === undefined ? grouped : `${grouped} named ${name}`;
 }
 
-/** URLs count only where the whole cluster is bound; they are not compared. */
+/** Non-resource URLs apply only to a cluster-wide binding. They are not compared with the person's current rights. */
 function urlLines({ rules, namespace }: { rules: readonly RightsRule[]; namespace: string | null }): readonly string[] {
   if (namespace !== null) return [];
   return rules.flatMap((rule) => rule.nonResourceURLs.map((url) => `${rule.verbs.join(", ")} ${url}`));

@@ -79,7 +79,7 @@ export function startReaper(settings: ReaperSettings): Reaper {
   const { clock, log, everyMs } = settings;
   const stopping = new AbortController();
   let lastWhole: number | null = null;
-  const turns = (async () => {
+  const loop = (async () => {
     while (!stopping.signal.aborted) {
       try {
         const pass = await reapOnce(settings);
@@ -94,7 +94,7 @@ export function startReaper(settings: ReaperSettings): Reaper {
     lastWholePass: () => lastWhole,
     async stop() {
       stopping.abort();
-      await turns;
+      await loop;
     },
   };
 }

@@ -10,7 +10,7 @@ import { rejection } from "./gate.ts";
 /** Only specification 2025-03-26 has batches. */
 const maxBatch = 10;
 
-/** A manifest's limit counts neither its indentation nor JSON's escapes. */
+/** Leaves extra room, because a manifest's limit counts neither its indentation nor JSON's escapes. */
 export const bodyLimit = (manifestBytes: number): number => 2 * manifestBytes + 65_536;
 
 export async function readBody(sent: RequestBody, limit: number): Promise<{ json: Json } | WebResponse> {

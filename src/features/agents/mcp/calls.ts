@@ -62,7 +62,7 @@ export async function withdraw(context: ToolContext, given: unknown): Outcome {
   return isRefusal(plan) ? plan : firstPlanPage(context, plan);
 }
 
-/** The person may have lost their rights since the first page. */
+/** Admits the call again, because the person may have lost their rights since the first page. */
 const furtherPage = (context: ToolContext, pagedCall: PagedCall, cursor: string): Outcome =>
   withRateLimit(context, pagedCall.tool, context.kept.page(pagedCall, cursor));
 

@@ -53,8 +53,8 @@ export function mcpEndpoint(settings: EndpointSettings): Endpoint {
   return {
     answer(request, response) {
       if (!/^\/mcp\/?(\?|$)/.test(request.url ?? "")) return false;
-      const one = serve(endpoint, request, response).finally(() => underWay.delete(one));
-      underWay.add(one);
+      const serving = serve(endpoint, request, response).finally(() => underWay.delete(serving));
+      underWay.add(serving);
       return true;
     },
     async stop() {
@@ -110,9 +110,9 @@ async function answerOne(
       rejection(405, "Only POST is served: this server keeps no stream and no session."),
     );
   const person = JSON.stringify([bearer.subject.issuer, bearer.subject.subject]);
-  if ([...endpoint.open.values()].filter((one) => one === person).length >= maxOpenRequests)
+  if ([...endpoint.open.values()].filter((owner) => owner === person).length >= maxOpenRequests)
     return withHeaders(
-      soon,
+      retrySoon,
       rejection(429, `You have ${maxOpenRequests} calls under way. Wait until one is answered.`),
     );
   endpoint.open.set(response, person);
@@ -146,13 +146,13 @@ async function authenticateRequest(
       "Agents are not let in: the configuration in force has no section “agents”. Ask the bot's admin.",
     );
   if (endpoint.stopping.aborted)
-    return withHeaders(soon, rejection(503, "The bot is stopping. Try again in a few seconds."));
+    return withHeaders(retrySoon, rejection(503, "The bot is stopping. Try again in a few seconds."));
   return foreignRefusal(headers, baseUrl) ?? endpoint.authenticate(headers, query);
 }
 
-const soon = { "retry-after": "2" };
+const retrySoon = { "retry-after": "2" };
 
-const withHeaders = (headers: WebResponse["headers"], to: WebResponse): WebResponse => ({
-  ...to,
-  headers: { ...to.headers, ...headers },
+const withHeaders = (headers: WebResponse["headers"], response: WebResponse): WebResponse => ({
+  ...response,
+  headers: { ...response.headers, ...headers },
 });

@@ -2,21 +2,22 @@
 import type { PlanView } from "../../../core/ports/agents.ts";
 import type { RequestState } from "../../../core/records/request.ts";
 
-const waits = "Nothing has changed yet. People approve in Slack; you can't. Call get_plan with wait_seconds to wait.";
-const runs = "Call get_plan with wait_seconds for the result.";
-const unsure = "Tell your user, and read the current state before you propose anything else.";
+const waitAdvice =
+  "Nothing has changed yet. People approve in Slack; you can't. Call get_plan with wait_seconds to wait.";
+const runAdvice = "Call get_plan with wait_seconds for the result.";
+const unsureAdvice = "Tell your user, and read the current state before you propose anything else.";
 
 const meanings: Readonly<Record<RequestState, string>> = {
-  planned: waits,
-  pending: waits,
-  approved: `It is approved and has not started yet. ${runs}`,
-  executing: `It is running. ${runs}`,
-  verifying: `It was applied, and the result is being read back. ${runs}`,
+  planned: waitAdvice,
+  pending: waitAdvice,
+  approved: `It is approved and has not started yet. ${runAdvice}`,
+  executing: `It is running. ${runAdvice}`,
+  verifying: `It was applied, and the result is being read back. ${runAdvice}`,
   done: "It was applied, and the result was read back as planned.",
-  failed: `It failed, and parts of it may have been applied. ${unsure}`,
-  unconfirmed: `It was applied, but the result could not be confirmed. ${unsure}`,
-  unknown: `It was interrupted, and a person must check what was applied. ${unsure}`,
-  superseded: `A later change took over before its result was confirmed. ${unsure}`,
+  failed: `It failed, and parts of it may have been applied. ${unsureAdvice}`,
+  unconfirmed: `It was applied, but the result could not be confirmed. ${unsureAdvice}`,
+  unknown: `It was interrupted, and a person must check what was applied. ${unsureAdvice}`,
+  superseded: `A later change took over before its result was confirmed. ${unsureAdvice}`,
   denied: "It was denied and did not run. Tell your user, and don't propose it again.",
   expired: "It expired and did not run. Ask your user before you propose it again.",
   cancelled: "It was withdrawn or cancelled.",
@@ -47,6 +48,6 @@ function doneMeaning({ reach, nextPlan, isOver, isAlreadyDone }: PlanView): stri
   const part = "Only the first part of your manifest was applied.";
   if (nextPlan !== null)
     return `${part} The rest is the plan ${nextPlan}, which needs its own approvals. Call get_plan for it.`;
-  if (!isOver) return `${part} The rest is being planned. ${runs}`;
-  return `${part} The rest could not be requested: the card's thread in Slack says why. ${unsure}`;
+  if (!isOver) return `${part} The rest is being planned. ${runAdvice}`;
+  return `${part} The rest could not be requested: the card's thread in Slack says why. ${unsureAdvice}`;
 }

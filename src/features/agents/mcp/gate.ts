@@ -6,7 +6,7 @@ import type { Bearer } from "../../../core/ports/agents.ts";
 
 type Headers = WebRequest["headers"];
 
-/** Formatted as JSON-RPC, because clients show its message. */
+/** Builds an error response in JSON-RPC format, because clients show its message. */
 export function rejection(status: number, message: string, code = -32_000): WebResponse {
   const body = JSON.stringify({ jsonrpc: "2.0", id: null, error: { code, message } });
   return { status, headers: { "content-type": "application/json" }, body };
@@ -29,13 +29,13 @@ export function foreignRefusal(headers: Headers, baseUrl: string): WebResponse |
   const isLocal = isLoopback(own.hostname) && isLoopback(URL.parse(origin ?? "")?.hostname);
   if (origin !== undefined && origin !== own.origin && !isLocal)
     return rejection(403, "Pages of other sites can't call this server: Origin must be that of identity.baseUrl.");
-  const host = readClientName(headers.get("host"));
-  const isOwn = [host, readClientName(headers.get("x-forwarded-host")?.split(",")[0])].includes(own.hostname);
+  const host = hostnameOf(headers.get("host"));
+  const isOwn = [host, hostnameOf(headers.get("x-forwarded-host")?.split(",")[0])].includes(own.hostname);
   if (isOwn || isLoopback(host) || isIP(host.replace(/^\[(.*)\]$/, "$1")) !== 0) return null;
   return rejection(403, "Host is not that of identity.baseUrl. A proxy must pass Host on, or set X-Forwarded-Host.");
 }
 
-const readClientName = (host = ""): string => URL.parse(`http://${host.trim()}`)?.hostname ?? "";
+const hostnameOf = (host = ""): string => URL.parse(`http://${host.trim()}`)?.hostname ?? "";
 
 const maxNameLength = 64;
 

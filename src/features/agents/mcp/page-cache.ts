@@ -22,11 +22,11 @@ export interface PagedCall {
 export interface PageCache {
   /** Caches the pages and returns the first. */
   keep<T>(
-    asked: PagedCall,
+    call: PagedCall,
     pages: readonly T[],
     resultOf: (page: T, place: PagePosition) => CallToolResult,
   ): CallToolResult;
-  page(asked: PagedCall, cursor: string): CallToolResult | Refusal;
+  page(call: PagedCall, cursor: string): CallToolResult | Refusal;
 }
 
 interface CachedPages extends PagedCall {
@@ -36,17 +36,17 @@ interface CachedPages extends PagedCall {
 }
 
 export function makePageCache({ clock, newId }: { readonly clock: Clock; readonly newId: () => string }): PageCache {
-  const kept = new Map<string, CachedPages>();
-  const dropOldest = (room: number, counts: (one: CachedPages) => boolean): void => {
+  const cache = new Map<string, CachedPages>();
+  const dropOldest = (room: number, counts: (entry: CachedPages) => boolean): void => {
     let used = 0;
-    for (const [age, [id, one]] of [...kept].reverse().entries()) {
-      used += counts(one) ? one.bytes : 0;
-      // The newest stays, or its cursor would never work.
-      if (one.until <= clock.now() || (counts(one) && used > room && age > 0)) kept.delete(id);
+    for (const [age, [id, entry]] of [...cache].reverse().entries()) {
+      used += counts(entry) ? entry.bytes : 0;
+      // The newest entry is never evicted for size, or its cursor would never work.
+      if (entry.until <= clock.now() || (counts(entry) && used > room && age > 0)) cache.delete(id);
     }
   };
   return {
-    keep(asked, pages, resultOf) {
+    keep(call, pages, resultOf) {
       const id = newId();
       const shown = pages.slice(0, maxAnswerPages);
       const results = shown.map((page, index) => {
@@ -59,25 +59,25 @@ export function makePageCache({ clock, newId }: { readonly clock: Clock; readonl
       const json = JSON.stringify(results);
       // Copy the text, because a slice would keep the whole text in memory without being counted.
       const copied: readonly CallToolResult[] = JSON.parse(json);
-      kept.set(id, { ...asked, results: copied, bytes: 2 * json.length, until: clock.now() + pageCacheTtlMs });
-      dropOldest(maxBytesPerOwner, ({ owner }) => owner === asked.owner);
+      cache.set(id, { ...call, results: copied, bytes: 2 * json.length, until: clock.now() + pageCacheTtlMs });
+      dropOldest(maxBytesPerOwner, ({ owner }) => owner === call.owner);
       dropOldest(maxCacheBytes, () => true);
       return first;
     },
     page({ owner, tool, said }, cursor) {
       const [, id = "", number = ""] = /^(\w+)\.(\d+)$/.exec(cursor) ?? [];
-      const one = kept.get(id);
-      const result = one?.results[Number(number) - 1];
-      if (one === undefined || result === undefined || one.owner !== owner || one.until <= clock.now())
+      const entry = cache.get(id);
+      const result = entry?.results[Number(number) - 1];
+      if (entry === undefined || result === undefined || entry.owner !== owner || entry.until <= clock.now())
         return expiredCursor(tool);
-      return one.tool === tool && said.every((digest) => one.said.includes(digest))
+      return entry.tool === tool && said.every((digest) => entry.said.includes(digest))
         ? result
-        : cursorForOtherCall(one.tool);
+        : cursorForOtherCall(entry.tool);
     },
   };
 }
 
-/** Also used for somebody else's cursor, so that it does not reveal that one exists. */
+/** This is also the answer to somebody else's cursor, so as not to reveal that the cursor exists. */
 function expiredCursor(tool: string): Refusal {
   return refuse(
     "bad-argument",

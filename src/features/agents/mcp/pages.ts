@@ -7,10 +7,10 @@ import { continued } from "./data.ts";
  */
 export const pageBytes = 14_000;
 
-/** That is 2.8 MB, more than any agent reads. */
+/** These pages add up to 2.8 MB, more than any agent reads. */
 export const maxAnswerPages = 200;
 
-/** Keeps the order. Each page has at most `bytes`, or a single item. */
+/** Keeps the items in order. Each page has at most `bytes`, or a single item. */
 export function packIntoPages<T>(
   items: readonly T[],
   bytes: number,
@@ -32,7 +32,7 @@ export function packIntoPages<T>(
   return pages;
 }
 
-/** Pieces of at most `bytes` that join to the text; no character is cut. */
+/** Splits the text into pieces of at most `bytes`, without cutting a character. */
 export function splitByBytes(text: string, bytes: number): readonly string[] {
   if (Buffer.byteLength(text) <= bytes) return [text];
   const all = Buffer.from(text);
@@ -64,7 +64,7 @@ export interface PagePosition {
   /** Counted from 1. */
   readonly page: number;
   readonly pages: number;
-  /** null on the last page that is kept. */
+  /** It is null on the last page that is kept. */
   readonly nextCursor: string | null;
 }
 

@@ -29,7 +29,7 @@ export interface ProtocolSettings {
   readonly version: string;
   readonly clock: Clock;
   readonly log: Log;
-  /** Letters and digits that nobody can guess. */
+  /** Returns an unguessable string of letters and digits. */
   readonly newId: () => string;
 }
 
@@ -44,7 +44,7 @@ interface AdmittedCall {
 
 export type Protocol = (admitted: AdmittedCall) => Promise<Response>;
 
-interface OfferedTool extends ProtocolSettings {
+interface ToolCatalogue extends ProtocolSettings {
   readonly reads: ReadonlyMap<string, ReadTool>;
   readonly listed: readonly Tool[];
 }
@@ -70,10 +70,10 @@ export function openProtocol(settings: ProtocolSettings): Protocol {
   };
 }
 
-function createServer(offered: OfferedTool, serving: ToolContext): McpServer {
+function createServer(offered: ToolCatalogue, serving: ToolContext): McpServer {
   const tasks = planTasks(serving);
-  const about = { name: "countersign", title: "Countersign", version: offered.version };
-  const mcp = new McpServer(about, { instructions, extensions: [tasks.extension] });
+  const serverInfo = { name: "countersign", title: "Countersign", version: offered.version };
+  const mcp = new McpServer(serverInfo, { instructions, extensions: [tasks.extension] });
   // The list never changes, so a client that listens for changes is answered at once and no stream stays open.
   mcp.server.registerCapabilities({ tools: { listChanged: false } });
   mcp.server.setRequestHandler("tools/list", () => ({ tools: [...offered.listed] }));
@@ -103,7 +103,7 @@ interface ToolCall {
 }
 
 async function callTool(
-  { reads, verbs }: OfferedTool,
+  { reads, verbs }: ToolCatalogue,
   serving: ToolContext,
   call: ToolCall,
 ): Promise<CallToolResult | Refusal> {

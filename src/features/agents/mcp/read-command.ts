@@ -23,15 +23,15 @@ export function readCommand(action: AnyAction, given: Values, verbs: Verbs): str
     const value = values[key];
     if (value === undefined) continue;
     meant[key] = value;
-    const longer = spellings(action, key, value).map((words) => `${command} ${words}`);
-    const right = longer.find((text) => isReadAs(text, { action, meant, verbs }));
-    if (right === undefined) return refuseInexpressible(action, key);
-    command = right;
+    const candidates = spellings(action, key, value).map((spelling) => `${command} ${spelling}`);
+    const spelled = candidates.find((text) => isReadAs(text, { action, meant, verbs }));
+    if (spelled === undefined) return refuseInexpressible(action, key);
+    command = spelled;
   }
   return command;
 }
 
-/** PromQL comes in several lines, and `errors checkout` as one text, as the verb's examples have it. */
+/** Accepts PromQL in several lines, and a name with its target (`errors checkout`) in one value, as in the verb's examples. */
 function normalizeValues({ params }: AnyAction, given: Values): Values {
   const values = { ...given };
   for (const [key, param] of Object.entries(params)) {
@@ -44,13 +44,13 @@ function normalizeValues({ params }: AnyAction, given: Values): Values {
   return values;
 }
 
-/** The plainest first. */
+/** Returns the ways to write an argument, the simplest first. */
 function spellings({ params }: AnyAction, key: string, value: string): readonly string[] {
   const place = params[key]?.place ?? "flag";
   if (place === "switch") return [`--${flagName(key)}`];
   if (place === "target") return [value];
   if (place === "rest") return [value, inQuotes(value)];
-  // A word by its name too: `get operator` is another verb where operators are configured.
+  // A positional word is passed as a named flag too, because `get operator` is another verb where operators are configured.
   return [value, `"${value}"`, `'${value}'`].map((text) => `--${flagName(key)}=${text}`);
 }
 
@@ -65,7 +65,7 @@ function isReadAs(text: string, input: { action: AnyAction; meant: Values; verbs
 
 function refuseInexpressible({ name, params }: AnyAction, key: string): Refusal {
   const target = params[key]?.target;
-  const ofTarget =
+  const targetHint =
     target?.afterName === undefined
       ? "Write one word, as CLUSTER:NAMESPACE/KIND/NAME. Only NAME is always needed."
       : "Write one word, and only after a named query such as errors. In PromQL, select by labels instead.";
@@ -74,6 +74,6 @@ function refuseInexpressible({ name, params }: AnyAction, key: string): Refusal 
     `The value of ${argumentName(key)} would not reach ${name} as it is written.`,
     target === undefined
       ? "Write it on one line, without flags, curly quotes or mixed quotes. Each flag has an argument of its own."
-      : ofTarget,
+      : targetHint,
   );
 }

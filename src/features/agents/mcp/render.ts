@@ -79,7 +79,7 @@ function pieceLines(piece: Piece): readonly string[] {
   }
 }
 
-/** An agent may read only the first page, which would hold the oldest lines of a long log. */
+/** Puts an excerpt before a long log, because an agent may read only the first page, which would hold the oldest lines. */
 function excerptLines({ text, focus }: Extract<Piece, { kind: "code" }>): readonly string[] {
   // Each line gets a mark, and the answer has other parts too.
   if (focus === undefined || Buffer.byteLength(text) + 2 * text.split("\n").length < 0.8 * pageBytes) return [];
@@ -87,10 +87,10 @@ function excerptLines({ text, focus }: Extract<Piece, { kind: "code" }>): readon
   return dataLines(`First, ${excerpt.which}:\n${excerpt.text}\nAll lines, from the oldest:`);
 }
 
-/** The others are about votes and cards, which are for people. */
+/** Other buttons concern votes and cards, which are only for people. */
 const isCommand = ({ action }: Button): boolean => ["run-command", "undo", "ask-anyway", "next-page"].includes(action);
 
-/** Often only the icon shows that something is wrong. */
+/** Icons become words, because often only the icon shows that something is wrong. */
 const iconLabels: Readonly<Record<Icon, string>> = {
   ok: "[ok] ",
   wait: "[waiting] ",
@@ -125,7 +125,7 @@ function plotText(picture: Picture): string {
   ].join("\n");
 }
 
-/** A mean would hide a spike. */
+/** Returns the highest value of each span, because a mean would hide a spike. */
 function peakValues({ points }: Line, { fromMs, untilMs }: Picture): readonly (number | null)[] {
   const values = new Array<number | null>(spans).fill(null);
   for (const [atMs, value] of points) {

@@ -27,16 +27,16 @@ export function toPagedCall({ call }: ToolContext, tool: string, args: Readonly<
   return { owner: agentKey(call.bearer), tool, said: hashes };
 }
 
-export function answerResult({ kept, newId }: ToolContext, asked: PagedCall, answer: Message): CallToolResult {
-  return kept.keep(asked, pagesOfLines(messageLines(answer)), (lines, place) => ({
-    content: [{ type: "text", text: [dataBlock(lines, newId()), ...pageNotice(place, asked.tool)].join("\n") }],
+export function answerResult({ kept, newId }: ToolContext, pagedCall: PagedCall, answer: Message): CallToolResult {
+  return kept.keep(pagedCall, pagesOfLines(messageLines(answer)), (lines, place) => ({
+    content: [{ type: "text", text: [dataBlock(lines, newId()), ...pageNotice(place, pagedCall.tool)].join("\n") }],
   }));
 }
 
 /** Whichever tool gave the first page, `get_plan` gives the others. */
 export function firstPlanPage(context: ToolContext, plan: PlanView): CallToolResult {
-  const asked = toPagedCall(context, "get_plan", { plan_id: plan.id });
-  return context.kept.keep(asked, planPages(plan), (page, place) =>
+  const pagedCall = toPagedCall(context, "get_plan", { plan_id: plan.id });
+  return context.kept.keep(pagedCall, planPages(plan), (page, place) =>
     planResult(plan, page, { ...place, mark: context.newId() }),
   );
 }

@@ -6,12 +6,12 @@ import { type Json, textAt } from "../../../core/json/json.ts";
 import { agentReads } from "../../../core/records/agent.ts";
 
 /** An agent sees its own plans with either scope. */
-const ofTools: ReadonlyMap<string, AgentScope> = new Map([
+const toolScopes: ReadonlyMap<string, AgentScope> = new Map([
   ...agentReads.map((name) => [name, "read"] as const),
   ...["propose_change", "withdraw_plan"].map((name) => [name, "propose"] as const),
 ]);
 
-export const scopeOfTool = (name: string): AgentScope | null => ofTools.get(name) ?? null;
+export const scopeOfTool = (name: string): AgentScope | null => toolScopes.get(name) ?? null;
 
 /** Returns null if either scope is enough. */
 export function requiredScope(message: Json): AgentScope | null {

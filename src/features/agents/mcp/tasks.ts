@@ -12,7 +12,7 @@ import { isRefusal, type Refusal } from "../../../core/refusal.ts";
 import { formatMoment, planPages, planText } from "./plan.ts";
 import { firstPlanPage, refusalText, type ToolContext } from "./results.ts";
 
-/** Each poll counts against the limits: five open plans take half of an agent's default. */
+/** Each poll counts against the rate limits. Five open plans use half of an agent's default limit. */
 const pollIntervalMs = 10_000;
 
 export interface PlanTasks {
@@ -46,8 +46,7 @@ export function planTasks(context: ToolContext): PlanTasks {
       if (!isRefusal(withdrawn)) return true;
       const plan = await find(id);
       if (plan === null) return false;
-      // The extension acknowledges a cancellation that comes too late. One that could still succeed must not fail
-      // silently.
+      // The extension acknowledges a cancellation that comes too late. If the plan has not started, the refusal must be reported.
       if (["planned", "pending", "approved"].includes(plan.state)) throw asError(context, withdrawn);
       return true;
     },

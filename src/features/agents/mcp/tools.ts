@@ -69,7 +69,7 @@ const places = (["cluster", "namespace"] as const).map(
 );
 
 function paramSchema(param: Param<unknown>): z.ZodType {
-  // Not required by the schema, so that a further page does not need it again.
+  // The schema does not require the manifest, so that a call for a further page can leave it out.
   if (param.place === "document") return manifestSchema(`${param.summary}; needed unless cursor is given`);
   const input = valueInput(param);
   return param.optional ? input.optional() : input;
@@ -94,20 +94,20 @@ const advice: Readonly<Record<string, string>> = {
 
 const commonChanges = ["rollback", "restart", "scale", "set image", "pause", "resume", "cordon", "drain", "delete"];
 
-const reading = { readOnlyHint: true, destructiveHint: false, idempotentHint: true, openWorldHint: true };
+const readHints = { readOnlyHint: true, destructiveHint: false, idempotentHint: true, openWorldHint: true };
 /**
  * Neither tool changes a cluster. Repeating a proposal gives the same plan while it waits, and with an idempotency key
  * also later.
  */
-const proposing = { ...reading, readOnlyHint: false };
+const proposeHints = { ...readHints, readOnlyHint: false };
 
 export function listedTools(verbs: Verbs, reads: ReadonlyMap<string, ReadTool>): readonly Tool[] {
   const examples = commonChanges.flatMap((name) => verbs.get(name)?.examples.slice(0, 1) ?? []);
-  const ofPlans = (name: keyof typeof planInputs, title: string, sentences: readonly string[]): Tool => ({
+  const planTool = (name: keyof typeof planInputs, title: string, sentences: readonly string[]): Tool => ({
     name,
     title,
     description: sentences.join(" "),
-    annotations: name === "get_plan" ? reading : proposing,
+    annotations: name === "get_plan" ? readHints : proposeHints,
     inputSchema: toJsonSchema(planInputs[name]),
     outputSchema: toJsonSchema(planSchema),
   });
@@ -117,18 +117,18 @@ export function listedTools(verbs: Verbs, reads: ReadonlyMap<string, ReadTool>):
       title: `${name.charAt(0).toUpperCase()}${name.slice(1)}`,
       description: `${action.summary}. ${advice[name] ?? ""}`.trim(),
       inputSchema: toJsonSchema(input),
-      annotations: reading,
+      annotations: readHints,
     })),
-    ofPlans("propose_change", "Propose a change", [
+    planTool("propose_change", "Propose a change", [
       "Ask people to approve a change. It makes a dry run and a plan, posts a card in Slack, and answers at once.",
       "Nothing changes until others approve there; then exactly that plan runs. Follow it with get_plan.",
       `Common commands: ${examples.join("; ")}; apply (with manifest). Name a target as [CLUSTER:][NAMESPACE/][KIND/]NAME.`,
     ]),
-    ofPlans("get_plan", "Get a plan", [
+    planTool("get_plan", "Get a plan", [
       "Show a plan that you proposed: its state, the votes, and the result that was read back.",
       "Only the state done means that the change worked. People may take minutes: wait with wait_seconds, and don't propose it again.",
     ]),
-    ofPlans("withdraw_plan", "Withdraw a plan", ["Withdraw a plan that you proposed, before it starts to run."]),
+    planTool("withdraw_plan", "Withdraw a plan", ["Withdraw a plan that you proposed, before it starts to run."]),
   ];
 }
 

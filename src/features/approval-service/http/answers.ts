@@ -17,14 +17,14 @@ export function jsonResponse(status: number, body: JsonObject, headers: WebRespo
 
 /** Only the statement is signed: the rest is for people and for deciding whether to poll again. */
 export function approvalStatusBody({ id, state, statement, says, expiresAt, invocation }: Request): JsonObject {
-  const known = { id, digest: invocation.args.digest ?? "" };
+  const common = { id, digest: invocation.args.digest ?? "" };
   if (statement === undefined) {
-    const isAsking = state === "planned" || state === "pending";
+    const isWaiting = state === "planned" || state === "pending";
     const expires_at = new Date(expiresAt).toISOString();
-    return { ...known, state: "pending", says: redact(isAsking ? `waiting for ${says}` : says), expires_at };
+    return { ...common, state: "pending", says: redact(isWaiting ? `waiting for ${says}` : says), expires_at };
   }
   const { decision, jws } = statement;
-  return { ...known, state: decision, says: decision === "approved" ? decision : redact(says), statement: jws };
+  return { ...common, state: decision, says: decision === "approved" ? decision : redact(says), statement: jws };
 }
 
 /** All other refusals are 403. After 429 and 503 the same call may succeed. */

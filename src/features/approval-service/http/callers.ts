@@ -31,7 +31,7 @@ export function unknownCallerResponse(): WebResponse {
 export type Rate = (caller: Caller) => WebResponse | null;
 
 /** Counts calls per minute, in this process. The limit is read at each call, because an accepted configuration may change it. */
-export function callerRate(clock: Pick<Clock, "now">, what: string, limitOf: (caller: Caller) => number): Rate {
+export function callerRate(clock: Pick<Clock, "now">, noun: string, limitOf: (caller: Caller) => number): Rate {
   const minutes = new Map<string, { readonly until: number; readonly count: number }>();
   return (caller) => {
     const now = clock.now();
@@ -40,7 +40,7 @@ export function callerRate(clock: Pick<Clock, "now">, what: string, limitOf: (ca
     minutes.set(caller.name, { until, count: count + 1 });
     if (count < limitOf(caller)) return null;
     const seconds = Math.ceil((until - now) / 1_000);
-    const message = `Too many ${what}: the limit of the caller ${caller.name} is ${limitOf(caller)} a minute.`;
+    const message = `Too many ${noun}: the limit of the caller ${caller.name} is ${limitOf(caller)} a minute.`;
     return refusalResponse(refuse("busy", message, `Try again in ${seconds} s.`), 429, {
       "retry-after": String(seconds),
     });

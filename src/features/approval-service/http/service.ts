@@ -28,8 +28,8 @@ const maxWaitSeconds = 30;
 
 export function approvalRoutes(context: ServiceContext): readonly Route[] {
   const { service, callers, jwks, clock } = context;
-  const asks = callerRate(clock, "requests", ({ requestsPerMinute }) => requestsPerMinute);
-  const polls = callerRate(clock, "polls", ({ requestsPerMinute }) => 10 * requestsPerMinute);
+  const requestRate = callerRate(clock, "requests", ({ requestsPerMinute }) => requestsPerMinute);
+  const pollRate = callerRate(clock, "polls", ({ requestsPerMinute }) => 10 * requestsPerMinute);
   const tooLarge = refuseJson(
     `The body is larger than ${approvalBodyLimits.bodyBytes} bytes.`,
     "Send fewer parameters.",
@@ -50,25 +50,27 @@ export function approvalRoutes(context: ServiceContext): readonly Route[] {
       path: "/approvals",
       maxBodyBytes: approvalBodyLimits.bodyBytes,
       tooLarge: refusalResponse(tooLarge, 413),
-      ...forCaller(context, asks, async (caller, { body, headers }) => {
-        const taken = await service.take({ caller, body, key: headers.get("idempotency-key") });
-        if (isRefusal(taken)) return refusalResponse(taken);
-        const { request, isNew } = taken;
+      ...forCaller(context, requestRate, async (caller, { body, headers }) => {
+        const accepted = await service.take({ caller, body, key: headers.get("idempotency-key") });
+        if (isRefusal(accepted)) return refusalResponse(accepted);
+        const { request, isNew } = accepted;
         return jsonResponse(isNew ? 201 : 200, approvalStatusBody(request), { location: `/approvals/${request.id}` });
       }),
     },
     {
       method: "GET",
       path: "/approvals/:id",
-      ...forCaller(context, polls, async (caller, { id = "", query, signal = AbortSignal.abort() }) => {
-        const forMs = waitIn(query);
+      ...forCaller(context, pollRate, async (caller, { id = "", query, signal = AbortSignal.abort() }) => {
+        const forMs = readWaitMs(query);
         return statusResponse(isRefusal(forMs) ? forMs : await service.get(caller, id, { forMs, signal }));
       }),
     },
     {
       method: "POST",
       path: "/approvals/:id/withdraw",
-      ...forCaller(context, polls, async (caller, { id = "" }) => statusResponse(await service.withdraw(caller, id))),
+      ...forCaller(context, pollRate, async (caller, { id = "" }) =>
+        statusResponse(await service.withdraw(caller, id)),
+      ),
     },
   ];
 }
@@ -105,7 +107,7 @@ function serviceOffResponse(): WebResponse {
   return refusalResponse(refuse("no-such-system", "The approval service is off.", hint));
 }
 
-function waitIn(query: URLSearchParams): number | Refusal {
+function readWaitMs(query: URLSearchParams): number | Refusal {
   const typed = query.get("wait") ?? "0";
   if (/^\d{1,2}$/.test(typed) && Number(typed) <= maxWaitSeconds) return Number(typed) * 1_000;
   return refuseJson(`“wait” can't be “${displayValue(typed)}”.`, `Send whole seconds from 0 to ${maxWaitSeconds}.`);

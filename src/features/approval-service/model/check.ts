@@ -10,7 +10,7 @@ import { displayValue } from "./strict-json.ts";
 export interface ExpectedStatement {
   /** The members of one or several key sets. */
   readonly keys: readonly Json[];
-  /** Claim → what it must be. */
+  /** The expected value of each claim. */
   readonly claims: Readonly<Record<string, string | undefined>>;
   readonly now: number;
   /**
@@ -50,11 +50,11 @@ export async function checkStatement(
 async function verifySignature(jws: string, keys: readonly Json[]): Promise<Verdict> {
   const { kid = "", typ } = parseHeader(jws);
   const purpose = (["approval", "refusal"] as const).find(
-    (one) => typ === headerType(one) && kid.startsWith(`${one}-`),
+    (candidate) => typ === headerType(candidate) && kid.startsWith(`${candidate}-`),
   );
   if (purpose === undefined)
     return invalid("It is not a statement of Countersign. Give the value of “statement” alone.");
-  const key = keys.find((one) => textAt(one, "kid") === kid);
+  const key = keys.find((candidate) => textAt(candidate, "kid") === kid);
   if (key === undefined && purpose === "refusal")
     return invalid("It is not an approval. To check what it says, add the keys of refusal-jwks.json.");
   if (key === undefined) return invalid(`Its key “${displayValue(kid)}” is not among the given keys.`);

@@ -6,26 +6,27 @@ import { type Refusal, refuse } from "../../../core/refusal.ts";
 import { credentialKinds } from "../../../core/secrets/credentials.ts";
 import { redact } from "../../../core/secrets/secrets.ts";
 
-/** Not `secret` or `token` alone: they often hold the name of a Secret, or the place in a list. */
+/** A key named only `secret` or `token` does not match, because it often holds a Secret's name or a position in a list. */
 const secretKey =
   /(?:password|passwd|passphrase|apikey|privatekey|secretkey|secretaccesskey|clientsecret|(?:access|auth|api|refresh|session|bearer)token)$/;
 
 /** Returns the kinds and places of credentials, never their values. */
 export function findCredentials(value: Json, path = ""): readonly string[] {
   if (typeof value === "string") return findCredentialKinds(value).map((kind) => `${kind} in ${path}`);
-  if (Array.isArray(value)) return value.flatMap((one: Json, index) => findCredentials(one, `${path}[${index}]`));
+  if (Array.isArray(value)) return value.flatMap((child: Json, index) => findCredentials(child, `${path}[${index}]`));
   if (!isJsonObject(value)) return [];
-  return Object.entries(value).flatMap(([key, one]) => {
+  return Object.entries(value).flatMap(([key, child]) => {
     const inKey = findCredentials(key, `a key of ${path || "the body"}`);
     if (inKey.length > 0) return inKey;
-    const here = `${path}${path === "" ? "" : "."}${/^[\w-]{1,40}$/.test(key) ? key : "…"}`;
+    const childPath = `${path}${path === "" ? "" : "."}${/^[\w-]{1,40}$/.test(key) ? key : "…"}`;
     // As in a container's `env`: { name: DB_PASSWORD, value: … }.
     const name = key === "value" ? textAt(value, "name") : key;
-    if (holdsValue(one) && secretKey.test(name.toLowerCase().replace(/[^a-z]/g, ""))) return [`the value of ${here}`];
-    // Some shapes need the key before them, as the card's line has it.
+    if (holdsValue(child) && secretKey.test(name.toLowerCase().replace(/[^a-z]/g, "")))
+      return [`the value of ${childPath}`];
+    // Some credential patterns match only with the key before them, as the card's line shows it.
     return findCredentials(
-      typeof one === "string" && findCredentialKinds(one).length === 0 ? `${key}: ${one}` : one,
-      here,
+      typeof child === "string" && findCredentialKinds(child).length === 0 ? `${key}: ${child}` : child,
+      childPath,
     );
   });
 }
@@ -38,9 +39,9 @@ function holdsValue(value: Json): boolean {
 
 /** Also checks the text as the card shows it, with quotes and line ends escaped. */
 function findCredentialKinds(text: string): readonly string[] {
-  const known = credentialKinds(text);
-  if (known.length > 0) return known;
-  const hidden = [text, JSON.stringify(text)].find((one) => redact(one) !== one);
+  const kinds = credentialKinds(text);
+  if (kinds.length > 0) return kinds;
+  const hidden = [text, JSON.stringify(text)].find((variant) => redact(variant) !== variant);
   return hidden === undefined ? [] : [/\[redacted: ([\w ]{1,40})\]/.exec(redact(hidden))?.[1] ?? "secret"];
 }
 

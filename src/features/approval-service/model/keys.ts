@@ -33,7 +33,7 @@ export function statementKeys(secret: Uint8Array): StatementKeys {
   };
 }
 
-/** PKCS #8 of an Ed25519 key, up to its 32 bytes (RFC 8410, section 7). */
+/** The PKCS #8 prefix of an Ed25519 key, which its 32 bytes follow (RFC 8410, section 7). */
 const pkcs8 = Buffer.from("302e020100300506032b657004220420", "hex");
 
 function deriveKey(secret: Uint8Array, purpose: Purpose) {

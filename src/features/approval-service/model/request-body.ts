@@ -42,37 +42,37 @@ const textField = (is: string, fits: (text: string) => boolean): Field => ({
 });
 const isPerson = (value: Json) => typeof value === "string" && value !== "" && value.length <= 500;
 
-const needed = ["action", "title", "who", "risk"];
+const requiredFields = ["action", "title", "who", "risk"];
 const fields: Readonly<Record<string, Field>> = {
-  action: textField("a name of up to 128 letters, digits and . _ : / -", (one) => /^\w[\w.:/-]{0,127}$/.test(one)),
+  action: textField("a name of up to 128 letters, digits and . _ : / -", (text) => /^\w[\w.:/-]{0,127}$/.test(text)),
   // With the caller's name before it, it must fit Slack's heading of 150 characters.
   title: textField(
     "one line of up to 90 visible characters",
-    (one) => one.trim() !== "" && one.length <= 90 && visible(one) === one,
+    (text) => text.trim() !== "" && text.length <= 90 && visible(text) === text,
   ),
   who: { is: "a Slack member id, ISSUER#SUB or github:LOGIN", fits: isPerson },
-  risk: textField(callerRisks.join(" or "), (one) => callerRisks.some((risk) => risk === one)),
+  risk: textField(callerRisks.join(" or "), (text) => callerRisks.some((risk) => risk === text)),
   parameters: { is: "a JSON object", fits: isJsonObject },
-  digest: textField("sha256: and 64 hex digits in lower case", (one) => /^sha256:[0-9a-f]{64}$/.test(one)),
-  reason: textField("a string of up to 500 characters", (one) => one.length <= 500),
+  digest: textField("sha256: and 64 hex digits in lower case", (text) => /^sha256:[0-9a-f]{64}$/.test(text)),
+  reason: textField("a string of up to 500 characters", (text) => text.length <= 500),
   authors: {
     is: `a list of up to ${approvalBodyLimits.authors} people, written like “who”`,
     fits: (value) => Array.isArray(value) && value.length <= approvalBodyLimits.authors && value.every(isPerson),
   },
-  callback: textField("one of the caller's configured addresses", (one) => one !== "" && one.length <= 400),
+  callback: textField("one of the caller's configured addresses", (text) => text !== "" && text.length <= 400),
 };
 
 export function readApprovalBody(written: string): ApprovalBody | Refusal {
   const read = readStrictJson(written, "The body", approvalBodyLimits.depth + 1);
   if (isRefusal(read)) return read;
   if (!isJsonObject(read.value))
-    return refuseJson("The body is not a JSON object.", `Send one with ${needed.join(", ")}.`);
+    return refuseJson("The body is not a JSON object.", `Send one with ${requiredFields.join(", ")}.`);
   // Typed clients write null for what is left out.
   const body = Object.fromEntries(Object.entries(read.value).filter(([, value]) => value !== null));
   const parameters = isJsonObject(body.parameters) ? body.parameters : {};
   return (
-    wrongField(body) ??
-    tooLarge(parameters) ?? {
+    checkFields(body) ??
+    checkSize(parameters) ?? {
       body,
       parameters,
       action: textAt(body, "action"),
@@ -87,7 +87,7 @@ export function readApprovalBody(written: string): ApprovalBody | Refusal {
   );
 }
 
-function wrongField(body: JsonObject): Refusal | null {
+function checkFields(body: JsonObject): Refusal | null {
   const names = Object.keys(fields);
   for (const [name, value] of Object.entries(body)) {
     const field = Object.hasOwn(fields, name) ? fields[name] : undefined;
@@ -99,13 +99,13 @@ function wrongField(body: JsonObject): Refusal | null {
     if (!field.fits(value))
       return refuseJson(`“${name}” can't be ${displayValue(JSON.stringify(value))}.`, `Send ${field.is}.`);
   }
-  const missing = needed.find((name) => body[name] === undefined);
+  const missing = requiredFields.find((name) => body[name] === undefined);
   if (missing === undefined) return null;
   return refuse("missing-argument", `The body has no “${missing}”.`, `Send ${fields[missing]?.is}.`);
 }
 
 /** Each value is shown with its whole path, so many values under long keys would make a huge text. */
-function tooLarge(parameters: JsonObject): Refusal | null {
+function checkSize(parameters: JsonObject): Refusal | null {
   const { values, keyLength } = measureJson(parameters);
   const sizes = [
     [Buffer.byteLength(canonicalJson(parameters)), approvalBodyLimits.parameterBytes, "bytes"],
@@ -122,8 +122,8 @@ function tooLarge(parameters: JsonObject): Refusal | null {
 
 function measureJson(value: Json): { readonly values: number; readonly keyLength: number } {
   let [values, keyLength] = [0, 0];
-  for (const [key, one] of typeof value === "object" && value !== null ? Object.entries(value) : []) {
-    const inner = measureJson(one);
+  for (const [key, child] of typeof value === "object" && value !== null ? Object.entries(value) : []) {
+    const inner = measureJson(child);
     values += inner.values;
     keyLength = Math.max(keyLength, key.length, inner.keyLength);
   }

@@ -5,7 +5,7 @@ import { jsonLimits, readJson } from "../../../core/json/read-json.ts";
 import { type Refusal, refuse } from "../../../core/refusal.ts";
 import { visible } from "../../../core/text/visible.ts";
 
-/** Wrapped, because untrusted JSON could pass for a refusal. */
+/** The value is wrapped, because untrusted JSON could be mistaken for a refusal. */
 export interface Read {
   readonly value: Json;
 }

@@ -7,7 +7,7 @@ export interface Canaries {
   checkRouteFree(route: ObjectRef, request: string | undefined): Promise<Refusal | null>;
   /** The key of the cluster's Prometheus, if the policy lets the person read it. */
   serverFor(cluster: string, instance: string | undefined): string | Refusal;
-  /** Stores the stop. A job then puts the weights back. */
+  /** Records the request to stop. A job then restores the weights. */
   stop(request: string): Promise<Refusal | null>;
 }
 

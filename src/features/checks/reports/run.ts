@@ -36,19 +36,22 @@ export async function runReport(
   const { deps } = commandDeps;
   const { accounts, reports } = deps.inForce();
   const now = deps.clock.now();
-  const report = reports.find((one) => reportJob(one, now).id === job.id);
+  const report = reports.find((candidate) => reportJob(candidate, now).id === job.id);
   const account = accounts.find(({ name }) => name === report?.account);
   if (report === undefined || account === undefined) return undefined;
   const { last: due, next } = timesAround(report, now);
   if (now - due > (report.dayOfMonth === undefined ? lateMs : monthlyLateMs)) return { againAt: next };
-  await clustersRead(deps, signal);
+  await waitForClusters(deps, signal);
   if (signal.aborted) return { againAt: now };
   await post(commandDeps, { report, account, due });
   return { againAt: next };
 }
 
-/** Right after a start, the answer would only say that clusters are being read. This waits a minute at most. */
-async function clustersRead({ clusters, clock }: Pick<Deps, "clusters" | "clock">, signal: AbortSignal): Promise<void> {
+/** Waits up to a minute for the clusters. Right after startup, the answer would only say that they are being read. */
+async function waitForClusters(
+  { clusters, clock }: Pick<Deps, "clusters" | "clock">,
+  signal: AbortSignal,
+): Promise<void> {
   const isCold = (): boolean =>
     clusters.all().some(({ name }) => clusters.get(name)?.overview({ kind: "cluster" }) === null);
   for (let seconds = 0; seconds < 60 && !signal.aborted && isCold(); seconds += 1) await clock.wait(1_000, signal);
