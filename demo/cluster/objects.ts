@@ -37,6 +37,11 @@ export class ObjectAccess {
     return this.#registry.storage.list(this.#kind(kind).storedAs, namespace);
   }
 
+  /** Calls `listener` within each write of an object. The returned function stops that. */
+  onChange(listener: (object: KubeObject) => void): () => void {
+    return this.#registry.storage.onChange(({ object }) => listener(object));
+  }
+
   /** Creates the manifest, or replaces what stands there, as `manager`. */
   put(manifest: JsonObject, manager = "sample-data"): KubeObject {
     const metadata = asObject(manifest.metadata);

@@ -32,7 +32,7 @@ async function started(t: TestContext, config: (text: string) => string, clock?:
   return testEnv;
 }
 
-/** A third of checkout's requests fail until `metrics.untilMs`. */
+/** A third of checkout's requests fail until its Deployment is changed. */
 async function withMetrics(t: TestContext, readers: string) {
   const metrics = { untilMs: null as number | null, isDown: false };
   const answer: typeof fakePrometheus.answer = (call) =>
@@ -49,7 +49,15 @@ async function withMetrics(t: TestContext, readers: string) {
   const rule = { name: "metrics", when: { actions: "read", system: "prometheus", groups: readers }, allow: true };
   const config = (text: string): string =>
     `${withWindow("3s")(text).replace("  rules:\n", `  rules:\n    - ${JSON.stringify(rule)}\n`)}prometheus: [${JSON.stringify(server)}]\n`;
-  return { metrics, testEnv: await started(t, config) };
+  const clock = new JumpClock();
+  const testEnv = await started(t, config, clock);
+  const checkout = () => testEnv.cluster.objects.get({ kind: "Deployment", namespace: "shop", name: "checkout" });
+  const generation = checkout()?.metadata.generation;
+  // By the bot's clock, and at the write: on a busy machine, a window of seconds can be over before the test sees the card.
+  testEnv.cluster.objects.onChange(() => {
+    if (checkout()?.metadata.generation !== generation) metrics.untilMs ??= clock.now();
+  });
+  return { metrics, testEnv };
 }
 
 async function done(testEnv: BotEnv, command: string): Promise<Message> {
@@ -75,22 +83,21 @@ async function stored(t: TestContext, { directory }: BotEnv, card: Message) {
 
 describe("after a change", { concurrency: 3 }, () => {
   test("a rollback's card says how far the errors fell, with the plot", async (t) => {
-    const { metrics, testEnv } = await withMetrics(t, "engineers");
+    const { testEnv } = await withMetrics(t, "engineers");
     const card = await requestChange(testEnv, ana, "rollback checkout because it crashes");
     const files = filesUnder(testEnv, card).length;
     await approve(testEnv, ben, card);
     await waitForCardText(testEnv, card, /is done and verified/);
-    metrics.untilMs = Date.now();
     await cardSaying(testEnv, card, /Done and verified.*Errors fell from 31 % to 0\.\d+ %\./);
     await testEnv.slack.waitUntil(() => filesUnder(testEnv, card)[files], "the plot", 60_000);
     assert.deepEqual(testEnv.faults, []);
   });
 
   test("Guarantee (policy): A card shows the error rate after a change only if all of its readers may read metrics", async (t) => {
-    const { metrics, testEnv } = await withMetrics(t, "platform");
-    const card = await done(testEnv, "rollback checkout because it crashes");
+    const { testEnv } = await withMetrics(t, "platform");
+    const card = await requestChange(testEnv, ana, "rollback checkout because it crashes");
     const files = filesUnder(testEnv, card).length;
-    metrics.untilMs = Date.now();
+    await approve(testEnv, ben, card);
     assert.doesNotMatch(lineOf(await cardSaying(testEnv, card, /Better than before\. Figures:/)), /31 %/);
     assert.match(await sendCommand(testEnv, finn, `request ${idOf(card)}`), /Errors fell from 31 %/);
     const other = await sendCommand(testEnv, dev, `request ${idOf(card)}`);
