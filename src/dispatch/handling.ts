@@ -18,6 +18,7 @@ import type { Deps } from "./deps.ts";
 import type { Invoked } from "./parse/invoke.ts";
 import type { Parsed } from "./parse/parsed.ts";
 import type { DefaultScope } from "./parse/target-query.ts";
+import type { ReadsOnce } from "./plan/reads-once.ts";
 import type { PersonRate } from "./rate.ts";
 
 /** Returns a verb's ports for one person. The clusters act as that person, so no verb can act as anybody else. */
@@ -29,7 +30,7 @@ export type Watchers = Map<RequestId, { readonly abort: AbortController; readonl
 /** The check whether a change helped. It only reads, so the executor does not load it. */
 export interface ChangeChecks {
   /** Records the workloads' state before the first write. Returns null if nothing is checked afterwards. */
-  noteBefore(request: Request, plan: Plan, requester: Person): Promise<AfterChange | null>;
+  noteBefore(request: Request, plan: Plan, requester: Person, reads?: ReadsOnce): Promise<AfterChange | null>;
   /** Replaces an earlier check of the same request. Returns at once. */
   start(request: Request, until?: AbortSignal): void;
 }

@@ -20,7 +20,10 @@ import { freshDatabase } from "../postgres/fresh.ts";
 import { idleClock } from "../support/idle-clock.ts";
 import { slackViolationsOf, startTestEnv } from "../support/test-env.ts";
 
-/** They have some room: which writes share a commit, and how often the queue asks for work, depends on the order of events. */
+/**
+ * They have some room: which writes share a commit, and how often the queue asks for work, depends on the order of events.
+ * So does one call to the cluster: the bot watches a rollout only if it is not over at the first look.
+ */
 type Bounds = ReturnType<typeof totalsOf>;
 
 /** Until the last message about a change has gone out. */

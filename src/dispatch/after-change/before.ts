@@ -15,6 +15,7 @@ import { isRefusal } from "../../core/refusal.ts";
 import { podFigures } from "../../kubernetes/pod-figures.ts";
 import { clusterConfig } from "../cluster-config.ts";
 import type { Deps } from "../deps.ts";
+import type { ReadsOnce } from "../plan/reads-once.ts";
 import { specDigestOf, specFingerprint } from "./changed-since.ts";
 import { cachedOverview, cachedPods, readPods } from "./pods.ts";
 import { podsBefore } from "./pods-before.ts";
@@ -29,8 +30,14 @@ const timeoutMs = 1_000;
 /** Without the pods from before, no crash counts as harm, and an approved undo would never run. */
 const timeoutWithUndoMs = 10_000;
 
+interface Reader {
+  readonly person: Person;
+  /** What the planning has just read as that person. */
+  readonly reads: ReadsOnce;
+}
+
 /** `plan` is the one that was just made again. */
-export async function noteBefore(deps: Deps, request: Request, plan: Plan, as: Person): Promise<AfterChange | null> {
+export async function noteBefore(deps: Deps, request: Request, plan: Plan, as: Reader): Promise<AfterChange | null> {
   const { enabled, windowMs } = deps.config.afterChange;
   // A step of a run has no card, and the fault of a drill is meant to do harm.
   if (!enabled || isApprovedWithRun(request) || plan.drill !== undefined) return null;
@@ -73,7 +80,8 @@ async function deployedBy(deps: Deps, { object, deploys = [] }: PreviewedChange)
   return (await Promise.all(deploys.map(named))).flat();
 }
 
-async function noteWorkload(deps: Deps, plan: Plan, object: ObjectRef, person: Person): Promise<CheckedWorkload> {
+async function noteWorkload(deps: Deps, plan: Plan, object: ObjectRef, reader: Reader): Promise<CheckedWorkload> {
+  const { person, reads } = reader;
   const change = objectChanges(plan.changes).findLast((one) => fullName(one.object) === fullName(object));
   const cached = cachedPods(deps, object);
   const isScale = change?.after?.kind === "Scale";
@@ -81,7 +89,7 @@ async function noteWorkload(deps: Deps, plan: Plan, object: ObjectRef, person: P
   // The cache does not tell how the pods behaved at their start, nor which container restarts.
   const needsPods = plan.undoIfWorse !== undefined || !isCalm(cachedOverview(deps, object));
   const read = async (): Promise<{ readonly live: KubeObject | null; readonly before: PodsBefore | null }> => {
-    const live = cluster === null || (!needsPods && !isScale) ? undefined : await cluster.read(object);
+    const live = cluster === null || (!needsPods && !isScale) ? undefined : await reads.read(cluster, object);
     if (cluster === null || live === undefined || isRefusal(live)) return { live: null, before: cached };
     if (live === null) return { live, before: cached ?? podFigures([], 0) };
     const pods = needsPods ? await readPods(deps, cluster, { object, live }) : null;

@@ -9,6 +9,7 @@ import type { Request } from "../../core/records/request.ts";
 import { errorMessage } from "../../core/text/error-message.ts";
 import type { Deps } from "../deps.ts";
 import type { ChangeChecks } from "../handling.ts";
+import { ReadsOnce } from "../plan/reads-once.ts";
 import { noteBefore } from "./before.ts";
 import { checkChange, isBeingChecked } from "./check.ts";
 import { cachedPods } from "./pods.ts";
@@ -55,7 +56,7 @@ export function makeChangeChecks(deps: Deps): RunningChecks {
     });
   };
   return {
-    noteBefore: (request, plan, requester) => noteBefore(deps, request, plan, requester),
+    noteBefore: (request, plan, person, reads = new ReadsOnce()) => noteBefore(deps, request, plan, { person, reads }),
     start,
     async job({ request: id }, signal) {
       const stored = await deps.store.requests.get(id);

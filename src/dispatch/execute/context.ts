@@ -58,7 +58,11 @@ export function commandContextOfRequest(request: Request, person: Person): Comma
   return { person, requestedAt, requestId, reason, channelId: askedIn.channelId };
 }
 
-export async function planAgain(execution: ExecutionContext, request: Request): Promise<Plan | Refusal> {
+export async function planAgain(
+  execution: ExecutionContext,
+  request: Request,
+  reads = new ReadsOnce(),
+): Promise<Plan | Refusal> {
   const { deps, requester } = execution;
   if (isRefusal(requester)) return requester;
   const action = findVerb(deps, request.invocation.verb);
@@ -68,7 +72,7 @@ export async function planAgain(execution: ExecutionContext, request: Request): 
       `The command “${request.invocation.verb}” no longer exists.`,
       "List of commands: `/ops help`",
     );
-  const ports = new ReadsOnce().through(execution.portsFor(requester, action));
+  const ports = reads.through(execution.portsFor(requester, action));
   const invoked = await invokeAgain(ports.clusters, action, request.invocation);
   if (isRefusal(invoked)) return invoked;
   const plan = await preparePlan(deps, ports, {

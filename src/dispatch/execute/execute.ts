@@ -23,6 +23,7 @@ import { checkStart } from "../hooks.ts";
 import { versionMismatch } from "../known-version.ts";
 import { planChanges, planDrift } from "../plan/drift.ts";
 import { lockKeys } from "../plan/lock-keys.ts";
+import { ReadsOnce } from "../plan/reads-once.ts";
 import { recordAudit } from "../record-audit.ts";
 import { haltNow } from "../request/on-hold.ts";
 import { transition } from "../request/transition.ts";
@@ -138,9 +139,10 @@ async function replanAndClaim(
 ): Promise<Request | "replanned" | Refusal> {
   const { deps, requester } = execution;
   if (isRefusal(requester)) return requester;
+  const reads = new ReadsOnce();
   const fresh = (await isStillPlanned(execution, request, justPlanned))
     ? request.plan
-    : await planAgain(execution, request);
+    : await planAgain(execution, request, reads);
   const ended = await endIfAlreadyDone(execution, request, fresh);
   if (ended !== null) return ended;
   if (isRefusal(fresh)) return fresh;
@@ -167,7 +169,7 @@ async function replanAndClaim(
   }
   const breakGlass = activeBreakGlassUse(request) === null ? undefined : await recheckBreakGlass(deps, request, plan);
   if (breakGlass?.code === "identity-unknown") return breakGlass;
-  const afterChange = await execution.checks.noteBefore(request, plan, requester);
+  const afterChange = await execution.checks.noteBefore(request, plan, requester, reads);
   return transition(
     deps,
     request.id,

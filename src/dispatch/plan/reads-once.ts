@@ -26,13 +26,15 @@ export class ReadsOnce {
     return isRefusal(seen) ? "" : textAt(seen, "metadata", "resourceVersion");
   }
 
+  read(cluster: Cluster, object: Locator, name = object.cluster): ReturnType<Cluster["read"]> {
+    const read = () => cluster.read(object);
+    return isSecret(object.kind) ? read() : once(this.#objects, readKey(name, object), read);
+  }
+
   #remembering(name: string, cluster: Cluster): Cluster {
     return {
       ...cluster,
-      read: (object) =>
-        isSecret(object.kind)
-          ? cluster.read(object)
-          : once(this.#objects, readKey(name, object), () => cluster.read(object)),
+      read: (object) => this.read(cluster, object, name),
       list: (query) =>
         isSecret(query.kind)
           ? cluster.list(query)

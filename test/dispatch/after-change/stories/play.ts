@@ -10,6 +10,7 @@ import { noteBefore } from "../../../../src/dispatch/after-change/before.ts";
 import { checkChange, isBeingChecked } from "../../../../src/dispatch/after-change/check.ts";
 import { checkUndoFits } from "../../../../src/dispatch/auto-undo/check.ts";
 import { findWorsening } from "../../../../src/dispatch/auto-undo/job.ts";
+import { ReadsOnce } from "../../../../src/dispatch/plan/reads-once.ts";
 import { gauge } from "../../../../src/integrations/prometheus/gauge.ts";
 import type { Prometheus } from "../../../../src/integrations/prometheus/port.ts";
 import { judgeHealth } from "../../../../src/kubernetes/health/judge.ts";
@@ -118,7 +119,9 @@ export async function play(story: Story, stage: Stage): Promise<void> {
   const [plan, left] = [planOf(deployment(-1), deployment(0)), workloadStateOf(deployment(0))];
   const undo = planOf(deployment(0), story.scaleTo === undefined ? deployment(-1) : { kind: "Scale" });
   const sample = verifying();
-  const afterChange = (await noteBefore(deps, sample, plan, asker)) ?? assert.fail("it is not checked");
+  const afterChange =
+    (await noteBefore(deps, sample, plan, { person: asker, reads: new ReadsOnce() })) ??
+    assert.fail("it is not checked");
   const execution = sample.execution && { ...sample.execution, startedAt: changedAt };
   let request: Request = { ...sample, plan, afterChange, execution, autoUndo: { state: "armed", left }, directTo: [] };
   const shown: (ChangeVerdict & { readonly second: number })[] = [];
