@@ -1,6 +1,7 @@
 // Reads the conditions of cert-manager Certificates, and decides when to warn of a certificate's expiry.
-import { type Json, listAt, textAt } from "../core/json/json.ts";
+import { type Json, textAt } from "../core/json/json.ts";
 import { dayMs, hourMs } from "../core/time/duration.ts";
+import { findCondition, isTrue } from "./find-condition.ts";
 
 export const certificateKind = "certificates.cert-manager.io";
 export const tlsSecrets = "type=kubernetes.io/tls";
@@ -8,11 +9,6 @@ export const tlsSecrets = "type=kubernetes.io/tls";
 const soonMs = 14 * dayMs;
 /** A renewal that began on time gets this long. */
 const issuingMs = hourMs;
-
-export const findCondition = (object: Json, type: string): Json | undefined =>
-  listAt(object, "status", "conditions").find((one) => textAt(one, "type") === type);
-
-export const isTrue = (object: Json, type: string): boolean => textAt(findCondition(object, type), "status") === "True";
 
 /** Without a full stop. */
 export function formatCondition(object: Json, type: string): string {

@@ -1,6 +1,7 @@
 // Reads whether a Job, backup, restore or new database has completed or failed.
-import { type JsonObject, listAt, numberAt, textAt } from "../core/json/json.ts";
+import { type JsonObject, numberAt, textAt } from "../core/json/json.ts";
 import type { Kind } from "../core/kube/kube.ts";
+import { findCondition } from "./find-condition.ts";
 import { type JobStatus, jobStatus } from "./job-status.ts";
 
 type Judge = (object: JsonObject) => JobStatus;
@@ -49,7 +50,7 @@ function databaseStatus(object: JsonObject): JobStatus {
   const done = Math.min(numberAt(object, 0, "status", "readyInstances"), total);
   // Versions of CloudNativePG word this phase differently.
   if (phase.includes("unrecoverable")) return { kind: "failed", done, total, message: `${it} is unrecoverable.` };
-  const ready = listAt(object, "status", "conditions").find((one) => textAt(one, "type") === "Ready");
+  const ready = findCondition(object, "Ready");
   if (textAt(ready, "status") === "True" && done === total)
     return { kind: "succeeded", done, total, message: `${it} is ready.` };
   return {

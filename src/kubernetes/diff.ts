@@ -1,4 +1,6 @@
 // Lists the field-by-field differences between two Kubernetes objects, with readable paths.
+
+import { getOwn } from "../core/get-own.ts";
 import { canonicalJson } from "../core/json/digest.ts";
 import { isJsonObject, type Json, type JsonObject, listAt } from "../core/json/json.ts";
 import { visible } from "../core/text/visible.ts";
@@ -65,7 +67,7 @@ function compareMaps(before: JsonObject, after: JsonObject, path: string, found:
   const fields = [...new Set([...Object.keys(before), ...Object.keys(after)])].sort();
   for (const field of fields) {
     const inside = { path: joinPath(path, field), field };
-    compare(own(before, field), own(after, field), inside, found);
+    compare(getOwn(before, field), getOwn(after, field), inside, found);
   }
 }
 
@@ -119,11 +121,9 @@ function keyedList(list: readonly Json[], keys: readonly string[]): Keyed | null
 
 function itemKey(item: Json, key: string): string {
   let here: Json | undefined = item;
-  for (const step of key.split(".")) here = isJsonObject(here) ? own(here, step) : undefined;
+  for (const step of key.split(".")) here = isJsonObject(here) ? getOwn(here, step) : undefined;
   return typeof here === "string" || typeof here === "number" ? String(here) : "";
 }
-
-const own = (map: JsonObject, key: string): Json | undefined => (Object.hasOwn(map, key) ? map[key] : undefined);
 
 const isSame = (a: Json | undefined, b: Json | undefined): boolean =>
   a === undefined || b === undefined ? a === b : canonicalJson(a) === canonicalJson(b);

@@ -1,7 +1,8 @@
 // Reads the sync status and policies of an ExternalSecret.
 // Source: External Secrets, pkg/controllers/externalsecret/externalsecret_controller.go.
 import { at, type JsonObject, textAt } from "../core/json/json.ts";
-import { findCondition, formatCondition, isTrue } from "./cert-manager.ts";
+import { formatCondition } from "./cert-manager.ts";
+import { findCondition, isTrue } from "./find-condition.ts";
 
 export const externalSecretKind = "externalsecrets.external-secrets.io";
 

@@ -1,5 +1,6 @@
 // Computes the JSON merge patch (RFC 7396) between two objects, and merges maps as Helm merges values.
 
+import { getOwn } from "../core/get-own.ts";
 import { canonicalJson } from "../core/json/digest.ts";
 import { at, isJsonObject, type Json, type JsonObject } from "../core/json/json.ts";
 
@@ -8,7 +9,7 @@ export function buildMergePatch(before: JsonObject, after: JsonObject): JsonObje
   const patch: Record<string, Json> = {};
   for (const name of Object.keys(before)) if (!Object.hasOwn(after, name)) patch[name] = null;
   for (const [name, value] of Object.entries(after)) {
-    const old = Object.hasOwn(before, name) ? before[name] : undefined;
+    const old = getOwn(before, name);
     if (isJsonObject(old) && isJsonObject(value)) {
       const inside = buildMergePatch(old, value);
       if (Object.keys(inside).length > 0) patch[name] = inside;

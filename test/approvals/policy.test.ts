@@ -4,12 +4,12 @@ import { describe, test } from "node:test";
 import fc from "fast-check";
 import { isInForce } from "../../src/approvals/freezes/freeze.ts";
 import { explain } from "../../src/approvals/policy/explain.ts";
-import { matchesWildcard, wildcardCovers } from "../../src/approvals/policy/glob.ts";
 import { mayEverUse } from "../../src/approvals/policy/may-ever.ts";
 import { decidePolicy } from "../../src/approvals/policy/policy.ts";
 import { asGroupName } from "../../src/core/ids.ts";
 import type { Match } from "../../src/core/policy/match.ts";
 import type { Decision, Question, Rule } from "../../src/core/policy/policy.ts";
+import { matchesWildcard, wildcardCovers } from "../../src/core/text/glob.ts";
 import {
   makeMatch,
   makePerson,

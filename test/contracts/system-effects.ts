@@ -3,8 +3,9 @@
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import { parseRequestId } from "../../src/core/ids.ts";
-import { type Effect, type EffectState, isOnlyAnswered, type SendOutcome } from "../../src/core/ports/effects.ts";
+import type { Effect, EffectState, SendOutcome } from "../../src/core/ports/effects.ts";
 import { noSystems } from "../../src/core/ports/systems.ts";
+import { isOnlyAnswered } from "../../src/core/records/http-call.ts";
 import { type EffectChange, effectChanges } from "../../src/core/records/plan.ts";
 import { isRefusal, type Refusal } from "../../src/core/refusal.ts";
 import type { CommandContext } from "../../src/core/verbs/context.ts";

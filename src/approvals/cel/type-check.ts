@@ -1,4 +1,6 @@
 // Checks the names, fields, types and literals of a CEL expression when the policy is loaded.
+
+import { getOwn } from "../../core/get-own.ts";
 import type { Expr } from "./expression.ts";
 import { callType } from "./functions.ts";
 import { type ComparedLiteral, type TypeCheckContext, type TypeProblem, valueType } from "./type-context.ts";
@@ -59,7 +61,7 @@ function constantType(kind: string | undefined, { problem }: TypeCheckContext): 
 }
 
 function nameType(name: string, { scope, problem }: TypeCheckContext): CelType {
-  const type = Object.hasOwn(scope, name) ? scope[name] : undefined;
+  const type = getOwn(scope, name);
   const shown = Object.keys(scope).filter((one) => !one.startsWith("@"));
   return type ?? problem(`it names “${name}”, which does not exist`, name, shown);
 }

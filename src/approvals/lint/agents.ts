@@ -4,7 +4,7 @@ import type { PolicyFacts, PolicyProblem } from "../../core/config/config.ts";
 import { asGroupName, type GroupName } from "../../core/ids.ts";
 import type { Match } from "../../core/policy/match.ts";
 import type { Policy, Rule } from "../../core/policy/policy.ts";
-import { matchesWildcard } from "../policy/glob.ts";
+import { matchesWildcard } from "../../core/text/glob.ts";
 import { needProblems } from "./need.ts";
 
 type Path = PolicyProblem["path"];

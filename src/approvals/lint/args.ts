@@ -1,9 +1,9 @@
 // Checks that the arguments in a policy rule exist for its verbs, and that their values can be typed.
 import type { PolicyFacts, PolicyProblem } from "../../core/config/config.ts";
 import type { Match } from "../../core/policy/match.ts";
+import { matchesAnyWildcard, matchesWildcard } from "../../core/text/glob.ts";
 import { durationPattern } from "../../core/time/duration.ts";
 import { argumentDomains } from "../cel/types.ts";
-import { matchesAnyWildcard, matchesWildcard } from "../policy/glob.ts";
 import { normalizeArgument } from "../policy/normalize-argument.ts";
 import { domainNames, knownValues } from "./known-values.ts";
 

@@ -1,8 +1,8 @@
 // Warns of a deny rule whose CEL expression tests the requester but not the person who gains access.
 import type { PolicyProblem } from "../../core/config/config.ts";
 import type { Match } from "../../core/policy/match.ts";
+import { matchesAnyWildcard } from "../../core/text/glob.ts";
 import { readExpression } from "../cel/expression.ts";
-import { matchesAnyWildcard } from "../policy/glob.ts";
 
 /** Verbs that can give access to somebody other than the requester. */
 const giving = ["grant", "extend"] as const;

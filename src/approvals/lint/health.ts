@@ -1,7 +1,7 @@
 // Checks that a rule about the health of images names the verbs that set images, where they do, and a known environment.
 import type { PolicyFacts, PolicyProblem } from "../../core/config/config.ts";
 import type { Rule } from "../../core/policy/policy.ts";
-import { promotionVerb } from "../../core/records/promotion.ts";
+import { promotionVerb } from "../../core/verbs/verb-names.ts";
 import { healthKeys } from "../policy/match-health.ts";
 
 const settingImages = [promotionVerb, "set image"];

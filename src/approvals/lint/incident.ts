@@ -3,7 +3,7 @@
 import type { PolicyFacts, PolicyProblem } from "../../core/config/config.ts";
 import type { Rule } from "../../core/policy/policy.ts";
 import { severities } from "../../core/records/incident-status.ts";
-import { matchesWildcard } from "../policy/glob.ts";
+import { matchesWildcard } from "../../core/text/glob.ts";
 import { relaxes } from "../policy/match-incident.ts";
 
 export function incidentProblems(rule: Rule, index: number, facts: PolicyFacts): readonly PolicyProblem[] {

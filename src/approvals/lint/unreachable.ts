@@ -2,7 +2,7 @@
 import type { PolicyProblem } from "../../core/config/config.ts";
 import type { Match } from "../../core/policy/match.ts";
 import type { Rule } from "../../core/policy/policy.ts";
-import { wildcardCovers } from "../policy/glob.ts";
+import { wildcardCovers } from "../../core/text/glob.ts";
 
 /**
  * A rule never applies if a deny rule matches wherever it does, or if another rule always replaces it. Only certain

@@ -1,7 +1,7 @@
 // Rejects policy rules that require approvals for reads and immediate verbs, which cannot wait for them.
 import type { PolicyFacts, PolicyProblem } from "../../core/config/config.ts";
 import type { Rule } from "../../core/policy/policy.ts";
-import { matchesWildcard } from "../policy/glob.ts";
+import { matchesWildcard } from "../../core/text/glob.ts";
 
 /**
  * Such a rule would refuse the reads that it names, so loading says what to write instead. A rule that names neither

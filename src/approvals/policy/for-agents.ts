@@ -1,8 +1,8 @@
 // Decides an agent's request: never more leniently than its person's, and no change without an approval.
 
+import { getOwn } from "../../core/get-own.ts";
 import type { Because, Decision, Policy, Question } from "../../core/policy/policy.ts";
 import { agentsRule } from "../../core/records/agent-names.ts";
-import { traitsOf } from "../../core/verbs/verb-traits.ts";
 import { withoutAgent } from "./match-agent.ts";
 import { stepQuestions, withStep } from "./steps.ts";
 import { requireEach } from "./strictest.ts";
@@ -45,7 +45,7 @@ function neverForAgents({ agents, digest, verbs }: Policy, { verb, verbKind, typ
     return denial("Agents are not allowed here. An admin can add the section “agents” to the configuration.");
   // A read also comes as a step of a runbook, or as a part of another answer.
   const isPart = verbKind === "read" && typed === undefined;
-  if (isPart || traitsOf(verbs, verb)?.usableBy.includes("agents") === true) return null;
+  if (isPart || getOwn(verbs, verb)?.usableBy.includes("agents") === true) return null;
   return denial(`An agent can't use “${verb}”. A person must type it.`);
 }
 

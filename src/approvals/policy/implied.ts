@@ -1,12 +1,14 @@
 // Derives the policy questions that a question implies. They can only restrict.
 // They cover what a plan does under other verbs' names, the word that was typed, and what a read shows.
+
+import { getOwn } from "../../core/get-own.ts";
 import { singularOf } from "../../core/kube/kube.ts";
 import type { Match } from "../../core/policy/match.ts";
 import type { ImpliedQuestion, Place, Policy, Question } from "../../core/policy/policy.ts";
+import { matchesAnyWildcard } from "../../core/text/glob.ts";
 import { typedVerbWord, verbNamed } from "../../core/verbs/verb-aliases.ts";
-import { traitsOf, type VerbTraits } from "../../core/verbs/verb-traits.ts";
+import type { VerbTraits } from "../../core/verbs/verb-traits.ts";
 import { readExpression } from "../cel/expression.ts";
-import { matchesAnyWildcard } from "./glob.ts";
 import { stepQuestions } from "./steps.ts";
 
 type Verbs = Pick<Policy, "verbs">;
@@ -18,18 +20,17 @@ export function expandQuestion(policy: Verbs, question: Question): readonly Ques
 
 /** A verb that is also decided as its intent has a step for that, with the rules that relax it. */
 export function withIntent({ verbs }: Verbs, question: Question): Question {
-  const { intent, alsoDecidedAs = [] } = traitsOf(verbs, question.verb) ?? {};
+  const { intent, alsoDecidedAs = [] } = getOwn(verbs, question.verb) ?? {};
   if (intent === undefined || intent === "other" || intent === question.verb) return question;
   return alsoDecidedAs.includes(intent) ? question : { ...question, intent };
 }
 
 export function impliedBy(policy: Verbs, question: Question): readonly Question[] {
   const { steps: _steps, intent: _intent, implied = [], ...shared } = question;
-  const shown = question.verbKind === "read" ? shownBy(traitsOf(policy.verbs, question.verb), question) : [];
+  const shown = question.verbKind === "read" ? shownBy(getOwn(policy.verbs, question.verb), question) : [];
   const typed = question.typed ?? question.verb;
   // People can't type the verbs that only runbooks have.
-  const isKnown = (one: ImpliedQuestion) =>
-    !one.isTypedWord || traitsOf(policy.verbs, verbNamed(one.verb)) !== undefined;
+  const isKnown = (one: ImpliedQuestion) => !one.isTypedWord || getOwn(policy.verbs, verbNamed(one.verb)) !== undefined;
   return [...implied.filter(isKnown), ...typedWordQuestions([typedVerbWord(question.verb)], question), ...shown].map(
     (one) => {
       const part = { ...shared, ...one, typed: one.isTypedWord ? one.verb : typed, impliedBy: question.verb };

@@ -2,8 +2,8 @@
 
 import type { Match } from "../../core/policy/match.ts";
 import type { Question } from "../../core/policy/policy.ts";
+import { matchesAnyWildcard } from "../../core/text/glob.ts";
 import { type Condition, makeCondition, yesOrNo } from "./condition.ts";
-import { matchesAnyWildcard } from "./glob.ts";
 
 /** `client` is undefined if a person makes the request directly. */
 export function isOfAgent({ agent }: Pick<Match, "agent">, client: string | undefined): boolean {

@@ -1,5 +1,6 @@
 // Evaluates a rule's condition on how long new images have been healthy elsewhere. Unknown health restricts, and permits nothing.
 
+import { getOwn } from "../../core/get-own.ts";
 import type { Match } from "../../core/policy/match.ts";
 import type { Policy, Question } from "../../core/policy/policy.ts";
 import { formatDuration } from "../../core/time/duration.ts";
@@ -16,7 +17,7 @@ export function healthKeys({ healthy, notHealthy }: Match) {
 }
 
 function healthyMsIn({ healthyMs = {} }: Question, environment: string): number | undefined {
-  return Object.hasOwn(healthyMs, environment) ? healthyMs[environment] : undefined;
+  return getOwn(healthyMs, environment);
 }
 
 export function healthConditions(match: Match, question: Question): readonly Condition[] {

@@ -1,12 +1,13 @@
 // Evaluates a rule's conditions on one place: system, cluster, namespace, kind, name and labels.
 // A field that a scope leaves open may have any value.
 
+import { getOwn } from "../../core/get-own.ts";
 import type { Match } from "../../core/policy/match.ts";
 import type { Place } from "../../core/policy/policy.ts";
 import { namesSystemVerbs } from "../../core/policy/rule-verbs.ts";
 import { approvalService } from "../../core/records/statement.ts";
+import { matchesAnyWildcard, matchesWildcard } from "../../core/text/glob.ts";
 import { type Condition, makeCondition, yesOrNo } from "./condition.ts";
-import { matchesAnyWildcard, matchesWildcard } from "./glob.ts";
 
 export function placeConditions(match: Match, place: Place): readonly Condition[] {
   const conditions: Condition[] = [];
@@ -25,12 +26,12 @@ export function placeConditions(match: Match, place: Place): readonly Condition[
   ask("kind", match.kinds, place.kind);
   ask("name", match.names, place.name);
   for (const [label, value] of Object.entries(match.labels)) {
-    const given = placeLabel(place, label);
+    const given = getOwn(place.labels, label);
     const holds = areOpen ? "open" : yesOrNo(given !== undefined && matchesWildcard(value, given));
     conditions.push(makeCondition(`label ${label}`, areOpen ? "any" : (given ?? "none"), [value], holds));
   }
   for (const label of match.withoutLabels ?? []) {
-    const given = placeLabel(place, label);
+    const given = getOwn(place.labels, label);
     const holds = areOpen ? "open" : yesOrNo(given === undefined);
     conditions.push({
       description: `label ${label}: ${areOpen ? "any" : (given ?? "none")}; the rule asks for none`,
@@ -68,8 +69,4 @@ function systemConditions(
       ),
     ];
   return system === undefined ? [] : [{ description: `system: ${system}; the rule names none`, holds: "open" }];
-}
-
-function placeLabel(place: Place, label: string): string | undefined {
-  return Object.hasOwn(place.labels, label) ? place.labels[label] : undefined;
 }

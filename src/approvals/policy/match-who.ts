@@ -1,10 +1,12 @@
 // Evaluates a rule's conditions on the requester, the beneficiary, the verb, its arguments and its risks.
+
+import { getOwn } from "../../core/get-own.ts";
 import type { GroupName } from "../../core/ids.ts";
 import { assurances, parseSubject } from "../../core/person.ts";
 import type { Match, PersonMatch } from "../../core/policy/match.ts";
 import type { PolicyRequester, Question } from "../../core/policy/policy.ts";
+import { matchesAnyWildcard } from "../../core/text/glob.ts";
 import { type Condition, type Holds, makeCondition, moreCertainMatch, yesOrNo } from "./condition.ts";
-import { matchesAnyWildcard } from "./glob.ts";
 import { normalizeArgument } from "./normalize-argument.ts";
 
 /** A rule about the intent restricts the verb, and allows it nothing. */
@@ -33,7 +35,7 @@ export function whatConditions(match: Match, question: Question): readonly Condi
     ask("repository", given ?? "none", repositories, given !== undefined && matchesAnyWildcard(wanted, given));
   }
   for (const [argument, values] of Object.entries(match.args)) {
-    const given = Object.hasOwn(question.args, argument) ? question.args[argument] : undefined;
+    const given = getOwn(question.args, argument);
     ask(`argument ${argument}`, given ?? "not given", values, given !== undefined && isTyped(argument, values, given));
   }
   return conditions;

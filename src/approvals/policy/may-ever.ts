@@ -1,13 +1,13 @@
 // Checks whether a verb could ever run: for a person, so that help lists only what they may do, and in a cluster, for its RBAC.
 
+import { getOwn } from "../../core/get-own.ts";
 import { assurances, type Person } from "../../core/person.ts";
 import type { Match } from "../../core/policy/match.ts";
 import type { Policy, Question, Rule } from "../../core/policy/policy.ts";
 import { namesSystemVerbs } from "../../core/policy/rule-verbs.ts";
+import { matchesAnyWildcard } from "../../core/text/glob.ts";
 import type { AnyAction } from "../../core/verbs/action.ts";
 import { typedVerbWord } from "../../core/verbs/verb-aliases.ts";
-import { traitsOf } from "../../core/verbs/verb-traits.ts";
-import { matchesAnyWildcard } from "./glob.ts";
 import { isOfAgent } from "./match-agent.ts";
 import { isAboutOneself, onlyExplainsRules, rulesFor } from "./policy.ts";
 
@@ -57,7 +57,7 @@ export function allowingRules(
 
 /** The rules that deny the verb, its word, its intent or what it shows, and that no other rule replaces. */
 function denyingRules(policy: Policy, verb: string, verbKind: Question["verbKind"]): readonly Rule[] {
-  const { intent = verb, shows = [] } = traitsOf(policy.verbs, verb) ?? {};
+  const { intent = verb, shows = [] } = getOwn(policy.verbs, verb) ?? {};
   return [...new Set([verb, typedVerbWord(verb), intent === "other" ? verb : intent, ...shows])]
     .flatMap((one) => rulesAbout(policy, one, verbKind))
     .filter(({ effect, name }) => effect.kind === "deny" && !policy.rules.some(({ replaces }) => replaces === name));

@@ -2,8 +2,8 @@
 
 import { textAt } from "../../core/json/json.ts";
 import { code, type Text } from "../../core/messages/message.ts";
-import { notReadBack } from "../../core/ports/effects.ts";
 import type { AuditRecord } from "../../core/records/audit.ts";
+import { notReadBack } from "../../core/records/http-call.ts";
 import type { RequestState } from "../../core/records/request.ts";
 import { quoted, recordedMessage, say } from "./phrases.ts";
 import type { SentenceTemplate } from "./template.ts";

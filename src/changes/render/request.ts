@@ -14,9 +14,9 @@ import {
 } from "../../core/messages/message.ts";
 import type { PersonRef } from "../../core/person.ts";
 import type { RiskFact } from "../../core/policy/risk.ts";
-import { isOnlyAnswered } from "../../core/ports/effects.ts";
 import type { Credential } from "../../core/records/access.ts";
 import { formatAgentSuffix } from "../../core/records/agent-names.ts";
+import { isOnlyAnswered } from "../../core/records/http-call.ts";
 import { findRunbookChange, objectChanges, type Plan, type PlannedChange } from "../../core/records/plan.ts";
 import {
   activeVotes,

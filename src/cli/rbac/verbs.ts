@@ -1,6 +1,5 @@
 // Picks the verbs that can run in a cluster, with the rights that each needs. `countersign rbac` and `doctor` both use it.
 
-import { matchesWildcard } from "../../approvals/policy/glob.ts";
 import { allowingRules } from "../../approvals/policy/may-ever.ts";
 import { verbs } from "../../commands/index.ts";
 import {
@@ -15,8 +14,9 @@ import type { ClusterConfig, Config } from "../../core/config/config.ts";
 import { listAt } from "../../core/json/json.ts";
 import { roleForVerb } from "../../core/kube/role.ts";
 import type { Rule as PolicyRule } from "../../core/policy/policy.ts";
-import { promotionVerb } from "../../core/records/promotion.ts";
+import { matchesWildcard } from "../../core/text/glob.ts";
 import type { AccessRule, AnyAction } from "../../core/verbs/action.ts";
+import { promotionVerb } from "../../core/verbs/verb-names.ts";
 import type { ListedKind } from "../../kubernetes/rbac.ts";
 import type { ReadRule } from "../../kubernetes/rbac-own.ts";
 

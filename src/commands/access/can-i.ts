@@ -7,13 +7,13 @@ import { bold, message, type Part, type Text } from "../../core/messages/message
 import type { Decision, Question } from "../../core/policy/policy.ts";
 import { asDiff } from "../../core/policy/question.ts";
 import type { ApprovalStatus, Catalogue, PolicyView, SimulatedCommand, VerbEntry } from "../../core/ports/requests.ts";
-import { promotionVerb } from "../../core/records/promotion.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { nearest } from "../../core/text/nearest.ts";
 import { defineRead } from "../../core/verbs/action.ts";
 import { sentence } from "../../core/verbs/command-text.ts";
 import { flag, scope, type Target, targetCluster, withKeyword, word } from "../../core/verbs/params.ts";
 import { verbNamed as withoutAlias } from "../../core/verbs/verb-aliases.ts";
+import { promotionVerb } from "../../core/verbs/verb-names.ts";
 import { canIExtraArgs, canIExtraParams, isPersonFirst } from "../../features/access/model/can-i-args.ts";
 
 const verbParam = { usage: "VERB", summary: "the command, with - for a space: set-image" };

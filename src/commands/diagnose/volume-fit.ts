@@ -2,7 +2,8 @@
 import { at, listAt, textAt } from "../../core/json/json.ts";
 import { type KubeObject, labelsOf } from "../../core/kube/kube.ts";
 import { parseBytes } from "../../kubernetes/quantity.ts";
-import { selectorMatches, selectorText } from "../../kubernetes/selector.ts";
+import { selectorText } from "../../kubernetes/selector.ts";
+import { selectorMatches } from "../../kubernetes/selector-matches.ts";
 import { nameOf } from "./named.ts";
 import type { Snapshot } from "./snapshot.ts";
 

@@ -6,7 +6,8 @@ import { message, type Piece } from "../../core/messages/message.ts";
 import { defineRead } from "../../core/verbs/action.ts";
 import type { Problem } from "../../core/verbs/check.ts";
 import { scope } from "../../core/verbs/params.ts";
-import { certificateKind, isTrue, stuckForMs } from "../../kubernetes/cert-manager.ts";
+import { certificateKind, stuckForMs } from "../../kubernetes/cert-manager.ts";
+import { isTrue } from "../../kubernetes/find-condition.ts";
 import { formatTitle, shortName } from "../checks/findings/fixes.ts";
 import {
   type ClusterCertificate,

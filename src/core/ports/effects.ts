@@ -2,7 +2,7 @@
 // Each change is sent once, and looked up if the answer was lost.
 
 import type { TemporaryThing } from "../records/access.ts";
-import type { Change, EffectChange } from "../records/plan.ts";
+import type { EffectChange } from "../records/plan.ts";
 import type { Refusal } from "../refusal.ts";
 import type { Clock } from "./clock.ts";
 import type { GoalOutcome, Progress } from "./clusters.ts";
@@ -29,14 +29,6 @@ export interface EffectSystem {
 export type EffectMethods = Pick<EffectSystem, "open" | "temporary">;
 
 export const noEffects: Effects = { get: () => null };
-
-/** The one effect that can't be read back. Its `readState` always returns `undone`, so the recorded answer is its result. */
-export const httpCall = "call";
-
-export const isOnlyAnswered = (change: Change): boolean => change.kind === "effect" && change.effect === httpCall;
-
-/** The last sentence of the result of such a call. */
-export const notReadBack = "What it changed was not read back.";
 
 /** `REQUEST-INDEX`, stable for the life of the request. It is written into what is created, so that `readState` finds it. */
 export type EffectKey = string;

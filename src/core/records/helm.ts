@@ -2,8 +2,8 @@
 import type { Json, JsonObject } from "../json/json.ts";
 import type { Locator } from "../kube/kube.ts";
 import type { Place } from "../policy/policy.ts";
+import { promotionVerb } from "../verbs/verb-names.ts";
 import type { PreviewedChange } from "./object-change.ts";
-import { promotionVerb } from "./promotion.ts";
 
 export const helmUpgradeVerb = "helm upgrade";
 

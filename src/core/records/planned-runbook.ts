@@ -72,6 +72,3 @@ export interface ApprovedStep extends Step {
 
 /** The label on everything that a run creates. Its undo deletes nothing else. */
 export const runLabel = "countersign.dev/run";
-
-/** The verb of a step that only asks people whether the run may go on. */
-export const approvalStepVerb = "runbook approval";

@@ -1,8 +1,5 @@
 // Types for promotion: the order of environments, and a rule's condition on the health of images.
 
-/** The verb's name in rules and the audit log. Not even `promote*` allows it: that was written for Argo Rollouts. */
-export const promotionVerb = "promotion";
-
 export interface PromotionConfig {
   /** Each takes its images from the one before it. */
   readonly environments: readonly string[];

@@ -1,5 +1,6 @@
 // Reads the typed text of a verb's parameters as values.
 
+import { getOwn } from "../get-own.ts";
 import type { Refusal } from "../refusal.ts";
 import { isRefusal, refuse } from "../refusal.ts";
 import { parseDuration } from "../time/duration.ts";
@@ -20,8 +21,7 @@ export function readArgs<P extends Params>(
 ): ArgsOf<P> | Refusal {
   const args: Record<string, unknown> = Object.create(null) as Record<string, unknown>;
   for (const [name, param] of Object.entries(params)) {
-    const value =
-      param.place === "target" ? targets[name] : param.read(Object.hasOwn(typed, name) ? typed[name] : undefined);
+    const value = param.place === "target" ? targets[name] : param.read(getOwn(typed, name));
     if (isRefusal(value)) return value;
     args[name] = value;
   }

@@ -1,7 +1,7 @@
 // Maps between the word that people type for a verb and its older name in policies, requests and the audit log.
 // Both are accepted.
 
-import { promotionVerb } from "../records/promotion.ts";
+import { promotionVerb } from "./verb-names.ts";
 
 const typedNames: ReadonlyMap<string, string> = new Map([
   ["temp", "temporary"],

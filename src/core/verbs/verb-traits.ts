@@ -69,7 +69,3 @@ export interface VerbTraits {
 }
 
 export type TraitsByVerb = Readonly<Record<string, VerbTraits>>;
-
-export function traitsOf(verbs: TraitsByVerb, verb: string): VerbTraits | undefined {
-  return Object.hasOwn(verbs, verb) ? verbs[verb] : undefined;
-}

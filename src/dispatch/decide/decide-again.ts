@@ -3,10 +3,10 @@
 import { withParentVotes } from "../../approvals/policy/steps.ts";
 import type { Decision } from "../../core/policy/policy.ts";
 import { type Plan, withTypedAs } from "../../core/records/plan.ts";
-import { approvalStepVerb } from "../../core/records/planned-runbook.ts";
 import type { Request } from "../../core/records/request.ts";
 import { isApprovedWithRun } from "../../core/records/request.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { approvalStepVerb } from "../../core/verbs/verb-names.ts";
 import type { Deps } from "../deps.ts";
 import { findVerb } from "../hooks.ts";
 import { buildQuestion } from "../plan/question.ts";

@@ -1,5 +1,4 @@
 // Wraps clusters so that no read returns what a policy rule denies to `get`, `describe` or `events`.
-import { matchesAnyWildcard } from "../../approvals/policy/glob.ts";
 import { asGet } from "../../approvals/policy/implied.ts";
 import { decidePolicy } from "../../approvals/policy/policy.ts";
 import { objectPlace } from "../../changes/object-places.ts";
@@ -10,6 +9,7 @@ import { toPolicyRequester } from "../../core/policy/question.ts";
 import type { Cluster, Clusters } from "../../core/ports/clusters.ts";
 import type { RecentChange } from "../../core/ports/recent-changes.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { matchesAnyWildcard } from "../../core/text/glob.ts";
 import type { Deps } from "../deps.ts";
 
 type DecisionContext = Pick<Deps, "policy" | "clock">;

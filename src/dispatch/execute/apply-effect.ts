@@ -3,7 +3,8 @@
 import { effectView } from "../../changes/effect.ts";
 import { poll } from "../../core/async/poll.ts";
 import type { GoalOutcome, Progress } from "../../core/ports/clusters.ts";
-import { type Effect, isOnlyAnswered, notReadBack, type SendOutcome } from "../../core/ports/effects.ts";
+import type { Effect, SendOutcome } from "../../core/ports/effects.ts";
+import { isOnlyAnswered, notReadBack } from "../../core/records/http-call.ts";
 import type { EffectChange, Goal } from "../../core/records/plan.ts";
 import type { Request, StepRecord } from "../../core/records/request.ts";
 import { isRefusal } from "../../core/refusal.ts";

@@ -1,11 +1,11 @@
 // Parses a command's text into its verb and the text typed for each parameter.
 
-import { promotionVerb } from "../../core/records/promotion.ts";
 import type { Refusal } from "../../core/refusal.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import type { AnyAction } from "../../core/verbs/action.ts";
 import { reasonAfter } from "../../core/verbs/reason.ts";
 import { verbNamed } from "../../core/verbs/verb-aliases.ts";
+import { promotionVerb } from "../../core/verbs/verb-names.ts";
 import { asTypedParam, splitFlagsFromText } from "./as-typed.ts";
 import { withoutCodeFormat } from "./code-format.ts";
 import { commandText } from "./command-text.ts";

@@ -11,7 +11,7 @@ import { type CommitChange, findCommit } from "../../core/records/git.ts";
 import { helmUpgradeVerb, isEditViaHelm, releaseIn, type SameAs } from "../../core/records/helm.ts";
 import type { PreviewedChange } from "../../core/records/object-change.ts";
 import type { Invocation, Plan } from "../../core/records/plan.ts";
-import { promotionVerb } from "../../core/records/promotion.ts";
+import { promotionVerb } from "../../core/verbs/verb-names.ts";
 import { fieldDifferences } from "../../kubernetes/diff.ts";
 import { changedImages } from "../../kubernetes/find-images.ts";
 import { risksAsked } from "./risks-asked.ts";

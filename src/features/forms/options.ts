@@ -1,6 +1,5 @@
 // Lists the options of a form's pickers. Each list holds only what its reader may read or ask for.
 
-import { matchesAnyWildcard } from "../../approvals/policy/glob.ts";
 import { mayEverUse } from "../../approvals/policy/may-ever.ts";
 import { decidePolicy } from "../../approvals/policy/policy.ts";
 import { type ObjectRef, resourceName, typedName } from "../../core/kube/kube.ts";
@@ -8,6 +7,7 @@ import type { Person } from "../../core/person.ts";
 import type { Policy, Rule } from "../../core/policy/policy.ts";
 import type { FieldOption } from "../../core/ports/surface.ts";
 import { isRefusal } from "../../core/refusal.ts";
+import { matchesAnyWildcard } from "../../core/text/glob.ts";
 import { formatDuration, parseDuration } from "../../core/time/duration.ts";
 import type { AnyAction } from "../../core/verbs/action.ts";
 import type { CommandContext } from "../../core/verbs/context.ts";

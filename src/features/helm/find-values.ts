@@ -4,8 +4,8 @@ import { at, isJsonObject, type Json, type JsonObject, listAt } from "../../core
 import type { KubeObject } from "../../core/kube/kube.ts";
 import type { RenderedRelease } from "../../core/ports/helm.ts";
 import type { Assignment, ValuePath } from "../../core/records/helm.ts";
-import { promotionVerb } from "../../core/records/promotion.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
+import { promotionVerb } from "../../core/verbs/verb-names.ts";
 import { applyEdits, valueAt } from "../../kubernetes/edits.ts";
 import { formatValuePath } from "../../kubernetes/helm-values.ts";
 import type { Assignment as Found } from "../../kubernetes/locate/assignments.ts";

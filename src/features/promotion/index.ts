@@ -1,6 +1,6 @@
 // The feature for promotion: it gives verbs the order of environments, and the policy the health of images.
 import { mayEverUse } from "../../approvals/policy/may-ever.ts";
-import { promotionVerb } from "../../core/records/promotion.ts";
+import { promotionVerb } from "../../core/verbs/verb-names.ts";
 import type { Feature } from "../../dispatch/feature.ts";
 import { commitLinesFor } from "./commits.ts";
 import { withHealth } from "./health.ts";

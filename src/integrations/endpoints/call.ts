@@ -1,6 +1,6 @@
 // `call`: sends one HTTP request to a configured endpoint.
 
-import { httpCall } from "../../core/ports/effects.ts";
+import { httpCall } from "../../core/records/http-call.ts";
 import { parsedFlag, parsedWord } from "../../core/verbs/params.ts";
 import { example, readBody, readMethod, readPath, refuseCall } from "./read-call.ts";
 import { system } from "./system.ts";

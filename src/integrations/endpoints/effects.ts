@@ -1,6 +1,7 @@
 // Sends an approved HTTP call exactly once. The response is the only evidence of its result.
 import { type JsonObject, textAt } from "../../core/json/json.ts";
-import { type EffectKey, type EffectMethods, httpCall, type SendOutcome } from "../../core/ports/effects.ts";
+import type { EffectKey, EffectMethods, SendOutcome } from "../../core/ports/effects.ts";
+import { httpCall } from "../../core/records/http-call.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { maskText } from "../../core/secrets/secrets.ts";
 import { visible } from "../../core/text/visible.ts";

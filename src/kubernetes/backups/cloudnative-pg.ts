@@ -2,6 +2,7 @@
 import { at, isJsonObject, type JsonObject, listAt, mapAt, textAt } from "../../core/json/json.ts";
 import { fullName, labelsOf } from "../../core/kube/kube.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
+import { findCondition } from "../find-condition.ts";
 import { isFullyListed, type Lister } from "../live/list.ts";
 import type { Live } from "../live/live.ts";
 import type { Content } from "../live/made-from.ts";
@@ -47,7 +48,7 @@ export async function postgresSystems(list: Lister): Promise<FoundBackups> {
 const databaseName = ({ ref, object }: Live): string => textAt(object, "spec", "cluster", "name") || ref.name;
 
 function failsToArchive({ object }: Live): boolean {
-  const archiving = listAt(object, "status", "conditions").find((one) => textAt(one, "type") === "ContinuousArchiving");
+  const archiving = findCondition(object, "ContinuousArchiving");
   return textAt(archiving, "status") === "False";
 }
 

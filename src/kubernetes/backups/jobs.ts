@@ -1,5 +1,6 @@
 // Reads the backups made by CronJobs and plain Jobs that carry the backup label.
 import { at, listAt, textAt } from "../../core/json/json.ts";
+import { findCondition } from "../find-condition.ts";
 import { isFullyListed, type Lister } from "../live/list.ts";
 import type { Live } from "../live/live.ts";
 import {
@@ -59,6 +60,6 @@ function ownerName({ object }: Live): string {
 }
 
 function jobAttempt(job: Live): BackupAttempt {
-  const failed = listAt(job.object, "status", "conditions").find((one) => textAt(one, "type") === "Failed");
+  const failed = findCondition(job.object, "Failed");
   return toAttempt(job, timeAt(job.object, "status", "completionTime") ?? timeAt(failed, "lastTransitionTime"));
 }

@@ -4,6 +4,7 @@ import type { Json } from "../../core/json/json.ts";
 import { at, isJsonObject, type JsonObject, listAt, mapAt, textAt } from "../../core/json/json.ts";
 import type { AppRow } from "../../core/kube/gitops-app.ts";
 import { oneLine } from "../../core/text/one-line.ts";
+import { findCondition } from "../find-condition.ts";
 
 export const isArgo = (app: JsonObject): boolean => textAt(app, "kind") === "Application";
 
@@ -90,10 +91,9 @@ export function formatOutOfSync(app: JsonObject, max: number): string {
 }
 
 function fluxState(app: JsonObject): State {
-  const condition = (type: string) => listAt(app, "status", "conditions").find((one) => textAt(one, "type") === type);
-  const ready = condition("Ready");
+  const ready = findCondition(app, "Ready");
   if (textAt(ready, "status") === "False") return ["failing", textAt(ready, "message")];
-  const reconciling = condition("Reconciling");
+  const reconciling = findCondition(app, "Reconciling");
   if (textAt(reconciling, "status") === "True") return ["syncing", textAt(reconciling, "message")];
   const isCurrent = at(app, "status", "observedGeneration") === at(app, "metadata", "generation");
   return isCurrent && textAt(ready, "status") === "True"

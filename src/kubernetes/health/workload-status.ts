@@ -1,6 +1,7 @@
 // Reads the replica counts and health of a Deployment, StatefulSet or DaemonSet from its status.
-import { at, type Json, type JsonObject, listAt, numberAt, textAt } from "../../core/json/json.ts";
+import { at, type JsonObject, numberAt, textAt } from "../../core/json/json.ts";
 import type { WorkloadHealth } from "../../core/ports/clusters.ts";
+import { findCondition } from "../find-condition.ts";
 import { templateImages } from "../history.ts";
 import { rolloutStatus } from "../rollout-status.ts";
 
@@ -67,6 +68,3 @@ function isRolledOut(object: JsonObject, numbers: Numbers): boolean {
   }
   return numbers.updated >= numbers.desired;
 }
-
-const findCondition = (object: JsonObject, type: string): Json | undefined =>
-  listAt(object, "status", "conditions").find((condition) => textAt(condition, "type") === type);

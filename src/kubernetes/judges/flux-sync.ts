@@ -1,7 +1,7 @@
 // Checks whether Flux has finished the sync that carries the plan's token.
 
 import { type Json, type JsonObject, textAt } from "../../core/json/json.ts";
-import { findCondition, isTrue } from "../cert-manager.ts";
+import { findCondition, isTrue } from "../find-condition.ts";
 import { appRow } from "../gitops/app.ts";
 import { status } from "./flux.ts";
 import type { Judge } from "./judge.ts";

@@ -1,7 +1,7 @@
 // Checks whether Flux has finished the fetch that carries the plan's token.
 
 import { textAt } from "../../core/json/json.ts";
-import { findCondition, isTrue } from "../cert-manager.ts";
+import { findCondition, isTrue } from "../find-condition.ts";
 import { safeLine, shortRevision } from "../gitops/app.ts";
 import { formatFluxName, requestedAtAnnotation, toFluxName } from "../gitops/flux-names.ts";
 import type { JobStatus } from "../job-status.ts";

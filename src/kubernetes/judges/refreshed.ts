@@ -1,7 +1,7 @@
 // Checks whether External Secrets has refreshed a Secret since the bot asked it to.
 import { type JsonObject, textAt } from "../../core/json/json.ts";
-import { findCondition } from "../cert-manager.ts";
 import { formatTarget, isSynced, syncProblem, targetSecretName } from "../external-secrets.ts";
+import { findCondition } from "../find-condition.ts";
 import type { Judge } from "./judge.ts";
 
 /** The version is a hash of the annotations, so a periodic refresh neither counts as ours nor voids an approval. */

@@ -1,7 +1,8 @@
 // Checks whether cert-manager has issued a new certificate.
 // Source: its pkg/controller/certificates/issuing and readiness.
 import { type JsonObject, numberAt, textAt } from "../../core/json/json.ts";
-import { formatCondition, isTrue } from "../cert-manager.ts";
+import { formatCondition } from "../cert-manager.ts";
+import { isTrue } from "../find-condition.ts";
 import type { Judge } from "./judge.ts";
 
 /** The plan keeps this, to compare with. */

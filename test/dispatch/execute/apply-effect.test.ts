@@ -1,7 +1,8 @@
 // Tests what keeps a change in an outside system from being sent, and how its result is read back.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { type Effect, type EffectState, httpCall, type SendOutcome } from "../../../src/core/ports/effects.ts";
+import type { Effect, EffectState, SendOutcome } from "../../../src/core/ports/effects.ts";
+import { httpCall } from "../../../src/core/records/http-call.ts";
 import type { EffectChange } from "../../../src/core/records/plan.ts";
 import type { Refusal } from "../../../src/core/refusal.ts";
 import { watchEffect } from "../../../src/dispatch/execute/apply-effect.ts";

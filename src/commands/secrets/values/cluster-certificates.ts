@@ -8,12 +8,12 @@ import type { Problem, SuggestedFix } from "../../../core/verbs/check.ts";
 import {
   certificateKind,
   formatCondition,
-  isTrue,
   statusTime,
   stuckForMs,
   tlsSecrets,
   warnFrom,
 } from "../../../kubernetes/cert-manager.ts";
+import { isTrue } from "../../../kubernetes/find-condition.ts";
 import { type ListingContext, listReadable } from "../../../kubernetes/live/in-clusters.ts";
 import { describeFix, formatTitle, shortName } from "../../checks/findings/fixes.ts";
 import type { Survey } from "./survey.ts";

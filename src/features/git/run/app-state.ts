@@ -2,7 +2,7 @@
 
 import { isDeepStrictEqual } from "node:util";
 import { at, type Json, type JsonObject, listAt, mapAt, textAt } from "../../../core/json/json.ts";
-import { findCondition } from "../../../kubernetes/cert-manager.ts";
+import { findCondition } from "../../../kubernetes/find-condition.ts";
 import { appRow, formatRevision, isSyncing, safeLine } from "../../../kubernetes/gitops/app.ts";
 import { argoSources } from "../../../kubernetes/gitops/argo-history.ts";
 import { carriesToken } from "../../../kubernetes/gitops/stop-operation.ts";

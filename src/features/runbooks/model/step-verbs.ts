@@ -5,12 +5,12 @@ import type { JsonObject } from "../../../core/json/json.ts";
 import { textAt } from "../../../core/json/json.ts";
 import type { Call, Kind } from "../../../core/kube/kube.ts";
 import { collectionPath, fieldManager, fullName, kindTitle } from "../../../core/kube/kube.ts";
-import { approvalStepVerb } from "../../../core/records/planned-runbook.ts";
 import { isRefusal, refuse } from "../../../core/refusal.ts";
 import { hourMs } from "../../../core/time/duration.ts";
 import type { AnyAction } from "../../../core/verbs/action.ts";
 import { defineChange } from "../../../core/verbs/action.ts";
 import { field, flag } from "../../../core/verbs/params.ts";
+import { approvalStepVerb } from "../../../core/verbs/verb-names.ts";
 import { hasEnd } from "../../../kubernetes/completion.ts";
 import { requireCluster } from "../../../kubernetes/live/live.ts";
 

@@ -1,2 +1,0 @@
-// Re-exports the wildcard (`*`) matching that policies use for names.
-export { matchesAnyWildcard, matchesWildcard, wildcardCovers } from "../../core/text/glob.ts";
