@@ -17,9 +17,9 @@ export interface Acceptance {
   take(why: string): Promise<string | null>;
   /** Accepts the restore that the file names. Call it only while the log matches its checkpoints. */
   takeRestore(): Promise<void>;
-  /** Whether a restore waits to be accepted. */
+  /** Whether a restore is waiting to be accepted. */
   isRestoring(): boolean;
-  /** Makes a restore of lost entries. Durable when it resolves; the same loss twice is one. */
+  /** Records lost entries as a restore. It is durable when it resolves; the same loss is recorded only once. */
   noticeLoss(loss: LogLoss): Promise<void>;
 }
 
@@ -27,10 +27,10 @@ export interface AcceptableRestores {
   /** The restore that nobody has accepted yet, or null. */
   waiting(): StoreRestore | null;
   noticeLoss(loss: LogLoss): Promise<void>;
-  accept(id: string, how: { readonly halts: boolean }): Promise<void>;
+  accept(id: string, options: { readonly halts: boolean }): Promise<void>;
 }
 
-/** It depends on the reason, so accepting one fork never accepts another. */
+/** The value depends on the reason, so accepting one fork never accepts another. */
 export const acceptanceValueFor = (why: string): string => hash("sha256", why, "hex").slice(0, 12);
 
 export const acceptanceLine = (value: string, { halts = false } = {}): string =>
@@ -46,10 +46,10 @@ interface AcceptanceFile {
 /** `file` is renamed to `.done` when it is used. */
 export function fileAcceptance({ file, checkpointStore, clock, restores }: AcceptanceFile): Acceptance {
   const waiting = (): StoreRestore | null => restores?.waiting() ?? null;
-  const useUp = (): Promise<void> => rename(file, `${file}.done`);
-  const names = (line: string, value: string): boolean =>
+  const markDone = (): Promise<void> => rename(file, `${file}.done`);
+  const acceptsValue = (line: string, value: string): boolean =>
     line === acceptanceLine(value) || line === acceptanceLine(value, { halts: true });
-  /** A restore that only the log has shown is accepted with the log, although the reason has changed since. */
+  /** A restore that was detected from the log alone is accepted with the log, although the reason has changed since. */
   let acceptedWithLog: string | null = null;
   return {
     hint(why) {
@@ -59,29 +59,29 @@ export function fileAcceptance({ file, checkpointStore, clock, restores }: Accep
     },
     async take(why) {
       const [line, restore] = [await lineIn(file), waiting()];
-      const namesRestore = restore !== null && names(line, restore.id);
-      if (!namesRestore && !names(line, acceptanceValueFor(why))) return null;
+      const acceptsRestore = restore !== null && acceptsValue(line, restore.id);
+      if (!acceptsRestore && !acceptsValue(line, acceptanceValueFor(why))) return null;
       const aside = await checkpointStore.abandon(clock.now());
       // The file stays until the restore is accepted too, so that a crash in between needs no second command.
-      if (namesRestore || restore?.isDetected === true) acceptedWithLog = line;
-      else await useUp();
+      if (acceptsRestore || restore?.isDetected === true) acceptedWithLog = line;
+      else await markDone();
       return aside;
     },
     async takeRestore() {
       const restore = waiting();
       if (restore === null) return;
       const line = await lineIn(file);
-      if (!names(line, restore.id) && line !== acceptedWithLog) return;
+      if (!acceptsValue(line, restore.id) && line !== acceptedWithLog) return;
       await restores?.accept(restore.id, { halts: line.endsWith(" halted") });
       acceptedWithLog = null;
-      await useUp();
+      await markDone();
     },
     isRestoring: () => waiting() !== null,
     noticeLoss: async (loss) => restores?.noticeLoss(loss),
   };
 }
 
-/** "" if there is no such file. */
+/** Returns "" if there is no such file. */
 export async function lineIn(file: string): Promise<string> {
   const bytes = await readFile(file).catch((error: unknown) => {
     if ((error as NodeJS.ErrnoException).code === "ENOENT") return null;

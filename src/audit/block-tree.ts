@@ -2,7 +2,7 @@
 import { BoundedMap } from "../core/bounded-map.ts";
 import { MerkleTree } from "./tree.ts";
 
-/** Records of one block: a power of two, so that a block is a subtree. */
+/** The number of records per block. It is a power of two, so that a block is a subtree. */
 export const blockRecords = 4_096;
 
 /** Maximum blocks with their leaves in memory, at 64 bytes a record. */
@@ -51,7 +51,7 @@ export class BlockTree {
     return this.#rootOver(this.#blocks.size, this.#last.size === 0 ? null : this.#last.root());
   }
 
-  /** The root over the first `size` leaves. Throws `Altered`. */
+  /** The root over the first `size` leaves. Throws `LogAlteredError`. */
   async rootAt(size: number): Promise<Buffer> {
     if (!Number.isInteger(size) || size < 0 || size > this.size)
       throw new Error(`the tree holds ${this.size} leaves, not ${size}`);
@@ -60,7 +60,7 @@ export class BlockTree {
     return this.#rootOver(blocks, rest === 0 ? null : (await this.#block(blocks)).root(rest));
   }
 
-  /** The leaf as it was checked. Throws `Altered`. */
+  /** The leaf as it was verified. Throws `LogAlteredError`. */
   async leafAt(index: number): Promise<Buffer> {
     return (await this.#block(Math.floor(index / blockRecords))).leaf(index % blockRecords);
   }

@@ -6,7 +6,7 @@ import { writeFileAtomic } from "./write-atomic.ts";
 export interface CheckpointStore {
   /** The stored checkpoint of the largest size, as a signed note; null if there is none. */
   latest(): Promise<string | null>;
-  /** Durable when it resolves. The same checkpoint twice is kept once. */
+  /** The checkpoint is durable when this resolves. A duplicate is stored only once. */
   keep(note: string, size: number): Promise<void>;
   /** Every stored checkpoint, smallest first. */
   all(): AsyncIterable<string>;
@@ -20,12 +20,13 @@ const folderName = /^[0-9]{12}$/;
 const fileName = /^([0-9]{12})\.checkpoint$/;
 
 export function directoryCheckpointStore(directory: string): CheckpointStore {
-  const folders = async () => (await readdir(directory).catch(none)).filter((name) => folderName.test(name)).sort();
+  const folders = async () =>
+    (await readdir(directory).catch(emptyIfMissing)).filter((name) => folderName.test(name)).sort();
   const files = async (folder: string) =>
     (await readdir(join(directory, folder))).filter((name) => fileName.test(name)).sort();
   return {
     latest: () =>
-      named(`the checkpoint directory ${directory} can't be read`, async () => {
+      withErrorContext(`the checkpoint directory ${directory} can't be read`, async () => {
         for (const folder of (await folders()).reverse()) {
           const newest = (await files(folder)).at(-1);
           if (newest !== undefined) return await readFile(join(directory, folder, newest), "utf8");
@@ -33,7 +34,7 @@ export function directoryCheckpointStore(directory: string): CheckpointStore {
         return null;
       }),
     keep: (note, size) =>
-      named(`the checkpoint directory ${directory} can't be written`, async () => {
+      withErrorContext(`the checkpoint directory ${directory} can't be written`, async () => {
         const file = checkpointFile(directory, size);
         await mkdir(dirname(file), { recursive: true, mode: 0o755 });
         await writeFileAtomic(dirname(file), { name: basename(file), text: note, mode: 0o644 });
@@ -57,13 +58,13 @@ export function checkpointFile(directory: string, size: number): string {
 }
 
 /** Adds the path and a readable reason, which system errors often lack. */
-async function named<T>(what: string, work: () => Promise<T>): Promise<T> {
+async function withErrorContext<T>(context: string, work: () => Promise<T>): Promise<T> {
   try {
     return await work();
   } catch (error) {
     const { code = "", message = String(error) } = error as Partial<NodeJS.ErrnoException>;
     const reason = reasons[code];
-    throw new Error(`${what}: ${reason === undefined ? message : `${reason} (${code})`}`, { cause: error });
+    throw new Error(`${context}: ${reason === undefined ? message : `${reason} (${code})`}`, { cause: error });
   }
 }
 
@@ -78,8 +79,8 @@ const reasons: Readonly<Record<string, string>> = {
   ESTALE: "its network share is gone",
 };
 
-/** A directory that is not there holds nothing yet; whatever else is wrong with it is a fault. */
-function none(error: unknown): string[] {
+/** A missing directory counts as empty. Any other error is rethrown. */
+function emptyIfMissing(error: unknown): string[] {
   if ((error as NodeJS.ErrnoException).code === "ENOENT") return [];
   throw error;
 }

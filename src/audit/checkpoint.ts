@@ -3,7 +3,7 @@ import { decode, openNote, type Signer, signNote, type Verifier } from "./note.t
 import { hashBytes } from "./tree.ts";
 
 export interface Checkpoint {
-  /** The log's identity; the signing key bears the same name. */
+  /** The log's identity. The signing key has the same name. */
   readonly origin: string;
   readonly size: number;
   readonly root: Buffer;
@@ -21,7 +21,7 @@ export type OpenedCheckpoint =
   | { readonly kind: "genuine"; readonly checkpoint: Checkpoint }
   | { readonly kind: "bad"; readonly why: string };
 
-/** The checkpoint in a note, when it is of this log and signed by its key; otherwise why not. */
+/** Returns the note's checkpoint if it belongs to this log and is signed by its key; otherwise returns the reason. */
 export function openCheckpoint(note: string, verifier: Verifier): OpenedCheckpoint {
   const opened = openNote(note, verifier);
   switch (opened.kind) {
@@ -43,7 +43,7 @@ export function openCheckpoint(note: string, verifier: Verifier): OpenedCheckpoi
   }
 }
 
-/** Extension lines are allowed, and mean nothing here. */
+/** Extension lines are allowed and ignored. */
 function parse(text: string): Checkpoint | null {
   const [origin, size, base64, ...rest] = text.slice(0, -1).split("\n");
   if (origin === undefined || origin === "" || size === undefined || base64 === undefined) return null;

@@ -42,8 +42,8 @@ export interface Signed {
   readonly size: number;
 }
 
-/** Holds the tree that was verified against it. A tree that was read again since must be compared again. */
-interface Anchor extends Signed {
+/** A checkpoint and the tree that was verified against it. If the tree is reloaded, it must be compared again. */
+interface VerifiedCheckpoint extends Signed {
   readonly tree: LogTree["tree"];
 }
 
@@ -62,7 +62,7 @@ export class Checkpointer {
   readonly #tree: LogTree;
   readonly #stop = new AbortController();
   #standing: Status = { kind: "unchecked" };
-  #signed: Anchor | null = null;
+  #signed: VerifiedCheckpoint | null = null;
   #toldAt = Number.NEGATIVE_INFINITY;
   #failing: { readonly since: number; readonly why: string } | null = null;
   #vouchedAt: number | null = null;
@@ -72,12 +72,12 @@ export class Checkpointer {
   #keyIsRecorded = false;
   /** The store was found to have lost records, and no round has begun since. */
   #isDoubted = false;
-  /** The cached tree was looked up. */
+  /** Whether the cached tree has been looked up. */
   #isBegun = false;
   /** Part of the log differs from its cached root, so the whole log is read before anything else. */
   #isToBeReadWhole = false;
   #rereading: Promise<void> = Promise.resolve();
-  /** Set if the log went back while this process ran, with its size then. Cleared when a person accepts it. */
+  /** Set if the log was rolled back while this process ran, with its size then. Cleared when a person accepts it. */
   #loss: { readonly why: string; readonly size: number } | null = null;
 
   constructor(options: CheckpointerOptions) {
@@ -135,8 +135,8 @@ export class Checkpointer {
     if (this.#failing === null) return null;
     const { since, why } = this.#failing;
     // If `since` is in the future, the clock was set back and the elapsed time is unknown.
-    const unkeptMs = this.#options.clock.now() - since;
-    if (unkeptMs >= 0 && unkeptMs < maxUnsavedMs) return null;
+    const unsavedMs = this.#options.clock.now() - since;
+    if (unsavedMs >= 0 && unsavedMs < maxUnsavedMs) return null;
     return unavailable(
       `no checkpoint was saved for five minutes (${why})`,
       "Tell the bot's admin: runbook CountersignCheckpointOld.",
@@ -188,12 +188,13 @@ export class Checkpointer {
     const { unread } = this.#tree;
     if (unread === 0) return;
     const rest = (): Promise<void> => clock.wait(restMs, signal);
-    const again = new LogTree(retryingLog(store, { clock, log, signal }), signer, { rest, signal });
+    const rereadTree = new LogTree(retryingLog(store, { clock, log, signal }), signer, { rest, signal });
     try {
-      const why = await again.readAgain();
+      const why = await rereadTree.readAgain();
       // A round has already read the whole log, so nothing depends on the cache.
       if (signal.aborted || this.#tree.unread === 0) return;
-      const isSame = why === null && (await again.tree.rootAt(unread)).equals(await this.#tree.tree.rootAt(unread));
+      const isSame =
+        why === null && (await rereadTree.tree.rootAt(unread)).equals(await this.#tree.tree.rootAt(unread));
       if (isSame) return;
       this.#isToBeReadWhole = true;
       this.#isDoubted = true;
@@ -252,17 +253,17 @@ export class Checkpointer {
   async #read(): Promise<string | null> {
     const { store, signer } = this.#options;
     if (!this.#isBegun) {
-      const kept = parseCachedTree(await store.settings.get("log-tree"), signer);
-      if (kept !== null) this.#tree.goOnAfter(kept);
+      const cached = parseCachedTree(await store.settings.get("log-tree"), signer);
+      if (cached !== null) this.#tree.goOnAfter(cached);
       this.#isBegun = true;
     }
     if (this.#isToBeReadWhole) {
       this.#isToBeReadWhole = false;
       return this.#tree.readAgain();
     }
-    const caught = await this.#tree.catchUp();
-    if (caught.kind === "went-back") this.#loss ??= { why: caught.why, size: this.#tree.tree.size };
-    return caught.kind === "altered" ? caught.why : null;
+    const catchUp = await this.#tree.catchUp();
+    if (catchUp.kind === "went-back") this.#loss ??= { why: catchUp.why, size: this.#tree.tree.size };
+    return catchUp.kind === "altered" ? catchUp.why : null;
   }
 
   /** Only this process knows of lost records that no checkpoint covered. An acceptance on any replica clears it. */
@@ -298,8 +299,8 @@ export class Checkpointer {
     this.#signed = { note, size, tree };
     log.debug("checkpoint saved", { size });
     this.#tellOf(note, size);
-    const kept = this.#tree.toKeep(size);
-    if (kept !== null) await store.transact((tx) => tx.settings.set("log-tree", cachedTreeJson(kept, signer)));
+    const cached = this.#tree.toKeep(size);
+    if (cached !== null) await store.transact((tx) => tx.settings.set("log-tree", cachedTreeJson(cached, signer)));
   }
 
   #tellOf(note: string, size: number): void {
@@ -314,15 +315,15 @@ export class Checkpointer {
     });
   }
 
-  /** Recorded once per reason and start. */
+  /** Locks the log. Each reason is recorded once per process start. */
   async #refuse(mismatch: LogMismatch): Promise<void> {
     const { acceptance, log, store } = this.#options;
     const { why, loss } = mismatch;
-    const already = this.#standing.kind === "refused" && this.#standing.mismatch.why === why;
+    const isRecorded = this.#standing.kind === "refused" && this.#standing.mismatch.why === why;
     this.#standing = { kind: "refused", mismatch };
     // This runs in every round, because the log must not be accepted before its loss is stored.
     if (loss !== undefined) await acceptance.noticeLoss(loss);
-    if (already) return;
+    if (isRecorded) return;
     log.error("audit log locked: all changes are refused", { why, hint: this.logRefusal()?.hint });
     await store.transact((tx) => tx.audit.append(buildEvent({ code: "checkpoint.refused", details: { says: why } })));
   }

@@ -68,14 +68,14 @@ export class Inputs {
       throw new AuditUsageError("no checkpoints: name their directory with --checkpoints DIR");
     }
     // The configured directory is made with the first checkpoint.
-    const kept = await readCheckpoints(directory).catch(noneYet);
-    return [...kept, ...exported];
+    const stored = await readCheckpoints(directory).catch(emptyIfMissing);
+    return [...stored, ...exported];
   }
 
   /** The checkpoint that `export` wrote next to the log. */
   async #exported(): Promise<readonly string[]> {
     if (this.#flags.log === undefined) return [];
-    return readFile(`${this.#flags.log}.checkpoint`, "utf8").then((note) => [note], noneYet);
+    return readFile(`${this.#flags.log}.checkpoint`, "utf8").then((note) => [note], emptyIfMissing);
   }
 
   async verifier(): Promise<Verifier> {
@@ -88,7 +88,7 @@ export class Inputs {
   }
 }
 
-function noneYet(error: unknown): readonly string[] {
+function emptyIfMissing(error: unknown): readonly string[] {
   if ((error as NodeJS.ErrnoException).code === "ENOENT") return [];
   throw error;
 }

@@ -16,7 +16,7 @@ import { type Lines, verifyLog } from "./verify.ts";
 export async function searchLines(inputs: Inputs, words: string, flags: Flags): Promise<CliResult> {
   const question = { words, ...limits(flags, Date.now()) };
   const [checkpoints, verifier] = [await inputs.checkpoints(), await inputs.verifier()];
-  const records = new ReadRecords();
+  const records = new RecordIndex();
   const verdict = await verifyLog({ lines: collectLines(inputs.lines(), records), checkpoints, verifier });
   const answer = formatAnswer(
     await searchRecords(async (filter) => records.list(filter), question, Number.POSITIVE_INFINITY),
@@ -38,17 +38,17 @@ function ago(name: "since" | "until", text: string | undefined, now: number): Pa
   return { [name]: now - span };
 }
 
-/** Passes the lines on and keeps only their searchable parts. The rest of the policy questions is most of a log. */
-async function* collectLines(lines: Lines, records: ReadRecords): AsyncGenerator<string> {
+/** Passes the lines through and keeps only their searchable parts, because policy questions take up most of a log. */
+async function* collectLines(lines: Lines, records: RecordIndex): AsyncGenerator<string> {
   for await (const line of lines) {
-    const record = recordIn(line);
+    const record = parseRecord(line);
     if (record !== null) records.add(record);
     yield line;
   }
 }
 
 /** Returns null for a pruned or invalid record. Verification reports those. */
-function recordIn(line: string): AuditRecord | null {
+function parseRecord(line: string): AuditRecord | null {
   try {
     const read: unknown = JSON.parse(line);
     if (!isJsonObject(read) || typeof read.code !== "string" || !isJsonObject(read.details)) return null;
@@ -60,8 +60,8 @@ function recordIn(line: string): AuditRecord | null {
   }
 }
 
-/** Lists records as the store does: no slower for a long log than for a short one. */
-class ReadRecords {
+/** Lists records as the store does, with indexes so that a long log is no slower than a short one. */
+class RecordIndex {
   readonly #all: AuditRecord[] = [];
   readonly #byRequest = new Map<RequestId, AuditRecord[]>();
 
@@ -74,11 +74,11 @@ class ReadRecords {
   }
 
   list({ request, requests, codes, since = 0, until = Number.MAX_SAFE_INTEGER, beforeSeq, limit }: AuditFilter) {
-    const named = requests ?? (request === undefined ? null : [request]);
-    const among = named === null ? this.#all : named.flatMap((id) => this.#byRequest.get(id) ?? []);
+    const requestIds = requests ?? (request === undefined ? null : [request]);
+    const candidates = requestIds === null ? this.#all : requestIds.flatMap((id) => this.#byRequest.get(id) ?? []);
     const found: AuditRecord[] = [];
-    for (let index = this.#before(among, beforeSeq) - 1; index >= 0 && found.length < limit; index -= 1) {
-      const record = among[index];
+    for (let index = this.#before(candidates, beforeSeq) - 1; index >= 0 && found.length < limit; index -= 1) {
+      const record = candidates[index];
       if (record === undefined || record.at < since || record.at > until) continue;
       if (codes === undefined || codes.includes(record.code)) found.push(record);
     }
@@ -86,11 +86,11 @@ class ReadRecords {
   }
 
   /** How many records come before that sequence number. They are in log order. */
-  #before(among: readonly AuditRecord[], seq = Number.POSITIVE_INFINITY): number {
-    let [from, until] = [0, among.length];
+  #before(candidates: readonly AuditRecord[], seq = Number.POSITIVE_INFINITY): number {
+    let [from, until] = [0, candidates.length];
     while (from < until) {
       const middle = (from + until) >> 1;
-      if ((among[middle]?.seq ?? 0) < seq) from = middle + 1;
+      if ((candidates[middle]?.seq ?? 0) < seq) from = middle + 1;
       else until = middle;
     }
     return from;
@@ -100,8 +100,8 @@ class ReadRecords {
 function formatAnswer(answer: AuditAnswer): string {
   if (answer.kind === "nothing") return `${answer.message} ${answer.hint}\n`;
   const rows = answer.rows.map(
-    ({ at, request, text: said }) =>
-      `${plainTime(at)}  ${plainText(said)}${request === null || answer.kind === "story" ? "" : ` ${request}`}\n`,
+    ({ at, request, text }) =>
+      `${plainTime(at)}  ${plainText(text)}${request === null || answer.kind === "story" ? "" : ` ${request}`}\n`,
   );
   const { isMore, without = [] } = answer;
   const notes = [

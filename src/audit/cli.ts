@@ -46,7 +46,7 @@ export async function auditCommand(argv: readonly string[], defaults: AuditCliDe
         return await searchLines(inputs, positionals.join(" "), values);
     }
   } catch (error) {
-    if (!(error instanceof AuditUsageError) && !isFileOrFlag(error)) throw error;
+    if (!(error instanceof AuditUsageError) && !isFileOrFlagError(error)) throw error;
     return { output: `${(error as Error).message}\n\n${auditUsage}`, exitCode: 2 };
   }
 }
@@ -62,13 +62,13 @@ async function verify(inputs: Inputs): Promise<CliResult> {
 async function exportLog(inputs: Inputs, { out }: Flags): Promise<CliResult> {
   if (out === undefined) throw new AuditUsageError("export needs --out FILE");
   const checkpoint = `${out}.checkpoint`;
-  // Checked even if there is no checkpoint to write: a reader would verify the log against an earlier export's.
-  const there = [out, checkpoint].find(existsSync);
-  if (there !== undefined) throw new AuditUsageError(`${there} exists already: use another --out FILE`);
+  // Checked even if there is no checkpoint to write, or a reader would verify the log against an earlier export's checkpoint.
+  const existing = [out, checkpoint].find(existsSync);
+  if (existing !== undefined) throw new AuditUsageError(`${existing} exists already: use another --out FILE`);
   let count = 0;
   const lines = inputs.lines();
   // Read before the lines: a checkpoint saved during the export could cover records that the export lacks.
-  const note = newestCheckpoint(await inputs.checkpoints().catch(noneNamed));
+  const note = newestCheckpoint(await inputs.checkpoints().catch(emptyIfUsageError));
   await writeFile(
     out,
     (async function* () {
@@ -80,23 +80,23 @@ async function exportLog(inputs: Inputs, { out }: Flags): Promise<CliResult> {
     { mode: 0o600, flag: "wx" },
   );
   if (note !== null) await writeFile(checkpoint, note, { mode: 0o600, flag: "wx" });
-  const vouched =
+  const checkpointText =
     note === null
       ? "; the first signed checkpoint follows within a minute of the bot's first start"
       : `, the newest checkpoint to ${checkpoint}`;
-  return { output: `${count} entries written to ${out}${vouched}\n`, exitCode: 0 };
+  return { output: `${count} entries written to ${out}${checkpointText}\n`, exitCode: 0 };
 }
 
-/** Without a configuration a log may be copied alone; a directory that cannot be read is a fault. */
-function noneNamed(error: unknown): readonly string[] {
+/** Without a configuration, a log may be exported without checkpoints. An unreadable directory is still an error. */
+function emptyIfUsageError(error: unknown): readonly string[] {
   if (error instanceof AuditUsageError) return [];
   throw error;
 }
 
-/** By the size in its second line: each was signed for more records than the ones before. */
+/** Compares the sizes in the notes' second lines, since each checkpoint covers more records than the earlier ones. */
 function newestCheckpoint(notes: readonly string[]): string | null {
   const sizeOf = (note: string) => Number(note.split("\n")[1]);
-  return notes.toSorted((one, other) => sizeOf(other) - sizeOf(one))[0] ?? null;
+  return notes.toSorted((a, b) => sizeOf(b) - sizeOf(a))[0] ?? null;
 }
 
 async function prove(
@@ -132,7 +132,7 @@ async function checkProof(inputs: Inputs, [proof, record]: readonly string[]): P
 }
 
 /** A missing or unreadable file, or an unknown flag: something that the user can fix. */
-function isFileOrFlag(error: unknown): boolean {
+function isFileOrFlagError(error: unknown): boolean {
   const code = error instanceof Error ? (error as NodeJS.ErrnoException).code : undefined;
   return code !== undefined && (/^E[A-Z]+$/.test(code) || code.startsWith("ERR_PARSE_ARGS"));
 }

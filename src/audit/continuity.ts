@@ -21,15 +21,15 @@ export interface LogMismatch {
 export interface ContinuityInput {
   readonly tree: LogTree["tree"];
   readonly signer: Signer;
-  /** `NAME+ID` of the key that signed the log so far; null where nothing was signed. */
+  /** `NAME+ID` of the key that signed the log so far; null if nothing was signed. */
   readonly keyId: Json | null;
   /** The checkpoint store's last checkpoint. */
   readonly note: string | null;
-  /** A restore waits to be accepted. Its backup may be older than the log's first checkpoint, or than its last key. */
+  /** A restore is waiting to be accepted. Its backup may be older than the log's first checkpoint, or than its last key. */
   readonly isRestoring?: boolean;
 }
 
-/** The checkpoint that the log continues; null where nothing was signed yet. */
+/** Returns the checkpoint that the log continues, or the mismatch; null if nothing was signed yet. */
 export async function findCheckpoint({
   tree,
   signer,
@@ -37,9 +37,9 @@ export async function findCheckpoint({
   note,
   isRestoring,
 }: ContinuityInput): Promise<Checkpoint | null | LogMismatch> {
-  const mine = `${signer.name}+${signer.id}`;
-  if (keyId !== null && keyId !== mine) {
-    const why = `the audit log was signed with key ${String(keyId)}, but the bot's key is ${mine}`;
+  const ownKeyId = `${signer.name}+${signer.id}`;
+  if (keyId !== null && keyId !== ownKeyId) {
+    const why = `the audit log was signed with key ${String(keyId)}, but the bot's key is ${ownKeyId}`;
     return forkedByKey(why, note, tree.size);
   }
   if (note === null)
@@ -51,10 +51,10 @@ export async function findCheckpoint({
         };
   const opened = openCheckpoint(note, signer);
   if (opened.kind === "bad") {
-    const isOthers = keyId === null || openNote(note, signer).kind === "unsigned";
+    const isFromAnotherLog = keyId === null || openNote(note, signer).kind === "unsigned";
     const why = `the last checkpoint in the external checkpoint store is invalid: ${opened.why}`;
-    if (isOthers && isRestoring === true) return forkedByKey(why, note, tree.size);
-    return { kind: isOthers ? "another" : "forked", why };
+    if (isFromAnotherLog && isRestoring === true) return forkedByKey(why, note, tree.size);
+    return { kind: isFromAnotherLog ? "another" : "forked", why };
   }
   const why = await describeFork(tree, opened.checkpoint);
   if (why === null) return opened.checkpoint;
@@ -65,7 +65,7 @@ export async function findCheckpoint({
 
 const toLoss = (why: string, note: string, signed: number): LogLoss => ({ why, signed, key: hash("sha256", note) });
 
-/** The bot's key can't verify the checkpoint, so its size is believed only to refuse more. */
+/** The bot's key can't verify the checkpoint, so its size is used only to make the refusal stricter. */
 function forkedByKey(why: string, note: string | null, entries: number): LogMismatch {
   const size = Number(note?.split("\n")[1]);
   return { kind: "forked", why, ...(note !== null && size > entries && { loss: toLoss(why, note, size) }) };
@@ -75,12 +75,12 @@ export function isLogMismatch(found: Checkpoint | null | LogMismatch): found is 
   return found !== null && "why" in found;
 }
 
-async function describeFork(tree: LogTree["tree"], outside: Checkpoint): Promise<string | Altered | null> {
-  if (outside.size > tree.size)
-    return `the audit log is shorter than its last signed checkpoint (${outside.size} entries)`;
+async function describeFork(tree: LogTree["tree"], checkpoint: Checkpoint): Promise<string | Altered | null> {
+  if (checkpoint.size > tree.size)
+    return `the audit log is shorter than its last signed checkpoint (${checkpoint.size} entries)`;
   try {
-    if ((await tree.rootAt(outside.size)).equals(outside.root)) return null;
-    return `the first ${outside.size} entries of the audit log differ from those in its last signed checkpoint`;
+    if ((await tree.rootAt(checkpoint.size)).equals(checkpoint.root)) return null;
+    return `the first ${checkpoint.size} entries of the audit log differ from those in its last signed checkpoint`;
   } catch (error) {
     if (error instanceof Altered) return error;
     throw error;

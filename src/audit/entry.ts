@@ -8,7 +8,7 @@ import { leafHash } from "./tree.ts";
 export type Entry =
   | { readonly kind: "whole"; readonly record: AuditRecord; readonly leaf: Buffer }
   | { readonly kind: "pruned"; readonly leaf: Buffer }
-  /** `why`: "Record 7 …". */
+  /** `why` is a sentence such as "Entry 7 …". */
   | { readonly kind: "bad"; readonly why: string };
 
 /** The expected position of the next line: its number and the previous record's hash (null after a pruned one). */
@@ -28,46 +28,46 @@ export function prunedLine(seq: number, leaf: Uint8Array): string {
   return canonicalJson({ seq, leaf: `sha256:${Buffer.from(leaf).toString("hex")}` });
 }
 
-/** Its number, when the line is that of a pruned record, in exactly that form; null otherwise. */
+/** Returns the record's number if the line is exactly the stub of a pruned record, otherwise null. */
 export function prunedSeq(line: string): number | null {
-  const seq = prunedForm.exec(line)?.[2];
+  const seq = prunedLinePattern.exec(line)?.[2];
   return seq === undefined ? null : Number(seq);
 }
 
-/** The leaf of a pruned record's line; null of any other line. */
+/** Returns the leaf hash of a pruned record's line, or null for any other line. */
 export function prunedLeaf(line: string): Buffer | null {
-  const leaf = prunedForm.exec(line)?.[1];
+  const leaf = prunedLinePattern.exec(line)?.[1];
   return leaf === undefined ? null : Buffer.from(leaf, "hex");
 }
 
-const prunedForm = /^\{"leaf":"sha256:([0-9a-f]{64})","seq":(0|[1-9][0-9]{0,15})\}$/;
+const prunedLinePattern = /^\{"leaf":"sha256:([0-9a-f]{64})","seq":(0|[1-9][0-9]{0,15})\}$/;
 
 /** Parses the line at that position. Checks its hash, its link to the previous record and its canonical form. */
-export function parseEntry(line: string, place: LogPosition): Entry {
-  const pruned = prunedForm.exec(line);
+export function parseEntry(line: string, position: LogPosition): Entry {
+  const pruned = prunedLinePattern.exec(line);
   if (pruned !== null) {
     const [, leaf = "", seq] = pruned;
-    const bad = misplaced(Number(seq), place);
+    const bad = checkPosition(Number(seq), position);
     return bad ?? { kind: "pruned", leaf: Buffer.from(leaf, "hex") };
   }
   const record = parse(line);
-  if (record === null) return badAt(place, "is not an audit log entry");
-  return checkRecord(record, line, place) ?? { kind: "whole", record, leaf: leafHash(line) };
+  if (record === null) return badAt(position, "is not an audit log entry");
+  return checkRecord(record, line, position) ?? { kind: "whole", record, leaf: leafHash(line) };
 }
 
-function checkRecord(record: AuditRecord, line: string, place: LogPosition): Entry | null {
-  const bad = misplaced(record.seq, place);
+function checkRecord(record: AuditRecord, line: string, position: LogPosition): Entry | null {
+  const bad = checkPosition(record.seq, position);
   if (bad !== null) return bad;
-  const follows = place.previous === null || record.previous === place.previous;
-  if (!follows) return badAt(place, "does not follow the entry before it");
-  const again = hashAgain(record);
-  if (again === null || again.hash !== record.hash) return badAt(place, "does not match its own hash");
-  return again.line === line ? null : badAt(place, "is not in canonical form");
+  const follows = position.previous === null || record.previous === position.previous;
+  if (!follows) return badAt(position, "does not follow the entry before it");
+  const rehashed = tryRehash(record);
+  if (rehashed === null || rehashed.hash !== record.hash) return badAt(position, "does not match its own hash");
+  return rehashed.line === line ? null : badAt(position, "is not in canonical form");
 }
 
-function misplaced(seq: unknown, place: LogPosition): Entry | null {
-  if (seq === place.seq) return null;
-  return badAt(place, `is in the place of number ${place.seq}, but has number ${String(seq)}`);
+function checkPosition(seq: unknown, position: LogPosition): Entry | null {
+  if (seq === position.seq) return null;
+  return badAt(position, `is in the place of number ${position.seq}, but has number ${String(seq)}`);
 }
 
 function badAt({ seq }: LogPosition, message: string): Entry {
@@ -83,7 +83,7 @@ function parse(line: string): AuditRecord | null {
   }
 }
 
-function hashAgain(record: AuditRecord): ReturnType<typeof rehashRecord> | null {
+function tryRehash(record: AuditRecord): ReturnType<typeof rehashRecord> | null {
   try {
     return rehashRecord(record);
   } catch {

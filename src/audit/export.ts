@@ -1,16 +1,16 @@
 // Exports the audit log as JSON Lines. Each line is a record's canonical JSON, exactly as hashed and proved.
 import type { Store } from "../core/ports/store.ts";
 
-const page = 500;
+const pageSize = 500;
 
-/** Every record that the log held, whole or pruned, at some moment after the start, in order; without newlines. */
+/** Yields every record's line in order, full or pruned, without newlines. It reads up to the log's end at the last page. */
 export async function* exportLines(store: Pick<Store, "audit">): AsyncGenerator<string> {
   let afterSeq = -1;
   for (;;) {
-    const stored = await store.audit.lines({ afterSeq, limit: page });
+    const stored = await store.audit.lines({ afterSeq, limit: pageSize });
     for (const { line } of stored) yield line;
     const last = stored.at(-1);
-    if (last === undefined || stored.length < page) return;
+    if (last === undefined || stored.length < pageSize) return;
     afterSeq = last.seq;
   }
 }

@@ -6,7 +6,7 @@ import { parseVkey, type Verifier } from "./note.ts";
 
 /** The lines of an export. Throws when the file cannot be read. */
 export async function* readLines(file: string): AsyncGenerator<string> {
-  // Opened first: a stream reports a missing file to nobody until it is read.
+  // Open the file first, because a stream does not report a missing file until it is read.
   await (await open(file, "r")).close();
   yield* linesIn(createReadStream(file));
 }
@@ -33,7 +33,7 @@ function joinText(parts: readonly Uint8Array[]): string {
   return Buffer.concat(parts).toString("utf8").replace(/\r$/, "");
 }
 
-/** Every `*.checkpoint` in a directory and its folders; those set aside (`abandoned-…`) only when that folder itself is named. */
+/** Reads every `*.checkpoint` under a directory. An `abandoned-…` folder is read only if it is the given directory. */
 export async function readCheckpoints(directory: string): Promise<readonly string[]> {
   const notes: string[] = [];
   for (const entry of (await readdir(directory, { withFileTypes: true })).sort(byName)) {
@@ -44,11 +44,11 @@ export async function readCheckpoints(directory: string): Promise<readonly strin
   return notes;
 }
 
-/** A vkey, or a file that holds one; null when it is neither. */
+/** Parses a vkey, or a file that holds one. Returns null if the text is neither. */
 export async function verifierFrom(text: string): Promise<Verifier | null> {
   return parseVkey(text) ?? parseVkey(await readFile(text, "utf8").catch(() => ""));
 }
 
-function byName(one: { readonly name: string }, other: { readonly name: string }): number {
-  return one.name < other.name ? -1 : 1;
+function byName(a: { readonly name: string }, b: { readonly name: string }): number {
+  return a.name < b.name ? -1 : 1;
 }

@@ -10,11 +10,11 @@ import type { Verifier } from "./note.ts";
 import { Coverage } from "./pruning/coverage.ts";
 import { leafHash } from "./tree.ts";
 
-const page = 500;
+const pageSize = 500;
 
 export type CatchUpResult =
   | { readonly kind: "whole" }
-  /** Its chain is broken. */
+  /** The log's hash chain is broken. */
   | { readonly kind: "altered"; readonly why: string }
   /** The log is intact but differs from the one read before: a restored backup, or a standby that was behind. */
   | { readonly kind: "went-back"; readonly why: string };
@@ -43,10 +43,10 @@ export class LogTree {
   #ends: LogPosition[] = [];
   #hasCaughtUp = false;
 
-  constructor(store: LogSource, verifier: Verifier, slowly: ReadThrottle = { rest: async () => undefined }) {
+  constructor(store: LogSource, verifier: Verifier, throttle: ReadThrottle = { rest: async () => undefined }) {
     this.#store = store;
     this.#verifier = verifier;
-    this.#slowly = slowly;
+    this.#slowly = throttle;
     this.#tree = new BlockTree(this.#readLeaves);
     this.#coverage = this.#newCoverage();
   }
@@ -78,7 +78,7 @@ export class LogTree {
     return { blocks: this.#tree.blocks(end.seq / blockRecords), previous: end.previous };
   }
 
-  /** Reads what is new. A log that no longer holds what was read of it before is read again from its start. */
+  /** Reads the new records. If the log does not hold what was read before, it is read again from its start. */
   async catchUp(): Promise<CatchUpResult> {
     const before = this.#tree.size;
     const wasSeen = this.#hasCaughtUp;
@@ -99,7 +99,7 @@ export class LogTree {
     return this.#coverage.uncovered()?.why ?? null;
   }
 
-  /** Forgets what was read. Why the log is broken, or null. */
+  /** Forgets what was read and reads the log from its start. Returns why the log is broken, or null. */
   readAgain(): Promise<string | null> {
     this.#begin({ blocks: [], previous: chainStart });
     this.#acceptedAt = -1;
@@ -117,12 +117,12 @@ export class LogTree {
   /** Reads the new records and returns why the log is broken, or null. Reads page by page, so that others can run. */
   async #readOn(): Promise<string | null> {
     for (;;) {
-      const stored = await this.#store.audit.lines({ afterSeq: this.#tree.size - 1, limit: page });
+      const stored = await this.#store.audit.lines({ afterSeq: this.#tree.size - 1, limit: pageSize });
       for (const { line } of stored) {
-        const wrong = await this.#take(line);
-        if (wrong !== null) return wrong;
+        const problem = await this.#take(line);
+        if (problem !== null) return problem;
       }
-      if (stored.length < page) return this.#coverage.uncoveredByAny()?.why ?? this.#againstHead();
+      if (stored.length < pageSize) return this.#coverage.uncoveredByAny()?.why ?? this.#againstHead();
       await this.#slowly.rest();
       if (this.#slowly.signal?.aborted === true) return null;
     }
@@ -160,7 +160,7 @@ export class LogTree {
   readonly #readLeaves: ReadLeaves = async (first, count) => {
     const stored: StoredLine[] = [];
     while (stored.length < count) {
-      const limit = Math.min(page, count - stored.length);
+      const limit = Math.min(pageSize, count - stored.length);
       const found = await this.#store.audit.lines({ afterSeq: first + stored.length - 1, limit });
       stored.push(...found);
       if (found.length < limit) break;
@@ -172,8 +172,10 @@ export class LogTree {
   async #againstHead(): Promise<string | null> {
     const head = await this.#store.audit.head();
     const { seq: size, previous } = this.#place;
-    const held = head === null ? 0 : head.seq + 1;
-    const endsSo = previous === null || (head?.hash ?? chainStart) === previous;
-    return held > size || (held === size && endsSo) ? null : `the audit log held ${size} entries, and it holds ${held}`;
+    const storedSize = head === null ? 0 : head.seq + 1;
+    const hasSameEnd = previous === null || (head?.hash ?? chainStart) === previous;
+    return storedSize > size || (storedSize === size && hasSameEnd)
+      ? null
+      : `the audit log held ${size} entries, and it holds ${storedSize}`;
   }
 }

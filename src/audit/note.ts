@@ -13,7 +13,7 @@ export interface Signer extends Verifier {
   readonly privateKey: KeyObject;
 }
 
-/** Signature type of the specification. */
+/** The specification's signature type for Ed25519. */
 const ed25519 = 0x01;
 /** The DER prefix of an Ed25519 SubjectPublicKeyInfo (RFC 8410); the 32 bytes of the key follow. */
 const spkiPrefix = Buffer.from("302a300506032b6570032100", "hex");
@@ -21,7 +21,7 @@ const keyBytes = 32;
 const signatureBytes = 64;
 const maxSignatures = 32;
 
-/** Non-empty, without spaces or plus. */
+/** A key name is not empty and has no spaces or plus signs. */
 export function isKeyName(name: string): boolean {
   return name !== "" && !/[\s\p{White_Space}+\p{Cc}]/u.test(name);
 }
@@ -48,7 +48,7 @@ export function parseVkey(text: string): Verifier | null {
   return { name, id, publicKey };
 }
 
-/** The text, which must end in a newline, with one signature under it. */
+/** Appends one signature to the text, which must end in a newline. */
 export function signNote(text: string, signer: Signer): string {
   const signature = sign(null, Buffer.from(text), signer.privateKey);
   const bytes = Buffer.concat([Buffer.from(signer.id, "hex"), signature]);
@@ -57,10 +57,10 @@ export function signNote(text: string, signer: Signer): string {
 
 export type OpenedNote =
   | { readonly kind: "signed"; readonly text: string }
-  /** malformed: no note at all; unsigned: not by this key; bad-signature: in this key's name, and not by it. */
+  /** malformed: not a note; unsigned: no signature names this key; bad-signature: a signature names it but is invalid. */
   | { readonly kind: "malformed" | "unsigned" | "bad-signature" };
 
-/** The text of a note that the key signed. Signatures of other keys are passed over, as the specification asks. */
+/** Returns the text of a note that the key signed. Signatures of other keys are ignored, as the specification requires. */
 export function openNote(note: string, verifier: Verifier): OpenedNote {
   const end = note.lastIndexOf("\n\n");
   // biome-ignore lint/suspicious/noControlCharactersInRegex: the specification forbids all but newlines
@@ -73,9 +73,9 @@ export function openNote(note: string, verifier: Verifier): OpenedNote {
     const signature = parseSignature(line);
     if (signature === null) return { kind: "malformed" };
     if (signature.name !== verifier.name || signature.id !== verifier.id) continue;
-    const genuine =
+    const isValid =
       signature.bytes.length === signatureBytes && verify(null, Buffer.from(text), verifier.publicKey, signature.bytes);
-    if (!genuine) return { kind: "bad-signature" };
+    if (!isValid) return { kind: "bad-signature" };
     signed = true;
   }
   return signed ? { kind: "signed", text } : { kind: "unsigned" };
@@ -97,7 +97,7 @@ function rawPublicKey(publicKey: KeyObject): Buffer {
   return publicKey.export({ format: "der", type: "spki" }).subarray(spkiPrefix.length);
 }
 
-/** Standard base64 that encodes again to the same text; null otherwise, since Node's decoder forgives everything. */
+/** Decodes standard base64 strictly: returns null unless it re-encodes to the same text. Node's decoder accepts anything. */
 export function decode(base64: string): Buffer | null {
   const bytes = Buffer.from(base64, "base64");
   return bytes.toString("base64") === base64 ? bytes : null;

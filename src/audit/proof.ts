@@ -7,7 +7,7 @@ import { verifyInclusion } from "./tree-verify.ts";
 
 const header = "c2sp.org/tlog-proof@v1";
 
-/** `note` is the signed checkpoint, verbatim, and `size` what it says. */
+/** `note` is the signed checkpoint, verbatim, and `size` is the tree size that it states. */
 export function tlogProof(
   tree: MerkleTree,
   input: { readonly index: number; readonly size: number; readonly note: string },
@@ -45,7 +45,7 @@ function parse(proof: string): ParsedProof | null {
   if (end < 0) return null;
   const [first, ...lines] = proof.slice(0, end).split("\n");
   if (first !== header) return null;
-  // Extra data is not authenticated and means nothing here.
+  // Extra data is not authenticated, so it is ignored.
   if (lines[0]?.startsWith("extra ") === true) lines.shift();
   const index = /^index (0|[1-9][0-9]{0,15})$/.exec(lines.shift() ?? "")?.[1];
   const hashes = lines.map(decode);

@@ -27,25 +27,25 @@ export type Proved =
     }
   | { readonly kind: "refused"; readonly why: string };
 
-/** Reads the log once. Refuses when no checkpoint counts, or when the log does not have the root that it names. */
+/** Reads the log once. Refuses if no checkpoint is valid, or if the log's root differs from the checkpoint's. */
 export async function proveRequest(input: {
   readonly request: RequestId;
   readonly lines: Lines;
   readonly checkpoints: readonly string[];
   readonly verifier: Verifier;
 }): Promise<Proved> {
-  const anchor = largest(input.checkpoints, input.verifier);
-  if (anchor === null) return { kind: "refused", why: "no checkpoint of this log is signed with this key" };
+  const newest = largestCheckpoint(input.checkpoints, input.verifier);
+  if (newest === null) return { kind: "refused", why: "no checkpoint of this log is signed with this key" };
   const tree = new MerkleTree();
   const found: { readonly record: AuditRecord; readonly line: string }[] = [];
   let pruned = 0;
   for await (const line of input.lines) {
-    const entry = read(line);
+    const entry = parseLine(line);
     if (entry.record === null) pruned += 1;
     else if (entry.record.request === input.request) found.push({ record: entry.record, line });
-    if (tree.size < anchor.checkpoint.size) tree.append(entry.leaf);
+    if (tree.size < newest.checkpoint.size) tree.append(entry.leaf);
   }
-  const { size, root } = anchor.checkpoint;
+  const { size, root } = newest.checkpoint;
   if (tree.size < size || !tree.root(size).equals(root)) {
     return {
       kind: "refused",
@@ -59,12 +59,12 @@ export async function proveRequest(input: {
     seq: record.seq,
     code: record.code,
     line,
-    proof: tlogProof(tree, { index: record.seq, size, note: anchor.note }),
+    proof: tlogProof(tree, { index: record.seq, size, note: newest.note }),
   }));
   return { kind: "proved", records, uncovered: found.length - covered.length };
 }
 
-function read(line: string): { readonly record: AuditRecord | null; readonly leaf: Buffer } {
+function parseLine(line: string): { readonly record: AuditRecord | null; readonly leaf: Buffer } {
   const leaf = prunedLeaf(line);
   return leaf === null ? { record: JSON.parse(line) as AuditRecord, leaf: leafHash(line) } : { record: null, leaf };
 }
@@ -74,7 +74,7 @@ function formatPrunedHint(pruned: number): string {
   return `; ${pruned} entries were pruned: name the archive that has their content with --archive DIR, or use proofs made earlier`;
 }
 
-function largest(
+function largestCheckpoint(
   notes: readonly string[],
   verifier: Verifier,
 ): { readonly note: string; readonly checkpoint: Checkpoint } | null {

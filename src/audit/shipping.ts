@@ -17,7 +17,7 @@ interface Batch {
   readonly records: readonly ShippedRecord[];
 }
 
-/** Records that the receiver rejected permanently. It does not say which ones of the batch. */
+/** Records that the receiver rejected permanently. The receiver does not say which ones of the batch they are. */
 export interface RefusedRecords {
   readonly count: number;
   /** The receiver's own message; "" for none. */
@@ -48,7 +48,7 @@ const batchRecords = 500;
 const batchBytes = 1_000_000;
 
 /**
- * Returns how many records were sent. At least once: a batch that arrived before its position was saved is sent again.
+ * Returns how many records were sent. A batch that arrived before its position was saved is sent again (at least once).
  * Throws on a gap in the record numbers, so that a gap is never shipped unnoticed.
  */
 export async function ship({ lines, after, sink, arrived }: Shipment): Promise<number> {

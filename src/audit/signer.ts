@@ -22,17 +22,17 @@ export function openSigner({ folder, random, signedBy = null }: SignerFiles): Si
   const { secret, open } = filesIn(folder);
   // The public key is written last. If it is missing, the first start was interrupted and nothing is signed yet. If it
   // exists, a new key would differ from the one that verifiers know.
-  const make = existsSync(open) ? missing : newKey;
+  const make = existsSync(open) ? throwMissingKey : newKey;
   const privateKey = createPrivateKey(readOrCreateFile(secret, { mode: 0o600, make }));
-  const listed = parseVkey(
+  const verifier = parseVkey(
     readOrCreateFile(open, { mode: 0o644, make: () => vkeyFor(privateKey, { random, signedBy }) }),
   );
-  if (listed === null || !isKeyName(listed.name))
+  if (verifier === null || !isKeyName(verifier.name))
     throw new Error(`${open} is not a vkey: restore it from the saved keys`);
-  if (!createPublicKey(privateKey).equals(listed.publicKey)) {
+  if (!createPublicKey(privateKey).equals(verifier.publicKey)) {
     throw new Error(`${open} is not the public key of ${secret}: restore both from the same backup`);
   }
-  return { ...listed, privateKey };
+  return { ...verifier, privateKey };
 }
 
 /** Used when the private key is permanently lost. The public key still verifies old signatures, so it is renamed and kept. */
@@ -46,7 +46,7 @@ function filesIn(folder: string): { readonly secret: string; readonly open: stri
   return { secret: join(folder, "audit.pem"), open: join(folder, "audit.vkey") };
 }
 
-function missing(): never {
+function throwMissingKey(): never {
   throw new Error("audit.pem, the private key of audit.vkey, is missing: restore both from the same backup");
 }
 

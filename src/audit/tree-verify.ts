@@ -41,7 +41,7 @@ export interface Consistency {
 }
 
 /**
- * True only when the smaller tree is a prefix of the larger one. From the empty tree nothing can be proved, so that is false
+ * True only if the smaller tree is a prefix of the larger one. Nothing can be proved from the empty tree, so that is false
  * (as in transparency-dev/merkle and its vectors).
  */
 export function verifyConsistency({ from, to, fromRoot, toRoot, proof }: Consistency): boolean {
@@ -109,8 +109,8 @@ function isHash(bytes: Uint8Array): boolean {
   return bytes.length === hashBytes;
 }
 
-function isSame(one: Uint8Array, other: Uint8Array): boolean {
-  return Buffer.compare(one, other) === 0;
+function isSame(a: Uint8Array, b: Uint8Array): boolean {
+  return Buffer.compare(a, b) === 0;
 }
 
 function isCount(n: number): boolean {

@@ -3,7 +3,7 @@ import { hash } from "node:crypto";
 
 export const hashBytes = 32;
 
-/** MTH of no leaves: the SHA-256 of nothing. */
+/** The root of the empty tree: the SHA-256 of the empty string. */
 export const emptyRoot: Buffer = hash("sha256", "", "buffer");
 
 /** HASH(0x00 || data); the data is text, as every leaf here is a line of JSON. */
@@ -68,7 +68,7 @@ export class MerkleTree {
     return root;
   }
 
-  /** From the leaf's sibling up (RFC 9162 section 2.1.3.1). */
+  /** Returns the hashes from the leaf's sibling up to the root (RFC 9162 section 2.1.3.1). */
   inclusionProof(index: number, size = this.size): readonly Buffer[] {
     this.#mustHold(size);
     if (!Number.isInteger(index) || index < 0 || index >= size)
@@ -76,7 +76,7 @@ export class MerkleTree {
     return this.#path(index, 0, size);
   }
 
-  /** That the tree of `from` leaves is a prefix of the one of `to` leaves (section 2.1.4.1); empty when either is trivial. */
+  /** Proves that the tree of `from` leaves is a prefix of the one of `to` leaves (section 2.1.4.1); empty in trivial cases. */
   consistencyProof(from: number, to = this.size): readonly Buffer[] {
     this.#mustHold(to);
     if (!Number.isInteger(from) || from < 0 || from > to) throw new Error(`no tree of ${from} leaves in one of ${to}`);
@@ -130,24 +130,24 @@ function isPowerOfTwo(n: number): boolean {
   return 2 ** Math.floor(Math.log2(n)) === n;
 }
 
-const nodesOfPiece = 256;
+const nodesPerPiece = 256;
 
-/** Hashes one after another, in pieces of 8 KiB: it grows by one of them, and nothing is copied. */
+/** A list of hashes, stored in pieces of 8 KiB so that growing it copies nothing. */
 export class Row {
   count = 0;
   readonly #pieces: Buffer[] = [];
 
   push(node: Uint8Array): void {
-    const place = this.count % nodesOfPiece;
-    if (place === 0) this.#pieces.push(Buffer.alloc(nodesOfPiece * hashBytes));
+    const place = this.count % nodesPerPiece;
+    if (place === 0) this.#pieces.push(Buffer.alloc(nodesPerPiece * hashBytes));
     this.#pieces.at(-1)?.set(node, place * hashBytes);
     this.count += 1;
   }
 
   at(index: number): Buffer {
-    const piece = this.#pieces[Math.floor(index / nodesOfPiece)];
+    const piece = this.#pieces[Math.floor(index / nodesPerPiece)];
     if (piece === undefined || index >= this.count) throw new Error(`no node ${index} among ${this.count}`);
-    const start = (index % nodesOfPiece) * hashBytes;
+    const start = (index % nodesPerPiece) * hashBytes;
     return Buffer.from(piece.subarray(start, start + hashBytes));
   }
 }

@@ -35,7 +35,7 @@ export interface Verdict {
   readonly message: string;
 }
 
-/** Stops at the first thing wrong. A log without any checkpoint is refused: its end could be cut off unseen. */
+/** Stops at the first problem. A log without any checkpoint is refused, because it could be truncated unnoticed. */
 export async function verifyLog({ lines, checkpoints, verifier }: LogToVerify): Promise<Verdict> {
   const anchors: Checkpoint[] = [];
   for (const [index, note] of checkpoints.entries()) {
@@ -48,13 +48,13 @@ export async function verifyLog({ lines, checkpoints, verifier }: LogToVerify): 
   return verifyAgainst(lines, { anchors, verifier });
 }
 
-/** The same, with checkpoints whose signatures were found genuine. */
+/** Like `verifyLog`, for checkpoints whose signatures are already verified. */
 export async function verifyAgainst(
   lines: Lines,
   { anchors, verifier }: { readonly anchors: readonly Checkpoint[]; readonly verifier: Verifier },
 ): Promise<Verdict> {
   const walk = new Walk(
-    anchors.toSorted((one, other) => one.size - other.size),
+    anchors.toSorted((a, b) => a.size - b.size),
     verifier,
   );
   for await (const line of lines) {
@@ -64,11 +64,11 @@ export async function verifyAgainst(
   return walk.end();
 }
 
-/** Verifies a log line by line. `anchors` are genuine, smallest first. */
+/** Verifies a log line by line. `anchors` are checkpoints with verified signatures, smallest first. */
 export class Walk {
   readonly #anchors: readonly Checkpoint[];
   readonly #frontier = new Frontier();
-  /** 32 bytes a record: a pruning is about leaves long before it. */
+  /** All leaves are kept, at 32 bytes a record, because a pruning refers to leaves long before it. */
   readonly #leaves = new Row();
   readonly #coverage: Coverage;
   #place = firstPosition;
@@ -99,8 +99,8 @@ export class Walk {
   }
 
   async #read(record: AuditRecord): Promise<Verdict | null> {
-    const wrong = await this.#coverage.read(record);
-    return wrong === null ? this.#meetAnchors() : this.#uncovered(wrong);
+    const problem = await this.#coverage.read(record);
+    return problem === null ? this.#meetAnchors() : this.#uncovered(problem);
   }
 
   /** The root over the lines so far. */
@@ -144,21 +144,23 @@ export class Walk {
     const pruned = this.#coverage.pruned;
     const tail = size - this.#vouched;
     const { length } = this.#anchors;
-    const vouch = counted(length, "signed checkpoint covers them", "signed checkpoints cover them");
+    const coveredText = counted(length, "signed checkpoint covers them", "signed checkpoints cover them");
     const message =
-      pruned === 0 ? `${size} entries are intact, and ${vouch}.` : this.#formatPruned(size, pruned, vouch);
-    const open =
+      pruned === 0 ? `${size} entries are intact, and ${coveredText}.` : this.#formatPruned(size, pruned, coveredText);
+    const tailText =
       tail === 0
         ? ""
         : ` The last ${tail === 1 ? "is" : `${tail} are`} newer than every checkpoint: only the hash chain covers ${tail === 1 ? "it" : "them"}.`;
-    return { ...this.#bad(null, `${message}${open}`), ok: true, pruned };
+    return { ...this.#bad(null, `${message}${tailText}`), ok: true, pruned };
   }
 
-  #formatPruned(size: number, pruned: number, vouch: string): string {
-    const by = this.#coverage.prunings.map(({ seq }) => seq);
-    const under =
-      by.length === 1 ? `by entry ${by[0]}` : `by ${by.length} recorded prunings, the last in entry ${by.at(-1)}`;
-    return `${size - pruned} entries are intact and ${pruned} were pruned ${under}; ${vouch}.`;
+  #formatPruned(size: number, pruned: number, coveredText: string): string {
+    const pruningSeqs = this.#coverage.prunings.map(({ seq }) => seq);
+    const prunedByText =
+      pruningSeqs.length === 1
+        ? `by entry ${pruningSeqs[0]}`
+        : `by ${pruningSeqs.length} recorded prunings, the last in entry ${pruningSeqs.at(-1)}`;
+    return `${size - pruned} entries are intact and ${pruned} were pruned ${prunedByText}; ${coveredText}.`;
   }
 
   #uncovered({ seq, why }: Uncovered): Verdict {
@@ -187,6 +189,6 @@ export class Walk {
   }
 }
 
-function verdict(over: Partial<Verdict> & { readonly message: string }): Verdict {
-  return { ok: false, records: 0, pruned: 0, checkpoints: 0, vouched: 0, firstBad: null, ...over };
+function verdict(overrides: Partial<Verdict> & { readonly message: string }): Verdict {
+  return { ok: false, records: 0, pruned: 0, checkpoints: 0, vouched: 0, firstBad: null, ...overrides };
 }

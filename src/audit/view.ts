@@ -23,7 +23,7 @@ export function auditView(input: {
       return kept === null ? found : { ...found, kept };
     },
     async verify() {
-      // Checkpoints first: one that is saved while the log is read could cover records that the read missed.
+      // Read the checkpoints first: one that is saved while the log is read could cover records that the read missed.
       const checkpoints: string[] = [];
       for await (const note of input.checkpointStore.all()) checkpoints.push(note);
       return verifyLog({ lines: exportLines(input.store), checkpoints, verifier: input.verifier });

@@ -5,7 +5,7 @@ import { join } from "node:path";
 export interface AtomicFile {
   readonly name: string;
   readonly text: string;
-  /** Who may read it. */
+  /** The file's permission bits. */
   readonly mode: number;
 }
 
@@ -41,7 +41,7 @@ async function flushHandle(handle: FileHandle, text: string): Promise<void> {
 }
 
 /** A draft this old was left by a process that was killed. */
-const leftAfterMs = 600_000;
+const staleAfterMs = 600_000;
 
 /** Measures age by the file system's clock, which may differ from this machine's. */
 async function removeStaleDrafts(folder: string, written: string): Promise<void> {
@@ -49,7 +49,7 @@ async function removeStaleDrafts(folder: string, written: string): Promise<void>
   for (const name of await readdir(folder)) {
     if (!name.startsWith(".") || !name.endsWith(".draft")) continue;
     const { mtimeMs } = await stat(join(folder, name));
-    if (now - mtimeMs > leftAfterMs) await rm(join(folder, name), { force: true });
+    if (now - mtimeMs > staleAfterMs) await rm(join(folder, name), { force: true });
   }
 }
 

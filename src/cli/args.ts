@@ -11,7 +11,7 @@ export interface Taken {
   readonly rest: readonly string[];
 }
 
-/** `--name VALUE` or `--name=VALUE`, taken out. Throws a usage error when the value is missing, or there are two files. */
+/** Removes `--name VALUE` or `--name=VALUE`. Throws a usage error if the value is missing, or there are two files. */
 export function takeOption(argv: readonly string[], ...names: readonly string[]): Taken {
   const rest: string[] = [];
   const values: string[] = [];
@@ -29,7 +29,7 @@ export function takeOption(argv: readonly string[], ...names: readonly string[])
   return { value: mergeOptionValues(names.at(-1) ?? "", values), rest };
 }
 
-/** `--name` alone, taken out. */
+/** Removes `--name`, a flag without a value. */
 export function takeSwitch(
   argv: readonly string[],
   name: string,

@@ -24,9 +24,9 @@ export async function exportTo(argv: readonly string[], lines: () => Lines, env:
   const { last: after, refused: before = [] } = readState(state, to);
   const sink = await openSink(to, ca, env);
   try {
-    const refused: Refused[] = [];
-    const arrived: Shipment["arrived"] = ({ first, last }, not) => {
-      if (not !== null) refused.push({ first, last, ...not });
+    const refused: RejectedBatch[] = [];
+    const arrived: Shipment["arrived"] = ({ first, last }, rejected) => {
+      if (rejected !== null) refused.push({ first, last, ...rejected });
       writeState(state, { to, last, refused: [...before, ...refused].slice(-maxRejectedBatches) });
     };
     const sent = await ship({ lines: log === undefined ? lines() : readLines(log), after, sink, arrived });
@@ -42,22 +42,22 @@ interface State {
   /** The last record that arrived. */
   readonly last: number;
   /** The latest batches in which the destination permanently rejected records; absent in files of 0.1.0. */
-  readonly refused?: readonly Refused[];
+  readonly refused?: readonly RejectedBatch[];
 }
 
-interface Refused extends RefusedRecords {
+interface RejectedBatch extends RefusedRecords {
   readonly first: number;
   readonly last: number;
 }
 
 const maxRejectedBatches = 100;
 
-function formatRejectedBatch({ first, last, count, why }: Refused): string {
-  const words = why === "" ? "" : `: ${JSON.stringify(why)}`;
-  return `It rejected ${count} of the entries ${first} to ${last}${words}. They are not sent again.\n`;
+function formatRejectedBatch({ first, last, count, why }: RejectedBatch): string {
+  const reason = why === "" ? "" : `: ${JSON.stringify(why)}`;
+  return `It rejected ${count} of the entries ${first} to ${last}${reason}. They are not sent again.\n`;
 }
 
-/** `last` is -1 where nothing arrived yet. Throws when the file is about another destination. */
+/** `last` is -1 if nothing has arrived yet. Throws if the file belongs to another destination. */
 function readState(file: string, to: string): State {
   if (!existsSync(file)) return { to, last: -1 };
   const state = JSON.parse(readFileSync(file, "utf8")) as Partial<State>;

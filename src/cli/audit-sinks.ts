@@ -12,7 +12,8 @@ import { connectSyslog } from "../integrations/syslog/connection.ts";
 import { frameMessage, prunedMessage, syslogMessage } from "../integrations/syslog/message.ts";
 import { UsageError } from "./args.ts";
 
-const forms = "s3://BUCKET/PREFIX, syslog+tls://HOST:PORT, syslog+tcp://HOST:PORT, or otlp+https://HOST/v1/logs";
+const supportedUrls =
+  "s3://BUCKET/PREFIX, syslog+tls://HOST:PORT, syslog+tcp://HOST:PORT, or otlp+https://HOST/v1/logs";
 
 /** Throws `UsageError` for an unsupported URL or a missing variable, and passes on connection errors. */
 export async function openSink(to: string, caFile: string | undefined, env: NodeJS.ProcessEnv): Promise<LogSink> {
@@ -27,7 +28,7 @@ export async function openSink(to: string, caFile: string | undefined, env: Node
     case "otlp+https:":
       return otlpSink(url, ca, env);
     default:
-      throw new UsageError(`--to “${to}” is not supported. Use ${forms}.`);
+      throw new UsageError(`--to “${to}” is not supported. Use ${supportedUrls}.`);
   }
 }
 
@@ -40,7 +41,7 @@ function sinkPrefix(to: string): string {
   return parts;
 }
 
-/** By number, so that a listing is in order: `PREFIX/000000000000-000000000499.jsonl`. */
+/** Objects are named by record number, so that a listing is in order: `PREFIX/000000000000-000000000499.jsonl`. */
 function s3Sink(
   { bucket, prefix }: { readonly bucket: string; readonly prefix: string },
   ca: string | null,

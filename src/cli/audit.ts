@@ -21,9 +21,13 @@ import { configFile, readConfig } from "./settings.ts";
 import { withPins } from "./store-pins.ts";
 
 export const audit: CliRun = async (argv, env) => {
-  const { value: named, rest } = takeOption(argv, "--config");
-  const written = configFor(rest, configFile(named, env), named !== undefined || env.COUNTERSIGN_CONFIG !== undefined);
-  const config = written && withPins(written, env);
+  const { value: configFlag, rest } = takeOption(argv, "--config");
+  const fileConfig = configFor(
+    rest,
+    configFile(configFlag, env),
+    configFlag !== undefined || env.COUNTERSIGN_CONFIG !== undefined,
+  );
+  const config = fileConfig && withPins(fileConfig, env);
   if (rest[0] === "export" && rest.some((word) => word === "--to" || word.startsWith("--to="))) {
     const lines = config === null ? null : (await cliDefaults(config, rest, env)).lines;
     process.stdout.write(
@@ -76,9 +80,9 @@ async function printPrunable(argv: readonly string[], config: Config | null): Pr
 
 const noDefaults: AuditCliDefaults = { lines: null, checkpoints: null, key: null };
 
-/** A verifier elsewhere has no configuration, and needs none when every file is named. */
+/** An external verifier has no configuration, and needs none if every file is named. */
 function configFor(argv: readonly string[], file: string, isNamed: boolean): Config | null {
-  const given = (name: string) => argv.some((word) => word === name || word.startsWith(`${name}=`));
+  const hasFlag = (name: string) => argv.some((word) => word === name || word.startsWith(`${name}=`));
   if (argv[0] === "prune") return readConfig(file);
   const { value: log } = takeOption(argv, "--log");
   const hasCheckpoint = log !== undefined && existsSync(`${log}.checkpoint`);
@@ -86,13 +90,13 @@ function configFor(argv: readonly string[], file: string, isNamed: boolean): Con
     argv[0] === "check-proof" || argv[0] === "check-bundle"
       ? ["--key"]
       : ["--log", "--key", ...(hasCheckpoint ? [] : ["--checkpoints"])];
-  if (needed.every(given) || (!isNamed && !existsSync(file))) return null;
+  if (needed.every(hasFlag) || (!isNamed && !existsSync(file))) return null;
   return readConfig(file);
 }
 
 async function cliDefaults(config: Config, argv: readonly string[], env: NodeJS.ProcessEnv): Promise<AuditCliDefaults> {
   const directory = config.dataDirectory;
-  const bot = await botOn(directory);
+  const bot = await findLiveBot(directory);
   // Entries after the last checkpoint can be proved only once the bot has signed them.
   if (bot !== null && (argv[0] === "prove" || argv[0] === "bundle" || argv[0] === "export")) await bot.proving();
   return {
@@ -104,7 +108,7 @@ async function cliDefaults(config: Config, argv: readonly string[], env: NodeJS.
 }
 
 /** Returns null for a snapshot, although it may contain the socket of the bot that it was taken from. */
-async function botOn(directory: string): Promise<RunningBot | null> {
+async function findLiveBot(directory: string): Promise<RunningBot | null> {
   return isSnapshot(directory) ? null : findBot(directory);
 }
 
@@ -136,8 +140,8 @@ async function* readLines(
 ): AsyncGenerator<string> {
   if (!(await hasLog(database))) {
     const { where } = database.settings.address;
-    const none = `No store found in ${where}: check the database's address, or start the bot first.`;
-    throw new Error((await checkStore(config, database)) ?? none);
+    const notFound = `No store found in ${where}: check the database's address, or start the bot first.`;
+    throw new Error((await checkStore(config, database)) ?? notFound);
   }
   yield* storedLinesOn(database);
 }

@@ -21,7 +21,7 @@ const options = { config: text, "to-directory": text, keep: text, verify: text, 
 export const backup: CliRun = async (argv, env) => {
   const { values, positionals } = parseOptions({ args: [...argv], options, allowPositionals: true, strict: true });
   const { "to-directory": directory, verify, keys } = values;
-  const [target = "", ...others] = [...positionals, directory, verify, keys].filter((one) => one !== undefined);
+  const [target = "", ...others] = [...positionals, directory, verify, keys].filter((value) => value !== undefined);
   if (target === "" || others.length > 0)
     throw new UsageError("Name one of FILE, --to-directory DIR, --verify FILE and --keys FILE.");
   if (values.keep !== undefined && (directory === undefined || !/^[1-9][0-9]*$/.test(values.keep)))
@@ -31,26 +31,26 @@ export const backup: CliRun = async (argv, env) => {
   if (keys !== undefined) return exportKeys(config.dataDirectory, keys).catch(printRefused);
   const source = { config, database: namedDatabase(config, env) };
   if (directory !== undefined)
-    return intoDirectory(source, directory, Number(values.keep ?? Infinity)).catch(printRefused);
-  return (target === "-" ? intoStandardOutput(source) : intoFile(source, target)).catch(printRefused);
+    return backUpToDirectory(source, directory, Number(values.keep ?? Infinity)).catch(printRefused);
+  return (target === "-" ? backUpToStandardOutput(source) : backUpToFile(source, target)).catch(printRefused);
 };
 
-const taking = (installation: Installation) => (write: WriteBytes) => takeBackup(installation, write);
+const backupTaker = (installation: Installation) => (write: WriteBytes) => takeBackup(installation, write);
 
-async function intoFile(installation: Installation, file: string): Promise<number> {
-  const { checked } = await toFile(file, taking(installation));
+async function backUpToFile(installation: Installation, file: string): Promise<number> {
+  const { checked } = await toFile(file, backupTaker(installation));
   process.stdout.write(`Wrote ${file}\n${contentsText(checked)}${keysLeftOutText}`);
   return 0;
 }
 
-async function intoDirectory(installation: Installation, directory: string, keep: number): Promise<number> {
-  const written = await toDirectory(directory, taking(installation));
+async function backUpToDirectory(installation: Installation, directory: string, keep: number): Promise<number> {
+  const written = await toDirectory(directory, backupTaker(installation));
   process.stdout.write(`Wrote ${written.file}\n${contentsText(written.checked)}${keysLeftOutText}`);
   for (const file of await keepNewest(written, keep)) process.stdout.write(`Deleted ${file}\n`);
   return 0;
 }
 
-async function intoStandardOutput(installation: Installation): Promise<number> {
+async function backUpToStandardOutput(installation: Installation): Promise<number> {
   requireRedirection();
   const checked = await takeBackup(installation, toStandardOutput);
   const advice = "To check that it arrived whole: countersign backup --verify FILE";

@@ -193,7 +193,7 @@ export const cliCommands: readonly CliCommand[] = [
   },
 ];
 
-/** Names of earlier releases: they work, and no help shows them. */
+/** Command names from earlier releases. They still work, but the help does not show them. */
 const oldNames: ReadonlyMap<string, string> = new Map([["move", "migrate-to-postgres"]]);
 
 export function findCommand(word: string): CliCommand | null {

@@ -8,7 +8,7 @@ import { readDatabaseUrl } from "./settings.ts";
 
 export type NamedDatabase = Pick<PostgresOptions, "settings" | "name" | "local">;
 
-/** null where the store is a file in the data directory. Throws when the configuration wants a database and none is named. */
+/** Returns null if the store is a file in the data directory. Throws if the configuration needs a database and none is set. */
 export function namedDatabase(config: Pick<Config, "database">, env: NodeJS.ProcessEnv): NamedDatabase | null {
   const options = databaseOptions(config, readDatabaseUrl(env, config.database));
   return options === null ? null : { ...options, local: localClock };
@@ -16,8 +16,8 @@ export function namedDatabase(config: Pick<Config, "database">, env: NodeJS.Proc
 
 /** Throws, naming the variable to set, if no database is named. */
 export function requireDatabase(config: Pick<Config, "database">, env: NodeJS.ProcessEnv): NamedDatabase {
-  const named = namedDatabase(config, env);
-  if (named !== null) return named;
+  const database = namedDatabase(config, env);
+  if (database !== null) return database;
   throw new Error(
     `${config.database.urlEnv} is not set. Set it to the address of the PostgreSQL database: postgres://USER:PASSWORD@HOST:5432/DATABASE`,
   );

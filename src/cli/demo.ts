@@ -9,7 +9,7 @@ import { problem } from "./output.ts";
 
 const defaultPort = 4321;
 /** A clean stop takes less than a second. After this long something hangs, and the process exits. */
-const stopWithinMs = 10_000;
+const stopTimeoutMs = 10_000;
 
 export const demo: CliRun = async (argv, env) => {
   const { values } = parseOptions({
@@ -48,9 +48,9 @@ export const demo: CliRun = async (argv, env) => {
   }
   process.stdout.write(started.welcome);
   const why = await Promise.race([interrupted(), started.ended]);
-  const hard = setTimeout(() => process.exit(1), stopWithinMs);
+  const exitTimer = setTimeout(() => process.exit(1), stopTimeoutMs);
   await started.stop();
-  clearTimeout(hard);
+  clearTimeout(exitTimer);
   if (why !== "signal") {
     process.stderr.write(`The bot's connection to the local Slack ended: ${why}\n`);
     return 1;
@@ -59,7 +59,7 @@ export const demo: CliRun = async (argv, env) => {
   return 0;
 };
 
-/** The handlers stay: a shell and npm may both pass on one Ctrl-C, and the second must not cut the clean end short. */
+/** The handlers stay installed: a shell and npm may both forward one Ctrl-C, and the second must not abort the shutdown. */
 function interrupted(): Promise<"signal"> {
   return new Promise((resolve) => {
     for (const name of ["SIGINT", "SIGTERM"] as const) process.on(name, () => resolve("signal"));

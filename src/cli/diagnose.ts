@@ -18,12 +18,12 @@ import { configFile, readConfig } from "./settings.ts";
 
 export const diagnose: CliRun = async (argv, env) => {
   const json = takeSwitch(argv, "--json");
-  const named = takeOption(json.rest, "--config");
-  const parsed = parse(["diagnose", ...named.rest.map(quoted)].join(" "), verbs);
+  const configOption = takeOption(json.rest, "--config");
+  const parsed = parse(["diagnose", ...configOption.rest.map(quoted)].join(" "), verbs);
   if (isRefusal(parsed)) return printRefusal(parsed, json.on, 2);
-  const config = readConfig(configFile(named.value, env));
+  const config = readConfig(configFile(configOption.value, env));
   const opened = openSystems(systems, config, (name) => env[name]);
-  const seen = await withClusters(config, async ({ clusters }) => {
+  const result = await withClusters(config, async ({ clusters }) => {
     const invoked = await invoke(clusters, parsed, { objects: [], cluster: null, namespace: null });
     if (isRefusal(invoked)) return invoked;
     const { target } = invoked.args as { readonly target: Target };
@@ -31,9 +31,9 @@ export const diagnose: CliRun = async (argv, env) => {
     if (target.kind !== "object") clusters.start();
     return runDiagnosis({ clusters, clock: systemClock, systems: opened }, target, "UTC");
   });
-  if (isRefusal(seen)) return printRefusal(seen, json.on, 1);
+  if (isRefusal(result)) return printRefusal(result, json.on, 1);
   process.stdout.write(
-    json.on ? `${JSON.stringify(diagnosisJson(seen), null, 2)}\n` : diagnosisLines(seen, "why" in parsed.typed),
+    json.on ? `${JSON.stringify(diagnosisJson(result), null, 2)}\n` : diagnosisLines(result, "why" in parsed.typed),
   );
-  return seen.diagnosis.causes.length === 0 ? 0 : 1;
+  return result.diagnosis.causes.length === 0 ? 0 : 1;
 };

@@ -20,8 +20,8 @@ export function diagnosisJson({ cluster, diagnosis }: DiagnosisResult): JsonObje
     cluster,
     target: target === null ? null : { ...target },
     state,
-    at: moment(at),
-    since: moment(since),
+    at: isoTime(at),
+    since: isoTime(since),
     causes: causes.map((cause) => causeJson(cause, cluster)),
     risks: risks.map((risk) => causeJson(risk, cluster)),
     unaffected,
@@ -37,12 +37,16 @@ function causeJson(
     cause,
     object: { ...object },
     on: { ...on },
-    since: moment(since),
+    since: isoTime(since),
     says: message,
     weight,
-    evidence: evidence.map((one) => ({ says: one.message, weight: one.weight })),
-    explains: explains.map((one) => ({ cause: one.cause, object: { ...one.object }, says: one.message })),
-    next: next.map((one) => nextJson(one, cluster)),
+    evidence: evidence.map((item) => ({ says: item.message, weight: item.weight })),
+    explains: explains.map((finding) => ({
+      cause: finding.cause,
+      object: { ...finding.object },
+      says: finding.message,
+    })),
+    next: next.map((step) => nextJson(step, cluster)),
   };
 }
 
@@ -51,12 +55,12 @@ const nextJson = (next: Next, cluster: string): JsonObject =>
     ? { kind: next.kind, label: next.label, command: formatCommand(next, cluster) }
     : { kind: next.kind, says: next.message, ...(next.paste === undefined ? {} : { paste: next.paste }) };
 
-const moment = (ms: number | null): string | null => (ms === null ? null : new Date(ms).toISOString());
+const isoTime = (ms: number | null): string | null => (ms === null ? null : new Date(ms).toISOString());
 
-export function diagnosisLines({ cluster, diagnosis }: DiagnosisResult, isWhole: boolean): string {
+export function diagnosisLines({ cluster, diagnosis }: DiagnosisResult, isVerbose: boolean): string {
   const { target, state, since, causes, unaffected, unread } = diagnosis;
-  const risks = risksToShow(diagnosis, isWhole);
-  const what = `${cluster}${target === null ? "" : `: ${objectKey(target)}`}`;
+  const risks = risksToShow(diagnosis, isVerbose);
+  const subject = `${cluster}${target === null ? "" : `: ${objectKey(target)}`}`;
   const message = {
     failing: "failing",
     unsure: "perhaps failing",
@@ -64,16 +68,16 @@ export function diagnosisLines({ cluster, diagnosis }: DiagnosisResult, isWhole:
     well: "well",
   }[state];
   const checks = followUpChecks(diagnosis, cluster).map(
-    (one) => `   For ${one.number}: ${one.question} /ops ${one.command}`,
+    (check) => `   For ${check.number}: ${check.question} /ops ${check.command}`,
   );
   const lines = [
     diagnosis.isRecovering
-      ? `${what} has recovered for now${since === null ? "" : `. The problem began ${moment(since)}`}`
-      : `${what} is ${message}${since === null ? "" : ` since ${moment(since)}`}`,
+      ? `${subject} has recovered for now${since === null ? "" : `. The problem began ${isoTime(since)}`}`
+      : `${subject} is ${message}${since === null ? "" : ` since ${isoTime(since)}`}`,
     ...causes.flatMap((cause, index) => [
       "",
       `${index + 1}. ${objectKey(cause.on)}: ${cause.message}`,
-      ...below(cause),
+      ...detailLines(cause),
     ]),
     ...(checks.length > 0 ? ["", checksTitle(diagnosis), ...checks] : []),
     ...(unaffected.length > 0 ? ["", `Not affected: ${unaffected.join(", ")}`] : []),
@@ -84,11 +88,11 @@ export function diagnosisLines({ cluster, diagnosis }: DiagnosisResult, isWhole:
   ];
   return `${lines.map(visible).join("\n")}\n`;
 
-  function below({ evidence, explains, next }: RankedFinding): readonly string[] {
+  function detailLines({ evidence, explains, next }: RankedFinding): readonly string[] {
     return [
-      ...evidence.map((one) => `   ${isWhole ? `${String(one.weight).padStart(3)}  ` : ""}${one.message}`),
-      ...(isWhole ? explains.map((one) => `   explains: ${one.message}`) : []),
-      ...next.flatMap((one) => stepLines(one, cluster)),
+      ...evidence.map((item) => `   ${isVerbose ? `${String(item.weight).padStart(3)}  ` : ""}${item.message}`),
+      ...(isVerbose ? explains.map((finding) => `   explains: ${finding.message}`) : []),
+      ...next.flatMap((step) => stepLines(step, cluster)),
     ];
   }
 }

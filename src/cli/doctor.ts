@@ -80,10 +80,10 @@ type DoctorPart = (typeof podParts)[number];
 export interface DoctorOptions {
   readonly file: string;
   readonly env: NodeJS.ProcessEnv;
-  /** Gets whole lines, without secrets. */
+  /** Receives whole lines, without secrets. */
   readonly write: (text: string) => void;
   readonly skip?: readonly DoctorPart[];
-  /** By which settings systems are asked if the file differs. The file's send credentials wherever they say. */
+  /** Which settings are used to reach systems if the file differs. With "file", credentials go wherever the file says. */
   readonly uses?: "file" | "accepted";
 }
 
@@ -105,8 +105,8 @@ export async function runDoctor({
     reported.push(...findings);
     if (findings.length > 0) write(findings.map((finding) => withoutSecrets(formatFinding(finding), env)).join(""));
   };
-  const written = checkConfigFile(file, report);
-  const config = written && withPins(written, env);
+  const fileConfig = checkConfigFile(file, report);
+  const config = fileConfig && withPins(fileConfig, env);
   report(checkProxy());
   const auth = await trySlackToken("auth.test", env.SLACK_BOT_TOKEN, env);
   const socket = await trySlackToken("apps.connections.open", env.SLACK_APP_TOKEN, env);
@@ -125,7 +125,7 @@ export async function runDoctor({
       ),
     ]);
   const skip = isOutsidePod ? podParts : skipped;
-  if (written !== null && !skip.includes("store")) report(checkPins(written, env));
+  if (fileConfig !== null && !skip.includes("store")) report(checkPins(fileConfig, env));
   if (config !== null) await runChecks(config, { auth, env, skip, uses, tell: report });
   if (skip.length > 0) write(`skip  ${skip.join(", ")}: To check these, run countersign doctor where the bot runs.\n`);
   const count = (level: Finding["level"]) => reported.filter((finding) => finding.level === level).length;
@@ -211,10 +211,10 @@ const checks: readonly (readonly [what: string, check: Check, ...parts: DoctorPa
 ];
 
 /**
- * These judge the file, so that an admin hears of a mistake before asking for approval. They run nothing and ask
- * nobody but Slack, whose address and token the file can't choose. Every other check gets the accepted settings.
+ * These check the file, so that an admin learns of a mistake before asking for approval. They run nothing and call
+ * only Slack, whose address and token the file can't choose. Every other check gets the accepted settings.
  */
-const checksOfFile: ReadonlySet<Check> = new Set([
+const fileChecks: ReadonlySet<Check> = new Set([
   checkChannels,
   checkClusterChanges,
   checkPlan,
@@ -229,41 +229,42 @@ const checksOfFile: ReadonlySet<Check> = new Set([
   checkArchive,
 ]);
 
-type Running = Required<Pick<DoctorOptions, "env" | "skip" | "uses">> & {
+type RunChecksOptions = Required<Pick<DoctorOptions, "env" | "skip" | "uses">> & {
   readonly auth: SlackProbeResult | null;
   readonly tell: Report;
 };
 
-async function runChecks(file: Config, by: Running): Promise<void> {
-  const hasStore = !by.skip.includes("store");
-  const { database, findings } = hasStore ? databaseFor(file, by.env) : { database: null, findings: [] };
-  by.tell(findings);
-  const secrets = { named: (name: string) => by.env[name] };
-  const trusted = hasStore ? await trustedConfig({ config: file, database, secrets }, by) : file;
+async function runChecks(file: Config, options: RunChecksOptions): Promise<void> {
+  const hasStore = !options.skip.includes("store");
+  const { database, findings } = hasStore ? databaseFor(file, options.env) : { database: null, findings: [] };
+  options.tell(findings);
+  const secrets = { named: (name: string) => options.env[name] };
+  const trusted = hasStore ? await trustedConfig({ config: file, database, secrets }, options) : file;
   const config = trusted ?? file;
   const [inFile, inForce] = [ownSecretProblem(file, secrets), ownSecretProblem(config, secrets)];
   for (const problem of new Set([inFile, inForce]))
     if (problem !== null)
-      by.tell([fail("the bot's own secrets", problem, "Name a variable with a secret of its own.")]);
+      options.tell([fail("the bot's own secrets", problem, "Name a variable with a secret of its own.")]);
   const maySend = trusted !== null && inForce === null;
-  const skip = maySend ? by.skip : [...by.skip, "clusters", "systems"];
-  if (!maySend) by.tell([warn("clusters and outside systems", "They were not asked.", "Fix the problem above first.")]);
-  const inspecting = {
+  const skip = maySend ? options.skip : [...options.skip, "clusters", "systems"];
+  if (!maySend)
+    options.tell([warn("clusters and outside systems", "They were not asked.", "Fix the problem above first.")]);
+  const inspectOptions = {
     clock: systemClock,
     version: readVersion(),
     ownSecrets: createOwnSecrets(config, secrets.named),
   };
   const inspected = skip.includes("clusters") ? [] : config.clusters;
-  const clusters = await Promise.all(inspected.map((cluster) => inspectCluster(cluster, inspecting)));
-  const slack = by.auth === null ? null : await connectSlack(config, by.auth, by.env);
+  const clusters = await Promise.all(inspected.map((cluster) => inspectCluster(cluster, inspectOptions)));
+  const slack = options.auth === null ? null : await connectSlack(config, options.auth, options.env);
   const bot = hasStore ? await findBot(config.dataDirectory).catch(() => null) : null;
-  const context: CheckContext = { config, slack, clusters, bot, database, env: by.env, secrets };
+  const context: CheckContext = { config, slack, clusters, bot, database, env: options.env, secrets };
   try {
     for (const [what, check, ...parts] of checks) {
-      const isOfFile = checksOfFile.has(check);
-      if (parts.some((part) => (isOfFile ? by.skip : skip).includes(part))) continue;
-      by.tell(
-        await check(isOfFile ? { ...context, config: file, clusters: [] } : context).catch((error: unknown) => [
+      const isFileCheck = fileChecks.has(check);
+      if (parts.some((part) => (isFileCheck ? options.skip : skip).includes(part))) continue;
+      options.tell(
+        await check(isFileCheck ? { ...context, config: file, clusters: [] } : context).catch((error: unknown) => [
           fail(
             what,
             `Check failed: ${errorMessage(error)}`,
@@ -277,10 +278,10 @@ async function runChecks(file: Config, by: Running): Promise<void> {
   }
 }
 
-/** The configuration by which credentials may be sent and plugins run; null if the accepted one is not known. */
+/** Returns the configuration that may send credentials and run plugins; null if the accepted one is not known. */
 async function trustedConfig(
   stored: Pick<CheckContext, "config" | "database" | "secrets">,
-  { uses, tell }: Running,
+  { uses, tell }: RunChecksOptions,
 ): Promise<Config | null> {
   const fix =
     "Fix the store first. To check the file's settings, once you have read them: countersign doctor --unapproved";
@@ -316,7 +317,7 @@ function databaseFor(
 }
 
 /** Slack allows about twenty calls a minute about channels and groups. */
-const slackWithinMs = 60_000;
+const slackTimeoutMs = 60_000;
 
 async function connectSlack(config: Config, auth: SlackProbeResult, env: NodeJS.ProcessEnv): Promise<Slack> {
   if (!auth.ok) return { auth, open: null };
@@ -325,7 +326,7 @@ async function connectSlack(config: Config, auth: SlackProbeResult, env: NodeJS.
   const clients = makeClients({ botToken: env.SLACK_BOT_TOKEN ?? "", ...(apiUrl === null ? {} : { apiUrl }), log });
   const home = await fetchWorkspace(clients.lookup);
   // Each group and channel is checked separately, and many of them at once.
-  const api = memoizedApi(retryingApi(clients.lookup, { clock: systemClock, forMs: slackWithinMs }));
+  const api = memoizedApi(retryingApi(clients.lookup, { clock: systemClock, forMs: slackTimeoutMs }));
   const groupMaxAgeMs = () => config.limits.slackGroupCacheTtlMs;
   const directory = (groups: Config["policy"]["groups"]) =>
     makeDirectory({

@@ -9,7 +9,7 @@ export const envFileName = "countersign.env";
 
 export const envFileBeside = (configFile: string): string => join(dirname(configFile), envFileName);
 
-/** Adds the file's variables to `env`. One that is set already wins. Without the file nothing happens. */
+/** Adds the file's variables to `env`, except those that are already set. Does nothing if the file is missing. */
 export function loadEnvFile(file: string, env: NodeJS.ProcessEnv): void {
   const stats = statSync(file, { throwIfNoEntry: false });
   if (stats === undefined) return;
@@ -19,7 +19,7 @@ export function loadEnvFile(file: string, env: NodeJS.ProcessEnv): void {
   for (const [name, value] of readEnvFile(file)) env[name] ||= value;
 }
 
-/** Empty if there is no such file. */
+/** Returns an empty map if there is no such file. */
 export function readEnvFile(file: string): ReadonlyMap<string, string> {
   return existsSync(file) ? parseEnvFile(textOrThrow(readLimited(file, mebibyte), file), file) : new Map();
 }
@@ -39,7 +39,7 @@ function parseEnvFile(text: string, file: string): ReadonlyMap<string, string> {
   return variables;
 }
 
-/** A shell would drop quotes, spaces and a comment, and kubectl would keep them, so neither is guessed. */
+/** Rejects quotes, spaces and comments around a value, because a shell would drop them and kubectl would keep them. */
 export function checkEnvValue(value: string): string | null {
   if (/^(["']).*\1$/.test(value)) return "has quotes around its value. Remove them";
   return /^\s|\s$|\s#|[\r\n]/.test(value) ? "has a space or a comment around its value. Remove it" : null;

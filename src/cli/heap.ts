@@ -1,6 +1,6 @@
 // Sizes the bot's heap from the container's memory limit. Node takes these sizes only as flags, when it starts.
 // A parent process that passes the flags would take 45 MB, so the program replaces its own process. The compile cache
-// is code, so it lies beside the program and not in the temporary directory.
+// is code, so it is stored beside the program and not in the temporary directory.
 import { totalmem } from "node:os";
 
 const mebibyte = 1024 * 1024;
@@ -10,10 +10,10 @@ const semiSpace = "--max-semi-space-size";
 /** From 2 GiB on, V8 lets a heap grow to four times its live size before it collects; below, to twice at most. */
 const withoutLimitMb = 1_536;
 
-/** Node itself, the young generation and the threads. */
+/** The memory for Node itself, the young generation and the threads. */
 const besideHeapMb = 128;
 
-/** The flags that `given` leaves open. `limitBytes` is null outside a container with a limit. */
+/** Returns the flags that `given` does not set. `limitBytes` is null outside a container with a limit. */
 export function heapFlags(limitBytes: number | null, given: string): readonly string[] {
   const limitMb = limitBytes === null ? null : limitBytes / mebibyte;
   const oldMb =
@@ -22,16 +22,17 @@ export function heapFlags(limitBytes: number | null, given: string): readonly st
       : Math.floor(Math.max(limitMb / 2, Math.min(limitMb * 0.75, limitMb - besideHeapMb)));
   // A larger young generation is collected less often, and takes up to three times this size.
   const semiMb = limitMb === null || limitMb >= 1_024 ? 32 : 16;
-  const isOpen = (flag: string) => ![flag, "--max-heap-size"].some((one) => given.replaceAll("_", "-").includes(one));
+  const isUnset = (flag: string) =>
+    ![flag, "--max-heap-size"].some((name) => given.replaceAll("_", "-").includes(name));
   return [
-    ...(isOpen(oldSpace) ? [`${oldSpace}=${oldMb}`] : []),
-    ...(isOpen(semiSpace) ? [`${semiSpace}=${semiMb}`] : []),
+    ...(isUnset(oldSpace) ? [`${oldSpace}=${oldMb}`] : []),
+    ...(isUnset(semiSpace) ? [`${semiSpace}=${semiMb}`] : []),
   ];
 }
 
 /** Returns the flags that this process lacks. The operator's own flags, also those in NODE_OPTIONS, are kept. */
 export function missingHeapFlags(env: NodeJS.ProcessEnv): readonly string[] {
-  // Without a limit it is 0, or a number beyond the machine's memory.
+  // Without a limit, this is 0 or a number larger than the machine's memory.
   const limit = process.constrainedMemory();
   const given = [...process.execArgv, env.NODE_OPTIONS ?? ""].join(" ");
   return heapFlags(limit > 0 && limit < totalmem() ? limit : null, given);
@@ -49,8 +50,8 @@ export function restartWithHeapFlags(env: NodeJS.ProcessEnv): void {
 }
 
 /**
- * The main heap keeps its size. While the flags are set, V8 ignores the `resourceLimits` of the threads that parse
- * untrusted input, and rejects code that was compiled under other sizes.
+ * Clears the flags; the main heap keeps its size. While they are set, V8 ignores the `resourceLimits` of the threads that
+ * parse untrusted input, and rejects code that was compiled under other sizes.
  */
 export async function clearHeapFlags(): Promise<void> {
   const { setFlagsFromString } = await import("node:v8");

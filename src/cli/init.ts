@@ -88,7 +88,7 @@ export async function runInit(argv: readonly string[], env: NodeJS.ProcessEnv, b
     const config = load(draft);
     if (!draft.isRotation) await confirmApprovable(questions, config, workspace, allowLockout);
     const changed = await writeFiles(questions, outputFiles(draft, config), overwrite === true);
-    // A release's version is in no file, so its Helm command is always due.
+    // A release's version is not stored in any file, so its Helm command is always needed.
     const hasSteps =
       draft.manualSteps.length > 0 || draft.isRotation || (draft.values !== null && build.release !== null);
     if (changed.length === 0 && !hasSteps) {
@@ -146,15 +146,15 @@ async function openDraft(questions: Questions, file: string): Promise<Draft> {
   };
 }
 
-interface WholeRun extends Run {
+interface InitRun extends Run {
   readonly workspace: Workspace;
   readonly build: Build;
   readonly env: NodeJS.ProcessEnv;
   readonly allowLockout: boolean;
 }
 
-/** Returns what changes Slack, so that a cancelled run leaves nothing behind. */
-async function setUp(run: WholeRun): Promise<() => Promise<void>> {
+/** Returns a function that makes the changes in Slack later, so that a cancelled run leaves nothing behind. */
+async function setUp(run: InitRun): Promise<() => Promise<void>> {
   const { questions, draft, workspace, allowLockout } = run;
   const { config } = draft;
   if (questions.has("installation")) await askInstallation(run);
@@ -166,9 +166,10 @@ async function setUp(run: WholeRun): Promise<() => Promise<void>> {
   config.add(["groups"], { name: "engineers", ...engineers.source }, engineers.comment);
   config.add(["groups"], { name: "approvers", ...approvers.source }, approvers.comment);
   // Use the absolute path, so that a start from another folder does not create a second store.
-  const inFull = (name: string): string => resolve(beside(draft, name));
-  if (draft.values === null) config.set(["dataDirectory"], inFull(".countersign"));
-  const checkpoints = draft.values === null ? inFull("countersign-checkpoints") : "/var/lib/countersign-checkpoints";
+  const absolutePath = (name: string): string => resolve(beside(draft, name));
+  if (draft.values === null) config.set(["dataDirectory"], absolutePath(".countersign"));
+  const checkpoints =
+    draft.values === null ? absolutePath("countersign-checkpoints") : "/var/lib/countersign-checkpoints";
   config.set(["audit"], { checkpoints });
   addBaseRules(draft, approvals);
   do await addCluster(run, approvals);
@@ -182,9 +183,9 @@ async function setUp(run: WholeRun): Promise<() => Promise<void>> {
   return () => prepareChannels(questions, workspace, channels, [...new Set([...engineers.ids, ...approvers.ids])]);
 }
 
-async function add(run: WholeRun): Promise<undefined> {
+async function add(run: InitRun): Promise<undefined> {
   const { questions, draft, workspace, env, build } = run;
-  const what = await questions.select(
+  const choice = await questions.select(
     { flag: "add", message: `${draft.config.file} exists. What do you want to add?` },
     [
       { value: "cluster", label: "A cluster" },
@@ -194,14 +195,14 @@ async function add(run: WholeRun): Promise<undefined> {
       { value: "tokens", label: "Nothing: replace tokens" },
     ],
   );
-  draft.isRotation = what === "tokens";
+  draft.isRotation = choice === "tokens";
   for (const cluster of listAt(draft.config.json, "clusters"))
     if (!draft.isRotation || textAt(cluster, "name") === homeCluster(draft)) await recallCluster(run, cluster);
   await takeRotatedSecrets(run, env);
   if (!draft.isRotation) await chooseImage(questions, draft, build);
-  if (what === "cluster") await addCluster(run, startingPolicy(draft));
-  else if (what === "alerts") await addAlerts(questions, draft, workspace);
-  else if (what === "sign-in") await addSignIn(questions, draft, env);
+  if (choice === "cluster") await addCluster(run, startingPolicy(draft));
+  else if (choice === "alerts") await addAlerts(questions, draft, workspace);
+  else if (choice === "sign-in") await addSignIn(questions, draft, env);
 }
 
 function load({ config: { text, file } }: Draft): Config {
@@ -238,10 +239,10 @@ function outputFiles(draft: Draft, config: Config): readonly OutputFile[] {
   ];
 }
 
-/** The Secret is made from the file, which Git does not have. */
+/** The Secret is built from the env file, which is not in Git and may be incomplete. */
 function refuseLostSecrets({ values }: Draft, envText: string): void {
-  const keys = listAt(values?.json, "secrets").flatMap((one) =>
-    textAt(one, "secret") === secretName ? [textAt(one, "key")] : [],
+  const keys = listAt(values?.json, "secrets").flatMap((entry) =>
+    textAt(entry, "secret") === secretName ? [textAt(entry, "key")] : [],
   );
   const lost = keys.filter((key) => !envText.split("\n").some((line) => line.trimStart().startsWith(`${key}=`)));
   if (lost.length > 0)
@@ -250,7 +251,7 @@ function refuseLostSecrets({ values }: Draft, envText: string): void {
     );
 }
 
-/** On this machine `doctor` can check the bot's rights, so it waits until they are applied. */
+/** If the bot runs on this machine, `doctor` can check its rights, so this waits until they are applied. */
 async function finish(questions: Questions, written: Written, env: NodeJS.ProcessEnv): Promise<number> {
   const { draft } = written;
   const isLocal = draft.values === null;
@@ -266,8 +267,8 @@ async function finish(questions: Questions, written: Written, env: NodeJS.Proces
   const write = (text: string): void => void process.stdout.write(text);
   write("\n");
   const { failed } = await runDoctor({ file: draft.config.file, env, write, skip, uses: "file" });
-  const again = ownCommand("doctor", draft.config.file, env);
-  const fix = failed === 0 ? [] : [`Fix what doctor found. To check again:\n  ${again}`];
+  const doctorCommand = ownCommand("doctor", draft.config.file, env);
+  const fix = failed === 0 ? [] : [`Fix what doctor found. To check again:\n  ${doctorCommand}`];
   const [start, first] = [startSteps(written, env), firstCommand(written)];
   const login = `From then on everybody must sign in once, in Slack: ${written.config.command} login`;
   const steps = draft.addsSignIn

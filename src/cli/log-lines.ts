@@ -10,7 +10,7 @@ export interface Lines {
 }
 
 /** Writes a chunk, and reports any error and how many bytes were written. */
-export type WriteChunk = (piece: Buffer, done: (error: Error | null, written: number) => void) => void;
+export type WriteChunk = (piece: Buffer, done: (error: Error | null, onWritten: number) => void) => void;
 
 export interface LinesOptions {
   readonly put: WriteChunk;
@@ -20,7 +20,7 @@ export interface LinesOptions {
   readonly maxWaitingBytes?: number;
 }
 
-/** Some ten thousand lines. */
+/** This holds roughly ten thousand lines. */
 const defaultMaxWaitingBytes = 4 * 1024 * 1024;
 /** The capacity of a Linux pipe. */
 const pieceBytes = 64 * 1024;
@@ -39,7 +39,7 @@ export function boundedLines({ put, recovered, maxWaitingBytes = defaultMaxWaiti
     lost += lines;
     unreported += lines;
   };
-  const written = (lines: Buffer, error: Error | null, bytes: number): void => {
+  const onWritten = (lines: Buffer, error: Error | null, bytes: number): void => {
     if (bytes > 0) isTorn = lines[bytes - 1] !== newline;
     if (error !== null) lose(countLines(lines.subarray(bytes)));
     if (error !== null || unreported === 0) return;
@@ -47,11 +47,11 @@ export function boundedLines({ put, recovered, maxWaitingBytes = defaultMaxWaiti
     unreported = 0;
     recovered(count);
   };
-  const next = (): void => {
+  const writeNext = (): void => {
     if (isWriting) return;
-    const lines = Buffer.concat(taken(waiting));
+    const lines = Buffer.concat(takeChunk(waiting));
     if (lines.length === 0) {
-      for (const tell of flushing) tell();
+      for (const notify of flushing) notify();
       return;
     }
     waitingBytes -= lines.length;
@@ -61,8 +61,8 @@ export function boundedLines({ put, recovered, maxWaitingBytes = defaultMaxWaiti
     put(isTorn ? Buffer.concat([Buffer.of(newline), lines]) : lines, (error, bytes) => {
       isWriting = false;
       if (bytes > 0) isTorn = false;
-      written(lines, error, Math.max(0, bytes - before));
-      next();
+      onWritten(lines, error, Math.max(0, bytes - before));
+      writeNext();
     });
   };
   return {
@@ -71,7 +71,7 @@ export function boundedLines({ put, recovered, maxWaitingBytes = defaultMaxWaiti
       if (waitingBytes + bytes.length > maxWaitingBytes) return lose(1);
       waiting.push(bytes);
       waitingBytes += bytes.length;
-      next();
+      writeNext();
     },
     lost: () => lost,
     flush: (withinMs) =>
@@ -79,24 +79,24 @@ export function boundedLines({ put, recovered, maxWaitingBytes = defaultMaxWaiti
         if (!isWriting) return resolve(true);
         const end = (isAll: boolean) => (): void => {
           clearTimeout(timer);
-          flushing.delete(all);
+          flushing.delete(onFlushed);
           resolve(isAll);
         };
-        const all = end(true);
+        const onFlushed = end(true);
         const timer = setTimeout(end(false), withinMs);
-        flushing.add(all);
+        flushing.add(onFlushed);
       }),
   };
 }
 
 /** Removes and returns as many whole lines as fit into a chunk, and at least one. */
-function taken(waiting: Buffer[]): readonly Buffer[] {
+function takeChunk(waiting: Buffer[]): readonly Buffer[] {
   let bytes = 0;
-  const over = waiting.findIndex((line) => {
+  const overflowIndex = waiting.findIndex((line) => {
     bytes += line.length;
     return bytes > pieceBytes;
   });
-  return waiting.splice(0, over === -1 ? waiting.length : Math.max(1, over));
+  return waiting.splice(0, overflowIndex === -1 ? waiting.length : Math.max(1, overflowIndex));
 }
 
 function countLines(bytes: Buffer): number {

@@ -1,40 +1,40 @@
 // Collapses repeated warnings and errors in the log: one line at first, then one line a minute with the count.
 import type { Log, LogFields } from "../core/ports/log.ts";
 
-/** Runs the work after so many ms, unless the process has ended by then. */
+/** Runs the work after `ms`, unless the process has ended by then. */
 export type Later = (ms: number, work: () => void) => void;
 
 const everyMs = 60_000;
 /** The most distinct faults that are tracked at once. Further ones are always written. */
 const maxTrackedFaults = 1_000;
 
-interface Known {
+interface Repeats {
   times: number;
   again: () => void;
 }
 
 export function withoutRepeats(log: Log, later: Later): Log {
-  const known = new Map<string, Known>();
+  const tracked = new Map<string, Repeats>();
   const watch = (key: string): void =>
     later(everyMs, () => {
-      const one = known.get(key);
-      known.delete(key);
-      if (one === undefined || one.times === 0) return;
-      one.again();
-      known.set(key, { times: 0, again: one.again });
+      const repeats = tracked.get(key);
+      tracked.delete(key);
+      if (repeats === undefined || repeats.times === 0) return;
+      repeats.again();
+      tracked.set(key, { times: 0, again: repeats.again });
       watch(key);
     });
   const write = (fault: Fault): void => {
     const { key, level, message, fields } = fault;
-    const before = key === null ? undefined : known.get(key);
-    if (before !== undefined) {
-      before.times += 1;
-      before.again = () => log[level](message, { ...fields, times: before.times });
+    const repeats = key === null ? undefined : tracked.get(key);
+    if (repeats !== undefined) {
+      repeats.times += 1;
+      repeats.again = () => log[level](message, { ...fields, times: repeats.times });
       return;
     }
     log[level](message, fields);
-    if (key === null || known.size >= maxTrackedFaults) return;
-    known.set(key, { times: 0, again: () => undefined });
+    if (key === null || tracked.size >= maxTrackedFaults) return;
+    tracked.set(key, { times: 0, again: () => undefined });
     watch(key);
   };
   return {
@@ -52,7 +52,7 @@ interface Fault {
   readonly fields: LogFields;
 }
 
-/** The fields that say what a fault is about. Finer ids and paths belong to single occurrences. */
+/** The fields that say what a fault is about. More specific ids and paths differ between occurrences. */
 const subjectFields = ["cluster", "part", "name", "queue", "schedule", "group", "channel", "setting"] as const;
 
 function toFault(level: Fault["level"], message: string, fields: LogFields): Fault {
@@ -67,9 +67,14 @@ function toFault(level: Fault["level"], message: string, fields: LogFields): Fau
     };
   const cause = error === null ? String(fields.why ?? fields.says ?? fields.error ?? "") : errorCause(error);
   // A fault with an id is always written: people were given the id, and it is looked up in the log.
-  const isOne = cause === "" || fields.fault !== undefined;
-  const at = subjectFields.map((place) => fields[place] ?? "");
-  return { key: isOne ? null : JSON.stringify([message, withoutNumbers(cause), at]), level, message, fields };
+  const isAlwaysWritten = cause === "" || fields.fault !== undefined;
+  const subject = subjectFields.map((field) => fields[field] ?? "");
+  return {
+    key: isAlwaysWritten ? null : JSON.stringify([message, withoutNumbers(cause), subject]),
+    level,
+    message,
+    fields,
+  };
 }
 
 function errorCause(error: Error): string {

@@ -8,54 +8,56 @@ import { standardError } from "./standard-error.ts";
 
 const levels = ["trace", "debug", "info", "warn", "error", "fatal", "silent"];
 
-/** Lines go to `write`, one each; to the standard error output when it is left out. Throws when there is no such level. */
+/** Each line goes to `write`, by default the standard error output. Throws if there is no such level. */
 export function openLog(level: string, write: (line: string) => void = toStandardError): Log {
-  // An empty variable is one that is not set.
-  const known = level.trim().toLowerCase() || "info";
-  if (!levels.includes(known))
+  // An empty variable counts as not set.
+  const levelName = level.trim().toLowerCase() || "info";
+  if (!levels.includes(levelName))
     throw new Error(`Unknown log level “${level}”. Set COUNTERSIGN_LOG_LEVEL to debug, info, warn, error or silent.`);
-  return { ...withoutRepeats(pinoLog(known, write), soon), lost: () => standard?.lost() ?? 0 };
+  return { ...withoutRepeats(pinoLog(levelName, write), schedule), lost: () => stderrLines?.lost() ?? 0 };
 }
 
-/** A process has one standard error output, whoever writes to it. */
-let standard: Lines | null = null;
+/** All loggers of the process share this buffer for the standard error output. */
+let stderrLines: Lines | null = null;
 
 function toStandardError(line: string): void {
-  standard ??= boundedLines({
+  stderrLines ??= boundedLines({
     put: standardError(),
     recovered: (lines) =>
       pinoLog("warn", toStandardError).warn("log lines were lost: standard error was blocked", {
         lines,
       }),
   });
-  standard.write(line);
+  stderrLines.write(line);
 }
 
 /** Resolves with true if all lines were written within `withinMs`, so that a blocked log cannot delay the exit. */
-export const flushLog = async (withinMs: number): Promise<boolean> => (await standard?.flush(withinMs)) ?? true;
+export const flushLog = async (withinMs: number): Promise<boolean> => (await stderrLines?.flush(withinMs)) ?? true;
 
-const soon: Later = (ms, work) => void setTimeout(work, ms).unref();
+const schedule: Later = (ms, work) => void setTimeout(work, ms).unref();
 
 function pinoLog(level: string, write: (line: string) => void): Log {
   const logger = pino({ level, base: null, timestamp: pino.stdTimeFunctions.isoTime }, { write });
-  const at = (name: "debug" | "info" | "warn" | "error") => (message: string, fields?: LogFields) =>
+  const logAt = (name: "debug" | "info" | "warn" | "error") => (message: string, fields?: LogFields) =>
     logger[name](safeFields(fields ?? {}), message);
-  return { debug: at("debug"), info: at("info"), warn: at("warn"), error: at("error") };
+  return { debug: logAt("debug"), info: logAt("info"), warn: logAt("warn"), error: logAt("error") };
 }
 
 function safeFields(fields: LogFields): object {
-  return Object.fromEntries(Object.entries(fields).map(([key, value]) => [key, safe(value)]));
+  return Object.fromEntries(Object.entries(fields).map(([key, value]) => [key, safeValue(value)]));
 }
 
-function safe(value: unknown): unknown {
+function safeValue(value: unknown): unknown {
   if (value instanceof Error) return errorFields(value);
   return typeof value === "string" ? clean(value) : value;
 }
 
-/** Name, message and stack, without whatever else an SDK hung onto its error (response bodies, headers, tokens). */
+/** Keeps the name, message and stack, and drops whatever else an SDK attached (response bodies, headers, tokens). */
 function errorFields(error: Error): object {
   const cause =
-    error.cause === undefined ? {} : { cause: safe(error.cause instanceof Error ? error.cause : String(error.cause)) };
+    error.cause === undefined
+      ? {}
+      : { cause: safeValue(error.cause instanceof Error ? error.cause : String(error.cause)) };
   // The stack of a system error does not explain its cause.
   const stack = "errno" in error ? {} : { stack: clean(error.stack ?? "") };
   return { name: error.name, message: clean(error.message), ...stack, ...cause };

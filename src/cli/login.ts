@@ -23,32 +23,39 @@ const say = (text: string): void => void process.stdout.write(`${text}\n`);
 export const login: CliRun = withPlainErrors(async (argv, env) => {
   const loginArgs = parseLoginArgs(argv, env);
   const { origin, command } = loginArgs;
-  const offer = await fetchSignInSettings(origin);
-  const clientId = loginArgs.clientId ?? offer.clientId;
+  const settings = await fetchSignInSettings(origin);
+  const clientId = loginArgs.clientId ?? settings.clientId;
   if (clientId === "")
     throw new ActionableError(
       `The bot names no client to sign in with. Ask its admin to set agents.oauth.loginClientId, or type: ${command} --client-id ID`,
     );
   // Entra ID finds the API by the scopes' prefix, and refuses a `resource` that is not that prefix (AADSTS9010010).
-  const isPrefixed = offer.scopePrefix !== "";
-  const resource = isPrefixed && offer.scopePrefix !== `${resourceUrl(origin)}/` ? null : resourceUrl(origin);
-  const about = { origin, issuer: offer.issuer, clientId, resource };
-  const client = await openNativeClient(clientSettings(about));
+  const isPrefixed = settings.scopePrefix !== "";
+  const resource = isPrefixed && settings.scopePrefix !== `${resourceUrl(origin)}/` ? null : resourceUrl(origin);
+  const clientInfo = { origin, issuer: settings.issuer, clientId, resource };
+  const client = await openNativeClient(clientSettings(clientInfo));
   if (loginArgs.isDevice && !client.hasDeviceFlow)
     throw new ActionableError(
-      `The identity provider ${offer.issuer} does not offer the device flow. On a machine with a browser, type: ${command.replace(" --device", "")}`,
+      `The identity provider ${settings.issuer} does not offer the device flow. On a machine with a browser, type: ${command.replace(" --device", "")}`,
     );
   const offline = client.scopes?.includes("offline_access") === true ? ["offline_access"] : [];
-  const scope = [...loginArgs.scopes.map((one) => offer.scopes[one]), ...offline].join(" ");
-  // OpenID Connect Core 1.0, section 11, wants the prompt for a refresh token; at Entra ID it would ask for an admin.
-  const asked = { scope, ...(offline.length > 0 && !isPrefixed && { prompt: "consent" }) };
-  const tokens = loginArgs.isDevice ? await byDevice(client, scope) : await byBrowser(client, asked, offer.port);
-  const kept = { ...about, command, refreshWith: isPrefixed ? { scope } : {}, ...toStoredTokens(tokens, Date.now()) };
-  const may = grantedScopes(tokens, offer, loginArgs.scopes);
-  await tryOut(origin, tokens.accessToken);
+  const scope = [...loginArgs.scopes.map((name) => settings.scopes[name]), ...offline].join(" ");
+  // OpenID Connect Core 1.0, section 11, requires this prompt for a refresh token. At Entra ID it would need an admin.
+  const parameters = { scope, ...(offline.length > 0 && !isPrefixed && { prompt: "consent" }) };
+  const tokens = loginArgs.isDevice
+    ? await signInByDevice(client, scope)
+    : await signInByBrowser(client, parameters, settings.port);
+  const stored = {
+    ...clientInfo,
+    command,
+    refreshWith: isPrefixed ? { scope } : {},
+    ...toStoredTokens(tokens, Date.now()),
+  };
+  const granted = grantedScopes(tokens, settings, loginArgs.scopes);
+  await checkToken(origin, tokens.accessToken);
   const folder = loginsFolder(env);
-  await withLoginLock(folder, origin, () => writeLogin(folder, kept));
-  say(`You are signed in at ${origin}. Your agent may ${may.join(" and ")}.`);
+  await withLoginLock(folder, origin, () => writeLogin(folder, stored));
+  say(`You are signed in at ${origin}. Your agent may ${granted.join(" and ")}.`);
   if (tokens.refreshToken === null) say("The provider gave no refresh token: sign in again when this token expires.");
   say(`The token is in ${loginFile(folder, origin)}\nLet your agent start: countersign mcp ${origin}`);
   return 0;
@@ -68,19 +75,23 @@ function parseLoginArgs(argv: readonly string[], env: NodeJS.ProcessEnv) {
   return { origin, isDevice, clientId, command, scopes: scope === "read" ? (["read"] as const) : agentScopes };
 }
 
-async function byBrowser(client: NativeClient, asked: Readonly<Record<string, string>>, port: number): Promise<Tokens> {
-  const way = await openRedirectListener(port);
+async function signInByBrowser(
+  client: NativeClient,
+  parameters: Readonly<Record<string, string>>,
+  port: number,
+): Promise<Tokens> {
+  const listener = await openRedirectListener(port);
   try {
-    const { address, state, finish } = await client.byBrowser({ ...asked, redirect_uri: way.redirectUri });
-    const answer = way.answer(state);
+    const { address, state, finish } = await client.byBrowser({ ...parameters, redirect_uri: listener.redirectUri });
+    const answer = listener.answer(state);
     say(`To sign in, open this address in a browser on this machine:\n\n  ${address.href}\n`);
     return await finish(await answer);
   } finally {
-    way.close();
+    listener.close();
   }
 }
 
-async function byDevice(client: NativeClient, scope: string): Promise<Tokens> {
+async function signInByDevice(client: NativeClient, scope: string): Promise<Tokens> {
   const { address, code, finish } = await client.byDevice({ scope });
   say(`To sign in, open this address on any device:\n\n  ${address.href}\n\nThe code is ${printable(code)}\n`);
   return finish();
@@ -89,24 +100,27 @@ async function byDevice(client: NativeClient, scope: string): Promise<Tokens> {
 /** Some providers grant every scope that the person ever consented to, which would let a read-only agent propose. */
 export function grantedScopes(
   { scopes: given }: Pick<Tokens, "scopes">,
-  offer: Pick<SignInSettings, "scopes" | "scopePrefix">,
-  asked: readonly AgentScope[],
+  settings: Pick<SignInSettings, "scopes" | "scopePrefix">,
+  requested: readonly AgentScope[],
 ): readonly AgentScope[] {
-  if (given === null) return asked;
-  const names = (scope: AgentScope) => [offer.scopes[scope], offer.scopes[scope].slice(offer.scopePrefix.length)];
-  const may = agentScopes.filter((scope) => names(scope).some((name) => given.includes(name)));
-  if (may.length === 0)
+  if (given === null) return requested;
+  const names = (scope: AgentScope) => [
+    settings.scopes[scope],
+    settings.scopes[scope].slice(settings.scopePrefix.length),
+  ];
+  const granted = agentScopes.filter((scope) => names(scope).some((name) => given.includes(name)));
+  if (granted.length === 0)
     throw new ActionableError(
-      `The provider did not grant the scope ${offer.scopes.read}. Ask its admin to allow it for you.`,
+      `The provider did not grant the scope ${settings.scopes.read}. Ask its admin to allow it for you.`,
     );
-  if (may.every((scope) => asked.includes(scope))) return may;
+  if (granted.every((scope) => requested.includes(scope))) return granted;
   throw new ActionableError(
-    `You asked to read only, but the provider also granted ${offer.scopes.propose}, so the token was not kept. Use --client-id with a client that may only read.`,
+    `You asked to read only, but the provider also granted ${settings.scopes.propose}, so the token was not kept. Use --client-id with a client that may only read.`,
   );
 }
 
 /** Tries the token at once, so that the person learns right away if the bot refuses it. */
-async function tryOut(origin: string, token: string): Promise<void> {
+async function checkToken(origin: string, token: string): Promise<void> {
   const credential = { origin, token, renewalHint: "The token was not kept. Send this message to the bot's admin." };
   const message = { jsonrpc: "2.0", id: 1, method: "ping" };
   const ping = { message, handshake: {}, signal: AbortSignal.timeout(15_000), heard: () => undefined };

@@ -16,7 +16,7 @@ import { withPlainErrors } from "./agent/plain-errors.ts";
 import { UsageError } from "./args.ts";
 import type { CliRun } from "./commands.ts";
 
-const atProvider = "To end the sign-in there, remove this client's access on your account's page at the provider.";
+const providerHint = "To end the sign-in there, remove this client's access on your account's page at the provider.";
 
 export const logout: CliRun = withPlainErrors(async (argv, env) => {
   const { positionals } = parseArgs({ args: [...argv], allowPositionals: true, strict: true });
@@ -26,8 +26,8 @@ export const logout: CliRun = withPlainErrors(async (argv, env) => {
   const origin = address ? parseOrigin(address) : await onlyOrigin(folder, "logout");
   const message =
     origin === null ? "You are not signed in." : await withLoginLock(folder, origin, () => signOut(folder, origin));
-  const still = env.COUNTERSIGN_TOKEN ? "COUNTERSIGN_TOKEN is set, and countersign mcp still uses it.\n" : "";
-  process.stdout.write(`${message}\n${still}`);
+  const tokenNote = env.COUNTERSIGN_TOKEN ? "COUNTERSIGN_TOKEN is set, and countersign mcp still uses it.\n" : "";
+  process.stdout.write(`${message}\n${tokenNote}`);
   return 0;
 });
 
@@ -39,11 +39,13 @@ async function signOut(folder: string, origin: string): Promise<string> {
     const deleted = `You are signed out of ${origin}.`;
     return (await revokeTokens(login))
       ? deleted
-      : `${deleted} The provider offers no way to revoke tokens. ${atProvider}`;
+      : `${deleted} The provider offers no way to revoke tokens. ${providerHint}`;
   } catch (error) {
     if (!(error instanceof ProviderFailure || error instanceof ActionableError)) throw error;
     const why = error instanceof ActionableError ? "Their file could not be read." : error.message;
-    throw new ActionableError(`The tokens for ${origin} are deleted here, but were not revoked. ${why} ${atProvider}`);
+    throw new ActionableError(
+      `The tokens for ${origin} are deleted here, but were not revoked. ${why} ${providerHint}`,
+    );
   } finally {
     await removeLogin(folder, origin);
   }

@@ -11,11 +11,11 @@ export const mcp: CliRun = async (argv, env) => {
   const { positionals } = parseArgs({ args: [...argv], allowPositionals: true, strict: true });
   if (positionals.length > 1) throw new UsageError("Name one bot at most.");
   const credentials = loadCredentials(positionals[0], env);
-  const tell = (line: string): void => void process.stderr.write(`${line}\n`);
+  const log = (line: string): void => void process.stderr.write(`${line}\n`);
   if (process.stdin.isTTY)
-    tell("This speaks MCP: let your agent start it (docs/integrations/agents.md). Ctrl-C ends it.");
+    log("This speaks MCP: let your agent start it (docs/integrations/agents.md). Ctrl-C ends it.");
   const client = new StdioServerTransport();
   void waitForStopSignal().then(() => client.close());
-  await relay(client, credentials, tell);
+  await relay(client, credentials, log);
   return 0;
 };

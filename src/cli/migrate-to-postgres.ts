@@ -34,9 +34,10 @@ export const migrateToPostgres: CliRun = async (argv, env) => {
   if (refusal !== null) throw new Error(refusal);
   mustHaveKeys({ directory: config.dataDirectory, isShared: false }, ["requests.key"]);
   const before = await checkMigration(config, storedLines(config.dataDirectory));
-  if (!before.ok) return no(`The audit log of ${config.dataDirectory} can't be migrated: ${before.message}`);
+  if (!before.ok)
+    return refuseMigration(`The audit log of ${config.dataDirectory} can't be migrated: ${before.message}`);
   process.stdout.write(`Audit log: ${before.message}\n`);
-  return values["dry-run"] === true ? showOnly(config, database) : moveAll(config, database);
+  return values["dry-run"] === true ? printDryRun(config, database) : moveAll(config, database);
 };
 
 /** Throws if there is no store to migrate, or if a process has it open. */
@@ -60,7 +61,7 @@ async function checkMigration(config: Config, lines: Lines): Promise<Verdict> {
   return verifyLog({ lines, checkpoints: await readCheckpoints(config.audit.checkpoints), verifier });
 }
 
-function showOnly({ dataDirectory }: Config, { settings }: NamedDatabase): number {
+function printDryRun({ dataDirectory }: Config, { settings }: NamedDatabase): number {
   const source = storedTables(dataDirectory);
   try {
     process.stdout.write(
@@ -75,7 +76,7 @@ function showOnly({ dataDirectory }: Config, { settings }: NamedDatabase): numbe
 /** Locks the directory as a bot would, so that no bot can start on it meanwhile. */
 async function moveAll(config: Config, database: NamedDatabase): Promise<number> {
   const directory = config.dataDirectory;
-  const held = await openStore({
+  const lockedStore = await openStore({
     directory,
     clock: systemClock,
     random: randomBytes,
@@ -96,11 +97,11 @@ async function moveAll(config: Config, database: NamedDatabase): Promise<number>
     if (moved.kind !== "refused") process.stdout.write(tableText(source.tables));
   } finally {
     source.close();
-    await held.close();
+    await lockedStore.close();
   }
-  if (moved.kind === "refused") return no(moved.why);
-  // Comes last, because only this mark says that the copy is complete. It stops a bot from starting a second history
-  // here.
+  if (moved.kind === "refused") return refuseMigration(moved.why);
+  // This comes last, because only this mark says that the copy is complete. It stops a bot from starting a second
+  // history here.
   const aside = markMoved(directory, database.settings.address.where) ?? "";
   process.stdout.write(doneText(moved, join(directory, aside), database));
   return 0;
@@ -108,8 +109,8 @@ async function moveAll(config: Config, database: NamedDatabase): Promise<number>
 
 function doneText(moved: Moved, aside: string, { settings, name }: NamedDatabase): string {
   const { where } = settings.address;
-  const what = moved.kind === "was-moved" ? `The data was in ${where} already` : `The data is in ${where}`;
-  return `${what}: every row was compared, and the audit log was verified there.
+  const location = moved.kind === "was-moved" ? `The data was in ${where} already` : `The data is in ${where}`;
+  return `${location}: every row was compared, and the audit log was verified there.
 The old file is kept as ${aside}. Start the bot with ${name} from now on. Every replica needs the same ${join(dirname(aside), "keys")}.
 `;
 }
@@ -120,7 +121,7 @@ function tableText(tables: readonly StoredTable[]): string {
   return counted.map(({ name, rows }) => `  ${name.padEnd(width)}  ${rows}\n`).join("");
 }
 
-function no(message: string): number {
+function refuseMigration(message: string): number {
   process.stderr.write(problem(message, "Nothing was changed."));
   return 1;
 }

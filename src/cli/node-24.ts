@@ -2,7 +2,7 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { createRequire } from "node:module";
 
-const needed = 24;
+const minNodeVersion = 24;
 
 /** The optional packages of package.json that hold a Node: npm installs the one that fits the machine. */
 export const packagedNodes = [
@@ -14,44 +14,44 @@ export const packagedNodes = [
 ] as const;
 
 export function isTooOld(version: string): boolean {
-  return Number.parseInt(version, 10) < needed;
+  return Number.parseInt(version, 10) < minNodeVersion;
 }
 
 /** Runs the same command line with the packaged Node, and returns its exit status. */
 export async function runByPackagedNode(argv: readonly string[]): Promise<number> {
   const node = packagedNode();
-  if (node === null) return refused("npm did not install it");
+  if (node === null) return printNodeError("npm did not install it");
   const child = spawn(node, [...process.execArgv, ...argv], {
     stdio: ["inherit", "inherit", "inherit", "ipc"],
-    env: { ...process.env, [startedByOlder]: process.versions.node },
+    env: { ...process.env, [parentNodeVariable]: process.versions.node },
   });
   // Signals are forwarded as messages. A real one that also went to the whole group could hit the child after it
   // stopped listening.
-  for (const signal of passedOn) process.on(signal, () => void (child.connected && child.send(signal)));
-  return ended(child, node);
+  for (const signal of forwardedSignals) process.on(signal, () => void (child.connected && child.send(signal)));
+  return waitForExit(child, node);
 }
 
-const startedByOlder = "COUNTERSIGN_STARTED_BY_NODE";
-const passedOn = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
+const parentNodeVariable = "COUNTERSIGN_STARTED_BY_NODE";
+const forwardedSignals = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
 
 /** Runs in the child: treats the parent's forwarded signals as its own, and the parent's exit as SIGTERM. */
 export function followParentSignals(): void {
-  if (process.channel === undefined || process.env[startedByOlder] === undefined) return;
-  delete process.env[startedByOlder];
-  const heed = (signal: NodeJS.Signals): void => {
+  if (process.channel === undefined || process.env[parentNodeVariable] === undefined) return;
+  delete process.env[parentNodeVariable];
+  const handleSignal = (signal: NodeJS.Signals): void => {
     if (!process.emit(signal, signal)) process.kill(process.pid, signal);
   };
-  process.on("message", (said) => {
-    const signal = passedOn.find((one) => one === said);
-    if (signal !== undefined) heed(signal);
+  process.on("message", (message) => {
+    const signal = forwardedSignals.find((name) => name === message);
+    if (signal !== undefined) handleSignal(signal);
   });
-  process.on("disconnect", () => heed("SIGTERM"));
+  process.on("disconnect", () => handleSignal("SIGTERM"));
 }
 
-function ended(child: ChildProcess, node: string): Promise<number> {
+function waitForExit(child: ChildProcess, node: string): Promise<number> {
   return new Promise((resolve) => {
-    // A base without glibc, such as Alpine, can't run the packaged one.
-    child.once("error", (error) => resolve(refused(`${node} does not run on this machine: ${error.message}`)));
+    // A system without glibc, such as Alpine, can't run the packaged Node.
+    child.once("error", (error) => resolve(printNodeError(`${node} does not run on this machine: ${error.message}`)));
     child.once("exit", (status, signal) => {
       if (signal === null) return resolve(status ?? 1);
       // Exits by the same signal, so that the caller sees which one it was.
@@ -67,16 +67,16 @@ function packagedNode(): string | null {
     try {
       return resolve(file);
     } catch {
-      // Made for another machine, so npm left it out.
+      // This package is for another platform, so npm left it out.
     }
   }
   return null;
 }
 
-function refused(why: string): number {
+function printNodeError(why: string): number {
   process.stderr.write(
-    `Countersign needs Node ${needed}, this is ${process.versions.node}, and ${why}.\n` +
-      `Install Node ${needed} from https://nodejs.org/, or install Countersign again without --omit=optional.\n`,
+    `Countersign needs Node ${minNodeVersion}, this is ${process.versions.node}, and ${why}.\n` +
+      `Install Node ${minNodeVersion} from https://nodejs.org/, or install Countersign again without --omit=optional.\n`,
   );
   return 1;
 }

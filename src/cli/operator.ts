@@ -13,18 +13,19 @@ import type { CliRun } from "./commands.ts";
 import { openLog } from "./log.ts";
 import { waitForStopSignal } from "./stop-signal.ts";
 
-export const operator: CliRun = async ([word = "", wanted, ...others], env) => {
+export const operator: CliRun = async ([subcommand = "", operatorName, ...others], env) => {
   const all = [...adapters, sampleAdapter(systemClock.now)];
   const names = `NAME is one of ${all.map(({ name }) => name).join(", ")}.`;
-  if (!["manifest", "run"].includes(word) || wanted === undefined || others.length > 0)
+  if (!["manifest", "run"].includes(subcommand) || operatorName === undefined || others.length > 0)
     throw new UsageError(`Type countersign operator manifest NAME, or countersign operator run NAME. ${names}`);
-  const adapter = all.find(({ name }) => name === wanted);
-  if (adapter === undefined) throw new UsageError(`There is no operator “${wanted}”. ${names}`);
-  if (word === "run") return run(adapter, env);
-  const variables = Object.entries(adapter.variables).map(([name, holds]) => `#   ${name}: ${holds}\n`);
-  const reads = variables.length === 0 ? "" : `# countersign operator run ${wanted} reads:\n${variables.join("")}`;
+  const adapter = all.find(({ name }) => name === operatorName);
+  if (adapter === undefined) throw new UsageError(`There is no operator “${operatorName}”. ${names}`);
+  if (subcommand === "run") return run(adapter, env);
+  const variables = Object.entries(adapter.variables).map(([name, description]) => `#   ${name}: ${description}\n`);
+  const reads =
+    variables.length === 0 ? "" : `# countersign operator run ${operatorName} reads:\n${variables.join("")}`;
   process.stdout.write(
-    reads + stringify(manifestOf({ name: wanted, description: adapter.title, operators: [adapter] })),
+    reads + stringify(manifestOf({ name: operatorName, description: adapter.title, operators: [adapter] })),
   );
   return 0;
 };

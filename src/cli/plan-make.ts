@@ -1,4 +1,4 @@
-// Computes the plan and policy decision that the bot would, without a running bot. Requests and changes nothing.
+// Computes the same plan and policy decision as the bot, without a running bot. It requests and changes nothing.
 
 import { decidePolicy } from "../approvals/policy/policy.ts";
 import { changeView } from "../changes/view.ts";
@@ -38,7 +38,7 @@ export interface PlanInput {
   readonly groups: readonly string[] | null;
   /** The client id of an agent that acts for the requester. */
   readonly agent?: string;
-  /** For the credentials of chart repositories. */
+  /** The environment, for the credentials of chart repositories. */
   readonly env: Readonly<Record<string, string | undefined>>;
 }
 
@@ -52,28 +52,28 @@ export interface MadePlan {
 /**
  * Throws `UsageError` for groups that the configuration does not have. Also throws when a kubeconfig cannot be used.
  */
-export async function makePlan(config: Config, asked: PlanInput): Promise<MadePlan | Refusal> {
-  const person = buildRequester(config, asked);
-  const parsed = withManifest(asked);
+export async function makePlan(config: Config, input: PlanInput): Promise<MadePlan | Refusal> {
+  const person = buildRequester(config, input);
+  const parsed = withManifest(input);
   if (isRefusal(parsed)) return parsed;
   const manifests = openManifests(manifestLimits(config));
   try {
     return await withClusters(config, async ({ clusters, hasTagKey }) => {
       const systems = isHelmUpgrade(parsed.action)
-        ? openSystems([helmRepositories], config, (name) => asked.env[name])
+        ? openSystems([helmRepositories], config, (name) => input.env[name])
         : noSystems;
       const ports = { clock: systemClock, clusters, manifests, systems, pastChanges: noPastChanges };
-      const made = await planned(config, ports, { parsed, person });
-      if (isRefusal(made)) return made;
-      const isOwnDigest = !hasTagKey && made.plan.changes.some((change) => changeView(change).holdsSecrets);
-      return { ...made, caveats: listCaveats(config, asked, isOwnDigest) };
+      const result = await planAndDecide(config, ports, { parsed, person });
+      if (isRefusal(result)) return result;
+      const isOwnDigest = !hasTagKey && result.plan.changes.some((change) => changeView(change).holdsSecrets);
+      return { ...result, caveats: listCaveats(config, input, isOwnDigest) };
     });
   } finally {
     await manifests.close();
   }
 }
 
-async function planned(
+async function planAndDecide(
   config: Config,
   ports: Pick<Ports, "clock" | "manifests" | "pastChanges"> & { readonly clusters: Clusters },
   { parsed, person }: { readonly parsed: Parsed; readonly person: Person },
@@ -89,7 +89,7 @@ async function planned(
     digestKey: "plan",
   });
   if (isRefusal(plan)) return plan;
-  const question = await buildQuestion({ clusters, people: nobody, effects: noEffects }, invoked, plan, {
+  const question = await buildQuestion({ clusters, people: noPeople, effects: noEffects }, invoked, plan, {
     person,
     now,
     dryRun: false,
@@ -98,20 +98,20 @@ async function planned(
   return { plan, decision: decidePolicy(config.policy, { ...question, incidents: noIncidents }) };
 }
 
-/** Verbs that give somebody access are planned by the running bot alone. */
-const nobody = {
+/** Only the running bot can plan verbs that give somebody access, so this refuses every lookup. */
+const noPeople = {
   person: async () =>
     refuse("identity-unknown", "Only the running bot can look up people.", "Type the command in Slack instead."),
 };
 
 /** The ports that the CLI provides. A verb that needs another one needs the running bot. */
-const portsHere: ReadonlySet<string> = new Set(["clock", "clusters", "manifests", "pastChanges"]);
+const cliPorts: ReadonlySet<string> = new Set(["clock", "clusters", "manifests", "pastChanges"]);
 
-/** Chart repositories are the only outside systems that it needs, and it only reads them. */
+/** A Helm upgrade needs no outside system except chart repositories, and only reads them. */
 const isHelmUpgrade = ({ name }: AnyAction): boolean => name === "helm upgrade";
 
 const isPlannedHere = (action: AnyAction): boolean =>
-  action.kind === "change" && (isHelmUpgrade(action) || action.needs.every((name) => portsHere.has(name)));
+  action.kind === "change" && (isHelmUpgrade(action) || action.needs.every((name) => cliPorts.has(name)));
 
 function withManifest({ parsed, manifest }: PlanInput): Parsed | Refusal {
   const { action, typed } = parsed;
@@ -140,14 +140,16 @@ function withManifest({ parsed, manifest }: PlanInput): Parsed | Refusal {
   return { ...parsed, typed: { ...typed, [key]: manifest } };
 }
 
-/** The groups that the configuration itself lists; Slack's user groups are known to the running bot only. */
+/** Uses only the groups that the configuration lists, because only the running bot knows Slack's user groups. */
 function buildRequester(config: Config, { userId, groups, agent }: PlanInput): Person {
   const account = { enterpriseId: null, teamId: "", userId: userId ?? "" };
-  const known = config.policy.groups.map((group) => group.name);
-  const strange = groups?.find((name) => !known.some((one) => one === name));
-  if (strange !== undefined)
-    throw new UsageError(`--groups: there is no group “${strange}”. The groups are ${known.join(", ") || "none"}.`);
-  const counted = config.policy.groups.filter((group) =>
+  const groupNames = config.policy.groups.map((group) => group.name);
+  const unknownGroup = groups?.find((name) => !groupNames.some((groupName) => groupName === name));
+  if (unknownGroup !== undefined)
+    throw new UsageError(
+      `--groups: there is no group “${unknownGroup}”. The groups are ${groupNames.join(", ") || "none"}.`,
+    );
+  const memberOf = config.policy.groups.filter((group) =>
     groups === null ? group.members.includes(account.userId) : groups.includes(group.name),
   );
   return {
@@ -160,7 +162,7 @@ function buildRequester(config: Config, { userId, groups, agent }: PlanInput): P
     ...(agent === undefined ? {} : { agent: { client: agent, title: agent } }),
     groups: groupsAbove(
       config.policy.groups,
-      counted.map((group) => group.name),
+      memberOf.map((group) => group.name),
     ),
   };
 }

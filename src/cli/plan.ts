@@ -19,17 +19,17 @@ import { withPins } from "./store-pins.ts";
 
 export const plan: CliRun = async (argv, env) => {
   const json = takeSwitch(argv, "--json");
-  const named = takeOption(json.rest, "--config");
-  const file = takeOption(named.rest, "-f", "--file");
+  const configOption = takeOption(json.rest, "--config");
+  const file = takeOption(configOption.rest, "-f", "--file");
   const as = takeOption(file.rest, "--as");
   const groups = takeOption(as.rest, "--groups");
   const agent = takeOption(groups.rest, "--agent");
   const parsed = parse(agent.rest.map(quoted).join(" "), verbs);
   if (isRefusal(parsed)) return printRefusal(parsed, json.on, 2);
-  const config = withPins(readConfig(configFile(named.value, env)), env);
+  const config = withPins(readConfig(configFile(configOption.value, env)), env);
   const manifest = file.value === undefined ? null : await readInput(file.value);
   if (isRefusal(manifest)) return printRefusal(manifest, json.on, 1);
-  const made = await makePlan(config, {
+  const result = await makePlan(config, {
     parsed,
     manifest,
     env,
@@ -37,11 +37,11 @@ export const plan: CliRun = async (argv, env) => {
     ...(agent.value === undefined ? {} : { agent: agent.value }),
     groups: groups.value?.split(",").filter((name) => name !== "") ?? null,
   });
-  if (isRefusal(made)) return printRefusal(made, json.on, 1);
+  if (isRefusal(result)) return printRefusal(result, json.on, 1);
   process.stdout.write(
-    json.on ? `${JSON.stringify(redactJson(asPlanJson(made)), null, 2)}\n` : redact(planLines(made)),
+    json.on ? `${JSON.stringify(redactJson(asPlanJson(result)), null, 2)}\n` : redact(planLines(result)),
   );
-  return made.decision.kind === "deny" ? 1 : 0;
+  return result.decision.kind === "deny" ? 1 : 0;
 };
 
 /** Formats a plan as terminal text. */

@@ -16,24 +16,24 @@ import type { GivenContext, ReadCommand } from "./policy-tests/given.ts";
 export function questionFor(config: Config, given: SimulatedRequest): Question {
   const people = { groups: config.policy.groups, issuer: config.identity?.provider.issuer ?? null };
   const environmentOf = (cluster: string) => config.clusters.find(({ name }) => name === cluster)?.environment ?? "";
-  const { who, agent, beneficiary: described, incident, ...asked } = given;
-  const named = namedIn(given);
+  const { who, agent, beneficiary: described, incident, ...rest } = given;
+  const namedPerson = findNamedPerson(given);
   // A beneficiary without a user id is somebody other than the requester.
-  const beneficiary = described === undefined ? named : { userId: "somebody-else", ...named, ...described };
+  const beneficiary = described === undefined ? namedPerson : { userId: "somebody-else", ...namedPerson, ...described };
   const question = simulateQuestion(
     { verbs: ruledVerbs, access: config.access, environmentOf },
     {
-      ...asked,
+      ...rest,
       who: { ...simulatedRequester(people, who), ...(agent === undefined ? {} : { agent }) },
       beneficiary: beneficiary === null ? null : simulatedRequester(people, beneficiary),
     },
   );
-  const around = { ...question, verb: given.verb, people, trusted: config.incidents.alerts?.trusted ?? {} };
-  return { ...question, incidents: simulatedIncidents(incident, around) };
+  const incidentContext = { ...question, verb: given.verb, people, trusted: config.incidents.alerts?.trusted ?? {} };
+  return { ...question, incidents: simulatedIncidents(incident, incidentContext) };
 }
 
 /** Returns the person whom a grant or a delegation names; null if it is the requester or nobody. */
-function namedIn({ verb, args }: SimulatedRequest): { readonly userId: string } | null {
+function findNamedPerson({ verb, args }: SimulatedRequest): { readonly userId: string } | null {
   const name = { grant: args.person, delegate: args.to }[verb];
   const userId = /^@?([UW][A-Z0-9]{2,})$/.exec(name ?? "")?.[1];
   return userId === undefined ? null : { userId };

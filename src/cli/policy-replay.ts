@@ -23,16 +23,16 @@ export async function replayPolicy(argv: readonly string[], env: NodeJS.ProcessE
   const file = configFile(positionals[0] ?? values.config, env);
   const config = withPins(readConfig(file), env);
   const since = systemClock.now() - sinceMs(values.since ?? "30d");
-  const replaying = new PolicyReplayer(config.policy);
+  const replayer = new PolicyReplayer(config.policy);
   let pruned = 0;
   for await (const line of await linesFrom(values.log, config, env)) {
     const record = prunedSeq(line) === null ? (JSON.parse(line) as AuditRecord) : null;
     if (record === null) pruned += 1;
     // Pruned entries before a record that is too old are too old as well.
     else if (record.at < since) pruned = 0;
-    else replaying.take(record);
+    else replayer.take(record);
   }
-  process.stdout.write(replayText(file, values.since ?? "30d", { ...replaying.result(), pruned }));
+  process.stdout.write(replayText(file, values.since ?? "30d", { ...replayer.result(), pruned }));
   return 0;
 }
 
@@ -58,18 +58,18 @@ interface Outcome extends Replay {
 }
 
 function replayText(file: string, since: string, { asked, unknown, differing, pruned }: Outcome): string {
-  const weaker = differing.filter((one) => one.isWeaker).length;
+  const weaker = differing.filter((request) => request.isWeaker).length;
   const head = `${asked} requests of the last ${since}, decided by ${file}: ${differing.length} differ${weaker === 0 ? "" : `, ${weaker} of them with fewer approvals`}.\n`;
-  const old =
+  const skippedText =
     unknown === 0
       ? ""
       : `${unknown} entries were skipped: they don't contain the request (old entries, and commands that were refused early).\n`;
-  const gone = pruned === 0 ? "" : `${pruned} pruned entries may be from that time. They can't be replayed.\n`;
-  return `${head}${old}${gone}${differing.map(formatReplayed).join("")}`;
+  const prunedText = pruned === 0 ? "" : `${pruned} pruned entries may be from that time. They can't be replayed.\n`;
+  return `${head}${skippedText}${prunedText}${differing.map(formatReplayed).join("")}`;
 }
 
 function formatReplayed({ record, command, by, was, now, because, isWeaker }: Replayed): string {
   const when = new Date(record.at).toISOString().slice(0, 16).replace("T", " ");
-  const which = record.request ?? `record ${record.seq}`;
-  return `${isWeaker ? "weaker  " : "differs "} ${when} ${which} ${command} (${by})\n           ${was} → ${now}. ${because}\n`;
+  const id = record.request ?? `record ${record.seq}`;
+  return `${isWeaker ? "weaker  " : "differs "} ${when} ${id} ${command} (${by})\n           ${was} → ${now}. ${because}\n`;
 }

@@ -14,7 +14,7 @@ import { casesContext, questionFor } from "./policy-question.ts";
 import { loadCases, type ReadCases } from "./policy-tests/cases.ts";
 import { configFile, readConfig } from "./settings.ts";
 
-/** Exit status 1 when a case differs, or a file cannot be read. Throws for a configuration that is wrong. */
+/** Returns exit status 1 if a case differs or a file can't be read. Throws if the configuration is invalid. */
 export async function testPolicy(argv: readonly string[], env: NodeJS.ProcessEnv): Promise<number> {
   const options = { config: { type: "string" } } as const;
   const { positionals, values } = parseOptions({ args: [...argv], options, allowPositionals: true });
@@ -23,7 +23,7 @@ export async function testPolicy(argv: readonly string[], env: NodeJS.ProcessEnv
   let failed = 0;
   let all = 0;
   for (const file of positionals) {
-    const cases = readCases(file, (named) => loadConfigFile(file, named, { given: values.config, env }));
+    const cases = readCases(file, (policyFile) => loadConfigFile(file, policyFile, { given: values.config, env }));
     if ("kind" in cases) {
       process.stderr.write(`${renderConfigErrors(cases)}\n`);
       return 1;
@@ -31,7 +31,7 @@ export async function testPolicy(argv: readonly string[], env: NodeJS.ProcessEnv
     for (const warning of cases.warnings) process.stderr.write(`warning: ${warning}\n`);
     const results = cases.cases.map((each) => ({ each, result: runAgainst(cases.config, each) }));
     all += results.length;
-    for (const { each, result } of results.filter((one) => one.result.differs.length > 0)) {
+    for (const { each, result } of results.filter((outcome) => outcome.result.differs.length > 0)) {
       failed += 1;
       process.stdout.write(failureText(file, each, result));
     }
@@ -49,7 +49,7 @@ interface Cases extends ReadCases {
   readonly config: Config;
 }
 
-function readCases(file: string, configFor: (named: string | null) => Config): Cases | ConfigErrors {
+function readCases(file: string, configFor: (policyFile: string | null) => Config): Cases | ConfigErrors {
   const loaded = loadCases(readLimited(file), file);
   if ("kind" in loaded) return loaded;
   const config = configFor(loaded.policy);
@@ -60,11 +60,11 @@ function readCases(file: string, configFor: (named: string | null) => Config): C
 /** --config overrides the policy that the file names, so that the same cases can test another policy. */
 function loadConfigFile(
   file: string,
-  named: string | null,
+  policyFile: string | null,
   { given, env }: { readonly given: string | undefined; readonly env: NodeJS.ProcessEnv },
 ): Config {
-  if (given !== undefined || named === null) return readConfig(configFile(given, env));
-  return readConfig(resolve(dirname(file), named));
+  if (given !== undefined || policyFile === null) return readConfig(configFile(given, env));
+  return readConfig(resolve(dirname(file), policyFile));
 }
 
 function failureText(file: string, { name }: PolicyCase, { differs, decision }: CaseResult): string {

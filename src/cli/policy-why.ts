@@ -53,7 +53,7 @@ const options = {
   reason: { type: "string" },
 } as const;
 
-/** Exit status 1 when the policy refuses. */
+/** Returns exit status 1 if the policy refuses. */
 export async function whyPolicy(argv: readonly string[], env: NodeJS.ProcessEnv): Promise<number> {
   const { values, positionals } = parseOptions({ args: [...argv], options, allowPositionals: true });
   const config = readConfig(configFile(values.config, env));
@@ -65,46 +65,46 @@ export async function whyPolicy(argv: readonly string[], env: NodeJS.ProcessEnv)
   return decision.kind === "deny" ? 1 : 0;
 }
 
-type Given = ReturnType<typeof parseOptions<{ options: typeof options; allowPositionals: true }>>["values"];
+type Flags = ReturnType<typeof parseOptions<{ options: typeof options; allowPositionals: true }>>["values"];
 
 /** Parses and checks the flags like a test case. */
-function caseFromFlags(config: Config, text: string, given: Given): SimulatedRequest {
+function caseFromFlags(config: Config, text: string, flags: Flags): SimulatedRequest {
   const context = casesContext(config);
-  const read = readGiven(rawGiven(text, given, context.verbs), [], context);
-  const [problem] = [...read.problems, ...context.check(read.given).map((one) => withSuggestion(one))];
-  if (problem !== undefined) throw wrong(problem);
+  const read = readGiven(rawGiven(text, flags, context.verbs), [], context);
+  const [problem] = [...read.problems, ...context.check(read.given).map((found) => withSuggestion(found))];
+  if (problem !== undefined) throw toUsageError(problem);
   for (const { message } of read.warnings) process.stderr.write(`warning: ${message}\n`);
-  return { ...read.given, now: parseMoment(given.at) };
+  return { ...read.given, now: parseTime(flags.at) };
 }
 
-function rawGiven(text: string, given: Given, verbs: readonly string[]): Written {
+function rawGiven(text: string, flags: Flags, verbs: readonly string[]): Written {
   const isVerb = verbs.some((verb) => verb === text || verb.replaceAll(" ", "-") === text);
   if (!isVerb && !text.includes(" "))
     throw new UsageError(
       `Unknown verb “${text}”; ${suggestion(text, verbs)} Example: countersign policy why restart --on production:shop/deployment/checkout`,
     );
-  const more = { ...parseLabels(given.label), ...parseReplicas(given.replicas) };
+  const more = { ...parseLabels(flags.label), ...parseReplicas(flags.replicas) };
   return {
     ...(isVerb ? { verb: text } : { command: text }),
-    who: parsePerson(given, ""),
-    ...(given.agent === undefined ? {} : { agent: given.agent }),
-    ...parseBeneficiary(given),
-    ...parseIncident(given),
-    ...parseResults(given, "ci"),
-    ...parseResults(given, "quality"),
-    ...parseHealth(given),
-    ...(given.waiting === undefined ? {} : { waiting: given.waiting }),
-    args: parsePairs("--arg", given.arg),
-    ...(given.on === undefined ? {} : { places: given.on.map((on) => ({ on, ...more })) }),
-    risks: (given.risk ?? []) as readonly RiskKind[],
-    ...(given.reason === undefined ? {} : { reason: given.reason }),
+    who: parsePerson(flags, ""),
+    ...(flags.agent === undefined ? {} : { agent: flags.agent }),
+    ...parseBeneficiary(flags),
+    ...parseIncident(flags),
+    ...parseResults(flags, "ci"),
+    ...parseResults(flags, "quality"),
+    ...parseHealth(flags),
+    ...(flags.waiting === undefined ? {} : { waiting: flags.waiting }),
+    args: parsePairs("--arg", flags.arg),
+    ...(flags.on === undefined ? {} : { places: flags.on.map((on) => ({ on, ...more })) }),
+    risks: (flags.risk ?? []) as readonly RiskKind[],
+    ...(flags.reason === undefined ? {} : { reason: flags.reason }),
   };
 }
 
-function parseIncident(given: Given): Pick<Written, "incident"> {
-  const { "set-by": userId, "set-by-groups": groups, "set-by-alert": alert } = given;
-  if ((given.severity ?? userId ?? groups ?? alert) === undefined) return {};
-  const severity = severities.find((one) => one === given.severity);
+function parseIncident(flags: Flags): Pick<Written, "incident"> {
+  const { "set-by": userId, "set-by-groups": groups, "set-by-alert": alert } = flags;
+  if ((flags.severity ?? userId ?? groups ?? alert) === undefined) return {};
+  const severity = severities.find((value) => value === flags.severity);
   if (severity === undefined)
     throw new UsageError(`An incident needs --severity with one of ${severities.join(", ")}.`);
   const setBy = { ...(userId && { userId }), ...(groups && { groups: parseList(groups) }) };
@@ -112,48 +112,52 @@ function parseIncident(given: Given): Pick<Written, "incident"> {
 }
 
 /** A workflow and a gate have the same two results. */
-function parseResults(given: Given, flag: "ci" | "quality"): Pick<Written, "ci" | "quality"> {
-  const results = Object.entries(parsePairs(`--${flag}`, given[flag])).map(([name, typed]) => {
-    const result = ciResults.find((one) => one === typed);
+function parseResults(flags: Flags, flag: "ci" | "quality"): Pick<Written, "ci" | "quality"> {
+  const results = Object.entries(parsePairs(`--${flag}`, flags[flag])).map(([name, text]) => {
+    const result = ciResults.find((value) => value === text);
     if (result === undefined)
-      throw new UsageError(`--${flag} ${name} must be ${ciResults.join(" or ")}, not “${typed}”.`);
+      throw new UsageError(`--${flag} ${name} must be ${ciResults.join(" or ")}, not “${text}”.`);
     return [name, result] as const;
   });
   return results.length === 0 ? {} : { [flag]: Object.fromEntries(results) };
 }
 
-function parseHealth(given: Given): Pick<Written, "healthy"> {
-  const times = Object.entries(parsePairs("--healthy", given.healthy)).map(([environment, typed]) => {
-    const ms = parseDuration(typed);
-    if (ms === null) throw new UsageError(`--healthy ${environment} must be a duration such as 45m, not “${typed}”.`);
+function parseHealth(flags: Flags): Pick<Written, "healthy"> {
+  const times = Object.entries(parsePairs("--healthy", flags.healthy)).map(([environment, text]) => {
+    const ms = parseDuration(text);
+    if (ms === null) throw new UsageError(`--healthy ${environment} must be a duration such as 45m, not “${text}”.`);
     return [environment, ms] as const;
   });
   return times.length === 0 ? {} : { healthy: Object.fromEntries(times) };
 }
 
-function parseBeneficiary(given: Given): Pick<Written, "beneficiary"> {
-  const beneficiary = parsePerson(given, "beneficiary-");
+function parseBeneficiary(flags: Flags): Pick<Written, "beneficiary"> {
+  const beneficiary = parsePerson(flags, "beneficiary-");
   return Object.keys(beneficiary).length === 0 ? {} : { beneficiary };
 }
 
-function parsePerson(given: Given, prefix: "" | "beneficiary-"): GivenPerson {
-  const userId = prefix === "" ? given.as : given.beneficiary;
-  const [groups, subject, named] = [given[`${prefix}groups`], given[`${prefix}subject`], given[`${prefix}assurance`]];
-  const onCall = given[`${prefix}on-call`];
-  const assurance = assurances.find((one) => one === named);
-  if (named !== undefined && assurance === undefined)
-    throw new UsageError(`--${prefix}assurance ${named} is not one of ${assurances.join(", ")}.`);
+function parsePerson(flags: Flags, prefix: "" | "beneficiary-"): GivenPerson {
+  const userId = prefix === "" ? flags.as : flags.beneficiary;
+  const [groups, subject, assuranceFlag] = [
+    flags[`${prefix}groups`],
+    flags[`${prefix}subject`],
+    flags[`${prefix}assurance`],
+  ];
+  const onCall = flags[`${prefix}on-call`];
+  const assurance = assurances.find((value) => value === assuranceFlag);
+  if (assuranceFlag !== undefined && assurance === undefined)
+    throw new UsageError(`--${prefix}assurance ${assuranceFlag} is not one of ${assurances.join(", ")}.`);
   return {
     ...(userId === undefined ? {} : { userId }),
     ...(groups === undefined ? {} : { groups: parseList(groups) }),
     ...(subject === undefined ? {} : { subject }),
     ...(assurance === undefined ? {} : { assurance }),
-    ...(given[`${prefix}not-signed-in`] === true ? { signedIn: false } : {}),
+    ...(flags[`${prefix}not-signed-in`] === true ? { signedIn: false } : {}),
     ...(onCall === undefined ? {} : { onCall: parseList(onCall) }),
   };
 }
 
-function wrong({ path, message }: Problem): UsageError {
+function toUsageError({ path, message }: Problem): UsageError {
   const flag = { places: "--on: ", args: "--arg: " }[String(path[0])] ?? "";
   return new UsageError(`${flag}${message}`);
 }
@@ -162,7 +166,7 @@ function parseLabels(labels: readonly string[] | undefined) {
   return labels === undefined ? {} : { labels: parsePairs("--label", labels) };
 }
 
-/** `5` or `3:5`, before and after. */
+/** Parses `5`, or `3:5` for before and after. */
 function parseReplicas(text: string | undefined) {
   if (text === undefined) return {};
   const [, before, after] = /^(?:(\d{1,7}):)?(\d{1,7})$/.exec(text) ?? [];
@@ -171,7 +175,7 @@ function parseReplicas(text: string | undefined) {
   return { replicas: { before: Number(before ?? 0), after: Number(after) } };
 }
 
-function parseMoment(text: string | undefined): number {
+function parseTime(text: string | undefined): number {
   if (text === undefined) return systemClock.now();
   const at = Date.parse(text);
   if (Number.isNaN(at)) throw new UsageError(`--at “${text}” is not a time. Example: --at 2026-12-24T18:00:00+01:00`);

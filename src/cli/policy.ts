@@ -21,12 +21,12 @@ const subcommands: Readonly<Record<string, CliRun>> = {
 };
 
 export const policy: CliRun = async (argv, env) => {
-  const [word = "", ...rest] = argv;
-  const run = Object.hasOwn(subcommands, word) ? subcommands[word] : undefined;
+  const [subcommand = "", ...rest] = argv;
+  const run = Object.hasOwn(subcommands, subcommand) ? subcommands[subcommand] : undefined;
   if (run !== undefined) return run(rest, env);
-  const known = Object.keys(subcommands).join(", ");
-  const message = word === "" ? "policy needs a subcommand." : `policy ${word} is not a command.`;
-  process.stderr.write(problem(message, `Use countersign policy with one of ${known}.`));
+  const names = Object.keys(subcommands).join(", ");
+  const message = subcommand === "" ? "policy needs a subcommand." : `policy ${subcommand} is not a command.`;
+  process.stderr.write(problem(message, `Use countersign policy with one of ${names}.`));
   return 2;
 };
 

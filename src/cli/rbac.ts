@@ -92,11 +92,11 @@ export const rbac: CliRun = async (argv, env) => {
     namespace: botNamespaceName(config.installation),
     name: "countersign",
   };
-  const wanted = { bot, ...saved, ...givenOptions(values), isOfInit: setup !== null };
+  const merged = { bot, ...saved, ...givenOptions(values), isOfInit: setup !== null };
   // Mistakes in the flags are reported without waiting for the cluster.
-  for (const kind of wanted.kinds ?? []) parseKind(kind);
-  checkGroupsListed(cluster, wanted.groups);
-  const all = { ...wanted, constrained: wanted.constrained ?? (await isConstrained(config, cluster)) };
+  for (const kind of merged.kinds ?? []) parseKind(kind);
+  checkGroupsListed(cluster, merged.groups);
+  const all = { ...merged, constrained: merged.constrained ?? (await isConstrained(config, cluster)) };
   if (config.installation === undefined && !isDeepStrictEqual(all.bot, saved.bot ?? bot))
     process.stderr.write(
       "If the cluster has another bot, this would take its rights away. Set “installation” first: docs/operate/several-bots.md\n",
@@ -136,7 +136,7 @@ function givenOptions(values: Values): Partial<RbacOptions> {
 }
 
 function warnOfUnusedFlags({ name, impersonation }: ClusterConfig, values: Values): void {
-  const flag = (["groups", "users", "standing"] as const).find((one) => values[one] !== undefined);
+  const flag = (["groups", "users", "standing"] as const).find((key) => values[key] !== undefined);
   if (flag === undefined || impersonation !== undefined) return;
   process.stderr.write(
     `--${flag} has no effect: cluster ${name} has no “impersonation”, so the bot acts as no person.\n`,
@@ -150,9 +150,9 @@ function parseValues(argv: readonly string[]) {
     (key) => !["config", "cluster", "kinds"].includes(key) && key in enforceOptions !== enforces,
   );
   if (stray !== undefined) throw new UsageError(`--${stray} ${enforces ? "does not go with" : "needs"} --enforce.`);
-  const beside = Object.keys(values).find((key) => !["config", "cluster", "kubectl", "reaper"].includes(key));
-  if (values.reaper !== undefined && beside !== undefined)
-    throw new UsageError(`--${beside} does not go with --reaper.`);
+  const conflicting = Object.keys(values).find((key) => !["config", "cluster", "kubectl", "reaper"].includes(key));
+  if (values.reaper !== undefined && conflicting !== undefined)
+    throw new UsageError(`--${conflicting} does not go with --reaper.`);
   return { ...values, enforce: [...(values.enforce ?? []), ...positionals] };
 }
 
@@ -182,15 +182,15 @@ function botAccount(values: Values): BotAccount | undefined {
 const parseList = (text: string | undefined): readonly string[] =>
   text === undefined ? [] : [...new Set(text.split(",").filter((word) => word !== ""))];
 
-/** Never guesses: the older form lets the bot do all that the impersonated may. */
+/** This never guesses, because the older form lets the bot do everything that the impersonated user may do. */
 async function isConstrained(config: Config, cluster: ClusterConfig): Promise<boolean> {
   // Accounts that write are impersonated in the older form anyway.
   if (cluster.impersonation === undefined && config.accounts.length === writingAccounts(config).length) return false;
-  const seen = await inspectCluster(cluster, { clock: systemClock, version: readVersion() });
-  await seen.close();
-  const constrains = constrainsImpersonation(seen.version);
+  const inspected = await inspectCluster(cluster, { clock: systemClock, version: readVersion() });
+  await inspected.close();
+  const constrains = constrainsImpersonation(inspected.version);
   if (constrains !== null) return constrains;
   throw new UsageError(
-    `Can't read the version of cluster ${cluster.name} (${seen.trouble ?? "no answer"}). Add --constrained for 1.36 and later, else --no-constrained.`,
+    `Can't read the version of cluster ${cluster.name} (${inspected.trouble ?? "no answer"}). Add --constrained for 1.36 and later, else --no-constrained.`,
   );
 }

@@ -23,11 +23,11 @@ export function parseExec(flags: ExecFlags): ExecConfig | null {
   if (command === undefined && args.length + variables.length === 0) return null;
   if (command === undefined || !isAbsolute(command))
     throw new UsageError("--exec-command needs the absolute path of the kubeconfig's exec plugin.");
-  const passEnv = variables.filter((one) => !one.includes("="));
+  const passEnv = variables.filter((variable) => !variable.includes("="));
   const own = passEnv.find(isOwnVariable);
   if (own !== undefined)
     throw new UsageError(`--exec-env ${own} is one of the bot's own variables, which no plugin gets.`);
-  const pairs = variables.filter((one) => one.includes("=")).map((one) => one.split(/=(.*)/s, 2));
+  const pairs = variables.filter((variable) => variable.includes("=")).map((variable) => variable.split(/=(.*)/s, 2));
   return { command, args, env: Object.fromEntries(pairs), passEnv };
 }
 
@@ -39,7 +39,7 @@ export function withReaperFlags(error: unknown): never {
   const flags = [
     `--exec-command=${command}`,
     ...args.map((arg) => `--exec-arg=${arg}`),
-    ...variables.map((one) => `--exec-env=${one}`),
+    ...variables.map((variable) => `--exec-env=${variable}`),
   ];
   const quoted = flags.map((flag) => (/^[\w=/.:@,-]+$/.test(flag) ? flag : `'${flag.replaceAll("'", "'\\''")}'`));
   throw new UsageError(`${error.why}. To let the reaper run it, add: ${quoted.join(" ")}`);

@@ -54,10 +54,10 @@ export const reaper: CliRun = async (argv, env) => {
     installation,
     resources,
   });
-  const settings = { cluster, clock: systemClock, log, longestMs: ms("--longest", values.longest) };
+  const settings = { cluster, clock: systemClock, log, longestMs: parseDurationFlag("--longest", values.longest) };
   try {
     if (values.once) return (await reapOnce(settings)).failed === 0 ? 0 : 1;
-    const everyMs = ms("--every", values.every);
+    const everyMs = parseDurationFlag("--every", values.every);
     if (everyMs > 30_000)
       throw new UsageError(`--every ${values.every} is too long: access would last after it expired.`);
     return await reapUntilSignal(startReaper({ ...settings, everyMs }), {
@@ -71,20 +71,23 @@ export const reaper: CliRun = async (argv, env) => {
 };
 
 async function reapUntilSignal(
-  running: Reaper,
-  at: { readonly host: string; readonly port: number; readonly log: Log },
+  activeReaper: Reaper,
+  server: { readonly host: string; readonly port: number; readonly log: Log },
 ): Promise<number> {
   const signal = waitForStopSignal();
   const startedAt = systemClock.now();
   const answer = () => {
-    const ageMs = systemClock.now() - (running.lastWholePass() ?? startedAt);
+    const ageMs = systemClock.now() - (activeReaper.lastWholePass() ?? startedAt);
     return ageMs <= staleMs
       ? plainResponse(200, "ok\n")
       : plainResponse(503, `no complete pass for ${Math.round(ageMs / 1_000)} s\n`);
   };
-  const health = await serveWeb({ ...at, answer: makeRouter([{ method: "GET", path: "/healthz", answer }], at.log) });
+  const health = await serveWeb({
+    ...server,
+    answer: makeRouter([{ method: "GET", path: "/healthz", answer }], server.log),
+  });
   await signal;
-  await running.stop();
+  await activeReaper.stop();
   await health.close();
   return 0;
 }
@@ -118,7 +121,7 @@ function parseNamespace(text: string): string {
   );
 }
 
-function ms(flag: string, text: string): number {
+function parseDurationFlag(flag: string, text: string): number {
   const read = readDuration(text);
   if (isRefusal(read)) throw new UsageError(`${flag}: ${read.message} ${read.hint}`);
   return read;

@@ -35,7 +35,7 @@ import { pinOptions, withPinFlags, withPins } from "./store-pins.ts";
 export const restore: CliRun = async (argv, env) => {
   const options = { config: { type: "string" }, keys: { type: "string" }, ...pinOptions } as const;
   const { values, positionals } = parseOptions({ args: [...argv], options, allowPositionals: true, strict: true });
-  const [file = "", ...others] = [...positionals, values.keys].filter((one) => one !== undefined);
+  const [file = "", ...others] = [...positionals, values.keys].filter((value) => value !== undefined);
   if (file === "" || others.length > 0)
     throw new UsageError("Name one backup, or --keys FILE. Write - for the standard input.");
   const config = withPins(readConfig(configFile(values.config, env)), withPinFlags(env, values));
@@ -49,13 +49,13 @@ async function restoreKeyFile(directory: string, file: string): Promise<number> 
   return 0;
 }
 
-async function restoreFile(into: Installation, file: string): Promise<number> {
-  await requireUsableStore(into);
-  const lock = lockAsBot(into.config.dataDirectory);
+async function restoreFile(installation: Installation, file: string): Promise<number> {
+  await requireUsableStore(installation);
+  const lock = lockAsBot(installation.config.dataDirectory);
   let input: Rereadable | null = null;
   try {
-    input = await openRereadable(file, into.config.dataDirectory);
-    return await restoreFrom(into, input);
+    input = await openRereadable(file, installation.config.dataDirectory);
+    return await restoreFrom(installation, input);
   } finally {
     await input?.close();
     lock.close();
@@ -89,20 +89,20 @@ function lockAsBot(directory: string): { close(): void } {
   }
 }
 
-async function restoreFrom(into: Installation, input: Rereadable): Promise<number> {
-  const { dataDirectory, audit } = into.config;
-  const compared = await checkAndCompare(await readBackup(input.bytes()), audit.checkpoints);
-  await requireOwnBackup(into, compared.checked);
-  const keys = keyProblemsText(join(dataDirectory, "keys"), keyProblems(dataDirectory, compared.checked));
+async function restoreFrom(installation: Installation, input: Rereadable): Promise<number> {
+  const { dataDirectory, audit } = installation.config;
+  const comparison = await checkAndCompare(await readBackup(input.bytes()), audit.checkpoints);
+  await requireOwnBackup(installation, comparison.checked);
+  const keys = keyProblemsText(join(dataDirectory, "keys"), keyProblems(dataDirectory, comparison.checked));
   const mark = { id: randomBytes(6).toString("hex"), at: systemClock.now() };
   const replacement = replacementFrom(await readBackup(input.bytes()), mark);
-  const aside = await (into.database === null
+  const aside = await (installation.database === null
     ? replaceStore(dataDirectory, replacement)
-    : replaceStoreOn(into.database, replacement));
-  process.stdout.write(`Restored the store in ${describeStore(into)}\n${contentsText(compared.checked)}`);
+    : replaceStoreOn(installation.database, replacement));
+  process.stdout.write(`Restored the store in ${describeStore(installation)}\n${contentsText(comparison.checked)}`);
   if (aside !== null) process.stdout.write(`The replaced store is kept as ${aside}\n`);
   try {
-    process.stdout.write(await restoreCheckpoints(audit.checkpoints, compared, input));
+    process.stdout.write(await restoreCheckpoints(audit.checkpoints, comparison, input));
   } catch (error) {
     const message = `The store is restored, but its checkpoints could not be added: ${errorMessage(error)}`;
     process.stderr.write(problem(message, "Fix that, then restore again."));
@@ -113,20 +113,20 @@ async function restoreFrom(into: Installation, input: Rereadable): Promise<numbe
   return 0;
 }
 
-async function restoreCheckpoints(directory: string, compared: Compared, input: Rereadable): Promise<string> {
-  const { checked, conflicts, isLacking, signed } = compared;
+async function restoreCheckpoints(directory: string, comparison: Comparison, input: Rereadable): Promise<string> {
+  const { checked, conflicts, isLacking, signed } = comparison;
   // A newer checkpoint from the backup would hide from the bot that another history was signed here.
   if (conflicts)
     return `The checkpoints in ${directory} do not match the backup's log. They stay, and none was added.\n`;
   const added = isLacking ? await addCheckpoints(directory, await readBackup(input.bytes())) : 0;
   const lost = signed - checked.header.entries;
-  const old = `The checkpoints show that the log had at least ${counted(lost, "entry", "entries")} more than the backup.\n`;
-  return `Added ${counted(added, "checkpoint", "checkpoints")} to ${directory}\n${lost > 0 ? old : ""}`;
+  const lostText = `The checkpoints show that the log had at least ${counted(lost, "entry", "entries")} more than the backup.\n`;
+  return `Added ${counted(added, "checkpoint", "checkpoints")} to ${directory}\n${lost > 0 ? lostText : ""}`;
 }
 
-interface Compared {
+interface Comparison {
   readonly checked: Checked;
-  /** An existing checkpoint is of other entries than the backup's, or of another key. */
+  /** An existing checkpoint covers other entries than the backup's, or is signed with another key. */
   readonly conflicts: boolean;
   /** The backup has a checkpoint that the directory lacks. */
   readonly isLacking: boolean;
@@ -135,7 +135,7 @@ interface Compared {
 }
 
 /** Verifies a backup, and compares its log with the checkpoints that an installation has already. */
-async function checkAndCompare({ header, items }: Backup, directory: string): Promise<Compared> {
+async function checkAndCompare({ header, items }: Backup, directory: string): Promise<Comparison> {
   const check = new BackupCheck(header);
   const signed = claimedSize((await directoryCheckpointStore(directory).latest()) ?? "");
   const existing = await checkpointCursor(directory);

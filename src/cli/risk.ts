@@ -28,10 +28,10 @@ export const risk: CliRun = async (argv) => {
     return 2;
   }
   const text = await readInput(values.file);
-  if (isRefusal(text)) return refused(text, values.json === true);
+  if (isRefusal(text)) return reportRefusal(text, values.json === true);
   const manifests = openManifests();
   const documents = await manifests.read(text).finally(() => manifests.close());
-  if (isRefusal(documents)) return refused(documents, values.json === true);
+  if (isRefusal(documents)) return reportRefusal(documents, values.json === true);
   const facts = riskFactsOf(documents.map(asCreation)).map(withoutCluster);
   if (values.json === true)
     process.stdout.write(`${JSON.stringify({ objects: documents.length, risks: facts }, null, 2)}\n`);
@@ -39,7 +39,7 @@ export const risk: CliRun = async (argv) => {
   return facts.some((fact) => fact.level === "high") ? 1 : 0;
 };
 
-function refused(refusal: Refusal, isJson: boolean): number {
+function reportRefusal(refusal: Refusal, isJson: boolean): number {
   const { code, message, hint } = refusal;
   if (isJson) process.stdout.write(`${JSON.stringify({ refusal: { code, message, hint } }, null, 2)}\n`);
   else process.stderr.write(refusalText(refusal));
@@ -51,11 +51,11 @@ function factLines(facts: readonly RiskFact[], objects: number): string {
   return facts.map((fact) => `${fact.level.padEnd(6)} ${fact.kind.padEnd(22)} ${visible(fact.says)}\n`).join("");
 }
 
-const nowhere = asClusterName("none");
+const noCluster = asClusterName("none");
 
-/** The facts name objects with their cluster; here there is none. */
+/** Removes the placeholder cluster from the object names in a fact. */
 function withoutCluster({ kind, level, says, object }: RiskFact): RiskFact {
-  const cut = (text: string): string => text.replaceAll(`${nowhere}:`, "");
+  const cut = (text: string): string => text.replaceAll(`${noCluster}:`, "");
   return { kind, level, says: cut(says), object: cut(object) };
 }
 
@@ -68,7 +68,7 @@ function asCreation(document: ManifestDocument): PreviewedChange {
   return {
     kind: "object",
     operation: "create",
-    object: { cluster: nowhere, kind, namespace: namespace === "" ? null : namespace, name, uid: "" },
+    object: { cluster: noCluster, kind, namespace: namespace === "" ? null : namespace, name, uid: "" },
     call: {
       method: "PATCH",
       path: "",

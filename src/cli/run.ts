@@ -40,11 +40,11 @@ export async function run(argv: readonly string[], env: NodeJS.ProcessEnv): Prom
   } catch (error) {
     return exitStatusAfter(command, error);
   } finally {
-    if (!(await flushLog(lastLinesWithinMs))) killIfWriteHangs();
+    if (!(await flushLog(flushTimeoutMs))) killIfWriteHangs();
   }
 }
 
-/** A file of this name may be meant for a supervisor, in its own format. Only `init` must understand it, since it edits it. */
+/** Only `init` fails on an unreadable file, since it edits it. The file may be meant for a supervisor, in its own format. */
 function readSecrets({ name }: CliCommand, file: string, env: NodeJS.ProcessEnv): void {
   try {
     loadEnvFile(file, env);
@@ -56,20 +56,20 @@ function readSecrets({ name }: CliCommand, file: string, env: NodeJS.ProcessEnv)
   }
 }
 
-/** The command itself parses its arguments strictly. */
+/** This parses loosely. The command itself parses its arguments strictly. */
 function configFlagIn(args: readonly string[]): string | undefined {
   const { config } = parseArgs({ args: [...args], options: { config: { type: "string" } }, strict: false }).values;
   return typeof config === "string" ? config : undefined;
 }
 
 /** An unread log or a hanging disk must not delay the exit. */
-const lastLinesWithinMs = 1_000;
+const flushTimeoutMs = 1_000;
 
 function exitStatusAfter(command: CliCommand, error: unknown): number {
-  const isWrong = isUsageError(error);
-  const hint = isWrong ? `Usage: ${command.usage}` : "To find the cause: countersign doctor";
+  const isUsage = isUsageError(error);
+  const hint = isUsage ? `Usage: ${command.usage}` : "To find the cause: countersign doctor";
   printError(command, errorMessage(error), hint);
-  return isWrong ? 2 : 1;
+  return isUsage ? 2 : 1;
 }
 
 /** Long-running commands print the error as a log line, except on a terminal. */

@@ -6,13 +6,13 @@ import type { RunbookFile, RunbookFiles } from "../config/runbook-files.ts";
 import { mebibyte, readLimited } from "../core/files/read-limited.ts";
 import { errorMessage } from "../core/text/error-message.ts";
 
-/** YAML takes some 60 times its size while it is read. */
+/** Parsing YAML takes about 60 times the file's size in memory. */
 const maxFileBytes = mebibyte;
 const maxTotalBytes = 4 * mebibyte;
 
 export function runbookFilesBeside(configFile: string): RunbookFiles {
-  return (written) => {
-    const directory = isAbsolute(written) ? written : join(dirname(configFile), written);
+  return (path) => {
+    const directory = isAbsolute(path) ? path : join(dirname(configFile), path);
     try {
       return filesIn(directory);
     } catch (error) {
@@ -21,7 +21,7 @@ export function runbookFilesBeside(configFile: string): RunbookFiles {
   };
 }
 
-/** git-sync and the kubelet (`..data`) publish a version by turning one link. It is followed once, so all files are of one version. */
+/** git-sync and the kubelet (`..data`) publish a version by switching a link. Resolving it once gives files of one version. */
 function filesIn(directory: string): readonly RunbookFile[] {
   const mounted = join(directory, "..data");
   const version = realpathSync(existsSync(mounted) ? mounted : directory);
@@ -29,7 +29,7 @@ function filesIn(directory: string): readonly RunbookFile[] {
   let totalBytes = 0;
   return names.sort().map((name) => {
     const file = join(version, name);
-    // To read a pipe or a device might never end.
+    // Reading a pipe or a device might never end.
     if (!statSync(file).isFile()) throw new Error(`${name} is not a regular file`);
     const bytes = readLimited(file, maxFileBytes);
     totalBytes += bytes.length;

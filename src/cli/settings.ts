@@ -17,7 +17,7 @@ export function configFile(given: string | undefined, env: NodeJS.ProcessEnv): s
 
 const maxConfigBytes = 4 * mebibyte;
 
-interface Loaded {
+interface CachedConfig {
   readonly file: string;
   readonly bytes: Buffer;
   readonly check: PolicyCheck;
@@ -26,23 +26,28 @@ interface Loaded {
   readonly config: Config | ConfigErrors;
 }
 
-let last: Loaded | null = null;
+let cached: CachedConfig | null = null;
 
-/** Anybody's `policy` command reads the files again, so they are parsed and checked only when a byte has changed. */
+/** Anybody's `policy` command rereads the files, so the result is cached until a byte changes. */
 export function readConfigFile(file: string, check: PolicyCheck = checkPolicy): Config | ConfigErrors {
   const bytes = readLimited(file, maxConfigBytes);
   const filesIn = runbookFilesBeside(file);
   const isSame = ([directory, files]: readonly [string, unknown]) => isDeepStrictEqual(filesIn(directory), files);
-  if (last?.file === file && last.check === check && last.bytes.equals(bytes) && [...last.runbooks].every(isSame))
-    return last.config;
+  if (
+    cached?.file === file &&
+    cached.check === check &&
+    cached.bytes.equals(bytes) &&
+    [...cached.runbooks].every(isSame)
+  )
+    return cached.config;
   const runbooks = new Map<string, ReturnType<RunbookFiles>>();
   const runbookFiles: RunbookFiles = (directory) => {
     const files = filesIn(directory);
     runbooks.set(directory, files);
     return files;
   };
-  last = { file, bytes, check, runbooks, config: loadConfig(bytes, file, { ...loadContext, check, runbookFiles }) };
-  return last.config;
+  cached = { file, bytes, check, runbooks, config: loadConfig(bytes, file, { ...loadContext, check, runbookFiles }) };
+  return cached.config;
 }
 
 /** Throws with every error of the file, each with its line. */
@@ -81,7 +86,7 @@ export function readSecrets(env: NodeJS.ProcessEnv): Secrets {
   };
 }
 
-/** null where the store is a file in the data directory. Throws when the configuration wants a database and none is named. */
+/** Returns null if the store is a file in the data directory. Throws if the configuration needs a database and none is set. */
 export function readDatabaseUrl(env: NodeJS.ProcessEnv, { urlEnv, isWanted }: Config["database"]): string | null {
   const url = given(env[urlEnv]);
   if (url === null && isWanted)
@@ -91,7 +96,7 @@ export function readDatabaseUrl(env: NodeJS.ProcessEnv, { urlEnv, isWanted }: Co
   return url;
 }
 
-/** An empty variable is one that is not set. */
+/** An empty variable counts as not set. */
 export function given(value: string | undefined): string | null {
   return value === undefined || value === "" ? null : value;
 }

@@ -1,14 +1,14 @@
-// Gives back the memory that only the start needed.
+// Frees the memory that was needed only during start-up.
 import { flushCompileCache } from "node:module";
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 
-/** Commands that waited for the start go first. */
+/** The delay lets commands that waited for start-up run first. */
 const afterMs = 1_000;
 
 export function settleSoon(): void {
   setTimeout(() => {
-    // Node would write it only at a proper exit, and hold it in memory until then.
+    // Otherwise Node would write the cache only at a clean exit, and hold it in memory until then.
     flushCompileCache();
     shrinkHeap();
   }, afterMs).unref();

@@ -10,14 +10,14 @@ export function standardError(): WriteChunk {
   return (piece, done) => void stderr.write(piece, (error) => done(error ?? null, error ? 0 : piece.length));
 }
 
-/** Kills the process: before it exits, Node waits for a write to a file or a terminal, for ever if that hangs. */
+/** Kills the process, because Node waits for a write to a file or a terminal before it exits, even if the write hangs. */
 export function killIfWriteHangs(): void {
   if (!isPipe()) process.kill(process.pid, "SIGKILL");
 }
 
 function isPipe(): boolean {
-  const to = fstatSync(2);
-  return to.isFIFO() || to.isSocket();
+  const stats = fstatSync(2);
+  return stats.isFIFO() || stats.isSocket();
 }
 
 /** A nearly full disk accepts part of a write, and reports the error only for the rest. */

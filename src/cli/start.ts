@@ -15,19 +15,19 @@ import { settleSoon } from "./settle.ts";
 import { waitForStopSignal } from "./stop-signal.ts";
 import { overriddenKeys, pinOptions, withPinFlags, withPins } from "./store-pins.ts";
 
-/** After a fault parts may hang for ever: the stop is tried this long. */
-const stopWithinMs = 10_000;
+/** After a fault, parts may hang forever, so the stop gets only this long. */
+const stopTimeoutMs = 10_000;
 
-export const start: CliRun = async (argv, given) => {
+export const start: CliRun = async (argv, processEnv) => {
   const { values } = parseOptions({
     args: [...argv],
     options: { config: { type: "string" }, ...pinOptions },
     strict: true,
   });
-  const env = withPinFlags(given, values);
+  const env = withPinFlags(processEnv, values);
   const file = configFile(values.config, env);
-  const written = readConfig(file);
-  const config = withPins(written, env);
+  const fileConfig = readConfig(file);
+  const config = withPins(fileConfig, env);
   const reread = () => {
     const read = readConfigFile(file);
     return isConfigErrors(read) ? read : withPins(read, env);
@@ -35,7 +35,7 @@ export const start: CliRun = async (argv, given) => {
   const secrets = { ...readSecrets(env), databaseUrl: readDatabaseUrl(env, config.database) };
   const log = openLog(env.COUNTERSIGN_LOG_LEVEL ?? "info");
   for (const message of config.warnings ?? []) log.warn("policy warning", { says: message });
-  for (const message of overriddenKeys(written, env))
+  for (const message of overriddenKeys(fileConfig, env))
     log.warn("a pin overrides the configuration file", { says: message });
   const fault = waitForUncaughtError(process, log, () => randomBytes(5).toString("hex"));
   const signal = waitForStopSignal();
@@ -47,13 +47,13 @@ export const start: CliRun = async (argv, given) => {
   process.on("SIGHUP", () => reload(bot, log));
   const why = await Promise.race([signal, fault, bot.ended.then((code) => ({ code }))]);
   if (why === "fault") {
-    await Promise.race([stopAfterFault(bot, log), systemClock.wait(stopWithinMs)]);
+    await Promise.race([stopAfterFault(bot, log), systemClock.wait(stopTimeoutMs)]);
     return faultExitCode;
   }
   if (typeof why !== "string") log.error("slack closed the connection for good", why);
-  // A supervisor may be rolling replicas; a person at a terminal wants it to end.
+  // SIGTERM may come from a supervisor that is rolling replicas. A person at a terminal wants the bot to stop.
   const ended = why === "SIGTERM" ? bot.leave() : bot.stop();
-  await Promise.race([ended, fault.then(() => systemClock.wait(stopWithinMs))]);
+  await Promise.race([ended, fault.then(() => systemClock.wait(stopTimeoutMs))]);
   return typeof why === "string" ? 0 : slackExitCode;
 };
 
@@ -71,12 +71,12 @@ async function stopAfterFault(bot: Bot, log: Log): Promise<void> {
 }
 
 /**
- * The exit status after an uncaught error (EX_SOFTWARE of sysexits). A stop or a closed Slack connection has another.
+ * The exit status after an uncaught error (EX_SOFTWARE of sysexits). A stop or a closed Slack connection has a different one.
  */
 const faultExitCode = 70;
 
 interface FaultSource {
-  on(event: "unhandledRejection" | "uncaughtException", heard: (reason: unknown) => void): unknown;
+  on(event: "unhandledRejection" | "uncaughtException", listener: (reason: unknown) => void): unknown;
 }
 
 /**

@@ -57,7 +57,7 @@ export function withPins(config: Config, env: NodeJS.ProcessEnv): Config {
   return { ...pinned, database, file: isDefault ? pinned.file : { ...pinned.file, database: section } };
 }
 
-/** Says for each key of the file that a pin overrides which value counts. */
+/** For each key of the file that a pin overrides, says which value is used. */
 export function overriddenKeys(config: Config, env: NodeJS.ProcessEnv): readonly string[] {
   const pinned = withPins(config, env);
   const path = (file: string | null) => (file === null ? null : resolve(file));

@@ -46,35 +46,35 @@ const ada: AuditActor = {
   assurance: "directory",
 };
 
-type Part = Partial<AuditEvent> & Pick<AuditEvent, "code" | "details">;
+type EventFields = Partial<AuditEvent> & Pick<AuditEvent, "code" | "details">;
 
 /** An event by the bot itself, without a request. */
-export function byBot(part: Part): AuditEvent {
+export function byBot(fields: EventFields): AuditEvent {
   const nothing = { actor: null, request: null, version: null, digest: null, channel: null };
-  return { outcome: "ok", ...nothing, ...part };
+  return { outcome: "ok", ...nothing, ...fields };
 }
 
 /** An event by the bot in the name of a service account. */
-export function byAccount(part: Part): AuditEvent {
+export function byAccount(fields: EventFields): AuditEvent {
   const id = "account:reports";
   const actor = { ...ada, human: asHumanId(id), userId: id, name: "Reports", teamId: "", assurance: "linked" } as const;
-  return byBot({ actor, channel: "C024BE91L", ...part });
+  return byBot({ actor, channel: "C024BE91L", ...fields });
 }
 
 /** An event by the bot about a request. */
-export function requestEvent(part: Part): AuditEvent {
+export function requestEvent(fields: EventFields): AuditEvent {
   const request = "r-4k7m2qx" as RequestId;
-  return byBot({ request, version: 1, digest: sampleDigest, channel: "C024BE91L", ...part });
+  return byBot({ request, version: 1, digest: sampleDigest, channel: "C024BE91L", ...fields });
 }
 
 /** An event by a person about a request. */
-export function byPerson(part: Part): AuditEvent {
-  return requestEvent({ actor: ada, ...part });
+export function byPerson(fields: EventFields): AuditEvent {
+  return requestEvent({ actor: ada, ...fields });
 }
 
 /** An event by a person, without a request. */
-export function byPersonAlone(part: Part): AuditEvent {
-  return byBot({ actor: ada, channel: "C024BE91L", ...part });
+export function byPersonAlone(fields: EventFields): AuditEvent {
+  return byBot({ actor: ada, channel: "C024BE91L", ...fields });
 }
 
 /** Set for a command that was typed in a private incident, or is about one. */

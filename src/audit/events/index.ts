@@ -21,7 +21,7 @@ import { undoEvents } from "./of-undos.ts";
 import { voteEvents } from "./of-votes.ts";
 import { windowEvents } from "./of-windows.ts";
 
-/** A code that is missing here does not compile. */
+/** The type makes a missing code a compile error. */
 export const eventKinds: Readonly<Record<AuditCode, EventKind>> = {
   ...botEvents,
   ...runEvents,

@@ -13,7 +13,7 @@ import {
 
 const review = text("The access review's id.");
 const message = text("How it stands, in a sentence.");
-const ofItem = {
+const itemDetails = {
   campaign: review,
   item: text("The item's id."),
   what: text("Who holds which access."),
@@ -52,7 +52,7 @@ export const accessReviewEvents = {
     }),
   },
   "campaign.decided": {
-    details: ofItem,
+    details: itemDetails,
     required: ["campaign", "item", "what", "choice"],
     success: byPersonAlone({
       code: "campaign.decided",
@@ -61,7 +61,7 @@ export const accessReviewEvents = {
     failure: "request.refused",
   },
   "campaign.item": {
-    details: ofItem,
+    details: itemDetails,
     required: ["campaign", "item", "what", "state"],
     success: byBot({ code: "campaign.item", details: { ...item, state: "revoked", revocation: "r-4k7m2qx" } }),
     failure: byBot({

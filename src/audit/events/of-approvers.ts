@@ -13,10 +13,10 @@ import {
   texts,
 } from "./event-kind.ts";
 
-const moment = count("Milliseconds since 1970.");
+const timestamp = count("Milliseconds since 1970.");
 const delegation = text("The delegation's id.");
 const to = text("Who was lent the groups, as a user id.");
-const lent = { delegation: "d-4k7m2qx", from: "U061F7AUR", to: "U0G9QF9C6", groups: ["payments-leads"] };
+const sampleDelegation = { delegation: "d-4k7m2qx", from: "U061F7AUR", to: "U0G9QF9C6", groups: ["payments-leads"] };
 
 export const approverEvents = {
   "approvers.asked": {
@@ -40,7 +40,7 @@ export const approverEvents = {
     }),
   },
   "look.started": {
-    details: { until: { ...moment, description: "When it ends by itself, in ms since 1970." }, refusal, says },
+    details: { until: { ...timestamp, description: "When it ends by itself, in ms since 1970." }, refusal, says },
     required: ["until"],
     success: byPerson({ code: "look.started", details: { until: sampleTime } }),
     failure: byPerson({
@@ -65,13 +65,16 @@ export const approverEvents = {
       from: text("Whose groups they are, as a user id."),
       to,
       groups: texts("The groups that were lent."),
-      until: { ...moment, description: "When it ends by itself, in ms since 1970." },
+      until: { ...timestamp, description: "When it ends by itself, in ms since 1970." },
       reason: text("In the delegator's own words."),
       refusal,
       says,
     },
     required: ["delegation", "from", "to", "groups", "until", "reason"],
-    success: byPersonAlone({ code: "delegation.made", details: { ...lent, until: sampleTime, reason: "holiday" } }),
+    success: byPersonAlone({
+      code: "delegation.made",
+      details: { ...sampleDelegation, until: sampleTime, reason: "holiday" },
+    }),
     failure: "request.refused",
   },
   "delegation.ended": {
@@ -84,7 +87,7 @@ export const approverEvents = {
       says,
     },
     required: ["delegation", "from", "to", "groups"],
-    success: byPersonAlone({ code: "delegation.ended", details: lent }),
+    success: byPersonAlone({ code: "delegation.ended", details: sampleDelegation }),
     failure: "request.refused",
   },
 } as const satisfies Record<string, EventKind>;

@@ -23,7 +23,7 @@ const question = {
   description:
     "What the policy was asked, without manifests: `countersign policy replay` asks another policy the same.",
 };
-const asked = {
+const sample = {
   command: "rollback dev:shop/deployment/checkout",
   title: "Roll back checkout in shop from revision 42 to 41",
   objects: ["dev:shop/deployment/checkout"],
@@ -38,17 +38,17 @@ export const requestEvents = {
     failure: byPersonAlone({
       code: "request.refused",
       outcome: "refused",
-      details: { command: asked.command, refusal: "no-rule", says: "No rule allows rollback in prod." },
+      details: { command: sample.command, refusal: "no-rule", says: "No rule allows rollback in prod." },
     }),
   },
   "request.dry-run": {
     details: { command, title, objects, risks, says, ...privacy },
     required: ["command", "title"],
-    success: byPersonAlone({ code: "request.dry-run", digest: sampleDigest, details: asked }),
+    success: byPersonAlone({ code: "request.dry-run", digest: sampleDigest, details: sample }),
     failure: byPersonAlone({
       code: "request.dry-run",
       outcome: "refused",
-      details: { command: asked.command, says: "The cluster dev did not answer in time." },
+      details: { command: sample.command, says: "The cluster dev did not answer in time." },
     }),
   },
   "request.created": {
@@ -69,7 +69,7 @@ export const requestEvents = {
     required: ["command", "title", "policy", "rules"],
     success: byPerson({
       code: "request.created",
-      details: { ...asked, reason: "errors since 14:02", policy: sampleDigest, rules: ["production changes"] },
+      details: { ...sample, reason: "errors since 14:02", policy: sampleDigest, rules: ["production changes"] },
     }),
     failure: "request.refused",
   },

@@ -1,4 +1,4 @@
-// The audit events of a watch's begin, end and mutes.
+// Audit events for starting, ending and muting a watch.
 import { byBot, byPersonAlone, count, type EventKind, oneOf, sampleTime, text, texts } from "./event-kind.ts";
 
 const details = {

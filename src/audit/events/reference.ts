@@ -24,7 +24,7 @@ ${codes.map((code) => `| [${code}](#${code.replaceAll(".", "")}) | ${auditCodes[
 ## What is not recorded
 
 ${Object.entries(notRecorded)
-  .map(([name, what]) => `- **${name}**: ${what}`)
+  .map(([name, description]) => `- **${name}**: ${description}`)
   .join("\n")}
 
 Everything else is.
@@ -43,8 +43,8 @@ ${Object.entries(kind.details)
   .map(([name, schema]) => row(name, { schema, always: kind.required.includes(name) }))
   .join("\n")}
 
-${form("When it went well", kind.success)}
-${form("When it did not", kind.failure)}`;
+${formatExample("When it went well", kind.success)}
+${formatExample("When it did not", kind.failure)}`;
 }
 
 function row(name: string, input: { readonly schema: DetailSchema; readonly always: boolean }): string {
@@ -57,7 +57,7 @@ function formatType(schema: DetailSchema): string {
   return Array.isArray(schema.type) ? schema.type.join(" or ") : String(schema.type);
 }
 
-function form(title: string, example: AuditEvent | AuditCode): string {
+function formatExample(title: string, example: AuditEvent | AuditCode): string {
   if (typeof example === "string") return `${title}: see \`${example}\`.\n`;
   const { line, record } = hashRecord(example, emptyChain, sampleTime);
   const names = new Names();

@@ -30,7 +30,7 @@ const actor = {
   additionalProperties: false,
 };
 
-/** A whole record of that code, as an export holds it. */
+/** The schema of a full exported record with that code. */
 export function recordSchema(code: AuditCode): JsonObject {
   const { details, required, success } = eventKinds[code];
   const neverOk = typeof success === "string";

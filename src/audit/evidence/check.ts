@@ -18,29 +18,29 @@ export async function checkBundle(
   verifier: Verifier,
 ): Promise<{ readonly ok: boolean; readonly message: string }> {
   const bad = (why: string) => ({ ok: false, message: `The bundle is not intact: ${why}.\n` });
-  const packed = await unzip(zip);
-  if (packed === null) return bad("it is no ZIP file, or one that is damaged, ambiguous or over 1 GiB when unpacked");
-  const text = (name: string): string => packed.get(name)?.toString() ?? "";
+  const files = await unzip(zip);
+  if (files === null) return bad("it is no ZIP file, or one that is damaged, ambiguous or over 1 GiB when unpacked");
+  const text = (name: string): string => files.get(name)?.toString() ?? "";
   const manifest = openNote(text("manifest.txt"), verifier);
   if (manifest.kind !== "signed") return bad(`its manifest is not signed by ${verifier.name}+${verifier.id}`);
-  const [format, stated = "", ...signed] = manifest.text.trimEnd().split("\n");
+  const [format, termsJson = "", ...signedSums] = manifest.text.trimEnd().split("\n");
   if (format !== bundleFormat) return bad(`its format is not ${bundleFormat}`);
-  const sums = fileSums(new Map([...packed].filter(([name]) => name !== "manifest.txt")));
-  const changed = signed.find((sum) => !sums.includes(sum));
+  const sums = fileSums(new Map([...files].filter(([name]) => name !== "manifest.txt")));
+  const changed = signedSums.find((sum) => !sums.includes(sum));
   if (changed !== undefined) return bad(`${changed.split("  ")[1]} was changed or removed`);
-  if (sums.length !== signed.length) return bad("a file was added");
+  if (sums.length !== signedSums.length) return bad("a file was added");
   const opened = openCheckpoint(text("checkpoint.txt"), verifier);
   if (opened.kind === "bad") return bad(`its checkpoint is invalid: ${opened.why}`);
   const { size, root } = opened.checkpoint;
-  const terms = JSON.parse(stated) as BundleTerms;
+  const terms = JSON.parse(termsJson) as BundleTerms;
   const lines = text("records.jsonl").split("\n").slice(0, -1);
   const excerpt = buildExcerpt(lines);
-  const wrong =
-    checkInLog(lines, packed.get("other-leaves.bin") ?? Buffer.of(), { ...terms, ...opened.checkpoint }) ??
+  const problem =
+    checkInLog(lines, files.get("other-leaves.bin") ?? Buffer.of(), { ...terms, ...opened.checkpoint }) ??
     checkComplete(excerpt, terms, size);
-  if (wrong !== null) return bad(wrong);
+  if (problem !== null) return bad(problem);
   for (const [name, data] of derivedFiles(excerpt, terms))
-    if (packed.get(name)?.equals(data) !== true) return bad(`${name} does not follow from the records`);
+    if (files.get(name)?.equals(data) !== true) return bad(`${name} does not follow from the records`);
   return {
     ok: true,
     message: `The bundle is intact.\n${text("summary.txt")}Checkpoint: ${size} records, root ${root.toString("base64")}\n`,
@@ -52,8 +52,8 @@ function checkInLog(
   leaves: Buffer,
   { size, root, first, last }: Checkpoint & BundleTerms,
 ): string | null {
-  const differs = "its records do not match the signed checkpoint";
-  if (lines.length + leaves.length / leafBytes !== size) return differs;
+  const mismatch = "its records do not match the signed checkpoint";
+  if (lines.length + leaves.length / leafBytes !== size) return mismatch;
   const numbers = lines.map((line) => (JSON.parse(line) as { seq: number }).seq);
   const tree = new Frontier();
   let next = 0;
@@ -65,7 +65,7 @@ function checkInLog(
     } else if (first <= seq && seq <= last) return `record ${seq} is missing`;
     else tree.append(leaves.subarray((seq - next) * leafBytes, (seq - next + 1) * leafBytes));
   }
-  return next === lines.length && tree.root().equals(root) ? null : differs;
+  return next === lines.length && tree.root().equals(root) ? null : mismatch;
 }
 
 function checkComplete(
@@ -77,7 +77,9 @@ function checkComplete(
     return "the start of the period is missing";
   if (last < size - 1 && !records.some(({ seq, at }) => seq === last && at >= until))
     return "the end of the period is missing";
-  const lawful = records.map(readPruning).flatMap((one) => (one !== null && "spans" in one ? one.spans : []));
-  const [hidden] = without(pruned, lawful);
+  const prunedSpans = records
+    .map(readPruning)
+    .flatMap((pruning) => (pruning !== null && "spans" in pruning ? pruning.spans : []));
+  const [hidden] = without(pruned, prunedSpans);
   return hidden === undefined ? null : `no recorded pruning covers record ${spanText(hidden)}`;
 }

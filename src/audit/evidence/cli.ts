@@ -19,7 +19,7 @@ export async function writeBundle(inputs: Inputs, flags: Flags, defaults: AuditC
   if (out === undefined) throw new AuditUsageError("bundle needs --out FILE, such as evidence.zip");
   if (existsSync(out)) throw new AuditUsageError(`${out} exists already: use another --out FILE`);
   const signer = await loadSigner(flags["signing-key"] ?? defaults.signingKey, await inputs.verifier());
-  const made = await makeBundle({
+  const bundle = await makeBundle({
     control,
     from,
     until,
@@ -27,11 +27,11 @@ export async function writeBundle(inputs: Inputs, flags: Flags, defaults: AuditC
     checkpoints: await inputs.checkpoints(),
     lines: () => inputs.lines(),
   });
-  if (typeof made === "string") return { output: `No bundle was written. ${made}\n`, exitCode: 1 };
+  if (typeof bundle === "string") return { output: `No bundle was written. ${bundle}\n`, exitCode: 1 };
   // The log was read twice, and may have been pruned in between.
-  const { ok, message } = await checkBundle(made, signer);
+  const { ok, message } = await checkBundle(bundle, signer);
   if (!ok) return { output: `No bundle was written. Try again. ${message}`, exitCode: 1 };
-  await writeFile(out, made, { mode: 0o600, flag: "wx" });
+  await writeFile(out, bundle, { mode: 0o600, flag: "wx" });
   return {
     output: `${message}Written to ${out}. It holds every record of the period, also those of private incidents.\n`,
     exitCode: 0,

@@ -7,7 +7,7 @@ import { type Span, spanText, toSpans } from "../pruning/spans.ts";
 import { type EvidencePeriod, evidenceControls, evidenceTables } from "./tables.ts";
 import type { BundleFiles } from "./zip.ts";
 
-/** No log has this name, so a manifest can't be taken for a checkpoint. */
+/** No log has this name, so a manifest can't be mistaken for a checkpoint. */
 export const bundleFormat = "countersign.dev/evidence/v1";
 
 export interface BundleTerms extends EvidencePeriod {

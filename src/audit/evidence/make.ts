@@ -20,19 +20,19 @@ export interface BundleWanted extends EvidencePeriod {
 
 const maxMiB = 200;
 const leafBytes = 32;
-const checkpointSize = (note: string): number => Number(note.split("\n")[1]);
+const checkpointSize = (track: string): number => Number(track.split("\n")[1]);
 
-/** The bundle, or why there is none. */
-export async function makeBundle(wanted: BundleWanted): Promise<Buffer | string> {
-  const { control, from, until, checkpoints, signer } = wanted;
+/** Returns the bundle, or the reason why none can be made. */
+export async function makeBundle(options: BundleWanted): Promise<Buffer | string> {
+  const { control, from, until, checkpoints, signer } = options;
   const [checkpoint = ""] = checkpoints.toSorted((a, b) => checkpointSize(b) - checkpointSize(a));
   const size = checkpointSize(checkpoint);
-  const found = await survey(wanted, size);
+  const found = await scanLog(options, size);
   if (typeof found === "string") return found;
   const lines: string[] = [];
   const leaves = Buffer.alloc(size * leafBytes);
   let [seq, bytes, filled] = [0, 0, 0];
-  for await (const line of wanted.lines()) {
+  for await (const line of options.lines()) {
     if (seq === size) break;
     const { code, request } = JSON.parse(line) as Partial<AuditRecord>;
     if ((found.first <= seq && seq <= found.last) || code === "log.pruned" || found.requests.has(request ?? "")) {
@@ -52,28 +52,32 @@ export async function makeBundle(wanted: BundleWanted): Promise<Buffer | string>
   return buildZip(new Map([...files, ["manifest.txt", Buffer.from(signNote(bundleManifest(terms, files), signer))]]));
 }
 
-/** Verifies the log, and finds the period's edges and requests on the way. */
-async function survey(wanted: BundleWanted, size: number) {
+/** Verifies the log, and finds the period's boundaries and requests in the same pass. */
+async function scanLog(options: BundleWanted, size: number) {
   const requests = new Set<string>();
   const parents = new Map<string, string>();
   const edges = { first: 0, last: size, hasBegun: false };
-  const note = (record: AuditRecord): void => {
+  const track = (record: AuditRecord): void => {
     const { seq, at, request, details } = record;
     if (seq >= size) return;
-    edges.hasBegun ||= at >= wanted.from;
+    edges.hasBegun ||= at >= options.from;
     if (!edges.hasBegun) edges.first = seq;
-    edges.last = at < wanted.until ? size : Math.min(edges.last, seq);
-    if (request !== null && isInPeriod(record, wanted)) requests.add(request);
+    edges.last = at < options.until ? size : Math.min(edges.last, seq);
+    if (request !== null && isInPeriod(record, options)) requests.add(request);
     if (request !== null && details.approvedIn !== undefined) parents.set(request, textAt(details, "approvedIn"));
   };
-  async function* noting(): AsyncGenerator<string> {
-    for await (const line of wanted.lines()) {
+  async function* trackedLines(): AsyncGenerator<string> {
+    for await (const line of options.lines()) {
       // The verifier sees it first, and stops at a line that is not a record.
       yield line;
-      if (prunedSeq(line) === null) note(JSON.parse(line) as AuditRecord);
+      if (prunedSeq(line) === null) track(JSON.parse(line) as AuditRecord);
     }
   }
-  const verdict = await verifyLog({ lines: noting(), checkpoints: wanted.checkpoints, verifier: wanted.signer });
+  const verdict = await verifyLog({
+    lines: trackedLines(),
+    checkpoints: options.checkpoints,
+    verifier: options.signer,
+  });
   if (!verdict.ok) return verdict.message;
   for (const [step, parent] of parents) if (requests.has(step)) requests.add(parent);
   return { first: edges.first, last: Math.min(edges.last, size - 1), requests };

@@ -15,22 +15,22 @@ export interface EvidencePeriod {
 
 export const isInPeriod = ({ at }: AuditRecord, { from, until }: EvidencePeriod): boolean => from <= at && at < until;
 
-const ofChanges = ["changes", "exceptions"] as const;
-const ofAccess = ["grants", "access-reviews"] as const;
-type Table = (typeof ofChanges | typeof ofAccess)[number];
+const changeTables = ["changes", "exceptions"] as const;
+const accessTables = ["grants", "access-reviews"] as const;
+type Table = (typeof changeTables | typeof accessTables)[number];
 
-/** By a plain name, or by the number of a SOC 2 criterion. */
+/** The tables of each control, keyed by a plain name or by the number of a SOC 2 criterion. */
 export const evidenceControls: ReadonlyMap<string, readonly Table[]> = new Map<string, readonly Table[]>([
-  ["all", [...ofChanges, ...ofAccess]],
-  ["changes", ofChanges],
+  ["all", [...changeTables, ...accessTables]],
+  ["changes", changeTables],
   ["exceptions", ["exceptions"]],
-  ["access", ofAccess],
-  ["CC8.1", ofChanges],
-  ["CC6.2", ofAccess],
-  ["CC6.3", ofAccess],
+  ["access", accessTables],
+  ["CC8.1", changeTables],
+  ["CC6.2", accessTables],
+  ["CC6.3", accessTables],
 ]);
 
-const acting: readonly AuditCode[] = [
+const changeCodes: readonly AuditCode[] = [
   "write.intended",
   "write.done",
   "setting.changed",
@@ -41,20 +41,20 @@ const acting: readonly AuditCode[] = [
 ];
 const toIso = (ms: number): string => new Date(ms).toISOString();
 const detail = (record: AuditRecord | undefined, key: string): string => textAt(record?.details, key);
-const listed = (record: AuditRecord | undefined, key: string): string[] => listAt(record?.details, key).map(String);
+const detailList = (record: AuditRecord | undefined, key: string): string[] => listAt(record?.details, key).map(String);
 
 export function evidenceTables(records: readonly AuditRecord[], period: EvidencePeriod): Record<Table, Rows> {
   const names = new Map(records.flatMap(({ actor }) => (actor === null ? [] : [[actor.userId, actor.name] as const])));
-  const who = (id = ""): string => (names.has(id) ? `${names.get(id)} (${id})` : id);
+  const formatUser = (id = ""): string => (names.has(id) ? `${names.get(id)} (${id})` : id);
   const byRequest = Map.groupBy(records, ({ request }): string | null => request);
-  const last: Last = (id, ...codes) => byRequest.get(id)?.findLast(({ code }) => codes.includes(code));
+  const last: FindLastRecord = (id, ...codes) => byRequest.get(id)?.findLast(({ code }) => codes.includes(code));
   const approvers = (id: string): string =>
-    listed(last(approvedIn(id, last), "request.approved"), "approvers")
-      .map((one) => who(one))
+    detailList(last(approvedIn(id, last), "request.approved"), "approvers")
+      .map((userId) => formatUser(userId))
       .join(", ");
   const within = records.filter((record) => isInPeriod(record, period));
   const changes = [...byRequest].flatMap(([id, all]) => {
-    const first = all.find((record) => acting.includes(record.code) && isInPeriod(record, period));
+    const first = all.find((record) => changeCodes.includes(record.code) && isInPeriod(record, period));
     if (id === null || first === undefined) return [];
     const created = last(id, "request.created");
     const state = detail(last(id, "execution.ended", "execution.recovered"), "state") || "not confirmed";
@@ -66,7 +66,7 @@ export function evidenceTables(records: readonly AuditRecord[], period: Evidence
           toIso(first.at),
           String(first.seq),
           id,
-          who(created?.actor?.userId) + formatAgentSuffix(created?.actor ?? {}),
+          formatUser(created?.actor?.userId) + formatAgentSuffix(created?.actor ?? {}),
           detail(created, "title"),
           approvers(id),
           state,
@@ -78,22 +78,22 @@ export function evidenceTables(records: readonly AuditRecord[], period: Evidence
   const events = (prefix: string, more: (record: AuditRecord) => string[]): Rows =>
     within
       .filter(({ code }) => code.startsWith(prefix))
-      .map((one) => [toIso(one.at), String(one.seq), one.code, one.outcome, ...more(one)]);
+      .map((record) => [toIso(record.at), String(record.seq), record.code, record.outcome, ...more(record)]);
   const until = ({ details }: AuditRecord): string => (details.until ? toIso(numberAt(details, 0, "until")) : "");
   return {
     changes: [
       [...head, "objects", "reason", "rules", "approved in"],
       ...changes.map(({ id, created, row }) => [
         ...row,
-        listed(created, "objects").join(", "),
+        detailList(created, "objects").join(", "),
         detail(created, "reason"),
-        listed(created, "rules").join(", "),
+        detailList(created, "rules").join(", "),
         approvedIn(id, last),
       ]),
     ],
     exceptions: [
       [...head, "exception", "details", "review"],
-      ...changes.flatMap(({ id, row }) => exceptionRows(id, last).map((one) => [...row, ...one])),
+      ...changes.flatMap(({ id, row }) => exceptionRows(id, last).map((cells) => [...row, ...cells])),
     ],
     grants: [
       [
@@ -110,15 +110,15 @@ export function evidenceTables(records: readonly AuditRecord[], period: Evidence
         "ended as",
         "by",
       ],
-      ...events("grant.", (one) => [
-        one.request ?? "",
-        who(detail(one, "holder")),
-        detail(one, "role"),
-        detail(one, "where"),
-        until(one),
-        one.code === "grant.activated" ? approvers(one.request ?? "") : "",
-        detail(one, "how"),
-        who(one.actor?.userId),
+      ...events("grant.", (record) => [
+        record.request ?? "",
+        formatUser(detail(record, "holder")),
+        detail(record, "role"),
+        detail(record, "where"),
+        until(record),
+        record.code === "grant.activated" ? approvers(record.request ?? "") : "",
+        detail(record, "how"),
+        formatUser(record.actor?.userId),
       ]),
     ],
     "access-reviews": [
@@ -138,23 +138,24 @@ export function evidenceTables(records: readonly AuditRecord[], period: Evidence
         "details",
         "not read",
       ],
-      ...events("campaign.", (one) => [
-        who(one.actor?.userId ?? detail(one, "reviewer")),
+      ...events("campaign.", (record) => [
+        formatUser(record.actor?.userId ?? detail(record, "reviewer")),
         ...["campaign", "item", "what", "choice", "state", "reason", "revocation", "says"].map((key) =>
-          detail(one, key),
+          detail(record, key),
         ),
-        listed(one, "gaps").join(" "),
+        detailList(record, "gaps").join(" "),
       ]),
     ],
   };
 }
 
-type Last = (request: string, ...codes: AuditCode[]) => AuditRecord | undefined;
+type FindLastRecord = (request: string, ...codes: AuditCode[]) => AuditRecord | undefined;
 
 /** A step of a run has the approvals, and the exceptions, of the run's request. */
-const approvedIn = (id: string, last: Last): string => detail(last(id, "request.approved"), "approvedIn") || id;
+const approvedIn = (id: string, last: FindLastRecord): string =>
+  detail(last(id, "request.approved"), "approvedIn") || id;
 
-function exceptionRows(id: string, last: Last): Rows {
+function exceptionRows(id: string, last: FindLastRecord): Rows {
   const parent = approvedIn(id, last);
   const approved = last(parent, "request.approved");
   const breakGlass = last(id, "breakglass.used") ?? last(parent, "breakglass.used");
@@ -172,7 +173,7 @@ function exceptionRows(id: string, last: Last): Rows {
     ];
   }
   if (approved === undefined) return [...rows, ["approval not on record", "Its records may have been pruned.", ""]];
-  return listed(approved, "approvers").length > 0
+  return detailList(approved, "approvers").length > 0
     ? rows
-    : [...rows, ["no approval", `Allowed by ${listed(approved, "rules").join(", ")}`, ""]];
+    : [...rows, ["no approval", `Allowed by ${detailList(approved, "rules").join(", ")}`, ""]];
 }

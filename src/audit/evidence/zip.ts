@@ -8,7 +8,7 @@ export type BundleFiles = ReadonlyMap<string, Buffer>;
 const maxBytes = 2 ** 30;
 
 /** Matches the files that macOS adds when it packs a folder. */
-const ofFinder = /^__MACOSX\/(.*\/)?\._[^/]*$|(^|\/)\.DS_Store$/;
+const macOsFiles = /^__MACOSX\/(.*\/)?\._[^/]*$|(^|\/)\.DS_Store$/;
 
 export async function buildZip(files: BundleFiles): Promise<Buffer> {
   const writer = new ZipWriter(new Uint8ArrayWriter(), { useWebWorkers: false });
@@ -16,17 +16,17 @@ export async function buildZip(files: BundleFiles): Promise<Buffer> {
   return Buffer.from(await writer.close());
 }
 
-/** null if it is damaged, ambiguous or too large. The files may all lie in one folder. */
+/** Returns null if the ZIP file is damaged, ambiguous or too large. The files may all be in one folder. */
 export async function unzip(zip: Buffer): Promise<BundleFiles | null> {
   const reader = new ZipReader(new Uint8ArrayReader(new Uint8Array(zip)), {
     useWebWorkers: false,
     strictness: "strict",
   });
   try {
-    const entries = (await reader.getEntries()).flatMap((one) =>
-      one.directory || ofFinder.test(one.filename) ? [] : [one],
+    const entries = (await reader.getEntries()).flatMap((entry) =>
+      entry.directory || macOsFiles.test(entry.filename) ? [] : [entry],
     );
-    if (entries.reduce((sum, one) => sum + one.uncompressedSize, 0) > maxBytes) return null;
+    if (entries.reduce((sum, entry) => sum + entry.uncompressedSize, 0) > maxBytes) return null;
     const folder = entries[0]?.filename.replace(/[^/]*$/, "") ?? "";
     const skipped = entries.every(({ filename }) => filename.startsWith(folder)) ? folder.length : 0;
     const files = new Map<string, Buffer>();

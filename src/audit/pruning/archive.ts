@@ -5,7 +5,7 @@ import type { OldIncident, OldRequest } from "../../core/ports/pruning.ts";
 import type { StoredLine } from "../../core/ports/store.ts";
 import { writeFileAtomic } from "../write-atomic.ts";
 
-interface Archived {
+interface ArchivedFile {
   readonly file: string;
   /** `sha256:` and the hex digest of the file's bytes. */
   readonly sha256: string;
@@ -13,9 +13,9 @@ interface Archived {
 
 export interface ArchivedFiles {
   /** The records' lines, as an export has them. */
-  readonly records: Archived | null;
+  readonly records: ArchivedFile | null;
   /** The requests' documents, one a line, as they were stored. */
-  readonly requests: Archived | null;
+  readonly requests: ArchivedFile | null;
 }
 
 /** Thrown when the archive can't be written. */
@@ -31,7 +31,7 @@ export function archive(directory: string, content: ArchiveContent): Promise<Arc
   return writingTo(directory, () => write(directory, content));
 }
 
-/** The same for incidents, each in a file of its own. */
+/** Like `archive`, but writes each incident to a file of its own. */
 export async function archiveIncidents(directory: string, incidents: AsyncIterable<OldIncident>): Promise<void> {
   for await (const { id, body: text } of incidents) {
     const name = `${id}-${hash("sha256", text, "hex").slice(0, 12)}.incident.json`;
@@ -54,7 +54,7 @@ interface ArchiveContent {
 }
 
 async function write(directory: string, { lines, requests }: ArchiveContent): Promise<ArchivedFiles> {
-  const put = async (kind: string, from: string, lines: readonly string[]): Promise<Archived | null> => {
+  const put = async (kind: string, from: string, lines: readonly string[]): Promise<ArchivedFile | null> => {
     if (lines.length === 0) return null;
     const text = lines.map((line) => `${line}\n`).join("");
     const digest = hash("sha256", text, "hex");
@@ -62,7 +62,7 @@ async function write(directory: string, { lines, requests }: ArchiveContent): Pr
     await writeFileAtomic(directory, { name: file, text, mode: 0o600 });
     return { file, sha256: `sha256:${digest}` };
   };
-  const ends = [lines.at(0), lines.at(-1)].map((one) => String(one?.seq ?? 0).padStart(12, "0"));
+  const ends = [lines.at(0), lines.at(-1)].map((entry) => String(entry?.seq ?? 0).padStart(12, "0"));
   return {
     records: await put(
       "records",

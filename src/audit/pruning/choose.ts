@@ -24,13 +24,13 @@ export interface InUse {
  * Whether an ended request may be deleted. It is kept while a setting that it made is in force, because it shows who
  * approved that, and why.
  */
-export function mayPruneRequest(request: Request, alive: Omit<InUse, "requests">): boolean {
-  if (request.endedAt === null || request.endedAt >= alive.before || awaitsFollowUp(request)) return false;
+export function mayPruneRequest(request: Request, inUse: Omit<InUse, "requests">): boolean {
+  if (request.endedAt === null || request.endedAt >= inUse.before || awaitsFollowUp(request)) return false;
   return !settingChanges(request.plan.changes).some(
     ({ setting, item, after }) =>
-      (setting === "policy" && textAt(after, "digest") === alive.policy) ||
-      (setting === "agents-halted" && alive.areAgentsHalted === true) ||
-      (setting === "freezes" && alive.freezes.has(item ?? "")),
+      (setting === "policy" && textAt(after, "digest") === inUse.policy) ||
+      (setting === "agents-halted" && inUse.areAgentsHalted === true) ||
+      (setting === "freezes" && inUse.freezes.has(item ?? "")),
   );
 }
 
@@ -47,12 +47,12 @@ export function isEverPrunable({ code, details }: AuditRecord): boolean {
   return !keptCodes.has(code) && !(code === "setting.changed" && textAt(details, "setting") === "audit-log");
 }
 
-export function mayPruneRecord(record: AuditRecord, alive: InUse): boolean {
+export function mayPruneRecord(record: AuditRecord, inUse: InUse): boolean {
   const { code, at, request, details } = record;
-  if (at >= alive.before || !isEverPrunable(record)) return false;
-  if (request !== null && alive.requests.has(request)) return false;
-  if (code === "policy.loaded" && textAt(details, "policy") === alive.policy) return false;
+  if (at >= inUse.before || !isEverPrunable(record)) return false;
+  if (request !== null && inUse.requests.has(request)) return false;
+  if (code === "policy.loaded" && textAt(details, "policy") === inUse.policy) return false;
   if (code !== "setting.changed") return true;
-  if (textAt(details, "setting") === "agents-halted") return alive.areAgentsHalted !== true;
-  return !(textAt(details, "setting") === "freezes" && alive.freezes.has(textAt(details, "item")));
+  if (textAt(details, "setting") === "agents-halted") return inUse.areAgentsHalted !== true;
+  return !(textAt(details, "setting") === "freezes" && inUse.freezes.has(textAt(details, "item")));
 }

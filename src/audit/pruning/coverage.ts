@@ -7,7 +7,7 @@ import { Frontier } from "../tree-verify.ts";
 import { isSignedBy, type Pruning, readPruning, rootText } from "./record.ts";
 import { countInSpans, numbersIn, type Span, without } from "./spans.ts";
 
-/** The first record that is wrong, and a sentence about it without its full stop. */
+/** The first invalid record, and a sentence about it without a full stop. */
 export interface Uncovered {
   readonly seq: number;
   readonly why: string;
@@ -21,7 +21,7 @@ export class Coverage {
   readonly #from: number;
   readonly #missing: [number, number][] = [];
   readonly #lawful: Pruning[] = [];
-  /** Signed with another key. They count once a person's acceptance of the key change is read. */
+  /** Prunings signed with another key. They count once a person's acceptance of the key change is read. */
   #former: Pruning[] = [];
 
   /**
@@ -50,8 +50,8 @@ export class Coverage {
 
   /** Notes that a record without content was read. */
   lacks(seq: number): void {
-    const open = this.#missing.at(-1);
-    if (open !== undefined && open[1] === seq - 1) open[1] = seq;
+    const lastSpan = this.#missing.at(-1);
+    if (lastSpan !== undefined && lastSpan[1] === seq - 1) lastSpan[1] = seq;
     else this.#missing.push([seq, seq]);
   }
 
@@ -65,8 +65,8 @@ export class Coverage {
       why: `Entry ${record.seq}, a pruning, ${message}`,
     });
     if ("wrong" in pruning) return bad(pruning.wrong);
-    const isAboutRead = (pruning.spans.at(-1)?.[1] ?? -1) >= this.#from;
-    if (isAboutRead && (await this.#rootOver(pruning.spans)) !== pruning.root)
+    const coversReadRecords = (pruning.spans.at(-1)?.[1] ?? -1) >= this.#from;
+    if (coversReadRecords && (await this.#rootOver(pruning.spans)) !== pruning.root)
       return bad("does not match the entries that it names");
     const { name, id } = this.#verifier;
     if (pruning.key !== `${name}+${id}`) this.#former.push(pruning);
@@ -80,7 +80,7 @@ export class Coverage {
     return this.#outside(this.#lawful);
   }
 
-  /** The same, but prunings signed with another key count too. A person decides whether they really do. */
+  /** Like `uncovered`, but prunings signed with another key count too. A person decides whether they really do. */
   uncoveredByAny(): Uncovered | null {
     return this.#outside([...this.#lawful, ...this.#former]);
   }

@@ -21,7 +21,7 @@ export interface ProgressContext {
   readonly now: number;
 }
 
-/** The whole log is still read this often, so nothing overlooked stays longer. */
+/** The whole log is still read this often, so an overlooked record is not kept for longer than that. */
 const wholeEveryMs = 30 * dayMs;
 /** Few records are kept, since only those in use are. With more spans than this, the next scan starts earlier. */
 const maxSpans = 1_000;
@@ -68,7 +68,7 @@ export class PruningScan {
     this.#now = now;
   }
 
-  /** Where to read on, after that record. */
+  /** Returns the record number after which to continue reading, given the last record read. */
   after(seq: number): number {
     const { to = 0, kept = [] } = this.#before ?? {};
     if (seq + 1 >= to) return seq;

@@ -61,11 +61,11 @@ export class Pruner {
 
   /** Counts what would be pruned now; changes nothing. */
   async previewPruning(): Promise<Pruned | NotPruned> {
-    const choosing = await this.#choosing();
-    if ("kind" in choosing) return choosing;
-    let counted = nothing;
-    for await (const chosen of selectForPruning(choosing)) counted = addCounts(counted, chosen);
-    return { ...counted, under: [] };
+    const context = await this.#choosing();
+    if ("kind" in context) return context;
+    let counts = nothing;
+    for await (const batch of selectForPruning(context)) counts = addCounts(counts, batch);
+    return { ...counts, under: [] };
   }
 
   /** Finishes prunings that were logged but not completed. */
@@ -73,8 +73,8 @@ export class Pruner {
     return this.#saying(async () => {
       const { store, checkChangesAllowed } = this.#settings;
       const unfinished = await store.prunings.unfinished();
-      const sealed = unfinished.length === 0 ? null : await checkChangesAllowed();
-      if (sealed !== null) return { kind: "kept", why: sealed.message } satisfies NotPruned;
+      const refusal = unfinished.length === 0 ? null : await checkChangesAllowed();
+      if (refusal !== null) return { kind: "kept", why: refusal.message } satisfies NotPruned;
       for (const seq of unfinished) await this.#finish(seq, signal);
       return null;
     });
@@ -89,27 +89,27 @@ export class Pruner {
   }
 
   async #begin(signal: AbortSignal): Promise<Pruned | NotPruned> {
-    const choosing = await this.#choosing();
-    if ("kind" in choosing) return choosing;
-    let counted = nothing;
+    const context = await this.#choosing();
+    if ("kind" in context) return context;
+    let counts = nothing;
     const under: number[] = [];
-    for await (const chosen of selectForPruning(choosing)) {
+    for await (const batch of selectForPruning(context)) {
       if (signal.aborted) break;
-      const seq = await this.#record(chosen);
-      counted = addCounts(counted, chosen);
+      const seq = await this.#record(batch);
+      counts = addCounts(counts, batch);
       under.push(seq);
       await this.#finish(seq, signal);
     }
-    if (!signal.aborted) await this.#remember(choosing);
-    return { ...counted, under };
+    if (!signal.aborted) await this.#remember(context);
+    return { ...counts, under };
   }
 
   /** Saves the progress. Call it only after all selected content is deleted. */
   async #remember({ retention, tree, now, reading }: PruningContext): Promise<void> {
     if (retention.recordsMs === null) return;
     const { store } = this.#settings;
-    const reached = await pruningProgressJson(reading.reached(), this.#standing(tree, now));
-    await store.transact((tx) => tx.settings.set("pruning-reached", reached));
+    const progress = await pruningProgressJson(reading.reached(), this.#standing(tree, now));
+    await store.transact((tx) => tx.settings.set("pruning-reached", progress));
   }
 
   #standing(tree: ProgressContext["tree"], now: number): ProgressContext {
@@ -119,23 +119,23 @@ export class Pruner {
 
   async #choosing(): Promise<PruningContext | NotPruned> {
     const { store, clock, retention, policyDigest, freezes, checkChangesAllowed } = this.#settings;
-    const kept = retention();
-    if (kept === null) return nothingToPrune;
+    const accepted = retention();
+    if (accepted === null) return nothingToPrune;
     const proving = await this.#settings.checkpointer.proving();
-    // After `proving`, which checks the log again.
-    const sealed = await checkChangesAllowed();
-    if (sealed !== null) return { kind: "kept", why: sealed.message };
+    // This must come after `proving`, which checks the log again.
+    const refusal = await checkChangesAllowed();
+    if (refusal !== null) return { kind: "kept", why: refusal.message };
     if (proving === null) return noCheckpointYet;
     const areAgentsHalted = (await store.settings.get("agents-halted")) !== null;
     const alive = { policy: policyDigest(), freezes: await freezes(), areAgentsHalted };
     const { tree, signed } = proving;
     const now = clock.now();
-    const reached = await parsePruningProgress(await store.settings.get("pruning-reached"), this.#standing(tree, now));
-    const reading = new PruningScan(reached, now);
-    return { store, retention: kept, alive, now, tree, vouched: signed.size, reading };
+    const progress = await parsePruningProgress(await store.settings.get("pruning-reached"), this.#standing(tree, now));
+    const reading = new PruningScan(progress, now);
+    return { store, retention: accepted, alive, now, tree, vouched: signed.size, reading };
   }
 
-  /** Durable when it resolves. No content is deleted yet. */
+  /** Logs the pruning. The record is durable when this resolves. No content is deleted yet. */
   async #record({ lines, requests, others }: PruningBatch): Promise<number> {
     const { store, signer, append, retention, policyDigest } = this.#settings;
     const { archive: directory = null, requestsMs = 0, recordsMs = null } = retention() ?? {};
@@ -148,7 +148,7 @@ export class Pruner {
       archive:
         archived === null
           ? null
-          : [archived.records, archived.requests].flatMap((one) => (one === null ? [] : [{ ...one }])),
+          : [archived.records, archived.requests].flatMap((file) => (file === null ? [] : [{ ...file }])),
       ...(others === null ? {} : { others: { ...others } }),
       says:
         others === null
@@ -156,11 +156,11 @@ export class Pruner {
           : `${countOthers(others)} other expired rows are deleted, as set in retention.`,
     };
     const spans = toSpans(lines.map(({ seq }) => seq));
-    const named = requests.map(({ id }) => id);
-    // Each of them was checked against the tree when it was selected.
+    const requestIds = requests.map(({ id }) => id);
+    // Each line was checked against the tree when it was selected.
     const leaves = new Map(lines.map(({ seq, line }) => [seq, leafHash(line)]));
     const leafAt = (seq: number): Buffer => leaves.get(seq) ?? notChosen(seq);
-    const details = pruningDetails({ spans, requests: named, leafAt, reasons }, signer);
+    const details = pruningDetails({ spans, requests: requestIds, leafAt, reasons }, signer);
     return store.transact(async (tx) => {
       const record = await append(tx, buildEvent(details));
       if (!isSignedBy(record, signer)) throw new Error("what was recorded of a pruning is not what was signed");
@@ -190,8 +190,8 @@ export class Pruner {
   async #finish(seq: number, signal: AbortSignal): Promise<void> {
     const { store, checkpointer, signer, clock, log, checkChangesAllowed } = this.#settings;
     const proving = await checkpointer.proving();
-    const sealed = await checkChangesAllowed();
-    if (sealed !== null) throw new Error(`pruning ${seq} waits: ${sealed.message}`);
+    const refusal = await checkChangesAllowed();
+    if (refusal !== null) throw new Error(`pruning ${seq} waits: ${refusal.message}`);
     if (proving === null || proving.signed.size <= seq) throw new Error(`pruning ${seq} waits for its checkpoint`);
     const [record] = await store.audit.list({ afterSeq: seq - 1, limit: 1 });
     const pruning = record?.seq === seq ? readPruning(record) : null;
@@ -206,7 +206,7 @@ export class Pruner {
     log.info("content of old audit log entries deleted", { under: seq, requests: requests.length });
   }
 
-  /** The key changed in between. The remainder is selected again and signed with the current key. */
+  /** Abandons a pruning because the key has changed. The remainder is selected again and signed with the current key. */
   async #giveUp(seq: number, key: string): Promise<void> {
     const { store, clock, log } = this.#settings;
     log.warn("a pruning signed with another key is not finished", { record: seq, key });
@@ -214,16 +214,16 @@ export class Pruner {
   }
 }
 
-type Counted = Omit<Pruned, "under">;
+type PruningCounts = Omit<Pruned, "under">;
 
-const nothing: Counted = { kind: "pruned", records: 0, requests: 0, others: 0 };
+const nothing: PruningCounts = { kind: "pruned", records: 0, requests: 0, others: 0 };
 
-function addCounts({ kind, records, requests, others }: Counted, chosen: PruningBatch): Counted {
+function addCounts({ kind, records, requests, others }: PruningCounts, batch: PruningBatch): PruningCounts {
   return {
     kind,
-    records: records + chosen.lines.length,
-    requests: requests + chosen.requests.length,
-    others: others + (chosen.others === null ? 0 : countOthers(chosen.others)),
+    records: records + batch.lines.length,
+    requests: requests + batch.requests.length,
+    others: others + (batch.others === null ? 0 : countOthers(batch.others)),
   };
 }
 

@@ -15,7 +15,7 @@ export interface Pruning {
   readonly requests: readonly string[];
   /** Other rows that expired before this time are deleted too; null for none. */
   readonly othersBefore: number | null;
-  /** Over the leaves of the pruned records alone, in their order (RFC 9162): `sha256:` and hex. */
+  /** The Merkle root (RFC 9162) over only the pruned records' leaves, in order, as `sha256:` and hex. */
   readonly root: string;
   /** `NAME+ID` of the key that signed it. */
   readonly key: string;
@@ -24,7 +24,7 @@ export interface Pruning {
 /** Further details of a pruning: why, under which policy, and where the content is archived. */
 export type PruningReasons = JsonObject;
 
-/** The details of a `log.pruned`. */
+/** Builds and signs the details of a `log.pruned` record. */
 export function pruningDetails(
   input: {
     readonly spans: readonly Span[];

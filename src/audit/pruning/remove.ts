@@ -12,7 +12,7 @@ import { mustBeLeaf } from "./select.ts";
 import { numbersIn, type Span } from "./spans.ts";
 
 /** Rows per transaction, so that other writers never wait long. */
-const batch = 100;
+const batchSize = 100;
 
 export interface Removal {
   readonly store: Pick<Store, "audit" | "requests" | "transact">;
@@ -24,7 +24,7 @@ export interface Removal {
   readonly signal: AbortSignal;
 }
 
-/** Returns false if aborted. Throws `Altered` before it deletes a record that differs from the logged one. */
+/** Returns false if aborted. Throws `LogAlteredError` before it deletes a record that differs from the logged one. */
 export async function remove(removal: Removal): Promise<boolean> {
   for (const numbers of toBatches([...numbersIn(removal.spans)])) {
     if (removal.signal.aborted) return false;
@@ -39,18 +39,19 @@ export async function remove(removal: Removal): Promise<boolean> {
 
 async function removeOthers({ store, othersBefore, signal }: Removal): Promise<boolean> {
   let left = othersBefore === null ? 0 : 1;
-  while (left > 0 && !signal.aborted) left = await store.transact((tx) => tx.leftovers.prune(othersBefore ?? 0, batch));
+  while (left > 0 && !signal.aborted)
+    left = await store.transact((tx) => tx.leftovers.prune(othersBefore ?? 0, batchSize));
   return !signal.aborted;
 }
 
 async function removeRecords({ store, tree }: Removal, numbers: readonly number[]): Promise<void> {
   const [first = 0, last = first] = [numbers.at(0), numbers.at(-1)];
-  const among = new Set(numbers);
+  const selected = new Set(numbers);
   const lines: StoredLine[] = [];
   for (let after = first - 1; after < last; ) {
     const stored = await store.audit.lines({ afterSeq: after, limit: Math.min(500, last - after) });
     if (stored.length === 0) break;
-    lines.push(...stored.filter(({ seq, line }) => among.has(seq) && prunedSeq(line) === null));
+    lines.push(...stored.filter(({ seq, line }) => selected.has(seq) && prunedSeq(line) === null));
     after = stored.at(-1)?.seq ?? last;
   }
   const pruned: StoredLine[] = [];
@@ -66,18 +67,18 @@ async function removeRequests({ store, record }: Removal, ids: readonly RequestI
   }
   if (left.length === 0) return;
   await store.transact(async (tx) => {
-    for (const one of left) await tx.requests.prune(one);
+    for (const pruned of left) await tx.requests.prune(pruned);
   });
 }
 
 function toPrunedRequest({ id, plan, state, createdAt, endedAt }: Request, record: AuditRecord): PrunedRequest {
-  const files = listAt(record.details, "archive").map((one) => textAt(one, "file"));
+  const files = listAt(record.details, "archive").map((entry) => textAt(entry, "file"));
   const archive = files.find((file) => file.endsWith(".requests.jsonl")) ?? null;
   return { id, verb: plan.verb, state, createdAt, endedAt, prunedAt: record.at, record: record.seq, archive };
 }
 
 function toBatches<T>(all: readonly T[]): readonly (readonly T[])[] {
-  return Array.from({ length: Math.ceil(all.length / batch) }, (_, index) =>
-    all.slice(index * batch, (index + 1) * batch),
+  return Array.from({ length: Math.ceil(all.length / batchSize) }, (_, index) =>
+    all.slice(index * batchSize, (index + 1) * batchSize),
   );
 }

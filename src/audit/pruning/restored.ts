@@ -6,11 +6,11 @@ import { prunedLine, prunedSeq } from "../entry.ts";
 import { leafHash } from "../tree.ts";
 import type { Lines } from "../verify.ts";
 
-const fileForm = /^([0-9]{12,16})-([0-9]{12,16})-[0-9a-f]{12}\.records\.jsonl$/;
-/** Files whose lines are in memory at once. */
+const fileNamePattern = /^([0-9]{12,16})-([0-9]{12,16})-[0-9a-f]{12}\.records\.jsonl$/;
+/** The maximum number of files whose lines are in memory at once. */
 const maxOpenFiles = 8;
 
-interface File {
+interface ArchiveFile {
   readonly name: string;
   readonly first: number;
   readonly last: number;
@@ -25,19 +25,19 @@ export async function* withRestoredRecords(lines: Lines, directory: string): Asy
   }
 }
 
-async function listFiles(directory: string): Promise<readonly File[]> {
+async function listFiles(directory: string): Promise<readonly ArchiveFile[]> {
   return (await readdir(directory)).sort().flatMap((name) => {
-    const [, first, last] = fileForm.exec(name) ?? [];
+    const [, first, last] = fileNamePattern.exec(name) ?? [];
     return first === undefined || last === undefined ? [] : [{ name, first: Number(first), last: Number(last) }];
   });
 }
 
 class Archive {
   readonly #directory: string;
-  readonly #files: readonly File[];
+  readonly #files: readonly ArchiveFile[];
   readonly #open = new BoundedMap<string, ReadonlyMap<string, string>>(maxOpenFiles);
 
-  constructor(directory: string, files: readonly File[]) {
+  constructor(directory: string, files: readonly ArchiveFile[]) {
     this.#directory = directory;
     this.#files = files;
   }
@@ -57,13 +57,13 @@ class Archive {
     const open = this.#open.get(name);
     if (open !== undefined) return open;
     const text = await readFile(join(this.#directory, name), "utf8");
-    const lines = new Map(text.split("\n").flatMap((line) => becomes(line)));
+    const lines = new Map(text.split("\n").flatMap((line) => toStubEntry(line)));
     this.#open.set(name, lines);
     return lines;
   }
 }
 
-function becomes(line: string): readonly (readonly [string, string])[] {
+function toStubEntry(line: string): readonly (readonly [string, string])[] {
   const seq = /,"seq":([0-9]{1,16})[,}]/.exec(line.slice(line.lastIndexOf(',"seq":')))?.[1];
   return seq === undefined ? [] : [[prunedLine(Number(seq), leafHash(line)), line]];
 }

@@ -25,7 +25,7 @@ export interface PruningContext {
   /** The verified log, and how many of its records an external checkpoint covers. */
   readonly tree: BlockTree;
   readonly vouched: number;
-  /** Knows where earlier prunings ended, and afterwards where this one did. */
+  /** The scan, which knows where earlier prunings ended and records where this one ends. */
   readonly reading: PruningScan;
 }
 
@@ -36,24 +36,24 @@ export interface PruningBatch {
   readonly others: (Leftovers & { readonly before: number }) | null;
 }
 
-const none: PruningBatch = { requests: [], lines: [], others: null };
+const emptyBatch: PruningBatch = { requests: [], lines: [], others: null };
 
 /** Limits for one pruning. Its record must stay readable, and its content is in memory all at once. */
 const maxRequests = 500;
 const maxRecords = 5_000;
-const page = 500;
+const pageSize = 500;
 
-/** Requests come first, because a stored request keeps its records. Throws `Altered`. */
+/** Requests come first, because a stored request keeps its records. Throws `LogAlteredError`. */
 export async function* selectForPruning(context: PruningContext): AsyncGenerator<PruningBatch> {
   const toPrune = new Set<RequestId>();
   for await (const requests of oldRequests(context)) {
     for (const { id } of requests) toPrune.add(id);
-    yield { ...none, requests };
+    yield { ...emptyBatch, requests };
   }
   const before = context.now - context.retention.requestsMs;
   const others = await context.store.leftovers.count(before);
-  if (countOthers(others) > 0) yield { ...none, others: { before, ...others } };
-  for await (const lines of oldRecords(context, toPrune)) yield { ...none, lines };
+  if (countOthers(others) > 0) yield { ...emptyBatch, others: { before, ...others } };
+  for await (const lines of oldRecords(context, toPrune)) yield { ...emptyBatch, lines };
 }
 
 export function countOthers({ links, delegations, digests, unsent, sent, incidents }: Leftovers): number {
@@ -86,7 +86,7 @@ async function* oldRecords(
   let gathered: StoredLine[] = [];
   for (let after = reading.after(-1); ; ) {
     const { chosen, last, isLast } = await readPage(context, after, { going, before });
-    for (const one of chosen) gathered.push(one);
+    for (const line of chosen) gathered.push(line);
     if (gathered.length > 0 && (isLast || gathered.length >= maxRecords)) {
       yield gathered;
       gathered = [];
@@ -104,49 +104,51 @@ interface Page {
   readonly isLast: boolean;
 }
 
-interface Going {
+interface PageFilter {
   readonly going: ReadonlySet<RequestId>;
   readonly before: number;
 }
 
 /** Reads the page after a record, and notes it in the scan. */
-async function readPage(context: PruningContext, after: number, { going, before }: Going): Promise<Page> {
+async function readPage(context: PruningContext, after: number, { going, before }: PageFilter): Promise<Page> {
   const { store, vouched, reading } = context;
-  const stored = await store.audit.lines({ afterSeq: after, limit: page });
-  const whole = stored.filter(({ seq, line }) => seq < vouched && prunedSeq(line) === null).map(read);
-  const chosen = await among(context, whole, { going, before });
+  const stored = await store.audit.lines({ afterSeq: after, limit: pageSize });
+  const whole = stored.filter(({ seq, line }) => seq < vouched && prunedSeq(line) === null).map(parseLine);
+  const chosen = await selectPrunable(context, whole, { going, before });
   const last = stored.at(-1)?.seq ?? after;
-  const gone = new Set(chosen.map(({ seq }) => seq));
+  const selectedSeqs = new Set(chosen.map(({ seq }) => seq));
   reading.keeps(
-    whole.flatMap(({ stored: { seq }, record }) => (gone.has(seq) || !isEverPrunable(record) ? [] : [seq])),
+    whole.flatMap(({ stored: { seq }, record }) => (selectedSeqs.has(seq) || !isEverPrunable(record) ? [] : [seq])),
   );
   const isYoung = whole.length > 0 && whole.every(({ record }) => record.at >= before) && reading.isPast(after);
   reading.ended(isYoung ? after + 1 : Math.min(vouched, last + 1));
-  return { chosen, last, isLast: isYoung || stored.length < page || last >= vouched };
+  return { chosen, last, isLast: isYoung || stored.length < pageSize || last >= vouched };
 }
 
-interface Read {
+interface ParsedLine {
   readonly stored: StoredLine;
   readonly record: AuditRecord;
 }
 
-function read(stored: StoredLine): Read {
+function parseLine(stored: StoredLine): ParsedLine {
   return { stored, record: JSON.parse(stored.line) as AuditRecord };
 }
 
-async function among(
+async function selectPrunable(
   { store, alive, tree }: PruningContext,
-  whole: readonly Read[],
-  { going, before }: Going,
+  whole: readonly ParsedLine[],
+  { going, before }: PageFilter,
 ): Promise<readonly StoredLine[]> {
-  const named = whole.flatMap(({ record: { request } }) => (request === null || going.has(request) ? [] : [request]));
-  const requests = await store.requests.unpruned([...new Set(named)]);
+  const requestIds = whole.flatMap(({ record: { request } }) =>
+    request === null || going.has(request) ? [] : [request],
+  );
+  const requests = await store.requests.unpruned([...new Set(requestIds)]);
   const chosen = whole.filter(({ record }) => mayPruneRecord(record, { ...alive, before, requests }));
   for (const { stored } of chosen) await mustBeLeaf(tree, stored);
   return chosen.map(({ stored }) => stored);
 }
 
-/** Throws `Altered` if the line differs from the tree, which was verified against the external checkpoint. */
+/** Throws `LogAlteredError` if the line differs from the tree, which was verified against the external checkpoint. */
 export async function mustBeLeaf(tree: BlockTree, { seq, line }: StoredLine): Promise<Buffer> {
   const leaf = leafHash(line);
   if (leaf.equals(await tree.leafAt(seq))) return leaf;

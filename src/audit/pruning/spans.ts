@@ -5,8 +5,8 @@ export type Span = readonly [first: number, last: number];
 export function toSpans(numbers: Iterable<number>): readonly Span[] {
   const spans: [number, number][] = [];
   for (const number of numbers) {
-    const open = spans.at(-1);
-    if (open !== undefined && open[1] === number - 1) open[1] = number;
+    const lastSpan = spans.at(-1);
+    if (lastSpan !== undefined && lastSpan[1] === number - 1) lastSpan[1] = number;
     else spans.push([number, number]);
   }
   return spans;
@@ -22,12 +22,12 @@ export function* numbersIn(spans: readonly Span[]): Generator<number> {
 
 /** Subtracts `others`, in any order, from `spans`, which must be ascending. */
 export function without(spans: readonly Span[], others: readonly Span[]): readonly Span[] {
-  const sorted = others.toSorted(([one], [other]) => one - other);
+  const sorted = others.toSorted(([a], [b]) => a - b);
   const left: Span[] = [];
   let next = 0;
   for (const [first, last] of spans) {
     let from = first;
-    // Those that end before this span never matter again, since spans ascend.
+    // Entries of `others` that end before this span can be skipped for good, since `spans` is ascending.
     while (next < sorted.length && (sorted[next]?.[1] ?? 0) < from) next += 1;
     for (let index = next; index < sorted.length && from <= last; index += 1) {
       const [start, end] = sorted[index] ?? [last + 1, last];
@@ -44,7 +44,7 @@ export function spanText([first, last]: Span): string {
   return first === last ? String(first) : `${first}-${last}`;
 }
 
-/** Null when the texts are not spans as `spanText` writes them, ascending and apart. */
+/** Returns null unless the texts are spans as `spanText` writes them, ascending and with gaps between them. */
 export function parseSpans(texts: readonly unknown[]): readonly Span[] | null {
   const spans: Span[] = [];
   for (const text of texts) {

@@ -27,10 +27,10 @@ const steps: ReadonlySet<AuditCode> = new Set<AuditCode>([
 ]);
 
 /** The steps that do count as actions if they belong to no request. */
-const alone: ReadonlySet<AuditCode> = new Set<AuditCode>(["setting.changed", "breakglass.refused"]);
+const standaloneSteps: ReadonlySet<AuditCode> = new Set<AuditCode>(["setting.changed", "breakglass.refused"]);
 
 export const isActivity = (record: AuditRecord): boolean =>
-  !steps.has(record.code) || (record.request === null && alone.has(record.code));
+  !steps.has(record.code) || (record.request === null && standaloneSteps.has(record.code));
 
 export interface AuditActivity {
   /** The time of its first record. */
@@ -42,11 +42,11 @@ export interface AuditActivity {
 /** A request's state according to its records; null if they are not about a request. */
 export function stateFromRecords(records: readonly AuditRecord[]): RequestState | null {
   let state: RequestState | null = null;
-  for (const record of records) state = after(record) ?? state;
+  for (const record of records) state = stateAfter(record) ?? state;
   return state;
 }
 
-function after(record: AuditRecord): RequestState | null {
+function stateAfter(record: AuditRecord): RequestState | null {
   if (record.outcome === "refused" && record.code !== "request.denied") return null;
   switch (record.code) {
     case "request.created":
@@ -70,25 +70,25 @@ function after(record: AuditRecord): RequestState | null {
   }
 }
 
-/** One sentence without its full stop. */
+/** Returns one sentence without its full stop. */
 export function activityClause({ request, records }: AuditActivity, names: Names): Text {
   const [first] = records;
   if (first === undefined) return [];
   if (request === null || first.code !== "request.created") return renderClause(first, names);
   const { details } = first;
-  const asked = say`${names.actor(first)} asked to ${lowerFirst(textAt(details, "title"))}${quoted(details.reason)}`;
-  const middle = [...glass(records, names), ...approved(records, names)];
-  return say`${listedWith([asked, ...middle, ...ending(records, names)])}`;
+  const requestClause = say`${names.actor(first)} asked to ${lowerFirst(textAt(details, "title"))}${quoted(details.reason)}`;
+  const middle = [...breakGlassClauses(records, names), ...approvalClauses(records, names)];
+  return say`${joinClauses([requestClause, ...middle, ...endingClauses(records, names)])}`;
 }
 
-/** "…, ben approved, and it was done". */
-function listedWith(clauses: readonly Text[]): Text {
+/** Joins clauses like this: "…, ben approved, and it was done". */
+function joinClauses(clauses: readonly Text[]): Text {
   return clauses.flatMap((clause, index) =>
     index === 0 ? clause : say`, ${index === clauses.length - 1 ? "and " : ""}${clause}`,
   );
 }
 
-function approved(records: readonly AuditRecord[], names: Names): readonly Text[] {
+function approvalClauses(records: readonly AuditRecord[], names: Names): readonly Text[] {
   const activeVotes = new Map<string, AuditRecord>();
   for (const record of records) {
     const voter = record.actor?.userId ?? "";
@@ -101,17 +101,17 @@ function approved(records: readonly AuditRecord[], names: Names): readonly Text[
     : [say`${listed([...activeVotes.values()].map((vote) => names.actor(vote)))} approved`];
 }
 
-function glass(records: readonly AuditRecord[], names: Names): readonly Text[] {
+function breakGlassClauses(records: readonly AuditRecord[], names: Names): readonly Text[] {
   const used = records.find((record) => record.code === "breakglass.used" && record.outcome === "ok");
   return used === undefined ? [] : [renderClause(used, names)];
 }
 
-function ending(records: readonly AuditRecord[], names: Names): readonly Text[] {
+function endingClauses(records: readonly AuditRecord[], names: Names): readonly Text[] {
   const state = stateFromRecords(records);
-  const last = records.findLast((record) => after(record) === state);
+  const last = records.findLast((record) => stateAfter(record) === state);
   if (state === null || last === undefined) return [];
-  const gone = records.findLast((record) => record.code === "grant.ended" && record.outcome === "ok");
-  const later = gone === undefined ? [] : [["the access is over"]];
+  const grantEnded = records.findLast((record) => record.code === "grant.ended" && record.outcome === "ok");
+  const later = grantEnded === undefined ? [] : [["the access is over"]];
   if (last.code === "request.denied" || last.code === "request.cancelled") return [renderClause(last, names)];
   const message =
     state === "failed" || state === "unconfirmed" || state === "unknown" ? recordedMessage(last.details) : "";

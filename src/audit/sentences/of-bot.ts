@@ -6,17 +6,17 @@ import { counted } from "../../core/text/plural.ts";
 import { listed, type Names, quoted, recordedMessage, say } from "./phrases.ts";
 import type { SentenceTemplate } from "./template.ts";
 
-/** The first twelve digits, as everywhere that people read one. */
+/** Shortens a digest to twelve digits, as everywhere that one is shown to people. */
 const shortDigest = (digest: string) => digest.replace(/^sha256:/, "").slice(0, 12);
 
-function readsIn({ details }: AuditRecord, names: Names) {
+function formatReads({ details }: AuditRecord, names: Names) {
   const verbs = new Map<string, Set<string>>();
   for (const read of listAt(details, "reads")) {
     const userId = textAt(read, "userId");
     const verb = textAt(read, "verb") + (textAt(read, "agent") === "" ? "" : " by an agent");
     verbs.set(userId, (verbs.get(userId) ?? new Set()).add(verb));
   }
-  return listed([...verbs].map(([userId, asked]) => say`${names.of(userId)} (${[...asked].join(", ")})`));
+  return listed([...verbs].map(([userId, userVerbs]) => say`${names.of(userId)} (${[...userVerbs].join(", ")})`));
 }
 
 function formatSettingChange(details: JsonObject): string {
@@ -65,7 +65,7 @@ export const botSentences = {
     not: "a cluster could not be identified",
   },
   "read.batch": {
-    did: (record, names) => say`people read: ${readsIn(record, names)}`,
+    did: (record, names) => say`people read: ${formatReads(record, names)}`,
     not: "reads could not be recorded",
   },
   "deployment.rejected": {
@@ -84,8 +84,8 @@ export const botSentences = {
     did: (record, names) => {
       const { details } = record;
       const by = textAt(details, "by");
-      const who = record.actor !== null || by === "" ? names.actor(record) : names.of(by);
-      return say`${who} ${formatSettingChange(details)}${quoted(details.why)}`;
+      const actor = record.actor !== null || by === "" ? names.actor(record) : names.of(by);
+      return say`${actor} ${formatSettingChange(details)}${quoted(details.why)}`;
     },
     not: "a setting was not changed",
   },

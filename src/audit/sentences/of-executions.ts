@@ -35,19 +35,19 @@ export const recordedState = (record: AuditRecord): RequestState | null => {
   return Object.hasOwn(statePhrases, state) ? (state as RequestState) : null;
 };
 
-function ended(record: AuditRecord): Text {
+function endedClause(record: AuditRecord): Text {
   const state = recordedState(record);
   const message = recordedMessage(record.details);
   if (record.details.alreadyDoneBy !== undefined) return [`it was ${message}`];
-  const words = `it ${state === null ? "ended" : statePhrases[state]}`;
-  return [state === "done" || message === "" ? words : `${words}: ${message}`];
+  const clause = `it ${state === null ? "ended" : statePhrases[state]}`;
+  return [state === "done" || message === "" ? clause : `${clause}: ${message}`];
 }
 
 const object = (record: AuditRecord) => code(textAt(record.details, "object"));
-const reviewed = ({ details }: AuditRecord) =>
+const reviewVerdict = ({ details }: AuditRecord) =>
   (details.choice ?? details.state) === "ok" ? "was right" : "was not right";
 
-const ofPullRequest: SentenceTemplate = {
+const pullRequestTemplate: SentenceTemplate = {
   did: (record) => say`${object(record)}: ${recordedMessage(record.details)}`,
   not: "a call to the Git host went wrong",
 };
@@ -71,10 +71,10 @@ export const executionSentences = {
         ? say`${object(record)} was not changed: ${recordedMessage(record.details)}`
         : say`it is not known whether ${object(record)} changed: ${recordedMessage(record.details)}`,
   },
-  "pull-request.opened": ofPullRequest,
-  "pull-request.merged": ofPullRequest,
-  "pull-request.closing": ofPullRequest,
-  "pull-request.closed": ofPullRequest,
+  "pull-request.opened": pullRequestTemplate,
+  "pull-request.merged": pullRequestTemplate,
+  "pull-request.closing": pullRequestTemplate,
+  "pull-request.closed": pullRequestTemplate,
   "execution.verified": {
     did: ({ details }) => {
       const recorded = recordedMessage(details);
@@ -83,7 +83,7 @@ export const executionSentences = {
     },
     not: "its result is not as planned",
   },
-  "execution.ended": { did: ended, not: ended },
+  "execution.ended": { did: endedClause, not: endedClause },
   "execution.recovered": {
     did: ({ details }) => [`after an interruption the bot checked its state: ${textAt(details, "evidence")}`],
     not: "it was interrupted",
@@ -107,12 +107,12 @@ export const executionSentences = {
   },
   "review.given": {
     did: (record, names) =>
-      say`${names.actor(record)} reviewed the break-glass: it ${reviewed(record)}${quoted(record.details.reason)}`,
+      say`${names.actor(record)} reviewed the break-glass: it ${reviewVerdict(record)}${quoted(record.details.reason)}`,
     not: (record, names) => say`${names.actor(record)}'s review was refused: ${recordedMessage(record.details)}`,
   },
   "review.done": {
     did: (record, names) =>
-      say`the break-glass is reviewed by ${names.all(record.details.reviewers)}: it ${reviewed(record)}`,
+      say`the break-glass is reviewed by ${names.all(record.details.reviewers)}: it ${reviewVerdict(record)}`,
     not: "the break-glass is not reviewed",
   },
   "review.overdue": {

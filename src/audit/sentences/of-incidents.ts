@@ -7,12 +7,12 @@ import type { SentenceTemplate } from "./template.ts";
 const template: SentenceTemplate = {
   did(record, names) {
     const { details } = record;
-    const about = `${details.isDrill === true ? "drill" : "incident"} ${textAt(details, "incident")}`;
+    const subject = `${details.isDrill === true ? "drill" : "incident"} ${textAt(details, "incident")}`;
     const kind = textAt(details, "kind");
     const isQuoted = (kind === "note" || kind === "update") && record.actor !== null;
     return isQuoted
-      ? say`${about}: ${kind} by ${names.actor(record)}${quoted(details.says)}`
-      : [`${about}: ${recordedMessage(details)}`];
+      ? say`${subject}: ${kind} by ${names.actor(record)}${quoted(details.says)}`
+      : [`${subject}: ${recordedMessage(details)}`];
   },
   not: "an incident was not changed",
 };

@@ -6,7 +6,7 @@ import type { AuditRecord } from "../../core/records/audit.ts";
 import { moment, type Names, quoted, recordedMessage, say } from "./phrases.ts";
 import type { SentenceTemplate } from "./template.ts";
 
-const held = ({ details }: AuditRecord) => `${textAt(details, "role")} in ${textAt(details, "where")}`;
+const accessText = ({ details }: AuditRecord) => `${textAt(details, "role")} in ${textAt(details, "where")}`;
 const holder = ({ details }: AuditRecord, names: Names) => names.of(textAt(details, "holder"));
 const account = ({ details }: AuditRecord, names: Names) => names.of(textAt(details, "userId"));
 const groups = ({ details }: AuditRecord) =>
@@ -26,8 +26,8 @@ const endings: Readonly<Record<string, (record: AuditRecord, names: Names) => Te
 };
 
 function endingText(record: AuditRecord, names: Names): Text {
-  const why = endings[textAt(record.details, "how")];
-  return say`${why?.(record, names) ?? "it ends"}${quoted(record.details.why)}`;
+  const formatEnding = endings[textAt(record.details, "how")];
+  return say`${formatEnding?.(record, names) ?? "it ends"}${quoted(record.details.why)}`;
 }
 
 const purposes: Readonly<Record<string, string>> = {
@@ -39,30 +39,32 @@ const purposeText = ({ details }: AuditRecord) => purposes[textAt(details, "purp
 
 export const peopleSentences = {
   "grant.activated": {
-    did: (record, names) => say`${holder(record, names)} has ${held(record)} until ${moment(record.details, "until")}`,
+    did: (record, names) =>
+      say`${holder(record, names)} has ${accessText(record)} until ${moment(record.details, "until")}`,
     not: (record, names) =>
-      say`${holder(record, names)} did not get ${held(record)}: ${recordedMessage(record.details)}`,
+      say`${holder(record, names)} did not get ${accessText(record)}: ${recordedMessage(record.details)}`,
   },
   "grant.extended": {
     did: (record, names) =>
-      say`${holder(record, names)} keeps ${held(record)} until ${moment(record.details, "until")}`,
+      say`${holder(record, names)} keeps ${accessText(record)} until ${moment(record.details, "until")}`,
     not: (record, names) =>
-      say`${holder(record, names)} got no extension of ${held(record)}: ${recordedMessage(record.details)}`,
+      say`${holder(record, names)} got no extension of ${accessText(record)}: ${recordedMessage(record.details)}`,
   },
   "grant.handed-over": {
-    did: (record, names) => say`${holder(record, names)} was handed the credentials for ${held(record)}`,
+    did: (record, names) => say`${holder(record, names)} was handed the credentials for ${accessText(record)}`,
     not: (record, names) =>
-      say`${holder(record, names)} got no credentials for ${held(record)}: ${recordedMessage(record.details)}`,
+      say`${holder(record, names)} got no credentials for ${accessText(record)}: ${recordedMessage(record.details)}`,
   },
   "grant.ending": {
-    did: (record, names) => say`${holder(record, names)} is to lose ${held(record)}: ${endingText(record, names)}`,
+    did: (record, names) =>
+      say`${holder(record, names)} is to lose ${accessText(record)}: ${endingText(record, names)}`,
     not: (record, names) =>
-      say`${names.actor(record)} could not end ${held(record)}: ${recordedMessage(record.details)}`,
+      say`${names.actor(record)} could not end ${accessText(record)}: ${recordedMessage(record.details)}`,
   },
   "grant.ended": {
-    did: (record, names) => say`${holder(record, names)} no longer has ${held(record)}`,
+    did: (record, names) => say`${holder(record, names)} no longer has ${accessText(record)}`,
     not: (record, names) =>
-      say`it is not known whether ${holder(record, names)} still has ${held(record)}: ${recordedMessage(record.details)}`,
+      say`it is not known whether ${holder(record, names)} still has ${accessText(record)}: ${recordedMessage(record.details)}`,
   },
   "delegation.made": {
     did: (record, names) =>

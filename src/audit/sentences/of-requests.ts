@@ -13,7 +13,7 @@ const denied: FormatClause = ({ details }, names) => {
   return say`${deniers.length === 0 ? "it" : deniers} ${deniers.length === 0 ? "was denied" : "denied it"}${quoted(details.reason)}`;
 };
 
-/** Refusals for how a command was typed. Nobody denied the person anything. */
+/** Refusals that are caused by a mistyped command, and not by missing permission. */
 const mistakes: readonly string[] = [
   "no-such-verb",
   "missing-argument",
@@ -35,8 +35,8 @@ export const requestSentences = {
     did: (record, names) => say`${names.actor(record)} was refused ${code(textAt(record.details, "command"))}`,
     not(record, names) {
       const { details } = record;
-      const how = mistakes.includes(textAt(details, "refusal")) ? "mistyped" : "was refused";
-      return say`${names.actor(record)} ${how} ${code(textAt(details, "command"))}: ${recordedMessage(details)}`;
+      const phrase = mistakes.includes(textAt(details, "refusal")) ? "mistyped" : "was refused";
+      return say`${names.actor(record)} ${phrase} ${code(textAt(details, "command"))}: ${recordedMessage(details)}`;
     },
   },
   "request.dry-run": {
@@ -48,8 +48,8 @@ export const requestSentences = {
     did: (record, names) => {
       const { details } = record;
       const needs = textAt(details, "needs");
-      const asked = say`${names.actor(record)} asked to ${lowerFirst(textAt(details, "title"))}${quoted(details.reason)}`;
-      return say`${asked}, which ${needs === "" ? "needs no approval" : `needs ${needs}`}`;
+      const requestClause = say`${names.actor(record)} asked to ${lowerFirst(textAt(details, "title"))}${quoted(details.reason)}`;
+      return say`${requestClause}, which ${needs === "" ? "needs no approval" : `needs ${needs}`}`;
     },
     not: "it could not be requested",
   },
@@ -87,8 +87,8 @@ export const requestSentences = {
   "vote.cast": {
     did: (record, names) => {
       const { details } = record;
-      const how = details.stepUp === undefined ? "" : ", after a fresh sign-in";
-      return say`${names.actor(record)} ${details.choice === "deny" ? "denied" : "approved"} it${quoted(details.reason)}${how}`;
+      const phrase = details.stepUp === undefined ? "" : ", after a fresh sign-in";
+      return say`${names.actor(record)} ${details.choice === "deny" ? "denied" : "approved"} it${quoted(details.reason)}${phrase}`;
     },
     not: "a vote was refused",
   },

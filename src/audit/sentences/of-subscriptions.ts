@@ -1,4 +1,4 @@
-// Sentences for the audit events of a watch's begin, end and mutes.
+// Sentences for the audit events of starting, ending and muting a watch.
 import { textAt } from "../../core/json/json.ts";
 import { moment, recordedMessage, say } from "./phrases.ts";
 import type { SentenceTemplate } from "./template.ts";

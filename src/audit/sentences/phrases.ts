@@ -7,7 +7,7 @@ import type { PersonRef } from "../../core/person.ts";
 import { formatAgentSuffix } from "../../core/records/agent-names.ts";
 import type { AuditRecord } from "../../core/records/audit.ts";
 
-/** A sentence with spans and other texts in it. */
+/** A template tag that builds a sentence from strings, spans and other texts. */
 export function say(strings: TemplateStringsArray, ...values: readonly (Span | Text)[]): Text {
   return strings.flatMap((text, index) => {
     const value = values[index];
@@ -18,11 +18,11 @@ export function say(strings: TemplateStringsArray, ...values: readonly (Span | T
 
 const isText = (value: Span | Text): value is Text => Array.isArray(value);
 
-/** "ana", "ana and ben", "ana, ben and chloe". */
+/** Joins a list: "ana", "ana and ben", "ana, ben and chloe". */
 export function listed(all: readonly (Span | Text)[]): Text {
-  return all.flatMap((one, index) => {
-    const before = index === 0 ? "" : index === all.length - 1 ? " and " : ", ";
-    return say`${before}${one}`;
+  return all.flatMap((item, index) => {
+    const separator = index === 0 ? "" : index === all.length - 1 ? " and " : ", ";
+    return say`${separator}${item}`;
   });
 }
 
@@ -58,17 +58,17 @@ export class Names {
 
   /** Renders a list of user ids from the details. */
   all(ids: Json | undefined): Text {
-    const known = Array.isArray(ids) ? (ids as readonly Json[]).filter((id) => typeof id === "string") : [];
-    return listed(known.map((id) => this.of(id)));
+    const userIds = Array.isArray(ids) ? (ids as readonly Json[]).filter((id) => typeof id === "string") : [];
+    return listed(userIds.map((id) => this.of(id)));
   }
 }
 
 /** Returns the text in quotation marks, after a space; "" if it is empty. */
-export function quoted(words: Json | undefined): string {
-  return typeof words === "string" && words.trim() !== "" ? ` (“${words.trim()}”)` : "";
+export function quoted(text: Json | undefined): string {
+  return typeof text === "string" && text.trim() !== "" ? ` (“${text.trim()}”)` : "";
 }
 
-/** The time that a detail names. */
+/** Renders the time that is stored under that key of the details. */
 export function moment(details: Json, key: string): Span {
   const found = at(details, key);
   return typeof found === "number" ? time(found) : "an unknown time";

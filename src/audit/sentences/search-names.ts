@@ -5,7 +5,7 @@ import type { AuditRecord } from "../../core/records/audit.ts";
 import { matchesWildcard } from "../../core/text/glob.ts";
 import { stateFromRecords } from "./activity.ts";
 
-/** As kubectl shortens them. */
+/** kubectl's short names of kinds. */
 const shortKinds: Readonly<Record<string, string>> = {
   cj: "cronjob",
   cm: "configmap",
@@ -47,7 +47,7 @@ const results: Readonly<Record<string, readonly string[]>> = {
 
 export const resultKeywords: readonly string[] = [...new Set(Object.values(results).flat()), "refused"].toSorted();
 
-/** Every name in small letters: of people, verbs, clusters, namespaces, objects, roles, settings, tickets and results. */
+/** Collects, in lower case, the people, verbs, clusters, namespaces, objects, roles, settings, tickets and results. */
 export function collectNames(records: readonly AuditRecord[]): ReadonlySet<string> {
   const found = new Set<string>();
   const add = (name: string) => {
@@ -59,11 +59,11 @@ export function collectNames(records: readonly AuditRecord[]): ReadonlySet<strin
     for (const key of ["userId", "holder", "from", "to", "role", "setting", "item", "freeze", "campaign"])
       add(textAt(details, key));
     for (const key of ["objects", "risks", "groups"])
-      for (const one of listAt(details, key))
-        if (typeof one === "string") for (const name of placeNames(one)) add(name);
+      for (const item of listAt(details, key))
+        if (typeof item === "string") for (const name of placeNames(item)) add(name);
     for (const name of placeNames(textAt(details, "object"))) add(name);
-    for (const place of listAt(details, "question", "places")) for (const name of askedAt(place)) add(name);
-    for (const name of textAt(details, "where").split(" on ")) for (const one of [name, `${name}/`]) add(one);
+    for (const place of listAt(details, "question", "places")) for (const name of questionPlaceNames(place)) add(name);
+    for (const name of textAt(details, "where").split(" on ")) for (const variant of [name, `${name}/`]) add(variant);
     for (const name of commandNames(textAt(details, "command"))) add(name);
     for (const ticket of textAt(details, "reason").match(/\b[A-Z][A-Z0-9]+-\d+\b/g) ?? []) add(ticket);
     if (record.outcome === "refused" && record.request === null) add("refused");
@@ -74,15 +74,16 @@ export function collectNames(records: readonly AuditRecord[]): ReadonlySet<strin
 
 /** Whether one of the names matches this word. A star matches any text. */
 export function isAbout(names: ReadonlySet<string>, word: string): boolean {
-  const wanted = word.toLowerCase();
-  const spellings = [wanted, inFull(wanted)];
+  const lowerCased = word.toLowerCase();
+  const spellings = [lowerCased, expandShortKind(lowerCased)];
   return spellings.some(
-    (one) => names.has(one) || (one.includes("*") && [...names].some((name) => matchesWildcard(one, name))),
+    (spelling) =>
+      names.has(spelling) || (spelling.includes("*") && [...names].some((name) => matchesWildcard(spelling, name))),
   );
 }
 
-/** `deploy/checkout` as `deployment/checkout`. */
-function inFull(word: string): string {
+/** Expands a short kind: `deploy/checkout` becomes `deployment/checkout`. */
+function expandShortKind(word: string): string {
   return word.replace(/(^|\/)([a-z]+)(?=\/[^/]+$)/, (_, before: string, kind: string) => {
     return `${before}${Object.hasOwn(shortKinds, kind) ? shortKinds[kind] : kind}`;
   });
@@ -94,7 +95,7 @@ function commandNames(command: string): readonly string[] {
   return [verb, ...values.flatMap(placeNames)];
 }
 
-function askedAt(place: Json): readonly string[] {
+function questionPlaceNames(place: Json): readonly string[] {
   const [cluster, namespace, name] = ["cluster", "namespace", "name"].map((key) => textAt(place, key));
   return [cluster ?? "", namespace ?? "", `${namespace}/`, name ?? ""];
 }

@@ -14,17 +14,17 @@ import { renderClause, sentence } from "./sentence.ts";
 export type ListRecords = (filter: AuditFilter) => Promise<readonly AuditRecord[]>;
 
 /** Records per page, newest first. */
-const page = 500;
+const pageSize = 500;
 /** The maximum number of records scanned for one interactive search. */
 const maxScanned = 50_000;
-/** No request has more. */
-const wholeRequest = 100_000;
+/** A limit that is larger than any request's number of records. */
+const maxRequestRecords = 100_000;
 
 const searchHint =
   "Search by namespace, object, verb, person, result, request or event code; payments* also finds payments-api, and --since 30d looks at the last 30 days.";
 
-interface Wanted {
-  /** Any of them; of none, all. */
+interface SearchTerms {
+  /** A record may match any of these. An empty list matches all. */
   readonly requests: readonly RequestId[];
   readonly codes: readonly AuditCode[];
   readonly names: readonly string[];
@@ -35,15 +35,15 @@ export async function searchRecords(
   question: AuditQuestion,
   max = maxScanned,
 ): Promise<AuditAnswer> {
-  const wanted = wantedBy(question.words);
-  const [request, ...others] = wanted.requests;
-  const isStory = others.length === 0 && wanted.codes.length === 0 && wanted.names.length === 0;
+  const terms = parseTerms(question.words);
+  const [request, ...others] = terms.requests;
+  const isStory = others.length === 0 && terms.codes.length === 0 && terms.names.length === 0;
   return request !== undefined && isStory
-    ? story(list, request, question)
-    : new Search(list, wanted, question).run(max);
+    ? requestHistory(list, request, question)
+    : new Search(list, terms, question).run(max);
 }
 
-function wantedBy(words: string): Wanted {
+function parseTerms(words: string): SearchTerms {
   const all = words.split(/\s+/).filter((word) => word !== "");
   const codes = all.filter((word) => Object.hasOwn(auditCodes, word.toLowerCase()));
   const requests = all.flatMap((word) => (/^r-/i.test(word) ? (parseRequestId(word) ?? []) : []));
@@ -55,13 +55,13 @@ function wantedBy(words: string): Wanted {
   };
 }
 
-/** All that happened to one request, in its order. */
-async function story(list: ListRecords, request: RequestId, question: AuditQuestion): Promise<AuditAnswer> {
-  const all = await list({ request, limit: wholeRequest, ...span(question) });
+/** Lists everything that happened to one request, in order. */
+async function requestHistory(list: ListRecords, request: RequestId, question: AuditQuestion): Promise<AuditAnswer> {
+  const all = await list({ request, limit: maxRequestRecords, ...timeRange(question) });
   const records = (await question.shown?.(all)) ?? all;
   const names = new Names();
   names.learn(records);
-  const shown = records.filter((record, index) => !isSaidLater(record, records.slice(index + 1)));
+  const shown = records.filter((record, index) => !isRedundant(record, records.slice(index + 1)));
   const rows = shown.map((record) => ({ at: record.at, request, text: sentence(renderClause(record, names)) }));
   return rows.length === 0
     ? { kind: "nothing", message: `No entry is about ${request}.`, hint: searchHint }
@@ -69,7 +69,7 @@ async function story(list: ListRecords, request: RequestId, question: AuditQuest
 }
 
 /** Hides the claim, and a write's intent if a later record gives its outcome. */
-const isSaidLater = (record: AuditRecord, later: readonly AuditRecord[]): boolean =>
+const isRedundant = (record: AuditRecord, later: readonly AuditRecord[]): boolean =>
   record.code === "execution.claimed" ||
   (record.code === "write.intended" &&
     record.outcome === "ok" &&
@@ -79,16 +79,16 @@ const isSaidLater = (record: AuditRecord, later: readonly AuditRecord[]): boolea
 
 class Search {
   readonly #list: ListRecords;
-  readonly #wanted: Wanted;
+  readonly #wanted: SearchTerms;
   readonly #question: AuditQuestion;
   readonly #names = new Names();
   readonly #seen = new Set<RequestId>();
   readonly #known = new Set<string>();
   readonly #found: AuditActivity[] = [];
 
-  constructor(list: ListRecords, wanted: Wanted, question: AuditQuestion) {
+  constructor(list: ListRecords, terms: SearchTerms, question: AuditQuestion) {
     this.#list = list;
-    this.#wanted = wanted;
+    this.#wanted = terms;
     this.#question = question;
   }
 
@@ -96,19 +96,19 @@ class Search {
     const { limit } = this.#question;
     let beforeSeq: number | undefined;
     let lookedBackTo: number | null = null;
-    for (let looked = 0; this.#found.length <= limit; looked += page) {
+    for (let scanned = 0; this.#found.length <= limit; scanned += pageSize) {
       const records = await this.#page(beforeSeq);
       await this.#take((await this.#question.shown?.(records)) ?? records);
       const [oldest] = records;
-      if (oldest === undefined || records.length < page) break;
-      if (looked >= max) {
+      if (oldest === undefined || records.length < pageSize) break;
+      if (scanned >= max) {
         lookedBackTo = oldest.at;
         break;
       }
       beforeSeq = oldest.seq;
     }
     if (this.#found.length === 0) return { ...this.#nothing(), ...(lookedBackTo !== null && { lookedBackTo }) };
-    const shown = this.#found.slice(0, limit).toSorted((one, other) => other.at - one.at);
+    const shown = this.#found.slice(0, limit).toSorted((a, b) => b.at - a.at);
     const isMore = this.#found.length > limit;
     const without = isMore || lookedBackTo !== null ? [] : this.#without();
     return {
@@ -129,8 +129,8 @@ class Search {
   #page(beforeSeq: number | undefined): Promise<readonly AuditRecord[]> {
     const { codes, requests } = this.#wanted;
     return this.#list({
-      limit: page,
-      ...span(this.#question),
+      limit: pageSize,
+      ...timeRange(this.#question),
       ...(codes.length === 0 ? {} : { codes }),
       ...(requests.length === 0 ? {} : { requests }),
       ...(beforeSeq === undefined ? {} : { beforeSeq }),
@@ -143,7 +143,7 @@ class Search {
     const ids = new Set(
       records.flatMap(({ request }) => (request === null || this.#seen.has(request) ? [] : [request])),
     );
-    const whole = ids.size === 0 ? [] : await this.#list({ requests: [...ids], limit: wholeRequest });
+    const whole = ids.size === 0 ? [] : await this.#list({ requests: [...ids], limit: maxRequestRecords });
     this.#names.learn(whole);
     const byRequest = Map.groupBy(whole, ({ request }) => request);
     for (const record of records.toReversed()) {
@@ -172,8 +172,8 @@ class Search {
     if (this.#wanted.codes.length === 0)
       return { at, request, text: sentence(activityClause({ at, request, records }, this.#names)) };
     const title = created === undefined || created.seq === first.seq ? "" : textAt(created.details, "title");
-    const about: Text = title === "" ? [] : [`: ${lowerFirst(title)}`];
-    return { at, request, text: sentence(say`${renderClause(first, this.#names)}${about}`) };
+    const suffix: Text = title === "" ? [] : [`: ${lowerFirst(title)}`];
+    return { at, request, text: sentence(say`${renderClause(first, this.#names)}${suffix}`) };
   }
 
   #nothing(): AuditAnswer {
@@ -181,16 +181,16 @@ class Search {
     const without = this.#without();
     if (without.length > 0)
       return { kind: "nothing", message: `No entry is about ${without.join(" or ")}.`, hint: searchHint };
-    const what = codes.length > 0 || requests.length > 0 ? "No such entry" : "No entry";
+    const subject = codes.length > 0 || requests.length > 0 ? "No such entry" : "No entry";
     const isKnown = (word: string) => resultKeywords.includes(word.toLowerCase()) || isAbout(this.#known, word);
     const unknown = names.filter((word) => !isKnown(word));
     const near = unknown.flatMap((word) => nearest(word, [...this.#known, ...resultKeywords, "verify"], 2));
     const [word] = unknown;
-    const message = word !== undefined ? `${what} is about “${word}”.` : "No entry matches.";
+    const message = word !== undefined ? `${subject} is about “${word}”.` : "No entry matches.";
     return { kind: "nothing", message, hint: near.length > 0 ? `Did you mean ${near.join(" or ")}?` : searchHint };
   }
 }
 
-function span({ since, until }: Pick<AuditQuestion, "since" | "until">): Pick<AuditFilter, "since" | "until"> {
+function timeRange({ since, until }: Pick<AuditQuestion, "since" | "until">): Pick<AuditFilter, "since" | "until"> {
   return { ...(since === undefined ? {} : { since }), ...(until === undefined ? {} : { until }) };
 }

@@ -17,7 +17,7 @@ import { undoSentences } from "./of-undos.ts";
 import { type Names, recordedMessage, say } from "./phrases.ts";
 import type { SentenceTemplate } from "./template.ts";
 
-/** A code that is missing here does not compile. */
+/** The type makes a missing code a compile error. */
 const templates: Readonly<Record<AuditCode, SentenceTemplate>> = {
   ...botSentences,
   ...runSentences,
@@ -45,14 +45,14 @@ export function renderClause(record: AuditRecord, names: Names): Text {
 
 /** Capitalizes and ends the clause. Control characters in other people's text can't hide or reorder anything. */
 export function sentence(clause: Text): Text {
-  const [first, ...rest] = clause.map(shown);
-  const begun = typeof first === "string" ? `${first.slice(0, 1).toUpperCase()}${first.slice(1)}` : first;
+  const [first, ...rest] = clause.map(escapeControls);
+  const capitalized = typeof first === "string" ? `${first.slice(0, 1).toUpperCase()}${first.slice(1)}` : first;
   const last = clause.at(-1);
   const isEnded = typeof last === "string" && /[.!?]$/.test(last);
-  return say`${begun ?? ""}${rest}${isEnded ? "" : "."}`;
+  return say`${capitalized ?? ""}${rest}${isEnded ? "" : "."}`;
 }
 
-function shown(span: Span): Span {
+function escapeControls(span: Span): Span {
   if (typeof span === "string") return visible(span);
   return span.kind === "bold" || span.kind === "code" ? { ...span, text: visible(span.text) } : span;
 }

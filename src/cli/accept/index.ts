@@ -35,7 +35,7 @@ export const accept: CliRun = async (argv, env) => {
   return answer.kind === "refused" ? 1 : 0;
 };
 
-export async function answerAccept(argv: readonly string[], given: NodeJS.ProcessEnv): Promise<Answer> {
+export async function answerAccept(argv: readonly string[], processEnv: NodeJS.ProcessEnv): Promise<Answer> {
   const { values, positionals } = parseOptions({
     args: [...argv],
     options: { config: { type: "string" }, ...pinOptions, ...switches },
@@ -43,12 +43,12 @@ export async function answerAccept(argv: readonly string[], given: NodeJS.Proces
     strict: true,
   });
   const run = findCommand(positionals, values);
-  const env = withPinFlags(given, values);
+  const env = withPinFlags(processEnv, values);
   const context = await openContext(configFile(values.config, env), env);
   return (positionals.length === 0 ? null : checkUser(context)) ?? run(context);
 }
 
-/** Where no bot runs, this process makes the keys and the checkpoints' folders. */
+/** If no bot is running, this process creates the keys and the checkpoint folders, so it must be the right user. */
 function checkUser({ config: { dataDirectory }, bot }: AcceptContext): Answer | null {
   if (bot !== null || !existsSync(dataDirectory) || !isRootInForeignDirectory(dataDirectory)) return null;
   const message = `${dataDirectory} belongs to another user, who could not use the keys and checkpoints that root wrote.`;
@@ -57,30 +57,30 @@ function checkUser({ config: { dataDirectory }, bot }: AcceptContext): Answer | 
 
 /** Throws a usage error before anything is read. */
 function findCommand(words: readonly string[], flags: Switches): (context: AcceptContext) => Promise<Answer> {
-  const [what, ...named] = words;
-  const [first = "", second = ""] = named;
+  const [subject, ...args] = words;
+  const [first = "", second = ""] = args;
   const owners = { halt: "restore", "keep-policy": "restore", replace: "keys" } as const;
   for (const [flag, owner] of Object.entries(owners))
-    if (flag in flags && what !== owner) throw new UsageError(`--${flag} belongs to accept ${owner}.`);
-  if (what === undefined)
+    if (flag in flags && subject !== owner) throw new UsageError(`--${flag} belongs to accept ${owner}.`);
+  if (subject === undefined)
     return async (context) => ({ kind: "done", message: formatWaiting(await findWaiting(context)) });
-  if (what === "restore" && named.length === 1)
+  if (subject === "restore" && args.length === 1)
     return (context) => acceptRestore(context, first, { halts: "halt" in flags, keepsPolicy: "keep-policy" in flags });
-  if (what === "log" && named.length === 1) return (context) => acceptLog(context, first);
-  if (what === "policy" && named.length === 1) return (context) => acceptPolicy(context, first);
-  if (what === "cluster" && named.length === 2) return (context) => acceptClusterUid(context, first, second);
-  if (what === "keys" && named.length > 0)
-    return (context) => acceptKeys(context, named, { replaces: "replace" in flags });
+  if (subject === "log" && args.length === 1) return (context) => acceptLog(context, first);
+  if (subject === "policy" && args.length === 1) return (context) => acceptPolicy(context, first);
+  if (subject === "cluster" && args.length === 2) return (context) => acceptClusterUid(context, first, second);
+  if (subject === "keys" && args.length > 0)
+    return (context) => acceptKeys(context, args, { replaces: "replace" in flags });
   throw new UsageError(`Name exactly what you accept. This prints the whole command: ${acceptCommand("")}`);
 }
 
-/** Throws where there is no store, so that a wrong directory does not get an empty one. */
+/** Throws if there is no store, so that no empty store is created in a wrong directory. */
 async function openContext(file: string, env: NodeJS.ProcessEnv): Promise<AcceptContext> {
   const config = withPins(readConfig(file), env);
   const { dataDirectory } = config;
   const database = namedDatabase(config, env);
-  const elsewhere = await checkStore(config, database);
-  if (elsewhere !== null) throw new Error(elsewhere);
+  const storeProblem = await checkStore(config, database);
+  if (storeProblem !== null) throw new Error(storeProblem);
   if (!(database === null ? hasStore(dataDirectory) : await hasLog(database)))
     throw new Error(
       `No store found in ${database?.settings.address.where ?? dataDirectory}, so nothing waits to be accepted. Give this command the options that pin the bot's store.`,

@@ -19,44 +19,47 @@ import { type AcceptContext, type Answer, notWaiting, take } from "./take.ts";
 
 export async function acceptKeys(
   context: AcceptContext,
-  typed: readonly string[],
+  args: readonly string[],
   { replaces }: { readonly replaces: boolean },
 ): Promise<Answer> {
-  const named = typed.flatMap((word) => word.split(",")).filter((word) => word !== "");
-  const unknown = named.find((word) => !keyNames.some((name) => name === word));
-  if (unknown !== undefined || named.length === 0)
+  const requested = args.flatMap((word) => word.split(",")).filter((word) => word !== "");
+  const unknown = requested.find((word) => !keyNames.some((name) => name === word));
+  if (unknown !== undefined || requested.length === 0)
     throw new UsageError(`There is no key “${unknown ?? ""}”. The keys are ${keyNames.join(", ")}.`);
-  const names = keyNames.filter((name) => named.includes(name));
-  const refusal = checkNamed(context, { names, waiting: await keysToAccept(context), replaces });
+  const names = keyNames.filter((name) => requested.includes(name));
+  const refusal = checkSelection(context, { names, waiting: await keysToAccept(context), replaces });
   if (refusal !== null) return refusal;
   const { dataDirectory } = context.config;
   const aside = replaces ? names.flatMap((name) => setAside(join(dataDirectory, "keys", name))) : [];
-  const kept = aside.length === 0 ? "" : `\nThe old keys are now ${aside.join(", ")}. Older backups need them.`;
+  const oldKeysText = aside.length === 0 ? "" : `\nThe old keys are now ${aside.join(", ")}. Older backups need them.`;
   const next = names.includes("audit.pem") ? `\nNext, accept the log: ${acceptCommand("")}` : "";
   return take(context, {
     file: acceptKeysFile(dataDirectory),
     line: acceptKeysLine(names),
-    // Opening the store makes the keys, and records that.
+    // Opening the store creates the keys and records that.
     apply: async () => undefined,
-    accepted: `Accepted new keys: ${names.join(", ")}; ${costOfNewKeys(names)}.${kept}${next}`,
+    accepted: `Accepted new keys: ${names.join(", ")}; ${costOfNewKeys(names)}.${oldKeysText}${next}`,
     later: "The running bot keeps the keys that it has read. It makes and records the new ones at its next start.",
   });
 }
 
-interface Named {
+interface KeySelection {
   readonly names: readonly KeyName[];
   readonly waiting: readonly KeyName[];
   readonly replaces: boolean;
 }
 
-function checkNamed({ config, bot, isStarting }: AcceptContext, { names, waiting, replaces }: Named): Answer | null {
+function checkSelection(
+  { config, bot, isStarting }: AcceptContext,
+  { names, waiting, replaces }: KeySelection,
+): Answer | null {
   if (replaces && (bot !== null || isStarting)) {
     const hint = "Stop the bot first. In the chart: maintenance.enabled=true";
     return { kind: "refused", message: "A running bot would go on with the old keys.", hint };
   }
   const left = waiting.filter((name) => !names.includes(name));
   if (left.length > 0) return notWaiting(`The store also needs ${left.join(", ")}: put that back, or name it too.`);
-  // A store without requests can do without one of the keys, and `restore` names it all the same.
+  // A store without requests does not need one of the keys, but `restore` still names it.
   const missing = missingKeys(config.dataDirectory, names);
   const intact = names.filter((name) => !waiting.includes(name) && !missing.includes(name));
   if (replaces || intact.length === 0) return null;

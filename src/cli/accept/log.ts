@@ -14,7 +14,7 @@ import { compareStoredLog } from "./stored-log.ts";
 import { type AcceptContext, type Answer, notWaiting, take } from "./take.ts";
 
 export interface LogState {
-  /** The restore that waits. */
+  /** The restore that is waiting to be accepted. */
   readonly restore: StoreRestore | null;
   readonly mismatch: LogMismatch | null;
   /** False while keys are missing. */
@@ -38,16 +38,16 @@ const afterRestore = [
   "The audit channel in Slack shows the lost entries. See docs/operate/accept.md, “After a restore”.",
 ];
 
-const capital = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);
+const capitalize = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);
 
 export function formatLogState({ restore, mismatch, isCompared }: LogState): string {
   if (mismatch !== null && mismatch.kind !== "forked")
-    return `${capital(mismatch.why)}. Nobody can accept that: see docs/security/audit-log.md, “When it does not verify”.`;
-  const isSaid = restore?.isDetected === true && restore.loss?.why === mismatch?.why;
+    return `${capitalize(mismatch.why)}. Nobody can accept that: see docs/security/audit-log.md, “When it does not verify”.`;
+  const isSameReason = restore?.isDetected === true && restore.loss?.why === mismatch?.why;
   return [
-    ...(restore === null ? [] : [`${capital(formatRestore(restore))}.`]),
+    ...(restore === null ? [] : [`${capitalize(formatRestore(restore))}.`]),
     ...(restore === null || !isCompared ? [] : [formatLost(restore)]),
-    ...(mismatch === null || isSaid ? [] : [`${capital(mismatch.why)}.`]),
+    ...(mismatch === null || isSameReason ? [] : [`${capitalize(mismatch.why)}.`]),
     ...(mismatch === null ? [] : ["Accepting the log sets its checkpoints aside, and signs it as it is."]),
     ...(isCompared
       ? []
@@ -58,14 +58,14 @@ export function formatLogState({ restore, mismatch, isCompared }: LogState): str
   ].join("\n");
 }
 
-export async function acceptLog(context: AcceptContext, typed: string): Promise<Answer> {
-  const value = typed.toLowerCase();
+export async function acceptLog(context: AcceptContext, input: string): Promise<Answer> {
+  const value = input.toLowerCase();
   const state = await findLogState(context);
   const { restore, mismatch } = state;
   const isNamed = mismatch !== null && acceptanceValueFor(mismatch.why) === value;
   if (restore !== null && (restore.id === value || (isNamed && restore.isDetected === true)))
     return acceptRestore(context, restore.id, { halts: false, keepsPolicy: false });
-  if (!isNamed) return notWaiting(`No audit log waits to be accepted as ${typed}.`);
+  if (!isNamed) return notWaiting(`No audit log waits to be accepted as ${input}.`);
   const next = restore === null ? "" : ` The restore still waits: ${acceptCommand(`restore ${restore.id}`)}`;
   return takeLog(context, state, { line: acceptanceLine(value), accepted: `Accepted the audit log as it is.${next}` });
 }
@@ -79,7 +79,7 @@ export async function acceptRestore(
   const { restore } = state;
   if (restore?.id !== id) return notWaiting(`No restore waits to be accepted as ${id}.`);
   if (!state.isCompared) return notWaiting("Keys are missing, and must be dealt with first.");
-  // The policy may have been tightened after the backup, and only the file still knows.
+  // The policy may have been tightened after the backup, and then only the file has that change.
   const differences = keepsPolicy ? [] : await policyDifferences(context);
   if (differences.length > 0)
     return {

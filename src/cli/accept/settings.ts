@@ -35,14 +35,14 @@ export async function policyDifferences(context: AcceptContext): Promise<readonl
   return configDifferences(normalizeApprovedParts(wholeSource(stored, file)), normalizeApprovedParts(policySource));
 }
 
-export async function acceptPolicy(context: AcceptContext, typed: string): Promise<Answer> {
+export async function acceptPolicy(context: AcceptContext, input: string): Promise<Answer> {
   const { config } = context;
   const { digest } = config.policy;
-  if (typed.toLowerCase().replace(/^sha256:/, "") !== acceptValue(digest))
-    return notWaiting(`${typed} is not the whole digest of the configuration file as it is now.`);
+  if (input.toLowerCase().replace(/^sha256:/, "") !== acceptValue(digest))
+    return notWaiting(`${input} is not the whole digest of the configuration file as it is now.`);
   const differences = await policyDifferences(context);
   if (differences.length === 0) return { kind: "done", message: "The file matches the accepted settings already." };
-  const other = await checkNoOtherWaits(context, "policy");
+  const other = await checkNonePending(context, "policy");
   if (other !== null) return other;
   return take(context, {
     file: acceptFile(config),
@@ -65,16 +65,16 @@ export async function replacedClusters(context: AcceptContext): Promise<readonly
   });
 }
 
-/** `doctor` can name a uid that the bot has not seen yet, so any uid will do. */
-export async function acceptClusterUid(context: AcceptContext, cluster: string, typed: string): Promise<Answer> {
+/** Any valid uid is accepted, because `doctor` can name a uid that the bot has not seen yet. */
+export async function acceptClusterUid(context: AcceptContext, cluster: string, input: string): Promise<Answer> {
   const { config } = context;
-  const uid = typed.toLowerCase();
-  const known = parseIdentities(await readStoredSetting(context, "cluster-identities")).get(cluster);
-  if (known === undefined) return notWaiting(`The bot knows no cluster ${cluster}.`);
-  if (known.uid === uid) return { kind: "done", message: `That is the accepted cluster ${cluster} already.` };
-  if (uid !== known.other && !/^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/.test(uid))
-    return notWaiting(`${typed} is not the uid of a namespace kube-system.`);
-  const other = await checkNoOtherWaits(context, `cluster ${cluster}`);
+  const uid = input.toLowerCase();
+  const identity = parseIdentities(await readStoredSetting(context, "cluster-identities")).get(cluster);
+  if (identity === undefined) return notWaiting(`The bot knows no cluster ${cluster}.`);
+  if (identity.uid === uid) return { kind: "done", message: `That is the accepted cluster ${cluster} already.` };
+  if (uid !== identity.other && !/^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/.test(uid))
+    return notWaiting(`${input} is not the uid of a namespace kube-system.`);
+  const other = await checkNonePending(context, `cluster ${cluster}`);
   if (other !== null) return other;
   const file = acceptFile(config);
   return take(context, {
@@ -95,7 +95,7 @@ export async function acceptClusterUid(context: AcceptContext, cluster: string, 
 }
 
 /** The policy and the clusters share one file, so a second acceptance would replace one that the bot has not read yet. */
-async function checkNoOtherWaits({ config }: AcceptContext, subject: string): Promise<Answer | null> {
+async function checkNonePending({ config }: AcceptContext, subject: string): Promise<Answer | null> {
   const line = await readAcceptFile(config);
   const waiting = line === acceptLine(config.policy.digest) ? "policy" : /^accept (cluster \S+) /.exec(line)?.[1];
   if (waiting === undefined || waiting === subject) return null;

@@ -1,5 +1,5 @@
 // Writes an accept file, and has it applied: by the bot that runs on this data directory, or else by this process.
-// So the command needs the same access as the file, and takes the same way into the store.
+// So the command needs the same permissions as writing the file by hand, and changes the store in the same way.
 
 import { existsSync } from "node:fs";
 import { mkdir, rm } from "node:fs/promises";
@@ -38,7 +38,7 @@ export const notWaiting = (message: string): Answer => ({
 export interface Taking {
   readonly file: string;
   readonly line: string;
-  /** Applies the file where no bot runs. */
+  /** Applies the file if no bot is running. */
   readonly apply: (opened: OpenedAuditLog, base: AuditLogContext) => Promise<void>;
   readonly accepted: string;
   /** The message for when a bot is running, but has not applied the file yet. */
@@ -48,7 +48,7 @@ export interface Taking {
 export async function take(context: AcceptContext, { file, line, apply, accepted, later }: Taking): Promise<Answer> {
   await writeAcceptFile(file, line);
   if (context.bot !== null || context.isStarting) {
-    // Accepted settings can restart the bot before it answers. The file tells.
+    // Accepted settings can restart the bot before it answers. Whether the file still exists shows the result.
     await context.bot?.takeAcceptances().catch(() => undefined);
     return { kind: "done", message: existsSync(file) ? later : accepted };
   }
@@ -57,7 +57,7 @@ export async function take(context: AcceptContext, { file, line, apply, accepted
     if (existsSync(file)) throw new Error("The store changed meanwhile. Nothing was accepted: try again.");
     return { kind: "done", message: accepted };
   } finally {
-    // Nothing may be accepted later by a command that has failed.
+    // A command that has failed must not leave a file that is accepted later.
     await rm(file, { force: true });
   }
 }

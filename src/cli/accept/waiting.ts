@@ -1,4 +1,4 @@
-// Finds everything that waits to be accepted, and prints it in the order in which to accept it.
+// Finds everything that is waiting to be accepted, and prints it in the order in which to accept it.
 
 import { acceptValue } from "../../app/stored-policy.ts";
 import { acceptanceValueFor } from "../../audit/acceptance.ts";
@@ -10,35 +10,35 @@ import { findLogState, formatLogState, type LogState } from "./log.ts";
 import { policyDifferences, replacedClusters } from "./settings.ts";
 import type { AcceptContext } from "./take.ts";
 
-interface Waiting {
+interface PendingAcceptance {
   readonly message: string;
   /** The arguments of `countersign accept`, or null if nobody can accept it now. */
   readonly words: string | null;
 }
 
-export async function findWaiting(context: AcceptContext): Promise<readonly Waiting[]> {
+export async function findWaiting(context: AcceptContext): Promise<readonly PendingAcceptance[]> {
   const keys = await keysToAccept(context);
   const differences = await policyDifferences(context);
-  const ofKeys = {
+  const keysItem = {
     message: `Missing, or not what the store was written with: ${keys.join(", ")}. Put back what you can; ${costOfNewKeys(keys)}.`,
     words: `keys ${keys.join(" ")}`,
   };
-  const ofPolicy = {
+  const policyItem = {
     message: `The configuration file differs from the accepted settings: ${differences.join("; ")}.\nPeople can approve it in Slack: /ops policy apply because …`,
     words: `policy ${acceptValue(context.config.policy.digest)}`,
   };
   return [
-    ...(keys.length === 0 ? [] : [ofKeys]),
-    ...(differences.length === 0 ? [] : [ofPolicy]),
-    ...(await replacedClusters(context)).map((one) => ({
-      message: formatReplaced(one),
-      words: `cluster ${one.cluster} ${one.answered}`,
+    ...(keys.length === 0 ? [] : [keysItem]),
+    ...(differences.length === 0 ? [] : [policyItem]),
+    ...(await replacedClusters(context)).map((replaced) => ({
+      message: formatReplaced(replaced),
+      words: `cluster ${replaced.cluster} ${replaced.answered}`,
     })),
     ...logAcceptances(await findLogState(context)),
   ];
 }
 
-function logAcceptances(state: LogState): readonly Waiting[] {
+function logAcceptances(state: LogState): readonly PendingAcceptance[] {
   const { restore, mismatch } = state;
   const message = formatLogState(state);
   if (mismatch !== null && mismatch.kind !== "forked") return [{ message, words: null }];
@@ -47,7 +47,7 @@ function logAcceptances(state: LogState): readonly Waiting[] {
   return state.isCompared ? [] : [{ message, words: null }];
 }
 
-export function formatWaiting(waiting: readonly Waiting[]): string {
+export function formatWaiting(waiting: readonly PendingAcceptance[]): string {
   if (waiting.length === 0) return "Nothing waits to be accepted.";
   return waiting
     .map(({ message, words }) => (words === null ? message : `${message}\nTo accept it:\n  ${acceptCommand(words)}`))

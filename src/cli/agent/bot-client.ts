@@ -17,14 +17,14 @@ export class ActionableError extends Error {
  * Returns the bot's origin, from its address with or without `/mcp`. Throws a `UsageError` that repeats no password or
  * query.
  */
-export function parseOrigin(typed: string): string {
-  const address = typed.includes("://") ? typed.trim() : `https://${typed.trim()}`;
+export function parseOrigin(input: string): string {
+  const address = input.includes("://") ? input.trim() : `https://${input.trim()}`;
   const url = URL.parse(address);
   const isBare = url?.search === "" && ["", mcpPath].includes(url.pathname.replace(/\/$/, ""));
-  const wrong = addressProblem(address, true) ?? (isBare ? null : `it has more than ${mcpPath} after the host`);
-  if (url !== null && wrong === null) return url.origin;
-  const named = url === null || url.host === "" ? "" : ` at ${url.host}`;
-  throw new UsageError(`The bot's address${named} can't be used: ${wrong}. Write it like https://ops.example.com`);
+  const problem = addressProblem(address, true) ?? (isBare ? null : `it has more than ${mcpPath} after the host`);
+  if (url !== null && problem === null) return url.origin;
+  const atHost = url === null || url.host === "" ? "" : ` at ${url.host}`;
+  throw new UsageError(`The bot's address${atHost} can't be used: ${problem}. Write it like https://ops.example.com`);
 }
 
 export interface BotResponse {
@@ -78,11 +78,11 @@ export async function fetchSignInSettings(origin: string): Promise<SignInSetting
     throw new ActionableError(
       `${address} answered with HTTP ${status} and no sign-in settings. Check the address. If it is right, the bot's admin must add “agents” to its configuration and let this path through.`,
     );
-  // RFC 9728, section 3.3: else this server would be handed a token that was made for another one.
+  // RFC 9728, section 3.3: without this check, the server would get a token that was issued for another server.
   if (resource !== resourceUrl(origin)) {
-    const own = printable(URL.parse(resource)?.origin ?? "another address");
+    const claimedOrigin = printable(URL.parse(resource)?.origin ?? "another address");
     throw new ActionableError(
-      `The server at ${origin} says that it is ${own}. If that is your bot, type: countersign login ${own}`,
+      `The server at ${origin} says that it is ${claimedOrigin}. If that is your bot, type: countersign login ${claimedOrigin}`,
     );
   }
   const field = (...path: readonly string[]): string => printable(textAt(metadata, "countersign_login", ...path));

@@ -29,16 +29,18 @@ export interface Credentials {
 }
 
 /** Throws `UsageError`. */
-export function loadCredentials(typed: string | undefined, env: NodeJS.ProcessEnv): Credentials {
-  const [named, set] = [typed, env.COUNTERSIGN_URL].map((one) => (one ? parseOrigin(one) : null));
+export function loadCredentials(argument: string | undefined, env: NodeJS.ProcessEnv): Credentials {
+  const [givenOrigin, envOrigin] = [argument, env.COUNTERSIGN_URL].map((address) =>
+    address ? parseOrigin(address) : null,
+  );
   const token = env.COUNTERSIGN_TOKEN?.trim() ?? "";
-  const origin = named ?? set ?? null;
-  if (token === "") return signedIn(loginsFolder(env), origin);
+  const origin = givenOrigin ?? envOrigin ?? null;
+  if (token === "") return loginCredentials(loginsFolder(env), origin);
   if (origin === null)
     throw new UsageError("COUNTERSIGN_TOKEN is set, but not the bot that it is for. Set COUNTERSIGN_URL.");
-  if (set && set !== origin)
+  if (envOrigin && envOrigin !== origin)
     throw new UsageError(
-      `COUNTERSIGN_TOKEN is for ${set}, so it is not sent to ${origin}. Unset it, or name no address.`,
+      `COUNTERSIGN_TOKEN is for ${envOrigin}, so it is not sent to ${origin}. Unset it, or name no address.`,
     );
   if (!/^[\x21-\x7e]+$/.test(token))
     throw new UsageError(
@@ -49,10 +51,10 @@ export function loadCredentials(typed: string | undefined, env: NodeJS.ProcessEn
 }
 
 /** The file is read for each call, so a sign-in or sign-out counts at once; the bot stays the same for the whole process. */
-function signedIn(folder: string, named: string | null): Credentials {
-  let origin = named;
+function loginCredentials(folder: string, givenOrigin: string | null): Credentials {
+  let origin = givenOrigin;
   let renewing: Promise<Login> | null = null;
-  const renewed = (old: Login): Promise<Login> => {
+  const renew = (old: Login): Promise<Login> => {
     renewing ??= withLoginLock(folder, old.origin, () => refreshLogin(folder, old)).finally(() => {
       renewing = null;
     });
@@ -64,10 +66,10 @@ function signedIn(folder: string, named: string | null): Credentials {
       const login = await loginAt(folder, origin);
       const isDue = login.refreshToken !== null && login.refreshAt !== null && Date.now() >= login.refreshAt;
       // If the refresh fails, the old token may still work. If the bot refuses it, `after` reports the cause.
-      return toCredential(isDue ? await renewed(login).catch(() => login) : login);
+      return toCredential(isDue ? await renew(login).catch(() => login) : login);
     },
     async after(refused) {
-      const login = await renewed({ ...(await loginAt(folder, refused.origin)), accessToken: refused.token });
+      const login = await renew({ ...(await loginAt(folder, refused.origin)), accessToken: refused.token });
       return login.accessToken === refused.token ? null : toCredential(login);
     },
   };
@@ -88,7 +90,7 @@ async function loginAt(folder: string, origin: string | null): Promise<Login> {
   );
 }
 
-/** Under the lock. Another process may have refreshed while this one waited. */
+/** Call it under the lock. Another process may have refreshed the token while this one waited. */
 async function refreshLogin(folder: string, old: Login): Promise<Login> {
   const login = await loginAt(folder, old.origin);
   if (login.accessToken !== old.accessToken || login.refreshToken === null) return login;

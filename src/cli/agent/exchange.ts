@@ -11,7 +11,7 @@ export interface Handshake {
 }
 
 /** Specification 2026-07-28, SEP-2243, and the tasks extension: the parameter that `Mcp-Name` repeats. */
-const namedBy: ReadonlyMap<string, string> = new Map([
+const nameParameters: ReadonlyMap<string, string> = new Map([
   ...["tools/call", "prompts/get"].map((method) => [method, "name"] as const),
   ...["tasks/get", "tasks/update", "tasks/cancel"].map((method) => [method, "taskId"] as const),
   ["resources/read", "uri"],
@@ -28,10 +28,10 @@ export function requestHeaders(message: JsonObject, handshake: Handshake): Recor
     };
   }
   const method = textAt(message, "method");
-  const field = namedBy.get(method);
+  const field = nameParameters.get(method);
   const name = field === undefined ? undefined : at(message, "params", field);
-  const always = { "mcp-protocol-version": ascii(version), "mcp-method": ascii(method) };
-  return typeof name === "string" ? { ...always, "mcp-name": headerValue(name) } : always;
+  const baseHeaders = { "mcp-protocol-version": ascii(version), "mcp-method": ascii(method) };
+  return typeof name === "string" ? { ...baseHeaders, "mcp-name": headerValue(name) } : baseHeaders;
 }
 
 function headerValue(text: string): string {
@@ -40,7 +40,7 @@ function headerValue(text: string): string {
 }
 
 /** `get_plan` waits for 30 seconds, and a proposal for its dry runs. A subscription lasts until it is cancelled. */
-const answerWithinMs = 120_000;
+const answerTimeoutMs = 120_000;
 
 export interface McpCall {
   readonly message: JsonObject;
@@ -56,28 +56,28 @@ export function post(
   { message, handshake, signal, heard }: McpCall,
 ): Promise<BotResponse> {
   const types = { "content-type": "application/json", accept: "application/json, text/event-stream" };
-  const limit = message.method === "subscriptions/listen" ? [] : [AbortSignal.timeout(answerWithinMs)];
+  const limit = message.method === "subscriptions/listen" ? [] : [AbortSignal.timeout(answerTimeoutMs)];
   const request = {
     method: "POST",
     headers: { ...requestHeaders(message, handshake), ...types, authorization: `Bearer ${token}` },
     body: JSON.stringify(message),
     signal: AbortSignal.any([signal, ...limit]),
   };
-  const hear = (text: string): string => {
-    const one = parseJsonBody(text);
-    if (isJsonObject(one) && one.jsonrpc === "2.0") heard(one);
+  const handleText = (text: string): string => {
+    const parsed = parseJsonBody(text);
+    if (isJsonObject(parsed) && parsed.jsonrpc === "2.0") heard(parsed);
     return text;
   };
   return callBot(resourceUrl(origin), request, async (answer) => {
     if (answer.status === 401) return answer.text();
     const isEvents = answer.headers.get("content-type")?.toLowerCase().startsWith("text/event-stream") === true;
-    if (!isEvents || answer.body === null) return hear(await answer.text());
-    for await (const data of readEvents(answer.body)) hear(data);
+    if (!isEvents || answer.body === null) return handleText(await answer.text());
+    for await (const data of readEvents(answer.body)) handleText(data);
     return "";
   });
 }
 
-/** The data of server-sent events (HTML, section 9.2.6). */
+/** Yields the data of each server-sent event (HTML, section 9.2.6). */
 async function* readEvents(body: ReadableStream<Uint8Array>): AsyncGenerator<string> {
   const decoder = new TextDecoder();
   let rest = "";

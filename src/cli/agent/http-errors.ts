@@ -3,7 +3,7 @@ import { textAt } from "../../core/json/json.ts";
 import { ActionableError, type BotResponse, parseJsonBody, printable } from "./bot-client.ts";
 import type { Credential } from "./credentials.ts";
 
-/** For an answer that holds no JSON-RPC response. */
+/** Builds the error for an HTTP response that holds no JSON-RPC response. */
 export function errorFromResponse(
   { status, headers, text }: BotResponse,
   { origin, token, renewalHint }: Credential,
@@ -30,9 +30,9 @@ export function errorFromResponse(
       `${bot} has no /mcp. Its admin must add “agents” to its configuration and let the path through.`,
     );
   if (status === 413) return actionableError(`${bot} refused the call as too large. Send less at once.`);
-  const isPassing = status >= 500 || status === 429;
+  const isTransient = status >= 500 || status === 429;
   return actionableError(
     `${bot} answered with HTTP ${status}.`,
-    message || (isPassing ? "Try again in a minute." : "That is no answer of MCP."),
+    message || (isTransient ? "Try again in a minute." : "That is no answer of MCP."),
   );
 }

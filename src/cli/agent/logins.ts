@@ -42,28 +42,28 @@ export function toStoredTokens({ accessToken, refreshToken, livesMs }: Tokens, n
   };
 }
 
-export function loginsFolder({ XDG_CONFIG_HOME: chosen = "", APPDATA, HOME }: NodeJS.ProcessEnv): string {
-  const usual = (process.platform === "win32" && APPDATA) || join(HOME || homedir(), ".config");
-  return join(isAbsolute(chosen) ? chosen : usual, "countersign", "logins");
+export function loginsFolder({ XDG_CONFIG_HOME: configHome = "", APPDATA, HOME }: NodeJS.ProcessEnv): string {
+  const defaultFolder = (process.platform === "win32" && APPDATA) || join(HOME || homedir(), ".config");
+  return join(isAbsolute(configHome) ? configHome : defaultFolder, "countersign", "logins");
 }
 
 const loginFileName = (origin: string): string => `${encodeURIComponent(origin)}.json`;
 export const loginFile = (folder: string, origin: string): string => join(folder, loginFileName(origin));
 
 /** Returns the one bot that this user is signed in at, or null for none. Throws `ActionableError` for several. */
-export async function onlyOrigin(folder: string, word: string): Promise<string | null> {
-  const names = (await readdir(folder).catch(unlessMissing)) ?? [];
+export async function onlyOrigin(folder: string, subcommand: string): Promise<string | null> {
+  const names = (await readdir(folder).catch(nullIfMissing)) ?? [];
   const origins = names.flatMap((name) =>
     /^https?%3A.*\.json$/.test(name) ? [decodeURIComponent(name.slice(0, -5))] : [],
   );
   if (origins.length <= 1) return origins[0] ?? null;
-  const commands = origins.sort().map((origin) => `countersign ${word} ${origin}`);
+  const commands = origins.sort().map((origin) => `countersign ${subcommand} ${origin}`);
   throw new ActionableError(`You are signed in at several bots. Name one: ${commands.join(", or ")}`);
 }
 
 export async function readLogin(folder: string, origin: string): Promise<Login | null> {
   const file = loginFile(folder, origin);
-  const text = await readFile(file, "utf8").catch(unlessMissing);
+  const text = await readFile(file, "utf8").catch(nullIfMissing);
   if (text === null) return null;
   const { data } = loginSchema.safeParse(parseJsonBody(text));
   // A file that was copied or renamed holds another bot's token.
@@ -81,26 +81,26 @@ export const writeLogin = (folder: string, login: Login): Promise<void> =>
 export const removeLogin = (folder: string, origin: string): Promise<void> =>
   rm(loginFile(folder, origin), { force: true });
 
-function unlessMissing(error: NodeJS.ErrnoException): null {
+function nullIfMissing(error: NodeJS.ErrnoException): null {
   if (error.code === "ENOENT") return null;
   throw new ActionableError(`${error.path} can't be read (${error.code}). Check its owner and mode.`);
 }
 
-/** Longer than the lock holder's calls can take. */
-const lockWithinMs = 50_000;
+/** The timeout for the lock. It is longer than the lock holder's calls can take. */
+const lockTimeoutMs = 50_000;
 
 /**
  * Runs `work` under a lock across all processes. Every change to a sign-in needs it: a refresh token that is used twice
  * ends the sign-in.
- * SQLite is here for its file lock, which the system frees when a process dies; a lock file of our own would have to
- * guess that.
+ * SQLite is used for its file lock, which the system frees when a process dies. With a plain lock file, we would have
+ * to guess whether its owner has died.
  */
 export async function withLoginLock<T>(folder: string, origin: string, work: () => Promise<T>): Promise<T> {
   await mkdir(folder, { recursive: true, mode: 0o700 });
   const lock = new DatabaseSync(join(folder, `.${loginFileName(origin)}.lock`));
   try {
     for (const since = performance.now(); !tryLock(lock); await wait(10 + Math.random() * 30)) {
-      if (performance.now() - since > lockWithinMs)
+      if (performance.now() - since > lockTimeoutMs)
         throw new ActionableError(
           `Another countersign process is stuck on the sign-in for ${origin}. End it and try again.`,
         );

@@ -5,7 +5,7 @@ import type { AddressInfo } from "node:net";
 import { minuteMs } from "../../core/time/duration.ts";
 import { ActionableError } from "./bot-client.ts";
 
-const withinMinutes = 10;
+const timeoutMinutes = 10;
 
 export interface RedirectListener {
   readonly redirectUri: string;
@@ -27,12 +27,12 @@ export async function openRedirectListener(port: number): Promise<RedirectListen
   });
   const redirectUri = `http://127.0.0.1:${(server.address() as AddressInfo).port}/callback`;
   const { promise, resolve, reject } = Promise.withResolvers<URL>();
-  const late = `No browser came back within ${withinMinutes} minutes. If it runs on another machine, add --device.`;
+  const timeoutMessage = `No browser came back within ${timeoutMinutes} minutes. If it runs on another machine, add --device.`;
   let timer: NodeJS.Timeout | undefined;
   return {
     redirectUri,
     answer(state) {
-      timer = setTimeout(() => reject(new ActionableError(late)), withinMinutes * minuteMs);
+      timer = setTimeout(() => reject(new ActionableError(timeoutMessage)), timeoutMinutes * minuteMs);
       server.on("request", (request, response) => {
         const url = URL.parse(request.url ?? "", redirectUri);
         const isOurs = url?.href.startsWith(`${redirectUri}?`) === true && url.searchParams.get("state") === state;

@@ -49,10 +49,10 @@ export const ask: CliRun = async (argv, env) => {
   const claims = { action, title, risk, parameters_digest, digest: digest ?? parameters_digest, idempotency_key: key };
   return withTimeoutOrSignal(timeoutMs, async (signal) => {
     const keys = pinned.length > 0 ? pinned : await fetchPublishedKeys(service, signal);
-    if ("why" in keys) return failed(keys.why);
+    if ("why" in keys) return reportFailure(keys.why);
     const first = await send(service, { method: "POST", path: "/approvals", body, key }, signal);
     const answer = await waitForDecision(service, first, signal);
-    if ("why" in answer) return failed(answer.why);
+    if ("why" in answer) return reportFailure(answer.why);
     const jws = textAt(answer.body, "statement");
     const verdict = await checkStatement(jws, { keys, claims, now: clock.now() });
     if (answer.body.state !== "approved") say(`The bot says: ${textAt(answer.body, "says")}`);
@@ -99,10 +99,10 @@ async function waitForDecision(service: Service, first: Answer, signal: AbortSig
   if ("why" in first) return first;
   const id = textAt(first.body, "id");
   const path = `/approvals/${encodeURIComponent(id)}`;
-  let [answer, said]: [Answer, string] = [first, ""];
+  let [answer, lastMessage]: [Answer, string] = [first, ""];
   while ("body" in answer && answer.body.state === "pending") {
-    if (said !== textAt(answer.body, "says")) say(`${id}: ${textAt(answer.body, "says")}`);
-    said = textAt(answer.body, "says");
+    if (lastMessage !== textAt(answer.body, "says")) say(`${id}: ${textAt(answer.body, "says")}`);
+    lastMessage = textAt(answer.body, "says");
     answer = await send(service, { method: "GET", path: `${path}?wait=25` }, signal);
   }
   if ("body" in answer) return answer;
@@ -110,7 +110,7 @@ async function waitForDecision(service: Service, first: Answer, signal: AbortSig
   return send(service, { method: "POST", path: `${path}/withdraw` }, AbortSignal.timeout(5_000));
 }
 
-function failed(why: string): 1 {
+function reportFailure(why: string): 1 {
   say(why);
   return 1;
 }

@@ -1,4 +1,4 @@
-// HTTP client for the approval service. Every call can be retried, so a restart of the bot ends no wait.
+// HTTP client for the approval service. Every call can be retried, so a wait survives a restart of the bot.
 
 import { type JsonObject, mapAt, textAt } from "../../core/json/json.ts";
 import { tryJson } from "../../core/json/read-json.ts";
@@ -18,9 +18,9 @@ export type Answer = { readonly body: JsonObject } | { readonly why: string };
 type ServiceCall = Pick<CallOptions, "method" | "body"> & { readonly path: string; readonly key?: string };
 
 /** Retries until the service answers or the signal aborts. */
-export async function send(service: Service, sent: ServiceCall, signal: AbortSignal): Promise<Answer> {
+export async function send(service: Service, request: ServiceCall, signal: AbortSignal): Promise<Answer> {
   for (;;) {
-    const { answer, againInMs } = await once(service, sent, signal);
+    const { answer, againInMs } = await sendOnce(service, request, signal);
     if ("body" in answer || againInMs === undefined || signal.aborted) return answer;
     service.retries(answer.why);
     await service.clock.wait(againInMs, signal);
@@ -28,17 +28,17 @@ export async function send(service: Service, sent: ServiceCall, signal: AbortSig
   }
 }
 
-/** Errors worth a retry; a status is the proxy's. A redirect, an unknown name, a wrong certificate or a forbidden address is permanent. */
+/** Errors to retry; the statuses come from a proxy. Redirects and DNS, certificate or forbidden-address errors are permanent. */
 const transientErrors = /in time|\((?:ECONN\w+|EPIPE|ETIMEDOUT|EAI_AGAIN|E\w+UNREACH|UND_ERR_\w+|50[234])\)/;
 const pauseMs = 2_000;
 
-async function once(
+async function sendOnce(
   { url, token }: Service,
-  { path, key, ...sent }: ServiceCall,
+  { path, key, ...request }: ServiceCall,
   signal: AbortSignal,
 ): Promise<{ readonly answer: Answer; readonly againInMs?: number }> {
-  const got = await call(new URL(`${url.replace(/\/+$/, "")}${path}`), {
-    ...sent,
+  const response = await call(new URL(`${url.replace(/\/+$/, "")}${path}`), {
+    ...request,
     signal,
     timeoutMs: 40_000,
     maxBytes: 1_000_000,
@@ -49,15 +49,15 @@ async function once(
       ...(key && { "idempotency-key": key }),
     },
   });
-  if (got.kind !== "answer")
+  if (response.kind !== "answer")
     return {
-      answer: { why: `The bot can't be asked: ${got.why}.` },
-      ...(transientErrors.test(got.why) && { againInMs: pauseMs }),
+      answer: { why: `The bot can't be asked: ${response.why}.` },
+      ...(transientErrors.test(response.why) && { againInMs: pauseMs }),
     };
-  const body = mapAt(tryJson(got.text));
-  if (got.status < 300 && Object.keys(body).length > 0) return { answer: { body } };
+  const body = mapAt(tryJson(response.text));
+  if (response.status < 300 && Object.keys(body).length > 0) return { answer: { body } };
   const text = `${textAt(body, "refusal", "message")} ${textAt(body, "refusal", "hint")}`.trim();
-  const answer = { why: text || `The answer ${got.status} is not one of the approval service. Check --url.` };
-  if (got.status !== 429 && got.status < 500) return { answer };
-  return { answer, againInMs: Math.min(Number(got.retryAfter) * 1_000 || pauseMs, 60_000) };
+  const answer = { why: text || `The answer ${response.status} is not one of the approval service. Check --url.` };
+  if (response.status !== 429 && response.status < 500) return { answer };
+  return { answer, againInMs: Math.min(Number(response.retryAfter) * 1_000 || pauseMs, 60_000) };
 }

@@ -22,9 +22,9 @@ async function readJsonFile(file: string): Promise<Read | Refusal> {
 }
 
 export async function readParameters(file: string | undefined): Promise<{ readonly value: JsonObject } | Refusal> {
-  const read = file === undefined ? { value: {} } : await readJsonFile(file);
-  if (isRefusal(read)) return read;
-  const { value } = read;
+  const parsed = file === undefined ? { value: {} } : await readJsonFile(file);
+  if (isRefusal(parsed)) return parsed;
+  const { value } = parsed;
   return isJsonObject(value)
     ? { value }
     : refuseJson(`${file} is not a JSON object.`, 'Write it like {"version": "2.4"}.');
@@ -33,16 +33,16 @@ export async function readParameters(file: string | undefined): Promise<{ readon
 export async function readKeys(files: readonly string[]): Promise<readonly Json[] | Refusal> {
   const keys: Json[] = [];
   for (const file of files) {
-    const read = await readJsonFile(file);
-    if (isRefusal(read)) return read;
-    if (listAt(read.value, "keys").length === 0)
+    const parsed = await readJsonFile(file);
+    if (isRefusal(parsed)) return parsed;
+    if (listAt(parsed.value, "keys").length === 0)
       return refuseJson(`${file} holds no keys.`, "Save the answer of GET /approvals/jwks.json in it.");
-    keys.push(...listAt(read.value, "keys"));
+    keys.push(...listAt(parsed.value, "keys"));
   }
   return keys;
 }
 
-/** An empty value is a variable that a script forgot to set: it must not switch a check off. */
+/** Rejects empty values too: they come from a variable that a script forgot to set, and must not switch a check off. */
 export function requireOptions(values: Readonly<Record<string, unknown>>, names: readonly string[]): void {
   const empty = Object.keys(values).find((name) => [values[name]].flat().includes(""));
   if (empty !== undefined) throw new UsageError(`--${empty} is empty.`);
@@ -59,10 +59,10 @@ export function reportVerdict(verdict: Verdict): 0 | 1 | 3 {
     return 1;
   }
   const { claims } = verdict;
-  const people = listAt(claims, claims.decision === "denied" ? "denied_by" : "voters").map((one) =>
-    textAt(one, "name"),
+  const people = listAt(claims, claims.decision === "denied" ? "denied_by" : "voters").map((person) =>
+    textAt(person, "name"),
   );
-  const by = people.length === 0 ? "" : ` by ${people.join(", ")}`;
-  say(`${verdict.kind === "approved" ? "" : "Not approved. "}${claims.jti}: ${claims.decision}${by}.`);
+  const byPeople = people.length === 0 ? "" : ` by ${people.join(", ")}`;
+  say(`${verdict.kind === "approved" ? "" : "Not approved. "}${claims.jti}: ${claims.decision}${byPeople}.`);
   return verdict.kind === "approved" ? 0 : 3;
 }

@@ -26,12 +26,12 @@ export const verify: CliRun = async (argv) => {
   const { values, positionals } = parseOptions({ args: [...argv], options, allowPositionals: true });
   const [file, ...more] = positionals;
   if (file === undefined || more.length > 0) throw new UsageError("verify needs one file with a statement.");
-  // Every approval has a good signature, so a script must say which one it means.
+  // Every approval has a valid signature, so a script must say which approval it expects.
   const isBound = values["any-action"] !== true;
   requireOptions(values, isBound ? ["keys", "caller", "action"] : ["keys"]);
   if (isBound && (values.parameters ?? values.digest) === undefined)
     throw new UsageError("It needs --parameters or --digest.");
-  const now = parseMoment(values.at);
+  const now = parseTime(values.at);
   const jws = await readText(file);
   if (isRefusal(jws)) return printRefusal(jws, false, 1);
   const keys = await readKeys(values.keys ?? []);
@@ -50,10 +50,10 @@ export const verify: CliRun = async (argv) => {
   return reportVerdict(verdict);
 };
 
-function parseMoment(typed: string | undefined): number {
-  if (typed === undefined) return systemClock.now();
-  const at = /T.*(?:Z|[+-]\d\d:\d\d)$/.test(typed) ? Date.parse(typed) : Number.NaN;
+function parseTime(input: string | undefined): number {
+  if (input === undefined) return systemClock.now();
+  const at = /T.*(?:Z|[+-]\d\d:\d\d)$/.test(input) ? Date.parse(input) : Number.NaN;
   if (Number.isNaN(at))
-    throw new UsageError(`--at “${typed}” is not a time with a zone. Example: 2026-12-24T18:00:00Z`);
+    throw new UsageError(`--at “${input}” is not a time with a zone. Example: 2026-12-24T18:00:00Z`);
   return at;
 }

@@ -16,7 +16,7 @@ export interface Checked {
   readonly settings: ReadonlyMap<string, string>;
 }
 
-/** A log is known by the leaf of its first entry, which neither a pruning nor a new key changes. */
+/** A log is identified by the leaf of its first entry, which neither a pruning nor a new key changes. */
 export const parseLogId = (firstLine: string): string => (prunedLeaf(firstLine) ?? leafHash(firstLine)).toString("hex");
 
 export class BackupCheck {
@@ -31,7 +31,7 @@ export class BackupCheck {
   #lastLine = "";
   #head: Row | null = null;
 
-  /** This and each method throw what `refusal` makes of the first thing wrong. */
+  /** The constructor and each method throw at the first problem. `refusal` builds the error. */
   constructor(header: Header, refusal = damaged) {
     this.#header = header;
     this.#refusal = refusal;
@@ -75,8 +75,8 @@ export class BackupCheck {
     const verdict = this.#walk.end();
     if (!verdict.ok) throw this.#refusal(verdict.message);
     const header = this.#header;
-    const endsThere = this.#entries === header.entries && this.#lastLine.includes(`"hash":"${header.head}","outcome"`);
-    if (!endsThere || this.#head?.size !== header.entries || this.#head.hash !== header.head)
+    const endsAtHead = this.#entries === header.entries && this.#lastLine.includes(`"hash":"${header.head}","outcome"`);
+    if (!endsAtHead || this.#head?.size !== header.entries || this.#head.hash !== header.head)
       throw this.#refusal(`The log has ${this.#entries} entries, and does not end where the store says.`);
     return {
       header,

@@ -5,7 +5,7 @@ import { checkpointFile, directoryCheckpointStore } from "../../audit/checkpoint
 import { readOrCreateFile } from "../../core/files/read-or-create.ts";
 import type { Backup } from "../../store/backup/format.ts";
 
-/** The size that a note claims, unverified. 0 if it names none, so that it is due, and refused, at once. */
+/** The size that a note claims, unverified. Returns 0 if it names none, so that the note is checked and refused at once. */
 export function claimedSize(note: string): number {
   return Number(/^.*\n([0-9]{1,15})\n/.exec(note)?.[1] ?? 0);
 }
@@ -36,9 +36,9 @@ export async function checkpointCursor(directory: string): Promise<CheckpointCur
 export const lacks = (directory: string, note: string): boolean =>
   !existsSync(checkpointFile(directory, claimedSize(note)));
 
-/** For a verified backup. Never replaces a file. Returns how many it added. */
+/** Adds the checkpoints of a verified backup, and returns how many it added. It never replaces a file. */
 export async function addCheckpoints(directory: string, { header, items }: Backup): Promise<number> {
-  // The newest comes first: it covers all that the others do, should this be interrupted.
+  // The newest comes first: if this is interrupted, it covers everything that the others do.
   let added = add(directory, header.checkpoint);
   for await (const item of items) if (item.kind === "checkpoint") added += add(directory, item.note);
   return added;

@@ -1,4 +1,4 @@
-// Refuses a backup of another installation, by the store, the checkpoints and the keys that are there already.
+// Refuses a backup of another installation, by comparing it with the existing store, checkpoints and keys.
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { directoryCheckpointStore } from "../../audit/checkpoint-store.ts";
@@ -18,21 +18,21 @@ export async function requireOwnBackup(installation: Installation, { verifier, l
   const keyId = `${verifier.name}+${verifier.id}`;
   const store = await identityOfStore(installation);
   if (store.logId === logId) return;
-  const foreign = (what: string, hint: string): BackupRefused =>
-    new BackupRefused(`The backup is of another installation: its key is ${keyId}, and ${what}.`, hint);
-  const elsewhere = "Check the file and the configuration. To move an installation, restore into empty volumes.";
+  const foreignError = (evidence: string, hint: string): BackupRefused =>
+    new BackupRefused(`The backup is of another installation: its key is ${keyId}, and ${evidence}.`, hint);
+  const moveHint = "Check the file and the configuration. To move an installation, restore into empty volumes.";
   const keys = readPublicKeys(join(dataDirectory, "keys"));
   // The signing key was replaced after the backup was taken.
   const isFormer = keys.former.includes(keyId);
   if (store.keyId !== null && store.keyId !== keyId && !(isFormer && store.keyId === keys.current))
-    throw foreign(`the store in ${describeStore(installation)} is signed with ${store.keyId}`, elsewhere);
+    throw foreignError(`the store in ${describeStore(installation)} is signed with ${store.keyId}`, moveHint);
   if (isFormer) return;
   const note = await directoryCheckpointStore(audit.checkpoints).latest();
   const signer = note === null ? null : signerName(note);
   if (signer !== null && signer !== keyId)
-    throw foreign(`the checkpoints in ${audit.checkpoints} are signed with ${signer}`, elsewhere);
+    throw foreignError(`the checkpoints in ${audit.checkpoints} are signed with ${signer}`, moveHint);
   if (signer === null && keys.current !== null && keys.current !== keyId)
-    throw foreign(
+    throw foreignError(
       `the key in ${join(dataDirectory, "keys")} is ${keys.current}`,
       "Check the file, or put the keys of the backup's installation there.",
     );
@@ -62,7 +62,7 @@ function parseIdentity(firstLine: string | null, setting: string | null): Identi
   };
 }
 
-/** `NAME+ID` from the signature line; null for a file that is no signed note. */
+/** Returns `NAME+ID` from the signature line, or null if the file is not a signed note. */
 function signerName(note: string): string | null {
   const [, name, signature = ""] = /\n\n— (\S+) (\S+)\n/.exec(note) ?? [];
   return name === undefined ? null : `${name}+${Buffer.from(signature, "base64").toString("hex", 0, 4)}`;

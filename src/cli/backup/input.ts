@@ -20,7 +20,7 @@ export function openBytes(file: string): AsyncIterable<Uint8Array> {
 }
 
 export interface Rereadable {
-  /** From the start, each time. */
+  /** Each call reads from the start. */
   bytes(): AsyncIterable<Uint8Array>;
   close(): Promise<void>;
 }
@@ -29,13 +29,13 @@ export interface Rereadable {
 export async function openRereadable(file: string, directory: string): Promise<Rereadable> {
   const isFile = file !== "-" && statSync(file, { throwIfNoEntry: false })?.isFile() === true;
   const handle = isFile ? await open(file, "r") : await copyToTempFile(openBytes(file), directory);
-  const written = async (): Promise<string> => handle.stat().then(({ size, mtimeMs }) => `${size} ${mtimeMs}`);
-  const atFirst = await written();
+  const fileStamp = async (): Promise<string> => handle.stat().then(({ size, mtimeMs }) => `${size} ${mtimeMs}`);
+  const initialStamp = await fileStamp();
   return {
     async *bytes() {
       for (let position = 0; ; ) {
         const { buffer, bytesRead } = await handle.read({ buffer: Buffer.allocUnsafe(64 * 1024), position });
-        if ((await written()) !== atFirst)
+        if ((await fileStamp()) !== initialStamp)
           throw new BackupRefused(`${file} changed while it was read.`, "Wait until it is whole, then try again.");
         if (bytesRead === 0) return;
         position += bytesRead;
@@ -46,7 +46,7 @@ export async function openRereadable(file: string, directory: string): Promise<R
   };
 }
 
-/** The copy loses its name at once, so it goes with the process, however that ends. */
+/** The copy is unlinked at once, so it disappears however the process ends. */
 async function copyToTempFile(bytes: AsyncIterable<Uint8Array>, directory: string): Promise<FileHandle> {
   const file = join(directory, `.restore-${randomBytes(6).toString("hex")}`);
   const handle = await open(file, "wx+", 0o600);

@@ -1,4 +1,4 @@
-// The keys that a backup leaves out: exports them as a Kubernetes Secret, and compares them with a restored store.
+// Handles the keys that a backup leaves out: exports them as a Kubernetes Secret, and compares them with a restored store.
 import { createPrivateKey, createPublicKey } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -32,9 +32,9 @@ export interface KeyProblems {
 
 export function keyProblems(directory: string, { verifier, settings }: Checked): KeyProblems {
   const missing = missingKeys(directory, keyNames);
-  const [key, known] = [readKey(directory, "requests.key"), settings.get("requests-key")];
+  const [key, fingerprint] = [readKey(directory, "requests.key"), settings.get("requests-key")];
   const fits: Readonly<Record<KeyName, boolean>> = {
-    "requests.key": key !== null && (known === undefined || known === fingerprintOf(key)),
+    "requests.key": key !== null && (fingerprint === undefined || fingerprint === fingerprintOf(key)),
     "secret-tags.key": readKey(directory, "secret-tags.key") !== null,
     "audit.pem": readPublicKey(join(directory, "keys", "audit.pem"))?.equals(verifier.publicKey) === true,
   };

@@ -1,4 +1,4 @@
-// Writes a backup to the standard output, a file or a directory. A file gets its name only when it is whole.
+// Writes a backup to the standard output, a file or a directory. A file gets its name only when it is complete.
 import { randomBytes } from "node:crypto";
 import { createReadStream, existsSync } from "node:fs";
 import { mkdir, readdir, rename, rm, stat, writeFile } from "node:fs/promises";
@@ -9,7 +9,7 @@ import { readBackup } from "../../store/backup/read.ts";
 import type { Checked } from "./check.ts";
 import type { WriteBytes } from "./take.ts";
 
-type Take = (write: WriteBytes) => Promise<Checked>;
+type TakeBackup = (write: WriteBytes) => Promise<Checked>;
 
 export interface Written {
   readonly checked: Checked;
@@ -25,7 +25,7 @@ export function requireRedirection(): void {
 }
 
 export async function toStandardOutput(bytes: AsyncIterable<Buffer> | Iterable<Buffer>): Promise<void> {
-  // A reader that has gone is reported by the write itself.
+  // If the reader has closed the pipe, the write itself reports that.
   process.stdout.once("error", () => undefined);
   for await (const chunk of bytes)
     await new Promise<void>((resolve, reject) => {
@@ -33,33 +33,33 @@ export async function toStandardOutput(bytes: AsyncIterable<Buffer> | Iterable<B
     });
 }
 
-export async function toFile(file: string, take: Take): Promise<Written> {
+export async function toFile(file: string, take: TakeBackup): Promise<Written> {
   if (!existsSync(dirname(file)))
     throw new BackupRefused(`The directory ${dirname(file)} does not exist.`, "Create it, or use --to-directory DIR.");
   if (!(await mayReplace(file)))
     throw new BackupRefused(`${file} exists, and is not a backup.`, "Name another file, or use --to-directory DIR.");
-  return byDraft(dirname(file), take, () => file);
+  return writeViaDraft(dirname(file), take, () => file);
 }
 
 async function mayReplace(file: string): Promise<boolean> {
-  const there = await stat(file).catch(() => null);
-  if (there === null) return true;
-  if (!there.isFile()) return false;
+  const existing = await stat(file).catch(() => null);
+  if (existing === null) return true;
+  if (!existing.isFile()) return false;
   const bytes = createReadStream(file);
   const isBackup = await readBackup(bytes).then(Boolean, () => false);
   bytes.destroy();
-  return isBackup || there.size === 0;
+  return isBackup || existing.size === 0;
 }
 
-export async function toDirectory(directory: string, take: Take): Promise<Written> {
+export async function toDirectory(directory: string, take: TakeBackup): Promise<Written> {
   await mkdir(directory, { recursive: true, mode: 0o700 });
-  return byDraft(directory, take, (checked) => {
+  return writeViaDraft(directory, take, (checked) => {
     const time = new Date(checked.header.takenAt).toISOString().replaceAll(":", "-");
-    return join(directory, `countersign-${time}${formatEnding(checked)}`);
+    return join(directory, `countersign-${time}${fileSuffix(checked)}`);
   });
 }
 
-const formatEnding = ({ logId }: Checked): string => `-${logId.slice(0, 8)}.backup`;
+const fileSuffix = ({ logId }: Checked): string => `-${logId.slice(0, 8)}.backup`;
 
 /**
  * Deletes the oldest backups of the same log, and returns them. A bot that started over on a lost volume has another
@@ -68,7 +68,7 @@ const formatEnding = ({ logId }: Checked): string => `-${logId.slice(0, 8)}.back
 export async function keepNewest({ checked, file }: Written, keep: number): Promise<readonly string[]> {
   const directory = dirname(file);
   const others = (await readdir(directory))
-    .filter((name) => /^countersign-[0-9T.-]+Z-/.test(name) && name.endsWith(formatEnding(checked)))
+    .filter((name) => /^countersign-[0-9T.-]+Z-/.test(name) && name.endsWith(fileSuffix(checked)))
     .map((name) => join(directory, name))
     .filter((other) => other !== file);
   const old = others
@@ -79,14 +79,18 @@ export async function keepNewest({ checked, file }: Written, keep: number): Prom
   return old;
 }
 
-async function byDraft(directory: string, take: Take, nameOf: (checked: Checked) => string): Promise<Written> {
+async function writeViaDraft(
+  directory: string,
+  take: TakeBackup,
+  nameOf: (checked: Checked) => string,
+): Promise<Written> {
   await removeStaleDrafts(directory);
   const draft = join(directory, `.countersign-${randomBytes(6).toString("hex")}.partial`);
   try {
     await writeFile(draft, "", { mode: 0o600, flag: "wx" });
     const checked = await take((bytes) => writeFile(draft, bytes, { flag: "r+" }));
     flushToDisk(draft);
-    // The log was verified on its way. Reading to the end compares the checksum.
+    // The log was verified while it was written. Reading to the end verifies the checksum.
     for await (const _ of (await readBackup(createReadStream(draft))).items);
     const file = nameOf(checked);
     await rename(draft, file);
@@ -98,12 +102,12 @@ async function byDraft(directory: string, take: Take, nameOf: (checked: Checked)
 }
 
 /** A draft that nobody has written to for this long was left by a process that was killed. */
-const leftAfterMs = 3_600_000;
+const staleAfterMs = 3_600_000;
 
 async function removeStaleDrafts(directory: string): Promise<void> {
   for (const name of await readdir(directory)) {
     if (!/^\.countersign-[0-9a-f]{12}\.partial$/.test(name)) continue;
     const draft = await stat(join(directory, name)).catch(() => null);
-    if (draft !== null && Date.now() - draft.mtimeMs > leftAfterMs) await rm(join(directory, name), { force: true });
+    if (draft !== null && Date.now() - draft.mtimeMs > staleAfterMs) await rm(join(directory, name), { force: true });
   }
 }

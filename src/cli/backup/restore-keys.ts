@@ -1,4 +1,4 @@
-// `countersign restore --keys`: writes the keys that `backup --keys` saved into a data directory. It replaces none.
+// `countersign restore --keys`: writes the keys that `backup --keys` saved into a data directory. It never replaces a key.
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { readOrCreateFile } from "../../core/files/read-or-create.ts";
@@ -12,10 +12,10 @@ import { savedKeyFiles } from "./keys.ts";
 export async function restoreKeys(directory: string, file: string): Promise<string> {
   const folder = join(directory, "keys");
   const keys = await readSavedKeys(file);
-  const others = keys.filter(({ name, text }) => isOther(join(folder, name), text)).map(({ name }) => name);
-  if (others.length > 0)
+  const conflicts = keys.filter(({ name, text }) => hasOtherContent(join(folder, name), text)).map(({ name }) => name);
+  if (conflicts.length > 0)
     throw new BackupRefused(
-      `${folder} has other keys already: ${others.join(", ")}.`,
+      `${folder} has other keys already: ${conflicts.join(", ")}.`,
       "If a bot made them on a lost volume, move the whole data directory away. Then try again.",
     );
   for (const { name, text } of keys)
@@ -23,7 +23,8 @@ export async function restoreKeys(directory: string, file: string): Promise<stri
   return `The saved keys are in ${folder}\n`;
 }
 
-const isOther = (file: string, text: string): boolean => existsSync(file) && readFileSync(file, "utf8") !== text;
+const hasOtherContent = (file: string, text: string): boolean =>
+  existsSync(file) && readFileSync(file, "utf8") !== text;
 
 async function readSavedKeys(file: string): Promise<readonly { readonly name: string; readonly text: string }[]> {
   const input = await readInput(file);

@@ -21,7 +21,7 @@ import { checkpointCursor, claimedSize } from "./checkpoints.ts";
 
 export interface Installation {
   readonly config: Pick<Config, "dataDirectory" | "database" | "audit">;
-  /** null: the store is a file in the data directory. */
+  /** This is null if the store is a file in the data directory. */
   readonly database: NamedDatabase | null;
 }
 
@@ -30,7 +30,7 @@ export const describeStore = ({ config, database }: Installation): string =>
 
 export type WriteBytes = (bytes: AsyncIterable<Buffer>) => Promise<void>;
 
-/** A log that does not verify gives no backup: it would push out good ones, and could not be restored. */
+/** A log that does not verify is not backed up: the backup could not be restored, and would displace good ones. */
 const unverified = (why: string): BackupRefused =>
   new BackupRefused(
     `No backup was taken, because the audit log does not verify. ${why}`,
@@ -40,7 +40,7 @@ const unverified = (why: string): BackupRefused =>
 export async function takeBackup(installation: Installation, write: WriteBytes): Promise<Checked> {
   const { config, database } = installation;
   await requireStore(installation);
-  const key = await publicKeyIn(config.dataDirectory);
+  const key = await readPublicKey(config.dataDirectory);
   await askForCheckpoint(config.dataDirectory);
   const checkpoints = directoryCheckpointStore(config.audit.checkpoints);
   // The snapshot must hold everything that was signed before it. A later signature may cover more than it holds.
@@ -63,13 +63,13 @@ export async function takeBackup(installation: Installation, write: WriteBytes):
 
 async function requireStore(installation: Installation): Promise<void> {
   const { config, database } = installation;
-  const wrong = await checkStore(config, database);
-  if (wrong !== null) throw new Error(wrong);
+  const problem = await checkStore(config, database);
+  if (problem !== null) throw new Error(problem);
   if ((await (database === null ? storedHead(config.dataDirectory) : storedHeadOn(database))) === null)
     throw new Error(`No store found in ${describeStore(installation)}: there is nothing to back up.`);
 }
 
-async function publicKeyIn(directory: string): Promise<string> {
+async function readPublicKey(directory: string): Promise<string> {
   const file = join(directory, "keys", "audit.vkey");
   const verifier = await verifierFrom(file);
   if (verifier === null) throw new Error(`${file} is missing, unreadable or not a public key. A backup needs it.`);

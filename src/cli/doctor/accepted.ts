@@ -17,11 +17,11 @@ import { storedSettingOn } from "../../store/postgres/offline.ts";
 import { openLog } from "../log.ts";
 import { type CheckContext, type Finding, fail, ok, warn } from "./finding.ts";
 
-const what = "accepted configuration";
+const topic = "accepted configuration";
 
-type Stored = Pick<CheckContext, "config" | "database">;
+type StoreContext = Pick<CheckContext, "config" | "database">;
 
-export async function readStoredSetting({ config, database }: Stored, name: SettingName): Promise<Json> {
+export async function readStoredSetting({ config, database }: StoreContext, name: SettingName): Promise<Json> {
   const text = await (database === null ? storedSetting(config.dataDirectory, name) : storedSettingOn(database, name));
   return JSON.parse(text ?? "null") as Json;
 }
@@ -32,9 +32,9 @@ export interface AcceptedCheck {
   readonly inForce: Config | null;
 }
 
-/** `uses` says by which settings clusters and outside systems are asked if the file differs. */
+/** `uses` says which settings are used to reach clusters and outside systems if the file differs. */
 export async function checkAccepted(
-  context: Stored & Pick<CheckContext, "secrets">,
+  context: StoreContext & Pick<CheckContext, "secrets">,
   uses: "file" | "accepted",
 ): Promise<AcceptedCheck> {
   const { config } = context;
@@ -43,18 +43,21 @@ export async function checkAccepted(
   if (stored === null) return { findings: [], inForce: config };
   const source = wholeSource(stored, config.file);
   const fields = configDifferences(normalizeApprovedParts(source), normalizeApprovedParts(config.policySource));
-  if (fields.length === 0) return { findings: [ok(what, "The file matches the accepted settings.")], inForce: config };
+  if (fields.length === 0) return { findings: [ok(topic, "The file matches the accepted settings.")], inForce: config };
   const accepted = withPolicy(config, source, loadContext);
   const inForce = isConfigErrors(accepted) ? null : accepted;
   const differs = `The bot runs with the accepted settings, and the file differs: ${fields.join("; ")}.`;
   const why = await checkCanStart(accepted, context);
-  const which =
+  const settingsNote =
     uses === "file"
       ? "The checks here use the file."
       : "Clusters and outside systems are asked by the accepted settings. To ask them by the file's, once you have read them: countersign doctor --unapproved";
-  if (why === null) return { findings: [warn(what, `${differs} ${which}`, acceptText(config))], inForce };
-  const saw = `${differs} The bot can't start with the accepted settings: ${why}`;
-  return { findings: [fail(what, uses === "file" ? saw : `${saw} ${which}`, acceptText(config))], inForce };
+  if (why === null) return { findings: [warn(topic, `${differs} ${settingsNote}`, acceptText(config))], inForce };
+  const message = `${differs} The bot can't start with the accepted settings: ${why}`;
+  return {
+    findings: [fail(topic, uses === "file" ? message : `${message} ${settingsNote}`, acceptText(config))],
+    inForce,
+  };
 }
 
 async function checkCanStart(

@@ -16,20 +16,20 @@ export const checkAccounts: Check = async ({ clusters, config }) => {
 };
 
 async function checkCluster(cluster: InspectedCluster, config: Config): Promise<Finding> {
-  const what = `accounts in ${cluster.name}`;
-  const as = accountNames(config.accounts);
-  const asked = [
-    ...as.users.map((name) => ({ says: `user ${name}`, may: mayActAs(cluster, "users", name) })),
-    ...as.groups.map((name) => ({ says: `group ${name}`, may: mayActAs(cluster, "groups", name) })),
+  const topic = `accounts in ${cluster.name}`;
+  const names = accountNames(config.accounts);
+  const permissions = [
+    ...names.users.map((name) => ({ says: `user ${name}`, may: mayActAs(cluster, "users", name) })),
+    ...names.groups.map((name) => ({ says: `group ${name}`, may: mayActAs(cluster, "groups", name) })),
     ...(writingAccounts(config).length === 0
       ? []
       : [{ says: `userextras/${requestKey}`, may: mayNameRequest(cluster) }]),
   ];
-  const results = await Promise.all(asked.map(async ({ says, may }) => ((await may) ? [] : [says])));
+  const results = await Promise.all(permissions.map(async ({ says, may }) => ((await may) ? [] : [says])));
   const missing = results.flat();
-  if (missing.length === 0) return ok(what, "The bot may act as its accounts.");
+  if (missing.length === 0) return ok(topic, "The bot may act as its accounts.");
   return fail(
-    what,
+    topic,
     `The bot may not impersonate ${missing.join(", ")}, so what runs as an account is refused.`,
     applyRbac(cluster),
   );

@@ -1,5 +1,5 @@
 // Checks that the bot can verify the tokens that the identity provider gives to agents.
-// Only a real sign-in shows audience and subject.
+// The audience and subject can be checked only with a real sign-in.
 import { randomBytes } from "node:crypto";
 import { agentProviderClient } from "../../app/agent-tokens.ts";
 import { type AgentOAuth, agentScopes, resourceUrl } from "../../core/config/agent-oauth.ts";
@@ -10,8 +10,8 @@ import { publishedKeys } from "../../integrations/oidc/access/signed.ts";
 import type { Endpoints } from "../../integrations/oidc/settings.ts";
 import { type CheckContext, type Finding, fail, ok, warn } from "./finding.ts";
 
-const what = "agents' tokens";
-const page = "See docs/integrations/agent-sign-in.md.";
+const topic = "agents' tokens";
+const docsHint = "See docs/integrations/agent-sign-in.md.";
 
 export async function checkAgentTokens({
   config,
@@ -23,25 +23,27 @@ export async function checkAgentTokens({
   const { clientSecretEnv } = identity.provider;
   const secret = oauth.introspect ? secrets.named?.(clientSecretEnv) || null : null;
   if (oauth.introspect && secret === null)
-    return [fail(what, `${clientSecretEnv} is not set.`, "Set it: agents.oauth.introspect needs the client's secret.")];
-  const reach = agentProviderClient({ identity, oauth, secret, clock: systemClock });
-  const wrong = await checkVerifiable(reach, oauth).catch((error: unknown) => unanswered(reach, error).why);
-  if (wrong !== null) return [fail(what, wrong, `Until this is fixed, no agent is let in. ${page}`)];
-  const how = oauth.introspect ? "by introspection at" : "with the keys of";
+    return [
+      fail(topic, `${clientSecretEnv} is not set.`, "Set it: agents.oauth.introspect needs the client's secret."),
+    ];
+  const client = agentProviderClient({ identity, oauth, secret, clock: systemClock });
+  const problem = await checkVerifiable(client, oauth).catch((error: unknown) => unanswered(client, error).why);
+  if (problem !== null) return [fail(topic, problem, `Until this is fixed, no agent is let in. ${docsHint}`)];
+  const method = oauth.introspect ? "by introspection at" : "with the keys of";
   const audience = oauth.audience ?? resourceUrl(identity.baseUrl);
-  const saw = `Checked ${how} ${reach.settings.issuer}, for the audience ${audience}. To try one: countersign login ${identity.baseUrl}`;
-  return [ok(what, saw), ...discoveryWarnings(await reach.discover(), oauth)];
+  const message = `Checked ${method} ${client.settings.issuer}, for the audience ${audience}. To try one: countersign login ${identity.baseUrl}`;
+  return [ok(topic, message), ...discoveryWarnings(await client.discover(), oauth)];
 }
 
-async function checkVerifiable(reach: ProviderClient, oauth: AgentOAuth): Promise<string | null> {
+async function checkVerifiable(client: ProviderClient, oauth: AgentOAuth): Promise<string | null> {
   if (oauth.introspect) {
-    const answer = await introspect(reach, randomBytes(32).toString("base64url"));
-    if (answer.kind === "vouched") return `${reach.settings.title} calls a made-up token active.`;
+    const answer = await introspect(client, randomBytes(32).toString("base64url"));
+    if (answer.kind === "vouched") return `${client.settings.title} calls a made-up token active.`;
     return answer.kind === "unknown" ? answer.why : null;
   }
-  const { keys } = (await publishedKeys(reach)).jwks();
-  const signs = keys.some(({ kty = "", use = "sig" }) => ["RSA", "EC", "OKP"].includes(kty) && use === "sig");
-  return signs ? null : `${reach.settings.title} publishes no key that signs.`;
+  const { keys } = (await publishedKeys(client)).jwks();
+  const hasSigningKey = keys.some(({ kty = "", use = "sig" }) => ["RSA", "EC", "OKP"].includes(kty) && use === "sig");
+  return hasSigningKey ? null : `${client.settings.title} publishes no key that signs.`;
 }
 
 /** Warnings only: providers often leave features that they support out of their discovery document. */
@@ -51,22 +53,22 @@ function discoveryWarnings({ offers }: Endpoints, oauth: AgentOAuth): readonly F
   const all = [
     !offers.pkce &&
       warn(
-        what,
+        topic,
         "The provider does not list PKCE with S256, so MCP clients may refuse to sign in there.",
         "Turn PKCE on at the provider, or let people use countersign login and countersign mcp.",
       ),
     unlisted.length > 0 &&
       warn(
-        what,
+        topic,
         `The provider does not list the scope ${unlisted.join(" or ")}.`,
-        `Create it, or write its name in agents.oauth.scopes. If countersign login works, the provider only does not publish it. ${page}`,
+        `Create it, or write its name in agents.oauth.scopes. If countersign login works, the provider only does not publish it. ${docsHint}`,
       ),
     oauth.loginClientId === undefined &&
       warn(
-        what,
+        topic,
         `countersign login has no client id${offers.registration ? "" : ", and clients cannot register themselves"}.`,
-        `Register a public client at the provider, and set agents.oauth.loginClientId. ${page}`,
+        `Register a public client at the provider, and set agents.oauth.loginClientId. ${docsHint}`,
       ),
   ];
-  return all.filter((one) => one !== false);
+  return all.filter((finding) => finding !== false);
 }

@@ -5,24 +5,24 @@ import { join } from "node:path";
 import { type Check, fail, ok } from "./finding.ts";
 import { isWritable } from "./store.ts";
 
-const what = "archive";
+const topic = "archive";
 
 export const checkArchive: Check = async ({ config }) => {
   const directory = config.retention?.archive ?? null;
   if (directory === null) return [];
   const fix = "Create or mount it, and make the bot's user its owner. Until then nothing is pruned.";
-  if (!existsSync(directory)) return [fail(what, `${directory} (retention.archive) does not exist.`, fix)];
-  if (!isWritable(directory)) return [fail(what, `${directory} (retention.archive) is not writable.`, fix)];
-  const open = await readableByOthers(directory);
-  if (open.length > 0)
+  if (!existsSync(directory)) return [fail(topic, `${directory} (retention.archive) does not exist.`, fix)];
+  if (!isWritable(directory)) return [fail(topic, `${directory} (retention.archive) is not writable.`, fix)];
+  const exposed = await readableByOthers(directory);
+  if (exposed.length > 0)
     return [
       fail(
-        what,
-        `${open.length} files in ${directory} are readable by other users, such as ${open[0]}. They contain plans and reasons.`,
+        topic,
+        `${exposed.length} files in ${directory} are readable by other users, such as ${exposed[0]}. They contain plans and reasons.`,
         `chmod 600 ${join(directory, "*.jsonl")}`,
       ),
     ];
-  return [ok(what, `${directory} is writable.`)];
+  return [ok(topic, `${directory} is writable.`)];
 };
 
 /** Earlier versions wrote files that other users can read. */

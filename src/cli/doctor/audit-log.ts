@@ -10,33 +10,33 @@ import { checkStore, readStoredAuditLines } from "../audit.ts";
 import type { NamedDatabase } from "../database.ts";
 import { type Check, fail, ok, warn } from "./finding.ts";
 
-const what = "audit log";
+const topic = "audit log";
 
 export const checkAuditLog: Check = async ({ config, bot, database, env }) => {
   const directory = config.dataDirectory;
-  const elsewhere = bot === null ? await checkStore(config, database) : null;
-  if (elsewhere !== null) return [fail(what, elsewhere, "The bot does not start until this is fixed.")];
+  const storeProblem = bot === null ? await checkStore(config, database) : null;
+  if (storeProblem !== null) return [fail(topic, storeProblem, "The bot does not start until this is fixed.")];
   if (bot === null && !(await hasAuditLog(directory, database)))
-    return [ok(what, "No audit log yet: the first start creates it.")];
+    return [ok(topic, "No audit log yet: the first start creates it.")];
   if (bot !== null && bot.status.sealed !== null)
     return [
       fail(
-        what,
+        topic,
         bot.status.sealed,
         `Run countersign audit verify and \`${acceptCommand("")}\`, then follow docs/security/audit-log.md, “Recovery”.`,
       ),
     ];
   const verifier = await verifierFrom(join(directory, "keys", "audit.vkey"));
-  if (verifier === null) return [fail(what, "keys/audit.vkey (the public key) is missing.", "See “keys” above.")];
+  if (verifier === null) return [fail(topic, "keys/audit.vkey (the public key) is missing.", "See “keys” above.")];
   const checkpoints = await readCheckpoints(config.audit.checkpoints).catch(() => []);
   const lines = bot === null ? readStoredAuditLines(config, env) : linesIn(bot.auditLog());
   const verdict = await verifyLog({ lines, checkpoints, verifier });
-  if (verdict.ok) return [ok(what, verdict.message)];
+  if (verdict.ok) return [ok(topic, verdict.message)];
   if (verdict.checkpoints === 0 && verdict.firstBad === null)
-    return [warn(what, verdict.message, "Start the bot: it signs a checkpoint every minute.")];
+    return [warn(topic, verdict.message, "Start the bot: it signs a checkpoint every minute.")];
   return [
     fail(
-      what,
+      topic,
       verdict.message,
       "Change nothing, keep the log and the checkpoints, and follow docs/security/audit-log.md, “When it does not verify”.",
     ),

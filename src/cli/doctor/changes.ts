@@ -5,21 +5,21 @@ import { checkRestoreAccepted, parseRestore } from "../../core/records/store-res
 import { readStoredSetting } from "./accepted.ts";
 import { type Check, fail, ok, warn } from "./finding.ts";
 
-const what = "changes";
+const topic = "changes";
 
 export const checkChanges: Check = async (context) => {
   const { bot } = context;
   if (bot === null) {
     const restore = parseRestore(await readStoredSetting(context, "restored"));
     const refusal = restore?.acceptedAt === undefined ? checkRestoreAccepted(restore) : null;
-    return refusal === null ? [] : [fail(`${what}, restore`, refusal.message, refusal.hint)];
+    return refusal === null ? [] : [fail(`${topic}, restore`, refusal.message, refusal.hint)];
   }
   // A running bot of the previous version does not report this.
   const { changesStopped = [] } = bot.status as Partial<typeof bot.status>;
-  if (changesStopped.length === 0) return [ok(what, "The running bot accepts changes.")];
+  if (changesStopped.length === 0) return [ok(topic, "The running bot accepts changes.")];
   return changesStopped.map(({ cause, since, says, runbook }) => {
     const finding = cause === "halt" ? warn : fail;
     const accept = cause === "restore" ? `See what is lost, and how to accept it: \`${acceptCommand("")}\`. ` : "";
-    return finding(`${what}, ${cause}`, `Refused since ${since}: ${says}`, `${accept}Runbook: ${runbook}`);
+    return finding(`${topic}, ${cause}`, `Refused since ${since}: ${says}`, `${accept}Runbook: ${runbook}`);
   });
 };

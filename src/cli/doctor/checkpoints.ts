@@ -4,51 +4,51 @@ import { dirname, relative, resolve } from "node:path";
 import { type Check, type Finding, fail, ok, warn } from "./finding.ts";
 import { isWritable } from "./store.ts";
 
-const what = "checkpoint directory";
+const topic = "checkpoint directory";
 
 export const checkCheckpoints: Check = async ({ config }) => {
-  const outside = real(config.audit.checkpoints);
-  const data = real(config.dataDirectory);
-  const way = relative(data, outside);
-  if (way === "" || (!way.startsWith("..") && !way.startsWith("/")))
+  const checkpoints = resolveLinks(config.audit.checkpoints);
+  const data = resolveLinks(config.dataDirectory);
+  const relativePath = relative(data, checkpoints);
+  if (relativePath === "" || (!relativePath.startsWith("..") && !relativePath.startsWith("/")))
     return [
       fail(
-        what,
-        `${outside} is inside the data directory ${data}.`,
+        topic,
+        `${checkpoints} is inside the data directory ${data}.`,
         "Set audit.checkpoints to a directory outside of it, best on another machine, so that nobody can change both.",
       ),
     ];
-  const there = nearestExisting(outside);
-  if (!isWritable(there))
+  const existing = nearestExisting(checkpoints);
+  if (!isWritable(existing))
     return [
       fail(
-        what,
-        `${there} is not writable.`,
+        topic,
+        `${existing} is not writable.`,
         "Make the bot's user its owner, or set audit.checkpoints to another directory.",
       ),
     ];
-  return [sameDisk(data, there, outside)];
+  return [checkSameDisk(data, existing, checkpoints)];
 };
 
-function sameDisk(data: string, there: string, outside: string): Finding {
-  if (existsSync(data) && statSync(data).dev === statSync(there).dev)
+function checkSameDisk(data: string, existing: string, checkpoints: string): Finding {
+  if (existsSync(data) && statSync(data).dev === statSync(existing).dev)
     return warn(
-      what,
-      `${outside} is on the same file system as the data directory.`,
+      topic,
+      `${checkpoints} is on the same file system as the data directory.`,
       "It works, but both are lost with this disk. Better: a mount from another machine.",
     );
-  return ok(what, `${outside} is writable, and outside of the data directory.`);
+  return ok(topic, `${checkpoints} is writable, and outside of the data directory.`);
 }
 
-/** With links resolved as far as the path exists. */
-function real(path: string): string {
-  const whole = resolve(path);
-  const there = nearestExisting(whole);
-  return resolve(realpathSync(there), relative(there, whole));
+/** Resolves symbolic links in the part of the path that exists. */
+function resolveLinks(path: string): string {
+  const absolute = resolve(path);
+  const existing = nearestExisting(absolute);
+  return resolve(realpathSync(existing), relative(existing, absolute));
 }
 
 function nearestExisting(path: string): string {
-  let there = resolve(path);
-  while (!existsSync(there)) there = dirname(there);
-  return there;
+  let existing = resolve(path);
+  while (!existsSync(existing)) existing = dirname(existing);
+  return existing;
 }

@@ -11,7 +11,7 @@ import { describeChange } from "../../dispatch/renames/describe.ts";
 import { readStoredSetting } from "./accepted.ts";
 import { type Check, type Finding, ok, warn } from "./finding.ts";
 
-const page = "docs/operate/rename-a-cluster.md";
+const docsPage = "docs/operate/rename-a-cluster.md";
 
 export const checkClusterChanges: Check = async (context) => {
   const now = systemClock.now();
@@ -20,27 +20,27 @@ export const checkClusterChanges: Check = async (context) => {
   const freezes = stored.filter(({ until }) => until > now);
   const source = context.config.file;
   const inFile = configuredClusters(source, parseIdentities(await readStoredSetting(context, "cluster-identities")));
-  const coming = compareClusters(known, inFile).flatMap((change) => {
+  const upcoming = compareClusters(known, inFile).flatMap((change) => {
     const description = describeChange(change, { freezes, records: [], source });
     if (description === null) return [];
-    const fix = `The card of \`/ops policy apply\` and the audit log also name its grants, watches and requests. See ${page}`;
+    const fix = `The card of \`/ops policy apply\` and the audit log also name its grants, watches and requests. See ${docsPage}`;
     return [warn(`cluster ${change.from.name}`, `Once the bot runs with this file: ${description.message}`, fix)];
   });
   return [
-    ...coming,
+    ...upcoming,
     ...known.flatMap((cluster) => lastChange(cluster, now)),
-    ...freezes.filter(({ scope }) => selectsNoCluster(scope, known)).map(withoutCluster),
+    ...freezes.filter(({ scope }) => selectsNoCluster(scope, known)).map(orphanedFreezeFinding),
   ];
 };
 
 function lastChange({ name, change }: KnownCluster, now: number): readonly Finding[] {
   if (change === undefined || now - change.at > dayMs) return [];
-  const what = `cluster ${name}`;
-  const fix = `Set again what you still need. This warning ends a day after the change. See ${page}`;
-  return [change.level === "ok" ? ok(what, change.says) : warn(what, change.says, fix)];
+  const topic = `cluster ${name}`;
+  const fix = `Set again what you still need. This warning ends a day after the change. See ${docsPage}`;
+  return [change.level === "ok" ? ok(topic, change.says) : warn(topic, change.says, fix)];
 }
 
-function withoutCluster(freeze: StoredFreeze): Finding {
+function orphanedFreezeFinding(freeze: StoredFreeze): Finding {
   return warn(
     `freeze ${freeze.name}`,
     `It is not in force: no configured cluster matches ${formatFrozenScope(freeze)}.`,

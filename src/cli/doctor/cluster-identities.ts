@@ -9,19 +9,19 @@ export const checkClusterIdentities: Check = async (context) => {
   const all = parseIdentities(await readStoredSetting(context, "cluster-identities"));
   const names = config.clusters.map(({ name }) => name);
   return clusters.flatMap(({ name: cluster, uid, trouble }) => {
-    const what = `identity of cluster ${cluster}`;
+    const topic = `identity of cluster ${cluster}`;
     const stored = all.get(cluster);
     if (stored === undefined || trouble !== null) return [];
     if (uid === undefined) {
-      const saw =
+      const message =
         "The bot can't read the namespace kube-system, so it can't identify the cluster and changes nothing there.";
-      return [fail(what, saw, "Give it the rights that this prints: countersign rbac")];
+      return [fail(topic, message, "Give it the rights that this prints: countersign rbac")];
     }
-    // The bot may run with another kubeconfig than this command, or have started before it changed.
-    const other = stored.uid !== "" && uid !== stored.uid ? uid : stored.other;
-    if (other === "") return stored.uid === "" ? [] : [ok(what, `It is the accepted one, with the uid ${uid}.`)];
-    const replaced = findReplacedCluster(all, { cluster, uid: other }, names);
+    // The bot may run with a different kubeconfig from this command, or may have started before the kubeconfig changed.
+    const otherUid = stored.uid !== "" && uid !== stored.uid ? uid : stored.other;
+    if (otherUid === "") return stored.uid === "" ? [] : [ok(topic, `It is the accepted one, with the uid ${uid}.`)];
+    const replaced = findReplacedCluster(all, { cluster, uid: otherUid }, names);
     const fix = `Correct the kubeconfig and restart the bot. If the change is meant, type in Slack: \`/ops policy apply because …\`. If nobody can approve it, run \`${acceptClusterCommand(replaced)}\`.`;
-    return [fail(what, `${formatReplaced(replaced)} The bot changes nothing there until that is approved.`, fix)];
+    return [fail(topic, `${formatReplaced(replaced)} The bot changes nothing there until that is approved.`, fix)];
   });
 };

@@ -7,7 +7,7 @@ import type { ListedSystem } from "../../integrations/system/over-nats.ts";
 import { takesClusterLabel } from "../../integrations/system/section.ts";
 import { type Finding, warn } from "./finding.ts";
 
-/** null when the configuration fits what the server holds. */
+/** Returns null if the configuration matches the server's data. */
 export async function checkClusterLabel(system: ListedSystem, opened: OpenedInstance): Promise<Finding | null> {
   if (!takesClusterLabel(system)) return null;
   const { called, title, clusterScope: scope, port } = opened;
@@ -22,15 +22,17 @@ export async function checkClusterLabel(system: ListedSystem, opened: OpenedInst
   return values === undefined || isRefusal(values) ? null : checkLabelValues(opened, values);
 }
 
-/** `values`: those that its recent data has for the cluster label. */
+/** `values` are the values of the cluster label in the server's recent data. */
 export function checkLabelValues(
   { called, system, clusterScope: scope }: OpenedInstance,
   values: readonly string[],
 ): Finding | null {
-  const seen = values.slice(0, 10).join(", ");
+  const valueList = values.slice(0, 10).join(", ");
   if (scope.label === null) {
-    const saw = `Its label ${defaultLabel} has several values (${seen}), and queries mix them.`;
-    return values.length > 1 ? warn(called, saw, `If these are clusters, set clusterLabel: ${defaultLabel}.`) : null;
+    const message = `Its label ${defaultLabel} has several values (${valueList}), and queries mix them.`;
+    return values.length > 1
+      ? warn(called, message, `If these are clusters, set clusterLabel: ${defaultLabel}.`)
+      : null;
   }
   const missing = scope.clusters.filter(
     (cluster) => !labelValues(scope, cluster).some((value) => values.includes(value)),
@@ -41,6 +43,6 @@ export function checkLabelValues(
     `Its label ${scope.label} has no value for ${missing.join(", ")}, so queries about that find nothing.`,
     values.length === 0
       ? `Remove clusterLabel or correct it.${system === "prometheus" ? " A Prometheus does not match queries against its own external labels." : ""}`
-      : `Add the right value to clusterAliases. It has: ${seen}.`,
+      : `Add the right value to clusterAliases. It has: ${valueList}.`,
   );
 }

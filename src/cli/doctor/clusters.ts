@@ -10,10 +10,10 @@ export const checkClusters: Check = async ({ clusters, config }) => [
 
 function reachability(cluster: InspectedCluster): Finding {
   const { name, trouble, version, signsInBy, user } = cluster;
-  const what = `cluster ${name}`;
-  if (trouble !== null) return fail(what, trouble, fixFor(trouble, cluster));
-  const as = user === undefined ? "" : `, as ${user}`;
-  return ok(what, `Reachable, version ${version}.${signsInBy ? ` The bot signs in by ${signsInBy}${as}.` : ""}`);
+  const topic = `cluster ${name}`;
+  if (trouble !== null) return fail(topic, trouble, fixFor(trouble, cluster));
+  const asUser = user === undefined ? "" : `, as ${user}`;
+  return ok(topic, `Reachable, version ${version}.${signsInBy ? ` The bot signs in by ${signsInBy}${asUser}.` : ""}`);
 }
 
 function duplicates(clusters: readonly InspectedCluster[], config: Config): readonly Finding[] {
@@ -33,12 +33,13 @@ function duplicates(clusters: readonly InspectedCluster[], config: Config): read
   });
 }
 
-const page = "docs/operate/cluster-credentials.md";
+const docsPage = "docs/operate/cluster-credentials.md";
 
 function fixFor(trouble: string, { signsInBy, isKubeconfigRefused }: InspectedCluster): string {
-  if (isKubeconfigRefused === true) return `Correct the kubeconfig or the cluster's keys in the configuration: ${page}`;
+  if (isKubeconfigRefused === true)
+    return `Correct the kubeconfig or the cluster's keys in the configuration: ${docsPage}`;
   if (signsInBy !== undefined && trouble.includes("(401 "))
-    return `The cluster does not accept the credential of ${signsInBy}. Give that identity access, on EKS by an access entry: ${page}`;
-  if (signsInBy !== undefined && trouble.includes("can't sign in")) return `Set up ${signsInBy}: ${page}`;
+    return `The cluster does not accept the credential of ${signsInBy}. Give that identity access, on EKS by an access entry: ${docsPage}`;
+  if (signsInBy !== undefined && trouble.includes("can't sign in")) return `Set up ${signsInBy}: ${docsPage}`;
   return "Check the kubeconfig's context, address, certificate and token: kubectl --kubeconfig FILE --context NAME version";
 }

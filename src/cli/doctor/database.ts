@@ -5,24 +5,29 @@ import { type DatabaseInfo, inspectDatabase } from "../../store/postgres/inspect
 import type { NamedDatabase } from "../database.ts";
 import { type Check, type Finding, fail, ok, warn } from "./finding.ts";
 
-const what = "database";
+const topic = "database";
 
 export const checkDatabase: Check = async ({ database }) => {
   if (database === null) return [];
   const { where } = database.settings.address;
-  let seen: DatabaseInfo;
+  let info: DatabaseInfo;
   try {
-    seen = await inspectDatabase(database);
+    info = await inspectDatabase(database);
   } catch (error) {
     const message = errorMessage(error);
-    return [fail(what, message, "Fix this, then run countersign doctor again.")];
+    return [fail(topic, message, "Fix this, then run countersign doctor again.")];
   }
-  if (seen.refusal !== null) return [fail(what, seen.refusal, "Change this database, or use another one.")];
-  const version = `${Math.floor(seen.version / 10_000)}.${seen.version % 10_000}`;
-  return [ok(what, `${where} is PostgreSQL ${version}.`), encryption(database), ...durability(seen), clock(seen)];
+  if (info.refusal !== null) return [fail(topic, info.refusal, "Change this database, or use another one.")];
+  const version = `${Math.floor(info.version / 10_000)}.${info.version % 10_000}`;
+  return [
+    ok(topic, `${where} is PostgreSQL ${version}.`),
+    checkEncryption(database),
+    ...checkDurability(info),
+    checkClock(info),
+  ];
 };
 
-function encryption({ settings: { address } }: NamedDatabase): Finding {
+function checkEncryption({ settings: { address } }: NamedDatabase): Finding {
   const title = "database connection";
   const { tls, host } = address;
   if (tls === null)
@@ -42,7 +47,7 @@ function encryption({ settings: { address } }: NamedDatabase): Finding {
   return ok(title, "The connection is encrypted, and the server's certificate is checked.");
 }
 
-function durability({ fsync, synchronousStandbys }: DatabaseInfo): readonly Finding[] {
+function checkDurability({ fsync, synchronousStandbys }: DatabaseInfo): readonly Finding[] {
   const title = "database durability";
   if (!fsync)
     return [fail(title, "fsync is off: a crash of the database's machine loses committed data.", "Set fsync = on.")];
@@ -59,7 +64,7 @@ function durability({ fsync, synchronousStandbys }: DatabaseInfo): readonly Find
 
 const maxSkewMs = 5_000;
 
-function clock({ aheadMs }: DatabaseInfo): Finding {
+function checkClock({ aheadMs }: DatabaseInfo): Finding {
   const title = "clock against the database";
   const seconds = Math.round(Math.abs(aheadMs) / 1_000);
   if (Math.abs(aheadMs) <= maxSkewMs) return ok(title, `The difference is under ${seconds + 1} s.`);

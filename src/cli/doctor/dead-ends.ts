@@ -26,7 +26,7 @@ export const checkDeadEnds: Check = async (context) => {
   return [...signInFindings(config), ...(members === null ? [] : peopleFindings(config, members))];
 };
 
-/** null if a group can't be read. The check of the groups reports that. */
+/** Returns null if a group can't be read. `checkGroups` reports that. */
 async function readMembers({ config, slack }: CheckContext): Promise<GroupMembers | null> {
   const open = slack?.open ?? null;
   if (open === null) return null;
@@ -53,29 +53,29 @@ function signInFindings({ identity, clusters, policy }: Config): readonly Findin
         `${addSignIn}, or name one user for everybody in impersonation.unlinked, or remove “impersonation” and apply: countersign rbac --cluster ${name}`,
       ),
     );
-  const letting = policy.rules.filter(({ effect }) => effect.kind !== "deny");
-  if (letting.length === 0 || !letting.every(({ match }) => requiresSignIn(match))) return findings;
+  const permitting = policy.rules.filter(({ effect }) => effect.kind !== "deny");
+  if (permitting.length === 0 || !permitting.every(({ match }) => requiresSignIn(match))) return findings;
   const message = "Nobody can do anything: every rule needs a sign-in, and none is configured.";
   return [...findings, fail("rules", message, `${addSignIn}, or remove “assurance” from the rules.`)];
 }
 
 function peopleFindings(config: Config, members: GroupMembers): readonly Finding[] {
   const people = knownRequesters(config, members);
-  const stuck = checkPolicyCanChange(config, members, systemClock.now());
+  const lockout = checkPolicyCanChange(config, members, systemClock.now());
   return [
     ...requesterFindings(config, people),
     ...config.policy.rules.flatMap((rule) => approvalFindings(config, rule, people)),
-    stuck === null
+    lockout === null
       ? ok("policy changes", "Somebody can ask for a change of the policy, and others can approve it.")
       : fail(
           "policy changes",
-          `Nobody could change the policy. ${stuck}`,
+          `Nobody could change the policy. ${lockout}`,
           "Add a rule with “verbs: policy apply” and approvals that others than the requester can give: docs/policy/policy-changes.md",
         ),
   ];
 }
 
-/** Fails if the rules allow reads or changes in clusters, and all of them only to groups without people. */
+/** Fails if every rule that allows reads, or changes, in clusters is for groups without people. */
 function requesterFindings(
   { policy, clusters, identity }: Config,
   people: readonly PolicyRequester[],
@@ -104,20 +104,22 @@ function requesterFindings(
 function approvalFindings({ identity }: Config, rule: Rule, people: readonly PolicyRequester[]): readonly Finding[] {
   if (rule.effect.kind !== "approvals") return [];
   const { requirement } = rule.effect;
-  const what = `rule ${rule.name}`;
+  const topic = `rule ${rule.name}`;
   if (identity === null && requiresLinkedAccount(requirement))
     return [
       fail(
-        what,
+        topic,
         "Nobody can approve: approvers must be signed in, and no sign-in is configured.",
         `${addSignIn}, or remove “assurance” and “stepUp” from its approvals.`,
       ),
     ];
-  const tried = matchingRequesters(rule.match, people).map((who) => missingApprovals(requirement, who, people));
-  const missing = tried.find((one) => one !== null);
+  const gaps = matchingRequesters(rule.match, people).map((requester) =>
+    missingApprovals(requirement, requester, people),
+  );
+  const missing = gaps.find((gap) => gap !== null);
   if (missing === undefined) return [];
   const fix = "Add people to these groups, or ask for fewer approvals. A requester's own approval never counts.";
-  return tried.includes(null)
-    ? [warn(what, `When one of its approvers asks, too few people are left for ${missing}.`, fix)]
-    : [fail(what, `No request could be approved: too few people are left for ${missing}.`, fix)];
+  return gaps.includes(null)
+    ? [warn(topic, `When one of its approvers asks, too few people are left for ${missing}.`, fix)]
+    : [fail(topic, `No request could be approved: too few people are left for ${missing}.`, fix)];
 }

@@ -24,9 +24,9 @@ export interface CheckContext {
   readonly config: Config;
   readonly slack: Slack | null;
   readonly clusters: readonly InspectedCluster[];
-  /** The bot that runs on the data directory; null when none does. */
+  /** The bot that runs on the data directory, or null if none does. */
   readonly bot: RunningBot | null;
-  /** null where the store is a file in the data directory. */
+  /** This is null if the store is a file in the data directory. */
   readonly database: NamedDatabase | null;
   readonly env: NodeJS.ProcessEnv;
   /** Looks up secrets by the environment variable names in the configuration. */
@@ -37,7 +37,7 @@ export interface Slack {
   readonly auth: SlackProbeResult;
   /** Set only when the bot's token is valid. */
   readonly open: {
-    /** Keeps its answers, and waits out rate limits. */
+    /** This client caches its answers and waits out rate limits. */
     readonly api: Api;
     /** For calls that change something. */
     readonly uncached: Api;

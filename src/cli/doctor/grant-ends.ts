@@ -9,37 +9,39 @@ import { type Check, type Finding, fail, ok } from "./finding.ts";
 export const checkGrantEnds: Check = async ({ clusters, config }) => {
   const granted = grantedRoles(config.access);
   if (granted.clusterRoles.length + granted.roles.length + granted.wide.length === 0) return [];
-  const people = clusters.filter(({ name, trouble }) => {
-    const cluster = config.clusters.find((one) => one.name === name);
+  const impersonating = clusters.filter(({ name, trouble }) => {
+    const cluster = config.clusters.find((entry) => entry.name === name);
     return trouble === null && cluster?.impersonation !== undefined;
   });
-  return Promise.all(people.map((cluster) => checkCluster(cluster, config.access)));
+  return Promise.all(impersonating.map((cluster) => checkCluster(cluster, config.access)));
 };
 
 /** The admin chooses the namespaces of bindings, so only objects with a fixed location are checked. */
 function neededFor(access: AccessConfig): readonly Access[] {
   const { wide, accounts } = grantedRoles(access);
   const bindings = { group: "rbac.authorization.k8s.io", resource: "clusterrolebindings", namespace: null };
-  const both = (what: Omit<Access, "verb">): readonly Access[] => [
-    { ...what, verb: "get" },
-    { ...what, verb: "delete" },
+  const getAndDelete = (target: Omit<Access, "verb">): readonly Access[] => [
+    { ...target, verb: "get" },
+    { ...target, verb: "delete" },
   ];
   return [
-    ...(wide.length === 0 ? [] : both(bindings)),
+    ...(wide.length === 0 ? [] : getAndDelete(bindings)),
     ...(accounts === null
       ? []
-      : ["serviceaccounts", "secrets"].flatMap((resource) => both({ group: "", resource, namespace: accounts }))),
+      : ["serviceaccounts", "secrets"].flatMap((resource) =>
+          getAndDelete({ group: "", resource, namespace: accounts }),
+        )),
   ];
 }
 
 async function checkCluster(cluster: InspectedCluster, access: AccessConfig): Promise<Finding> {
-  const what = `ends of grants in ${cluster.name}`;
-  const asked = neededFor(access);
-  const results = await Promise.all(asked.map(async (one) => ({ one, may: await cluster.may(one) })));
+  const topic = `ends of grants in ${cluster.name}`;
+  const needed = neededFor(access);
+  const results = await Promise.all(needed.map(async (one) => ({ one, may: await cluster.may(one) })));
   const lacking = results.filter(({ may }) => may !== true).map(({ one }) => formatAccess(one));
-  if (lacking.length === 0) return ok(what, "The bot can end grants there.");
+  if (lacking.length === 0) return ok(topic, "The bot can end grants there.");
   return fail(
-    what,
+    topic,
     `The bot has no permission to: ${lacking.join(", ")}.`,
     `Only the reaper would end grants there, and grants with a token can't be made. To print the missing RBAC: countersign rbac --cluster ${cluster.name}`,
   );

@@ -8,16 +8,16 @@ import { type Check, type CheckContext, type Finding, fail, ok, warn } from "./f
 
 export const checkGroups: Check = async (context) => {
   const { rules, breakGlass } = context.config.policy;
-  const approving = new Set(
+  const approverGroups = new Set(
     rules.flatMap(({ effect }) =>
       effect.kind === "approvals" ? [...needGroups(effect.requirement.need), ...effect.requirement.vetoGroups] : [],
     ),
   );
-  if (breakGlass !== undefined) approving.add(breakGlass.review.group);
+  if (breakGlass !== undefined) approverGroups.add(breakGlass.review.group);
   return Promise.all(
     context.config.policy.groups
       .filter(({ isFormer }) => isFormer !== true)
-      .map((group) => checkGroup(context, group, approving.has(group.name))),
+      .map((group) => checkGroup(context, group, approverGroups.has(group.name))),
   );
 };
 
@@ -26,15 +26,15 @@ function needGroups(need: Need): readonly string[] {
 }
 
 async function checkGroup({ slack }: CheckContext, group: GroupConfig, approves: boolean): Promise<Finding> {
-  const what = `group ${group.name}`;
+  const topic = `group ${group.name}`;
   if (slack === null || slack.open === null)
-    return fail(what, "Skipped: Slack rejected the bot's token.", "Fix the bot token first.");
+    return fail(topic, "Skipped: Slack rejected the bot's token.", "Fix the bot token first.");
   const members = await slack.open.directory([group]).members(group.name);
   if (isRefusal(members) && isAboutSlowListing(members))
-    return fail(what, members.message, "The line about listings says what to do.");
+    return fail(topic, members.message, "The line about listings says what to do.");
   if (isRefusal(members))
     return fail(
-      what,
+      topic,
       group.slackUserGroup === null
         ? "Can't read its members: Slack does not know their ids."
         : `Can't read its members: Slack returns none for the user group ${group.slackUserGroup}.`,
@@ -43,38 +43,38 @@ async function checkGroup({ slack }: CheckContext, group: GroupConfig, approves:
         : "Check that the user group exists, is enabled, and is written as its handle or id (S…).",
     );
   const ids = new Set(members.map((member) => member.userId));
-  const lost = group.members.filter((id) => !ids.has(id));
-  const nobody = await findUnknown(slack.open.api, lost);
-  if (nobody.length > 0)
+  const inactive = group.members.filter((id) => !ids.has(id));
+  const unknownIds = await findUnknown(slack.open.api, inactive);
+  if (unknownIds.length > 0)
     return fail(
-      what,
-      `${members.length} can approve. Slack has no user with the id ${nobody.join(", ")}.`,
+      topic,
+      `${members.length} can approve. Slack has no user with the id ${unknownIds.join(", ")}.`,
       "Copy the id again: Slack profile, ⋮, Copy member ID.",
     );
   const listed = group.members.length;
   const active = members.length;
   const others = [...(group.idpGroups ?? []), ...(group.groups ?? [])];
   if (active === 0 && others.length > 0)
-    return ok(what, `Its members come from ${others.join(", ")}. They are known once they have signed in.`);
+    return ok(topic, `Its members come from ${others.join(", ")}. They are known once they have signed in.`);
   if (active === 0 && approves)
     return fail(
-      what,
+      topic,
       "Nobody in it can approve, but rules need its approval.",
       "Add full members of this workspace to it, by member id or in its Slack user group.",
     );
   if (active === 0)
-    return warn(what, "The group is empty.", "Add members, or remove the group from the configuration.");
-  if (lost.length > 0)
+    return warn(topic, "The group is empty.", "Add members, or remove the group from the configuration.");
+  if (inactive.length > 0)
     return warn(
-      what,
-      `${active} can approve. ${lost.join(", ")} of ${listed} listed can't: guests, bots, deactivated or unknown accounts.`,
+      topic,
+      `${active} can approve. ${inactive.join(", ")} of ${listed} listed can't: guests, bots, deactivated or unknown accounts.`,
       "Remove them from the configuration, or reactivate them in Slack.",
     );
-  return ok(what, `${active} ${active === 1 ? "person" : "people"} can approve.`);
+  return ok(topic, `${active} ${active === 1 ? "person" : "people"} can approve.`);
 }
 
 async function findUnknown(api: Api, ids: readonly string[]): Promise<readonly string[]> {
-  const asked = await Promise.all(
+  const results = await Promise.all(
     ids.map(async (user) => {
       try {
         await api.call("users.info", { user });
@@ -85,5 +85,5 @@ async function findUnknown(api: Api, ids: readonly string[]): Promise<readonly s
       }
     }),
   );
-  return asked.filter((id) => id !== null);
+  return results.filter((id) => id !== null);
 }

@@ -10,69 +10,72 @@ import { type Check, type CheckContext, type Finding, fail, ok, warn } from "./f
 export const checkIdentity: Check = async ({ config, secrets }) => {
   const { identity } = config;
   if (identity === null) return [];
-  return [address(identity), ...(await provider(identity, secrets)), slackClient(identity, secrets)];
+  return [checkAddress(identity), ...(await checkProvider(identity, secrets)), checkSlackClient(identity, secrets)];
 };
 
-/** Loading the configuration has checked that it is https, or loopback where that is allowed. */
-function address({ baseUrl }: IdentityConfig): Finding {
-  const what = "sign-in address";
-  if (baseUrl.startsWith("https://")) return ok(what, `Sign-in pages are at ${baseUrl}.`);
+/** Loading the configuration has already checked that the URL is https, or loopback if that is allowed. */
+function checkAddress({ baseUrl }: IdentityConfig): Finding {
+  const topic = "sign-in address";
+  if (baseUrl.startsWith("https://")) return ok(topic, `Sign-in pages are at ${baseUrl}.`);
   return warn(
-    what,
+    topic,
     `Sign-in pages are at ${baseUrl}, which only this machine can open.`,
     "For more than a demo, set identity.baseUrl to an https address and remove allowHttpLoopback.",
   );
 }
 
-async function provider(identity: IdentityConfig, secrets: CheckContext["secrets"]): Promise<readonly Finding[]> {
+async function checkProvider(identity: IdentityConfig, secrets: CheckContext["secrets"]): Promise<readonly Finding[]> {
   const { clientSecretEnv, issuer } = identity.provider;
-  const what = "identity provider";
-  const secret = givenIn(secrets, clientSecretEnv);
+  const topic = "identity provider";
+  const secret = readSecret(secrets, clientSecretEnv);
   if (secret === null)
     return [
       fail(
-        what,
+        topic,
         `${clientSecretEnv} is not set.`,
         `Set it to the secret of client ${identity.provider.clientId} at ${issuer}.`,
       ),
     ];
   const redirect = `${identity.baseUrl}/login/provider/callback`;
-  const begun = await begin(identity, secret, redirect);
-  if (!isRefusal(begun))
+  const signInUrl = await buildSignInUrl(identity, secret, redirect);
+  if (!isRefusal(signInUrl))
     return [
-      ok(what, `The discovery document of ${issuer} is valid. Redirect URI: ${redirect}`),
-      ...renewal(identity, begun),
+      ok(topic, `The discovery document of ${issuer} is valid. Redirect URI: ${redirect}`),
+      ...checkRenewal(identity, signInUrl),
     ];
   return [
     fail(
-      what,
-      begun.message,
+      topic,
+      signInUrl.message,
       `Open ${issuer.replace(/\/$/, "")}/.well-known/openid-configuration from this machine: its “issuer” must equal identity.provider.issuer exactly.`,
     ),
   ];
 }
 
-function renewal({ renewGroupsForMs, provider: { title, clientId } }: IdentityConfig, signIn: URL): readonly Finding[] {
+function checkRenewal(
+  { renewGroupsForMs, provider: { title, clientId } }: IdentityConfig,
+  signIn: URL,
+): readonly Finding[] {
   if (renewGroupsForMs === undefined) return [];
-  const what = "renewal of groups";
+  const topic = "renewal of groups";
   if (signIn.searchParams.get("scope")?.split(" ").includes("offline_access") === true)
     return [
       ok(
-        what,
+        topic,
         `Sign-ins ask for offline_access. ${title} must allow client ${clientId} that scope and refresh tokens.`,
       ),
     ];
   return [
     warn(
-      what,
+      topic,
       `${title} does not list the scope offline_access, so it may send no refresh token, and people then sign in again.`,
       "If it knows the scope, add it to identity.provider.scopes. Otherwise sign in, and see whether whoami shows a renewal.",
     ),
   ];
 }
 
-/** The address at which a sign-in would begin. It asks for the discovery document and nothing else. */
-async function begin(identity: IdentityConfig, secret: string, redirect: string): Promise<URL | Refusal> {
+/** Returns the URL at which a sign-in would begin. It fetches only the discovery document. */
+async function buildSignInUrl(identity: IdentityConfig, secret: string, redirect: string): Promise<URL | Refusal> {
   const { company } = await openOidcProviders({
     config: identity,
     secrets: { providerClientSecret: secret, slackClientSecret: "is-not-asked" },
@@ -80,28 +83,30 @@ async function begin(identity: IdentityConfig, secret: string, redirect: string)
     clock: systemClock,
     log: openLog("silent"),
   });
-  const word = (): string => randomBytes(32).toString("base64url");
-  return company.begin({ state: word(), nonce: word(), codeVerifier: word() }, redirect, { offline: true });
+  const randomToken = (): string => randomBytes(32).toString("base64url");
+  return company.begin({ state: randomToken(), nonce: randomToken(), codeVerifier: randomToken() }, redirect, {
+    offline: true,
+  });
 }
 
-function slackClient({ slack, baseUrl }: IdentityConfig, secrets: CheckContext["secrets"]): Finding {
-  const what = "Sign in with Slack";
+function checkSlackClient({ slack, baseUrl }: IdentityConfig, secrets: CheckContext["secrets"]): Finding {
+  const topic = "Sign in with Slack";
   const page = "on your Slack app's page Basic Information";
   if (!/^\d+\.\d+$/.test(slack.clientId))
     return fail(
-      what,
+      topic,
       `“${slack.clientId}” does not look like a Slack Client ID.`,
       `Copy Client ID ${page} to identity.slack.clientId.`,
     );
-  if (givenIn(secrets, slack.clientSecretEnv) === null)
-    return fail(what, `${slack.clientSecretEnv} is not set.`, `Set it to the Client Secret ${page}.`);
+  if (readSecret(secrets, slack.clientSecretEnv) === null)
+    return fail(topic, `${slack.clientSecretEnv} is not set.`, `Set it to the Client Secret ${page}.`);
   return ok(
-    what,
+    topic,
     `Client ${slack.clientId} is set. The first sign-in shows whether Slack accepts its secret and ${baseUrl}/login/slack/callback.`,
   );
 }
 
-function givenIn(secrets: CheckContext["secrets"], name: string): string | null {
+function readSecret(secrets: CheckContext["secrets"], name: string): string | null {
   const value = secrets.named?.(name) ?? "";
   return value === "" ? null : value;
 }

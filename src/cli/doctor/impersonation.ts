@@ -24,27 +24,27 @@ export const checkImpersonation: Check = async ({ clusters, config }) => {
 };
 
 async function checkCluster(cluster: InspectedCluster, rights: Rights): Promise<readonly Finding[]> {
-  const what = `impersonation in ${cluster.name}`;
+  const topic = `impersonation in ${cluster.name}`;
   const { usual, optional } = approvedGroups(rights);
-  const [above, anybody, missing, unusable] = await Promise.all([
+  const [excessive, mayActAsAnyUser, missing, unusable] = await Promise.all([
     excessiveRights(cluster),
     mayActAs(cluster, "users"),
     missingRights(cluster, rights, [...rights.groups, ...usual]),
     Promise.all(optional.map(async (group) => ((await mayActAs(cluster, "groups", group)) ? [] : [group]))),
   ]);
   const findings: Finding[] = [];
-  if (above.length > 0)
+  if (excessive.length > 0)
     findings.push(
       fail(
-        what,
-        `The bot can act as anybody: ${above.join(", ")}, without resourceNames.`,
+        topic,
+        `The bot can act as anybody: ${excessive.join(", ")}, without resourceNames.`,
         `An attacker who controls the bot would be cluster admin. Remove these rights, and * as a verb, from its roles. ${applyRbac(cluster)}`,
       ),
     );
   if (missing.length > 0)
     findings.push(
       fail(
-        what,
+        topic,
         `The bot has no permission to ${briefly(missing)}.`,
         `People's commands are refused. ${applyRbac(cluster)}`,
       ),
@@ -52,19 +52,19 @@ async function checkCluster(cluster: InspectedCluster, rights: Rights): Promise<
   const refused = unusable.flat().map((group) => group.slice(approvedGroupPrefix(rights.installation).length));
   if (missing.length === 0 && refused.length > 0)
     findings.push(
-      warn(what, `The policy allows verbs that the cluster would refuse: ${briefly(refused)}.`, applyRbac(cluster)),
+      warn(topic, `The policy allows verbs that the cluster would refuse: ${briefly(refused)}.`, applyRbac(cluster)),
     );
-  if (anybody)
+  if (mayActAsAnyUser)
     findings.push(
       warn(
-        what,
+        topic,
         "The bot can impersonate every user name, but only listed groups.",
         "List the users if you can: countersign rbac --users NAME,…. Otherwise check that no single user has more rights than the groups.",
       ),
     );
   return findings.length > 0
     ? findings
-    : [ok(what, "RBAC OK: the bot can act as the configured people and groups only.")];
+    : [ok(topic, "RBAC OK: the bot can act as the configured people and groups only.")];
 }
 
 type Subject = "users" | "groups" | "serviceaccounts" | "uids";
@@ -76,22 +76,22 @@ export async function mayActAs(cluster: InspectedCluster, resource: Subject, nam
   return may(cluster, { group: resource === "uids" ? authentication : "", resource, namespace: null, ...named }, mode);
 }
 
-async function may(cluster: InspectedCluster, what: Omit<Access, "verb">, mode = "user-info"): Promise<boolean> {
+async function may(cluster: InspectedCluster, target: Omit<Access, "verb">, mode = "user-info"): Promise<boolean> {
   const [plain, constrained] = await Promise.all([
-    cluster.may({ ...what, verb: "impersonate" }),
-    cluster.may({ ...what, group: authentication, verb: `impersonate:${mode}` }),
+    cluster.may({ ...target, verb: "impersonate" }),
+    cluster.may({ ...target, group: authentication, verb: `impersonate:${mode}` }),
   ]);
   return plain === true || (constrained === true && constrainsImpersonation(cluster.version) === true);
 }
 
 async function excessiveRights(cluster: InspectedCluster): Promise<readonly string[]> {
-  const asked: readonly (readonly [string, Promise<boolean>])[] = [
+  const checks: readonly (readonly [string, Promise<boolean>])[] = [
     ["impersonate every group", mayActAs(cluster, "groups")],
     ["impersonate group system:masters", mayActAs(cluster, "groups", "system:masters")],
     ["impersonate every service account", mayActAs(cluster, "serviceaccounts")],
   ];
   const results = await Promise.all(
-    asked.map(async ([message, allowed]) => ({ says: message, allowed: await allowed })),
+    checks.map(async ([message, allowed]) => ({ says: message, allowed: await allowed })),
   );
   const found = results.filter(({ allowed }) => allowed).map(({ says }) => says);
   // "Every group" includes system:masters.
@@ -111,43 +111,43 @@ async function missingRights(
     resource: "subjectaccessreviews",
     namespace: null,
   };
-  const asked: readonly (readonly [string, Promise<boolean>])[] = [
+  const checks: readonly (readonly [string, Promise<boolean>])[] = [
     ["create subjectaccessreviews", cluster.may(review).then((allowed) => allowed === true)],
     ...groups.map((group) => [`impersonate group ${group}`, mayActAs(cluster, "groups", group)] as const),
-    ["impersonate userextras/countersign.dev/request", extra(cluster, "countersign.dev/request")],
-    ["impersonate-on:user-info:list pods", actsOn(cluster, groups)],
+    ["impersonate userextras/countersign.dev/request", mayImpersonateExtra(cluster, "countersign.dev/request")],
+    ["impersonate-on:user-info:list pods", mayActOnBehalf(cluster, groups)],
     ...(!rights.hasUid ? [] : [["impersonate uids", mayActAs(cluster, "uids")] as const]),
-    ...rights.extraKeys.map((key) => [`impersonate userextras/${key}`, extra(cluster, key)] as const),
+    ...rights.extraKeys.map((key) => [`impersonate userextras/${key}`, mayImpersonateExtra(cluster, key)] as const),
   ];
   const results = await Promise.all(
-    asked.map(async ([message, allowed]) => ({ says: message, allowed: await allowed })),
+    checks.map(async ([message, allowed]) => ({ says: message, allowed: await allowed })),
   );
   return results.filter(({ allowed }) => !allowed).map(({ says }) => says);
 }
 
-function extra(cluster: InspectedCluster, subresource: string): Promise<boolean> {
+function mayImpersonateExtra(cluster: InspectedCluster, subresource: string): Promise<boolean> {
   return may(cluster, { group: authentication, resource: "userextras", subresource, namespace: null });
 }
 
-/** Constrained impersonation takes a second right, on what is done; plain impersonation of the same group does not. */
-async function actsOn(cluster: InspectedCluster, [name]: readonly string[]): Promise<boolean> {
-  const sent =
+/** Constrained impersonation needs a second permission, for the action itself. Plain impersonation of the group does not. */
+async function mayActOnBehalf(cluster: InspectedCluster, [name]: readonly string[]): Promise<boolean> {
+  const identity =
     name === undefined
       ? { group: authentication, resource: "userextras", subresource: "countersign.dev/request" }
       : { group: "", resource: "groups", name };
   const [plain, onBehalf] = await Promise.all([
-    cluster.may({ verb: "impersonate", ...sent, namespace: null }),
+    cluster.may({ verb: "impersonate", ...identity, namespace: null }),
     cluster.may({ verb: "impersonate-on:user-info:list", group: "", resource: "pods", namespace: null }),
   ]);
   return plain === true || onBehalf === true;
 }
 
-/** The approved groups of `countersign rbac`. Those of verbs for custom resources are of use only in some clusters. */
+/** The approved groups of `countersign rbac`. Groups of verbs for custom resources are useful only in some clusters. */
 function approvedGroups(rights: Rights): Record<"usual" | "optional", readonly string[]> {
   const roles = approvedRoles(rights).map(({ name }) => name);
   const usual = rights.verbs.flatMap(({ name, role, access }) =>
     // An installation without blue-green needs no right to patch Services.
-    name !== "switch" && isOfEveryCluster(access) ? [approvedGroup(role, rights.installation)] : [],
+    name !== "switch" && isBuiltInVerb(access) ? [approvedGroup(role, rights.installation)] : [],
   );
   return {
     usual: roles.filter((role) => usual.includes(role)),
@@ -155,8 +155,8 @@ function approvedGroups(rights: Rights): Record<"usual" | "optional", readonly s
   };
 }
 
-function isOfEveryCluster(access: readonly AccessRule[]): boolean {
-  // The first rule says what a verb is for. One for a custom resource may change a Deployment too.
+function isBuiltInVerb(access: readonly AccessRule[]): boolean {
+  // The first rule says what a verb is for. A verb for a custom resource may change a Deployment too.
   const [first] = access;
   const isBuiltIn = first !== undefined && "resource" in first && isBuiltInGroup(first.group);
   return isBuiltIn && access.every((rule) => "resource" in rule && rule.in === undefined);

@@ -18,7 +18,7 @@ import { hasRequests, storedHead, storedSetting } from "../../store/offline.ts";
 import { hasRequestsOn, storedHeadOn, storedSettingOn } from "../../store/postgres/offline.ts";
 import { type Check, type CheckContext, type Finding, fail, ok } from "./finding.ts";
 
-const what = "keys";
+const topic = "keys";
 
 export const checkKeys: Check = async (context) => {
   const { config, database } = context;
@@ -27,33 +27,33 @@ export const checkKeys: Check = async (context) => {
   if (!(await store.isBegun())) return [];
   const needed = (await store.isAsked()) ? keyNames : firstKeys;
   const missing = missingKeys(location.directory, needed);
-  const there = needed.filter((name) => !missing.includes(name));
+  const present = needed.filter((name) => !missing.includes(name));
   const findings = [
-    ...(missing.length === 0 ? [] : [fail(what, lostText(location, missing), formatFix(context, location, missing))]),
-    ...there.flatMap((name) => checkKeyFile(location, name)),
-    ...(there.includes("requests.key") ? checkEncryptionKey(location, await store.setting("requests-key")) : []),
-    ...(there.includes("audit.pem") ? checkSigningKey(location, await store.setting("signing-key-id")) : []),
+    ...(missing.length === 0 ? [] : [fail(topic, lostText(location, missing), formatFix(context, location, missing))]),
+    ...present.flatMap((name) => checkKeyFile(location, name)),
+    ...(present.includes("requests.key") ? checkEncryptionKey(location, await store.setting("requests-key")) : []),
+    ...(present.includes("audit.pem") ? checkSigningKey(location, await store.setting("signing-key-id")) : []),
   ];
   if (findings.length > 0) return findings;
-  return [ok(what, `${[...needed, "audit.vkey"].join(", ")} exist and match the store.`)];
+  return [ok(topic, `${[...needed, "audit.vkey"].join(", ")} exist and match the store.`)];
 };
 
-/** The keys without which the bot does not start: missing ones, and an encryption key that is not the store's. */
+/** The keys that keep the bot from starting: missing ones, and an encryption key that is not the store's. */
 export async function keysToAccept(context: Pick<CheckContext, "config" | "database">): Promise<readonly KeyName[]> {
   const directory = context.config.dataDirectory;
   const store = inspectStore(context);
   const missing = missingKeys(directory, (await store.isAsked()) ? keyNames : firstKeys);
-  const isOther = checkEncryptionKey({ directory, isShared: false }, await store.setting("requests-key")).length > 0;
-  return isOther ? ["requests.key", ...missing] : missing;
+  const isWrongKey = checkEncryptionKey({ directory, isShared: false }, await store.setting("requests-key")).length > 0;
+  return isWrongKey ? ["requests.key", ...missing] : missing;
 }
 
-interface StoreAtRest {
+interface StoreReader {
   isBegun(): boolean | Promise<boolean>;
   isAsked(): boolean | Promise<boolean>;
   setting(name: string): string | null | Promise<string | null>;
 }
 
-function inspectStore({ config: { dataDirectory }, database }: Pick<CheckContext, "config" | "database">): StoreAtRest {
+function inspectStore({ config: { dataDirectory }, database }: Pick<CheckContext, "config" | "database">): StoreReader {
   if (database === null)
     return {
       isBegun: () => storedHead(dataDirectory) !== null,
@@ -77,35 +77,39 @@ function checkKeyFile(location: KeyLocation, name: KeyName): readonly Finding[] 
   const file = join(location.directory, "keys", name);
   const mode = statSync(file).mode & 0o777;
   if ((mode & 0o007) !== 0)
-    return [fail(what, `${file} is readable by every user (mode ${mode.toString(8)}).`, `chmod 600 ${file}`)];
+    return [fail(topic, `${file} is readable by every user (mode ${mode.toString(8)}).`, `chmod 600 ${file}`)];
   if (name === "audit.pem" || readKey(location.directory, name) !== null) return [];
-  return [fail(what, `${file} is not a key file.`, putBackText(location, [name]))];
+  return [fail(topic, `${file} is not a key file.`, putBackText(location, [name]))];
 }
 
-function checkEncryptionKey(location: KeyLocation, known: string | null): readonly Finding[] {
+function checkEncryptionKey(location: KeyLocation, stored: string | null): readonly Finding[] {
   const key = readKey(location.directory, "requests.key");
-  if (key === null || known === null || known === fingerprintOf(key)) return [];
-  return [fail(what, anotherKeyText(location), putBackText(location, ["requests.key"]))];
+  if (key === null || stored === null || stored === fingerprintOf(key)) return [];
+  return [fail(topic, anotherKeyText(location), putBackText(location, ["requests.key"]))];
 }
 
-/** `known`: the JSON of `NAME+ID`. */
-function checkSigningKey({ directory }: KeyLocation, known: string | null): readonly Finding[] {
-  const [secret, open] = ["audit.pem", "audit.vkey"].map((name) => join(directory, "keys", name)) as [string, string];
-  const signedBy = known === null ? null : String(JSON.parse(known));
+/** `stored` is the JSON of `NAME+ID`. */
+function checkSigningKey({ directory }: KeyLocation, stored: string | null): readonly Finding[] {
+  const [privateFile, publicFile] = ["audit.pem", "audit.vkey"].map((name) => join(directory, "keys", name)) as [
+    string,
+    string,
+  ];
+  const signedBy = stored === null ? null : String(JSON.parse(stored));
   const fix = "Restore both files from the same backup.";
-  if (!existsSync(open))
-    return [fail(what, `${open} is missing.`, "Start the bot: it creates the file from audit.pem.")];
-  const listed = parseVkey(readFileSync(open, "utf8"));
-  if (listed === null) return [fail(what, `${open} is not a vkey.`, fix)];
-  if (!matchesKey(listed, secret)) return [fail(what, `${open} is not the public key of ${secret}.`, fix)];
-  const mine = `${listed.name}+${listed.id}`;
-  if (signedBy === null || signedBy === mine) return [];
-  return [fail(what, `The audit log was signed with key ${signedBy}, but ${secret} is ${mine}.`, fix)];
+  if (!existsSync(publicFile))
+    return [fail(topic, `${publicFile} is missing.`, "Start the bot: it creates the file from audit.pem.")];
+  const verifier = parseVkey(readFileSync(publicFile, "utf8"));
+  if (verifier === null) return [fail(topic, `${publicFile} is not a vkey.`, fix)];
+  if (!matchesKey(verifier, privateFile))
+    return [fail(topic, `${publicFile} is not the public key of ${privateFile}.`, fix)];
+  const keyId = `${verifier.name}+${verifier.id}`;
+  if (signedBy === null || signedBy === keyId) return [];
+  return [fail(topic, `The audit log was signed with key ${signedBy}, but ${privateFile} is ${keyId}.`, fix)];
 }
 
-function matchesKey({ publicKey }: Verifier, secret: string): boolean {
+function matchesKey({ publicKey }: Verifier, privateFile: string): boolean {
   try {
-    return createPublicKey(createPrivateKey(readFileSync(secret, "utf8"))).equals(publicKey);
+    return createPublicKey(createPrivateKey(readFileSync(privateFile, "utf8"))).equals(publicKey);
   } catch {
     return false;
   }

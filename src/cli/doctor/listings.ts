@@ -15,12 +15,12 @@ type Listing = readonly [Method, Readonly<Record<string, unknown>>];
 
 const channels = { types: "public_channel,private_channel", exclude_archived: true, limit: 999 };
 
-/** It runs before the other checks, which then get the same answers from the cache. */
+/** This check runs before the others, which then get the same answers from the cache. */
 export const checkListings: Check = async ({ slack, config }) => {
   if (slack?.open == null) return [];
   const { api, directory } = slack.open;
   const hasUserGroups = config.policy.groups.some(({ slackUserGroup }) => slackUserGroup !== null);
-  const ofWorkspace = await timeAll(api, [
+  const workspaceTimings = await timeAll(api, [
     ...(hasUserGroups ? [["usergroups.list", { include_users: true }] as const] : []),
     ["users.list", { limit: 999 }],
     ["users.conversations", channels],
@@ -29,7 +29,7 @@ export const checkListings: Check = async ({ slack, config }) => {
   const channel = await directory([])
     .channelId(config.channels.approvals)
     .catch(() => null);
-  const ofChannel = await timeAll(
+  const channelTimings = await timeAll(
     api,
     channel === null || isRefusal(channel)
       ? []
@@ -38,33 +38,33 @@ export const checkListings: Check = async ({ slack, config }) => {
           ["conversations.history", { channel, limit: 100 }],
         ],
   );
-  return listingFindings([...ofWorkspace, ...ofChannel]);
+  return listingFindings([...workspaceTimings, ...channelTimings]);
 };
 
 /** A listing that fails for another reason is left out: the checks of scopes, channels and groups report that. */
 async function timeAll(api: Api, listings: readonly Listing[]): Promise<readonly Timed[]> {
-  const timed = listings.map(([method, args]) => {
+  const timings = listings.map(([method, args]) => {
     const from = performance.now();
     return api.call(method, args).then(
       (): Timed[] => [{ method, ms: performance.now() - from }],
       (error: unknown): Timed[] => (error instanceof SlowListing ? [{ method, ms: null }] : []),
     );
   });
-  return (await Promise.all(timed)).flat();
+  return (await Promise.all(timings)).flat();
 }
 
-export function listingFindings(timed: readonly Timed[]): readonly Finding[] {
-  if (timed.length === 0) return [];
-  const what = "listings";
-  const times = timed.map(
+export function listingFindings(timings: readonly Timed[]): readonly Finding[] {
+  if (timings.length === 0) return [];
+  const topic = "listings";
+  const times = timings.map(
     ({ method, ms }) => `${method} ${ms === null ? "no answer" : `${(ms / 1_000).toFixed(1)} s`}`,
   );
   const message = `One page takes: ${times.join(", ")}. The bot waits ${listingMs / 1_000} s for each.`;
-  const slow = timed.filter(({ ms }) => ms === null || ms > listingMs / 2);
-  if (slow.length === 0) return [ok(what, message)];
+  const slow = timings.filter(({ ms }) => ms === null || ms > listingMs / 2);
+  if (slow.length === 0) return [ok(topic, message)];
   const groups = slow.find(({ method }) => method === "usergroups.list");
   const fix = "Check the network and any proxy between this machine and Slack.";
-  if (groups === undefined) return [warn(what, message, fix)];
-  const ofGroups = `${fix} If usergroups.list stays slow, replace “slackUserGroup” with “members”.`;
-  return [(groups.ms === null ? fail : warn)(what, message, ofGroups)];
+  if (groups === undefined) return [warn(topic, message, fix)];
+  const groupsFix = `${fix} If usergroups.list stays slow, replace “slackUserGroup” with “members”.`;
+  return [(groups.ms === null ? fail : warn)(topic, message, groupsFix)];
 }

@@ -6,11 +6,13 @@ import { namedProxies, proxyFor } from "../../integrations/https/proxy.ts";
 import { urlHost } from "../../integrations/https/tunnel.ts";
 import { type Finding, fail, ok } from "./finding.ts";
 
-/** No finding where no proxy is set. */
+/** Returns no finding if no proxy is set. */
 export function checkProxy(): readonly Finding[] {
   try {
-    const named = namedProxies().map(({ source, origin }) => `${source} is ${origin}`);
-    return named.length === 0 ? [] : [ok("proxy", `${named.join(", and ")}. Hosts in NO_PROXY are called directly.`)];
+    const proxies = namedProxies().map(({ source, origin }) => `${source} is ${origin}`);
+    return proxies.length === 0
+      ? []
+      : [ok("proxy", `${proxies.join(", and ")}. Hosts in NO_PROXY are called directly.`)];
   } catch (error) {
     return [
       fail("proxy", `${errorMessage(error)}.`, "Correct or unset it. Until then, the calls that it is for fail."),
@@ -20,15 +22,15 @@ export function checkProxy(): readonly Finding[] {
 
 /** Returns advice for a server that could not be reached, or null if it is called without a proxy. */
 export function proxyHint(address: string, mayBePrivate: boolean): string | null {
-  // Its port or path may be a variable's name.
+  // The address's port or path may contain a variable.
   const url = URL.parse(address.replaceAll(/\$\{\w+\}/g, "1"));
   const proxy = url === null ? null : proxyFor(url);
   if (url === null || proxy === null) return null;
   const host = urlHost(url);
-  const way = `It is called through the proxy ${proxy.origin} of ${proxy.source}.`;
+  const viaProxy = `It is called through the proxy ${proxy.origin} of ${proxy.source}.`;
   return mayBePrivate || looksInternal(host)
-    ? `${way} It is probably in your own network: add ${host} to NO_PROXY.`
-    : `${way} Let the proxy connect to ${url.host}, or add ${host} to NO_PROXY.`;
+    ? `${viaProxy} It is probably in your own network: add ${host} to NO_PROXY.`
+    : `${viaProxy} Let the proxy connect to ${url.host}, or add ${host} to NO_PROXY.`;
 }
 
 function looksInternal(host: string): boolean {

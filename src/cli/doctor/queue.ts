@@ -7,18 +7,18 @@ import type { RedisInfo } from "../../jobs/bullmq/inspect-redis.ts";
 import { parseRedisAddress, type RedisAddress } from "../../jobs/bullmq/redis-address.ts";
 import { type Check, type CheckContext, type Finding, fail, ok, warn } from "./finding.ts";
 
-const what = "queue";
+const topic = "queue";
 
 export const checkQueue: Check = async ({ config, secrets, database }) => {
   const { redisUrlEnv, redisCaFile } = config.jobs;
   const url = secrets.named?.(redisUrlEnv) ?? "";
-  if (url === "" && database !== null) return inDatabase(database);
-  if (url === "") return [ok(what, `Redis is not used (${redisUrlEnv} is not set).`)];
+  if (url === "" && database !== null) return checkDatabaseQueue(database);
+  if (url === "") return [ok(topic, `Redis is not used (${redisUrlEnv} is not set).`)];
   let address: RedisAddress;
   try {
     address = parseRedisAddress(url, redisUrlEnv, redisCaFile);
   } catch (error) {
-    return [fail(what, errorMessage(error), `Set ${redisUrlEnv} to the address of your Redis, or unset it.`)];
+    return [fail(topic, errorMessage(error), `Set ${redisUrlEnv} to the address of your Redis, or unset it.`)];
   }
   const { inspectRedis } = await import("../../jobs/bullmq/inspect-redis.ts");
   try {
@@ -26,7 +26,7 @@ export const checkQueue: Check = async ({ config, secrets, database }) => {
   } catch (error) {
     return [
       fail(
-        what,
+        topic,
         `Redis at ${address.where} is unreachable: ${errorMessage(error)}`,
         `Start it, or fix ${redisUrlEnv}. Until then the bot works without it, and jobs start some seconds later.`,
       ),
@@ -35,51 +35,49 @@ export const checkQueue: Check = async ({ config, secrets, database }) => {
 };
 
 /** The database check reports whether the database is reachable and accepts the user. */
-async function inDatabase(database: NonNullable<CheckContext["database"]>): Promise<readonly Finding[]> {
+async function checkDatabaseQueue(database: NonNullable<CheckContext["database"]>): Promise<readonly Finding[]> {
   const { inspectPostgresQueue, fits } = await import("../../jobs/bullmq/inspect-postgres.ts");
-  const seen = await inspectPostgresQueue(queueOptions(database));
-  return [schemaFinding(seen, seen.kind === "there" ? fits(seen) : "yes")];
+  const info = await inspectPostgresQueue(queueOptions(database));
+  return [schemaFinding(info, info.kind === "there" ? fits(info) : "yes")];
 }
 
-/** A pure function. */
-export function schemaFinding(seen: QueueSchemaInfo, fit: "yes" | "older" | "newer"): Finding {
-  if (seen.kind === "none")
-    return seen.mayMake
-      ? ok(what, "The first start creates the schema bullmq in the database.")
+export function schemaFinding(info: QueueSchemaInfo, fit: "yes" | "older" | "newer"): Finding {
+  if (info.kind === "none")
+    return info.mayMake
+      ? ok(topic, "The first start creates the schema bullmq in the database.")
       : fail(
-          what,
+          topic,
           "The schema bullmq does not exist, and the database user can't create it.",
           "Run GRANT CREATE ON DATABASE … TO the user, or CREATE SCHEMA bullmq AUTHORIZATION …",
         );
-  if (!seen.mayUse)
+  if (!info.mayUse)
     return fail(
-      what,
+      topic,
       "The schema bullmq belongs to another database user, and the bot's user has no access.",
       "Make the bot's user the owner of the schema and its tables: ALTER SCHEMA bullmq OWNER TO …",
     );
   if (fit === "newer")
     return fail(
-      what,
-      `The schema bullmq is from BullMQ ${seen.needs}, which is newer than this bot's.`,
+      topic,
+      `The schema bullmq is from BullMQ ${info.needs}, which is newer than this bot's.`,
       "Start the newer version of the bot, or drop the schema: it holds no data of its own, and the bot creates it again.",
     );
-  const version = `version ${seen.version}`;
+  const version = `version ${info.version}`;
   return ok(
-    what,
+    topic,
     `The schema bullmq is in the database, ${version}${fit === "older" ? "; the next start upgrades it" : ""}.`,
   );
 }
 
-/** A pure function. */
 export function queueFindings(redis: RedisInfo, { where }: Pick<RedisAddress, "where">): readonly Finding[] {
   const { version, isNewEnough, evictionPolicy, usedBytes, maxBytes } = redis;
   const findings: Finding[] = [];
   if (!isNewEnough)
-    findings.push(fail(what, `Redis at ${where} is ${version}.`, "BullMQ needs Redis 6.2 or newer: upgrade it."));
+    findings.push(fail(topic, `Redis at ${where} is ${version}.`, "BullMQ needs Redis 6.2 or newer: upgrade it."));
   if (evictionPolicy !== "noeviction")
     findings.push(
       fail(
-        what,
+        topic,
         `Redis at ${where} evicts keys when it is full (maxmemory-policy ${evictionPolicy}).`,
         "Set maxmemory-policy noeviction there. Until then jobs may start late; none is lost.",
       ),
@@ -87,21 +85,21 @@ export function queueFindings(redis: RedisInfo, { where }: Pick<RedisAddress, "w
   if (maxBytes > 0 && usedBytes > maxBytes * 0.9)
     findings.push(
       warn(
-        what,
+        topic,
         `Redis at ${where} is nearly full: ${mib(usedBytes)} of ${mib(maxBytes)} MiB.`,
         "Give it more memory, or check what else uses it: the bot needs a few MiB.",
       ),
     );
   if (findings.length > 0) return findings;
-  return [ok(what, `Redis at ${where} is reachable: version ${version}, maxmemory-policy noeviction.`)];
+  return [ok(topic, `Redis at ${where} is reachable: version ${version}, maxmemory-policy noeviction.`)];
 }
 
 /** Without TLS, anybody between this machine and a remote Redis can read the password. */
 function encryptionFindings({ tls, nodes, where }: RedisAddress): readonly Finding[] {
-  const isHere = nodes.every(({ host }) => host === "localhost" || host === "::1" || host.startsWith("127."));
-  if (tls !== null || isHere) return [];
+  const isLocal = nodes.every(({ host }) => host === "localhost" || host === "::1" || host.startsWith("127."));
+  if (tls !== null || isLocal) return [];
   return [
-    warn(what, `The connection to Redis at ${where} is not encrypted.`, "Use rediss:// unless you trust the network."),
+    warn(topic, `The connection to Redis at ${where} is not encrypted.`, "Use rediss:// unless you trust the network."),
   ];
 }
 

@@ -6,18 +6,18 @@ import { configuredServers } from "../../integrations/system/open.ts";
 import { isOverHttps } from "../../integrations/system/over-nats.ts";
 import { type Check, ok, warn } from "./finding.ts";
 
-const what = "rendering";
-const needs = { kustomize: "Kustomize apps and Flux Kustomizations", helm: "apps with a Helm chart" } as const;
+const topic = "rendering";
+const appsByProgram = { kustomize: "Kustomize apps and Flux Kustomizations", helm: "apps with a Helm chart" } as const;
 
 export const checkRendering: Check = async ({ config, env }) => {
   const hosts = systems.filter(isOverHttps).filter((system) => system.repositories !== undefined);
   if (hosts.every((host) => configuredServers(host, config).length === 0)) return [];
   return (["kustomize", "helm"] as const).map((program) => {
     const path = findProgram(program, env.PATH ?? "");
-    if (path !== null) return ok(what, `The bot renders ${needs[program]} with ${path}.`);
+    if (path !== null) return ok(topic, `The bot renders ${appsByProgram[program]} with ${path}.`);
     return warn(
-      what,
-      `The ${program} program is not on the PATH, so the bot can't commit to ${needs[program]}.`,
+      topic,
+      `The ${program} program is not on the PATH, so the bot can't commit to ${appsByProgram[program]}.`,
       `Install ${program}, or use the bot's image: see docs/use/delivery/rendering.md.`,
     );
   });

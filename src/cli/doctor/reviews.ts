@@ -1,4 +1,4 @@
-// Asks a cluster about many rights of the bot, and words the answer briefly.
+// Checks many permissions of the bot in a cluster, and formats the result briefly.
 
 import type { Access } from "../../core/kube/access.ts";
 import type { InspectedCluster } from "../../integrations/kubernetes/inspect.ts";
@@ -12,27 +12,30 @@ export interface Reviews {
 }
 
 /** API servers reject a client that sends hundreds of requests at once. */
-const atOnce = 8;
+const maxConcurrent = 8;
 
 /** Asks about each right once. */
 export function createReviews(cluster: InspectedCluster): Reviews {
-  const known = new Map<string, Promise<boolean | null>>();
+  const cache = new Map<string, Promise<boolean | null>>();
   const lanes: Promise<unknown>[] = [];
   const may = (access: Access): Promise<boolean | null> => {
     const key = `${formatAccess(access)} in ${access.namespace}`;
-    const kept = known.get(key);
-    if (kept !== undefined) return kept;
-    const lane = known.size % atOnce;
-    const asked = (lanes[lane] ?? Promise.resolve()).then(() => cluster.may(access));
-    lanes[lane] = asked;
-    known.set(key, asked);
-    return asked;
+    const cached = cache.get(key);
+    if (cached !== undefined) return cached;
+    const lane = cache.size % maxConcurrent;
+    const review = (lanes[lane] ?? Promise.resolve()).then(() => cluster.may(access));
+    lanes[lane] = review;
+    cache.set(key, review);
+    return review;
   };
-  const those = async (accesses: readonly Access[], isAllowed: boolean) => {
+  const filterByAnswer = async (accesses: readonly Access[], isAllowed: boolean) => {
     const answers = await Promise.all(accesses.map(may));
     return accesses.filter((_, at) => (answers[at] === true) === isAllowed);
   };
-  return { allowed: (accesses) => those(accesses, true), denied: (accesses) => those(accesses, false) };
+  return {
+    allowed: (accesses) => filterByAnswer(accesses, true),
+    denied: (accesses) => filterByAnswer(accesses, false),
+  };
 }
 
 export function expandRules(rules: readonly Rule[], namespace: string | null): readonly Access[] {
@@ -40,9 +43,9 @@ export function expandRules(rules: readonly Rule[], namespace: string | null): r
     apiGroups.flatMap((group) =>
       resources.flatMap((path) => {
         const [resource = "", subresource] = path.split("/");
-        const what = { group, resource, namespace, ...(subresource === undefined ? {} : { subresource }) };
+        const target = { group, resource, namespace, ...(subresource === undefined ? {} : { subresource }) };
         return resourceNames.flatMap((name) =>
-          verbs.map((verb) => ({ ...what, verb, ...(name === "" ? {} : { name }) })),
+          verbs.map((verb) => ({ ...target, verb, ...(name === "" ? {} : { name }) })),
         );
       }),
     ),
@@ -54,7 +57,7 @@ export function formatAccess({ verb, group, resource, subresource, name }: Acces
   return `${verb} ${parts.filter((part) => part !== undefined).join("/")}`;
 }
 
-/** `a, b, c and 9 more` */
+/** Shortens a list to `a, b, c and 9 more`. */
 export function briefly(names: readonly string[]): string {
   return names.length <= 4 ? names.join(", ") : `${names.slice(0, 3).join(", ")} and ${names.length - 3} more`;
 }

@@ -17,7 +17,7 @@ export const checkRights: Check = async ({ clusters, config }) => {
   const found = clusters.map((cluster) => {
     const settings = config.clusters.find(({ name }) => name === cluster.name);
     if (cluster.trouble !== null || settings === undefined) return [];
-    return settings.impersonation === undefined ? ownRights(config, settings, cluster) : watchRights(cluster);
+    return settings.impersonation === undefined ? checkOwnRights(config, settings, cluster) : checkWatchRights(cluster);
   });
   return (await Promise.all(found)).flat();
 };
@@ -28,7 +28,7 @@ const rule = (group: string, resources: readonly string[], verbs: readonly strin
   verbs,
 });
 
-/** Without ConfigMaps, Certificates and Rollouts the bot works, and says what it can't see. */
+/** The bot works without access to ConfigMaps, Certificates and Rollouts, and says what it can't see. */
 const watched = expandRules(cacheRules({ watchesSecrets: false }), null).filter(
   ({ resource }) => !["configmaps", "certificates", "rollouts"].includes(resource),
 );
@@ -47,50 +47,53 @@ const excessive = expandRules(
 /** These are checked without a name, so an allowed answer covers every name. */
 const impersonated = expandRules([rule("", ["users", "groups", "serviceaccounts"], ["impersonate"])], null);
 
-const named = (accesses: readonly Access[]): readonly string[] => [...new Set(accesses.map(formatAccess))];
+const formatAccesses = (accesses: readonly Access[]): readonly string[] => [...new Set(accesses.map(formatAccess))];
 
-/** Where people act with their own rights, the bot needs only what its caches hold. `impersonation.ts` checks the rest. */
-async function watchRights(cluster: InspectedCluster): Promise<readonly Finding[]> {
+/** If people act with their own rights, the bot needs only what its caches hold. `impersonation.ts` checks the rest. */
+async function checkWatchRights(cluster: InspectedCluster): Promise<readonly Finding[]> {
   const reviews = createReviews(cluster);
-  const [needed, beyond] = await Promise.all([reviews.denied(watched), reviews.allowed(excessive).then(named)]);
-  const what = `rights in ${cluster.name}`;
-  const findings = needed.length === 0 ? [] : [cannotWork(cluster, needed)];
-  if (await watchesSecrets(reviews, beyond))
-    findings.push(ok(what, "RBAC OK: watch permissions only. The bot may also watch Secrets, to show their changes."));
-  else if (beyond.length > 0)
+  const [needed, unneeded] = await Promise.all([
+    reviews.denied(watched),
+    reviews.allowed(excessive).then(formatAccesses),
+  ]);
+  const topic = `rights in ${cluster.name}`;
+  const findings = needed.length === 0 ? [] : [missingRightsFinding(cluster, needed)];
+  if (await watchesSecrets(reviews, unneeded))
+    findings.push(ok(topic, "RBAC OK: watch permissions only. The bot may also watch Secrets, to show their changes."));
+  else if (unneeded.length > 0)
     findings.push(
       warn(
-        what,
-        `The bot has rights that it does not need: ${beyond.join(", ")}.`,
+        topic,
+        `The bot has rights that it does not need: ${unneeded.join(", ")}.`,
         `Remove them. ${applyRbac(cluster)}`,
       ),
     );
-  return findings.length > 0 ? findings : [ok(what, "RBAC OK: watch permissions only.")];
+  return findings.length > 0 ? findings : [ok(topic, "RBAC OK: watch permissions only.")];
 }
 
 /** `countersign rbac --watch-secrets` grants exactly list and watch, so that pair is deliberate. */
-async function watchesSecrets(reviews: Reviews, beyond: readonly string[]): Promise<boolean> {
-  if (beyond.join() !== "list secrets") return false;
+async function watchesSecrets(reviews: Reviews, unneeded: readonly string[]): Promise<boolean> {
+  if (unneeded.join() !== "list secrets") return false;
   return (await reviews.allowed(expandRules([rule("", ["secrets"], ["watch"])], null))).length > 0;
 }
 
-function cannotWork(cluster: InspectedCluster, missing: readonly Access[]): Finding {
+function missingRightsFinding(cluster: InspectedCluster, missing: readonly Access[]): Finding {
   return fail(
     `rights in ${cluster.name}`,
-    `The bot has no permission to ${briefly(named(missing))}.`,
+    `The bot has no permission to ${briefly(formatAccesses(missing))}.`,
     applyRbac(cluster),
   );
 }
 
-async function ownRights(config: Config, settings: ClusterConfig, cluster: InspectedCluster): Promise<Finding[]> {
+async function checkOwnRights(config: Config, settings: ClusterConfig, cluster: InspectedCluster): Promise<Finding[]> {
   const reviews = createReviews(cluster);
   const rights = narrowestRights(config, settings);
   const namespaces = await configuredNamespaces(config, settings, reviews);
   // One manifest binds the same role in each of its namespaces.
   const [namespace = null] = namespaces;
-  const ofReads = (reads: typeof basicReads) =>
-    reads.flatMap((one) => expandRules([one], one.isClusterScoped ? null : namespace));
-  const needed = await reviews.denied([...watched, ...ofReads(basicReads).filter(isBasic)]);
+  const expandReads = (reads: typeof basicReads) =>
+    reads.flatMap((read) => expandRules([read], read.isClusterScoped ? null : namespace));
+  const needed = await reviews.denied([...watched, ...expandReads(basicReads).filter(isBasic)]);
   const lacking = await Promise.all(
     rights.verbs.map(async ({ name, reads, access }) => {
       const writes = writeRules(access, { ...rights, clusterScoped: namespace === null });
@@ -98,31 +101,31 @@ async function ownRights(config: Config, settings: ClusterConfig, cluster: Inspe
         ...expandRules(writes.namespaces, namespace),
         ...expandRules(writes.accounts, rights.granted.accounts),
         ...expandRules(writes.cluster, null),
-        ...ofReads(reads),
+        ...expandReads(reads),
       ]);
       return { name, missing };
     }),
   );
-  const short = lacking.filter(({ missing }) => missing.length > 0);
-  const what = `rights in ${cluster.name}`;
+  const restricted = lacking.filter(({ missing }) => missing.length > 0);
+  const topic = `rights in ${cluster.name}`;
   const where = namespace === null ? "" : `, in ${briefly(namespaces)}`;
-  const everybody = named(await reviews.allowed(impersonated));
+  const impersonations = formatAccesses(await reviews.allowed(impersonated));
   return [
     needed.length > 0
-      ? cannotWork(cluster, needed)
-      : short.length > 0
+      ? missingRightsFinding(cluster, needed)
+      : restricted.length > 0
         ? warn(
-            what,
-            `The policy allows ${counted(short.length, "verb")} that the cluster would refuse in whole or in part: ${briefly(short.map(({ name }) => name))}. The bot has no permission to ${briefly(named(short.flatMap(({ missing }) => missing)))}.`,
+            topic,
+            `The policy allows ${counted(restricted.length, "verb")} that the cluster would refuse in whole or in part: ${briefly(restricted.map(({ name }) => name))}. The bot has no permission to ${briefly(formatAccesses(restricted.flatMap(({ missing }) => missing)))}.`,
             applyRbac(cluster),
           )
-        : ok(what, `RBAC OK: the bot has the permissions that countersign rbac prints for this policy${where}.`),
-    ...(everybody.length === 0
+        : ok(topic, `RBAC OK: the bot has the permissions that countersign rbac prints for this policy${where}.`),
+    ...(impersonations.length === 0
       ? []
       : [
           fail(
             `impersonation in ${cluster.name}`,
-            `The bot can act as anybody: ${everybody.join(", ")}, without resourceNames.`,
+            `The bot can act as anybody: ${impersonations.join(", ")}, without resourceNames.`,
             "An attacker who controls the bot would be cluster admin. Remove impersonate, and * as a verb, from its roles, or limit them by resourceNames.",
           ),
         ]),

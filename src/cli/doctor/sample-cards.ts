@@ -1,4 +1,4 @@
-// Renders a made-up request and a made-up answer as the bot would, for Slack to judge.
+// Renders a sample request and a sample answer as the bot would, for Slack to validate.
 
 import { randomBytes } from "node:crypto";
 import { openRequest } from "../../approvals/lifecycle/open-request.ts";
@@ -28,9 +28,9 @@ import type { Payload } from "../../integrations/slack/workspace-checks.ts";
 
 export interface Sample {
   readonly name: string;
-  /** With older blocks only: Slack must take it. */
+  /** The payload with older blocks only, which Slack must accept. */
   readonly payload: Payload;
-  /** The same with newer blocks, if it has any. */
+  /** The same payload with newer blocks, if it has any. */
   readonly newer?: Payload;
 }
 
@@ -71,7 +71,7 @@ function inBothForms(blocks: Blocks, place: BlockContainer, wrap: (blocks: Block
   return { payload: wrap(older), ...(older === blocks ? {} : { newer: wrap(blocks) }) };
 }
 
-/** Has each kind of part that the card lacks. */
+/** This answer has each kind of part that the card lacks. */
 const answer = message("Status of shop", [
   { kind: "heading", icon: "warn", text: "Status of shop" },
   { kind: "text", text: [bold("checkout"), " ", code("v2"), " by ", person(userId), " at ", time(1_800_000_000_000)] },
@@ -132,13 +132,13 @@ const deployments: Kind = {
 
 function samplePlan(): Plan {
   const metadata = { name: "checkout", namespace: "shop" };
-  const running = (image: string) => ({
+  const deploymentWith = (image: string) => ({
     apiVersion: "apps/v1",
     kind: "Deployment",
     metadata,
     spec: { template: { spec: { containers: [{ name: "app", image }] } } },
   });
-  const [before, after] = [running("checkout:v2"), running("checkout:v1")];
+  const [before, after] = [deploymentWith("checkout:v2"), deploymentWith("checkout:v1")];
   const path = "/apis/apps/v1/namespaces/shop/deployments/checkout";
   return {
     ...draft({

@@ -17,7 +17,7 @@ import { type Finding, fail, ok, warn } from "./finding.ts";
 
 type Range = { readonly fromMs: number; readonly untilMs: number };
 
-/** null for a system of another kind. */
+/** Returns null for a system of another kind. */
 export async function checkSource(system: ListedSystem, opened: OpenedInstance, nowMs: number) {
   const range = { fromMs: nowMs - hourMs, untilMs: nowMs };
   if (opened.logs !== null) return checkLogs(opened, opened.logs, range);
@@ -26,18 +26,18 @@ export async function checkSource(system: ListedSystem, opened: OpenedInstance, 
   return system.name === "alertmanager" ? checkAlerts(opened, opened.port as Alertmanager) : null;
 }
 
-const failed = ({ called }: OpenedInstance, { message, hint }: Refusal): Finding => fail(called, message, hint);
-const works = ({ called }: OpenedInstance, found: string): Finding =>
+const failedFinding = ({ called }: OpenedInstance, { message, hint }: Refusal): Finding => fail(called, message, hint);
+const okFinding = ({ called }: OpenedInstance, found: string): Finding =>
   ok(called, `It answers and takes the credential. ${found}`);
-const distinct = (values: readonly string[]): readonly string[] => [...new Set(values)].filter((one) => one !== "");
+const distinct = (values: readonly string[]): readonly string[] => [...new Set(values)].filter((value) => value !== "");
 
-/** Checks the setting that selects a server's data. The server accepts a wrong value, and just has no data for it. */
-function checkWhere({ system }: OpenedInstance): string {
+/** Names the setting that selects a server's data. The server accepts a wrong value, and just has no data for it. */
+function settingHint({ system }: OpenedInstance): string {
   if (system === "elasticsearch") return "Check index and timeField";
   return system === "jaeger" || system === "zipkin" ? "Check url" : "Check tenant and url";
 }
 
-/** A quiet cluster may be missing from a sample, so each one that is missing is asked for by itself. */
+/** A quiet cluster may be missing from a sample, so each missing cluster is queried separately. */
 async function valuesWithQuiet(
   scope: ClusterScope,
   sampled: readonly string[],
@@ -54,25 +54,25 @@ async function valuesWithQuiet(
 async function checkLogs(opened: OpenedInstance, logs: Logs, range: Range): Promise<Finding> {
   const { called, clusterScope: scope } = opened;
   const sample = await logs.sample(range, scope.label);
-  if (isRefusal(sample)) return failed(opened, sample);
+  if (isRefusal(sample)) return failedFinding(opened, sample);
   const { found: lines, warnings } = sample;
   if (warnings.length > 0) return warn(called, warnings.join(" "), "Until then, search says so in each answer.");
   if (lines.length === 0)
-    return warn(called, "It has no line of the last hour.", `${checkWhere(opened)}, and that logs are sent there.`);
-  const own = lines.find(({ namespace, pod }) => isNamespaceName(namespace) && pod !== "");
-  if (own === undefined) {
+    return warn(called, "It has no line of the last hour.", `${settingHint(opened)}, and that logs are sent there.`);
+  const podLine = lines.find(({ namespace, pod }) => isNamespaceName(namespace) && pod !== "");
+  if (podLine === undefined) {
     const key = lines.some(({ namespace }) => isNamespaceName(namespace)) ? "pod" : "namespace";
     return warn(called, `None of its newest lines names a ${key}.`, `Set fields.${key} to the field that does.`);
   }
-  const again = await logs.lines({ ...emptyLogQuery, ...range, namespace: own.namespace }, 1);
-  if (isRefusal(again)) return failed(opened, again);
-  if (again.found.length === 0)
+  const searchResult = await logs.lines({ ...emptyLogQuery, ...range, namespace: podLine.namespace }, 1);
+  if (isRefusal(searchResult)) return failedFinding(opened, searchResult);
+  if (searchResult.found.length === 0)
     return warn(
       called,
-      `It has lines of the namespace ${own.namespace}, but a search for them finds none.`,
+      `It has lines of the namespace ${podLine.namespace}, but a search for them finds none.`,
       "Set fields.namespace to a field that can be searched.",
     );
-  // Without a label of its own, the usual one shows whether there are several clusters.
+  // If no cluster label is configured, the default label shows whether there are several clusters.
   const labelled = scope.label === null ? await logs.sample(range, defaultLabel) : sample;
   const sampled = isRefusal(labelled) ? [] : labelled.found.map(({ cluster }) => cluster);
   const values = await valuesWithQuiet(scope, sampled, async (cluster) => {
@@ -80,7 +80,7 @@ async function checkLogs(opened: OpenedInstance, logs: Logs, range: Range): Prom
     return !isRefusal(read) && read.found.length > 0;
   });
   const namespaces = counted(distinct(lines.map(({ namespace }) => namespace)).length, "namespace");
-  return checkLabelValues(opened, values) ?? works(opened, `Its newest lines are of ${namespaces}.`);
+  return checkLabelValues(opened, values) ?? okFinding(opened, `Its newest lines are of ${namespaces}.`);
 }
 
 /** Some services run outside Kubernetes, so several are sampled. */
@@ -89,15 +89,15 @@ const sampledServices = 5;
 async function checkTraces(opened: OpenedInstance, traces: Traces, range: Range): Promise<Finding> {
   const { called, clusterScope: scope } = opened;
   const all = await traces.services(range);
-  if (isRefusal(all)) return failed(opened, all);
+  if (isRefusal(all)) return failedFinding(opened, all);
   const services = all.slice(0, sampledServices);
   const samples = await Promise.all(services.map((service) => traces.sample(service, range)));
   const refusal = samples.find((sample) => isRefusal(sample));
-  if (refusal !== undefined) return failed(opened, refusal);
+  if (refusal !== undefined) return failedFinding(opened, refusal);
   const spans = samples.flatMap((sample) => (isRefusal(sample) ? [] : sample));
   if (spans.length === 0) {
-    const saw = `It has no trace of the last hour${all.length > services.length ? ` of ${services.join(", ")}` : ""}.`;
-    return warn(called, saw, `${checkWhere(opened)}, and that traces are sent there.`);
+    const message = `It has no trace of the last hour${all.length > services.length ? ` of ${services.join(", ")}` : ""}.`;
+    return warn(called, message, `${settingHint(opened)}, and that traces are sent there.`);
   }
   if (spans.every(({ attribute }) => attribute(namespaceKey) === ""))
     return warn(
@@ -107,11 +107,11 @@ async function checkTraces(opened: OpenedInstance, traces: Traces, range: Range)
     );
   const sampled = spans.map(({ attribute }) => attribute(scope.label ?? defaultLabel));
   const values = await valuesWithQuiet(scope, sampled, async (cluster) => {
-    const sought = services.map((service) => ({ ...range, service, operation: null, namespace: null, cluster }));
-    const found = await Promise.all(sought.map((one) => traces.find(one, 1)));
-    return found.some((one) => !isRefusal(one) && one.failed.length + one.slow.length > 0);
+    const queries = services.map((service) => ({ ...range, service, operation: null, namespace: null, cluster }));
+    const found = await Promise.all(queries.map((query) => traces.find(query, 1)));
+    return found.some((result) => !isRefusal(result) && result.failed.length + result.slow.length > 0);
   });
-  return checkLabelValues(opened, values) ?? works(opened, `It has traces of ${counted(all.length, "service")}.`);
+  return checkLabelValues(opened, values) ?? okFinding(opened, `It has traces of ${counted(all.length, "service")}.`);
 }
 
 const needed = [
@@ -129,13 +129,13 @@ async function checkMetrics(opened: OpenedInstance, prometheus: Prometheus, nowM
   };
   for (const { metric, from, lacks } of needed) {
     const groups = await labelsOf(`sum by (namespace, ${otherLabels.join(", ")}) (${metric})`);
-    if (isRefusal(groups)) return failed(opened, groups);
+    if (isRefusal(groups)) return failedFinding(opened, groups);
     const up = groups.length === 0 ? await labelsOf("sum(up)") : groups;
     if (!isRefusal(up) && up.length === 0)
       return warn(
         called,
         `It has neither ${metric} nor up.`,
-        `${checkWhere(opened)}, and that metrics are sent there.`,
+        `${settingHint(opened)}, and that metrics are sent there.`,
       );
     if (groups.length === 0)
       return warn(called, `It has no ${metric}, so metrics finds no ${lacks}.`, `Let it scrape ${from}.`);
@@ -149,23 +149,23 @@ async function checkMetrics(opened: OpenedInstance, prometheus: Prometheus, nowM
           ? `Set honor_labels: true in the job that scrapes ${from}.`
           : `Relabel ${other} to namespace in the job that scrapes ${from}.`,
       );
-    const ofPods = await labelsOf(`sum(${metric}{namespace!="",pod!=""})`);
-    if (isRefusal(ofPods)) return failed(opened, ofPods);
-    if (ofPods.length === 0)
+    const podSeries = await labelsOf(`sum(${metric}{namespace!="",pod!=""})`);
+    if (isRefusal(podSeries)) return failedFinding(opened, podSeries);
+    if (podSeries.length === 0)
       return warn(
         called,
         `Its ${metric} lacks the label namespace or pod, so metrics finds no ${lacks}.`,
         `Keep both labels in the job that scrapes ${from}.`,
       );
   }
-  return works(opened, "It has the metrics of pods.");
+  return okFinding(opened, "It has the metrics of pods.");
 }
 
 async function checkAlerts(opened: OpenedInstance, alertmanager: Alertmanager): Promise<Finding> {
   const { called, clusterScope: scope } = opened;
   const alerts = await alertmanager.alerts([]);
-  if (isRefusal(alerts)) return failed(opened, alerts);
-  if (alerts.length === 0) return works(opened, "It has no alert now, so their labels are not checked.");
+  if (isRefusal(alerts)) return failedFinding(opened, alerts);
+  if (alerts.length === 0) return okFinding(opened, "It has no alert now, so their labels are not checked.");
   const valuesOf = (label: string) => distinct(alerts.map(({ labels }) => labels[label] ?? ""));
   const label = scope.label ?? defaultLabel;
   const values = valuesOf(label);
@@ -183,12 +183,12 @@ async function checkAlerts(opened: OpenedInstance, alertmanager: Alertmanager): 
       `The label ${label} of its alerts names no configured cluster: ${unknown.slice(0, 10).join(", ")}.`,
       "Add the right value to clusterAliases.",
     );
-  const other = otherLabels.slice(1).find((one) => valuesOf(one).length > 0);
+  const other = otherLabels.slice(1).find((name) => valuesOf(name).length > 0);
   if (other !== undefined && valuesOf("namespace").length === 0)
     return warn(
       called,
       `Its alerts have their namespace in the label ${other}, and the bot reads the label namespace.`,
       `Copy ${other} to namespace in Prometheus's alert_relabel_configs.`,
     );
-  return works(opened, `It has ${counted(alerts.length, "alert")}.`);
+  return okFinding(opened, `It has ${counted(alerts.length, "alert")}.`);
 }

@@ -5,20 +5,20 @@ import { isInUse } from "../../store/offline.ts";
 import { type Check, type CheckContext, type Finding, fail, ok, warn } from "./finding.ts";
 
 const mib = 1024 * 1024;
-/** The store refuses to write below the first (src/store/open.ts). */
+/** The store refuses to write with less free space than this (src/store/open.ts). */
 const minFreeBytes = 64 * mib;
 const lowFreeBytes = 1024 * mib;
 
 export const checkStore: Check = async (context) => {
   const directory = resolve(context.config.dataDirectory);
-  const what = "data directory";
-  if (!existsSync(directory)) return [willBeMade(directory)];
+  const topic = "data directory";
+  if (!existsSync(directory)) return [checkCreatable(directory)];
   if (!statSync(directory).isDirectory())
-    return [fail(what, `${directory} is not a directory.`, "Set dataDirectory to a directory.")];
+    return [fail(topic, `${directory} is not a directory.`, "Set dataDirectory to a directory.")];
   if (!isWritable(directory))
     return [
       fail(
-        what,
+        topic,
         `${directory} is not writable.`,
         `Run this command as the bot's user, or chown the directory to that user.`,
       ),
@@ -35,48 +35,48 @@ export function isWritable(directory: string): boolean {
   }
 }
 
-function willBeMade(directory: string): Finding {
-  const what = "data directory";
+function checkCreatable(directory: string): Finding {
+  const topic = "data directory";
   let parent = dirname(directory);
   while (!existsSync(parent)) parent = dirname(parent);
-  if (isWritable(parent)) return ok(what, `${directory} does not exist yet: the first start creates it.`);
+  if (isWritable(parent)) return ok(topic, `${directory} does not exist yet: the first start creates it.`);
   return fail(
-    what,
+    topic,
     `${directory} does not exist, and ${parent} is not writable.`,
     "Create the directory and make the bot's user its owner, or set dataDirectory to another one.",
   );
 }
 
 function checkMode(directory: string): Finding {
-  const what = "data directory mode";
+  const topic = "data directory mode";
   const mode = statSync(directory).mode & 0o777;
-  if ((mode & 0o077) === 0) return ok(what, `Only the bot's user can open ${directory} (mode ${mode.toString(8)}).`);
-  return fail(what, `Other users can open ${directory} (mode ${mode.toString(8)}).`, `chmod 700 ${directory}`);
+  if ((mode & 0o077) === 0) return ok(topic, `Only the bot's user can open ${directory} (mode ${mode.toString(8)}).`);
+  return fail(topic, `Other users can open ${directory} (mode ${mode.toString(8)}).`, `chmod 700 ${directory}`);
 }
 
 function checkSpace(directory: string): Finding {
-  const what = "free space";
+  const topic = "free space";
   const { bavail, bsize } = statfsSync(directory);
   const free = bavail * bsize;
-  const shown = `${Math.floor(free / mib)} MiB free under ${directory}.`;
+  const message = `${Math.floor(free / mib)} MiB free under ${directory}.`;
   if (free < minFreeBytes)
-    return fail(what, shown, `Free some space: below ${minFreeBytes / mib} MiB the bot refuses all changes.`);
-  if (free < lowFreeBytes) return warn(what, shown, "Free some space soon: the audit log grows.");
-  return ok(what, shown);
+    return fail(topic, message, `Free some space: below ${minFreeBytes / mib} MiB the bot refuses all changes.`);
+  if (free < lowFreeBytes) return warn(topic, message, "Free some space soon: the audit log grows.");
+  return ok(topic, message);
 }
 
 function checkUse({ bot }: CheckContext, directory: string): Finding {
-  const what = "store";
+  const topic = "store";
   if (bot !== null) {
     const { version, records, backlog } = bot.status;
     return ok(
-      what,
+      topic,
       `The bot is running: version ${version}, ${records} audit log entries, ${backlog.count} messages waiting for Slack.`,
     );
   }
-  if (!isInUse(directory)) return ok(what, "The bot is not running.");
+  if (!isInUse(directory)) return ok(topic, "The bot is not running.");
   return fail(
-    what,
+    topic,
     "A process has the store open but does not answer.",
     `Find it with fuser ${directory}/store.db, check its log, and stop it before you start another bot.`,
   );

@@ -33,29 +33,29 @@ function missingRuleFindings(
   { name, title, verbs, effects, traces }: ListedSystem,
   rules: readonly Rule[],
 ): readonly Finding[] {
-  const lets = rules.filter(({ effect }) => effect.kind !== "deny");
-  const isAsked = verbs.length > 0 || traces !== undefined;
+  const permitting = rules.filter(({ effect }) => effect.kind !== "deny");
+  const isUsable = verbs.length > 0 || traces !== undefined;
   if (
-    !isAsked ||
-    lets.some(({ match }) => matchesAnyWildcard(match.system ?? [], name) && namesSystemVerbs(name, match.verbs))
+    !isUsable ||
+    permitting.some(({ match }) => matchesAnyWildcard(match.system ?? [], name) && namesSystemVerbs(name, match.verbs))
   )
     return [];
   const when = (actions: "read" | "change"): string => {
-    const like = lets.find(({ match }) => match.verbKinds.includes(actions));
-    return `when: { ${formatAllowingConditions(name)}, actions: ${actions}${among("groups", like?.match.groups)} }`;
+    const similarRule = permitting.find(({ match }) => match.verbKinds.includes(actions));
+    return `when: { ${formatAllowingConditions(name)}, actions: ${actions}${formatGroups("groups", similarRule?.match.groups)} }`;
   };
-  const reading = `- { name: ${name}, ${when("read")}, allow: true }`;
-  const approvals = `approvals: { count: 1${among("from", approversIn(lets))} }`;
-  const changing = `- { name: ${name}-changes, ${when("change")}, ${approvals} }`;
-  const who = traces === undefined ? "nobody can use it" : "people see its traces only with -n NAMESPACE";
+  const readRule = `- { name: ${name}, ${when("read")}, allow: true }`;
+  const approvals = `approvals: { count: 1${formatGroups("from", approversIn(permitting))} }`;
+  const changeRule = `- { name: ${name}-changes, ${when("change")}, ${approvals} }`;
+  const consequence = traces === undefined ? "nobody can use it" : "people see its traces only with -n NAMESPACE";
   const isRead = traces !== undefined || verbs.some(({ kind }) => kind !== "change");
   return [
     ...(isRead
-      ? [warn(`rules for ${title}`, `No rule names it, so ${who}.`, `Add under policy.rules: ${reading}`)]
+      ? [warn(`rules for ${title}`, `No rule names it, so ${consequence}.`, `Add under policy.rules: ${readRule}`)]
       : []),
     ...(effects === undefined
       ? []
-      : [warn(`changes in ${title}`, "No rule allows them.", `Add under policy.rules: ${changing}`)]),
+      : [warn(`changes in ${title}`, "No rule allows them.", `Add under policy.rules: ${changeRule}`)]),
   ];
 }
 
@@ -66,7 +66,7 @@ function approversIn(rules: readonly Rule[]): readonly string[] | undefined {
     .flatMap((need) => (need.kind === "votes" && need.groups.length > 0 ? [need.groups] : []))[0];
 }
 
-function among(key: string, groups: readonly string[] = []): string {
+function formatGroups(key: string, groups: readonly string[] = []): string {
   return groups.length === 0 ? "" : `, ${key}: [${groups.join(", ")}]`;
 }
 
@@ -76,23 +76,23 @@ async function checkInstance(
   configured: ConfiguredServer<unknown>,
   { named = () => undefined }: CheckContext["secrets"],
 ): Promise<readonly Finding[]> {
-  const what = configured.called;
+  const topic = configured.called;
   try {
     const opened = openInstance(system, configured, named);
     if (opened.withheld !== undefined) {
       await opened.close?.();
-      return [fail(what, opened.withheld, "Give it a credential of its own.")];
+      return [fail(topic, opened.withheld, "Give it a credential of its own.")];
     }
-    if (!opened.isExamined) return [ok(what, "It is configured, and not checked: it has no checkPath.")];
-    const wrong = await opened.examine().finally(opened.close);
-    if (wrong !== null) return [fail(what, wrong.message, formatFix(wrong, configured))];
+    if (!opened.isExamined) return [ok(topic, "It is configured, and not checked: it has no checkPath.")];
+    const refusal = await opened.examine().finally(opened.close);
+    if (refusal !== null) return [fail(topic, refusal.message, formatFix(refusal, configured))];
     const problem = (await checkOnCallMapping(opened)) ?? (await checkClusterLabel(system, opened));
     const source = await checkSource(system, opened, systemClock.now());
-    const found = [source, problem].flatMap((one) => (one === null || one.level === "ok" ? [] : [one]));
-    return found.length > 0 ? found : [source ?? ok(what, "It answers and takes the credential.")];
+    const found = [source, problem].flatMap((finding) => (finding === null || finding.level === "ok" ? [] : [finding]));
+    return found.length > 0 ? found : [source ?? ok(topic, "It answers and takes the credential.")];
   } catch (error) {
     const fix = "Set what it names and see that its files can be read; the bot does not start without them.";
-    return [fail(what, errorMessage(error), fix)];
+    return [fail(topic, errorMessage(error), fix)];
   }
 }
 
@@ -112,8 +112,8 @@ async function checkOnCallMapping({ called, shifts }: OpenedInstance): Promise<F
   if (isRefusal(found)) return fail(called, found.message, found.hint);
   const misread = shifts?.warnings?.() ?? [];
   if (misread.length > 0) return warn(called, misread.join(" "), "Export it with an IANA zone, such as Europe/Berlin.");
-  const strangers = found.filter(({ userId }) => userId === null).map(({ label }) => `“${label}”`);
-  if (strangers.length === 0) return null;
-  const names = [...new Set(strangers)].join(", ");
+  const unmapped = found.filter(({ userId }) => userId === null).map(({ label }) => `“${label}”`);
+  if (unmapped.length === 0) return null;
+  const names = [...new Set(unmapped)].join(", ");
   return warn(called, `${names} is not mapped to anybody in Slack, so is never asked.`, "Add them to its people.");
 }

@@ -12,52 +12,52 @@ export interface TokensSeen {
 }
 
 export function checkTokens({ auth, socket, hasSigningSecret }: TokensSeen): readonly Finding[] {
-  return [botToken(auth), connectionMode(socket, hasSigningSecret)];
+  return [checkBotToken(auth), checkConnectionMode(socket, hasSigningSecret)];
 }
 
 export function checkRotation(token: string): readonly Finding[] {
   return rotatingToken.is(token) ? [warn("token rotation", rotatingToken.problem, rotatingToken.fix)] : [];
 }
 
-function botToken(auth: SlackProbeResult | null): Finding {
-  const what = "bot token";
+function checkBotToken(auth: SlackProbeResult | null): Finding {
+  const topic = "bot token";
   if (auth === null)
     return fail(
-      what,
+      topic,
       "SLACK_BOT_TOKEN is not set.",
       "Set it to the Bot User OAuth Token (xoxb-…) from your Slack app's page OAuth & Permissions.",
     );
-  if (auth.ok) return ok(what, `Valid: the bot is ${textAt(auth.body, "user")} in ${textAt(auth.body, "team")}.`);
-  return fail(what, `Slack rejected SLACK_BOT_TOKEN (auth.test: ${auth.error}).`, formatFix(auth.error, "bot"));
+  if (auth.ok) return ok(topic, `Valid: the bot is ${textAt(auth.body, "user")} in ${textAt(auth.body, "team")}.`);
+  return fail(topic, `Slack rejected SLACK_BOT_TOKEN (auth.test: ${auth.error}).`, formatFix(auth.error, "bot"));
 }
 
-function connectionMode(socket: SlackProbeResult | null, hasSigningSecret: boolean): Finding {
-  const what = "connection mode";
-  if (socket?.ok === true) return ok(what, "Socket Mode: SLACK_APP_TOKEN is valid.");
+function checkConnectionMode(socket: SlackProbeResult | null, hasSigningSecret: boolean): Finding {
+  const topic = "connection mode";
+  if (socket?.ok === true) return ok(topic, "Socket Mode: SLACK_APP_TOKEN is valid.");
   if (socket !== null)
     return fail(
-      what,
+      topic,
       `Slack refused a socket (apps.connections.open: ${socket.error}).`,
       formatFix(socket.error, "app"),
     );
   if (hasSigningSecret)
-    return ok(what, "HTTP mode: SLACK_SIGNING_SECRET is set. Slack's first request shows whether it is right.");
+    return ok(topic, "HTTP mode: SLACK_SIGNING_SECRET is set. Slack's first request shows whether it is right.");
   return fail(
-    what,
+    topic,
     "Neither SLACK_APP_TOKEN nor SLACK_SIGNING_SECRET is set, so Slack can't reach the bot.",
     "For Socket Mode, create an app-level token with the scope connections:write (Basic Information, App-Level Tokens) and set SLACK_APP_TOKEN to it.",
   );
 }
 
-function formatFix(error: string, which: "bot" | "app"): string {
-  const page = which === "bot" ? "OAuth & Permissions" : "Basic Information, App-Level Tokens";
+function formatFix(error: string, tokenKind: "bot" | "app"): string {
+  const page = tokenKind === "bot" ? "OAuth & Permissions" : "Basic Information, App-Level Tokens";
   switch (error) {
     case "invalid_auth":
     case "not_authed":
     case "token_revoked":
     case "token_expired":
     case "not_allowed_token_type":
-      return `Copy the token again from your Slack app's page ${page}; ${which === "bot" ? "it begins with xoxb-" : "it begins with xapp- and has the scope connections:write"}.`;
+      return `Copy the token again from your Slack app's page ${page}; ${tokenKind === "bot" ? "it begins with xoxb-" : "it begins with xapp- and has the scope connections:write"}.`;
     case "account_inactive":
       return "Reinstall the app to the workspace (OAuth & Permissions, Install to Workspace).";
     case "forbidden_team":

@@ -15,7 +15,7 @@ import { withClusters } from "../clusters.ts";
 import { type Check, type Finding, ok, warn } from "./finding.ts";
 import { applyRbac, briefly, createReviews, expandRules, formatAccess } from "./reviews.ts";
 
-/** An account that is bound only in later ones gets a warning. */
+/** An account that is bound only in namespaces beyond this limit gets a warning. */
 const maxNamespacesTried = 100;
 
 function watchAccounts({ accounts, watches }: Config): readonly AccountConfig[] {
@@ -44,7 +44,7 @@ export const checkWatches: Check = async ({ clusters, config }) => {
   const accounts = watchAccounts(config);
   const reached = clusters.filter(({ trouble }) => trouble === null);
   if (accounts.length === 0 || reached.length < clusters.length || reached.length === 0) return [];
-  const ofClusters = await withClusters(config, async ({ clusters: open }) => [
+  const findings = await withClusters(config, async ({ clusters: open }) => [
     await checkNamespaces(open, config),
     ...(await Promise.all(
       reached.map(async (inspected) => {
@@ -57,7 +57,7 @@ export const checkWatches: Check = async ({ clusters, config }) => {
       }),
     )),
   ]);
-  return ofClusters.flat();
+  return findings.flat();
 };
 
 async function checkAccount(
@@ -66,34 +66,37 @@ async function checkAccount(
   account: AccountConfig,
   { installation }: Config,
 ): Promise<Finding> {
-  const what = `watches in ${inspected.name}`;
+  const topic = `watches in ${inspected.name}`;
   const mayList = async (namespace: string | null): Promise<boolean> => {
     const answer = await cluster.mayDo(account, accessTo("pods", namespace));
     return !isRefusal(answer) && answer.allowed;
   };
-  if (await mayList(null)) return ok(what, `The account ${account.name} may read in all namespaces.`);
+  if (await mayList(null)) return ok(topic, `The account ${account.name} may read in all namespaces.`);
   const all = await cluster.namespaces();
   const readable: string[] = [];
   for (const namespace of isRefusal(all) ? [] : all.slice(0, maxNamespacesTried))
     if (await mayList(namespace)) readable.push(namespace);
-  if (readable.length > 0) return ok(what, `The account ${account.name} may read in ${briefly(readable)}.`);
+  if (readable.length > 0) return ok(topic, `The account ${account.name} may read in ${briefly(readable)}.`);
   const bind = `Bind a role to it: kubectl -n NAMESPACE create rolebinding watches --clusterrole view --user ${account.user}`;
   const fix = account.user === watchesUserName(installation) ? applyRbac(inspected) : bind;
-  return warn(what, `The account ${account.name} may list no pods, so its watches show nothing.`, fix);
+  return warn(topic, `The account ${account.name} may list no pods, so its watches show nothing.`, fix);
 }
 
 /** A watch of a misspelt namespace would stay silent. A cluster that can't list its namespaces may have any. */
 async function checkNamespaces(clusters: Clusters, { watches }: Config): Promise<readonly Finding[]> {
-  const named = watches.channels.flatMap(({ channel, watch }) => watch.map((one) => ({ ...one, channel })));
-  if (named.length === 0) return [];
+  const watched = watches.channels.flatMap(({ channel, watch }) => watch.map((entry) => ({ ...entry, channel })));
+  if (watched.length === 0) return [];
   const listed = await Promise.all(
     clusters.all().map(async ({ name }) => ({ name, found: (await clusters.get(name)?.namespaces()) ?? [] })),
   );
-  return named.flatMap(({ channel, namespace, clusters: only }) => {
-    const there = listed.filter(({ name }) => only?.includes(name) ?? true);
-    if (namespace === undefined || there.some(({ found }) => isRefusal(found) || found.includes(namespace))) return [];
-    const saw = `There is no namespace ${namespace} in ${briefly(there.map(({ name }) => name))}.`;
-    return [warn(`watches of ${channel}`, saw, "Correct it under watches.channels, unless it is yet to be created.")];
+  return watched.flatMap(({ channel, namespace, clusters: only }) => {
+    const candidates = listed.filter(({ name }) => only?.includes(name) ?? true);
+    if (namespace === undefined || candidates.some(({ found }) => isRefusal(found) || found.includes(namespace)))
+      return [];
+    const message = `There is no namespace ${namespace} in ${briefly(candidates.map(({ name }) => name))}.`;
+    return [
+      warn(`watches of ${channel}`, message, "Correct it under watches.channels, unless it is yet to be created."),
+    ];
   });
 }
 
@@ -101,6 +104,6 @@ async function checkAnnotations(cluster: InspectedCluster, { watches }: Config):
   const missing =
     watches.channels.length === 0 ? [] : await createReviews(cluster).denied(expandRules(annotationRules, null));
   if (missing.length === 0) return [];
-  const saw = `The bot may not ${missing.map(formatAccess).join(", ")}, so their annotations begin no watch.`;
-  return [warn(`annotations in ${cluster.name}`, saw, applyRbac(cluster))];
+  const message = `The bot may not ${missing.map(formatAccess).join(", ")}, so their annotations begin no watch.`;
+  return [warn(`annotations in ${cluster.name}`, message, applyRbac(cluster))];
 }

@@ -7,14 +7,14 @@ import { alertmanager } from "../../integrations/alertmanager/index.ts";
 import { configuredServers } from "../../integrations/system/open.ts";
 import { type Check, fail, ok } from "./finding.ts";
 
-const what = "alert webhook";
+const topic = "alert webhook";
 
-/** Nothing where the configuration has one cluster. */
+/** Returns "" if the configuration has only one cluster. */
 function formatUnlabelled(config: Config): string {
-  const known = config.clusters.map(({ name }) => name);
-  if (known.length < 2) return "";
+  const clusterNames = config.clusters.map(({ name }) => name);
+  if (clusterNames.length < 2) return "";
   const servers = configuredServers(alertmanager, config).flatMap(({ clusterScope }) => clusterScope ?? []);
-  const found = clusterOfLabels(webhookSenders(config.incidents.alerts ?? {}, servers, known), {});
+  const found = clusterOfLabels(webhookSenders(config.incidents.alerts ?? {}, servers, clusterNames), {});
   return typeof found === "string"
     ? ` An alert without a cluster label belongs to ${found}.`
     : ` An alert without the label ${found.label} has an unknown cluster, and gets no diagnosis.`;
@@ -22,11 +22,11 @@ function formatUnlabelled(config: Config): string {
 
 export const checkWebhook: Check = async ({ config, secrets }) => {
   try {
-    return webhookToken(config, secrets) === null ? [] : [ok(what, `Its token is set.${formatUnlabelled(config)}`)];
+    return webhookToken(config, secrets) === null ? [] : [ok(topic, `Its token is set.${formatUnlabelled(config)}`)];
   } catch (error) {
     return [
       fail(
-        what,
+        topic,
         `${(error as Error).message}.`,
         "Give the bot and Alertmanager the same token, for example from: openssl rand -hex 24",
       ),

@@ -1,4 +1,4 @@
-// Lets Slack judge sample cards, tries a file upload, and names what the workspace does not offer.
+// Lets Slack validate sample cards, tries a file upload, and names the features that the workspace lacks.
 
 import type { Api } from "../../integrations/slack/clients.ts";
 import { failureText } from "../../integrations/slack/failure.ts";
@@ -10,19 +10,19 @@ import { type Sample, samplePayloads } from "./sample-cards.ts";
 export const checkCards: Check = async ({ slack, config }) => {
   const api = slack?.open?.api;
   if (api === undefined) return [];
-  const what = "cards and forms";
+  const topic = "cards and forms";
   const samples = samplePayloads(config);
   const findings: Finding[] = [];
   for (const { name, payload } of samples) {
     const verdict = await validate(api, payload);
     if (verdict.kind === "unknown") {
       const message = `Slack did not judge the samples (blocks.validate: ${failureText(verdict.failure)}).`;
-      return [...findings, warn(what, message, `To see whether they work, type ${config.command} status in Slack.`)];
+      return [...findings, warn(topic, message, `To see whether they work, type ${config.command} status in Slack.`)];
     }
     if (verdict.kind === "invalid")
       findings.push(
         fail(
-          what,
+          topic,
           `Slack rejects the sample ${name}: ${briefly(verdict.errors)}.`,
           "Slack's rules for blocks differ from this version's. Upgrade Countersign, or report this line as a bug.",
         ),
@@ -30,10 +30,10 @@ export const checkCards: Check = async ({ slack, config }) => {
   }
   if (findings.length > 0) return findings;
   const newer = config.slackBlocks === "basic" ? [] : await newerBlockFindings(api, samples);
-  return [ok(what, `Slack accepts ${samples.length} samples of them.`), ...newer];
+  return [ok(topic, `Slack accepts ${samples.length} samples of them.`), ...newer];
 };
 
-/** No failure, since the bot then sends older blocks. */
+/** Rejected newer blocks give only a warning, since the bot then sends older blocks. */
 async function newerBlockFindings(api: Api, samples: readonly Sample[]): Promise<readonly Finding[]> {
   for (const { name, newer } of samples) {
     const verdict = newer === undefined ? null : await validate(api, newer);
@@ -60,14 +60,14 @@ const uploadRestrictions: Readonly<Record<string, string>> = {
 
 export const checkUploads: Check = async ({ slack }) => {
   if (slack?.open == null) return [];
-  const what = "file uploads";
+  const topic = "file uploads";
   const trial = await tryUpload(slack.open.uncached);
-  if (trial.kind === "works") return [ok(what, "A test file was uploaded, shared with nobody, and deleted.")];
+  if (trial.kind === "works") return [ok(topic, "A test file was uploaded, shared with nobody, and deleted.")];
   const why = failureText(trial.failure);
   if (trial.kind === "left")
     return [
       warn(
-        what,
+        topic,
         `Uploads work, but the test file ${trial.file} was not deleted (${why}).`,
         "It is shared with nobody. A Slack admin can delete it.",
       ),
@@ -75,7 +75,7 @@ export const checkUploads: Check = async ({ slack }) => {
   const restriction = Object.hasOwn(uploadRestrictions, why) ? uploadRestrictions[why] : undefined;
   return [
     warn(
-      what,
+      topic,
       `${restriction ?? "The upload of a test file failed"} (${why}). Diffs and logs come as messages or in the approval form instead.`,
       restriction === undefined
         ? "Check that this machine can reach files.slack.com, and that the token has the scope files:write."
@@ -87,17 +87,23 @@ export const checkUploads: Check = async ({ slack }) => {
 export const checkPlan: Check = async ({ slack, config }) => {
   const api = slack?.open?.api;
   if (api === undefined) return [];
-  const using = config.policy.groups.filter(({ slackUserGroup }) => slackUserGroup !== null).map(({ name }) => name);
-  return [...(await userGroupFindings(api, using)), ...(await canvasFindings(api))];
+  const groupNames = config.policy.groups
+    .filter(({ slackUserGroup }) => slackUserGroup !== null)
+    .map(({ name }) => name);
+  return [...(await userGroupFindings(api, groupNames)), ...(await canvasFindings(api))];
 };
 
-async function userGroupFindings(api: Api, using: readonly string[]): Promise<readonly Finding[]> {
+async function userGroupFindings(api: Api, groupNames: readonly string[]): Promise<readonly Finding[]> {
   const code = await userGroupsRefusal(api);
   if (code === null) return [];
-  const [what, message] = ["user groups", `The workspace's plan has none (${code}).`];
-  if (using.length === 0) return [ok(what, `${message} The configuration uses none.`)];
+  const [topic, message] = ["user groups", `The workspace's plan has none (${code}).`];
+  if (groupNames.length === 0) return [ok(topic, `${message} The configuration uses none.`)];
   return [
-    fail(what, `${message} These groups name one: ${briefly(using)}.`, "Replace “slackUserGroup” with “members”."),
+    fail(
+      topic,
+      `${message} These groups name one: ${briefly(groupNames)}.`,
+      "Replace “slackUserGroup” with “members”.",
+    ),
   ];
 }
 

@@ -18,7 +18,7 @@ import { askPeople, type Workspace } from "./slack.ts";
 const tokenEnv = "ALERT_WEBHOOK_TOKEN";
 export const tokenFileName = "countersign-alerts.token";
 
-/** Two bots may share an Alertmanager. Its operator makes a volume's name from this one, which can't have a dot. */
+/** Two bots may share an Alertmanager. Its operator derives a volume's name from this name, so it can't contain a dot. */
 const formatReceiver = (draft: Draft): string => botObjectName(installationOf(draft)).replace(".", "-");
 const formatTokenSecret = (draft: Draft): string => formatReceiver(draft).replace("countersign", "countersign-alerts");
 
@@ -64,7 +64,7 @@ export async function addAlerts(questions: Questions, draft: Draft, workspace: W
     );
 }
 
-/** By default it goes where the first such step put it. */
+/** By default, the token goes where the first such step put it. */
 export function alertTokenStep(draft: Draft, isLocal = existsSync(beside(draft, tokenFileName))): string {
   const read = `sed -n 's/^${tokenEnv}=//p' ${shellWord(envFileBeside(draft.config.file))}`;
   return isLocal
@@ -72,7 +72,7 @@ export function alertTokenStep(draft: Draft, isLocal = existsSync(beside(draft, 
     : `Give Alertmanager the token, in its namespace:\n  ${read} | ${createSecret(draft)}`;
 }
 
-/** In the cluster and namespace of the first Alertmanager, where the configuration tells them. */
+/** Creates the Secret in the cluster and namespace of the first Alertmanager, if the configuration names them. */
 function createSecret(draft: Draft): string {
   const { json } = draft.config;
   const cluster = textAt(json, "alertmanager", 0, "clusters", 0) || textAt(json, "clusters", 0, "name");
@@ -94,7 +94,7 @@ async function addRotation(questions: Questions, { config }: Draft, workspace: W
     check: checkTimeZone,
   });
   const monday = new Date(systemClock.now());
-  // A week early, so that somebody is on call at once in every zone.
+  // The rotation starts a week early, so that somebody is on call at once in every time zone.
   monday.setUTCDate(monday.getUTCDate() - ((monday.getUTCDay() + 6) % 7) - 7);
   const rotation = { members: ids, timeZone, first: monday.toISOString().slice(0, 10) };
   config.addNamed(["onCall", "schedules"], { name: "incidents", static: rotation });

@@ -11,11 +11,13 @@ import { beside, type ClusterSetup, type Draft, readText } from "./draft.ts";
 
 export const clusterRbacFile = (draft: Draft, cluster: string): string => beside(draft, rbacFileName(cluster));
 
-/** Null for a cluster that `init` did not add. */
+/** Returns null for a cluster that `init` did not add. */
 export function clusterSetup(draft: Draft, cluster: string): ClusterSetup | null {
   const added = draft.addedClusters.get(cluster);
   if (added !== undefined) return added;
-  const line = (readText(clusterRbacFile(draft, cluster)) ?? "").split("\n").find((one) => one.startsWith(initMarker));
+  const line = (readText(clusterRbacFile(draft, cluster)) ?? "")
+    .split("\n")
+    .find((text) => text.startsWith(initMarker));
   const saved = tryJson(line?.slice(initMarker.length) ?? "");
   const [name, namespace] = [textAt(saved, "bot", "name"), textAt(saved, "bot", "namespace")];
   if (name === "") return null;
@@ -32,7 +34,7 @@ export function clusterSetup(draft: Draft, cluster: string): ClusterSetup | null
 /** The name of the cluster that the bot runs in, or "". */
 export function homeCluster({ config }: Draft): string {
   return textAt(
-    listAt(config.json, "clusters").find((one) => at(one, "inCluster") === true),
+    listAt(config.json, "clusters").find((cluster) => at(cluster, "inCluster") === true),
     "name",
   );
 }
@@ -40,19 +42,19 @@ export function homeCluster({ config }: Draft): string {
 export const homeSurvey = (draft: Draft): Survey | undefined =>
   draft.knownClusters.get(homeCluster(draft))?.admin?.survey;
 
-/** The bot's own. A guess could replace another bot's Secret. */
-export function botNamespace(draft: Draft, unknown = "BOT_NAMESPACE"): string {
+/** Returns the bot's namespace, or a placeholder if it is unknown. A guess could replace another bot's Secret. */
+export function botNamespace(draft: Draft, placeholder = "BOT_NAMESPACE"): string {
   const bot = clusterSetup(draft, homeCluster(draft))?.bot;
-  return bot?.kind === "ServiceAccount" ? bot.namespace : unknown;
+  return bot?.kind === "ServiceAccount" ? bot.namespace : placeholder;
 }
 
 export const adminPlaceholder = "ADMIN_CONTEXT";
 
-/** The start of a command for that cluster. It names only a context that the cluster has answered in this run. */
+/** Returns the start of a command for that cluster. It names a context only if the cluster answered through it in this run. */
 export function commandFor(program: "kubectl" | "helm", draft: Draft, cluster: string): string {
   const { context = adminPlaceholder, kubeconfig = null } = draft.knownClusters.get(cluster)?.admin ?? {};
-  const isUsual = kubeconfig === join(homedir(), ".kube", "config") && !process.env.KUBECONFIG;
-  const file = kubeconfig === null || isUsual ? "" : ` --kubeconfig ${shellWord(kubeconfig)}`;
+  const isDefaultFile = kubeconfig === join(homedir(), ".kube", "config") && !process.env.KUBECONFIG;
+  const file = kubeconfig === null || isDefaultFile ? "" : ` --kubeconfig ${shellWord(kubeconfig)}`;
   return `${program}${file} --${program === "helm" ? "kube-" : ""}context ${shellWord(context)}`;
 }
 

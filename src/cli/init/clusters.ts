@@ -36,13 +36,13 @@ export async function addCluster(run: Run, approvals: Approvals | undefined): Pr
     message: "What do people call this cluster in Slack?",
     initial: shortName(context.name),
     check: (answer) => {
-      if (others.some((one) => textAt(one, "name") === answer)) return "Another cluster has this name.";
+      if (others.some((other) => textAt(other, "name") === answer)) return "Another cluster has this name.";
       return /^[a-z][a-z0-9-]{0,39}$/.test(answer)
         ? null
         : "Begin with a letter, and use lower-case letters, digits and dashes.";
     },
   });
-  // A guess from the name could drop the approvals of a production cluster.
+  // Always ask, because a guess from the name could drop the approvals of a production cluster.
   const environment = await questions.select(
     { flag: "environment", message: "Is it production?" },
     [
@@ -56,12 +56,12 @@ export async function addCluster(run: Run, approvals: Approvals | undefined): Pr
     : values === null
       ? reachFromMachine(run, picked)
       : await reachFromPod(questions, draft, { ...picked, name, kubeconfig });
-  // With one cluster, commands that name none meant that one.
+  // While there was one cluster, commands without a cluster meant that one, so it becomes the default.
   if (others.length === 1 && at(others[0], "default") === undefined) config.set(["clusters", 0, "default"], true);
-  const impersonation = others.map((one) => at(one, "impersonation")).find((one) => one !== undefined);
+  const impersonation = others.map((other) => at(other, "impersonation")).find((other) => other !== undefined);
   config.add(["clusters"], { name, environment, ...access, ...(impersonation !== undefined && { impersonation }) });
   if (Object.keys(access).length > 1) config.unfold(["clusters", others.length]);
-  remember(run, picked, { name, bot });
+  rememberCluster(run, picked, { name, bot });
   await avoidOtherBots(run, name);
 
   const tools = await askTools(questions, survey, isHome);
@@ -70,7 +70,7 @@ export async function addCluster(run: Run, approvals: Approvals | undefined): Pr
   else questions.warn(`The rules of ${config.file} are your own, so none was added. Check what they allow in ${name}.`);
 }
 
-function remember(
+function rememberCluster(
   run: Run,
   { context, survey, admin }: Picked,
   { name, bot }: { name: string; bot: BotAccount },
@@ -89,18 +89,18 @@ function remember(
   if (admin === null) warnOfPlaceholder(run, name);
 }
 
-interface Reached {
+interface ClusterAccess {
   readonly access: JsonObject;
   readonly bot: BotAccount;
 }
 
-async function runInCluster(run: Run, survey: Survey): Promise<Reached> {
+async function runInCluster(run: Run, survey: Survey): Promise<ClusterAccess> {
   const namespace = await askNamespace(run, survey);
   await askStorageClass(run, survey);
   return { access: { inCluster: true }, bot: { kind: "ServiceAccount", namespace, name: "countersign" } };
 }
 
-function reachFromMachine({ questions, kubeconfig }: Run, { context, survey, plugin }: Picked): Reached {
+function reachFromMachine({ questions, kubeconfig }: Run, { context, survey, plugin }: Picked): ClusterAccess {
   if (plugin !== null && plugin.variables.length > 0)
     questions.warn(
       `The context's plugin needs ${plugin.variables.join(", ")}. Set each wherever the bot starts, or add it to ${envFileName}.`,

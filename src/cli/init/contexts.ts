@@ -1,4 +1,4 @@
-// Lists the contexts of a kubeconfig, and asks a cluster through one.
+// Lists the contexts of a kubeconfig, and queries a cluster through one of them.
 import { delimiter } from "node:path";
 import { readVersion } from "../../app/version.ts";
 import { systemClock } from "../../core/time/system-clock.ts";
@@ -31,7 +31,7 @@ export function shortName(context: string): string {
   return name || "production";
 }
 
-/** Null if KUBECONFIG lists several files: the context's user or cluster may then be in another one. */
+/** Returns null if KUBECONFIG lists several files, because the context's user or cluster may then be in another file. */
 export function onlyKubeconfigFile({ file }: KubeContext, given: string | null): string | null {
   return given === null && (process.env.KUBECONFIG ?? "").includes(delimiter) ? null : file;
 }
@@ -41,7 +41,7 @@ export function toVisit({ name }: KubeContext, login: ShellLogin | null, file: s
   return { name, access, login, clock: systemClock, version: readVersion() };
 }
 
-/** Only for a context of the admin's own kubeconfig: it runs whichever plugin that names. */
+/** Use it only for a context of the admin's own kubeconfig, because it runs whichever plugin the context names. */
 export async function surveyAsKubectl({ questions, kubeconfig, shell }: Run, context: KubeContext): Promise<Survey> {
   try {
     return await surveyCluster(toVisit(context, { env: shell.env, hasTerminal: questions.isInteractive }, kubeconfig));
@@ -52,6 +52,6 @@ export async function surveyAsKubectl({ questions, kubeconfig, shell }: Run, con
   }
 }
 
-/** With the credentials of the kubeconfig, or the built-in sign-in for a cloud. */
+/** Signs in with the kubeconfig's credentials, or with the built-in sign-in for a cloud. */
 export const surveyWithoutPlugin = (context: KubeContext, file: string | null): Promise<Survey> =>
   surveyCluster(toVisit(context, null, file));

@@ -1,4 +1,4 @@
-// Warns of a credential for the bot that will stop working.
+// Warns if the bot's credential will expire.
 import { at, type JsonObject, numberAt, textAt } from "../../core/json/json.ts";
 import { tryJson } from "../../core/json/read-json.ts";
 import { parseCertificate } from "../../integrations/kubernetes/certificate.ts";
@@ -11,16 +11,16 @@ export const ownContextHint =
 
 export function warnOfEnd({ questions, draft, kubeconfig }: Run, context: KubeContext): void {
   const { user } = kubeconfigEntries(context, kubeconfig);
-  const [file, end] = [userTokenFile(user?.written ?? {}), credentialExpiry(withFilesInline(user))];
+  const [file, expiry] = [userTokenFile(user?.written ?? {}), credentialExpiry(withFilesInline(user))];
   const isCopied = draft.values !== null;
   if (file !== "" && isCopied)
     questions.warn(`The pod gets the token that is in ${file} now, and none that replaces it. ${ownContextHint}`);
-  if (end === null) return;
-  const then =
+  if (expiry === null) return;
+  const consequence =
     file !== "" && !isCopied
       ? `The bot reads ${file} again, so something must renew it.`
       : `The bot then loses the cluster. ${ownContextHint}`;
-  questions.warn(`The ${end.what} of this context ends at ${new Date(end.atMs).toJSON()}. ${then}`);
+  questions.warn(`The ${expiry.what} of this context ends at ${new Date(expiry.atMs).toJSON()}. ${consequence}`);
 }
 
 /** `kubectl create token` gives a token for an hour, and kubeadm a certificate for a year. */

@@ -26,7 +26,7 @@ export class YamlFile {
   readonly #document: Document;
   #isChanged: boolean;
 
-  /** `start` is the text of a file that does not exist yet, or that `startsOver`. */
+  /** `start` is the initial text. It is used if the file does not exist yet, or if `startsOver` is set. */
   constructor(file: string, start: string, startsOver = false) {
     const text = startsOver ? null : readText(file);
     this.file = file;
@@ -93,18 +93,18 @@ export class YamlFile {
 }
 
 export interface ClusterSetup {
-  /** The admin's, for the commands that `init` prints. */
+  /** The admin's context, for the commands that `init` prints. */
   readonly context: string;
   readonly kubeconfig: string | null;
   readonly server: string;
-  /** That of the namespace kube-system; absent if no context could read it. */
+  /** The uid of the namespace kube-system; absent if no context could read it. */
   readonly uid?: string;
   readonly bot: BotAccount;
   /** Whether the cluster has constrained impersonation. */
   readonly constrained: boolean;
 }
 
-/** A context that answered in this run, and to which commands for its cluster may go. */
+/** A context that answered in this run, and that the printed commands for its cluster may use. */
 export interface Admin {
   readonly context: string;
   readonly kubeconfig: string | null;
@@ -123,20 +123,20 @@ export interface KnownCluster {
 export interface Draft {
   readonly config: YamlFile;
   readonly cases: YamlFile;
-  /** The chart's values; null where the bot runs on this machine. */
+  /** The chart's values, or null if the bot runs on this machine. */
   readonly values: YamlFile | null;
   /** The contexts of further clusters, for the pod; null if none is added. */
   podKubeconfig: YamlFile | null;
-  /** For countersign.env. */
+  /** The variables for countersign.env. */
   readonly secrets: Map<string, string>;
-  /** Texts by path. */
+  /** The text of each file, by path. */
   readonly otherFiles: Map<string, string>;
   readonly addedClusters: Map<string, ClusterSetup>;
   readonly knownClusters: Map<string, KnownCluster>;
   buildsImage: boolean;
   /** Only secrets are replaced. */
   isRotation: boolean;
-  /** The new RBAC then takes rights away that the bot needs until the change is approved. */
+  /** Sign-in is being added, so the new RBAC removes rights that the bot needs until the change is approved. */
   addsSignIn: boolean;
   /** What the admin must do elsewhere, besides installing. */
   readonly manualSteps: string[];
@@ -165,6 +165,6 @@ export const secretName = "countersign";
 
 export function addSecret({ secrets, values }: Draft, variable: string, value: string): void {
   secrets.set(variable, value);
-  if (values !== null && !listAt(values.json, "secrets").some((one) => textAt(one, "env") === variable))
+  if (values !== null && !listAt(values.json, "secrets").some((entry) => textAt(entry, "env") === variable))
     values.add(["secrets"], { env: variable, secret: secretName, key: variable });
 }

@@ -7,20 +7,20 @@ import { UsageError } from "../args.ts";
 
 const hasSecret = (text: string): boolean => redact(text) !== text;
 
-/** No name tells that a value is a secret, so only these are taken for harmless. */
-const harmless = /(^|_)(REGION|PROFILE|URL|PROXY|HOST|SERVER|CLUSTER|PATH|HOME|DIR|FILE|CONFIG|NAME|ENDPOINTS?)$/i;
+/** A name can't show that a value is a secret, so only these names are treated as harmless. */
+const harmlessName = /(^|_)(REGION|PROFILE|URL|PROXY|HOST|SERVER|CLUSTER|PATH|HOME|DIR|FILE|CONFIG|NAME|ENDPOINTS?)$/i;
 
-export const isHarmlessName = (name: string): boolean => harmless.test(name);
+export const isHarmlessName = (name: string): boolean => harmlessName.test(name);
 
 export interface BotPlugin extends ContextPlugin {
   /** The environment variables that the plugin needs. */
   readonly variables: readonly string[];
 }
 
-/** Any other variable is only named, and keeps its value in the kubeconfig or the environment. */
+/** Copies only harmless variables. The others are only named, and keep their values in the kubeconfig or the environment. */
 function toExecConfig({ command, args, env, variables }: BotPlugin): ExecConfig {
   if (command === null) throw new Error("the program that it signs in with is not installed");
-  const passEnv = Object.keys(env).filter((name) => !harmless.test(name) || hasSecret(`${name}=${env[name]}`));
+  const passEnv = Object.keys(env).filter((name) => !harmlessName.test(name) || hasSecret(`${name}=${env[name]}`));
   const plain = Object.entries(env).filter(([name]) => !passEnv.includes(name));
   return { command, args, env: Object.fromEntries(plain), passEnv: [...passEnv, ...variables] };
 }

@@ -34,7 +34,7 @@ export async function writeFiles(
     if (!questions.isInteractive) throw new UsageError(`This would change ${names}. To allow it, add --overwrite.`);
     if (!(await questions.confirm(`Change ${names}?`, false))) throw new Cancelled();
   }
-  // A full disk then fails before any file is replaced.
+  // Write temporary files first, so that a full disk fails before any file is replaced.
   const staged: (readonly [temporary: string, target: string])[] = [];
   try {
     for (const { file, text, isSecret } of changed) {

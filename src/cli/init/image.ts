@@ -74,19 +74,21 @@ function imagePlatforms(draft: Draft): readonly string[] {
   const nodes = (homeSurvey(draft)?.nodeLabels ?? []).filter((labels) =>
     selector.every(([name, value]) => labels[name] === value),
   );
-  const architectures = nodes.map((labels) => textAt(labels, "kubernetes.io/arch")).filter((one) => /^\w+$/.test(one));
-  return [...new Set(architectures)].toSorted().map((one) => `linux/${one}`);
+  const architectures = nodes
+    .map((labels) => textAt(labels, "kubernetes.io/arch"))
+    .filter((arch) => /^\w+$/.test(arch));
+  return [...new Set(architectures)].toSorted().map((arch) => `linux/${arch}`);
 }
 
 export function imageSteps(draft: Draft, { commit, imageTag, release }: Build): readonly string[] {
-  const [repository, seen] = [textAt(draft.values?.json, "image", "repository"), imagePlatforms(draft)];
-  const lacking = seen.filter((one) => !usualPlatforms.includes(one));
+  const [repository, nodePlatforms] = [textAt(draft.values?.json, "image", "repository"), imagePlatforms(draft)];
+  const lacking = nodePlatforms.filter((platform) => !usualPlatforms.includes(platform));
   if (release !== null && repository === "" && lacking.length > 0)
     return [
       `The release has no image for the nodes with ${lacking.join(", ")}. Keep the bot off them with nodeSelector in ${draft.values?.file}, or build an image: init --image REPOSITORY.`,
     ];
   if (!draft.buildsImage) return [];
-  const platforms = seen.length === 0 ? usualPlatforms : seen;
+  const platforms = nodePlatforms.length === 0 ? usualPlatforms : nodePlatforms;
   const isCheckout = existsSync(packageFile("src"));
   const root = isCheckout ? pathTo("") : "CHECKOUT";
   const image = `${repository}:${imageTag}`;
@@ -96,7 +98,7 @@ export function imageSteps(draft: Draft, { commit, imageTag, release }: Build): 
     platforms.length === 1
       ? ["", `docker build ${flags} ${root} && docker push ${image}`]
       : [
-          `. ${seen.length === 0 ? "No node was seen" : "The nodes differ"}, so it has several platforms; Docker needs the containerd image store for that`,
+          `. ${nodePlatforms.length === 0 ? "No node was seen" : "The nodes differ"}, so it has several platforms; Docker needs the containerd image store for that`,
           `docker buildx build ${flags} --push ${root}`,
         ];
   return [`Build and push the image${from}${why}:\n  ${command}`];

@@ -1,4 +1,4 @@
-// Knows each cluster by what it answers: which context is its admin's, and whether it is configured already.
+// Identifies each cluster by its answers, to find its admin's context and to tell whether it is configured already.
 import { at, type Json, textAt } from "../../core/json/json.ts";
 import type { KubeContext } from "../../integrations/kubernetes/contexts.ts";
 import { type Fingerprint, isSameCluster } from "../../integrations/kubernetes/survey/fingerprint.ts";
@@ -12,7 +12,7 @@ import type { Run } from "./run.ts";
 /** Each candidate may start a login, and one gateway can serve hundreds of clusters. */
 const maxCandidates = 8;
 
-/** Asks the contexts with the cluster's address, the likeliest first. Null unless an admin's proves to lead there. */
+/** Tries the contexts with the cluster's address, likeliest first. Returns null unless an admin's context leads there. */
 export async function findAdmin(
   run: Run,
   fingerprint: Fingerprint,
@@ -33,8 +33,8 @@ export async function findAdmin(
 }
 
 /**
- * Why the context can't be a further cluster, or null. A second name with another environment would get round the first
- * one's approvals.
+ * Returns why the context can't be added as a cluster, or null. A second name with another environment would bypass the
+ * first one's approvals.
  */
 export function checkIsNew({ questions, draft }: Run, context: KubeContext, fingerprint: Fingerprint): string | null {
   const answers = [...draft.knownClusters].map(([name, known]) => ({
@@ -56,12 +56,12 @@ export function checkIsNew({ questions, draft }: Run, context: KubeContext, fing
   return null;
 }
 
-/** A saved context is only a name. On another machine, or a month later, it may lead to another cluster. */
+/** Identifies a configured cluster again: on another machine, or later, its saved context may lead to another cluster. */
 export async function recallCluster(run: Run, cluster: Json): Promise<void> {
   const { questions, draft } = run;
   const name = textAt(cluster, "name");
   const setup = clusterSetup(draft, name);
-  const known = await askAgain(run, cluster, setup);
+  const known = await identifyCluster(run, cluster, setup);
   const other = setup && known.admin && otherBotIn(draft, known.admin.survey, setup.bot);
   draft.knownClusters.set(name, other ? { ...known, admin: null } : known);
   if (other)
@@ -77,44 +77,53 @@ export function warnOfPlaceholder({ questions }: Run, cluster: string): void {
   );
 }
 
-async function askAgain(run: Run, cluster: Json, setup: ClusterSetup | null): Promise<KnownCluster> {
-  const own = ownContext(run.draft, cluster);
+async function identifyCluster(run: Run, cluster: Json, setup: ClusterSetup | null): Promise<KnownCluster> {
+  const botContext = findBotContext(run.draft, cluster);
   const saved = setup?.uid === undefined ? null : { uid: setup.uid, flowSchema: null, allFlowSchemas: null };
-  const isAdminsOwn = at(cluster, "inCluster") === true || (run.draft.values !== null && own?.signIn.kind === "cloud");
+  const usesAdminContext =
+    at(cluster, "inCluster") === true || (run.draft.values !== null && botContext?.signIn.kind === "cloud");
   // Without a saved uid, only the context that was picked can say which cluster is meant.
   const picked = readableContexts(run.kubeconfig).find(({ name, server, file }) =>
-    isAdminsOwn ? name === setup?.context && server === setup.server : name === own?.name && file === own.file,
+    usesAdminContext
+      ? name === setup?.context && server === setup.server
+      : name === botContext?.name && file === botContext.file,
   );
   const ask = async () =>
-    picked ? surveyAsKubectl(run, picked) : own?.signIn.kind === "static" ? surveyWithoutPlugin(own, own.file) : null;
-  const answered = saved !== null && isAdminsOwn ? null : ((await ask().catch(() => null))?.fingerprint ?? null);
-  const wanted = saved ?? answered;
-  const found = setup && wanted && (await findAdmin(run, wanted, { server: setup.server, name: setup.context }));
-  const ofFile = found?.survey.fingerprint ?? wanted;
-  // The file goes by the name, which the configuration may have given to another cluster since.
-  const isOther = ofFile !== null && answered !== null && isSameCluster(ofFile, answered) === false;
+    picked
+      ? surveyAsKubectl(run, picked)
+      : botContext?.signIn.kind === "static"
+        ? surveyWithoutPlugin(botContext, botContext.file)
+        : null;
+  const liveFingerprint =
+    saved !== null && usesAdminContext ? null : ((await ask().catch(() => null))?.fingerprint ?? null);
+  const expected = saved ?? liveFingerprint;
+  const found = setup && expected && (await findAdmin(run, expected, { server: setup.server, name: setup.context }));
+  const fileFingerprint = found?.survey.fingerprint ?? expected;
+  // The RBAC file is named after the cluster, and the configuration may have given that name to another cluster since.
+  const isOther =
+    fileFingerprint !== null && liveFingerprint !== null && isSameCluster(fileFingerprint, liveFingerprint) === false;
   if (isOther)
     run.questions.warn(
       `${clusterRbacFile(run.draft, textAt(cluster, "name"))} was written for another cluster than the one that has this name now. If you renamed clusters, rename their files too, and run init again.`,
     );
   const admin = isOther ? null : found;
   return {
-    fingerprint: isOther ? answered : ofFile,
-    route: (own ?? picked)?.route ?? null,
+    fingerprint: isOther ? liveFingerprint : fileFingerprint,
+    route: (botContext ?? picked)?.route ?? null,
     admin,
-    contexts: [own?.name, admin?.context].flatMap((name) => name ?? []),
+    contexts: [botContext?.name, admin?.context].flatMap((name) => name ?? []),
   };
 }
 
 /** The bot's context for a configured cluster, if this machine has it. */
-function ownContext(draft: Draft, cluster: Json): KubeContext | null {
+function findBotContext(draft: Draft, cluster: Json): KubeContext | null {
   if (at(cluster, "inCluster") === true) return null;
   const file = draft.values === null ? textAt(cluster, "kubeconfig") || null : beside(draft, podKubeconfigName);
   const name = textAt(cluster, "context");
-  return readableContexts(file).find((one) => (name === "" ? one.isCurrent : one.name === name)) ?? null;
+  return readableContexts(file).find((context) => (name === "" ? context.isCurrent : context.name === name)) ?? null;
 }
 
-/** Adding alerts or replacing a token needs no kubeconfig. */
+/** Ignores an unreadable kubeconfig, because adding alerts or replacing a token needs none. */
 function readableContexts(file: string | null): readonly KubeContext[] {
   try {
     return readContexts(file);

@@ -10,18 +10,18 @@ export function kubeconfigEntries(
   kubeconfig: string | null,
 ): Readonly<Record<"cluster" | "user", Entry | null>> {
   const loaded = loadKubeconfig({ kind: "kubeconfig", file: kubeconfig, context: name });
-  const named = loaded.entry("context", name)?.written;
+  const context = loaded.entry("context", name)?.written;
   return {
-    cluster: loaded.entry("cluster", textAt(named, "cluster")),
-    user: loaded.entry("user", textAt(named, "user")),
+    cluster: loaded.entry("cluster", textAt(context, "cluster")),
+    user: loaded.entry("user", textAt(context, "user")),
   };
 }
 
-/** "" if the user has none. */
+/** Returns "" if the user has no token file. */
 export const userTokenFile = (user: JsonObject): string =>
   textAt(user, "tokenFile") || textAt(user, "auth-provider", "config", "tokenFile");
 
-/** The pod has none of this machine's files. A `tokenFile` wins over a `token`, as in kubectl. */
+/** Inlines files, because the pod has none of this machine's. A `tokenFile` wins over a `token`, as in kubectl. */
 export function withFilesInline(entry: Entry | null): JsonObject {
   if (entry === null) return {};
   const read = (path: string): Buffer => readLimited(resolve(dirname(entry.file), path));

@@ -6,7 +6,7 @@ import { UsageError } from "../args.ts";
 import { Cancelled, type Questions } from "./questions.ts";
 import { askPeople, type PickedPeople, type Workspace } from "./slack.ts";
 
-/** An approver may ask too, and their own approval never counts. So it takes one more than the policy asks for. */
+/** Needs one more approver than the policy asks for, since an approver may make a request and can't approve their own. */
 export async function askApprovers(
   questions: Questions,
   workspace: Workspace,

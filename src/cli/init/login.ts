@@ -16,7 +16,7 @@ export interface Shell {
 export function shellWithoutSecrets({ config }: Draft, env: NodeJS.ProcessEnv): Shell {
   const inFile = readEnvFile(envFileBeside(config.file));
   const forPlugins = variablesIn(config.json, (key) => key === "passEnv");
-  const ofFile = [...inFile].flatMap(([name, value]) =>
+  const secretsInFile = [...inFile].flatMap(([name, value]) =>
     isSecretName(name) || !(isHarmlessName(name) || isHarmless(value)) ? name : [],
   );
   const own = ownVariables(null, (name) => env[name]);
@@ -25,7 +25,7 @@ export function shellWithoutSecrets({ config }: Draft, env: NodeJS.ProcessEnv): 
     ...own.flatMap(({ variable, isFor }) => (isFor === "cluster" ? [] : (variable ?? []))),
     // `urlFrom` and `tokenFrom` are older names.
     ...variablesIn(config.json, (key) => key !== "passEnv" && /Env$|^(url|token|redisUrl)From$/.test(key)),
-    ...ofFile.filter((name) => inFile.get(name) === env[name] && !forPlugins.includes(name)),
+    ...secretsInFile.filter((name) => inFile.get(name) === env[name] && !forPlugins.includes(name)),
   ]);
   const values = [...names].flatMap((name) => [env[name]?.trim() ?? "", inFile.get(name) ?? ""]);
   const isHidden = (name: string, value: string): boolean =>
@@ -42,10 +42,10 @@ export function shellWithoutSecrets({ config }: Draft, env: NodeJS.ProcessEnv): 
 
 const slackToken = /\b(xox[a-z]|xapp)-\w/;
 
-/** A shorter value may be a part of another by chance. */
+/** A shorter value could occur inside another value by chance. */
 const minSecretLength = 12;
 
-/** The texts below the keys that name variables. */
+/** Collects the strings under the keys that name variables. */
 function variablesIn(json: Json, namesVariables: (key: string) => boolean, isBelow = false): readonly string[] {
   if (typeof json === "string") return isBelow ? [json] : [];
   if (!isJsonObject(json) && !Array.isArray(json)) return [];

@@ -7,7 +7,7 @@ import { UsageError } from "../args.ts";
 import { type Draft, installationOf } from "./draft.ts";
 import type { Run } from "./run.ts";
 
-/** The release, its account and its Secret have the same names for every bot, so each needs a namespace of its own. */
+/** The release, its account and its Secret have the same names for every bot, so each bot needs its own namespace. */
 export function askNamespace({ questions, draft }: Run, { botNamespaces }: Survey): Promise<string> {
   return questions.text({
     flag: "namespace",
@@ -37,14 +37,14 @@ export async function askInstallation({ questions, draft }: Run, why = ""): Prom
 /** Applying RBAC replaces the roles and bindings of the same names, so another bot would lose its rights. */
 export async function avoidOtherBots(run: Run, added: string): Promise<void> {
   const { questions, draft } = run;
-  for (let taken = checkNamesFree(draft); taken !== null; taken = checkNamesFree(draft)) {
+  for (let conflict = checkNamesFree(draft); conflict !== null; conflict = checkNamesFree(draft)) {
     if (!draft.config.isNew)
       throw new UsageError(
-        `${taken} To share the cluster, one of the two bots needs another “installation” in its configuration.`,
+        `${conflict} To share the cluster, one of the two bots needs another “installation” in its configuration.`,
       );
     if (!questions.isInteractive)
-      throw new UsageError(`${taken} For a further bot, add --installation with a new name.`);
-    await askInstallation(run, `${taken}\n`);
+      throw new UsageError(`${conflict} For a further bot, add --installation with a new name.`);
+    await askInstallation(run, `${conflict}\n`);
   }
   const survey = draft.knownClusters.get(added)?.admin?.survey;
   if (survey !== undefined && bindingIn(draft, survey) !== undefined)

@@ -22,7 +22,7 @@ export interface Picked {
   readonly admin: Admin | null;
 }
 
-/** In a terminal, a context that does not work leads back to the list. Null if the admin picks none. */
+/** In a terminal, a context that does not work leads back to the list. Returns null if the admin picks none. */
 export async function pickContext(run: Run): Promise<Picked | null> {
   const { questions, draft, kubeconfig } = run;
   const contexts = readContexts(kubeconfig);
@@ -31,7 +31,7 @@ export async function pickContext(run: Run): Promise<Picked | null> {
   const isFirst = draft.knownClusters.size === 0;
   const isHome = isFirst && draft.values !== null;
   const message = isHome ? "In which cluster will the bot run?" : "Which cluster should the bot work on?";
-  const used = questions.isInteractive ? [...draft.knownClusters.values()].flatMap((one) => one.contexts) : [];
+  const used = questions.isInteractive ? [...draft.knownClusters.values()].flatMap((cluster) => cluster.contexts) : [];
   const choices = [
     ...contexts.flatMap(({ name, server }) => (used.includes(name) ? [] : { value: name, label: name, hint: server })),
     ...(isFirst || !questions.isInteractive ? [] : [{ value: "", label: "None of these" }]),
@@ -42,7 +42,7 @@ export async function pickContext(run: Run): Promise<Picked | null> {
     const context = contexts.find(({ name }) => name === picked);
     if (context === undefined) return null;
     try {
-      return await reach(run, context, !isHome && (draft.values === null || context.signIn.kind !== "cloud"));
+      return await tryContext(run, context, !isHome && (draft.values === null || context.signIn.kind !== "cloud"));
     } catch (error) {
       const problem = `The context ${picked} can't be used: ${redact(errorMessage(error))}`;
       if (!questions.isInteractive) throw new Error(problem, { cause: error });
@@ -51,14 +51,14 @@ export async function pickContext(run: Run): Promise<Picked | null> {
   }
 }
 
-async function reach(run: Run, context: KubeContext, isBots: boolean): Promise<Picked> {
+async function tryContext(run: Run, context: KubeContext, isBots: boolean): Promise<Picked> {
   const { survey, plugin } = await signIn(run, context, isBots);
   const admin =
     isBots && !survey.isAdmin
       ? await findAdmin(run, survey.fingerprint, { server: context.server, route: context.route })
       : { context: context.name, kubeconfig: onlyKubeconfigFile(context, run.kubeconfig), survey };
-  const known = checkIsNew(run, context, (admin?.survey ?? survey).fingerprint);
-  if (known !== null) throw new Error(known);
+  const duplicate = checkIsNew(run, context, (admin?.survey ?? survey).fingerprint);
+  if (duplicate !== null) throw new Error(duplicate);
   if (isBots && survey.isAdmin && run.draft.values !== null)
     throw new Error(`it holds an admin's credentials, which would be copied to the pod. ${ownContextHint}`);
   const forBot =
@@ -68,12 +68,12 @@ async function reach(run: Run, context: KubeContext, isBots: boolean): Promise<P
 
 /** A cloud's CLI may hold a person's login that the built-in sign-in can't use, so both are tried. */
 async function signIn(run: Run, context: KubeContext, isBots: boolean) {
-  const { signIn: how } = context;
-  if (how.kind === "unsupported") throw new Error(how.why);
-  const plugin = how.kind === "static" ? null : how.kind === "cloud" ? how.plugin : how;
+  const { signIn: method } = context;
+  if (method.kind === "unsupported") throw new Error(method.why);
+  const plugin = method.kind === "static" ? null : method.kind === "cloud" ? method.plugin : method;
   const builtIn = async () => ({ survey: await surveyWithoutPlugin(context, run.kubeconfig), plugin: null });
   const asKubectl = async () => ({ survey: await surveyAsKubectl(run, context), plugin });
-  if (how.kind !== "cloud") return asKubectl();
-  if (how.plugin.command === null) return builtIn();
+  if (method.kind !== "cloud") return asKubectl();
+  if (method.plugin.command === null) return builtIn();
   return isBots ? builtIn().catch(asKubectl) : asKubectl();
 }

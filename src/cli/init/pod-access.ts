@@ -33,7 +33,7 @@ const clouds = {
   },
 } as const;
 
-interface Further {
+interface AddedCluster {
   readonly context: KubeContext;
   readonly survey: Survey;
   readonly plugin: BotPlugin | null;
@@ -44,9 +44,9 @@ interface Further {
 export async function reachFromPod(
   questions: Questions,
   draft: Draft,
-  further: Further,
+  added: AddedCluster,
 ): Promise<{ readonly access: JsonObject; readonly bot: BotAccount }> {
-  const { context, survey, plugin, name } = further;
+  const { context, survey, plugin, name } = added;
   const { signIn } = context;
   if (signIn.kind !== "cloud") questions.warn(`The credentials of ${survey.user} are copied to ${podKubeconfigName}.`);
   if (signIn.kind === "exec")
@@ -60,7 +60,7 @@ export async function reachFromPod(
       ? await askCloudIdentity(questions, draft, signIn.cloud)
       : (questions.take("bot-user") ?? survey.user);
   if (user === "") throw new UsageError("The cluster does not say who the context's user is. Add --bot-user NAME.");
-  copyContext(draft, further);
+  copyContext(draft, added);
   allowServerPort(context.server, draft);
   draft.values?.addNamed(["files"], { name: "kubeconfig", secret: podKubeconfigSecret });
   return {
@@ -86,15 +86,15 @@ async function askCloudIdentity(
 ): Promise<string> {
   const { annotation, ...messages } = clouds[cloud];
   const path = ["serviceAccount", "annotations", annotation];
-  const known = textAt(values?.json, ...path);
-  if (known === "")
+  const configured = textAt(values?.json, ...path);
+  if (configured === "")
     manualSteps.push(
       "Create the bot's cloud identity, and let it into the cluster: docs/operate/cluster-credentials.md.",
     );
   const identity =
-    known || (await questions.text({ flag: "cloud-identity", message: messages.identity, check: checkLine }));
+    configured || (await questions.text({ flag: "cloud-identity", message: messages.identity, check: checkLine }));
   if (identity !== "none") values?.set(path, identity);
-  // The chart's NetworkPolicy shuts out the metadata service unless it is named.
+  // The chart's NetworkPolicy blocks the metadata service unless it is named.
   const service = cloud === "gke" ? "gke" : identity === "none" ? "eks-pod-identity" : null;
   if (service !== null) values?.addOnce(["networkPolicy", "cloudIdentity"], service);
   if (cloud === "aks") values?.set(["podLabels", "azure.workload.identity/use"], "true");
@@ -107,14 +107,14 @@ async function askCloudIdentity(
   });
 }
 
-function copyContext(draft: Draft, { context, name, kubeconfig }: Further): void {
+function copyContext(draft: Draft, { context, name, kubeconfig }: AddedCluster): void {
   const entries = kubeconfigEntries(context, kubeconfig);
   const [cluster, user] = [withFilesInline(entries.cluster), withFilesInline(entries.user)];
   const file = beside(draft, podKubeconfigName);
   const copy = draft.podKubeconfig ?? new YamlFile(file, exactYaml({ apiVersion: "v1", kind: "Config" }));
   draft.podKubeconfig = copy;
-  const inPod = listAt(draft.config.json, "clusters").filter((one) => at(one, "kubeconfig") === pathInPod);
-  const lost = inPod.find((one) => copy.find(["contexts"], textAt(one, "context")) === null);
+  const inPod = listAt(draft.config.json, "clusters").filter((entry) => at(entry, "kubeconfig") === pathInPod);
+  const lost = inPod.find((entry) => copy.find(["contexts"], textAt(entry, "context")) === null);
   if (lost !== undefined)
     throw new UsageError(
       `${file} lacks the cluster ${textAt(lost, "name")}, so the bot would lose it. Restore the file from the Secret ${podKubeconfigSecret}.`,
@@ -122,20 +122,22 @@ function copyContext(draft: Draft, { context, name, kubeconfig }: Further): void
   if (copy.find(["contexts"], name) !== null)
     throw new UsageError(`${file} has a context ${name} already. Remove it, or choose another name.`);
   copy.add(["clusters"], { name, cluster });
-  copy.add(["users"], { name, user: forPod(user, context) });
+  copy.add(["users"], { name, user: userForPod(user, context) });
   copy.add(["contexts"], { name, context: { cluster: name, user: name } });
 }
 
-/** A cloud's plugin keeps what names the cluster, and loses the admin's profile and keys. */
-function forPod(user: JsonObject, { signIn }: KubeContext): JsonObject {
+/** For a cloud's plugin, keeps the arguments that name the cluster, and drops the admin's profile and keys. */
+function userForPod(user: JsonObject, { signIn }: KubeContext): JsonObject {
   const exec = at(user, "exec");
   if (!isJsonObject(exec)) return user;
   if (signIn.kind === "exec") return { ...user, exec: { ...exec, command: signIn.command } };
-  const ofAdmin =
+  const adminFlags =
     /^(--profile|--client-secret|--client-id|--login|-l|--federated-token-file|--role-arn|--role|-r)(=|$)/;
   const given = listAt(exec, "args").map((arg) => textAt(arg));
-  const args = given.filter((arg, index) => !ofAdmin.test(arg) && ofAdmin.exec(given[index - 1] ?? "")?.[2] !== "");
+  const args = given.filter(
+    (arg, index) => !adminFlags.test(arg) && adminFlags.exec(given[index - 1] ?? "")?.[2] !== "",
+  );
   const login = signIn.kind === "cloud" && signIn.cloud === "aks" ? ["--login", "workloadidentity"] : [];
-  const env = listAt(exec, "env").filter((one) => /^AWS_(DEFAULT_)?REGION$/.test(textAt(one, "name")));
+  const env = listAt(exec, "env").filter((entry) => /^AWS_(DEFAULT_)?REGION$/.test(textAt(entry, "name")));
   return { exec: { ...mapAt(exec), args: [...args, ...login], env } };
 }

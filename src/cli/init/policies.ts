@@ -10,7 +10,7 @@ const everybody = ["engineers", "approvers"];
 const basicVerbs = ["restart", "rollback", "scale", "set image", "pause", "resume", "run"];
 const helmReads = ["helm list", "helm status", "helm history"];
 
-/** Approvals in production; null allows no change. */
+/** The number of approvals in production; null allows no change. */
 export type Approvals = 1 | 2 | null;
 
 export async function askPolicy(questions: Questions): Promise<Approvals> {
@@ -47,7 +47,7 @@ export function addBaseRules(draft: Draft, approvals: Approvals): void {
   });
 }
 
-/** The starting policy of an existing configuration; undefined if its rules are no longer those of `init`. */
+/** The starting policy of an existing configuration; undefined if its rules differ from those that `init` wrote. */
 export function startingPolicy({ config }: Draft): Approvals | undefined {
   const found = config.find(rules, "policy-changes");
   if (found === null || everybody.some((group) => config.find(["groups"], group) === null)) return undefined;
@@ -69,7 +69,7 @@ interface NewCluster {
 export function addClusterRules(draft: Draft, cluster: NewCluster, approvals: Approvals): void {
   const { config } = draft;
   const { name, environment, tools } = cluster;
-  const has = (wanted: Tool["name"]): boolean => tools.some((tool) => tool.name === wanted);
+  const has = (toolName: Tool["name"]): boolean => tools.some((tool) => tool.name === toolName);
   const effect =
     environment === "staging" ? { allow: true } : { approvals: { count: approvals ?? 1, from: "approvers" } };
   const [everywhere, here] = [
@@ -90,12 +90,14 @@ export function addClusterRules(draft: Draft, cluster: NewCluster, approvals: Ap
     if (has("alertmanager")) config.addNamed(rules, { name: `${environment}-silences`, when: silences, ...effect });
   }
   if (has("helm")) config.addNamed(rules, { name: `${name}-helm`, when: { ...here, verbs: helmReads }, allow: true });
-  const named = listAt(config.json, ...rules).flatMap((rule) =>
+  const coveredSystems = listAt(config.json, ...rules).flatMap((rule) =>
     at(rule, "when", "actions") === "read" && at(rule, "when", "subjects") === undefined
       ? (at(rule, "when", "system") ?? [])
       : [],
   );
-  const system = tools.filter((tool) => tool.urls !== undefined && !named.includes(tool.name)).map((tool) => tool.name);
+  const system = tools
+    .filter((tool) => tool.urls !== undefined && !coveredSystems.includes(tool.name))
+    .map((tool) => tool.name);
   if (system.length > 0)
     config.addNamed(rules, {
       name: `${name}-systems`,
@@ -107,7 +109,7 @@ export function addClusterRules(draft: Draft, cluster: NewCluster, approvals: Ap
   addCases(draft, cluster, approvals);
 }
 
-/** Otherwise whoever can edit the Slack user group could still approve. */
+/** Requires approvers to sign in. Otherwise, whoever can edit the Slack user group could still approve. */
 export function requireSignedInApprovers({ config }: Draft): void {
   for (const [index, rule] of listAt(config.json, ...rules).entries())
     if (at(rule, "approvals", "from") === "approvers" && at(rule, "approvals", "assurance") === undefined)
@@ -125,11 +127,11 @@ function addCases({ cases }: Draft, { name, environment }: NewCluster, approvals
       : environment === "staging"
         ? ["runs at once", "allow"]
         : ["needs approval", { approvals: { need: `${approvals} of approvers` } }];
-  for (const one of [
+  for (const testCase of [
     { name: `engineers read in ${name}`, given: { who, ...read }, expect: "allow" },
     { name: `others read nothing in ${name}`, given: read, expect: refused },
     { name: `a rollback in ${name} ${rollback}`, given: { who, verb: "rollback", places }, expect },
     { name: `nobody deletes in ${name}`, given: { who, verb: "delete", places }, expect: refused },
   ])
-    cases.addNamed(["cases"], one);
+    cases.addNamed(["cases"], testCase);
 }

@@ -10,7 +10,7 @@ export interface Choice<T extends string = string> {
 }
 
 interface Question {
-  /** Without its dashes. */
+  /** The flag's name, without dashes. */
   readonly flag: string;
   readonly message: string;
 }
@@ -37,7 +37,7 @@ export class Questions {
     );
   }
 
-  /** A flag answers one question, so that a second cluster is asked about again. */
+  /** Consumes the flag. It answers only one question, so that the same question is asked again for a second cluster. */
   take(flag: string): string | null {
     const value = this.#flags.get(flag);
     this.#flags.delete(flag);
@@ -48,23 +48,25 @@ export class Questions {
     return this.#flags.has(flag);
   }
 
-  /** Throws if a flag answered no question: its author expects something that would not happen. */
+  /** Throws if a flag answered no question, because the user expects an effect that it would not have. */
   refuseUnusedFlags(): void {
     const [unused] = this.#flags.keys();
     if (unused !== undefined) throw new UsageError(`--${unused} has no effect with these answers. Leave it out.`);
   }
 
   async text({ flag, message, initial, check }: TextQuestion): Promise<string> {
-    const given = this.take(flag) ?? (this.isInteractive ? null : (initial ?? missing(flag, message)));
+    const given = this.take(flag) ?? (this.isInteractive ? null : (initial ?? throwMissing(flag, message)));
     if (given !== null) {
       const problem = check(given);
       if (problem !== null) throw new UsageError(`--${flag} “${visible(given)}”: ${problem}`);
       return given;
     }
-    const typed = (value = ""): string => value.trim() || (initial ?? "");
-    const validate = (value?: string): string | undefined => check(typed(value)) ?? undefined;
-    return typed(
-      answered(await prompts.text({ message, placeholder: initial ?? "", defaultValue: initial ?? "", validate })),
+    const orInitial = (value = ""): string => value.trim() || (initial ?? "");
+    const validate = (value?: string): string | undefined => check(orInitial(value)) ?? undefined;
+    return orInitial(
+      throwIfCancelled(
+        await prompts.text({ message, placeholder: initial ?? "", defaultValue: initial ?? "", validate }),
+      ),
     );
   }
 
@@ -73,17 +75,17 @@ export class Questions {
     choices: readonly Choice<T>[],
     initial?: T | undefined,
   ): Promise<T> {
-    const given = this.take(flag) ?? (this.isInteractive ? null : (initial ?? missing(flag, message, choices)));
-    if (given !== null) return chosen(flag, given, choices);
-    const asked = { message, options: toOptions(choices), ...(initial !== undefined && { initialValue: initial }) };
+    const given = this.take(flag) ?? (this.isInteractive ? null : (initial ?? throwMissing(flag, message, choices)));
+    if (given !== null) return parseChoice(flag, given, choices);
+    const prompt = { message, options: toOptions(choices), ...(initial !== undefined && { initialValue: initial }) };
     const answer = await (choices.length > maxPlainChoices
       ? prompts.autocomplete({
-          ...asked,
+          ...prompt,
           maxItems: maxPlainChoices,
-          validate: (one) => (one ? undefined : "Pick one."),
+          validate: (value) => (value ? undefined : "Pick one."),
         })
-      : prompts.select(asked));
-    return chosen(flag, answered(answer), choices);
+      : prompts.select(prompt));
+    return parseChoice(flag, throwIfCancelled(answer), choices);
   }
 
   /** The flag takes a list with commas, or `none`. */
@@ -93,28 +95,31 @@ export class Questions {
     initial: readonly T[],
   ): Promise<readonly T[]> {
     const given = this.take(flag);
-    if (given !== null) return given === "none" ? [] : given.split(",").map((one) => chosen(flag, one.trim(), choices));
+    if (given !== null)
+      return given === "none" ? [] : given.split(",").map((value) => parseChoice(flag, value.trim(), choices));
     if (!this.isInteractive) return initial;
-    const asked = { message, options: toOptions(choices), initialValues: [...initial], required: false };
-    return answered(await prompts.multiselect<string>(asked)).map((one) => chosen(flag, one, choices));
+    const prompt = { message, options: toOptions(choices), initialValues: [...initial], required: false };
+    return throwIfCancelled(await prompts.multiselect<string>(prompt)).map((value) =>
+      parseChoice(flag, value, choices),
+    );
   }
 
-  /** Only in a terminal. */
+  /** Call it only in a terminal. */
   async search(message: string, choices: readonly Choice[]): Promise<readonly string[]> {
-    const asked = { message, options: toOptions(choices), maxItems: maxPlainChoices, required: true };
-    return answered(await prompts.autocompleteMultiselect(asked));
+    const prompt = { message, options: toOptions(choices), maxItems: maxPlainChoices, required: true };
+    return throwIfCancelled(await prompts.autocompleteMultiselect(prompt));
   }
 
   /** Without a terminal the answer is no. */
   async confirm(message: string, initialValue: boolean): Promise<boolean> {
-    return this.isInteractive && answered(await prompts.confirm({ message, initialValue }));
+    return this.isInteractive && throwIfCancelled(await prompts.confirm({ message, initialValue }));
   }
 
-  /** Never a flag: other users of a machine can read a command line. */
+  /** A secret is never taken from a flag, because other users of a machine can read a command line. */
   async secret(variable: string, message: string): Promise<string> {
     if (!this.isInteractive) throw new UsageError(`${variable} is not set. Set it to: ${message}.`);
     const validate = (value = ""): string | undefined => (value.trim() === "" ? "Paste it here." : undefined);
-    return answered(await prompts.password({ message, validate })).trim();
+    return throwIfCancelled(await prompts.password({ message, validate })).trim();
   }
 
   say(text: string): void {
@@ -133,7 +138,7 @@ export class Questions {
   }
 }
 
-/** Labels come from Slack and from clusters, and must not steer the terminal. */
+/** Labels come from Slack and from clusters, and must not control the terminal. */
 function toOptions(choices: readonly Choice[]): { value: string; label: string; hint?: string }[] {
   return choices.map(({ value, label, hint }) => ({
     value,
@@ -142,18 +147,18 @@ function toOptions(choices: readonly Choice[]): { value: string; label: string; 
   }));
 }
 
-function answered<T>(answer: T): Exclude<T, symbol> {
+function throwIfCancelled<T>(answer: T): Exclude<T, symbol> {
   if (prompts.isCancel(answer)) throw new Cancelled();
   return answer as Exclude<T, symbol>;
 }
 
-function chosen<T extends string>(flag: string, given: string, choices: readonly Choice<T>[]): T {
+function parseChoice<T extends string>(flag: string, given: string, choices: readonly Choice<T>[]): T {
   const found = choices.find(({ value }) => value === given);
   if (found !== undefined) return found.value;
   throw new UsageError(`--${flag} can't be “${visible(given)}”. ${formatChoices(choices)}`);
 }
 
-function missing(flag: string, message: string, choices?: readonly Choice[]): never {
+function throwMissing(flag: string, message: string, choices?: readonly Choice[]): never {
   throw new UsageError(`--${flag} is missing. ${message}${choices === undefined ? "" : ` ${formatChoices(choices)}`}`);
 }
 

@@ -1,4 +1,4 @@
-// Puts secrets that were rotated into countersign.env. Otherwise `init` would work with the new one, and the bot with the old.
+// Puts rotated secrets into countersign.env. Otherwise `init` would use the new secret, and the bot the old one.
 import { at, listAt, textAt } from "../../core/json/json.ts";
 import { systemClock } from "../../core/time/system-clock.ts";
 import { probeSlack } from "../../integrations/slack/probe.ts";
@@ -52,7 +52,7 @@ async function refuseOtherApp(before: string, env: NodeJS.ProcessEnv): Promise<v
 }
 
 function checkOwnSecret({ values }: Draft, variable: string): string | null {
-  const entry = listAt(values?.json, "secrets").find((one) => textAt(one, "env") === variable);
+  const entry = listAt(values?.json, "secrets").find((secret) => textAt(secret, "env") === variable);
   if (entry === undefined || (textAt(entry, "secret") === secretName && textAt(entry, "key") === variable)) return null;
   return `comes from the Secret ${textAt(entry, "secret")}, which init did not make. Change it there, and in ${envFileName}`;
 }

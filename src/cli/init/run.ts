@@ -6,7 +6,7 @@ import type { Questions } from "./questions.ts";
 export interface Run {
   readonly questions: Questions;
   readonly draft: Draft;
-  /** The admin's. Null for KUBECONFIG or ~/.kube/config. */
+  /** The admin's kubeconfig file; null means KUBECONFIG or ~/.kube/config. */
   readonly kubeconfig: string | null;
   readonly shell: Shell;
 }

@@ -21,11 +21,11 @@ import { addSecret, type Draft } from "./draft.ts";
 import type { Questions } from "./questions.ts";
 
 export interface Workspace {
-  /** For calls that change something: they are not repeated. */
+  /** The client for calls that change something. It does not retry. */
   readonly api: Api;
   readonly lookup: Api;
   readonly userGroups: readonly slack.ListedUserGroup[];
-  /** Read when first needed: a large workspace takes minutes. */
+  /** Reads the list on first use, because that takes minutes in a large workspace. */
   people(): Promise<readonly slack.ListedPerson[]>;
 }
 
@@ -125,21 +125,23 @@ export async function askChannels(
   draft: Draft,
 ): Promise<readonly PickedChannel[]> {
   const channels = await slack.listChannels(lookup);
-  const pick = async (flag: string, message: string, usual: string): Promise<PickedChannel> => {
-    const flagged = questions.take(flag)?.replace(/^#/, "").toLowerCase();
-    const isTaken = channels.some(({ name }) => name === usual);
+  const pick = async (flag: string, message: string, defaultName: string): Promise<PickedChannel> => {
+    const flagValue = questions.take(flag)?.replace(/^#/, "").toLowerCase();
+    const isTaken = channels.some(({ name }) => name === defaultName);
     const choices = [
-      ...(isTaken ? [] : [{ value: usual, label: `Create #${usual}` }]),
+      ...(isTaken ? [] : [{ value: defaultName, label: `Create #${defaultName}` }]),
       ...channels
         .filter(({ isShared }) => !isShared)
-        .toSorted((a, b) => Number(b.name === usual) - Number(a.name === usual) || a.name.localeCompare(b.name))
+        .toSorted(
+          (a, b) => Number(b.name === defaultName) - Number(a.name === defaultName) || a.name.localeCompare(b.name),
+        )
         .map(({ name, isPrivate }) => ({ value: name, label: `#${name}`, hint: isPrivate ? "private" : "" })),
     ];
-    const name = flagged ?? (await questions.select({ flag, message }, choices, usual));
+    const name = flagValue ?? (await questions.select({ flag, message }, choices, defaultName));
     const existing = channels.find((channel) => channel.name === name) ?? null;
     if (existing?.isShared === true)
       throw new UsageError(`--${flag}: other organisations can read #${name}. Pick another.`);
-    if (existing === null && name !== usual)
+    if (existing === null && name !== defaultName)
       throw new UsageError(
         `--${flag}: the bot sees no channel #${visible(name)}. Create it; if it is private, invite the bot.`,
       );
@@ -170,21 +172,21 @@ export async function prepareChannels(
 
 export interface PickedPeople {
   readonly ids: readonly string[];
-  /** How a group of the configuration names them. */
+  /** The keys by which a group in the configuration names these people. */
   readonly source: { readonly [key: string]: Json };
   /** Their names, for a comment next to the ids. */
   readonly comment: string;
 }
 
-/** A user group, or single people. The flag takes `@group`, or names with commas. */
+/** Asks for a user group or for individual people. The flag takes `@group`, or names separated by commas. */
 export async function askPeople(
   questions: Questions,
   workspace: Workspace,
   question: { readonly flag: string; readonly message: string },
 ): Promise<PickedPeople> {
   const { flag, message } = question;
-  const flagged = questions.take(flag);
-  if (flagged === null && !questions.isInteractive)
+  const flagValue = questions.take(flag);
+  if (flagValue === null && !questions.isInteractive)
     throw new UsageError(`--${flag} is missing. ${message} Name a Slack user group, or people with commas between.`);
   const groups = workspace.userGroups.filter(({ members }) => members.length > 0);
   const choices = [
@@ -195,30 +197,32 @@ export async function askPeople(
     })),
     { value: "people", label: "Pick single people" },
   ];
-  const answer = flagged ?? (groups.length === 0 ? "people" : await questions.select(question, choices));
+  const answer = flagValue ?? (groups.length === 0 ? "people" : await questions.select(question, choices));
   const group = groups.find(({ handle }) =>
-    [`@${handle}`, ...(flagged === null ? [] : [handle])].includes(answer.toLowerCase()),
+    [`@${handle}`, ...(flagValue === null ? [] : [handle])].includes(answer.toLowerCase()),
   );
   if (group !== undefined) return { ids: group.members, source: { slackUserGroup: `@${group.handle}` }, comment: "" };
   const people = await workspace.people();
   const listed = people.map(({ id, name, handle }) => ({ value: id, label: `${name} (@${handle})` }));
-  const names = flagged?.split(",") ?? (await questions.search(message, listed));
-  const picked = [...new Set(names.map((name) => personCalled(name.trim(), people, flag)))];
+  const names = flagValue?.split(",") ?? (await questions.search(message, listed));
+  const picked = [...new Set(names.map((name) => findPerson(name.trim(), people, flag)))];
   const ids = picked.map(({ id }) => id);
   return { ids, source: { members: ids }, comment: picked.map(({ name }) => visible(name)).join(", ") };
 }
 
-function personCalled(typed: string, people: readonly slack.ListedPerson[], flag: string): slack.ListedPerson {
-  const wanted = typed.replace(/^@/, "").toLowerCase();
+function findPerson(input: string, people: readonly slack.ListedPerson[], flag: string): slack.ListedPerson {
+  const lowerCased = input.replace(/^@/, "").toLowerCase();
   // People choose their own names, so a name must not shadow somebody else's id.
-  const byId = people.filter(({ id }) => id === typed);
-  const byName = people.filter(({ handle, name }) => [handle, name].some((one) => one.toLowerCase() === wanted));
+  const byId = people.filter(({ id }) => id === input);
+  const byName = people.filter(({ handle, name }) =>
+    [handle, name].some((candidate) => candidate.toLowerCase() === lowerCased),
+  );
   const [found, ...others] = byId.length > 0 ? byId : byName;
   if (found === undefined)
     throw new UsageError(
-      `--${flag}: Slack has no user group with members, and no full member, called “${visible(typed)}”.`,
+      `--${flag}: Slack has no user group with members, and no full member, called “${visible(input)}”.`,
     );
   if (others.length === 0) return found;
   const all = byName.map(({ id, handle }) => `${id} (@${visible(handle)})`).join(", ");
-  throw new UsageError(`--${flag}: several people are called “${visible(typed)}”. Write one of: ${all}.`);
+  throw new UsageError(`--${flag}: several people are called “${visible(input)}”. Write one of: ${all}.`);
 }

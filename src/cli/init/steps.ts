@@ -17,7 +17,7 @@ export interface Written {
   readonly build: Build;
 }
 
-/** After a first run everything is applied, also a file that was there before. */
+/** After a first run, every file must be applied, even one that existed before. */
 const isDue = ({ draft, changed }: Written, file: string): boolean =>
   draft.config.isNew ? existsSync(file) : changed.includes(file);
 
@@ -30,33 +30,33 @@ function changesOnlySecrets({ draft, changed, build }: Written): boolean {
  * The chart installs the RBAC of the cluster that the bot runs in: with the configuration, unless it must wait for the
  * approval. After a `kubectl apply` of it, Helm's next upgrade would fail with a conflict.
  */
-export function rbacSteps(written: Written): readonly string[] {
-  const { draft, config } = written;
+export function rbacSteps(result: Written): readonly string[] {
+  const { draft, config } = result;
   const commands = config.clusters.flatMap(({ name }) => {
     const file = clusterRbacFile(draft, name);
-    if (!isDue(written, file)) return [];
+    if (!isDue(result, file)) return [];
     if (name !== homeCluster(draft)) return [`${commandFor("kubectl", draft, name)} apply -f ${shellWord(file)}`];
-    return draft.addsSignIn ? [helmCommand(written, true)] : [];
+    return draft.addsSignIn ? [helmCommand(result, true)] : [];
   });
   const message = "Read the summary at the top of the RBAC, and apply it as the cluster's admin";
   if (commands.length === 0) return [];
   return [step(draft.addsSignIn ? `${message}, right after the approval:` : `${message}:`, commands)];
 }
 
-export function startSteps(written: Written, env: NodeJS.ProcessEnv): readonly string[] {
-  const { config, values } = written.draft;
-  if (values !== null) return chartSteps(written);
+export function startSteps(result: Written, env: NodeJS.ProcessEnv): readonly string[] {
+  const { config, values } = result.draft;
+  if (values !== null) return chartSteps(result);
   return [step(`${config.isNew ? "Start" : "Restart"} the bot:`, [ownCommand("start", config.file, env)])];
 }
 
-export function firstCommand(written: Written): string {
-  const { draft, config, changed } = written;
-  if (draft.config.isNew || changesOnlySecrets(written)) return `In Slack, type: ${config.command} status`;
-  const what = changed.includes(draft.config.file) ? "The change" : "If you changed the configuration, that";
-  return `${what} needs approval. In Slack, type: ${config.command} policy apply because …`;
+export function firstCommand(result: Written): string {
+  const { draft, config, changed } = result;
+  if (draft.config.isNew || changesOnlySecrets(result)) return `In Slack, type: ${config.command} status`;
+  const subject = changed.includes(draft.config.file) ? "The change" : "If you changed the configuration, that";
+  return `${subject} needs approval. In Slack, type: ${config.command} policy apply because …`;
 }
 
-/** Without RBAC, an upgrade keeps the release's own. */
+/** Without `hasRbac`, an upgrade keeps the release's current RBAC. */
 function helmCommand({ draft, build }: Written, hasRbac: boolean): string {
   const rbac = clusterRbacFile(draft, homeCluster(draft));
   const action = draft.config.isNew ? "install --create-namespace" : "upgrade --reset-then-reuse-values";
@@ -67,12 +67,12 @@ function helmCommand({ draft, build }: Written, hasRbac: boolean): string {
   ].join(" ");
 }
 
-function chartSteps(written: Written): readonly string[] {
-  const { draft, build, changed } = written;
+function chartSteps(result: Written): readonly string[] {
+  const { draft, build, changed } = result;
   const kubectl = `${commandFor("kubectl", draft, homeCluster(draft))} -n ${shellWord(botNamespace(draft))}`;
   const secret = (name: string, fileName: string, from: string): readonly string[] => {
     const file = beside(draft, fileName);
-    const isReplaced = draft.isRotation ? existsSync(file) : isDue(written, file);
+    const isReplaced = draft.isRotation ? existsSync(file) : isDue(result, file);
     return isReplaced ? [applySecret(kubectl, name, `${from}=${shellWord(file)}`)] : [];
   };
   const secrets = [
@@ -82,8 +82,8 @@ function chartSteps(written: Written): readonly string[] {
   // A pod reads its variables once. Helm replaces it for a new configuration, but not for a new Secret.
   const isRestarted = secrets.length > 0 && !changed.includes(draft.config.file);
   const restart = isRestarted ? [`${kubectl} rollout restart deployment/countersign`] : [];
-  if (changesOnlySecrets(written)) return [step("Replace the Secret, and restart the bot:", [...secrets, ...restart])];
-  const helm = helmCommand(written, !draft.addsSignIn);
+  if (changesOnlySecrets(result)) return [step("Replace the Secret, and restart the bot:", [...secrets, ...restart])];
+  const helm = helmCommand(result, !draft.addsSignIn);
   const before = [...storageSteps(draft), ...imageSteps(draft, build)];
   const isReleased = build.release !== null && textAt(draft.values?.json, "image", "repository") === "";
   const image = isReleased ? `, with the image ${build.release?.image}` : "";
@@ -94,7 +94,7 @@ function chartSteps(written: Written): readonly string[] {
 
 const step = (message: string, commands: readonly string[]): string => [message, ...commands].join("\n  ");
 
-/** A command of this program, as the admin started `init`. In the wrong folder, a plain npx would fetch a stranger's package. */
+/** Formats a command the way the admin started `init`. In the wrong folder, a plain npx would fetch a stranger's package. */
 export function ownCommand(command: string, configFile: string, env: NodeJS.ProcessEnv): string {
   const byNpm = env.npm_command === "exec" ? "npx --no-install countersign" : "countersign";
   const program = env.npm_lifecycle_event === "countersign" ? "npm run -s countersign --" : byNpm;

@@ -1,4 +1,4 @@
-// Sees to it that the chart's volumes get a StorageClass. Without one the pod stays Pending.
+// Makes sure that the chart's volumes get a StorageClass. Without one, the pod stays Pending.
 import { type Json, textAt } from "../../core/json/json.ts";
 import type { Survey } from "../../integrations/kubernetes/survey/survey.ts";
 import { homeSurvey } from "./cluster-setup.ts";
@@ -32,7 +32,7 @@ export async function askStorageClass({ questions, draft }: Run, { storageClasse
             flag: "storage-class",
             message: "The cluster has no default StorageClass. Which one do the bot's volumes get?",
           },
-          storageClasses.map((one) => ({ value: className(one), label: className(one) })),
+          storageClasses.map((entry) => ({ value: className(entry), label: className(entry) })),
         );
   for (const volume of volumes) draft.values?.set([volume, "storageClass"], name);
 }
@@ -42,9 +42,9 @@ export function storageSteps(draft: Draft): readonly string[] {
   if (!draft.config.isNew || classes === null || classes.some(isDefault) || volumes.length === 0) return [];
   const set = (key: string): string =>
     `${volumes.map((volume) => `${volume}.${key}`).join(" and ")} in ${draft.values?.file}`;
-  const wayOut =
+  const fix =
     classes.length === 0
       ? `Install a CSI driver with a default class. Or make the claims yourself, and set ${set("existingClaim")}.`
       : `Set ${set("storageClass")} to one of: ${classes.map(className).join(", ")}.`;
-  return [`The cluster has no default StorageClass, so the pod would stay Pending. ${wayOut}`];
+  return [`The cluster has no default StorageClass, so the pod would stay Pending. ${fix}`];
 }

@@ -9,17 +9,17 @@ export interface Tool {
   readonly hint: string;
   /** The changes in the cluster that it adds to the policy. */
   readonly verbs: readonly string[];
-  /** Only for outside systems: their addresses inside the cluster, the likeliest first. */
+  /** An outside system's addresses inside the cluster, the likeliest first. Other tools have none. */
   readonly urls?: readonly string[];
 }
 
-/** The policy also decides each of the three as `apply`. */
+/** The policy also checks sync, suspend and unsuspend as `apply`. */
 const gitOpsVerbs = ["sync", "suspend", "unsuspend", "apply"];
 
 const outsideSystems = [
   { name: "prometheus", title: "Prometheus", hint: "metrics and plots; only reads", ports: [9090] },
   { name: "alertmanager", title: "Alertmanager", hint: "alerts and silences", ports: [9093] },
-  // 8080 is its gateway.
+  // Port 8080 is Loki's gateway.
   { name: "loki", title: "Loki", hint: "search in logs; only reads", ports: [8080, 3100] },
 ] as const;
 
@@ -52,7 +52,9 @@ const inCluster: readonly (Tool & { readonly isIn: (survey: Survey) => boolean }
     verbs: ["helm rollback"],
     // Argo CD renders charts with Helm's labels, but makes no release. Only Helm writes this annotation.
     isIn: ({ services }) =>
-      (services ?? []).some((one) => textAt(one, "metadata", "annotations", "meta.helm.sh/release-name") !== ""),
+      (services ?? []).some(
+        (service) => textAt(service, "metadata", "annotations", "meta.helm.sh/release-name") !== "",
+      ),
   },
 ];
 
@@ -65,7 +67,7 @@ export function detectTools(survey: Survey): readonly (Tool & { readonly isFound
   return [...systems, ...inCluster.map(({ isIn, ...tool }) => ({ ...tool, isFound: isIn(survey) }))];
 }
 
-/** Parts that share Loki's name and port, and can't answer a query. */
+/** Components that share Loki's name and port, but can't answer a query. */
 const backEnds = /^(write|backend|ingester|distributor|compactor|ruler|index-gateway|query-scheduler|canary|memcached)/;
 
 /** A Service's own name and labels also fit exporters and operators. The pods that it selects tell what it is. */
@@ -84,11 +86,12 @@ function toolUrls(name: string, ports: readonly number[], services: readonly Jso
   return found.toSorted((a, b) => a.rank - b.rank).map(({ url }) => url);
 }
 
-function webPort(listed: readonly Json[], usual: readonly number[], isGateway: boolean): number | null {
+function webPort(servicePorts: readonly Json[], usualPorts: readonly number[], isGateway: boolean): number | null {
   // kube-prometheus-stack's second port, 8080, belongs to a sidecar that reloads the configuration.
-  const wanted = usual.filter((port) => port !== 8080 || isGateway);
+  const candidates = usualPorts.filter((port) => port !== 8080 || isGateway);
   const found =
-    listed.find((one) => wanted.some((port) => at(one, "port") === port || at(one, "targetPort") === port)) ??
-    listed.find((one) => at(one, "port") === 80);
+    servicePorts.find((entry) =>
+      candidates.some((port) => at(entry, "port") === port || at(entry, "targetPort") === port),
+    ) ?? servicePorts.find((entry) => at(entry, "port") === 80);
   return found === undefined ? null : numberAt(found, 0, "port");
 }

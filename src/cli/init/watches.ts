@@ -21,11 +21,11 @@ export function addWatches({ config }: Draft, groups: readonly string[]): void {
 /** Call it after a cluster's tools were added. */
 export function addWatchedSystems({ config }: Draft, cluster: string): void {
   if (config.find(rules, "watch-reads") === null) return;
-  const named = listAt(config.json, ...rules).flatMap((rule) =>
+  const coveredSystems = listAt(config.json, ...rules).flatMap((rule) =>
     at(rule, "when", "subjects") === asAccount.subjects ? (at(rule, "when", "system") ?? []) : [],
   );
   const system = ["prometheus", "alertmanager"].filter(
-    (name) => listAt(config.json, name).length > 0 && !named.includes(name),
+    (name) => listAt(config.json, name).length > 0 && !coveredSystems.includes(name),
   );
   if (system.length > 0)
     config.addNamed(rules, { name: `${cluster}-watch-systems`, when: { system, ...asAccount }, allow: true });

@@ -25,7 +25,7 @@ export interface CasesContext extends GivenContext {
 
 export interface ReadCases {
   readonly cases: readonly PolicyCase[];
-  /** Each with its file and line. */
+  /** Each warning includes its file and line. */
   readonly warnings: readonly string[];
 }
 
@@ -41,18 +41,18 @@ export function loadCases(text: string | Uint8Array, fileName: string): CasesFil
   if (document.problems.length > 0) return errorsAt(document.lineOf, fileName, document.problems);
   const slips = findSlips(document.source, casesSchema);
   const errors = (all: readonly Problem[]) => errorsAt(document.lineOf, fileName, withCauses(all, slips));
-  const misshapen = shapeProblems(compileSchema(casesSchema), document.value);
-  if (misshapen.length > 0) return errors(misshapen);
-  const wrong = findProblems(cases, document.value);
+  const shapeErrors = shapeProblems(compileSchema(casesSchema), document.value);
+  if (shapeErrors.length > 0) return errors(shapeErrors);
+  const valueProblems = findProblems(cases, document.value);
   const file = readSetting(cases, document.value);
   return {
     policy: file.policy ?? null,
     casesUnder(context) {
       const read = file.cases.map((each, index) => readCase(each, ["cases", index], context));
-      const problems = [...wrong, ...read.flatMap((one) => one.problems)];
+      const problems = [...valueProblems, ...read.flatMap((entry) => entry.problems)];
       if (problems.length > 0) return errors(problems);
-      const warnings = errors([...slips, ...read.flatMap((one) => one.warnings)]).errors.map(errorText);
-      return { cases: read.map((one) => one.made), warnings };
+      const warnings = errors([...slips, ...read.flatMap((entry) => entry.warnings)]).errors.map(errorText);
+      return { cases: read.map((entry) => entry.made), warnings };
     },
   };
 }
@@ -66,11 +66,11 @@ interface ReadCase {
 
 function readCase({ name, given, expect }: Case, path: Path, context: CasesContext): ReadCase {
   const read = readGiven(given, [...path, "given"], context);
-  const strange = context.check(read.given).map((one) => withSuggestion(one, [...path, "given"]));
+  const unknownNames = context.check(read.given).map((problem) => withSuggestion(problem, [...path, "given"]));
   const expected = prefixProblemPaths([...path, "expect"], expectProblems(expect, context));
   return {
     made: { name, given: read.given, expect: toExpectation(expect) },
-    problems: [...read.problems, ...strange, ...expected],
+    problems: [...read.problems, ...unknownNames, ...expected],
     warnings: read.warnings,
   };
 }
@@ -79,14 +79,16 @@ function expectProblems(expect: Expected, { policy }: CasesContext): readonly Pr
   if (typeof expect === "string") return [];
   const names = [...policy.rules, ...policy.freezes].map((rule) => rule.name);
   const groups = policy.groups.map((group) => String(group.name));
-  const among = (what: string, key: "rules" | "veto", known: readonly string[]) =>
-    (expect.approvals?.[key] ?? []).flatMap((word, index) => unlessKnown(["approvals", key, index], what, word, known));
-  const denying = [...names, "breakglass", ...denialCodes];
+  const checkNames = (label: string, key: "rules" | "veto", known: readonly string[]) =>
+    (expect.approvals?.[key] ?? []).flatMap((word, index) =>
+      unlessKnown(["approvals", key, index], label, word, known),
+    );
+  const denialNames = [...names, "breakglass", ...denialCodes];
   const { deny } = expect;
   return [
-    ...among("rule", "rules", policy.agents === undefined ? names : [...names, agentsRule]),
-    ...among("group", "veto", groups),
-    ...(deny === undefined ? [] : unlessKnown(["deny"], "rule", deny, denying)),
+    ...checkNames("rule", "rules", policy.agents === undefined ? names : [...names, agentsRule]),
+    ...checkNames("group", "veto", groups),
+    ...(deny === undefined ? [] : unlessKnown(["deny"], "rule", deny, denialNames)),
   ];
 }
 

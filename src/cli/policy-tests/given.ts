@@ -28,7 +28,7 @@ export interface GivenContext extends PlaceContext {
 }
 
 /** The default time: within most people's working hours, and on no holiday. */
-const standardNow = Date.parse("2026-11-18T12:00:00Z");
+const defaultNow = Date.parse("2026-11-18T12:00:00Z");
 
 export interface ReadGiven {
   /** The parts that could be read. */
@@ -38,12 +38,12 @@ export interface ReadGiven {
 }
 
 export function readGiven(given: Given, path: Path, context: GivenContext): ReadGiven {
-  const read = commandIn(given, path, context);
+  const read = readGivenCommand(given, path, context);
   const parsedCommand = "message" in read ? emptyCommand : read;
-  const people = (["who", "beneficiary"] as const).flatMap((one) => personProblems(given[one], [...path, one]));
-  const { places, warnings } = placesIn(given, parsedCommand, { path, context });
+  const people = (["who", "beneficiary"] as const).flatMap((role) => personProblems(given[role], [...path, role]));
+  const { places, warnings } = readPlaces(given, parsedCommand, { path, context });
   const { beneficiary, waiting } = given;
-  const incident = incidentIn(given, { path: [...path, "incident"], context });
+  const incident = readIncident(given, { path: [...path, "incident"], context });
   return {
     given: {
       verb: parsedCommand.verb,
@@ -61,7 +61,7 @@ export function readGiven(given: Given, path: Path, context: GivenContext): Read
       risks: given.risks,
       ...(given.newRisks === undefined ? {} : { newRisks: given.newRisks }),
       dryRun: given.dryRun ?? parsedCommand.dryRun,
-      now: given.at ?? standardNow,
+      now: given.at ?? defaultNow,
       reason: given.reason ?? parsedCommand.reason,
       ...(waiting === undefined ? {} : { waiting }),
     },
@@ -86,23 +86,26 @@ export function readGiven(given: Given, path: Path, context: GivenContext): Read
 const noScope: Scope = { cluster: null, namespace: null };
 const emptyCommand: ReadCommand = { verb: "", args: {}, reason: null, dryRun: false, flags: noScope };
 
-function commandIn(given: Given, path: Path, { verbs, readCommand }: GivenContext): ReadCommand | Problem {
+function readGivenCommand(given: Given, path: Path, { verbs, readCommand }: GivenContext): ReadCommand | Problem {
   const { command, verb, args } = given;
-  const [wrong] = exactlyOne("A question", ["verb", "command"])({ ...(command && { command }), ...(verb && { verb }) });
-  if (wrong !== undefined) return { ...wrong, path };
+  const [problem] = exactlyOne("A question", ["verb", "command"])({
+    ...(command && { command }),
+    ...(verb && { verb }),
+  });
+  if (problem !== undefined) return { ...problem, path };
   if (command !== undefined) {
     const read = readCommand(command);
     return "message" in read
       ? { path: [...path, "command"], message: read.message, actual: command }
       : { ...read, args: { ...read.args, ...args } };
   }
-  // Spell it as can-i takes it: set-image.
-  const found = verbs.find((one) => one === verb || one.replaceAll(" ", "-") === verb);
+  // The verb may be spelled as can-i takes it: set-image.
+  const found = verbs.find((name) => name === verb || name.replaceAll(" ", "-") === verb);
   if (found === undefined) return unknownNameProblem([...path, "verb"], "verb", verb ?? "", verbs);
   return { ...emptyCommand, verb: found, args };
 }
 
-interface Here {
+interface ReadContext {
   readonly path: Path;
   readonly context: GivenContext;
 }
@@ -113,7 +116,7 @@ interface ReadPlaces {
 }
 
 /** The listed places, or else those that the command names. */
-function placesIn(given: Given, command: ReadCommand, { path, context }: Here): ReadPlaces {
+function readPlaces(given: Given, command: ReadCommand, { path, context }: ReadContext): ReadPlaces {
   if (given.places !== undefined) {
     const places = given.places.flatMap((place, index) =>
       parsePlaces(typeof place === "string" ? { on: place } : place, { path: [...path, "places", index], context }),
@@ -121,27 +124,30 @@ function placesIn(given: Given, command: ReadCommand, { path, context }: Here): 
     return { places, warnings: [] };
   }
   const { args, flags } = command;
-  const channel = { ...noScope, ...context.channels.find((one) => one.channel === given.channel) };
+  const channel = { ...noScope, ...context.channels.find((entry) => entry.channel === given.channel) };
   const named = context.targetsOf(command.verb).filter(({ name }) => args[name] !== undefined);
   const hasDefault = context.clusters.some(({ isDefault }) => isDefault === true);
   const hasScope =
     (flags.cluster ?? channel.cluster) !== null || (hasDefault && (flags.namespace ?? channel.namespace) !== null);
   const targets = named.length === 0 && hasScope ? [{ name: "", spec: { kinds: [], scope: "place" } } as const] : named;
   const flagsFor = ({ inEnvironment = "" }: Typed["spec"]): Scope => {
-    const there = context.clusters.find(({ environment }) => environment === args[inEnvironment]);
-    return { ...flags, cluster: flags.cluster ?? there?.name ?? null };
+    const cluster = context.clusters.find(({ environment }) => environment === args[inEnvironment]);
+    return { ...flags, cluster: flags.cluster ?? cluster?.name ?? null };
   };
   const read = targets.map(({ name, spec }) => ({
     path: given.command === undefined ? [...path, "args", name] : [...path, "command"],
     ...readTypedPlace(args[name] ?? "", { spec, flags: flagsFor(spec), channel }, context),
   }));
   return {
-    places: read.map((one) => ("message" in one ? one : one.place)),
-    warnings: read.flatMap((one) => ("warning" in one ? [{ path: one.path, message: one.warning }] : [])),
+    places: read.map((entry) => ("message" in entry ? entry : entry.place)),
+    warnings: read.flatMap((entry) => ("warning" in entry ? [{ path: entry.path, message: entry.warning }] : [])),
   };
 }
 
-function parsePlaces(written: Exclude<GivenPlace, string>, { path, context }: Here): readonly (Place | Problem)[] {
+function parsePlaces(
+  written: Exclude<GivenPlace, string>,
+  { path, context }: ReadContext,
+): readonly (Place | Problem)[] {
   const { on, labels = {}, count = 1, ...change } = written;
   const read = readPlace(on, context);
   if ("message" in read) return [{ path, message: read.message, actual: on }];
@@ -150,10 +156,10 @@ function parsePlaces(written: Exclude<GivenPlace, string>, { path, context }: He
   return Array.from({ length: count }, (_, index) => ({ ...place, name: `${place.name}-${index + 1}` }));
 }
 
-function incidentIn({ incident }: Given, { path, context }: Here): SimulatedIncident | Problem | null {
+function readIncident({ incident }: Given, { path, context }: ReadContext): SimulatedIncident | Problem | null {
   if (incident === undefined) return null;
-  const { on: typed, setBy, ...rest } = incident;
-  const [on] = typed === undefined ? [] : parsePlaces({ on: typed }, { path: [...path, "on"], context });
+  const { on: placeText, setBy, ...rest } = incident;
+  const [on] = placeText === undefined ? [] : parsePlaces({ on: placeText }, { path: [...path, "on"], context });
   if (on !== undefined && "message" in on) return on;
   return (
     personProblems(setBy, [...path, "setBy"])[0] ?? {
@@ -173,6 +179,6 @@ function personProblems(person: GivenPerson | undefined, path: Path): readonly P
 }
 
 function toSimulatedPerson({ signedIn, assurance, ...person }: GivenPerson): SimulatedPerson {
-  const known = assurance ?? (signedIn === false ? "directory" : undefined);
-  return { ...person, ...(known !== undefined && { assurance: known }) };
+  const effective = assurance ?? (signedIn === false ? "directory" : undefined);
+  return { ...person, ...(effective !== undefined && { assurance: effective }) };
 }

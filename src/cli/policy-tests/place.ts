@@ -9,15 +9,15 @@ export interface PlaceContext {
 }
 
 /**
- * `production:payments/deployment.apps/api`; `production:/namespace/shop` is in no namespace; `production:shop/` is all of shop. As in
- * Slack, the default cluster may be left out: `shop/`.
+ * `production:payments/deployment.apps/api` is an object, `production:/namespace/shop` has no namespace, and
+ * `production:shop/` is all of shop. As in Slack, the default cluster may be left out: `shop/`.
  */
 export function readPlace(text: string, context: PlaceContext): Place | { readonly message: string } {
   const colon = text.indexOf(":");
   const [cluster, path] = colon === -1 ? withoutCluster(text, context) : [text.slice(0, colon), text.slice(colon + 1)];
-  const known = context.clusters.find((one) => one.name === cluster);
-  if (known === undefined) {
-    const names = context.clusters.map((one) => one.name);
+  const configured = context.clusters.find((entry) => entry.name === cluster);
+  if (configured === undefined) {
+    const names = context.clusters.map((entry) => entry.name);
     return { message: `“${text}” names no cluster that is configured; ${suggestion(cluster, names)}` };
   }
   const [namespace = "", kind = "", name = "", ...more] = path.split("/");
@@ -25,7 +25,7 @@ export function readPlace(text: string, context: PlaceContext): Place | { readon
     return { message: `“${text}” is no place; write cluster:namespace/kind/name, cluster:namespace/ or cluster:.` };
   return {
     cluster,
-    environment: known.environment,
+    environment: configured.environment,
     namespace: namespace === "" ? null : namespace,
     kind: kind === "" ? "" : spelledKind(kind.toLowerCase()),
     name,
@@ -34,6 +34,8 @@ export function readPlace(text: string, context: PlaceContext): Place | { readon
 }
 
 function withoutCluster(text: string, { clusters }: PlaceContext): readonly [string, string] {
-  const usual = clusters.find((cluster) => cluster.isDefault === true);
-  return usual === undefined || clusters.some((cluster) => cluster.name === text) ? [text, ""] : [usual.name, text];
+  const defaultCluster = clusters.find((cluster) => cluster.isDefault === true);
+  return defaultCluster === undefined || clusters.some((cluster) => cluster.name === text)
+    ? [text, ""]
+    : [defaultCluster.name, text];
 }

@@ -32,28 +32,28 @@ export function readTypedPlace(text: string, { spec, flags, channel }: Typed, co
   const parts = readTarget(text, isKind);
   const isClusterName = spec.scope !== "object" && context.clusters.some(({ name }) => name === text);
   // The spellings of `places`, such as production:/node/a, work in a command too.
-  if (isRefusal(parts) || isClusterName) return wrapped(readPlace(text, context));
+  if (isRefusal(parts) || isClusterName) return toTypedPlace(readPlace(text, context));
   const cluster = parts.cluster ?? flags.cluster ?? channel.cluster;
-  const isChannels = parts.cluster === null && (channel.cluster === null || cluster === channel.cluster);
-  const namespace = parts.namespace ?? flags.namespace ?? (isChannels ? channel.namespace : null);
-  const at = (path: string) => wrapped(readPlace(`${cluster === null ? "" : `${cluster}:`}${path}`, context));
-  if (parts.name === null) return at(namespace === null ? "" : `${namespace}/`);
+  const usesChannelScope = parts.cluster === null && (channel.cluster === null || cluster === channel.cluster);
+  const namespace = parts.namespace ?? flags.namespace ?? (usesChannelScope ? channel.namespace : null);
+  const placeAt = (path: string) => toTypedPlace(readPlace(`${cluster === null ? "" : `${cluster}:`}${path}`, context));
+  if (parts.name === null) return placeAt(namespace === null ? "" : `${namespace}/`);
   const isWord = parts.kind === null && parts.namespace === null;
   if (isWord && (spec.scope === "place" || (spec.scope !== "object" && namespace === null)))
-    return at(`${parts.name}/`);
+    return placeAt(`${parts.name}/`);
   // A verb that takes a namespace or any object, like `diagnose`, is mostly asked about a workload.
-  const usualKind = kinds[0] ?? (spec.scope === "object" ? undefined : "deployment.apps");
+  const defaultKind = kinds[0] ?? (spec.scope === "object" ? undefined : "deployment.apps");
   const written = parts.kind?.toLowerCase();
-  const kind = written === undefined ? usualKind : (ownKind(written) ?? spelledKind(written));
-  if (kind !== undefined && isClusterWide(kind)) return at(`${parts.namespace ?? ""}/${kind}/${parts.name}`);
-  if (kind !== undefined && namespace !== null) return at(`${namespace}/${kind}/${parts.name}`);
+  const kind = written === undefined ? defaultKind : (ownKind(written) ?? spelledKind(written));
+  if (kind !== undefined && isClusterWide(kind)) return placeAt(`${parts.namespace ?? ""}/${kind}/${parts.name}`);
+  if (kind !== undefined && namespace !== null) return placeAt(`${namespace}/${kind}/${parts.name}`);
   const message = `“${text}” names no ${namespace === null ? "namespace" : "kind"}, and no cluster is asked here. Write it as NAMESPACE/KIND/NAME.`;
-  // Such a case has always loaded, as a question about the namespace of that name.
-  const asNamespace = isWord && namespace === null ? at(`${parts.name}/`) : { message };
+  // For compatibility, such a case still loads, as a question about the namespace of that name.
+  const asNamespace = isWord && namespace === null ? placeAt(`${parts.name}/`) : { message };
   return "message" in asNamespace ? asNamespace : { ...asNamespace, warning: `${message} It is read as a namespace.` };
 }
 
-const wrapped = (read: Place | { readonly message: string }): TypedPlace =>
+const toTypedPlace = (read: Place | { readonly message: string }): TypedPlace =>
   "message" in read ? read : { place: read };
 
 const isClusterWide = (kind: string): boolean =>

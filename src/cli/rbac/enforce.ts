@@ -29,19 +29,19 @@ const splitList = (words: readonly string[] = []): readonly string[] => [
   ...new Set(
     words
       .flatMap((word) => word.split(","))
-      .map((one) => one.trim())
-      .filter((one) => one !== ""),
+      .map((item) => item.trim())
+      .filter((item) => item !== ""),
   ),
 ];
 
-export function buildEnforcement(config: Config, { name: cluster }: ClusterConfig, words: EnforceFlags): Enforcement {
-  const namespaces = splitList(words.enforce);
-  const wrong =
+export function buildEnforcement(config: Config, { name: cluster }: ClusterConfig, flags: EnforceFlags): Enforcement {
+  const namespaces = splitList(flags.enforce);
+  const invalid =
     namespaces.length === 0
       ? ""
       : namespaces.find((namespace) => !/^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$/.test(namespace));
-  if (wrong !== undefined)
-    throw new UsageError(`--enforce “${wrong}” is not the name of a namespace. Example: --enforce shop payments`);
+  if (invalid !== undefined)
+    throw new UsageError(`--enforce “${invalid}” is not the name of a namespace. Example: --enforce shop payments`);
   if (namespaces.includes("kube-system"))
     throw new UsageError("kube-system can't be enforced: the cluster's own upgrades write there. Leave it out.");
   return {
@@ -49,11 +49,11 @@ export function buildEnforcement(config: Config, { name: cluster }: ClusterConfi
     cluster,
     namespaces,
     command: config.command,
-    listed: words.listed,
-    exempt: splitList(words.exempt),
-    onlyWarns: words.warn === true,
+    listed: flags.listed,
+    exempt: splitList(flags.exempt),
+    onlyWarns: flags.warn === true,
     accounts: writingAccounts(config).map(({ user }) => user),
-    webhook: webhookSettings(config, cluster, words),
+    webhook: webhookSettings(config, cluster, flags),
   };
 }
 

@@ -17,13 +17,13 @@ export function isForChart({ access }: ClusterConfig, { kubectl }: Pick<Install,
   return access.kind === "in-cluster" && kubectl !== true;
 }
 
-/** They name no path of this machine, so that everybody gets the same file. */
+/** The lines name no path on this machine, so that everybody gets the same file. */
 export function headingLines(cluster: ClusterConfig, install: Install): readonly string[] {
   const title = `Countersign's rights in cluster ${cluster.name}, printed by countersign rbac`;
   if (!isForChart(cluster, install)) return [`${title}; apply with kubectl apply -f -`];
   return [
     `${title} for the Helm chart. Don't apply it with kubectl: Helm's upgrades would then fail.`,
-    `Install: helm ${upgrade(install, "CHART", rbacFileName(cluster.name))}`,
+    `Install: helm ${helmUpgradeArgs(install, "CHART", rbacFileName(cluster.name))}`,
   ];
 }
 
@@ -34,16 +34,16 @@ export function installCommand(
   install: Install & Pick<SavedRbac, "setup">,
 ): string {
   // Without a uid, an earlier `init` may have saved the context of another cluster with the same address.
-  const known = cluster.access.kind === "in-cluster" || textAt(install.setup, "uid") !== "" ? install.setup : null;
-  const context = shellWord(textAt(known, "context") || adminPlaceholder);
-  const kubeconfig = textAt(known, "kubeconfig");
+  const setup = cluster.access.kind === "in-cluster" || textAt(install.setup, "uid") !== "" ? install.setup : null;
+  const context = shellWord(textAt(setup, "context") || adminPlaceholder);
+  const kubeconfig = textAt(setup, "kubeconfig");
   const from = kubeconfig === "" ? "" : `--kubeconfig ${shellWord(kubeconfig)} `;
   return isForChart(cluster, install)
-    ? `helm ${from}--kube-context ${context} ${upgrade(install, chartReference(readBuild()), file)}`
+    ? `helm ${from}--kube-context ${context} ${helmUpgradeArgs(install, chartReference(readBuild()), file)}`
     : `kubectl ${from}--context ${context} apply -f ${shellWord(file)}`;
 }
 
-function upgrade({ bot, installation }: Install, chart: string, file: string): string {
+function helmUpgradeArgs({ bot, installation }: Install, chart: string, file: string): string {
   const namespace = bot.kind === "User" ? botNamespaceName(installation) : bot.namespace;
   return `upgrade countersign ${chart} -n ${shellWord(namespace)} --reset-then-reuse-values --set-file rbac.objects=${shellWord(file)}`;
 }

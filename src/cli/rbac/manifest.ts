@@ -44,7 +44,7 @@ export function rbacManifest(config: Config, cluster: ClusterConfig, options: Rb
   );
 }
 
-/** The role `view` has no Secrets. */
+/** Binds the alerts account to the role `view`, which can't read Secrets. */
 function alertsObjects({ accounts, installation }: Config, namespaces: Rights["namespaces"]): readonly JsonObject[] {
   const name = alertsUserName(installation);
   if (!accounts.some(({ user }) => user === name)) return [];
@@ -99,7 +99,7 @@ function computeRights(config: Config, cluster: ClusterConfig, options: RbacOpti
   };
 }
 
-/** `configmaps`, `deployments.apps` */
+/** Parses a kind such as `configmaps` or `deployments.apps`. */
 export function parseKind(word: string): ListedKind {
   const [resource = "", ...group] = word.split(".");
   if (!/^[a-z0-9-]+$/.test(resource))
@@ -117,7 +117,7 @@ export function checkGroupsListed({ name, impersonation }: ClusterConfig, given:
   );
 }
 
-/** null: the mapping takes groups that it does not name. */
+/** Returns null if the mapping accepts groups that it does not name. */
 function listedGroups(mapping: ImpersonationConfig | undefined): readonly string[] | null {
   const groups = mapping?.groups ?? null;
   if (groups === null) return [];

@@ -1,4 +1,4 @@
-// The types of what `countersign rbac` is asked for, and of the rights that follow from it.
+// The types of the options of `countersign rbac`, and of the rights that follow from them.
 
 import type { BotAccount, RbacInput } from "../../kubernetes/rbac.ts";
 import type { OwnRbacInput } from "../../kubernetes/rbac-own.ts";
@@ -20,7 +20,7 @@ export interface RbacOptions {
   readonly allVerbs?: boolean | undefined;
   /** The admin applies it with kubectl, although the bot runs in this cluster. */
   readonly kubectl?: boolean | undefined;
-  /** `init` set the cluster up, and gives the account of alerts its rights. Elsewhere the admin chose them. */
+  /** `init` set the cluster up, so the manifest gives the alerts account its rights. Otherwise the admin chooses them. */
   readonly isOfInit?: boolean;
 }
 

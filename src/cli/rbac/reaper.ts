@@ -30,7 +30,9 @@ export function reaperManifest(config: Config, cluster: ClusterConfig, image: st
     .replace(/(?<= )countersign(-grants|-reaper)?(?=[\s,])/g, (name) => JSON.stringify(names[name]))
     .replace(/(?<= image: ).*/, JSON.stringify(image))
     .replace("--every, ", `${flags.join("")}$&`);
-  const objects = parseAllDocuments(text).flatMap((one) => narrowed(one.toJS() as JsonObject, resources, config));
+  const objects = parseAllDocuments(text).flatMap((document) =>
+    narrowObject(document.toJS() as JsonObject, resources, config),
+  );
   const heading = `# The reaper of cluster ${cluster.name}, printed by countersign rbac --reaper; apply with kubectl apply -f -\n`;
   return heading + objects.map(exactYaml).join("---\n");
 }
@@ -45,12 +47,16 @@ function reaperResources({ access }: Config): readonly GrantResource[] {
   return grantResources.filter((resource) => isUsed[resource]);
 }
 
-function narrowed(object: JsonObject, resources: readonly GrantResource[], { access }: Config): readonly JsonObject[] {
-  const isOfTokens =
+function narrowObject(
+  object: JsonObject,
+  resources: readonly GrantResource[],
+  { access }: Config,
+): readonly JsonObject[] {
+  const isForTokens =
     object.kind === "Role" ||
     object.kind === "RoleBinding" ||
     (object.kind === "Namespace" && textAt(object, "metadata", "name") === access.namespace);
-  if (isOfTokens && !resources.includes("serviceaccounts")) return [];
+  if (isForTokens && !resources.includes("serviceaccounts")) return [];
   if (object.kind !== "ClusterRole") return [object];
   const bindings = resources.filter((resource) => resource !== "serviceaccounts");
   return [{ ...object, rules: listAt(object, "rules").map((rule) => ({ ...mapAt(rule), resources: bindings })) }];

@@ -23,32 +23,32 @@ export const rbacFileName = (cluster: string): string => `rbac-${cluster}.yaml`;
 export const rbacFileBeside = (configFile: string, cluster: string): string =>
   join(dirname(configFile), rbacFileName(cluster));
 
-/** Throws if a line is damaged: without it the rights could be wider. */
+/** Throws if a line is damaged, because ignoring it could widen the rights. */
 export function readSavedRbac(file: string): SavedRbac {
   const lines = (readText(file) ?? "").split("\n");
-  const damaged = (what: string) =>
-    new UsageError(`${file}: can't read ${what}. Restore the file, or delete it and give all flags again.`);
-  const lineOf = (marker: string): JsonObject | null => {
-    const line = lines.find((one) => one.startsWith(marker));
+  const damaged = (part: string) =>
+    new UsageError(`${file}: can't read ${part}. Restore the file, or delete it and give all flags again.`);
+  const readSavedLine = (marker: string): JsonObject | null => {
+    const line = lines.find((text) => text.startsWith(marker));
     if (line === undefined) return null;
     const saved = tryJson(line.slice(marker.length));
     if (!isJsonObject(saved)) throw damaged(`the line “${marker.trim()}”`);
     return saved;
   };
-  const setup = lineOf(initMarker);
+  const setup = readSavedLine(initMarker);
   const { bot, ...options }: JsonObject = {
-    ...lineOf(rbacMarker),
+    ...readSavedLine(rbacMarker),
     ...(setup && { bot: at(setup, "bot") ?? null, constrained: at(setup, "constrained") ?? null }),
   };
-  const wrong = Object.entries(options).find(([key, value]) => !isOption(key, value));
-  if (wrong !== undefined) throw damaged(`the saved option “${wrong[0]}”`);
+  const invalid = Object.entries(options).find(([key, value]) => !isOption(key, value));
+  if (invalid !== undefined) throw damaged(`the saved option “${invalid[0]}”`);
   if (bot !== undefined && textAt(bot, "name") === "") throw damaged("the saved option “bot”");
   return { options: { ...options, ...(bot !== undefined && { bot: savedBotAccount(bot) }) }, setup };
 }
 
 function isOption(key: string, value: Json): boolean {
   if (flags.includes(key)) return typeof value === "boolean";
-  return lists.includes(key) && Array.isArray(value) && value.every((one) => typeof one === "string");
+  return lists.includes(key) && Array.isArray(value) && value.every((item) => typeof item === "string");
 }
 
 function savedBotAccount(saved: Json): BotAccount {

@@ -10,7 +10,7 @@ import { headingLines, isForChart } from "./install.ts";
 import type { Rights } from "./options.ts";
 import { kindText, type VerbRights } from "./verbs.ts";
 
-const reading: readonly string[] = ["get", "list", "watch"];
+const readVerbs: readonly string[] = ["get", "list", "watch"];
 
 export function rbacSummary(config: Config, cluster: ClusterConfig, rights: Rights): string {
   const isOwn = cluster.impersonation === undefined;
@@ -18,17 +18,17 @@ export function rbacSummary(config: Config, cluster: ClusterConfig, rights: Righ
   const writing = rights.verbs.filter((verb) => verbWriteRules(verb, rights).length > 0);
   const written = resourceNames(writing.flatMap((verb) => verbWriteRules(verb, rights)));
   const reviews = !isOwn || config.accounts.length > 0 || catalogueRules(rights).length > 0;
-  const ofReviews = reviews ? " The bot may ask what others may do (subjectaccessreviews)." : "";
+  const reviewsText = reviews ? " The bot may ask what others may do (subjectaccessreviews)." : "";
   const lines = [
     ...headingLines(cluster, rights),
     `Who: ${bot.kind === "User" ? `the user ${bot.name}` : `the service account ${bot.namespace}/${bot.name}`}.`,
-    `Where: ${where(rights, isOwn)}${alsoListed(config, rights)}`,
+    `Where: ${scopeText(rights, isOwn)}${alsoListed(config, rights)}`,
     `Reads: ${isOwn ? ownReads(rights) : "of its own, only what it watches. Everything else as the person who asks, within their rights."}`,
     `Changes${rights.allVerbs ? " (all verbs)" : " that the policy can allow"}: ${writing.map(({ name }) => name).join(", ") || "none"}.`,
     `Writes: ${written.length === 0 ? "nothing." : `${written.join(", ")}. ${whoWrites(rights, isOwn)}`}`,
     `Other kinds: ${listed.length === 0 ? "none. List what apply and delete may work on with --kinds" : `apply, delete and Helm, where the policy allows them, work on ${listed.map(kindText).join(", ")}`}.`,
-    `Secrets: ${secrets(cluster, rights)}`,
-    `Impersonation: ${impersonation(config, rights, isOwn)}${accountRights(config, rights)}${ofReviews}`,
+    `Secrets: ${secretsText(cluster, rights)}`,
+    `Impersonation: ${impersonation(config, rights, isOwn)}${accountRights(config, rights)}${reviewsText}`,
     ...grantLines(cluster, rights),
     "Print it again after an upgrade, and when the policy allows more verbs or roles, accounts or groups change. countersign doctor says when.",
   ];
@@ -39,23 +39,25 @@ export function rbacSummary(config: Config, cluster: ClusterConfig, rights: Righ
 function verbWriteRules({ access }: VerbRights, rights: Rights): readonly Rule[] {
   const { namespaces, accounts, cluster } = writeRules(access, rights);
   return [...namespaces, ...accounts, ...cluster].filter(
-    ({ verbs }) => !verbs.includes("bind") && verbs.some((verb) => !reading.includes(verb)),
+    ({ verbs }) => !verbs.includes("bind") && verbs.some((verb) => !readVerbs.includes(verb)),
   );
 }
 
 function resourceNames(rules: readonly Rule[]): readonly string[] {
   const all = mergeRules(rules).flatMap(({ resources }) => resources);
   return [
-    ...new Set(all.filter((one) => !all.some((other) => one.startsWith(`${other}/`) && !one.endsWith("/token")))),
+    ...new Set(
+      all.filter((resource) => !all.some((other) => resource.startsWith(`${other}/`) && !resource.endsWith("/token"))),
+    ),
   ];
 }
 
-function where({ namespaces, clusterScoped, watchesApps }: Rights, isOwn: boolean): string {
+function scopeText({ namespaces, clusterScoped, watchesApps }: Rights, isOwn: boolean): string {
   const watched = `workloads, pods, ConfigMaps, Certificates${watchesApps ? ", GitOps apps" : ""} and nodes`;
   if (namespaces === null) return `in all namespaces (narrow it with --namespaces). It watches ${watched}.`;
-  const what = isOwn ? "reads and changes" : "changes";
+  const actions = isOwn ? "reads and changes" : "changes";
   const nodes = clusterScoped ? ", and changes of nodes" : "";
-  return `${what} in ${namespaces.join(", ") || "no namespace"}${nodes}. It watches ${watched} everywhere.`;
+  return `${actions} in ${namespaces.join(", ") || "no namespace"}${nodes}. It watches ${watched} everywhere.`;
 }
 
 function alsoListed({ watches }: Config, { commits }: Rights): string {
@@ -88,7 +90,7 @@ function whoWrites({ standing }: Rights, isOwn: boolean): string {
     : "Approvals give these rights, each for its verb.";
 }
 
-function secrets({ impersonation, watchTlsSecrets }: ClusterConfig, rights: Rights): string {
+function secretsText({ impersonation, watchTlsSecrets }: ClusterConfig, rights: Rights): string {
   const isOwn = impersonation === undefined;
   const hasSecrets = (rules: readonly Rule[]) => rules.some(({ resources }) => resources.includes("secrets"));
   const names = (has: (verb: VerbRights) => boolean) => rights.verbs.filter(has).map(({ name }) => name);
@@ -117,16 +119,16 @@ function impersonation(
   { users, groups, constrained, installation }: Rights,
   isOwn: boolean,
 ): string {
-  const ofAccounts = accounts.map(({ user }) => user).join(", ");
+  const accountUsers = accounts.map(({ user }) => user).join(", ");
   const form = constrained ? "constrained" : "not constrained";
   if (isOwn)
     return accounts.length === 0
       ? "none. The cluster's audit log names the bot, and the bot's own log names the person."
-      : `no people, only the accounts ${ofAccounts} (${form}).`;
-  const who =
+      : `no people, only the accounts ${accountUsers} (${form}).`;
+  const usersText =
     users === null ? "a user of any name (list them with --users where you can)" : users.join(", ") || "no user";
   const inGroups = [...groups, approvedGroup("VERB", installation)].join(", ");
-  return `${form}. The bot may act as ${who}, in the groups ${inGroups} and no other${ofAccounts && `; and as the accounts ${ofAccounts}`}.`;
+  return `${form}. The bot may act as ${usersText}, in the groups ${inGroups} and no other${accountUsers && `; and as the accounts ${accountUsers}`}.`;
 }
 
 function accountRights({ accounts, installation }: Config, { isOfInit }: Rights): string {
@@ -146,14 +148,14 @@ function grantLines(cluster: ClusterConfig, rights: Rights): readonly string[] {
       "Temporary access: none, so there is no namespace for grants, and no reaper once earlier grants have ended.",
     ];
   const roles = catalogueRules(rights).flatMap(({ resourceNames = [] }) => resourceNames);
-  const ofTokens =
+  const tokensText =
     accounts.length === 0 ? "" : `, and serviceaccounts and secrets in the namespace ${rights.granted.accounts}`;
   const readers = cluster.impersonation === undefined ? "" : " Everybody (system:authenticated) may read these roles.";
   const installed = isForChart(cluster, rights)
     ? "the chart installs it, with a service account of its own."
     : `it is not in this file. To print it: countersign rbac --cluster ${cluster.name} --reaper IMAGE${rights.kubectl ? " --kubectl" : ""}.`;
   return [
-    `Temporary access: to the roles ${roles.join(", ")}. To end it, the bot may delete any ${bindings}${ofTokens}.${readers}`,
-    `Reaper: ${installed} It may list and delete all ${bindings} in the cluster, not only those of grants${ofTokens}.`,
+    `Temporary access: to the roles ${roles.join(", ")}. To end it, the bot may delete any ${bindings}${tokensText}.${readers}`,
+    `Reaper: ${installed} It may list and delete all ${bindings} in the cluster, not only those of grants${tokensText}.`,
   ];
 }

@@ -33,7 +33,7 @@ export interface VerbChoice {
   readonly allVerbs: boolean;
 }
 
-/** When it is not certain that a verb can't run, it is in the list. */
+/** A verb is in the list unless it is certain that it can't run. */
 export function verbRightsIn(config: Config, cluster: ClusterConfig, choice: VerbChoice): readonly VerbRights[] {
   return [...verbs.values()].flatMap((verb) => {
     const rules = isConfigured(config, verb) ? rulesFor(config, cluster, verb) : [];
@@ -58,25 +58,25 @@ function isConfigured({ file, runbooks }: Config, { name, system, asks }: AnyAct
   if (name === "rotate") return runbooks.length > 0;
   const own = name === "resize" || name === "query clusters" ? "query-engine" : system;
   const systems = own === undefined ? asks : [own];
-  return systems === undefined || systems.some((one) => listAt(file, one).length > 0);
+  return systems === undefined || systems.some((key) => listAt(file, key).length > 0);
 }
 
-/** `actions: read` and `verbs: "*"` were not written with Secrets in mind, so only a name gives a right on them. */
+/** `actions: read` and `verbs: "*"` were not written with Secrets in mind, so only a named verb gets rights on Secrets. */
 function isNamed({ name }: AnyAction, rules: readonly PolicyRule[]): boolean {
   return rules.some(({ match }) => match.verbs.some((verb) => !verb.startsWith("*") && matchesWildcard(verb, name)));
 }
 
-/** The kinds that a release can hold while the admin lists none. */
+/** The kinds that a Helm release can hold if the admin lists none. */
 const chartKinds: readonly ListedKind[] = [
   ...["configmaps", "services"].map((resource) => ({ group: "", resource })),
   ...["daemonsets", "deployments", "statefulsets"].map((resource) => ({ group: "apps", resource })),
 ];
 
 function verbRights(verb: AnyAction, listed: readonly ListedKind[], isNamed: boolean): VerbRights {
-  const ofHelm =
+  const helmKinds =
     isNamed && isHelmVerb(verb) ? [{ group: "", resource: "secrets" }, ...(listed.length > 0 ? [] : chartKinds)] : [];
   const access = (verb.access ?? []).flatMap((rule): readonly AccessRule[] =>
-    "listed" in rule ? [rule, ...ofHelm.map((kind) => ({ ...kind, verbs: rule.verbs }))] : [rule],
+    "listed" in rule ? [rule, ...helmKinds.map((kind) => ({ ...kind, verbs: rule.verbs }))] : [rule],
   );
   const resources = [
     ...verbReads(verb).filter((resource) => isNamed || resource !== "secrets"),

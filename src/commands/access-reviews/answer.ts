@@ -27,10 +27,10 @@ const defineAnswerVerb = (choice: KeepOrRevoke, summary: string) =>
         isPressed,
       });
       if (isRefusal(item)) return item;
-      const what = visible(item.what);
+      const description = visible(item.what);
       return choice === "keep"
-        ? notice("ok", [`Kept: ${what}.`])
-        : notice("wait", [`To be revoked: ${what}. The bot requests it in your name and tells you the result.`]);
+        ? notice("ok", [`Kept: ${description}.`])
+        : notice("wait", [`To be revoked: ${description}. The bot requests it in your name and tells you the result.`]);
     },
   });
 

@@ -64,18 +64,18 @@ export const canI = defineRead({
     return { ...typed, person: target ?? "", ...(person === undefined ? {} : { role: person }) };
   },
   observe: async ({ policy, catalogue }, args, commandContext): Promise<Facts | Refusal> => {
-    const verb = verbNamed(catalogue, isPromotion(args) ? promotionVerb : args.verb);
+    const verb = findVerb(catalogue, isPromotion(args) ? promotionVerb : args.verb);
     if (isRefusal(verb)) return verb;
-    const waiting = args.waiting === undefined ? null : verbNamed(catalogue, args.waiting);
+    const waiting = args.waiting === undefined ? null : findVerb(catalogue, args.waiting);
     if (isRefusal(waiting)) return waiting;
-    const further = canIExtraArgs((waiting ?? verb).name, args);
-    if (isRefusal(further)) return further;
+    const extraArgs = canIExtraArgs((waiting ?? verb).name, args);
+    if (isRefusal(extraArgs)) return extraArgs;
     const waits = waiting === null ? {} : { waiting: waiting.name };
     const kind = args.kind === undefined ? {} : { kind: args.kind };
-    const command = { verb: verb.name, target: args.target, ...further, ...waits, ...kind };
+    const command = { verb: verb.name, target: args.target, ...extraArgs, ...waits, ...kind };
     const agent = args.agent === undefined ? {} : { agent: { client: args.agent, title: args.agent } };
-    const simulate = (asked: SimulatedCommand) =>
-      policy.simulate(asked, { ...commandContext.person, ...agent }, commandContext);
+    const simulate = (simulated: SimulatedCommand) =>
+      policy.simulate(simulated, { ...commandContext.person, ...agent }, commandContext);
     const question = await simulate(command);
     if (isRefusal(question)) return question;
     const decision = await policy.decide(question);
@@ -86,17 +86,17 @@ export const canI = defineRead({
     const tree = policy.explain(decision);
     const lines =
       decision.kind !== "deny" || (await maySeePlaces(policy, question, args.target)) ? tree : tree.slice(0, 1);
-    const isOfAnyKind = decision.kind === "deny" && args.kind === undefined && args.target.kind !== "object";
-    const narrower = isOfAnyKind ? await simulate({ ...command, kind: commonKind }) : null;
+    const isForAnyKind = decision.kind === "deny" && args.kind === undefined && args.target.kind !== "object";
+    const narrower = isForAnyKind ? await simulate({ ...command, kind: commonKind }) : null;
     const other = narrower === null || isRefusal(narrower) ? null : await policy.decide(narrower);
-    const decideForCommonKind = other === null || isRefusal(other) || other.kind === "deny" ? null : other;
+    const commonKindDecision = other === null || isRefusal(other) || other.kind === "deny" ? null : other;
     return {
       verb: verb.name,
       decision,
       lines,
       opens: policy.opens(question),
       eligible,
-      ofCommonKind: decideForCommonKind,
+      ofCommonKind: commonKindDecision,
     };
   },
   answer: ({ verb, decision, lines, opens, eligible, ofCommonKind }, { target }) => {
@@ -133,8 +133,8 @@ export const canI = defineRead({
  * environments.
  */
 function isPromotion({ verb, target, to }: { verb: string; target: Target; to: string | undefined }): boolean {
-  const isOfWorkload = target.kind === "object" && target.object.kind.group === "apps";
-  return verb.toLowerCase() === "promote" && (to !== undefined || isOfWorkload);
+  const isWorkload = target.kind === "object" && target.object.kind.group === "apps";
+  return verb.toLowerCase() === "promote" && (to !== undefined || isWorkload);
 }
 
 function byKindParts(
@@ -174,11 +174,11 @@ function formatDecision(decision: Decision, verb: string): Text {
   }
 }
 
-function verbNamed({ verbs }: Catalogue, typed: string): VerbEntry | Refusal {
+function findVerb({ verbs }: Catalogue, typed: string): VerbEntry | Refusal {
   const names = verbs.map((verb) => verb.name.replaceAll(" ", "-"));
   const found = verbs[names.indexOf(withoutAlias(typed.toLowerCase()))];
   if (found !== undefined) return found;
-  const [near] = nearest(typed.toLowerCase(), names, 1);
-  const hint = near === undefined ? `Commands are ${names.join(", ")}.` : `Did you mean ${near}?`;
+  const [suggestion] = nearest(typed.toLowerCase(), names, 1);
+  const hint = suggestion === undefined ? `Commands are ${names.join(", ")}.` : `Did you mean ${suggestion}?`;
   return refuse("no-such-verb", `Unknown command “${typed}”.`, hint);
 }

@@ -68,7 +68,7 @@ export const extend = defineChange({
     if (isRefusal(role)) return role;
     const request = await findRequest(requests, grant.id);
     if (isRefusal(request)) return request;
-    const rules = grant.membership === undefined ? await rulesNow(clusters, grant, role) : [];
+    const rules = grant.membership === undefined ? await currentRules(clusters, grant, role) : [];
     if (isRefusal(rules)) return rules;
     const objects: Live[] = [];
     for (const object of grant.objects) {
@@ -128,20 +128,24 @@ export const extend = defineChange({
 });
 
 /** Reads with the rights of an approved request, because the holder of a grant may be unable to see its objects. */
-async function readGrantObject(clusters: Clusters, own: ObjectRef): Promise<Live | Refusal> {
-  const cluster = requireCluster(clusters, own.cluster);
+async function readGrantObject(clusters: Clusters, ref: ObjectRef): Promise<Live | Refusal> {
+  const cluster = requireCluster(clusters, ref.cluster);
   if (isRefusal(cluster)) return cluster;
-  const object = await cluster.readToWrite(own);
+  const object = await cluster.readToWrite(ref);
   if (isRefusal(object)) return object;
-  if (object !== null && textAt(object, "metadata", "uid") === own.uid) return { object, ref: own };
+  if (object !== null && textAt(object, "metadata", "uid") === ref.uid) return { object, ref };
   return refuse(
     "grant-over",
-    `This grant is broken: somebody deleted its ${fullName(own)}.`,
+    `This grant is broken: somebody deleted its ${fullName(ref)}.`,
     "Request new access: `/ops help grant`",
   );
 }
 
-async function rulesNow(clusters: Clusters, grant: Grant, role: RoleConfig): Promise<readonly RightsRule[] | Refusal> {
+async function currentRules(
+  clusters: Clusters,
+  grant: Grant,
+  role: RoleConfig,
+): Promise<readonly RightsRule[] | Refusal> {
   const cluster = requireCluster(clusters, grant.objects.at(-1)?.cluster ?? "");
   return isRefusal(cluster) ? cluster : boundRules(cluster, role, grantNamespace(grant));
 }
@@ -161,7 +165,7 @@ function tooLong(grant: Grant, role: RoleConfig): Refusal {
   );
 }
 
-/** A token must last at least this long. The added time is still left whenever the plan runs before the grant ends. */
+/** A token has a minimum lifetime. If the plan runs before the grant ends, at least the added time is left for it. */
 function tooShort({ id }: Grant, forMs: number): Refusal {
   return refuse(
     "too-short",

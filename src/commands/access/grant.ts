@@ -62,8 +62,8 @@ export const grant = defineChange({
   ): Promise<GrantFacts | MembershipFacts | Refusal> => {
     const role = roleNamed(grants.catalogue, args.role);
     if (isRefusal(role)) return role;
-    const isElsewhere = role.bound.kind === "membership";
-    const place = isElsewhere ? null : grantPlace(role, args);
+    const isMembership = role.bound.kind === "membership";
+    const place = isMembership ? null : grantPlace(role, args);
     if (isRefusal(place)) return place;
     const credential = credentialFor(role, args.as);
     if (isRefusal(credential)) return credential;
@@ -85,7 +85,7 @@ export const grant = defineChange({
     const rules = await boundRules(cluster, role, place.namespace);
     if (isRefusal(rules)) return rules;
     const where = whereText(place.cluster, place.namespace);
-    const same = held.lasting.find((one) => isSameBindingGrant(one, { role: role.name, where })) ?? null;
+    const same = held.lasting.find((other) => isSameBindingGrant(other, { role: role.name, where })) ?? null;
     const gained = await findGainedRights(cluster, names, {
       rules,
       namespace: place.namespace,
@@ -112,8 +112,8 @@ export const grant = defineChange({
   decide: (facts, args, commandContext): Draft | Refusal => {
     const wanted = { lengthMs: args.for, commandContext, beneficiary: toPersonRef(facts.grantee) };
     if (facts.kind === "membership") {
-      const made = membershipDraft(facts, wanted);
-      return isRefusal(made) ? made : draft(made);
+      const planned = membershipDraft(facts, wanted);
+      return isRefusal(planned) ? planned : draft(planned);
     }
     if (facts.gained.lines.length === 0) {
       const message = `${facts.grantee.name} can already do everything that ${facts.role.name} gives there`;
@@ -146,8 +146,8 @@ interface GrantArgs {
   readonly from?: string | undefined;
 }
 
-function grantPlace(role: RoleConfig, wanted: GrantArgs): { cluster: string; namespace: string | null } | Refusal {
-  const target = wanted.on;
+function grantPlace(role: RoleConfig, args: GrantArgs): { cluster: string; namespace: string | null } | Refusal {
+  const target = args.on;
   if (role.scope === "namespace" && target.kind === "namespace")
     return { cluster: target.cluster, namespace: target.namespace };
   if (role.scope === "cluster" && target.kind === "cluster") return { cluster: target.cluster, namespace: null };
@@ -155,28 +155,28 @@ function grantPlace(role: RoleConfig, wanted: GrantArgs): { cluster: string; nam
     return refuse(
       "missing-argument",
       `grant needs a place for ${role.name}.`,
-      `Type ${formatGrantCommand(role, wanted, role.scope === "namespace" ? "CLUSTER:NAMESPACE/" : "CLUSTER")}`,
+      `Type ${formatGrantCommand(role, args, role.scope === "namespace" ? "CLUSTER:NAMESPACE/" : "CLUSTER")}`,
     );
   return role.scope === "namespace"
     ? refuse(
         "wrong-kind",
         `${role.name} is granted in one namespace.`,
-        `Type ${formatGrantCommand(role, wanted, "CLUSTER:NAMESPACE/")}`,
+        `Type ${formatGrantCommand(role, args, "CLUSTER:NAMESPACE/")}`,
       )
     : refuse(
         "wrong-kind",
         `${role.name} is granted on a whole cluster.`,
-        `Type ${formatGrantCommand(role, wanted, "CLUSTER")}`,
+        `Type ${formatGrantCommand(role, args, "CLUSTER")}`,
       );
 }
 
 /** Formats the command as it was typed, with the given scope. */
-function formatGrantCommand(role: RoleConfig, wanted: GrantArgs, place: string): string {
-  const person = wanted.person === "me" ? "me" : `@${wanted.person}`;
-  const [on, as] = [place === "" ? "" : ` on ${place}`, wanted.as === undefined ? "" : ` --as ${wanted.as}`];
-  // Without it, the access would begin at once.
-  const from = wanted.from === undefined ? "" : ` --from ${wanted.from.replace(/^.* .*$/, '"$&"')}`;
-  return `\`/ops grant ${person} ${role.name}${on} for ${formatDurationArg(wanted.for)}${from}${as} because REASON\``;
+function formatGrantCommand(role: RoleConfig, args: GrantArgs, place: string): string {
+  const person = args.person === "me" ? "me" : `@${args.person}`;
+  const [on, as] = [place === "" ? "" : ` on ${place}`, args.as === undefined ? "" : ` --as ${args.as}`];
+  // Without --from, the access would begin at once.
+  const from = args.from === undefined ? "" : ` --from ${args.from.replace(/^.* .*$/, '"$&"')}`;
+  return `\`/ops grant ${person} ${role.name}${on} for ${formatDurationArg(args.for)}${from}${as} because REASON\``;
 }
 
 function placeText(target: Target): string {

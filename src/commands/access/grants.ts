@@ -20,12 +20,12 @@ export const grants = defineRead({
   params: { person: optionalParsedWord({ usage: "PERSON", summary: "@somebody, or me" }, readPerson) },
   needs: ["grants", "people"],
   observe: async ({ grants: port, people }, args, commandContext): Promise<readonly Grant[] | Refusal> => {
-    const who = args.person === undefined ? null : await lookUpGrantee(people, args.person, commandContext);
-    if (isRefusal(who)) return who;
+    const grantee = args.person === undefined ? null : await lookUpGrantee(people, args.person, commandContext);
+    if (isRefusal(grantee)) return grantee;
     return port.list({
       states: ["planned", "active", "ending"],
       limit: maxGrants,
-      ...(who === null ? {} : { beneficiaryUserId: who.account.userId }),
+      ...(grantee === null ? {} : { beneficiaryUserId: grantee.account.userId }),
     });
   },
   answer: (found) => {

@@ -22,16 +22,16 @@ export const review = defineOwn({
   },
   needs: ["breakGlass"],
   run: async ({ breakGlass }, args, commandContext) => {
-    const given = { by: commandContext.person, ok: args.verdict === "ok", reason: parseReason(args.reason) ?? "" };
-    const done = await breakGlass.review(args.request, given);
-    if (isRefusal(done)) return done;
-    const missing = done.rule.count - done.verdicts.length;
+    const verdict = { by: commandContext.person, ok: args.verdict === "ok", reason: parseReason(args.reason) ?? "" };
+    const updated = await breakGlass.review(args.request, verdict);
+    if (isRefusal(updated)) return updated;
+    const missing = updated.rule.count - updated.verdicts.length;
     const text =
-      done.state === "open"
+      updated.state === "open"
         ? `${missing} more ${missing === 1 ? "is" : "are"} needed.`
-        : `The review is complete: ${done.state}.`;
-    return message(`Your review of ${done.request} is recorded.`, [
-      { kind: "text", icon: "ok", text: ["Your review of ", code(done.request), ` is recorded. ${text}`] },
+        : `The review is complete: ${updated.state}.`;
+    return message(`Your review of ${updated.request} is recorded.`, [
+      { kind: "text", icon: "ok", text: ["Your review of ", code(updated.request), ` is recorded. ${text}`] },
     ]);
   },
 });

@@ -21,8 +21,8 @@ export const reviews = defineRead({
       return message("Break-glass was never used.", [
         { kind: "text", icon: "ok", text: ["Break-glass was never used here."] },
       ]);
-    const open = all.filter((one) => one.state === "open");
-    const done = all.filter((one) => one.state !== "open");
+    const open = all.filter((review) => review.state === "open");
+    const done = all.filter((review) => review.state !== "open");
     const listOf = (reviews: readonly Review[]): Part => ({
       kind: "list",
       rows: reviews.map((review) => reviewParts(review, now)),

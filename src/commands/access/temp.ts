@@ -20,24 +20,24 @@ export const temp = defineRead({
         { kind: "text", icon: "ok", text: ["Nothing temporary is active or planned."] },
       ]);
     const rows = things.filter(({ unread }) => unread === undefined).map((thing) => [line(thing)]);
-    const cut = things.filter(({ unread }) => unread !== undefined);
-    const others = cut.reduce((sum, { unread = 0 }) => sum + unread, 0);
+    const truncated = things.filter(({ unread }) => unread !== undefined);
+    const others = truncated.reduce((sum, { unread = 0 }) => sum + unread, 0);
     const count = rows.length + others;
     const toSee = "To see less: `/ops grants`, `/ops freezes` or `/ops delegations`";
     return message(counted(count, "temporary thing"), [
-      ...cut.map(({ what }): Piece => ({ kind: "text", icon: "info", text: [what] })),
+      ...truncated.map(({ what }): Piece => ({ kind: "text", icon: "info", text: [what] })),
       { kind: "list", rows, others, toSee },
     ]);
   },
 });
 
 function line({ id, what, userId, from, until }: TemporaryThing): Piece {
-  const who: readonly Span[] = userId === null ? [] : [", ", personName(userId)];
+  const holder: readonly Span[] = userId === null ? [] : [", ", personName(userId)];
   const begins: readonly Span[] = from === null ? [] : [", from ", time(from)];
   const ends: readonly Span[] = until === null ? [] : [", until ", time(until)];
   return {
     kind: "text",
     icon: from === null ? "run" : "wait",
-    text: [code(id), ` ${what}`, ...who, ...begins, ...ends],
+    text: [code(id), ` ${what}`, ...holder, ...begins, ...ends],
   };
 }

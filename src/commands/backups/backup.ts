@@ -40,10 +40,10 @@ export const backup = defineChange({
   needs: ["clusters"],
   observe: ({ clusters }, { target }) => readOrigin(clusters, target, target.kind.group === "batch" ? "Job" : "Backup"),
   decide: (origin, _args, commandContext) =>
-    origin.makes.kind === "Job" ? byJob(origin, commandContext) : byOperator(origin, commandContext),
+    origin.makes.kind === "Job" ? draftJobBackup(origin, commandContext) : draftOperatorBackup(origin, commandContext),
 });
 
-function byJob(origin: Origin, commandContext: CommandContext): Draft | Refusal {
+function draftJobBackup(origin: Origin, commandContext: CommandContext): Draft | Refusal {
   if (systemLabel(origin) === "")
     return refuse(
       "bad-argument",
@@ -53,7 +53,7 @@ function byJob(origin: Origin, commandContext: CommandContext): Draft | Refusal 
   return checkNotHeld(origin, commandContext) ?? jobDraft(origin, commandContext);
 }
 
-function byOperator(origin: Origin, commandContext: CommandContext): Draft | Refusal {
+function draftOperatorBackup(origin: Origin, commandContext: CommandContext): Draft | Refusal {
   const content = origin.makes.group === "velero.io" ? veleroBackup(origin) : postgresBackup(origin);
   if (isRefusal(content)) return content;
   const change = creationFrom(origin, content, commandContext);

@@ -34,12 +34,12 @@ export const backups = defineRead({
     const names = only === null ? clusters.all().map(({ name }) => name) : [only];
     const found = (await Promise.all(names.map((name) => readClusterBackups(clusters, name, target)))).flat();
     const systems = found
-      .flatMap((one) => one.systems)
+      .flatMap((result) => result.systems)
       .filter(
         ({ sources }) =>
           target.kind !== "object" || sources.some(({ ref }) => fullName(ref) === fullName(target.object)),
       );
-    return { systems, gaps: [...new Set(found.flatMap((one) => one.gaps))], now: clock.now() };
+    return { systems, gaps: [...new Set(found.flatMap((result) => result.gaps))], now: clock.now() };
   },
   answer: ({ now, ...found }) => render(found, now),
 });

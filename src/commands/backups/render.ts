@@ -49,8 +49,8 @@ export function render({ systems, gaps }: FoundBackups, now: number): Message {
       (a, b) => backupStates.indexOf(a.state) - backupStates.indexOf(b.state) || (a.good?.at ?? 0) - (b.good?.at ?? 0),
     );
   const summary = renderSummary(statuses, gaps);
-  const isWell = gaps.length === 0 && statuses[0]?.state === "within RPO";
-  const parts: Part[] = [{ kind: "heading", icon: isWell ? "ok" : "warn", text: summary }];
+  const isHealthy = gaps.length === 0 && statuses[0]?.state === "within RPO";
+  const parts: Part[] = [{ kind: "heading", icon: isHealthy ? "ok" : "warn", text: summary }];
   parts.push(...gapParts(gaps.slice(0, maxGaps)));
   const toSee = "To see them, name a namespace: `/ops backups NAMESPACE`";
   if (gaps.length > maxGaps)
@@ -70,7 +70,7 @@ export function render({ systems, gaps }: FoundBackups, now: number): Message {
 
 function renderSummary(statuses: readonly BackupStatus[], gaps: readonly string[]): string {
   if (statuses.length === 0) return gaps.length === 0 ? "No backups found" : "Backups: unknown";
-  const counts = [...Map.groupBy(statuses, ({ state }) => state)].map(([state, some]) => `${some.length} ${state}`);
+  const counts = [...Map.groupBy(statuses, ({ state }) => state)].map(([state, group]) => `${group.length} ${state}`);
   return `Backups${gaps.length === 0 ? "" : " (incomplete)"}: ${counts.join(", ")}`;
 }
 

@@ -10,7 +10,7 @@ export const defaultRpo = "24h";
 /** How far a cluster's clock may be ahead of the bot's. */
 const skewMs = 5 * minuteMs;
 
-/** The worst first. */
+/** The states, worst first. */
 export const backupStates = ["overdue", "failing", "unknown", "paused", "within RPO"] as const;
 export type BackupState = (typeof backupStates)[number];
 
@@ -21,7 +21,7 @@ export interface BackupStatus {
   /** `failed` and `running` are set only if no good backup came after them. */
   readonly failed: BackupAttempt | undefined;
   readonly running: BackupAttempt | undefined;
-  /** null: the annotation is unreadable. */
+  /** This is null if the annotation can't be parsed. */
   readonly rpoMs: number | null;
   /** The last good backup is dated in the future. */
   readonly isAhead: boolean;
@@ -30,7 +30,7 @@ export interface BackupStatus {
 export function readAnnotation({ sources }: BackupSystem, name: string): string | undefined {
   return sources
     .map(({ object }) => at(object, "metadata", "annotations", name))
-    .find((one) => typeof one === "string");
+    .find((value) => typeof value === "string");
 }
 
 export function backupStatus(system: BackupSystem, now: number): BackupStatus {
@@ -39,7 +39,7 @@ export function backupStatus(system: BackupSystem, now: number): BackupStatus {
     ({ outcome, expiresAt }) => outcome === "succeeded" && (expiresAt === undefined || expiresAt > now),
   );
   const since = (outcome: BackupAttempt["outcome"]) =>
-    attempts.find((one) => one.outcome === outcome && one.at >= (good?.at ?? 0));
+    attempts.find((attempt) => attempt.outcome === outcome && attempt.at >= (good?.at ?? 0));
   const rpo = readDuration(readAnnotation(system, rpoAnnotation) ?? defaultRpo);
   const facts = {
     system,

@@ -35,7 +35,7 @@ export const canary = defineChange({
   usableBy: ["agents", "runbooks", "schedules"],
   stops: false,
   schema: 1,
-  // The undo reads the route, also when the requester has lost their own rights.
+  // The undo must read the route even if the requester has lost their own rights.
   access: routeResources.map((route) => ({ ...route, verbs: ["get", "patch"] })),
   summary: "Shift traffic step by step while errors stay low",
   examples: [
@@ -44,11 +44,11 @@ export const canary = defineChange({
   ],
   params: canaryParams,
   needs: ["clusters", "canaries"],
-  async observe({ clusters, canaries }, { target, backend: typed, instance }, { requestId }) {
+  async observe({ clusters, canaries }, { target, backend: input, instance }, { requestId }) {
     const live = await readLive(clusters, target);
     if (isRefusal(live)) return live;
     const backend =
-      checkNotControlled(live) ?? (await canaries.checkRouteFree(target, requestId)) ?? backendMeant(live, typed);
+      checkNotControlled(live) ?? (await canaries.checkRouteFree(target, requestId)) ?? findBackend(live, input);
     if (isRefusal(backend)) return backend;
     const cluster = requireCluster(clusters, target.cluster);
     const workload = isRefusal(cluster) ? cluster : await workloadBehind(cluster, target, backend);
@@ -93,24 +93,24 @@ export const canary = defineChange({
 const seeWeights = ({ ref }: Live): string => `See its backends: \`/ops traffic ${typedName(ref)}\``;
 
 /** Finds the backend that was typed, with its highest share in any rule. */
-function backendMeant(live: Live, typed: string): (Backend & { readonly percent: number }) | Refusal {
-  const unfit = (message: string) => refuse("bad-argument", `${fullName(live.ref)} ${message}`, seeWeights(live));
+function findBackend(live: Live, input: string): (Backend & { readonly percent: number }) | Refusal {
+  const refuseRoute = (message: string) => refuse("bad-argument", `${fullName(live.ref)} ${message}`, seeWeights(live));
   const rules = routeRules(live.object)
     .map((rule) => ruleBackends(live.object, rule))
     .filter((all) => all.length > 1);
-  const named = rules
-    .flatMap((all) => all.map((one) => ({ ...one, percent: weightPercent(one, all) })))
-    .filter(({ id, subset }) => typed === id || typed === subset)
+  const matches = rules
+    .flatMap((all) => all.map((entry) => ({ ...entry, percent: weightPercent(entry, all) })))
+    .filter(({ id, subset }) => input === id || input === subset)
     .toSorted((a, b) => b.percent - a.percent);
-  const [backend] = named;
+  const [backend] = matches;
   if (backend === undefined)
-    return unfit(`has no rule with “${typed}” and a second backend. Add the new version with weight 0 first.`);
-  if (named.some(({ id }) => id !== backend.id))
-    return unfit(`has several subsets “${typed}”. Name one, such as ${backend.id}.`);
+    return refuseRoute(`has no rule with “${input}” and a second backend. Add the new version with weight 0 first.`);
+  if (matches.some(({ id }) => id !== backend.id))
+    return refuseRoute(`has several subsets “${input}”. Name one, such as ${backend.id}.`);
   const shifted = rules.filter((all) => splitsWith(all, backend.id));
   if (shifted.some((all) => all.length > 2 || all.every(({ id }) => id === backend.id)))
-    return unfit(`must have exactly one other backend in each rule with ${backend.id}.`);
+    return refuseRoute(`must have exactly one other backend in each rule with ${backend.id}.`);
   if (shifted.some((all) => all.every(({ weight }) => weight === 0)))
-    return unfit("has a rule whose weights are all 0. A canary would turn it on.");
+    return refuseRoute("has a rule whose weights are all 0. A canary would turn it on.");
   return backend;
 }

@@ -10,7 +10,7 @@ const badArgument = (message: string, example: string): Refusal =>
   refuse("bad-argument", message, `Example: \`/ops canary ROUTE BACKEND ${example}\``);
 
 function readSteps(text: string): readonly number[] | Refusal {
-  const steps = text.split(",").map((one) => (/^[1-9]\d{0,2}$/.test(one) ? Number(one) : Number.NaN));
+  const steps = text.split(",").map((part) => (/^[1-9]\d{0,2}$/.test(part) ? Number(part) : Number.NaN));
   if (steps.length <= 10 && steps.every((step, index) => step <= 100 && step > (steps[index - 1] ?? 0))) return steps;
   return badArgument(`Steps are up to 10 rising numbers from 1 to 100, not “${text}”.`, "--steps 10,50,100");
 }

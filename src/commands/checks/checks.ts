@@ -45,16 +45,16 @@ export const checks = defineRead({
       );
     }
     const { person } = commandContext;
-    const checking = { ports, target, person, now: ports.clock.now() };
+    const context = { ports, target, person, now: ports.clock.now() };
     const place = placeText(target);
     const id = digest ?? shortHash(`${readerKey(commandContext)} ${set} ${place}`, 20);
     const results = await Promise.all(
-      selectChecks(set).map(async ({ name, run }) => ({ name, verdicts: await run(checking) })),
+      selectChecks(set).map(async ({ name, run }) => ({ name, verdicts: await run(context) })),
     );
     const before = await ports.checks.memory(id);
     // Paging changes nothing, and nobody writes to another reader's digest.
     const isRun = show === undefined && page === undefined && digest === undefined;
-    const at = isRun ? Math.max(checking.now, (before?.at ?? 0) + 1) : (before?.at ?? checking.now);
+    const at = isRun ? Math.max(context.now, (before?.at ?? 0) + 1) : (before?.at ?? context.now);
     const found = buildDigest(results, before?.findings ?? {}, at);
     const reader = person.runsAs === undefined ? "person" : "account";
     const remember = { id, reader, at, findings: found.remembered } as const;

@@ -15,7 +15,7 @@ import { formatTitle } from "./fixes.ts";
 
 export interface DeclaredManifest {
   readonly manifest: JsonObject;
-  /** Completes "differs from …". */
+  /** Names the source, to complete the phrase "differs from …". */
   readonly source: string;
   /** It came from a Secret: none of its values may be shown. */
   readonly isSecret?: true;
@@ -32,16 +32,16 @@ const annotation = ({ object }: Live, name: string): string => textAt(object, "m
 
 /** Returns a function that finds an object's manifest. It reads each Helm release once, for the given kinds. */
 export function createManifestFinder(
-  here: ClusterCheckContext,
+  context: ClusterCheckContext,
   kinds: readonly string[],
 ): (live: Live) => Promise<ManifestLookup> {
   const releases = new Map<string, Promise<Release>>();
   return async (live) => {
     const name = annotation(live, "meta.helm.sh/release-name");
-    if (name === "") return lastApplied(live) ?? appliedByBot(here, live);
+    if (name === "") return lastApplied(live) ?? appliedByBot(context, live);
     const namespace = annotation(live, "meta.helm.sh/release-namespace") || (live.ref.namespace ?? "");
     const source = `Helm release ${namespace}/${name}`;
-    const reading = releases.get(source) ?? readRelease(here, { namespace, name }, kinds);
+    const reading = releases.get(source) ?? readRelease(context, { namespace, name }, kinds);
     releases.set(source, reading);
     const release = await reading;
     if (typeof release === "string") return `${source}: ${release}`;
@@ -64,7 +64,7 @@ function lastApplied(live: Live): ManifestLookup {
 
 async function appliedByBot({ ports }: ClusterCheckContext, live: Live): Promise<ManifestLookup> {
   const applied = listAt(live.object, "metadata", "managedFields").find(
-    (one) => textAt(one, "manager") === applyManager && textAt(one, "operation") === "Apply",
+    (entry) => textAt(entry, "manager") === applyManager && textAt(entry, "operation") === "Apply",
   );
   if (annotation(live, requestAnnotation) === "") return null;
   const object = fullName(live.ref);
@@ -75,7 +75,7 @@ async function appliedByBot({ ports }: ClusterCheckContext, live: Live): Promise
   const denied = ports.checks.denies("request", [], { id: request.id });
   if (denied !== null) return `Manifests that the bot applied: ${denied}`;
   // The typed manifest is erased when a request ends. The result that its approvers saw stays.
-  const change = objectChanges(request.plan.changes).find((one) => fullName(one.object) === object);
+  const change = objectChanges(request.plan.changes).find((entry) => fullName(entry.object) === object);
   const after = (change?.shown ?? change)?.after;
   return isJsonObject(after) ? { manifest: comparable(after), source: `what ${request.id} applied` } : null;
 }
@@ -87,8 +87,8 @@ async function readRelease(
 ): Promise<Release> {
   if (![namespace, name].every((word) => /^[a-z0-9][a-z0-9.-]{0,62}$/.test(word))) return "Its name is not valid.";
   const place = { cluster: cluster.info.name, namespace };
-  const unlisted = ports.checks.denies("get", [scopeIn(cluster, namespace)], { ...place, kind: "secrets" });
-  if (unlisted !== null) return unlisted;
+  const listDenial = ports.checks.denies("get", [scopeIn(cluster, namespace)], { ...place, kind: "secrets" });
+  if (listDenial !== null) return listDenial;
   const kind = await cluster.kindOfManifest("v1", "Secret");
   if (isRefusal(kind)) return kind.message;
   const deployed = await cluster.table({

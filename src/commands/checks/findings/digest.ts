@@ -28,48 +28,48 @@ export const shortHash = (text: string, length = 14): string => hash("sha256", t
 
 /** A finding is known if it was first reported before `at`. */
 export function buildDigest(results: readonly Result[], before: CheckMemory["findings"], at: number): Digest {
-  const each = results.map(({ name, verdicts }) => ({ name, ...compare(verdicts, before[name] ?? [], at) }));
-  const findings = each
-    .flatMap((one) => one.findings)
+  const perCheck = results.map(({ name, verdicts }) => ({ name, ...compare(verdicts, before[name] ?? [], at) }));
+  const findings = perCheck
+    .flatMap((result) => result.findings)
     .sort((a, b) => Number(b.isFailing === true) - Number(a.isFailing === true));
   const remembered: Record<string, readonly RememberedFinding[]> = {};
   let room = maxRememberedFindings;
   // The check with the most findings is cut first, and it keeps its oldest.
-  for (const { name, kept } of each.toSorted((a, b) => a.kept.length - b.kept.length)) {
+  for (const { name, kept } of perCheck.toSorted((a, b) => a.kept.length - b.kept.length)) {
     remembered[name] = kept.toSorted(([, , a], [, , b]) => a - b).slice(0, Math.max(0, room));
     room -= kept.length;
   }
   return {
     new: findings.filter(({ since }) => since >= at),
     known: findings.filter(({ since }) => since < at),
-    fine: each.reduce((sum, { fine }) => sum + fine, 0),
-    unchecked: each.filter(({ reasons }) => reasons.length > 0).map(({ name, reasons }) => ({ name, reasons })),
+    fine: perCheck.reduce((sum, { fine }) => sum + fine, 0),
+    unchecked: perCheck.filter(({ reasons }) => reasons.length > 0).map(({ name, reasons }) => ({ name, reasons })),
     remembered,
     forgotten: Math.max(0, -room),
   };
 }
 
 function compare(verdicts: readonly Verdict[], before: readonly RememberedFinding[], at: number) {
-  const unseen = new Map(before.map((one) => [one[0], one]));
+  const unseen = new Map(before.map((entry) => [entry[0], entry]));
   const reasons = [...new Set(verdicts.flatMap((verdict) => ("unchecked" in verdict ? [verdict.unchecked] : [])))];
-  const things = Map.groupBy(
+  const byKey = Map.groupBy(
     verdicts.filter((verdict) => "key" in verdict),
     ({ key }) => shortHash(key),
   );
   const findings: Finding[] = [];
   const seen: RememberedFinding[] = [];
-  for (const [key, alike] of things) {
-    const [, was = "", first = at] = unseen.get(key) ?? [];
+  for (const [key, group] of byKey) {
+    const [, previousState = "", first = at] = unseen.get(key) ?? [];
     unseen.delete(key);
-    const problem = alike.find((one) => one.problem !== null)?.problem;
+    const problem = group.find((verdict) => verdict.problem !== null)?.problem;
     if (!problem) continue;
-    const how = problem.how === undefined ? was : shortHash(problem.how, 6);
-    const since = how === was ? first : at;
+    const state = problem.how === undefined ? previousState : shortHash(problem.how, 6);
+    const since = state === previousState ? first : at;
     findings.push({ ...problem, since });
-    seen.push([key, how, since, at]);
+    seen.push([key, state, since, at]);
   }
   // A finding may be missing only because its source could not be read.
   const carried =
     reasons.length === 0 ? [] : [...unseen.values()].filter(([, , , seenAt]) => at - seenAt < checkMemoryTtlMs);
-  return { findings, reasons, fine: things.size - findings.length, kept: [...seen, ...carried] };
+  return { findings, reasons, fine: byKey.size - findings.length, kept: [...seen, ...carried] };
 }
