@@ -6,7 +6,14 @@ import { build, type Plugin } from "esbuild-wasm";
 import { assets, builtName, installedAt } from "../src/integrations/pictures/assets.ts";
 import { inAscii } from "./ascii.ts";
 import { compiledSchema, schemaSections } from "./compiled-schema.ts";
-import { builtSource, httpByRequire, type LateFiles, lateLibraries, lateLoader } from "./late-libraries.ts";
+import {
+  builtSource,
+  httpByRequire,
+  type LateFiles,
+  lateLibraries,
+  lateLoader,
+  memoryLimiterOnly,
+} from "./late-libraries.ts";
 
 const repository = fileURLToPath(new URL("..", import.meta.url));
 
@@ -55,7 +62,14 @@ export async function bundle(entries: readonly Entry[], outdir: string): Promise
     banner: {
       js: `import { createRequire as requireFrom } from "node:module"; const require = requireFrom(import.meta.url); ${lateLoader}`,
     },
-    plugins: [compiledSchema(late), whereItStood, lazyLibraries, lateLibraries(repository, late), httpByRequire],
+    plugins: [
+      compiledSchema(late),
+      whereItStood,
+      lazyLibraries,
+      lateLibraries(repository, late),
+      httpByRequire,
+      memoryLimiterOnly,
+    ],
   });
   const lateFiles = await build({
     ...common,

@@ -1,6 +1,6 @@
 // Keeps large libraries that most bots never call in files of their own, which are read at their first use.
-// They are a third of the program's text. The definitions of verbs, features and systems can't be loaded late, since
-// help, the policy's checks and recovery need them at the start.
+// The definitions of verbs, features and systems can't be loaded late, since help, the policy's checks and recovery
+// need them at the start.
 import { relative } from "node:path";
 import type { Plugin } from "esbuild-wasm";
 
@@ -12,6 +12,8 @@ const libraries = [
   ...["@bufbuild/cel", "@zip.js/zip.js", "openid-client", "pg"],
   // Of @kubernetes/client-node.
   ...["jsonpath-plus", "socks", "socks-proxy-agent", "tar-fs"],
+  // Of @slack/bolt: a receiver and an installer that the bot does not use, and character sets that Slack does not send.
+  ...["express", "@slack/oauth", "iconv-lite"],
 ];
 
 /** What the build makes CommonJS files of, so that they load without an await: by name, the module that each holds. */
@@ -77,6 +79,18 @@ export const httpByRequire: Plugin = {
     );
     building.onLoad({ filter: /$/, namespace: "required" }, () => ({
       contents: 'module.exports = require("node:http");',
+    }));
+  },
+};
+
+/** The library's index loads a limiter for each of a dozen databases, and node:cluster. Importing one of them fails the build. */
+export const memoryLimiterOnly: Plugin = {
+  name: "memory-limiter-only",
+  setup(building) {
+    building.onLoad({ filter: /\/rate-limiter-flexible\/index\.js$/ }, () => ({
+      contents: ["RateLimiterMemory", "RateLimiterRes"]
+        .map((name) => `export { default as ${name} } from "./lib/${name}.js";`)
+        .join("\n"),
     }));
   },
 };

@@ -11,11 +11,22 @@ import { startTestEnv } from "../support/test-env.ts";
 
 const { root, cli } = await installedPackage();
 
-/** At SIGUSR2 it prints the heap limits of the process and of a thread that asks for 64 MB, and the late files that were read. */
+/** Of the code that the main thread reads until it listens, with one cluster, SQLite and no outside system. */
+const maxBytes = 10_500_000;
+
+/** At SIGUSR2 it prints the heap limits of the process and of a thread that asks for 64 MB, and what was read of the program. */
 const probe = `
-  import { createRequire } from "node:module";
+  import { statSync } from "node:fs";
+  import { createRequire, registerHooks } from "node:module";
   import { getHeapStatistics } from "node:v8";
   import { Worker } from "node:worker_threads";
+  let bytes = 0;
+  registerHooks({
+    load(url, context, next) {
+      if (url.startsWith("file:")) bytes += statSync(new URL(url)).size;
+      return next(url, context);
+    },
+  });
   process.on("SIGUSR2", () => {
     const tell = "require('worker_threads').parentPort.postMessage(require('v8').getHeapStatistics().heap_size_limit)";
     const resourceLimits = { maxOldGenerationSizeMb: 64, maxYoungGenerationSizeMb: 8 };
@@ -23,7 +34,7 @@ const probe = `
       const late = Object.keys(createRequire("/").cache).map((file) => file.replace(/^.*[/]|[.]cjs$/g, ""));
       const { pid, execArgv, moduleLoadList } = process;
       const own = moduleLoadList.filter((name) => name.includes("undici"));
-      console.log(JSON.stringify({ pid, execArgv, late, own, thread, main: getHeapStatistics().heap_size_limit }));
+      console.log(JSON.stringify({ pid, execArgv, late, own, bytes, thread, main: getHeapStatistics().heap_size_limit }));
     });
   });`;
 
@@ -42,7 +53,7 @@ test("start sizes its heap in the same process, leaves threads their limits, and
   });
   const closed = once(child, "close");
   const [printed] = await Promise.race([once(child.stdout, "data"), closed.then(() => assert.fail(log))]);
-  const { pid, execArgv, late, own, thread, main } = JSON.parse(String(printed));
+  const { pid, execArgv, late, own, bytes, thread, main } = JSON.parse(String(printed));
   assert.equal(pid, child.pid);
   const semiMb = Number(/^--max-semi-space-size=(\d+)$/.exec(execArgv[0])?.[1]);
   assert.equal(main / 2 ** 20, 300 + 3 * semiMb);
@@ -50,6 +61,8 @@ test("start sizes its heap in the same process, leaves threads their limits, and
   assert.ok(late.includes("section-policy"));
   const unneeded = late.filter((name: string) => !name.startsWith("section-") || name === "section-prometheus");
   assert.deepEqual([...unneeded, ...own], []);
+  t.diagnostic(`The start read ${bytes} bytes of code.`);
+  assert.ok(bytes > maxBytes / 2 && bytes <= maxBytes, `The start read ${bytes} bytes of code. Load more of it late.`);
   child.kill("SIGTERM");
   assert.deepEqual(await closed, [0, null]);
 });

@@ -56,6 +56,7 @@ test("threads and what is loaded late work in a folder without packages", async 
     shifts: 1,
     credentials: ["github"],
     expression: true,
+    limited: [null, "busy"],
     health: 200,
     metrics: true,
     picture: "PNG",

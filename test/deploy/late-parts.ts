@@ -9,6 +9,7 @@ import { hashRecord } from "../../src/audit/chain.ts";
 import { checkShape } from "../../src/config/validate.ts";
 import { isRefusal } from "../../src/core/refusal.ts";
 import { systemClock } from "../../src/core/time/system-clock.ts";
+import { personRate } from "../../src/dispatch/rate.ts";
 import { azureTokens, eksTokens, googleTokens } from "../../src/integrations/cloud/index.ts";
 import { readCalendar } from "../../src/integrations/ical/read.ts";
 import { openPictures } from "../../src/integrations/pictures/open.ts";
@@ -41,6 +42,8 @@ const series = [{ name: "checkout", points: [from, until].map((at) => [at, 0.5] 
 const span = { fromMs: from, untilMs: until, zone: "UTC" };
 const png = await pictures.draw({ ...span, title: "Errors", unit: "share", series, moments: [], bounds: [] });
 const expression = readExpression('"checkout".matches("^check")');
+const rate = personRate("calls", 1);
+const limited = [await rate.take("ana"), await rate.take("ana")];
 keepOnLoopback();
 const cloudTokens = [
   eksTokens({ cluster: "one", region: "eu-central-1", roleArn: "arn:aws:iam::111122223333:role/assumed" }, systemClock),
@@ -57,6 +60,7 @@ process.stdout.write(
     shifts: shifts.kind === "read" ? shifts.occurrences.length : shifts.why,
     credentials: found.map(({ kind }) => kind),
     expression: expression.kind === "expression" ? expression.expression.evaluate({}) : expression.message,
+    limited: limited.map((refusal) => refusal?.code ?? null),
     health: health.status,
     metrics: (await metrics.text()).includes("process_cpu_seconds_total"),
     picture: Buffer.from(png).toString("latin1", 1, 4),
