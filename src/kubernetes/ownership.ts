@@ -5,7 +5,7 @@ import { tryJson } from "../core/json/read-json.ts";
 import type { RiskFact } from "../core/policy/risk.ts";
 import { isAppliedByArgo } from "./gitops/claimed-owners.ts";
 import { lastAppliedAnnotation } from "./normalise.ts";
-import { selectorMatches } from "./selector-matches.ts";
+import { selectorMatches } from "./selectors/matches.ts";
 
 /** Objects in the same namespace that may affect the object. */
 export interface Neighbours {

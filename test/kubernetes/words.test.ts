@@ -10,7 +10,7 @@ import { ownershipFacts } from "../../src/kubernetes/ownership.ts";
 import { podState } from "../../src/kubernetes/pod-state.ts";
 import { cpuMillicores, parseBytes, parseQuantity } from "../../src/kubernetes/quantity.ts";
 import { undoneAnnotations, undoTarget } from "../../src/kubernetes/revisions/undo-target.ts";
-import { selectorMatches } from "../../src/kubernetes/selector-matches.ts";
+import { selectorMatches } from "../../src/kubernetes/selectors/matches.ts";
 
 const second = 1_000;
 const minute = 60 * second;

@@ -3,8 +3,8 @@ import { at, type Json, listAt, mapAt, numberAt, textAt } from "../../core/json/
 import { type KubeObject, labelsOf } from "../../core/kube/kube.ts";
 import { containersOf, containerText } from "../../kubernetes/health/containers.ts";
 import { cpuMillicores, parseQuantity } from "../../kubernetes/quantity.ts";
-import { selectorText } from "../../kubernetes/selector.ts";
-import { selectorMatches } from "../../kubernetes/selector-matches.ts";
+import { selectorMatches } from "../../kubernetes/selectors/matches.ts";
+import { selectorText } from "../../kubernetes/selectors/text.ts";
 import type { Evidence } from "./finding.ts";
 import { podDependencies } from "./needs.ts";
 import { isCordoned, maxAllocatable, selectsNode, taintText, untoleratedTaints } from "./node-rules.ts";

@@ -4,7 +4,7 @@ import { memoizeWeak } from "../../core/async/memoize.ts";
 import { at, isJsonObject, type Json, type JsonObject, listAt, mapAt, textAt } from "../../core/json/json.ts";
 import { type KubeObject, labelsOf } from "../../core/kube/kube.ts";
 import { lastSeen } from "../../kubernetes/health/events.ts";
-import { selectorMatches } from "../../kubernetes/selector-matches.ts";
+import { selectorMatches } from "../../kubernetes/selectors/matches.ts";
 import { isAwaited, waitingInit } from "./awaited.ts";
 import { isRoute, servedBy } from "./custom/references.ts";
 import { isArgoRollout, reportsOwnState } from "./custom.ts";

@@ -2,8 +2,8 @@
 import { at, listAt, textAt } from "../../core/json/json.ts";
 import { type KubeObject, labelsOf } from "../../core/kube/kube.ts";
 import { parseBytes } from "../../kubernetes/quantity.ts";
-import { selectorText } from "../../kubernetes/selector.ts";
-import { selectorMatches } from "../../kubernetes/selector-matches.ts";
+import { selectorMatches } from "../../kubernetes/selectors/matches.ts";
+import { selectorText } from "../../kubernetes/selectors/text.ts";
 import { nameOf } from "./named.ts";
 import type { Snapshot } from "./snapshot.ts";
 

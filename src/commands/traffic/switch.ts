@@ -11,7 +11,7 @@ import { parsedWord, target } from "../../core/verbs/params.ts";
 import { listEndpoints } from "../../kubernetes/endpoints.ts";
 import { listSlices, podsWith } from "../../kubernetes/live/backends.ts";
 import { readLive, requireCluster } from "../../kubernetes/live/live.ts";
-import { selectorText } from "../../kubernetes/selector.ts";
+import { selectorText } from "../../kubernetes/selectors/text.ts";
 import { isReady } from "../diagnose/release.ts";
 import { checkNotControlled, routingChange } from "./routing/routing-change.ts";
 

@@ -8,7 +8,7 @@ import { defineOwn } from "../../core/verbs/action.ts";
 import { optionalWord, parsedFlag, parsedListFlag, withKeyword } from "../../core/verbs/params.ts";
 import { parseClusterNames } from "../../core/verbs/several-clusters.ts";
 import { formatArguments, formatScope, formatTopics } from "../../features/watches/model/format.ts";
-import { selectorText } from "../../kubernetes/selector.ts";
+import { selectorText } from "../../kubernetes/selectors/text.ts";
 
 const maxChoices = 20;
 

@@ -8,7 +8,7 @@ import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { judgeHealth } from "../../kubernetes/health/judge.ts";
 import { podFigures } from "../../kubernetes/pod-figures.ts";
 import { podWorkloadKey } from "../../kubernetes/pod-workload.ts";
-import { selectorText } from "../../kubernetes/selector.ts";
+import { selectorText } from "../../kubernetes/selectors/text.ts";
 import type { Deps } from "../deps.ts";
 import type { PodsNow } from "./signs.ts";
 

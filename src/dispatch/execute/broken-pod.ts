@@ -8,7 +8,7 @@ import type { Cluster } from "../../core/ports/clusters.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { isControlledBy } from "../../kubernetes/history.ts";
 import { podState } from "../../kubernetes/pod-state.ts";
-import { selectorText } from "../../kubernetes/selector.ts";
+import { selectorText } from "../../kubernetes/selectors/text.ts";
 
 const pollIntervalMs = 5_000;
 

@@ -3,7 +3,7 @@ import type { JsonObject } from "../../core/json/json.ts";
 import type { ObjectRef } from "../../core/kube/kube.ts";
 import type { Cluster } from "../../core/ports/clusters.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
-import { selectorText } from "../selector.ts";
+import { selectorText } from "../selectors/text.ts";
 import { createLister } from "./list.ts";
 import type { Live } from "./live.ts";
 

@@ -5,7 +5,7 @@ import type { KubeObject } from "../../core/kube/kube.ts";
 import type { Cluster } from "../../core/ports/clusters.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { podState } from "../pod-state.ts";
-import { selectorText } from "../selector.ts";
+import { selectorText } from "../selectors/text.ts";
 import type { Live } from "./live.ts";
 
 /** Without pods that are being deleted or have ended, such as evicted ones. */

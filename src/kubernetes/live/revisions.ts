@@ -5,7 +5,7 @@ import type { Clusters } from "../../core/ports/clusters.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { rolloutRevision } from "../argo-rollout.ts";
 import { controllerRevisions, deploymentRevisions, type Revision } from "../history.ts";
-import { selectorText } from "../selector.ts";
+import { selectorText } from "../selectors/text.ts";
 import { type Live, requireCluster } from "./live.ts";
 import { isRollout } from "./rollouts.ts";
 

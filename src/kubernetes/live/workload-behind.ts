@@ -5,7 +5,7 @@ import { fullName, type ObjectRef } from "../../core/kube/kube.ts";
 import type { Cluster } from "../../core/ports/clusters.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { type Backend, serviceOfHost } from "../routes.ts";
-import { selectorMatches } from "../selector-matches.ts";
+import { selectorMatches } from "../selectors/matches.ts";
 import { listBeside } from "./backends.ts";
 import type { Live } from "./live.ts";
 

@@ -5,7 +5,7 @@ import { type Locator, type ObjectRef, typedName } from "../../core/kube/kube.ts
 import type { Cluster } from "../../core/ports/clusters.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { rolloutHash, rolloutResource } from "../argo-rollout.ts";
-import { selectorText } from "../selector.ts";
+import { selectorText } from "../selectors/text.ts";
 import type { Live } from "./live.ts";
 
 export const isDeployment = ({ kind }: Locator): boolean => kind.group === "apps" && kind.kind === "Deployment";

@@ -11,7 +11,7 @@ import { accountOfChannel } from "../../../src/features/watches/subscriptions/ac
 import { Annotations } from "../../../src/features/watches/subscriptions/annotations.ts";
 import { declaredWatches } from "../../../src/features/watches/subscriptions/declared.ts";
 import { checkLimits, maxInChannel, maxTyped } from "../../../src/features/watches/subscriptions/limits.ts";
-import { selectorMatches } from "../../../src/kubernetes/selector-matches.ts";
+import { selectorMatches } from "../../../src/kubernetes/selectors/matches.ts";
 import { makePerson } from "../../approvals/make.ts";
 import { configText } from "../../cli/config.ts";
 

@@ -8,7 +8,7 @@ import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import { rolloutHash } from "../../../kubernetes/argo-rollout.ts";
 import { readLive, requireCluster } from "../../../kubernetes/live/live.ts";
 import { isRollout, readReferred } from "../../../kubernetes/live/rollouts.ts";
-import { selectorText } from "../../../kubernetes/selector.ts";
+import { selectorText } from "../../../kubernetes/selectors/text.ts";
 
 /** The number of lines read by default. */
 export const defaultTail = 200;

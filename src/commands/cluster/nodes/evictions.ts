@@ -6,7 +6,7 @@ import type { ObjectChange } from "../../../core/records/object-change.ts";
 import { type Refusal, refuse } from "../../../core/refusal.ts";
 import { counted } from "../../../core/text/plural.ts";
 import { type Drained, isFinished } from "../../../kubernetes/drain.ts";
-import { selectorMatches } from "../../../kubernetes/selector-matches.ts";
+import { selectorMatches } from "../../../kubernetes/selectors/matches.ts";
 import { namespacedName } from "./pods-on-node.ts";
 
 export interface PodToEvict {

@@ -3,7 +3,7 @@ import { at, isJsonObject, type Json, listAt, textAt } from "../../../core/json/
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import type { Part } from "../../../core/messages/message.ts";
 import type { Cluster } from "../../../core/ports/clusters.ts";
-import { selectorText } from "../../../kubernetes/selector.ts";
+import { selectorText } from "../../../kubernetes/selectors/text.ts";
 import { listRelated, podsText, type RelatedObjects } from "./related.ts";
 
 export async function networkPolicyPage(cluster: Cluster, policy: KubeObject): Promise<readonly Part[]> {

@@ -4,7 +4,7 @@ import type { KubeObject } from "../../../core/kube/kube.ts";
 import type { Part } from "../../../core/messages/message.ts";
 import type { Cluster } from "../../../core/ports/clusters.ts";
 import { listEndpoints } from "../../../kubernetes/endpoints.ts";
-import { selectorText } from "../../../kubernetes/selector.ts";
+import { selectorText } from "../../../kubernetes/selectors/text.ts";
 import { endpointRows, readyOf } from "./endpoints.ts";
 import { fieldsPart, listRelated, nameOf, podsText, type RelatedObjects } from "./related.ts";
 

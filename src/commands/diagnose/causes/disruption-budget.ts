@@ -3,7 +3,7 @@ import { at, numberAt, textAt } from "../../../core/json/json.ts";
 import { type KubeObject, labelsOf } from "../../../core/kube/kube.ts";
 import { conditionIn } from "../../../kubernetes/health/conditions.ts";
 import { isWanted } from "../../../kubernetes/health/containers.ts";
-import { selectorMatches } from "../../../kubernetes/selector-matches.ts";
+import { selectorMatches } from "../../../kubernetes/selectors/matches.ts";
 import type { Cause } from "../cause.ts";
 import { nameOf } from "../named.ts";
 import { type Snapshot, templateLabels } from "../snapshot.ts";

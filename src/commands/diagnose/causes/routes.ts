@@ -1,7 +1,7 @@
 // Finds routes of the Gateway API or Istio that name a Gateway, a service, a port or a subset that does not exist.
 import { at, listAt, mapAt, textAt } from "../../../core/json/json.ts";
 import { type KubeObject, labelsOf } from "../../../core/kube/kube.ts";
-import { selectorMatches } from "../../../kubernetes/selector-matches.ts";
+import { selectorMatches } from "../../../kubernetes/selectors/matches.ts";
 import { podsBehind } from "../backends.ts";
 import type { Cause } from "../cause.ts";
 import { servedWith } from "../custom/harm.ts";

@@ -3,7 +3,7 @@ import { at, isJsonObject, listAt, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import { conditionIn, isTrue } from "../../../kubernetes/health/conditions.ts";
 import { containersOf } from "../../../kubernetes/health/containers.ts";
-import { selectorText } from "../../../kubernetes/selector.ts";
+import { selectorText } from "../../../kubernetes/selectors/text.ts";
 import { blockingBudgets } from "../causes/disruption-budget.ts";
 import { failedWebhook, parseService, requiredWebhooks, webhookKinds } from "../causes/webhook-fails.ts";
 import { unresolved } from "../logged.ts";

@@ -1,7 +1,7 @@
 // Finds the pods that show whether a workload, service, ingress, node, ConfigMap, Secret or claim is healthy.
 import { at, isJsonObject, listAt, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
-import { selectorText } from "../../../kubernetes/selector.ts";
+import { selectorText } from "../../../kubernetes/selectors/text.ts";
 import { isRoute, servedBy } from "../custom/references.ts";
 import { isArgoRollout, reportsOwnState } from "../custom.ts";
 import { nameOf, type ObjectName, objectKey } from "../named.ts";

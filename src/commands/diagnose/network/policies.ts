@@ -4,7 +4,7 @@ import { at, type Json, listAt, mapAt, numberAt, textAt } from "../../../core/js
 import { type KubeObject, labelsOf } from "../../../core/kube/kube.ts";
 import { dayMs } from "../../../core/time/duration.ts";
 import { momentAt } from "../../../kubernetes/health/times.ts";
-import { selectorMatches } from "../../../kubernetes/selector-matches.ts";
+import { selectorMatches } from "../../../kubernetes/selectors/matches.ts";
 import { inSameNamespace, type Port } from "../backends.ts";
 import { nameOf } from "../named.ts";
 import type { Snapshot } from "../snapshot.ts";

@@ -3,7 +3,7 @@
 import { at, type Json, listAt, mapAt, textAt } from "../../../core/json/json.ts";
 import type { Listed } from "../../../kubernetes/live/list.ts";
 import type { Live } from "../../../kubernetes/live/live.ts";
-import { selectorText } from "../../../kubernetes/selector.ts";
+import { selectorText } from "../../../kubernetes/selectors/text.ts";
 
 /** Istio's default. A policy in this namespace applies to the whole mesh. */
 export const rootNamespace = "istio-system";

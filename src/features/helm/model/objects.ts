@@ -6,8 +6,8 @@ import { type Call, fullName, type KubeObject, labelsOf, type ObjectRef, pathOf 
 import type { ReleaseContent } from "../../../core/ports/helm.ts";
 import type { PreviewedChange } from "../../../core/records/object-change.ts";
 import { isRefusal, type Refusal } from "../../../core/refusal.ts";
-import { withoutAddedItems } from "../../../kubernetes/added-items.ts";
 import { mergedValues } from "../../../kubernetes/merge-patch.ts";
+import { withoutAddedItems } from "./added-items.ts";
 import type { FoundRelease } from "./release.ts";
 
 export interface TouchedObject {

@@ -6,7 +6,7 @@ import type { Validation } from "../../../core/records/quality.ts";
 import { isRefusal, type Refusal } from "../../../core/refusal.ts";
 import { jobStatus } from "../../../kubernetes/job-status.ts";
 import type { Live } from "../../../kubernetes/live/live.ts";
-import { selectorText } from "../../../kubernetes/selector.ts";
+import { selectorText } from "../../../kubernetes/selectors/text.ts";
 import { noResult, type Result, readLog } from "./readers/read-log.ts";
 import type { Format } from "./readers/report.ts";
 

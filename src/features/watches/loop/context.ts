@@ -5,7 +5,7 @@ import { isRefusal } from "../../../core/refusal.ts";
 import { mayRead } from "../../../dispatch/decide/may-read.ts";
 import type { CommandDeps } from "../../../dispatch/handling.ts";
 import { readUnattended } from "../../../dispatch/read-unattended.ts";
-import { selectorMatches } from "../../../kubernetes/selector-matches.ts";
+import { selectorMatches } from "../../../kubernetes/selectors/matches.ts";
 import type { ActiveWatch, TopicContext } from "../topic.ts";
 import type { Task } from "./tasks.ts";
 

@@ -1,6 +1,6 @@
 // Names what a watch covers, for messages and commands.
 import type { WatchScope, WatchTopic } from "../../../core/records/watch.ts";
-import { selectorText } from "../../../kubernetes/selector.ts";
+import { selectorText } from "../../../kubernetes/selectors/text.ts";
 
 /** Formats the scope as a command's target: `production:`, `production:shop/` or `production:shop/deployment/checkout`. */
 export function formatTarget({ cluster, namespace, workload }: WatchScope): string {

@@ -15,7 +15,7 @@ import { mayRead } from "../../../dispatch/decide/may-read.ts";
 import type { Deps } from "../../../dispatch/deps.ts";
 import { rolloutResource } from "../../../kubernetes/argo-rollout.ts";
 import { resolvePlaces } from "../../../kubernetes/live/places.ts";
-import { selectorText } from "../../../kubernetes/selector.ts";
+import { selectorText } from "../../../kubernetes/selectors/text.ts";
 import { formatScope, formatTarget } from "../model/format.ts";
 import { accessTo, topicReads } from "../model/reads.ts";
 import { readRule } from "../model/setup.ts";

@@ -5,7 +5,7 @@ import type { Cluster, ListQuery } from "../../../../core/ports/clusters.ts";
 import { isRefusal } from "../../../../core/refusal.ts";
 import { dayMs, minuteMs } from "../../../../core/time/duration.ts";
 import { timeAt } from "../../../../kubernetes/backups/system.ts";
-import { selectorText } from "../../../../kubernetes/selector.ts";
+import { selectorText } from "../../../../kubernetes/selectors/text.ts";
 import type { Run, Series } from "./series.ts";
 
 /** Allows for starting a new node and pulling a large image. */

@@ -7,7 +7,7 @@ import { isRefusal, type Refusal } from "../../../../core/refusal.ts";
 import { mayRead } from "../../../../dispatch/decide/may-read.ts";
 import type { Deps } from "../../../../dispatch/deps.ts";
 import type { Live } from "../../../../kubernetes/live/live.ts";
-import { selectorMatches } from "../../../../kubernetes/selector-matches.ts";
+import { selectorMatches } from "../../../../kubernetes/selectors/matches.ts";
 import type { ActiveWatch, TopicContext } from "../../topic.ts";
 
 export interface ChangeCheck extends TopicContext {

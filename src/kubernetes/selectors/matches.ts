@@ -1,6 +1,6 @@
 // Matches labels against a Kubernetes label selector.
 
-import { isJsonObject, type Json, type JsonObject, listAt, mapAt, textAt } from "../core/json/json.ts";
+import { isJsonObject, type Json, type JsonObject, listAt, mapAt, textAt } from "../../core/json/json.ts";
 
 /**
  * metav1.LabelSelector (apimachinery pkg/apis/meta/v1/helpers.go): absent matches nothing, empty matches everything, all parts

@@ -1,5 +1,5 @@
 // Formats a Kubernetes label selector for list calls.
-import { type Json, listAt, mapAt, textAt } from "../core/json/json.ts";
+import { type Json, listAt, mapAt, textAt } from "../../core/json/json.ts";
 
 /** A selector as the text that a list's `labelSelector` takes. */
 export function selectorText(selector: Json | undefined): string {

@@ -1,6 +1,6 @@
 // Leaves out the list items that somebody added to a live object by hand.
 
-import { at, isJsonObject, type Json, listAt, textAt } from "../core/json/json.ts";
+import { at, isJsonObject, type Json, listAt, textAt } from "../../../core/json/json.ts";
 
 /** Lists that a strategic merge patch merges item by item, and whose items have a name. */
 const mergedLists = ["containers", "initContainers", "env", "volumes", "volumeMounts", "imagePullSecrets"];
