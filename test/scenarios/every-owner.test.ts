@@ -27,6 +27,11 @@ import { makeBotAdmin } from "./ways/stage.ts";
 // The verb's line in the registry.
 (verbs as Map<string, unknown>).set(loglevel.name, loglevel);
 Object.assign(verbTraits, { [loglevel.name]: { intent: loglevel.intent, usableBy: [], stops: false } });
+// Other test files share this process.
+after(() => {
+  (verbs as Map<string, unknown>).delete(loglevel.name);
+  Reflect.deleteProperty(verbTraits, loglevel.name);
+});
 
 interface Row {
   /** NAME stands for the workload. */
