@@ -6,6 +6,7 @@ import type { Job, SentDigest, Tx } from "../../core/ports/store.ts";
 import type { OutboxMessage } from "../../core/records/outbox.ts";
 import { hasExpired, type Request } from "../../core/records/request.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
+import { errorMessage } from "../../core/text/error-message.ts";
 import { minuteMs } from "../../core/time/duration.ts";
 import { listCandidates, withCandidates } from "../decide/eligibility.ts";
 import type { Deps } from "../deps.ts";
@@ -32,34 +33,71 @@ async function readDigests(tx: Tx, userIds: ReadonlySet<string>): Promise<readon
 /** Retry delay while the directory is down. */
 const retryDelayMs = 30_000;
 
+export type DigestDeps = Pick<Deps, "store" | "people" | "clock" | "linkTo" | "nudge" | "log">;
+
 /** Adds the request to the messages of those who were asked and can help, and takes it out of the others. Idempotent. */
-export async function updateDigests(deps: Deps, job: Job): Promise<undefined | { readonly againAt: number }> {
+export async function updateDigests(deps: DigestDeps, job: Job): Promise<undefined | { readonly againAt: number }> {
   const request = await deps.store.requests.get(job.request);
   if (request === null) return undefined;
-  const waitsFor = await askedAndAble(deps, request);
-  if (isRefusal(waitsFor)) return { againAt: deps.clock.now() + retryDelayMs };
-  const shown = (await deps.store.digests.loud()).filter((one) => one.requests.includes(request.id));
-  const userIds = new Set([...waitsFor, ...shown.map((one) => one.userId)]);
-  if (userIds.size === 0) return undefined;
-  const isCurrent = await deps.store.transact(
-    async (tx) => {
-      // Another job, perhaps of another replica, may have shown a later state already.
-      if ((await tx.requests.get(request.id))?.revision !== request.revision && mayWait(request)) return false;
-      let pending: Promise<readonly Request[]> | undefined;
-      const others = (): Promise<readonly Request[]> => (pending ??= publicPending(tx));
-      for (const known of await readDigests(tx, userIds))
-        await updateDigest(deps, tx, { known, request, waits: waitsFor.includes(known.userId), others });
-      return true;
-    },
-    { request: request.id },
-  );
+  const readers = await findReaders(deps, request);
+  if (isRefusal(readers)) return { againAt: deps.clock.now() + retryDelayMs };
+  if (readers.userIds.size === 0) return undefined;
+  const isCurrent = await deps.store.transact((tx) => writeDigests(deps, tx, request, readers), {
+    request: request.id,
+  });
   deps.nudge();
   return isCurrent ? undefined : { againAt: deps.clock.now() };
 }
 
+/**
+ * Does the job's work right after a step, and deletes the job in the same transaction. If the directory is down or the
+ * request has changed again, the job is due at once instead. Never rejects: after an error the job runs at its time.
+ */
+export async function updateDigestsNow(deps: DigestDeps, request: Request): Promise<void> {
+  const { id, revision } = request;
+  try {
+    const readers = await findReaders(deps, request);
+    await deps.store.transact(
+      async (tx) => {
+        if (!isRefusal(readers) && (await writeDigests(deps, tx, request, readers))) await tx.jobs.drop(id, ["digest"]);
+        else
+          await tx.jobs.put({ id: `digest:${id}:${revision}`, kind: "digest", request: id, dueAt: deps.clock.now() });
+      },
+      { request: id },
+    );
+    deps.nudge();
+  } catch (error) {
+    deps.log.warn("direct messages are left to their job", { request: id, why: errorMessage(error) });
+  }
+}
+
+interface Readers {
+  readonly waitsFor: readonly string[];
+  /** Those, and everybody whose message lists the request. */
+  readonly userIds: ReadonlySet<string>;
+}
+
+async function findReaders(deps: DigestDeps, request: Request): Promise<Readers | Refusal> {
+  const waitsFor = await askedAndAble(deps, request);
+  if (isRefusal(waitsFor)) return waitsFor;
+  const shown = (await deps.store.digests.loud()).filter((one) => one.requests.includes(request.id));
+  return { waitsFor, userIds: new Set([...waitsFor, ...shown.map((one) => one.userId)]) };
+}
+
+/** Returns false, and writes nothing, if the request has changed since it was read. */
+async function writeDigests(deps: DigestDeps, tx: Tx, request: Request, readers: Readers): Promise<boolean> {
+  // Another job, perhaps of another replica, may have shown a later state already.
+  if ((await tx.requests.get(request.id))?.revision !== request.revision && mayWait(request)) return false;
+  let pending: Promise<readonly Request[]> | undefined;
+  const others = (): Promise<readonly Request[]> => (pending ??= publicPending(tx));
+  for (const known of await readDigests(tx, readers.userIds))
+    await updateDigest(deps, tx, { known, request, waits: readers.waitsFor.includes(known.userId), others });
+  return true;
+}
+
 const mayWait = ({ state }: Request): boolean => state === "planned" || state === "pending" || state === "approved";
 
-async function askedAndAble(deps: Deps, request: Request): Promise<readonly string[] | Refusal> {
+async function askedAndAble(deps: DigestDeps, request: Request): Promise<readonly string[] | Refusal> {
   const { state, requirement, asked } = request;
   if (state !== "pending" || requirement === null || asked === undefined || hasExpired(request, deps.clock.now()))
     return [];
@@ -86,7 +124,7 @@ interface Update {
   readonly others: () => Promise<readonly Request[]>;
 }
 
-async function updateDigest(deps: Deps, tx: Tx, { known, request, waits, others }: Update): Promise<void> {
+async function updateDigest(deps: DigestDeps, tx: Tx, { known, request, waits, others }: Update): Promise<void> {
   const { userId } = known;
   const now = deps.clock.now();
   const isListed = known.requests.includes(request.id);

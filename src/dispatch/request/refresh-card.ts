@@ -5,12 +5,19 @@ import type { Request } from "../../core/records/request.ts";
 import { isApprovedWithRun } from "../../core/records/request.ts";
 import type { Deps } from "../deps.ts";
 import { cardStatus } from "./card-status.ts";
+import { type DigestDeps, updateDigestsNow } from "./digest.ts";
 import { buildStepCard, type CardDeps } from "./messages.ts";
 import { haltFor } from "./on-hold.ts";
+import { refreshesDigests } from "./transition.ts";
 
-export type RefreshCardDeps = Pick<Deps, "store" | "people" | "policy" | "onCall" | "clock"> & CardDeps;
+export type RefreshCardDeps = Pick<Deps, "store" | "people" | "policy" | "onCall" | "clock"> & CardDeps & DigestDeps;
 
+/** Until the request starts, this also updates its approvers' direct messages. Each has a transaction of its own. */
 export async function refreshCard(deps: RefreshCardDeps, request: Request, progress: Progress | null): Promise<void> {
+  await Promise.all([putCard(deps, request, progress), refreshesDigests(request) && updateDigestsNow(deps, request)]);
+}
+
+async function putCard(deps: RefreshCardDeps, request: Request, progress: Progress | null): Promise<void> {
   if (isApprovedWithRun(request)) return;
   if (progress === null && request.state !== "pending" && request.state !== "planned") return;
   const missing = progress === null ? (await cardStatus(deps, request)).missing : undefined;

@@ -111,11 +111,26 @@ async function stepStored(
       if (refusal !== null) return refusal;
       if (event.kind === "replanned" && next.request.version !== request.version)
         await tx.outbox.put(deps.messages.replacedCardOf(request, event.changed));
-      await storeStep(deps, tx, { before: request, next, now: context.now });
+      await storeStep(deps, tx, { before: request, next: withLateDigestJob(next), now: context.now });
       return next;
     },
     { request: id },
   );
+}
+
+/** Whether the refresh of its card also updates the direct messages of those who were asked to approve. */
+export const refreshesDigests = ({ state, asked }: Request): boolean =>
+  (state === "pending" || state === "approved") && (asked?.userIds.length ?? 0) > 0;
+
+/** Beyond the job queue's horizon, so that the queue never hears of a job that is deleted in time. */
+const digestFallbackMs = 10_000;
+
+/** After such a refresh the job has nothing to do. It is needed only if the process dies first. */
+function withLateDigestJob({ request, effects }: Applied): Applied {
+  if (!refreshesDigests(request) || !effects.some(({ kind }) => kind === "card")) return { request, effects };
+  const late = (one: Effect): Effect =>
+    one.kind === "schedule" && one.job === "digest" ? { ...one, dueAt: one.dueAt + digestFallbackMs } : one;
+  return { request, effects: effects.map(late) };
 }
 
 /** `before` must have been read in this transaction. */
