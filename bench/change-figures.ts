@@ -13,7 +13,7 @@ const aims: Readonly<Record<string, Bound>> = {
   "one.statements": atMost(80),
   "one.socket-writes": atMost(60),
   "one.alone.slack-calls": atMost(21),
-  "one.alone.statements": atMost(212),
+  "one.alone.statements": atMost(184),
 };
 
 function figure(name: string, value: number, unit: string): Figure {

@@ -36,7 +36,7 @@ test("a change among twelve at once, whose votes come at once, stays within its 
 
 test("a change alone, whose votes are seconds apart, stays within its work", async (t) => {
   const work = await workOfAChange(t, { lanes: 1, changesPerLane: 2, voteAfterMs: 3_000 });
-  holdTo(work, { slack: 18, statements: 212, writes: 172, cluster: 16.5, dryRuns: 3, jobs: 1.5 });
+  holdTo(work, { slack: 18, statements: 180, writes: 142, cluster: 16.5, dryRuns: 3, jobs: 1.5 });
 });
 
 function holdTo(work: Work, bounds: Bounds): void {
