@@ -26,7 +26,7 @@ export class ReadsOnce {
     return isRefusal(seen) ? "" : textAt(seen, "metadata", "resourceVersion");
   }
 
-  read(cluster: Cluster, object: Locator, name = object.cluster): ReturnType<Cluster["read"]> {
+  read(cluster: Cluster, object: Locator, name: string = object.cluster): ReturnType<Cluster["read"]> {
     const read = () => cluster.read(object);
     return isSecret(object.kind) ? read() : once(this.#objects, readKey(name, object), read);
   }
